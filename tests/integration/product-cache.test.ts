@@ -18,7 +18,7 @@ jest.setTimeout(300_000);
 const deadlineMs = 60_000;
 const maxReplicaLagMs = 10_000;
 /** Longer than the freshness of a value, and shorter than its maximal age during a reload. */
-const hotExpiryMs = 14_500;
+const hotExpiryMs = 10_001;
 
 /** Counts the queries to PostgreSQL for many concurrent readers. */
 describe('the cache of products', () => {

@@ -63,7 +63,7 @@ class LoadWorker {
         if (this.plan.keepLog === true && dueMs >= 0)
           this.log.push({ number, kind, status: head.status, dueMs, sentMs, doneMs });
         if (this.run instanceof OpenLoopRun) this.run.pump(doneMs);
-        else this.run.answered(request);
+        else this.run.answered(request, head);
       },
       onLoss: (request, kind) => {
         this.recorder.lost(request, kind);

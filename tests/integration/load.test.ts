@@ -114,6 +114,16 @@ test('a closed loop sends the next request after each response', async () => {
   expect(result.total.latency.quantileUs(0)).toBeGreaterThan(19_000);
 });
 
+test('a rejected client of a closed loop waits as long as the response says', async () => {
+  let requests = 0;
+  const port = await serve((_, response) => {
+    requests += 1;
+    answer(response, 503, { 'Retry-After': '60' });
+  });
+  await runLoad(planFor(port, { loop: { kind: 'closed', connections: 3 } }));
+  expect(requests).toBe(3);
+});
+
 describe('errors', () => {
   test('are counted by kind, and are not part of the latencies', async () => {
     let count = 0;

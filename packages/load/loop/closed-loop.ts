@@ -1,6 +1,7 @@
 import type { ClosedLoop, WorkerPlan } from '../load-plan.js';
 import { clientAt } from '../schedule/request-mix.js';
 import type { ConnectionPool } from '../wire/connection-pool.js';
+import type { ResponseHead } from '../wire/response-reader.js';
 import type { TimedRequest } from '../wire/timed-request.js';
 import type { Pacer } from './pacer.js';
 import { newRequestMaker } from './request-source.js';
@@ -8,7 +9,10 @@ import { newRequestMaker } from './request-source.js';
 /** Pause after a refused connection. */
 const pauseAfterLossMs = 10;
 
-/** Clients that send the next request as soon as they have a response. */
+/**
+ * Clients that send the next request as soon as they have a response. A rejected client waits as long as the response
+ * says. Otherwise the rejections would take the CPU time that the server needs to end an overload.
+ */
 export class ClosedLoopRun {
   private readonly make: ReturnType<typeof newRequestMaker>;
   private next: number;
@@ -31,8 +35,9 @@ export class ClosedLoopRun {
   }
 
   /** A client can send its next request. */
-  answered({ client }: TimedRequest): void {
-    this.ask(client);
+  answered({ client }: TimedRequest, { retryAfterMs }: ResponseHead): void {
+    if (retryAfterMs === 0) this.ask(client);
+    else setTimeout(() => this.ask(client), retryAfterMs);
   }
 
   lost({ client }: TimedRequest): void {

@@ -16,7 +16,7 @@ test('a response is parsed for any division into packets', () => {
       const heads: (ResponseHead | undefined)[] = cuts
         .slice(1)
         .map((end, index) => reader.push(bytes.subarray(cuts[index], end)));
-      expect(heads.pop()).toEqual({ status: 409, closes: false, servedBy: 'order-2' });
+      expect(heads.pop()).toEqual({ status: 409, closes: false, servedBy: 'order-2', retryAfterMs: 0 });
       expect(heads.every((head) => head === undefined)).toBe(true);
     }),
   );
@@ -26,7 +26,14 @@ test('consecutive responses are parsed, with header names in any case', () => {
   const reader = new ResponseReader();
   expect(reader.push(response(201, '{}'))?.status).toBe(201);
   const second = Buffer.from('HTTP/1.1 202 Accepted\r\ncontent-length: 0\r\nconnection: close\r\n\r\n');
-  expect(reader.push(second)).toEqual({ status: 202, closes: true, servedBy: '' });
+  expect(reader.push(second)).toEqual({ status: 202, closes: true, servedBy: '', retryAfterMs: 0 });
+});
+
+test('a rejection says how long to wait', () => {
+  const reader = new ResponseReader();
+  const wait = 'Retry-After: 2\r\n';
+  expect(reader.push(response(503, '{}', wait))?.retryAfterMs).toBe(2_000);
+  expect(reader.push(response(202, '{}', wait))?.retryAfterMs).toBe(0);
 });
 
 test('an invalid response causes an error', () => {

@@ -5,6 +5,9 @@ const contentLength = /\r\ncontent-length: *(\d+)/i;
 const chunked = /\r\ntransfer-encoding: *chunked/i;
 const closing = /\r\nconnection: *close/i;
 const servedBy = /\r\nx-served-by: *([^\r]*)/i;
+const retryAfter = /\r\nretry-after: *(\d+)/i;
+/** Statuses that reject a request for now. A 202 has the header too, and is no rejection. */
+const rejecting = new Set([429, 503]);
 
 export interface ResponseHead {
   readonly status: number;
@@ -12,6 +15,8 @@ export interface ResponseHead {
   readonly closes: boolean;
   /** Process that responded, from X-Served-By; empty without the header. */
   readonly servedBy: string;
+  /** How long a rejected client should wait; 0 for all others. */
+  readonly retryAfterMs: number;
 }
 
 /**
@@ -49,7 +54,12 @@ export class ResponseReader {
 
   private takeHead(text: string): void {
     const status = Number(text.slice(9, 12));
-    this.head = { status, closes: closing.test(text), servedBy: servedBy.exec(text)?.[1] ?? '' };
+    this.head = {
+      status,
+      closes: closing.test(text),
+      servedBy: servedBy.exec(text)?.[1] ?? '',
+      retryAfterMs: rejecting.has(status) ? 1_000 * Number(retryAfter.exec(text)?.[1] ?? 0) : 0,
+    };
     const length = contentLength.exec(text)?.[1];
     if (length !== undefined) this.bodyLeft = Number(length);
     else if (chunked.test(text)) this.chunks = new ChunkedBody();

@@ -44,6 +44,17 @@ describe('the price list', () => {
     expect(asked).toEqual([['MUG'], ['LAMP'], ['MUG']]);
   });
 
+  it('renews aging prices together with an expired one', async () => {
+    await quote('MUG');
+    nowMs += 10_000;
+    await quote('LAMP');
+    nowMs += 20_000;
+    await quote('MUG');
+    nowMs += 20_000;
+    await quote('LAMP');
+    expect(asked).toEqual([['MUG'], ['LAMP'], ['MUG', 'LAMP']]);
+  });
+
   it('requests a price again after its rejection', async () => {
     await quote('MUG');
     prices.set('MUG', 1_090);

@@ -12,6 +12,8 @@ const freshMs = 30_000;
 /** Shorter, since a missing product may be added. */
 const absentFreshMs = 1_000;
 const maxPrices = 10_000;
+/** Inventory accepts no more in one call. */
+const maxAsked = 100;
 
 /**
  * Caches prices, so that an order needs no call for them. An old price does no harm: the order contains it,
@@ -36,7 +38,8 @@ export class PriceList {
     const stale = skus.filter((sku) => !this.isFresh(sku));
     if (stale.length > 0) {
       try {
-        this.remember(stale, await this.source.quote(stale, deadlineAtMs));
+        const asked = stale.some((sku) => this.known.has(sku)) ? this.withAging(stale) : stale;
+        this.remember(asked, await this.source.quote(asked, deadlineAtMs));
       } catch (error) {
         if (!(error instanceof Problem) || error.code !== 'upstream-unavailable') throw error;
         // An old price is still usable. The absence of a product may have changed.
@@ -49,6 +52,17 @@ export class PriceList {
   /** Reads these prices again at their next use, after a rejection for an old price. */
   forget(skus: readonly string[]): void {
     for (const sku of skus) this.known.delete(sku);
+  }
+
+  /** Adds the prices that expire next. Otherwise each of them would soon need a call of its own. */
+  private withAging(skus: readonly string[]): string[] {
+    const asked = new Set(skus);
+    const agingUntilMs = this.nowMs() - freshMs / 2;
+    for (const [sku, { atMs }] of this.known) {
+      if (atMs > agingUntilMs || asked.size >= maxAsked) break;
+      asked.add(sku);
+    }
+    return [...asked];
   }
 
   private isFresh(sku: string): boolean {

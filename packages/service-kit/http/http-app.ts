@@ -41,6 +41,8 @@ export async function createHttpApp(
   const problems = new ProblemFilter(logger, (code) => metrics.problems.inc({ code }));
   const adapter = new FastifyAdapter({
     bodyLimit: bodyLimitBytes,
+    // No module has middleware, and its hook would run for every request.
+    skipMiddie: true,
     keepAliveTimeout: keepAliveMs,
     forceCloseConnections: 'idle',
     routerOptions: { maxParamLength: 200 },

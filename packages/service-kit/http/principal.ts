@@ -27,6 +27,11 @@ export function authenticate(request: FastifyRequest, tokens: Tokens): Principal
   return principal;
 }
 
+/** The account of the token, which the request's session has usually checked already. Throws as `authenticate` does. */
+export function requireAccount(request: FastifyRequest, tokens: Tokens): string {
+  return request.requestReads?.account ?? authenticate(request, tokens).accountId;
+}
+
 /** Requires the admin token. Throws 401 without a token, and 403 with any other one. */
 export function requireAdmin(request: FastifyRequest, adminToken: string): void {
   const token = bearerToken(request.headers.authorization);

@@ -1,4 +1,5 @@
 import { StandardSchemaValidationPipe } from '@nestjs/common';
+import type { z } from 'zod';
 import { fieldErrorsOf, type Issue } from '#contract/errors/field-errors.js';
 import { Problem } from '#contract/errors/problem.js';
 
@@ -9,6 +10,13 @@ export function validationPipe(): StandardSchemaValidationPipe {
   return new StandardSchemaValidationPipe({
     exceptionFactory: (issues) => validationProblem(issues),
   });
+}
+
+/** The same check without Nest's pipe, whose promises cost the most frequent requests more than the check itself. */
+export function validate<Value>(schema: z.ZodType<Value>, input: unknown): Value {
+  const parsed = schema.safeParse(input);
+  if (!parsed.success) throw validationProblem(parsed.error.issues);
+  return parsed.data;
 }
 
 export function validationProblem(issues: readonly Issue[]): Problem {

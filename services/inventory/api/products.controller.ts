@@ -1,10 +1,11 @@
-import { Controller, Get, Inject, Param, Query, Res } from '@nestjs/common';
-import type { FastifyReply } from 'fastify';
+import { Controller, Get, Inject, Query, Req, Res } from '@nestjs/common';
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { z } from 'zod';
 import { Cache } from '#cache/cache.js';
 import { productQuerySchema, type productPageSchema } from '#contract/inventory/products.js';
 import { ConsistentReader } from '#database/consistency/consistent-reader.js';
 import { Problem } from '#contract/errors/problem.js';
+import { validate } from '#service-kit/http/validation.js';
 import { Admission } from '#service-kit/overload/admission.js';
 import type { Product } from '../domain/products.js';
 import { readProduct, readStaleProduct } from '../domain/read-product.js';
@@ -32,9 +33,10 @@ export class ProductsController {
 
   @Get(':sku')
   async show(
-    @Param('sku', { schema: skuSchema }) sku: string,
-    @Res({ passthrough: true }) reply: FastifyReply,
-  ): Promise<Product> {
+    @Req() { params }: FastifyRequest<{ Params: { sku: string } }>,
+    @Res() reply: FastifyReply,
+  ): Promise<void> {
+    const sku = validate(skuSchema, params.sku);
     if (this.admission.shouldServeStale) {
       const stale = await readStaleProduct(this.cache, this.reader, sku);
       if (stale !== undefined) return this.degrade(stale, reply);
@@ -42,12 +44,14 @@ export class ProductsController {
     }
     const product = await readProduct(this.products, this.cache, this.reader, sku);
     if (product === undefined) throw new Problem('not-found', `The product ${sku} does not exist`);
-    return product;
+    void reply.send(product);
   }
 
-  private degrade({ value, ageMs }: { value: Product; ageMs: number }, reply: FastifyReply): Product {
+  private degrade({ value, ageMs }: { value: Product; ageMs: number }, reply: FastifyReply): void {
     this.admission.degraded();
-    void reply.header('X-Degraded', 'stale').header('Age', String(Math.floor(ageMs / msPerSecond)));
-    return value;
+    void reply
+      .header('X-Degraded', 'stale')
+      .header('Age', String(Math.floor(ageMs / msPerSecond)))
+      .send(value);
   }
 }

@@ -1,14 +1,15 @@
-import { Body, Controller, Get, Headers, Inject, Param, Post, Query, Res, UseGuards } from '@nestjs/common';
-import type { FastifyReply } from 'fastify';
+import { Controller, Get, Inject, Param, Post, Query, Req, Res, UseGuards } from '@nestjs/common';
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import { z } from 'zod';
-import type { Principal } from '#service-kit/auth/tokens.js';
+import { Tokens, type Principal } from '#service-kit/auth/tokens.js';
 import type { ProcessConfig } from '#service-kit/config/process-config.js';
 import { protocolNames, type ProtocolName } from '#contract/choices.js';
 import { errorCodes, isErrorCode } from '#contract/errors/codes.js';
 import { Problem } from '#contract/errors/problem.js';
 import { paging } from '#contract/openapi/paging.js';
-import { CurrentUser } from '#service-kit/http/principal.js';
+import { CurrentUser, requireAccount } from '#service-kit/http/principal.js';
 import { UserGuard } from '#service-kit/http/user-guard.js';
+import { validate } from '#service-kit/http/validation.js';
 import { Admission } from '#service-kit/overload/admission.js';
 import { PROCESS_CONFIG } from '#service-kit/config/tokens.js';
 import type { Order, Orders } from '../domain/orders.js';
@@ -26,27 +27,24 @@ const pageQuerySchema = z.strictObject(paging);
 type OrderView = z.infer<typeof orderSchema>;
 
 @Controller('api/orders')
-@UseGuards(UserGuard)
 export class OrdersController {
   constructor(
     @Inject(PlaceOrder) private readonly placeOrder: PlaceOrder,
     @Inject(ORDERS) private readonly orders: Orders,
     @Inject(PROCESS_CONFIG) private readonly config: ProcessConfig,
     @Inject(Admission) private readonly admission: Admission,
+    @Inject(Tokens) private readonly tokens: Tokens,
   ) {}
 
   /** The three states: 201 confirmed, 409 or 422 rejected, 202 unknown. */
   @Post()
-  async place(
-    @Body({ schema: newOrderSchema }) body: z.infer<typeof newOrderSchema>,
-    @Headers('idempotency-key') key: string | undefined,
-    @CurrentUser() user: Principal,
-    @Res({ passthrough: true }) reply: FastifyReply,
-  ): Promise<object> {
+  async place(@Req() http: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
+    const accountId = requireAccount(http, this.tokens);
+    const body = validate(newOrderSchema, http.body);
     const deadlineAtMs = Date.now() + this.config.order.deadlineMs;
     const request = {
-      accountId: user.accountId,
-      idempotencyKey: parseKey(key),
+      accountId,
+      idempotencyKey: parseKey(http.headers['idempotency-key']?.toString()),
       protocol: parseProtocol(body.protocol, this.config.order.protocol),
       items: body.items,
     };
@@ -54,11 +52,11 @@ export class OrdersController {
     if (placed.result === 'key-reused') throw new Problem('idempotency-key-reused');
     if (placed.result === 'overloaded')
       throw new Problem('too-many-orders', undefined, { retryAfterMs: placed.retryAfterMs });
-    void reply.header('Location', `/api/orders/${placed.order.id}`);
-    return answer(placed.order, reply);
+    void reply.header('Location', `/api/orders/${placed.order.id}`).send(answer(placed.order, reply));
   }
 
   @Get()
+  @UseGuards(UserGuard)
   async list(
     @Query({ schema: pageQuerySchema }) { page, pageSize }: z.infer<typeof pageQuerySchema>,
     @CurrentUser() user: Principal,
@@ -68,6 +66,7 @@ export class OrdersController {
   }
 
   @Get(':id')
+  @UseGuards(UserGuard)
   async show(
     @Param('id', { schema: orderIdSchema }) id: string,
     @CurrentUser() user: Principal,

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { v7 as uuidv7 } from 'uuid';
 
 /**
@@ -10,7 +10,7 @@ const bucketBits = 8;
 
 /** 0 to 255. @param accountId in lower case, as in a token */
 export function bucketOf(accountId: string): number {
-  return createHash('sha256').update(accountId).digest().readUInt8(0);
+  return Number.parseInt(hash('sha256', accountId).slice(0, bucketBits / 4), 16);
 }
 
 /** Creates a UUIDv7 for an order of the account. */

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import type { ExecutionResult, OrderExecution } from './order-execution.js';
 import { newOrderId } from './order-shards.js';
@@ -118,5 +118,5 @@ function withOutcome(order: Order, result: ExecutionResult): Order {
 /** Requests with equal content have equal hashes. */
 function hashOf({ protocol, items }: PlaceOrderRequest): string {
   const canonical = JSON.stringify([protocol, items.map(({ sku, quantity }) => [sku, quantity])]);
-  return createHash('sha256').update(canonical).digest('base64url');
+  return hash('sha256', canonical, 'base64url');
 }

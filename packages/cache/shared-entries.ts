@@ -40,6 +40,8 @@ const maxBatchSize = 100;
 export class SharedEntries {
   readonly knownKey: string;
   private readonly spaceKey: string;
+  private readonly lookUps: { readonly id: string; readonly resolve: (held: Held | undefined) => void }[] =
+    [];
 
   constructor(
     private readonly store: CacheStore,
@@ -50,9 +52,19 @@ export class SharedEntries {
     this.knownKey = `${name}@known`;
   }
 
-  async lookUp(id: string): Promise<Held | undefined> {
-    const answer = await this.store.run('mget', (redis) => redis.mget(this.entryKey(id), this.spaceKey));
-    return answer && { text: answer[0] ?? null, generation: parseGeneration(answer[1]) };
+  /** The lookups of one turn of the event loop share a command. */
+  lookUp(id: string): Promise<Held | undefined> {
+    return new Promise((resolve) => {
+      if (this.lookUps.push({ id, resolve }) === 1) setImmediate(() => void this.sendLookUps());
+    });
+  }
+
+  private async sendLookUps(): Promise<void> {
+    const lookUps = this.lookUps.splice(0);
+    const keys = [...lookUps.map(({ id }) => this.entryKey(id)), this.spaceKey];
+    const texts = await this.store.run('mget', (redis) => redis.mget(keys));
+    const generation = parseGeneration(texts?.at(-1));
+    lookUps.forEach(({ resolve }, index) => resolve(texts && { text: texts[index] ?? null, generation }));
   }
 
   async lease(id: string, { leaseMs, filter }: LeaseRequest): Promise<Leased | undefined> {

@@ -108,7 +108,7 @@ const readHistory: Statement<HistoryRow> = {
 /** Maximum number of records in one write. */
 const maxBatchSize = 256;
 /** Maximum time in memory for a record that no effect waits for. */
-const lazyMs = 20;
+const lazyMs = 100;
 const firstRetryMs = 100;
 const maxRetryMs = 2_000;
 
@@ -120,6 +120,8 @@ const maxRetryMs = 2_000;
 export class GroupCommitLog implements CoordinatorLog {
   private waiting: Waiting[] = [];
   private writing = false;
+  /** Whether the waiting records must be written now. */
+  private isDue = false;
   private readonly clock: Clock;
   private cancelLazy: (() => void) | undefined;
   /** Resolves when all records so far are on disk. */
@@ -144,16 +146,15 @@ export class GroupCommitLog implements CoordinatorLog {
     this.allWritten = new Promise((written) => {
       if (this.isFenced) return;
       this.waiting.push({ gid, kind, body, written });
-      if (this.writing) return;
       if (forced) this.writeSoon();
-      else this.cancelLazy ??= this.clock.after(lazyMs, () => void this.writeAll());
+      else this.cancelLazy ??= this.clock.after(lazyMs, () => this.writeSoon());
     });
     return this.allWritten;
   }
 
   /** Resolves when all records are on disk, or can never be. */
   async flushed(): Promise<void> {
-    if (this.waiting.length > 0 && !this.writing) void this.writeAll();
+    if (this.waiting.length > 0) this.writeSoon();
     await Promise.race([this.allWritten, this.untilFenced]);
   }
 
@@ -181,7 +182,7 @@ export class GroupCommitLog implements CoordinatorLog {
   }
 
   async read(gid: string): Promise<LoggedTransaction | undefined> {
-    await Promise.race([this.allWritten, this.untilFenced]);
+    await this.flushed();
     return toTransaction(await this.parts.sql.run(readOne, [gid]));
   }
 
@@ -190,7 +191,7 @@ export class GroupCommitLog implements CoordinatorLog {
    * counts too. Otherwise an ended transaction could start again, and be aborted.
    */
   async outcomeOf(gid: string): Promise<LoggedOutcome | undefined> {
-    await Promise.race([this.allWritten, this.untilFenced]);
+    await this.flushed();
     const rows = await this.parts.sql.run(readOne, [gid]);
     if (!rows.some(({ kind }) => kind === 'end')) return undefined;
     const aborted = rows.find(({ kind }) => kind === 'abort');
@@ -201,17 +202,19 @@ export class GroupCommitLog implements CoordinatorLog {
 
   /** Records of the same turn of the event loop belong together. */
   private writeSoon(): void {
+    this.isDue = true;
+    if (this.writing) return;
     this.writing = true;
     this.clock.soon(() => void this.writeAll());
   }
 
   private async writeAll(): Promise<void> {
-    this.cancelLazy?.();
-    this.cancelLazy = undefined;
-    this.writing = true;
-    while (this.waiting.length > 0) {
+    while (this.isDue) {
+      this.cancelLazy?.();
+      this.cancelLazy = undefined;
       const group = this.waiting.slice(0, maxBatchSize);
       this.waiting = this.waiting.slice(maxBatchSize);
+      this.isDue = this.waiting.length > 0;
       if (!(await this.writeGroup(group))) return this.end();
       for (const { written } of group) written();
     }

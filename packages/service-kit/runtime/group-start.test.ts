@@ -1,5 +1,4 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
-import { beforeEach, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { systemClock } from './clock.js';
 import { GroupStart } from './group-start.js';
 
@@ -8,50 +7,83 @@ describe('work that starts in groups', () => {
   let ends: Map<string, () => void>;
   let group: GroupStart;
 
-  const begin = (...names: string[]): void => {
+  const pass = (ms: number): Promise<void> => jest.advanceTimersByTimeAsync(ms);
+  const begin = (names: string): Promise<void> => {
     for (const name of names)
       void group.run(() => {
         started += name;
         return new Promise<void>((end) => ends.set(name, end));
       });
+    return pass(0);
   };
-  const end = async (...names: string[]): Promise<void> => {
+  const end = (names: string): Promise<void> => {
     for (const name of names) ends.get(name)?.();
-    await nextTurn();
-    await nextTurn();
+    return pass(0);
   };
 
   beforeEach(() => {
+    jest.useFakeTimers();
     started = '';
     ends = new Map();
-    group = new GroupStart(60_000, systemClock);
+    group = new GroupStart(systemClock);
+  });
+  afterEach(() => void jest.useRealTimers());
+
+  it('never delays a single caller', async () => {
+    await begin('a');
+    await end('a');
+    await begin('b');
+    expect(started).toBe('ab');
   });
 
   it('waits for as much work as is in flight', async () => {
-    begin('a');
-    await nextTurn();
-    begin('b', 'c', 'd');
-    await nextTurn();
+    await begin('abcd');
+    await begin('ef');
+    await pass(50);
     expect(started).toBe('abcd');
-    begin('e', 'f');
-    await nextTurn();
-    expect(started).toBe('abcd');
-    await end('a', 'c');
+    await end('ac');
+    await pass(10);
     expect(started).toBe('abcdef');
   });
 
-  it('does not wait for long', async () => {
-    group = new GroupStart(1, systemClock);
-    begin('a', 'b');
-    await nextTurn();
-    begin('c');
-    while (started !== 'abc') await nextTurn();
+  it('keeps a group together whose callers return one by one', async () => {
+    await begin('abc');
+    await end('abc');
+    await begin('d');
+    await begin('e');
+    expect(started).toBe('abc');
+    await begin('f');
+    expect(started).toBe('abcdef');
+  });
+
+  it('forgets callers that do not return', async () => {
+    await begin('abc');
+    await end('abc');
+    for (const name of 'defg') {
+      await begin(name);
+      await pass(3);
+      await end(name);
+    }
+    await begin('h');
+    expect(started).toBe('abcdefgh');
+  });
+
+  it('waits for work that hangs only shortly after a start', async () => {
+    await begin('ab');
+    await begin('c');
+    await pass(150);
+    expect(started).toBe('abc');
+    await pass(150);
+    await begin('d');
+    expect(started).toBe('abcd');
   });
 
   it('counts failed work as ended', async () => {
-    await expect(group.run(() => Promise.reject(new Error('failed')))).rejects.toThrow('failed');
-    begin('a');
-    await nextTurn();
-    expect(started).toBe('a');
+    const failed = group.run(() => Promise.reject(new Error('failed')));
+    await Promise.all([expect(failed).rejects.toThrow('failed'), pass(0)]);
+    await begin('a');
+    await end('a');
+    await begin('b');
+    expect(started).toBe('ab');
   });
 });

@@ -1,25 +1,31 @@
 import type { Clock } from './clock.js';
 
+/** Time after a start from which work no longer waits for that in flight, which may hang. */
+const patienceMs = 150;
+/** Wait for each caller that is expected, and for all of them. */
+const lingerMs = { each: 1.5, max: 10 };
+/** Number of starts whose callers are expected again. */
+const rememberedStarts = 4;
+
 /**
- * Starts work in groups, so that its next steps arrive together and fit into the same sets. Work waits until as much of it
- * waits as is in flight. So one caller never waits, and many callers form about two groups.
+ * Starts work in groups, so that its next steps arrive together and fit into the same sets. Work waits until as much of
+ * it waits as is in flight. If recent starts had more callers, it lingers a moment for them. One caller never waits.
  */
 export class GroupStart {
   private inFlight = 0;
   private waiting: (() => void)[] = [];
+  private startedAtMs = -Infinity;
+  /** Work in flight after each of the latest starts. */
+  private recent: readonly number[] = [];
   private isCheckPlanned = false;
-  private cancelLimit: (() => void) | undefined;
+  private cancelPatience: (() => void) | undefined;
+  private cancelLinger: (() => void) | undefined;
 
-  /** @param maxWaitMs limits the wait for work in flight that takes long */
-  constructor(
-    private readonly maxWaitMs: number,
-    private readonly clock: Clock,
-  ) {}
+  constructor(private readonly clock: Clock) {}
 
   async run<Result>(work: () => Result | Promise<Result>): Promise<Result> {
     await new Promise<void>((start) => {
       this.waiting.push(start);
-      this.cancelLimit ??= this.clock.after(this.maxWaitMs, () => this.start());
       this.planCheck();
     });
     try {
@@ -31,20 +37,33 @@ export class GroupStart {
   }
 
   private planCheck(): void {
-    if (this.isCheckPlanned) return;
+    if (this.isCheckPlanned || this.waiting.length === 0) return;
     this.isCheckPlanned = true;
     this.clock.soon(() => {
       this.isCheckPlanned = false;
-      if (this.waiting.length > 0 && this.waiting.length >= this.inFlight) this.start();
+      if (this.waiting.length > 0) this.check();
     });
   }
 
-  private start(): void {
-    this.cancelLimit?.();
-    this.cancelLimit = undefined;
+  private check(): void {
+    const { clock, waiting, start } = this;
+    const leftMs = this.startedAtMs + patienceMs - clock.nowMs();
+    const missing = Math.max(...this.recent) - waiting.length;
+    if (leftMs <= 0 || missing <= 0) start();
+    else if (waiting.length < this.inFlight) this.cancelPatience ??= clock.after(leftMs, start);
+    else this.cancelLinger ??= clock.after(Math.min(lingerMs.max, missing * lingerMs.each), start);
+  }
+
+  private readonly start = (): void => {
+    this.cancelPatience?.();
+    this.cancelLinger?.();
+    this.cancelPatience = undefined;
+    this.cancelLinger = undefined;
     const group = this.waiting;
     this.waiting = [];
     this.inFlight += group.length;
+    this.startedAtMs = this.clock.nowMs();
+    this.recent = [...this.recent, this.inFlight].slice(-rememberedStarts);
     for (const start of group) start();
-  }
+  };
 }

@@ -71,9 +71,6 @@ interface RequestIntake {
 /** Maximum wait for the last records when a coordinator hands over. No caller depends on them. */
 const settleMs = 1_000;
 
-/** Maximum wait of a transaction for others that start with it. */
-const maxStartDelayMs = 50;
-
 /** Interval at which the start of the log for a takeover moves past ended transactions. */
 const passEndedEveryMs = 10_000;
 
@@ -92,7 +89,7 @@ export class ActiveCoordinator {
     private readonly logger: Log,
     private readonly clock: Clock = systemClock,
   ) {
-    this.starts = new GroupStart(maxStartDelayMs, clock);
+    this.starts = new GroupStart(clock);
   }
 
   /** Undefined while another coordinator is active. */

@@ -4,6 +4,8 @@ import {
 } from '#generated/tristate/coordinator/v1/coordinator.js';
 import { Protocol } from '#generated/tristate/transaction/v1/transaction.js';
 import type { Database } from '#database/postgres/database.js';
+import { systemClock } from '#service-kit/runtime/clock.js';
+import { GroupStart } from '#service-kit/runtime/group-start.js';
 import type { CoordinatorChannels } from './coordinator-channels.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import { branchesOf } from '../domain/branches.js';
@@ -29,6 +31,7 @@ const lateRetryMs = 1_000;
  */
 export class CoordinatedExecution implements OrderExecution {
   private readonly inserts: OrderInserts;
+  private readonly starts = new GroupStart(systemClock);
 
   constructor(
     private readonly database: Database,
@@ -41,7 +44,11 @@ export class CoordinatedExecution implements OrderExecution {
     return asked;
   }
 
-  async place(order: PricedOrder, deadlineAtMs: number): Promise<ExecutionResult> {
+  place(order: PricedOrder, deadlineAtMs: number): Promise<ExecutionResult> {
+    return this.starts.run(() => this.placeNow(order, deadlineAtMs));
+  }
+
+  private async placeNow(order: PricedOrder, deadlineAtMs: number): Promise<ExecutionResult> {
     const { epoch } = this.database.members;
     const inserted = await this.inserts.add(order, deadlineAtMs);
     if (inserted === 'late') return { outcome: 'overloaded', retryAfterMs: lateRetryMs };

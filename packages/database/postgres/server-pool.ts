@@ -11,6 +11,15 @@ const statementTimeoutMs = 10_000;
 const idleInTransactionTimeoutMs = 5_000;
 const connectTimeoutMs = 3_000;
 
+export const plannerOptions = [
+  // Otherwise PostgreSQL plans a statement for a set again at each use, which takes a third of its time.
+  '-c plan_cache_mode=force_generic_plan',
+  // A plan outlives the size of its tables. One made for a few orders would read all of them under load.
+  '-c enable_seqscan=off',
+  // Before version 18, a scan that cannot be avoided would then seem expensive enough to be compiled.
+  '-c jit=off',
+].join(' ');
+
 export interface ServerPoolParts {
   /** Name of the server. */
   readonly server: string;
@@ -58,8 +67,7 @@ export class ServerPool {
       keepAlive: true,
       pipeline: true,
       options: [
-        // Otherwise PostgreSQL plans a statement for a set again at each use, which takes a third of its time.
-        '-c plan_cache_mode=force_generic_plan',
+        plannerOptions,
         `-c lock_timeout=${lockTimeoutMs}`,
         `-c statement_timeout=${statementTimeoutMs}`,
         `-c idle_in_transaction_session_timeout=${idleInTransactionTimeoutMs}`,

@@ -21,6 +21,11 @@ const lockProduct: Statement<never> = {
   name: 'test-lock-product',
   text: 'SELECT FROM inventory.products WHERE sku = $1 FOR UPDATE',
 };
+const listAliases: Statement<unknown> = { name: 'test-aliases', text: 'SELECT 1 FROM inventory.set_aliases' };
+const countFenceScans: Statement<unknown> = {
+  name: 'test-fence-scans',
+  text: "SELECT pg_stat_get_xact_numscans('inventory.fence'::regclass)",
+};
 /** Ends the connections that wait for a lock. */
 const cutWaiting: Statement<{ cut: boolean }> = {
   name: 'test-cut-waiting',
@@ -155,6 +160,17 @@ describe('a set of branches', () => {
     expect(await balanceOf(database, account)).toBe(800);
   });
 
+  it('reads no whole fence, even if it was small when the statement was planned', async () => {
+    const sku = await newProduct(database, 5);
+    await database.command('analyze', 'ANALYZE inventory.fence');
+    await database.transaction(async (sql) => {
+      const before = await sql.run(countFenceScans, []);
+      const action = order(sku, 1);
+      await participant.handler(action).apply(sql, [{ gid: randomUUID(), branch: 0, action }]);
+      expect(await sql.run(countFenceScans, [])).toEqual(before);
+    });
+  });
+
   describe('of two-phase commit', () => {
     const gidsOf = (count: number): string[] => Array.from({ length: count }, () => randomUUID());
     /** Prepares orders for one piece of a product each, as one set. */
@@ -210,6 +226,22 @@ describe('a set of branches', () => {
       const answers = gids.map((gid, i) => decide(i === 0 ? 'abort' : 'commit', gid, instances[i % 2]));
       expect(await Promise.all(answers)).toEqual(['done', 'done', 'done', 'done']);
       expect(await stockOf(database, sku)).toEqual({ available: 7, sold: 3 });
+    });
+
+    it('is found by its alias at any age, while unused aliases expire', async () => {
+      const [sku, other] = [await newProduct(database, 64), await newProduct(database, 9)];
+      await Promise.all((await prepareAll(other, 9)).map((gid) => decide('abort', gid)));
+      await database.command('age', "UPDATE inventory.set_aliases SET at = '-infinity'");
+      await database.command('age', "ALTER TABLE inventory.set_aliases ALTER at SET DEFAULT '-infinity'");
+      const gids = await prepareAll(sku, 64);
+      await Promise.all((await prepareAll(other, 9)).map((gid) => decide('commit', gid)));
+      expect(await database.run(listAliases, [])).toHaveLength(1);
+
+      const restarted = newParticipantForTest(database);
+      const answers = gids.map((gid, i) => decide(i === 0 ? 'abort' : 'commit', gid, restarted));
+      expect(await Promise.all(answers)).toEqual(gids.map(() => 'done'));
+      expect(await stockOf(database, sku)).toEqual({ available: 1, sold: 63 });
+      expect(await database.run(listAliases, [])).toEqual([]);
     });
 
     it('undoes an aborted branch after a crash between the commit and the compensation', async () => {

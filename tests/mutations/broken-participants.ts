@@ -10,7 +10,8 @@ import { TwoPhaseSets } from '#service-kit/participant/two-phase-sets.js';
 import { SetQueue } from '#service-kit/runtime/set-queue.js';
 import { orderBranch } from '../simulation/shop/orders-to-place.js';
 import { ParticipantConnection } from '../simulation/shop/participant-connection.js';
-import { ParticipantDatabase, type FenceRow } from '../simulation/shop/participant-database.js';
+import { ParticipantDatabase } from '../simulation/shop/participant-database.js';
+import type { FenceRow } from '../simulation/shop/participant-rows.js';
 import { replace, type Plant } from './plant.js';
 
 /** Known bugs in the shipping participant, and in the statements of its database. */
@@ -177,7 +178,7 @@ export const commitsSetEarly = replace<TwoPhaseSets['decide']>(
     return async function (this: TwoPhaseSets, branch, decision) {
       const name = await this['find'](branch);
       if (name === undefined || decision.abort !== undefined) return original.call(this, branch, decision);
-      return (await this['parts'].prepared.commit(name)) ? 1 : undefined;
+      return (await this['parts'].prepared.commit(this['aliases'].onServer(name))) ? 1 : undefined;
     };
   },
 );

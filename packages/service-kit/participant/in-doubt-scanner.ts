@@ -11,6 +11,7 @@ import type { Trace } from '../trace/trace.js';
 import type { BranchDatabase } from './branch-database.js';
 import type { BranchHandler, BranchKey } from './branch-handler.js';
 import type { DecidedAlone, ThreePhaseBranches } from './three-phase-branches.js';
+import { preparedByName } from './set-aliases.js';
 import { branchesOfSet } from './set-name.js';
 import type { Terms } from './terms.js';
 
@@ -91,7 +92,7 @@ export class InDoubtScanner {
     try {
       await this.scan();
     } catch (error) {
-      this.parts.logger.warn({ err: error }, 'nobody could look for branches in doubt');
+      this.parts.logger.warn({ err: error }, 'the search for branches in doubt failed');
     }
     if (!this.stopped) this.start();
   }
@@ -176,8 +177,8 @@ function findWaiting({ schema, reservations }: BranchHandler): Statement<Waiting
       )
       SELECT kind, gid, branch, NULL::bigint AS term FROM waiting
       UNION ALL (
-        SELECT 'set', gid, NULL, NULL FROM pg_prepared_xacts
-        WHERE database = current_database() AND gid LIKE 'set:%' AND ${olderThan('prepared', inDoubtAfterMs)}
+        SELECT 'set', name, NULL, NULL FROM ${preparedByName(schema)}
+        WHERE name LIKE 'set:%' AND ${olderThan('prepared', inDoubtAfterMs)}
         LIMIT ${maxBranches}
       )
       UNION ALL SELECT 'term', NULL, NULL, term FROM ${schema}.participant_term${tried}`,

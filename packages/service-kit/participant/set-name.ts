@@ -1,10 +1,7 @@
 import type { BranchKey } from './branch-handler.js';
 
-/**
- * Maximum number of branches in a prepared transaction. Its name lists them, and PostgreSQL allows 199 bytes. So the
- * server itself knows after every crash to which orders a prepared transaction belongs.
- */
-export const maxPreparedBranches = 8;
+/** Maximum number of branches in a prepared transaction, which holds its locks until the slowest decision. */
+export const maxPreparedBranches = 64;
 
 const prefix = 'set:';
 const digits = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
@@ -13,7 +10,7 @@ const branchLength = 23;
 /** Three hexadecimal digits are two digits of base 64. */
 const hexInPair = 3;
 
-/** Name of the prepared transaction of 2PC that contains these branches. */
+/** Name of a prepared transaction of 2PC. It lists the branches, so that they can be found after every crash. */
 export function nameOfSet(branches: readonly BranchKey[]): string {
   const [first, ...others] = branches;
   if (first !== undefined && others.length === 0) return `${first.gid}/${first.branch}`;

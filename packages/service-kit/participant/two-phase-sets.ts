@@ -6,6 +6,7 @@ import type { BranchDatabase } from './branch-database.js';
 import type { BranchHandler, BranchKey, BranchWork } from './branch-handler.js';
 import type { Answer } from './branch-message.js';
 import type { PreparedTransactions } from './prepared-transactions.js';
+import { preparedByName, SetAliases } from './set-aliases.js';
 import { branchesOfSet, nameOfSet } from './set-name.js';
 
 /** What the coordinator has decided about a branch. `abort`: cause of an abort. */
@@ -15,7 +16,9 @@ export interface Decision {
 
 /** A prepared transaction for which some of the decisions have arrived. */
 interface OpenSet {
+  /** As the server knows it. */
   readonly name: string;
+  readonly fullName: string;
   readonly branches: readonly BranchKey[];
   readonly decisions: Map<string, Decision>;
   /** They get the size of the set, or undefined if another instance has ended it. */
@@ -31,11 +34,6 @@ interface OpenSet {
 const exchangeAfterMs = 100;
 /** Maximum number of branches whose prepared transaction is in memory. */
 const maxKnown = 4_096;
-
-const listPrepared: Statement<{ gid: string }> = {
-  name: 'list-prepared',
-  text: 'SELECT gid FROM pg_prepared_xacts WHERE database = current_database()',
-};
 
 interface SetsParts {
   readonly database: BranchDatabase;
@@ -56,7 +54,8 @@ export class TwoPhaseSets {
   private readonly open = new Map<string, OpenSet>();
   /** Names of the prepared transactions, by branch. A missing one is found in the database. */
   private readonly names = new Map<string, string>();
-  private readonly listed: SharedQuery<readonly { gid: string }[]>;
+  private readonly listed: SharedQuery<ReadonlyMap<string, string>>;
+  private readonly aliases: SetAliases;
   private readonly store: Statement<never>;
   private readonly read: Statement<{ gid: string; branch: number; abort: string | null }>;
   private readonly findUndoing: Statement<unknown>;
@@ -64,7 +63,12 @@ export class TwoPhaseSets {
 
   constructor(private readonly parts: SetsParts) {
     const { database, handler } = parts;
-    this.listed = new SharedQuery(() => database.run(listPrepared, []));
+    this.aliases = new SetAliases(database, handler.schema);
+    const listPrepared: Statement<{ name: string }> = {
+      name: `${handler.schema}-list-prepared`,
+      text: `SELECT name FROM ${preparedByName(handler.schema)}`,
+    };
+    this.listed = new SharedQuery(async () => namesByBranch(await database.run(listPrepared, [])));
     const table = `${handler.schema}.set_decisions`;
     this.store = {
       name: `${handler.schema}-store-decisions`,
@@ -95,7 +99,16 @@ export class TwoPhaseSets {
       (await Promise.all(branches.map((branch) => this.isPrepared(branch)))).includes(true);
     const isPremature = async (session: Session): Promise<boolean> =>
       handler.isFinal !== true && (await session.run(this.findUndoing, [])).length > 0;
-    const answers = await prepared.prepare({ name, handler, branches, wasPrepared, isPremature });
+    const objection = (session: Session): Promise<undefined> => this.aliases.claim(session, name);
+    await this.aliases.store(name);
+    const answers = await prepared.prepare({
+      name: this.aliases.onServer(name),
+      objection,
+      handler,
+      branches,
+      wasPrepared,
+      isPremature,
+    });
     if (branches.length > 1) for (const branch of branches) this.remember(branch, name);
     return answers;
   }
@@ -154,7 +167,13 @@ export class TwoPhaseSets {
   private openSet(name: string): OpenSet {
     const branches = branchesOfSet(name) ?? [];
     const common = { decisions: new Map<string, Decision>(), waiting: [], isEnding: false };
-    const set: OpenSet = { name, branches, ...common, cancelExchange: () => undefined };
+    const set: OpenSet = {
+      name: this.aliases.onServer(name),
+      fullName: name,
+      branches,
+      ...common,
+      cancelExchange: () => undefined,
+    };
     this.open.set(name, set);
     this.planExchange(set);
     return set;
@@ -210,7 +229,7 @@ export class TwoPhaseSets {
   private close(set: OpenSet): void {
     set.isEnding = true;
     set.cancelExchange();
-    if (this.open.get(set.name) === set) this.open.delete(set.name);
+    if (this.open.get(set.fullName) === set) this.open.delete(set.fullName);
     for (const branch of set.branches) this.names.delete(idOf(branch));
   }
 
@@ -277,11 +296,7 @@ export class TwoPhaseSets {
 
   /** Name of the prepared transaction with this branch. */
   private async find(branch: BranchKey): Promise<string | undefined> {
-    const id = idOf(branch);
-    const found = (await this.listed.ask()).find(({ gid }) =>
-      (branchesOfSet(gid) ?? []).some((one) => idOf(one) === id),
-    );
-    return found?.gid;
+    return (await this.listed.ask()).get(idOf(branch));
   }
 
   private remember(branch: BranchKey, name: string): void {
@@ -290,6 +305,12 @@ export class TwoPhaseSets {
     const [oldest] = this.names.keys();
     if (oldest !== undefined) this.names.delete(oldest);
   }
+}
+
+function namesByBranch(prepared: readonly { name: string }[]): Map<string, string> {
+  return new Map(
+    prepared.flatMap(({ name }) => (branchesOfSet(name) ?? []).map((branch) => [idOf(branch), name])),
+  );
 }
 
 function idOf({ gid, branch }: BranchKey): string {

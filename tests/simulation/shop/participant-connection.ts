@@ -3,12 +3,15 @@ import type { BranchDatabase } from '#service-kit/participant/branch-database.js
 import type { ProcessLife } from '#simulator/kernel/process-life.js';
 import { DatabaseConnection, deadlock, lockTimeout } from './database-connection.js';
 import type { LockOwner } from './lock-table.js';
-import type { OpenWork, ParticipantDatabase } from './participant-database.js';
+import type { ParticipantDatabase } from './participant-database.js';
+import type { OpenWork } from './participant-rows.js';
 
 /** The connections of a participant, which also prepares transactions. */
 export class ParticipantConnection extends DatabaseConnection implements BranchDatabase {
   /** Small, so that statements also wait for a free connection. */
   readonly poolSize = 4;
+  /** Small, so that the few orders of a schedule need aliases for their sets. */
+  readonly maxPreparedNameLength = 48;
   readonly members = { epoch: 0, onEpoch: (): void => undefined };
 
   constructor(

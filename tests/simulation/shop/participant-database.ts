@@ -2,33 +2,14 @@ import type { SetRow } from '#service-kit/participant/fence.js';
 import type { Marker } from '#service-kit/participant/three-phase-markers.js';
 import type { World } from '#simulator/kernel/world.js';
 import { sqlState } from '#database/postgres/sql-state.js';
+import { AliasTable } from './alias-table.js';
 import type { BranchState, Watch } from './branch-state.js';
 import { SqlError, type Tables } from './database-connection.js';
 import { LockTable, type LockOwner } from './lock-table.js';
 import { indexOfGid, orderBranch, type Portion, type Transaction } from './orders-to-place.js';
+import type { FenceRow, OpenWork, Prepared } from './participant-rows.js';
 import { SetDecisions } from './set-decisions.js';
 import { findWaiting } from './waiting-branches.js';
-
-/** A row of the fence. */
-export interface FenceRow {
-  readonly state: Exclude<SetRow['state'], 'waiting'>;
-  readonly code: string | null;
-  readonly sinceMs: number;
-}
-
-/** PREPARE TRANSACTION: the work of one or more branches is done but not visible, and its locks are held. */
-export interface Prepared extends LockOwner {
-  readonly gids: readonly number[];
-  readonly name: string;
-  readonly isThreePhase: boolean;
-  readonly sinceMs: number;
-}
-
-/** Work in a transaction that is still open: the result of each branch, and the amounts taken from each row. */
-export interface OpenWork {
-  readonly results: Map<number, SetRow>;
-  readonly taken: Map<number, number>;
-}
 
 const nothing: readonly Portion[] = [];
 const nothingTaken: ReadonlyMap<number, number> = new Map();
@@ -47,6 +28,7 @@ export class ParticipantDatabase implements Tables {
   /** By branch. Those of a set share one. */
   readonly prepared = new Map<number, Prepared>();
   readonly byName = new Map<string, Prepared>();
+  readonly aliases = new AliasTable();
   private readonly decisions: SetDecisions;
   /** Branches that were aborted, and committed with the others of their set. */
   readonly undoing = new Set<number>();
@@ -294,10 +276,11 @@ export class ParticipantDatabase implements Tables {
 
   private executePrepared(statement: string, values: readonly unknown[]): object[] {
     if (statement.endsWith('-decisions')) return this.decisions.execute(statement, gidsOf(values), values);
+    if (statement.endsWith('-alias')) return this.aliases.execute(statement, values);
     const gid = typeof values[0] === 'string' ? indexOfGid(values[0]) : -1;
     switch (statement) {
-      case 'list-prepared':
-        return [...this.byName.keys()].map((name) => ({ gid: name }));
+      case 'shop-list-prepared':
+        return [...this.byName.keys()].map((name) => ({ name: this.aliases.nameOf(name) }));
       case 'shop-find-undoing':
         return this.undoing.size > 0 ? [{}] : [];
       case 'find-prepared':

@@ -19,7 +19,7 @@ export function findWaiting(database: ParticipantDatabase, nowMs: number): objec
         ? isLate(sinceMs, waitingTimeoutMs)
         : marker.state !== 'pre-committed' || isLate(marker.sinceMs, preCommittedTimeoutMs);
     if (!isWaiting) continue;
-    if (gids.length > 1) rows.push({ kind: 'set', gid: name, branch: null });
+    if (gids.length > 1) rows.push({ kind: 'set', gid: database.aliases.nameOf(name), branch: null });
     else rows.push({ kind: isThreePhase ? 'three-phase' : 'prepared', gid: gidOf(gid), branch });
   }
   for (const gid of tried) {

@@ -1,0 +1,23 @@
+import type { SetRow } from '#service-kit/participant/fence.js';
+import type { LockOwner } from './lock-table.js';
+
+/** A row of the fence. */
+export interface FenceRow {
+  readonly state: Exclude<SetRow['state'], 'waiting'>;
+  readonly code: string | null;
+  readonly sinceMs: number;
+}
+
+/** PREPARE TRANSACTION: the work of one or more branches is done but not visible, and its locks are held. */
+export interface Prepared extends LockOwner {
+  readonly gids: readonly number[];
+  readonly name: string;
+  readonly isThreePhase: boolean;
+  readonly sinceMs: number;
+}
+
+/** Work in a transaction that is still open: the result of each branch, and the amounts taken from each row. */
+export interface OpenWork {
+  readonly results: Map<number, SetRow>;
+  readonly taken: Map<number, number>;
+}

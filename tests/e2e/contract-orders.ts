@@ -154,7 +154,13 @@ export function describeOrders(shop: () => Shop, protocols: readonly (string | u
     async (protocol) => {
       const customer = await Customer.open(shop().url);
       const order = { items: [{ sku: one.sku, quantity: 1 }], protocol };
-      const answers = await Promise.all(Array.from({ length: 12 }, () => placeOrder(customer, order)));
+      // Orders of 3PC take the row one after the other, and each has only 2 s for its votes.
+      const atOnce = protocol === '3pc' ? 3 : 12;
+      const answers: Awaited<ReturnType<typeof placeOrder>>[] = [];
+      while (answers.length < 12)
+        answers.push(
+          ...(await Promise.all(Array.from({ length: atOnce }, () => placeOrder(customer, order)))),
+        );
       // Stock and money are sufficient. A slow machine may respond 202 to some orders.
       expect(answers.filter(({ status }) => status !== 201 && status !== 202)).toEqual([]);
       const reported = new Set(answers.map(({ body }) => orderSchema.parse(body).protocol));

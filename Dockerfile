@@ -23,6 +23,8 @@ LABEL org.opencontainers.image.title="tristate" \
       org.opencontainers.image.version="0.1.0" \
       org.opencontainers.image.base.name="node:24-bookworm-slim"
 ENV NODE_ENV=production
+# glibc returns the memory that V8's compiler threads have freed.
+ENV GLIBC_TUNABLES=glibc.malloc.arena_max=1:glibc.malloc.trim_threshold=262144
 WORKDIR /app
 COPY --from=packages /app/node_modules node_modules
 COPY --from=build /app/dist/image ./

@@ -119,7 +119,7 @@ x-postgres: &postgres
     - -c
     - max_prepared_transactions=256
     - -c
-    - shared_buffers=64MB
+    - shared_buffers=32MB
     - -c
     - jit=off
     - -c

@@ -114,7 +114,7 @@ postgres:
   # PostgreSQL's max_prepared_transactions: three for each order in flight with 2pc or 3pc. 0 disables both
   # protocols.
   maxPreparedTransactions: 256
-  sharedBuffersMb: 64
+  sharedBuffersMb: 32
   # Address of your own server, if postgres.enabled is false.
   external:
     host: ''

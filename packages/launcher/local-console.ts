@@ -10,6 +10,7 @@ import type { OwnRun } from './own-run.js';
 import { findFreePorts, probePort } from './ports.js';
 import { ProcessSupervisor, type ProcessPlan } from './process-supervisor.js';
 import { answersOk } from './readiness.js';
+import { leanAllocator } from './memory.js';
 import { repositoryRoot } from './repository.js';
 import { stateMarker } from './services.js';
 import type { StateFolder } from './state-folder.js';
@@ -103,11 +104,12 @@ export class LocalConsole {
       kind: 'console',
       port,
       command: process.execPath,
-      args: [join(repositoryRoot, 'dist/bundle/services/console/main.js')],
+      args: ['--max-semi-space-size=1', join(repositoryRoot, 'dist/bundle/services/console/main.js')],
       environment: {
         PATH: process.env['PATH'] ?? '',
         HOME: process.env['HOME'] ?? '/',
         NODE_ENV: 'production',
+        ...leanAllocator,
         [stateMarker]: state.id,
         TRISTATE_CONSOLE_ADDRESS: `${listen}:${port}`,
         TRISTATE_CONSOLE_SHOP_URL: `http://localhost:${shopPort}`,

@@ -4,6 +4,14 @@ import { readFileSync } from 'node:fs';
 import { processTree, type ProcessEntry } from './process-table.js';
 
 /**
+ * Environment of a Node process. By default glibc keeps what V8's compiler threads have freed, in one arena for each
+ * thread: about 8 MiB in each process. Other systems ignore the variable.
+ */
+export const leanAllocator = {
+  GLIBC_TUNABLES: 'glibc.malloc.arena_max=1:glibc.malloc.trim_threshold=262144',
+};
+
+/**
  * Memory of a process with all its descendants, in bytes. It is the proportional set size if the system
  * provides it (a page of n processes counts 1/n in each), otherwise the resident set size.
  */

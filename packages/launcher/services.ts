@@ -2,6 +2,7 @@ import { join } from 'node:path';
 
 import type { RemoteTransport } from '#contract/choices.js';
 
+import { leanAllocator } from './memory.js';
 import { repositoryRoot } from './repository.js';
 import type { PlannedMember, PlannedService } from './plan.js';
 import { contextsEnvironment, databaseEnvironment } from './postgres/roles.js';
@@ -73,6 +74,7 @@ function serviceEnvironment(service: PlannedService, context: ServicesContext): 
     PATH: process.env['PATH'] ?? '',
     HOME: process.env['HOME'] ?? '/',
     NODE_ENV: 'production',
+    ...leanAllocator,
     ...(context.nodeOptions !== undefined && { NODE_OPTIONS: context.nodeOptions }),
     [stateMarker]: state.id,
     TRISTATE_SERVICE: service.service,

@@ -5,6 +5,7 @@ import type { DataFolders } from './data-folder.js';
 import type { PlannedStoreMember } from './plan.js';
 import type { ProcessPlan } from './process-supervisor.js';
 import { answersOk } from './readiness.js';
+import { leanAllocator } from './memory.js';
 import { repositoryRoot } from './repository.js';
 import { stateMarker } from './services.js';
 import type { StateFolder } from './state-folder.js';
@@ -57,7 +58,12 @@ export function planStoreMember(
       `--election-ms=${Math.round(firstElectionMs * values.postgres.patience)}`,
       `--log-level=${values.log.level}`,
     ],
-    environment: { PATH: process.env['PATH'] ?? '', NODE_ENV: 'production', [stateMarker]: state.id },
+    environment: {
+      PATH: process.env['PATH'] ?? '',
+      NODE_ENV: 'production',
+      ...leanAllocator,
+      [stateMarker]: state.id,
+    },
     workingFolder: data,
     stopSignal: 'SIGTERM',
     startAttempts: 1,

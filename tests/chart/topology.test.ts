@@ -57,8 +57,8 @@ function readStage(stage: number, overlay: string | undefined): Stage {
 const theDefault = readStage(defaultStage, undefined);
 const { objects, values, plan } = theDefault;
 
-/** Of no pod or container, or of no local process. */
-const localOnly = ['PATH', 'HOME', 'TRISTATE_STATE_ID', 'TRISTATE_PASSWORD_COST'];
+/** Of no pod or container, or of no local process. The image itself sets the path and the options of glibc. */
+const localOnly = ['PATH', 'HOME', 'GLIBC_TUNABLES', 'TRISTATE_STATE_ID', 'TRISTATE_PASSWORD_COST'];
 const podOnly = [
   // A store on one machine listens on loopback, and needs no login.
   'TRISTATE_STORE_PASSWORD_FILE',

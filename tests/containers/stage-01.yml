@@ -14,7 +14,7 @@ services:
     image: postgres:18
     user: '999:999'
     entrypoint: [bash, /opt/tristate/server.sh]
-    command: [-c, listen_addresses=*, -c, unix_socket_directories=/tmp, -c, shared_buffers=64MB]
+    command: [-c, listen_addresses=*, -c, unix_socket_directories=/tmp, -c, shared_buffers=32MB]
     environment:
       MEMBER: postgres-1
       MEMBERS: ''

@@ -26,6 +26,14 @@ const countFenceScans: Statement<unknown> = {
   name: 'test-fence-scans',
   text: "SELECT pg_stat_get_xact_numscans('inventory.fence'::regclass)",
 };
+const lockFenceNow: Statement<never> = {
+  name: 'test-lock-fence',
+  text: 'SELECT FROM inventory.fence WHERE gid = $1 FOR UPDATE NOWAIT',
+};
+const findWaiting: Statement<unknown> = {
+  name: 'test-find-waiting',
+  text: "SELECT 1 FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'",
+};
 /** Ends the connections that wait for a lock. */
 const cutWaiting: Statement<{ cut: boolean }> = {
   name: 'test-cut-waiting',
@@ -158,6 +166,23 @@ describe('a set of branches', () => {
     }
     expect(await stockOf(database, sku)).toEqual({ available: 8, sold: 2 });
     expect(await balanceOf(database, account)).toBe(800);
+  });
+
+  it.each([
+    ['apply', 'cancel'],
+    ['try', 'cancel'],
+    ['try', 'confirm'],
+  ] as const)('locks no fence while it waits for a product (%s, %s)', async (work, decision) => {
+    const [sku, gid] = [await newProduct(database, 5), randomUUID()];
+    await askAll(work, [order(sku, 1)], [gid]);
+    const { answers } = await database.transaction(async (sql) => {
+      await sql.run(lockProduct, [sku]);
+      const decided = askAll(decision, [order(sku, 1)], [gid]);
+      while ((await database.run(findWaiting, [])).length === 0);
+      await sql.run(lockFenceNow, [gid]);
+      return { answers: decided };
+    });
+    expect(await answers).toEqual(['done']);
   });
 
   it('reads no whole fence, even if it was small when the statement was planned', async () => {

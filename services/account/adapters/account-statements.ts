@@ -12,8 +12,8 @@ const ofBranch = (table: string, alias: string): string =>
   `${table}.gid = ${alias}.gid AND ${table}.branch = ${alias}.branch`;
 
 /**
- * A branch in the fence locks no account, and the statement returns no row for it. Otherwise a repeated message and a
- * concurrent cancel could deadlock.
+ * A branch in the fence locks no account, and the statement returns no row for it. So a repeated message waits
+ * for no other order.
  */
 const isNew = `(SELECT fence.state FROM account.fence WHERE ${ofBranch('fence', 'asked')}) IS NULL`;
 
@@ -111,19 +111,25 @@ const asked = `
       SELECT gid, branch, place FROM unnest($1::uuid[], $2::smallint[]) WITH ORDINALITY AS asked (gid, branch, place)
     )`;
 
-/** Locks the accounts of a CTE, in order. The count forces PostgreSQL to lock the rows first. */
-const lockedOf = (cte: string): string => `
+/** Locks the accounts that a query selects, in order. */
+const lockedOf = (query: string): string => `
     locked AS MATERIALIZED (
-      SELECT FROM account.accounts WHERE id = ANY (ARRAY(SELECT account_id FROM ${cte})) ORDER BY id FOR UPDATE
+      SELECT FROM account.accounts WHERE id = ANY (ARRAY(${query})) ORDER BY id FOR UPDATE
     )`;
+/** Every statement locks accounts before fences. Otherwise a decision could deadlock with a repeated message. */
+const afterLocks = '(SELECT count(*) FROM locked) >= 0';
+const ofTried = 'SELECT account_id FROM account.holds WHERE gid = ANY ($1::uuid[])';
+const ofApplied = `
+      SELECT account_id FROM account.entries AS done WHERE gid = ANY ($1::uuid[])
+        AND (SELECT state FROM account.fence WHERE ${ofBranch('fence', 'done')}) = 'applied'`;
 
-/** Locks the fences first, so that only one of a concurrent confirm and cancel has an effect. */
+/** The fence lets only one of a concurrent confirm and cancel have an effect. */
 export const confirm: Statement<SetRow> = {
   name: 'account-confirm',
   text: `
-    WITH ${asked}, fence AS (
+    WITH ${asked}, ${lockedOf(ofTried)}, fence AS (
       UPDATE account.fence AS f SET state = 'confirmed' FROM asked
-      WHERE f.gid = ANY ($1::uuid[]) AND ${ofBranch('f', 'asked')} AND f.state = 'tried' AND ${isHeld}
+      WHERE f.gid = ANY ($1::uuid[]) AND ${ofBranch('f', 'asked')} AND f.state = 'tried' AND ${isHeld} AND ${afterLocks}
       RETURNING f.gid, f.branch, f.state, f.code
     ), hold AS (
       DELETE FROM account.holds AS h USING fence
@@ -131,10 +137,10 @@ export const confirm: Statement<SetRow> = {
       RETURNING h.gid, h.branch, h.account_id, h.amount_minor
     ), total AS (
       SELECT account_id, sum(amount_minor)::bigint AS amount_minor FROM hold GROUP BY account_id
-    ), ${lockedOf('hold')}, debited AS (
+    ), debited AS (
       UPDATE account.accounts
       SET balance_minor = balance_minor - total.amount_minor, held_minor = held_minor - total.amount_minor
-      FROM total WHERE id = total.account_id AND (SELECT count(*) FROM locked) >= 0
+      FROM total WHERE id = total.account_id
     ), entry AS (
       INSERT INTO account.entries (gid, branch, kind, account_id, amount_minor)
       SELECT gid, branch, 'debit', account_id, amount_minor FROM hold
@@ -145,9 +151,9 @@ export const confirm: Statement<SetRow> = {
 export const cancel: Statement<SetRow> = {
   name: 'account-cancel',
   text: `
-    WITH ${asked}, fence AS (
+    WITH ${asked}, ${lockedOf(`${ofTried} UNION ALL ${ofApplied}`)}, fence AS (
       INSERT INTO account.fence AS f (gid, branch, state)
-      SELECT gid, branch, 'cancelled' FROM asked ORDER BY gid, branch
+      SELECT gid, branch, 'cancelled' FROM asked WHERE ${afterLocks} ORDER BY gid, branch
       ON CONFLICT (gid, branch) DO UPDATE SET state = 'cancelled'
       WHERE (f.state = 'applied' AND ${isDebited}) OR (f.state = 'tried' AND ${isHeld})
       RETURNING f.gid, f.branch, f.state, f.code
@@ -167,9 +173,9 @@ export const cancel: Statement<SetRow> = {
     ), total AS (
       SELECT account_id, sum(held_minor)::bigint AS held_minor, sum(debited_minor)::bigint AS debited_minor
       FROM undone GROUP BY account_id
-    ), ${lockedOf('undone')}, returned AS (
+    ), returned AS (
       UPDATE account.accounts
       SET balance_minor = balance_minor + total.debited_minor, held_minor = accounts.held_minor - total.held_minor
-      FROM total WHERE id = total.account_id AND (SELECT count(*) FROM locked) >= 0
+      FROM total WHERE id = total.account_id
     ) ${results}`,
 };

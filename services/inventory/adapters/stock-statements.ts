@@ -15,8 +15,8 @@ const ofBranch = (table: string, alias: string): string =>
   `${table}.gid = ${alias}.gid AND ${table}.branch = ${alias}.branch`;
 
 /**
- * A branch in the fence locks no product, and the statement returns no row for it. Otherwise a repeated message and a
- * concurrent cancel could deadlock.
+ * A branch in the fence locks no product, and the statement returns no row for it. So a repeated message waits
+ * for no other order.
  */
 const isNew = `(SELECT fence.state FROM inventory.fence WHERE ${ofBranch('fence', 'asked')}) IS NULL`;
 
@@ -123,21 +123,25 @@ const asked = `
       SELECT gid, branch, place FROM unnest($1::uuid[], $2::smallint[]) WITH ORDINALITY AS asked (gid, branch, place)
     )`;
 
-/** Locks the products of a CTE with skus, in order. The count forces PostgreSQL to lock the rows first. */
-const lockedOf = (cte: string): string => `
+/** Locks the products that a query selects, in order. */
+const lockedOf = (query: string): string => `
     locked AS MATERIALIZED (
-      SELECT FROM inventory.products WHERE sku = ANY (ARRAY(SELECT sku FROM ${cte})) ORDER BY sku FOR UPDATE
+      SELECT FROM inventory.products WHERE sku = ANY (ARRAY(${query})) ORDER BY sku FOR UPDATE
     )`;
+/** Every statement locks products before fences. Otherwise a decision could deadlock with a repeated message. */
+const afterLocks = '(SELECT count(*) FROM locked) >= 0';
+const ofTried = 'SELECT sku FROM inventory.reservations WHERE gid = ANY ($1::uuid[])';
+const ofApplied = `
+      SELECT sku FROM inventory.movements AS done WHERE gid = ANY ($1::uuid[])
+        AND (SELECT state FROM inventory.fence WHERE ${ofBranch('fence', 'done')}) = 'applied'`;
 
-/**
- * Locks the fences first, so that only one of a concurrent confirm and cancel has an effect.
- */
+/** The fence lets only one of a concurrent confirm and cancel have an effect. */
 export const confirm: Statement<SetRow> = {
   name: 'inventory-confirm',
   text: `
-    WITH ${asked}, fence AS (
+    WITH ${asked}, ${lockedOf(ofTried)}, fence AS (
       UPDATE inventory.fence AS f SET state = 'confirmed' FROM asked
-      WHERE f.gid = ANY ($1::uuid[]) AND ${ofBranch('f', 'asked')} AND f.state = 'tried' AND ${isReserved}
+      WHERE f.gid = ANY ($1::uuid[]) AND ${ofBranch('f', 'asked')} AND f.state = 'tried' AND ${isReserved} AND ${afterLocks}
       RETURNING f.gid, f.branch, f.state, f.code
     ), reservation AS (
       DELETE FROM inventory.reservations AS r USING fence
@@ -145,10 +149,10 @@ export const confirm: Statement<SetRow> = {
       RETURNING r.gid, r.branch, r.sku, r.quantity
     ), total AS (
       SELECT sku, sum(quantity)::int AS quantity FROM reservation GROUP BY sku
-    ), ${lockedOf('reservation')}, sold AS (
+    ), sold AS (
       UPDATE inventory.products AS product
       SET reserved = product.reserved - total.quantity, sold = product.sold + total.quantity
-      FROM total WHERE product.sku = total.sku AND (SELECT count(*) FROM locked) >= 0
+      FROM total WHERE product.sku = total.sku
     ), movement AS (
       INSERT INTO inventory.movements (gid, branch, kind, sku, quantity)
       SELECT gid, branch, 'taken', sku, quantity FROM reservation
@@ -159,9 +163,9 @@ export const confirm: Statement<SetRow> = {
 export const cancel: Statement<SetRow> = {
   name: 'inventory-cancel',
   text: `
-    WITH ${asked}, fence AS (
+    WITH ${asked}, ${lockedOf(`${ofTried} UNION ALL ${ofApplied}`)}, fence AS (
       INSERT INTO inventory.fence AS f (gid, branch, state)
-      SELECT gid, branch, 'cancelled' FROM asked ORDER BY gid, branch
+      SELECT gid, branch, 'cancelled' FROM asked WHERE ${afterLocks} ORDER BY gid, branch
       ON CONFLICT (gid, branch) DO UPDATE SET state = 'cancelled'
       WHERE (f.state = 'applied' AND ${isTaken}) OR (f.state = 'tried' AND ${isReserved})
       RETURNING f.gid, f.branch, f.state, f.code
@@ -180,10 +184,10 @@ export const cancel: Statement<SetRow> = {
     ), total AS (
       SELECT sku, sum(quantity)::int AS quantity, sum(reserved)::int AS reserved, sum(sold)::int AS sold
       FROM undone GROUP BY sku
-    ), ${lockedOf('undone')}, returned AS (
+    ), returned AS (
       UPDATE inventory.products AS product
       SET available = product.available + total.quantity, reserved = product.reserved - total.reserved,
           sold = product.sold - total.sold
-      FROM total WHERE product.sku = total.sku AND (SELECT count(*) FROM locked) >= 0
+      FROM total WHERE product.sku = total.sku
     ) ${results}`,
 };

@@ -20,6 +20,16 @@ describe('a semaphore', () => {
     };
   }
 
+  it('lets urgent work pass the work that waits', async () => {
+    const semaphore = new Semaphore(1);
+    const { started, run, end } = newWork();
+    const [first] = ['a', 'b'].map((name) => semaphore.use(() => run(name)));
+    void semaphore.useUrgently(() => run('c'));
+    end('a');
+    await first;
+    expect(started).toEqual(['a', 'c']);
+  });
+
   it('starts work up to its maximum, and the rest in order', async () => {
     const semaphore = new Semaphore(2);
     const { started, run, end } = newWork();

@@ -112,8 +112,8 @@ export class BranchExecutor {
     const sets: HandlerSets = {
       apply: this.newQueue((branches) => work.use(() => handler.apply(database, branches))),
       try: this.newQueue((branches) => work.use(() => handler.try(database, branches))),
-      // Outside of the limit for statements that wait for locks: a try holds none.
-      confirm: this.newQueue((branches) => handler.confirm(database, branches)),
+      // It may wait for a row of a prepared transaction, so it must leave the reserved connections to its decision.
+      confirm: this.newQueue((branches) => work.useUrgently(() => handler.confirm(database, branches))),
       cancel: this.newQueue((branches) => work.use(() => handler.cancel(database, branches))),
       prepare: this.newQueue((branches) => work.use(() => twoPhase.prepare(branches)), maxPreparedBranches),
       twoPhase,
@@ -169,7 +169,12 @@ export class BranchExecutor {
     const { twoPhase } = this.setsOf(handler);
     const setSize = await twoPhase.decide(key, { abort: code });
     if (setSize !== undefined) return done('aborted', true, setSize);
-    const answer = await this.work.use(() => this.threePhase.abort(key, handler, code));
+    // The abort passes the votes that wait. Its own may be among them, and would take locks for nothing.
+    const answer = await this.work.useUrgently(async () =>
+      (await twoPhase.isPrepared(key)) ? undefined : this.threePhase.abort(key, handler, code),
+    );
+    // The branch was prepared while the abort waited.
+    if (answer === undefined) return this.abort(key, handler, code);
     if (answer.type !== 'invalid' || !(await twoPhase.undoAborted(key, code))) return answer;
     return done('aborted', true);
   }

@@ -263,7 +263,7 @@ export class TwoPhaseSets {
     // The votes must outlive the prepared transaction.
     await this.storeBranches(branches, () => null);
     await prepared.rollback(name);
-    if (committed.length > 0) await work.use(() => handler.confirm(database, committed));
+    if (committed.length > 0) await work.useUrgently(() => handler.confirm(database, committed));
   }
 
   private async storeDecisions({ branches, decisions }: OpenSet): Promise<void> {
@@ -285,7 +285,7 @@ export class TwoPhaseSets {
   /** Undoes what was committed. Otherwise it records that the work must never be done. */
   private async undo(aborted: readonly (BranchKey & { readonly code: string })[]): Promise<void> {
     const { database, handler, work } = this.parts;
-    await work.use(() => handler.cancel(database, aborted));
+    await work.useUrgently(() => handler.cancel(database, aborted));
   }
 
   /** Without its decision, the branch no longer makes a rejection premature. */

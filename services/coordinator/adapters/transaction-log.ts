@@ -107,8 +107,11 @@ const readHistory: Statement<HistoryRow> = {
 
 /** Maximum number of records in one write. */
 const maxBatchSize = 256;
-/** Maximum time in memory for a record that no effect waits for. */
-const lazyMs = 100;
+/**
+ * Time in memory for a record that no effect waits for. It grows with the records of the latest write: under load, a
+ * forced write soon takes the record along.
+ */
+const lazyMs = { perRecord: 20, max: 100 };
 const firstRetryMs = 100;
 const maxRetryMs = 2_000;
 
@@ -122,6 +125,7 @@ export class GroupCommitLog implements CoordinatorLog {
   private writing = false;
   /** Whether the waiting records must be written now. */
   private isDue = false;
+  private lazyMs = lazyMs.perRecord;
   private readonly clock: Clock;
   private cancelLazy: (() => void) | undefined;
   /** Resolves when all records so far are on disk. */
@@ -147,7 +151,7 @@ export class GroupCommitLog implements CoordinatorLog {
       if (this.isFenced) return;
       this.waiting.push({ gid, kind, body, written });
       if (forced) this.writeSoon();
-      else this.cancelLazy ??= this.clock.after(lazyMs, () => this.writeSoon());
+      else this.cancelLazy ??= this.clock.after(this.lazyMs, () => this.writeSoon());
     });
     return this.allWritten;
   }
@@ -215,6 +219,7 @@ export class GroupCommitLog implements CoordinatorLog {
       const group = this.waiting.slice(0, maxBatchSize);
       this.waiting = this.waiting.slice(maxBatchSize);
       this.isDue = this.waiting.length > 0;
+      this.lazyMs = Math.min(lazyMs.max, group.length * lazyMs.perRecord);
       if (!(await this.writeGroup(group))) return this.end();
       for (const { written } of group) written();
     }

@@ -98,6 +98,12 @@ describe('a participant in doubt', () => {
     expect(await balanceOf(database, account)).toBe(1_000);
   });
 
+  it('completes an interrupted abort of three-phase commit before it reports it', async () => {
+    await doctor(`INSERT INTO account.three_phase (gid, branch, state) VALUES ($1, 0, 'aborted')`);
+    expect(await tell('pre-commit')).toBe('aborted-alone');
+    expect(await debitAccount.find(database, { gid, branch: 0 })).toEqual({ state: 'cancelled' });
+  });
+
   it('aborts a branch of three-phase commit after a timeout, rejects late messages, and repairs it', async () => {
     expect(await tell('can-commit')).toBe('done');
     await hears(Result.DECIDED_ALONE, 'aborted');

@@ -78,8 +78,6 @@ export class ThreePhaseBranches {
     if (state.at === 'committed') return doneBefore;
     if (state.at !== 'aborted') return invalid('unknown-transaction');
     if (!state.alone) return invalid('contradiction');
-    // An instance that crashed after its rollback has not written the fence.
-    await handler.forbid(this.database, { ...branch, code: abortedAloneCode });
     const redone = await handler.redo(this.database, branch);
     if (redone.result === 'applied') return done('redone', redone.fresh);
     // Another instance may have done the work in the meantime, and used the last of the stock.
@@ -105,14 +103,21 @@ export class ThreePhaseBranches {
     }
     if (marker === undefined && !(await this.markersOf(handler).mark(this.database, key, name, 'aborted')))
       return undefined;
-    const ended = await this.prepared.rollback(name);
+    return (await this.abortAlone(key, handler)) ? 'aborted' : undefined;
+  }
+
+  /** Carries out the marker `aborted`. False if the branch was no longer prepared. */
+  private async abortAlone(key: BranchKey, handler: BranchHandler): Promise<boolean> {
+    const ended = await this.prepared.rollback(threePhaseName(key));
     await handler.forbid(this.database, { ...key, code: abortedAloneCode });
-    return ended ? 'aborted' : undefined;
+    return ended;
   }
 
   private async stateOf(key: BranchKey, handler: BranchHandler): Promise<ParticipantState> {
     const { marker, prepared } = await this.readMarker(key, handler);
-    if (prepared) return stateOfPrepared(marker);
+    // The instance that decided may have failed halfway. After the response no message would complete its abort.
+    if (marker === 'aborted') await this.abortAlone(key, handler);
+    else if (prepared) return stateOfPrepared(marker);
     const fence = await handler.find(this.database, key);
     switch (fence?.state) {
       case 'applied':
@@ -124,7 +129,7 @@ export class ThreePhaseBranches {
         return marker === 'aborted' ? abortedAlone : { at: 'aborted', alone: false, code: 'cancelled' };
       case 'tried':
       case undefined:
-        return marker === 'aborted' ? abortedAlone : { at: 'unknown' };
+        return { at: 'unknown' };
     }
   }
 

@@ -98,11 +98,15 @@ describe('a participant in doubt', () => {
     expect(await balanceOf(database, account)).toBe(1_000);
   });
 
-  it('completes an interrupted abort of three-phase commit before it reports it', async () => {
-    await doctor(`INSERT INTO account.three_phase (gid, branch, state) VALUES ($1, 0, 'aborted')`);
-    expect(await tell('pre-commit')).toBe('aborted-alone');
-    expect(await debitAccount.find(database, { gid, branch: 0 })).toEqual({ state: 'cancelled' });
-  });
+  it.each(['before', 'after'])(
+    'completes an abort of 3PC that was interrupted %s its rollback',
+    async (when) => {
+      if (when === 'before') expect(await tell('can-commit')).toBe('done');
+      await doctor(`INSERT INTO account.three_phase (gid, branch, state) VALUES ($1, 0, 'aborted')`);
+      expect(await tell('pre-commit')).toBe('aborted-alone');
+      expect(await debitAccount.find(database, { gid, branch: 0 })).toEqual({ state: 'cancelled' });
+    },
+  );
 
   it('aborts a branch of three-phase commit after a timeout, rejects late messages, and repairs it', async () => {
     expect(await tell('can-commit')).toBe('done');
@@ -143,8 +147,8 @@ describe('a participant in doubt', () => {
   it('completes a decision by timeout after a crash of another instance', async () => {
     expect(await tell('can-commit')).toBe('done');
     await doctor(`INSERT INTO account.three_phase (gid, branch, state) VALUES ($1, 0, 'aborted')`);
-    expect(await tell('do-commit')).toBe('aborted-alone');
     await hears(Result.DECIDED_ALONE, 'aborted');
+    expect(await tell('do-commit')).toBe('aborted-alone');
     gid = randomUUID();
     expect(await tell('can-commit')).toBe('done');
     await doctor(`INSERT INTO account.three_phase (gid, branch, state) VALUES ($1, 0, 'committed')`);

@@ -78,6 +78,17 @@ describe('work that starts in groups', () => {
     expect(started).toBe('abcd');
   });
 
+  it('stops waiting for work that hangs', async () => {
+    await begin('abc');
+    await pass(500);
+    for (const name of 'def') {
+      await begin(name);
+      await pass(10);
+      await end(name);
+    }
+    expect(started).toBe('abcdef');
+  });
+
   it('counts failed work as ended', async () => {
     const failed = group.run(() => Promise.reject(new Error('failed')));
     await Promise.all([expect(failed).rejects.toThrow('failed'), pass(0)]);

@@ -2,19 +2,25 @@ import type { Clock } from './clock.js';
 
 /** Time after a start from which work no longer waits for that in flight, which may hang. */
 const patienceMs = 150;
+/** Age from which work counts as hanging. Nothing waits for it any more. */
+const hangingMs = 500;
 /** Wait for each caller that is expected, and for all of them. */
 const lingerMs = { each: 1.5, max: 10 };
 /** Number of starts whose callers are expected again. */
 const rememberedStarts = 4;
+
+interface Group {
+  readonly startedAtMs: number;
+  inFlight: number;
+}
 
 /**
  * Starts work in groups, so that its next steps arrive together and fit into the same sets. Work waits until as much of
  * it waits as is in flight. If recent starts had more callers, it lingers a moment for them. One caller never waits.
  */
 export class GroupStart {
-  private inFlight = 0;
-  private waiting: (() => void)[] = [];
-  private startedAtMs = -Infinity;
+  private groups: readonly Group[] = [];
+  private waiting: ((group: Group) => void)[] = [];
   /** Work in flight after each of the latest starts. */
   private recent: readonly number[] = [];
   private isCheckPlanned = false;
@@ -24,16 +30,20 @@ export class GroupStart {
   constructor(private readonly clock: Clock) {}
 
   async run<Result>(work: () => Result | Promise<Result>): Promise<Result> {
-    await new Promise<void>((start) => {
+    const group = await new Promise<Group>((start) => {
       this.waiting.push(start);
       this.planCheck();
     });
     try {
       return await work();
     } finally {
-      this.inFlight -= 1;
+      group.inFlight -= 1;
       this.planCheck();
     }
+  }
+
+  private get inFlight(): number {
+    return this.groups.reduce((sum, { inFlight }) => sum + inFlight, 0);
   }
 
   private planCheck(): void {
@@ -47,7 +57,7 @@ export class GroupStart {
 
   private check(): void {
     const { clock, waiting, start } = this;
-    const leftMs = this.startedAtMs + patienceMs - clock.nowMs();
+    const leftMs = (this.groups.at(-1)?.startedAtMs ?? -Infinity) + patienceMs - clock.nowMs();
     const missing = Math.max(...this.recent) - waiting.length;
     if (leftMs <= 0 || missing <= 0) start();
     else if (waiting.length < this.inFlight) this.cancelPatience ??= clock.after(leftMs, start);
@@ -59,11 +69,14 @@ export class GroupStart {
     this.cancelLinger?.();
     this.cancelPatience = undefined;
     this.cancelLinger = undefined;
-    const group = this.waiting;
+    const { waiting } = this;
     this.waiting = [];
-    this.inFlight += group.length;
-    this.startedAtMs = this.clock.nowMs();
+    const nowMs = this.clock.nowMs();
+    const group = { startedAtMs: nowMs, inFlight: waiting.length };
+    const isAwaited = ({ startedAtMs, inFlight }: Group): boolean =>
+      inFlight > 0 && nowMs - startedAtMs < hangingMs;
+    this.groups = [...this.groups.filter(isAwaited), group];
     this.recent = [...this.recent, this.inFlight].slice(-rememberedStarts);
-    for (const start of group) start();
+    for (const start of waiting) start(group);
   };
 }

@@ -5,8 +5,18 @@ import type { BranchAction } from '#service-kit/participant/branch-handler.js';
 import type { Participant } from '#service-kit/participant/participant.js';
 import type { Phase } from '#protocols/commit/messages.js';
 import { reserveStock } from '#services/inventory/adapters/reserve-stock.js';
+import { confirmOrder } from '#services/order/adapters/confirm-order.js';
 import { Trace } from '#service-kit/trace/trace.js';
-import { balanceOf, debit, newAccount, newProduct, reserve, stockOf } from './branch-fixtures.js';
+import {
+  balanceOf,
+  confirm,
+  debit,
+  newAccount,
+  newPendingOrder,
+  newProduct,
+  reserve,
+  stockOf,
+} from './branch-fixtures.js';
 import { ask, newBareParticipantForTest, newParticipantForTest } from './participant-for-test.js';
 import { newPostgresForTest, type PostgresForTest } from './postgres-for-test.js';
 
@@ -251,6 +261,25 @@ describe('a set of branches', () => {
       const answers = gids.map((gid, i) => decide(i === 0 ? 'abort' : 'commit', gid, instances[i % 2]));
       expect(await Promise.all(answers)).toEqual(['done', 'done', 'done', 'done']);
       expect(await stockOf(database, sku)).toEqual({ available: 7, sold: 3 });
+    });
+
+    it('carries out a decision that arrives while the set is divided', async () => {
+      const [early, late] = [await newPendingOrder(database), await newPendingOrder(database)];
+      const dividing = newBareParticipantForTest(database);
+      const send = (phase: Phase, gid: string): Promise<string> =>
+        ask(dividing, { phase, gid, action: confirm });
+      let lateAnswer: Promise<string> | undefined;
+      dividing.register('confirmOrder', {
+        ...confirmOrder,
+        confirm: (sql, branches) => {
+          lateAnswer ??= send('commit', late);
+          return confirmOrder.confirm(sql, branches);
+        },
+      });
+      await send('abort', await newPendingOrder(database));
+      await Promise.all([send('prepare', early), send('prepare', late)]);
+      expect([await send('commit', early), await lateAnswer]).toEqual(['done', 'done']);
+      expect(await confirmOrder.find(database, { gid: late, branch: 0 })).toEqual({ state: 'applied' });
     });
 
     it('is found by its alias at any age, while unused aliases expire', async () => {

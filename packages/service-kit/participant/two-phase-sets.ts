@@ -157,11 +157,12 @@ export class TwoPhaseSets {
 
   private decideInSet(name: string, branch: BranchKey, decision: Decision): Promise<number | undefined> {
     const set = this.open.get(name) ?? this.openSet(name);
+    const ended = new Promise<number | undefined>((resolve, reject) => set.waiting.push({ resolve, reject }));
+    // A set that is being divided carries out only the decisions that it had before.
+    if (set.isEnding) return ended.then(() => this.decide(branch, decision));
     set.decisions.set(idOf(branch), decision);
-    return new Promise((resolve, reject) => {
-      set.waiting.push({ resolve, reject });
-      if (set.decisions.size === set.branches.length) void this.end(set);
-    });
+    if (set.decisions.size === set.branches.length) void this.end(set);
+    return ended;
   }
 
   private openSet(name: string): OpenSet {

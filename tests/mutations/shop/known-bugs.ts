@@ -39,6 +39,13 @@ export const knownBugs: readonly KnownBug[] = [
     suite: 'tests/integration/coordinator-channels.test',
   },
   {
+    bug: '2PC: a decision is lost while its set is divided',
+    file: 'packages/service-kit/participant/two-phase-sets.ts',
+    search: 'ended.then(() => this.decide(branch, decision))',
+    replacement: 'ended',
+    suite: 'tests/integration/participant-sets.test',
+  },
+  {
     bug: 'coordinator: a branch in doubt is aborted before the log is read',
     file: 'services/coordinator/domain/in-doubt.ts',
     search: 'private isOpenTakenUp = false;',

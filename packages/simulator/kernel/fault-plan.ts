@@ -36,6 +36,8 @@ export interface FaultPlan {
   readonly network: NetworkFaults;
   /** Share of database transactions that fail, for example by a deadlock or a lost connection. */
   readonly statementFailureChance: number;
+  /** Share of statements that take long, as on a busy server. */
+  readonly slowStatementChance: number;
   readonly armed: ReadonlyMap<number, PlannedFault>;
   readonly incidents: readonly Incident[];
 }
@@ -45,6 +47,7 @@ export const calmNetwork: NetworkFaults = { lossChance: 0, repeatChance: 0, late
 export const noFaults: FaultPlan = {
   network: calmNetwork,
   statementFailureChance: 0,
+  slowStatementChance: 0,
   armed: new Map(),
   incidents: [],
 };

@@ -109,6 +109,13 @@ export class World {
     if (this.random.chance(repeatChance)) this.plan(to, this.random.between(0.2, latestMs), deliver);
   }
 
+  delaysStatement(): boolean {
+    const { slowStatementChance } = this.faults;
+    const delays = slowStatementChance > 0 && this.random.chance(slowStatementChance);
+    if (delays) this.disturbances += 1;
+    return delays;
+  }
+
   failsStatement(): boolean {
     const fails = this.random.chance(this.faults.statementFailureChance);
     if (fails) this.disturbances += 1;

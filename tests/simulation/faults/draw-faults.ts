@@ -51,7 +51,9 @@ export function drawFaults(random: Random, protocol: CommitProtocolName, faultyM
     (): Incident => drawIncident(random, faultyMs),
   );
   const statementFailureChance = random.chance(0.3) ? random.pick([0.02, 0.1]) : 0;
-  return { network: drawNetwork(random), statementFailureChance, armed, incidents };
+  const network = drawNetwork(random);
+  const slowStatementChance = random.chance(0.3) ? random.pick([0.1, 0.5]) : 0;
+  return { network, statementFailureChance, slowStatementChance, armed, incidents };
 }
 
 function drawNetwork(random: Random): NetworkFaults {

@@ -2,8 +2,8 @@ import { calmNetwork, type FaultPlan } from '#simulator/kernel/fault-plan.js';
 import type { ShopPlan } from '../shop/draw-shop.js';
 
 /**
- * Part of a schedule that can be omitted: `loss`, `repeats`, `lateness`, `statement-failures`, `twins`,
- * `fault-1`, `incident-0`, `order-2`.
+ * Part of a schedule that can be omitted: `loss`, `repeats`, `lateness`, `statement-failures`, `slow-statements`,
+ * `twins`, `fault-1`, `incident-0`, `order-2`.
  */
 export type Reduction = string;
 
@@ -20,6 +20,7 @@ export function reductionsOf({ shop, faults }: Drawn): Reduction[] {
     'repeats',
     'lateness',
     'statement-failures',
+    'slow-statements',
     'twins',
     ...faults.incidents.map((_, index) => `incident-${index}`),
     ...[...faults.armed.keys()].map((_, index) => `fault-${index}`),
@@ -47,6 +48,7 @@ export function withoutParts({ shop, faults }: Drawn, without: readonly Reductio
         lateChance: isKept('lateness') ? network.lateChance : calmNetwork.lateChance,
       },
       statementFailureChance: isKept('statement-failures') ? faults.statementFailureChance : 0,
+      slowStatementChance: isKept('slow-statements') ? faults.slowStatementChance : 0,
       armed: new Map([...faults.armed].filter((_, index) => isKept(`fault-${index}`))),
       incidents: faults.incidents.filter((_, index) => isKept(`incident-${index}`)),
     },

@@ -37,6 +37,7 @@ const lostConnection = new Error('Connection terminated unexpectedly');
 
 /** Time until a process notices that a partition has cut it off from its database. */
 const cutOffMs = 300;
+const maxSlowMs = 400;
 
 /** The connections of one process to a database. Statements wait for locks, take time, and can fail. */
 export class DatabaseConnection implements Sql {
@@ -102,8 +103,8 @@ class OneStatement implements LockOwner {
     const { tables, life } = connection;
     const locks = tables.locksOf(statement, values);
     const { world } = life;
-    const run = (): void =>
-      world.plan(undefined, world.random.between(0.5, tables.maxMsOf(statement)), () => this.commit());
+    const maxMs = world.delaysStatement() ? maxSlowMs : tables.maxMsOf(statement);
+    const run = (): void => world.plan(undefined, world.random.between(0.5, maxMs), () => this.commit());
     if (locks.length === 0) run();
     else tables.locks.acquire(this, locks, run, () => this.answer(lockTimeout));
   }

@@ -16,6 +16,7 @@ const databaseSuites = [
   'participant',
   'participant-look-out',
   'participant-messages',
+  'participant-plans',
   'participant-sequences',
   'participant-sets',
   'place-order',

@@ -10,6 +10,7 @@ import type { Statement } from '#database/postgres/database.js';
 
 const ofBranch = (table: string, alias: string): string =>
   `${table}.gid = ${alias}.gid AND ${table}.branch = ${alias}.branch`;
+const ofTotal = 'id = ANY (ARRAY(SELECT account_id FROM total)) AND id = total.account_id';
 
 /**
  * A branch in the fence locks no account, and the statement returns no row for it. So a repeated message waits
@@ -63,7 +64,7 @@ const debitsOf = (state: 'applied' | 'tried'): string => `
 const debited = `
     ${debitsOf('applied')}, debited AS (
       UPDATE account.accounts SET balance_minor = balance_minor - total.amount_minor
-      FROM total WHERE id = total.account_id
+      FROM total WHERE ${ofTotal}
     ), entry AS (
       INSERT INTO account.entries (gid, branch, kind, account_id, amount_minor)
       SELECT gid, branch, 'debit', account_id, amount_minor FROM debit
@@ -83,7 +84,7 @@ export const hold: Statement<SetRow> = {
   text: `
     WITH ${firstVerdict('tried')}, ${debitsOf('tried')}, held_now AS (
       UPDATE account.accounts SET held_minor = held_minor + total.amount_minor
-      FROM total WHERE id = total.account_id
+      FROM total WHERE ${ofTotal}
     ), hold AS (
       INSERT INTO account.holds (gid, branch, account_id, amount_minor)
       SELECT gid, branch, account_id, amount_minor FROM debit
@@ -104,8 +105,8 @@ export const redo: Statement<SetRow> = {
     ${resultsAndWaiting} UNION ALL SELECT place, 'refused', code FROM verdict WHERE code IS NOT NULL`,
 };
 
-const isHeld = `EXISTS (SELECT FROM account.holds AS h WHERE ${ofBranch('h', 'f')})`;
-const isDebited = `EXISTS (SELECT FROM account.entries AS e WHERE ${ofBranch('e', 'f')} AND e.kind = 'debit')`;
+const isHeld = `EXISTS (SELECT FROM account.holds AS h WHERE h.gid = ANY ($1::uuid[]) AND ${ofBranch('h', 'f')})`;
+const isDebited = `EXISTS (SELECT FROM account.entries AS e WHERE e.gid = ANY ($1::uuid[]) AND ${ofBranch('e', 'f')} AND e.kind = 'debit')`;
 const asked = `
     asked AS MATERIALIZED (
       SELECT gid, branch, place FROM unnest($1::uuid[], $2::smallint[]) WITH ORDINALITY AS asked (gid, branch, place)
@@ -140,7 +141,7 @@ export const confirm: Statement<SetRow> = {
     ), debited AS (
       UPDATE account.accounts
       SET balance_minor = balance_minor - total.amount_minor, held_minor = held_minor - total.amount_minor
-      FROM total WHERE id = total.account_id
+      FROM total WHERE ${ofTotal}
     ), entry AS (
       INSERT INTO account.entries (gid, branch, kind, account_id, amount_minor)
       SELECT gid, branch, 'debit', account_id, amount_minor FROM hold
@@ -176,6 +177,6 @@ export const cancel: Statement<SetRow> = {
     ), returned AS (
       UPDATE account.accounts
       SET balance_minor = balance_minor + total.debited_minor, held_minor = accounts.held_minor - total.held_minor
-      FROM total WHERE id = total.account_id
+      FROM total WHERE ${ofTotal}
     ) ${results}`,
 };

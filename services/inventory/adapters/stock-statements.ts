@@ -8,11 +8,12 @@ import type { Statement } from '#database/postgres/database.js';
  * Parameters: $1 gids, $2 branches. Those that do the work have the items of all branches too: $3 the place of its
  * branch in $1, $4 skus, $5 quantities, $6 quoted prices.
  *
- * Subqueries read the fence, since PostgreSQL may execute a join by reading the whole table.
+ * PostgreSQL may execute a join by reading a whole index. So subqueries read the fence, and joins name their keys with ANY.
  */
 
 const ofBranch = (table: string, alias: string): string =>
   `${table}.gid = ${alias}.gid AND ${table}.branch = ${alias}.branch`;
+const ofTotal = 'product.sku = ANY (ARRAY(SELECT sku FROM total)) AND product.sku = total.sku';
 
 /**
  * A branch in the fence locks no product, and the statement returns no row for it. So a repeated message waits
@@ -75,7 +76,7 @@ const taken = `
     ${itemsOf('applied')}, taken AS (
       UPDATE inventory.products AS product
       SET available = product.available - total.quantity, sold = product.sold + total.quantity
-      FROM total WHERE product.sku = total.sku
+      FROM total WHERE ${ofTotal}
     ), movement AS (
       INSERT INTO inventory.movements (gid, branch, kind, sku, quantity)
       SELECT gid, branch, 'taken', sku, quantity FROM item
@@ -96,7 +97,7 @@ export const putAside: Statement<SetRow> = {
     WITH ${firstVerdict('tried')}, ${itemsOf('tried')}, aside AS (
       UPDATE inventory.products AS product
       SET available = product.available - total.quantity, reserved = product.reserved + total.quantity
-      FROM total WHERE product.sku = total.sku
+      FROM total WHERE ${ofTotal}
     ), reservation AS (
       INSERT INTO inventory.reservations (gid, branch, sku, quantity) SELECT gid, branch, sku, quantity FROM item
     ) ${resultsAndWaiting}`,
@@ -116,8 +117,8 @@ export const redo: Statement<SetRow> = {
     ${resultsAndWaiting} UNION ALL SELECT place, 'refused', code FROM verdict WHERE code IS NOT NULL`,
 };
 
-const isReserved = `EXISTS (SELECT FROM inventory.reservations AS r WHERE ${ofBranch('r', 'f')})`;
-const isTaken = `EXISTS (SELECT FROM inventory.movements AS m WHERE ${ofBranch('m', 'f')} AND m.kind = 'taken')`;
+const isReserved = `EXISTS (SELECT FROM inventory.reservations AS r WHERE r.gid = ANY ($1::uuid[]) AND ${ofBranch('r', 'f')})`;
+const isTaken = `EXISTS (SELECT FROM inventory.movements AS m WHERE m.gid = ANY ($1::uuid[]) AND ${ofBranch('m', 'f')} AND m.kind = 'taken')`;
 const asked = `
     asked AS MATERIALIZED (
       SELECT gid, branch, place FROM unnest($1::uuid[], $2::smallint[]) WITH ORDINALITY AS asked (gid, branch, place)
@@ -152,7 +153,7 @@ export const confirm: Statement<SetRow> = {
     ), sold AS (
       UPDATE inventory.products AS product
       SET reserved = product.reserved - total.quantity, sold = product.sold + total.quantity
-      FROM total WHERE product.sku = total.sku
+      FROM total WHERE ${ofTotal}
     ), movement AS (
       INSERT INTO inventory.movements (gid, branch, kind, sku, quantity)
       SELECT gid, branch, 'taken', sku, quantity FROM reservation
@@ -188,6 +189,6 @@ export const cancel: Statement<SetRow> = {
       UPDATE inventory.products AS product
       SET available = product.available + total.quantity, reserved = product.reserved - total.reserved,
           sold = product.sold - total.sold
-      FROM total WHERE product.sku = total.sku
+      FROM total WHERE ${ofTotal}
     ) ${results}`,
 };

@@ -134,6 +134,7 @@ export const mutations: readonly Mutation[] = [
     bug: 'a divergence is not logged',
     of: '3pc',
     plant: core('3pc', cores.divergenceUnsaid),
+    firstSeed: 2_900,
     breaks: ['a divergence is known'],
   },
   {
@@ -200,7 +201,7 @@ export const mutations: readonly Mutation[] = [
     bug: 'copies of a participant overwrite each other’s decision',
     of: '3pc',
     plant: participants.lastMarkerCounts,
-    firstSeed: 15_800,
+    firstSeed: 27_400,
     breaks: [one, told, together, settles, ends],
   },
   {

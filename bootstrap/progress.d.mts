@@ -1,6 +1,10 @@
 /** The functions also work without their object. */
 export interface Progress {
-  step: <T>(title: string, work: (report: (text: string) => void) => Promise<T> | T) => Promise<T>;
+  step: <T>(
+    title: string,
+    work: (report: (text: string) => void) => Promise<T> | T,
+    hasPassed?: (result: T) => boolean,
+  ) => Promise<T>;
   line: (text: string) => void;
   elapsed: () => string;
 }

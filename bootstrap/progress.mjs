@@ -35,7 +35,7 @@ export function newProgress({ stream = process.stdout } = {}) {
   };
 
   /** Runs `work(report)`; `report(text)` shows how far it is. Answers what work answers. */
-  async function step(title, work) {
+  async function step(title, work, hasPassed = () => true) {
     const start = performance.now();
     const state = { start, detail: '' };
     running.set(title, state);
@@ -47,7 +47,7 @@ export function newProgress({ stream = process.stdout } = {}) {
     };
     try {
       const result = await work((text) => (state.detail = text));
-      end('✓');
+      end(hasPassed(result) ? '✓' : '✗');
       return result;
     } catch (error) {
       end('✗');

@@ -94,7 +94,7 @@ async function killProcesses({ kill, transport, json }: CrashOptions): Promise<v
     await kills.prepare();
     for (const [index, victim] of victims.entries()) {
       const title = `${index + 1} of ${victims.length}  kill ${victim}`;
-      const report = await progress.step(title, () => kills.kill(victim));
+      const report = await progress.step(title, () => kills.kill(victim), hasPassed);
       for (const violation of report.violations) progress.line(`  ✗ ${violation}`);
       reports.push(report);
     }
@@ -104,6 +104,10 @@ async function killProcesses({ kill, transport, json }: CrashOptions): Promise<v
   if (json) printJson(result);
   else process.stdout.write(`\n${renderKills(reports)}\n`);
   process.exitCode = reports.some(({ violations }) => violations.length > 0) ? 1 : 0;
+}
+
+function hasPassed({ violations }: CaseReport | KillReport): boolean {
+  return violations.length === 0;
 }
 
 function renderKills(reports: readonly KillReport[]): string {
@@ -129,7 +133,7 @@ async function runAll(
     const runningShop = await openShop(shop.shop.state);
     for (const [index, one] of cases.entries()) {
       const title = `${index + 1} of ${cases.length}  ${nameOf(one)}`;
-      const report = await progress.step(title, () => runCase(runningShop, one));
+      const report = await progress.step(title, () => runCase(runningShop, one), hasPassed);
       if (report.acted === 0) progress.line(`  ! no order came by`);
       for (const violation of report.violations) progress.line(`  ✗ ${violation}`);
       reports.push(report);

@@ -12,7 +12,6 @@ import { repositoryRoot } from '#launcher/repository.js';
 import { writeRecording } from '#services/console/page/theatre/recording.js';
 import { startBrowser } from '../../console/browser.js';
 import { startConsole, type RunningConsole } from '../../console/running-console.js';
-import { waitUntil } from '../../e2e/wait-until.js';
 import { describeMachine } from '../report/machine.js';
 import { median } from '../report/median.js';
 import type { BenchShop } from '../shop/bench-shop.js';
@@ -33,7 +32,6 @@ const victim = 'account-2';
 /** After it, the picture shows as many requests as later. */
 const warmUpMs = 4_000;
 const afterStartMs = 20_000;
-const loadStartMs = 60_000;
 
 /** Measures the console beside a shop of its own. */
 export async function benchConsole(options: ConsoleBenchOptions, progress: Progress): Promise<ConsoleResult> {
@@ -58,7 +56,11 @@ export async function benchConsole(options: ConsoleBenchOptions, progress: Progr
   return { machine, rounds, seconds, heapMinutes, figures };
 }
 
+type Measure = [title: string, measure: () => Promise<ConsoleFigure[]>];
+
 class ConsoleBench {
+  private readonly startedAtMs = performance.now();
+
   constructor(
     private readonly shop: BenchShop,
     private readonly console: RunningConsole,
@@ -66,13 +68,17 @@ class ConsoleBench {
     private readonly options: ConsoleBenchOptions,
   ) {}
 
-  measures(): ReadonlyArray<[string, () => Promise<ConsoleFigure[]>]> {
-    return [
-      ['CPU time without traffic', () => this.idle()],
+  measures(): readonly Measure[] {
+    const short: Measure[] = [
       ['start of the page', () => this.start()],
-      ['dots of the topology', () => this.dots()],
       ['steps of the theatre', () => this.steps()],
+      ['CPU time without traffic', () => this.idle()],
+      ['dots of the topology', () => this.dots()],
       ['effect of a click', () => this.click()],
+    ];
+    if (this.options.quick) return short;
+    return [
+      ...short,
       ['latency of the shop', () => this.latency()],
       ['memory of a page', () => this.memory()],
     ];
@@ -80,7 +86,7 @@ class ConsoleBench {
 
   private async idle(): Promise<ConsoleFigure[]> {
     // After its start the console reads which labs there are. Then V8 collects the garbage.
-    await delay(afterStartMs);
+    await delay(Math.max(0, this.startedAtMs + afterStartMs - performance.now()));
     const noViewer = await this.consoleCpu();
     const page = await this.open('/topology');
     await delay(warmUpMs);
@@ -116,11 +122,7 @@ class ConsoleBench {
   private async dots(): Promise<ConsoleFigure[]> {
     const { rate, seconds } = this.options;
     const page = await this.open('/topology');
-    const load = this.load(rate, seconds + warmUpMs / 1_000);
-    // The load tester first opens accounts.
-    await waitUntil('the first requests', loadStartMs, async () =>
-      (await page.counters()).frames > 0 ? true : undefined,
-    );
+    const load = this.readProducts(rate, warmUpMs + seconds * 1_000);
     await delay(warmUpMs);
     const [before, beforeMs] = [await page.counters(), await page.taskMs()];
     await delay(seconds * 1_000);
@@ -256,6 +258,16 @@ class ConsoleBench {
       await opened.page.evaluate('nextFrame()');
     }
     return median((await opened.counters()).stepsMs);
+  }
+
+  /** Unlike the load tester, this opens no accounts first. So the rate holds from the start. */
+  private async readProducts(rate: number, forMs: number): Promise<void> {
+    const url = `http://127.0.0.1:${this.shop.port}/api/products/MUG-BLU-1`;
+    const reads = Array.from({ length: (rate * forMs) / 1_000 }, async (_, index) => {
+      await delay((1_000 * index) / rate);
+      await (await fetch(url)).arrayBuffer();
+    });
+    await Promise.all(reads);
   }
 
   /** @returns p99 in ms */

@@ -1,5 +1,5 @@
 import { relative } from 'node:path';
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
 import { newProgress } from '#bootstrap/progress.mjs';
 import { jsonOption, printJson, wholeNumber } from '#cli/options.js';
 import { renderConsoleReport } from '../report/console-report.js';
@@ -11,6 +11,7 @@ export interface ConsoleBenchOptions {
   readonly seconds: number;
   readonly heapMinutes: number;
   readonly rate: number;
+  readonly quick?: true;
   readonly json?: true;
 }
 
@@ -22,6 +23,12 @@ export function addConsoleBench(program: Command): void {
     .option('--seconds <number>', 'how long CPU time and frames are counted', wholeNumber(2, 120), 10)
     .option('--heap-minutes <number>', 'how long a page stays open for its memory', wholeNumber(1, 60), 30)
     .option('--rate <number>', 'requests per second that the topology shows', wholeNumber(1, 2_000), 150)
+    .addOption(
+      new Option(
+        '--quick',
+        'about a minute: 3 rounds of 2 s, without latency and memory; saves nothing',
+      ).implies({ rounds: 3, seconds: 2 }),
+    )
     .addOption(jsonOption())
     .action(run);
 }
@@ -29,8 +36,8 @@ export function addConsoleBench(program: Command): void {
 async function run(options: ConsoleBenchOptions): Promise<void> {
   const progress = newProgress({ stream: process.stderr });
   const result = await benchConsole(options, progress);
-  const path = saveResult('console', result);
   if (options.json) printJson(result);
-  else
-    process.stdout.write(`\n${renderConsoleReport(result)}\nWritten to ${relative(process.cwd(), path)}\n`);
+  else process.stdout.write(`\n${renderConsoleReport(result)}\n`);
+  if (!options.quick)
+    process.stderr.write(`Written to ${relative(process.cwd(), saveResult('console', result))}\n`);
 }

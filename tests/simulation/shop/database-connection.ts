@@ -37,7 +37,7 @@ const lostConnection = new Error('Connection terminated unexpectedly');
 
 /** Time until a process notices that a partition has cut it off from its database. */
 const cutOffMs = 300;
-const maxSlowMs = 400;
+export const maxSlowMs = 400;
 
 /** The connections of one process to a database. Statements wait for locks, take time, and can fail. */
 export class DatabaseConnection implements Sql {

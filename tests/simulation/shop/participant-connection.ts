@@ -1,7 +1,7 @@
 import type { Session, Statement } from '#database/postgres/sql.js';
 import type { BranchDatabase } from '#service-kit/participant/branch-database.js';
 import type { ProcessLife } from '#simulator/kernel/process-life.js';
-import { DatabaseConnection, deadlock, lockTimeout } from './database-connection.js';
+import { DatabaseConnection, deadlock, lockTimeout, maxSlowMs } from './database-connection.js';
 import type { LockOwner } from './lock-table.js';
 import type { ParticipantDatabase } from './participant-database.js';
 import type { OpenWork } from './participant-rows.js';
@@ -107,8 +107,9 @@ class OpenTransaction implements Session, LockOwner {
     );
   }
 
-  private takeTime(minMs: number, maxMs: number): Promise<void> {
+  private takeTime(minMs: number, usualMaxMs: number): Promise<void> {
     const { world, process } = this.life;
+    const maxMs = world.delaysStatement() ? maxSlowMs : usualMaxMs;
     return this.life.ask((resolve) => world.plan(process, world.random.between(minMs, maxMs), resolve));
   }
 }

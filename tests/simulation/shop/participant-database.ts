@@ -166,8 +166,10 @@ export class ParticipantDatabase implements Tables {
     this.locks.handOver(owner, prepared);
     this.byName.set(name, prepared);
     for (const gid of gids) {
+      // After a division, a repeated prepare only repeats the stored yes.
+      const hasVoted = this.stateOf(gid) === 'prepared' && !this.prepared.has(gid);
       this.prepared.set(gid, prepared);
-      this.watch.branchChanged(this.branch, gid, 'untouched', 'prepared');
+      if (!hasVoted) this.watch.branchChanged(this.branch, gid, 'untouched', 'prepared');
     }
   }
 

@@ -20,17 +20,21 @@ export interface ShopPlan {
 }
 
 const maxWishes = 5;
+/** In a rush so many orders arrive at once. Otherwise the last participant rarely gets a set. */
+const rushWishes = 10;
 
 export function drawShop(random: Random): ShopPlan {
   const coordinators = random.chance(0.8) ? 2 : 1;
   const copies = random.chance(0.4) ? 2 : 1;
   const skus = 1 + random.below(3);
   const accounts = 1 + random.below(2);
-  const isRich = random.chance(0.4);
+  const isRush = random.chance(0.1);
+  const isRich = random.chance(isRush ? 0.9 : 0.4);
   const fill = (count: number): number[] =>
     Array.from({ length: count }, () => (isRich ? 20 : 1 + random.below(7)));
-  const placedWithinMs = random.pick([0, 50, 500, 2_500]);
-  const wishes = Array.from({ length: 1 + random.below(maxWishes) }, (_, key): Wish => {
+  const placedWithinMs = isRush ? 0 : random.pick([0, 50, 500, 2_500]);
+  const length = isRush ? rushWishes : 1 + random.below(maxWishes);
+  const wishes = Array.from({ length }, (_, key): Wish => {
     const first = random.below(skus);
     const stock = [{ row: first, amount: 1 + random.below(3) }];
     const second = random.below(skus);

@@ -32,7 +32,9 @@ export class LockTable {
     return this.owners.size;
   }
 
-  acquire(owner: LockOwner, locks: readonly number[], granted: () => void, timedOut: () => void): void {
+  acquire(owner: LockOwner, wanted: readonly number[], granted: () => void, timedOut: () => void): void {
+    if (owner.isGone) return;
+    const locks = wanted.filter((lock) => this.owners.get(lock) !== owner);
     if (this.areFree(locks)) {
       this.assignLocks(owner, locks);
       return granted();
@@ -83,7 +85,7 @@ export class LockTable {
   }
 
   private assignLocks(owner: LockOwner, locks: readonly number[]): void {
-    owner.locks = locks;
+    owner.locks = [...owner.locks, ...locks];
     for (const lock of locks) this.owners.set(lock, owner);
   }
 }

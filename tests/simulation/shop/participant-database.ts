@@ -73,7 +73,7 @@ export class ParticipantDatabase implements Tables {
     const locks = new Set<number>();
     for (const gid of gidsOf(values)) {
       locks.add(this.opening.length + gid);
-      if (isNewWork && this.fences.has(gid)) continue;
+      if (statement === 'shop-forbid' || (isNewWork && this.fences.has(gid))) continue;
       for (const { row } of this.portions(gid)) locks.add(row);
     }
     return [...locks];

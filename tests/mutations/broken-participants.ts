@@ -151,7 +151,7 @@ export const abortsLivePrepares = replace<Participant['start']>(
 /** Accepts messages of every term. */
 export const followsEveryTerm = replace<Terms['accepts']>(Terms.prototype, 'accepts', (original) => {
   return function (this: Terms, term) {
-    void original.call(this, term);
+    Promise.resolve(original.call(this, term)).catch(() => undefined);
     return true;
   };
 });

@@ -134,7 +134,7 @@ export const mutations: readonly Mutation[] = [
     bug: 'a divergence is not logged',
     of: '3pc',
     plant: core('3pc', cores.divergenceUnsaid),
-    firstSeed: 2_900,
+    firstSeed: 2_400,
     breaks: ['a divergence is known'],
   },
   {
@@ -201,8 +201,8 @@ export const mutations: readonly Mutation[] = [
     bug: 'copies of a participant overwrite each other’s decision',
     of: '3pc',
     plant: participants.lastMarkerCounts,
-    firstSeed: 27_400,
-    breaks: [one, told, together, settles, ends],
+    firstSeed: 3_400,
+    breaks: [one, told, together, settles, ends, 'a divergence is known'],
   },
   {
     bug: 'a yes is said before it is durable',
@@ -286,7 +286,7 @@ export const mutations: readonly Mutation[] = [
     bug: 'a branch is rejected before an aborted one returns its stock',
     of: '2pc',
     plant: participants.rejectsBeforeUndo,
-    firstSeed: 2_300,
+    firstSeed: 2_450,
     breaks: ['a rejection has a reason'],
   },
   {

@@ -95,6 +95,15 @@ describe('a branch in doubt', () => {
     expect(log.written).toEqual(['lost abort forced', 'lost end forced']);
   });
 
+  it('after try receives cancel if an earlier term has logged an abort without a begin', async () => {
+    const log = newLogForTest({
+      lost: { protocol: '2pc', records: [{ kind: 'abort', code: 'earlier' }, { kind: 'end' }] },
+    });
+    const { inDoubt, told, inquiry } = newInDoubtForTest(log);
+    await inDoubt.answer(inquiry('lost', 'try'));
+    expect(told).toEqual(['lost/0 cancel earlier']);
+  });
+
   it('causes one read of the log and one abort, for any number of inquiries', async () => {
     const log = newLogForTest({});
     const { inDoubt, told, inquiry } = newInDoubtForTest(log);

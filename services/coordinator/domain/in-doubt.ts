@@ -141,8 +141,10 @@ export class InDoubt {
     // The transaction has started again in the meantime.
     if (isOpen(gid)) return undefined;
     const outcome = found === undefined ? undefined : decisionOf(found.records);
+    // Only the begin record names the protocol. A presumed abort of an earlier term may have none.
+    const hasBegin = found?.records.some(({ kind }) => kind === 'begin') === true;
+    const protocol = hasBegin ? found.transaction.protocol : undefined;
     // Branches of the other protocols do not wait for an abort that is not in the log.
-    const protocol = found?.transaction.protocol;
     if (outcome === undefined && protocol !== undefined && !presumesAbort.has(protocol)) return undefined;
     if (outcome === undefined) await this.presumeAbort(gid, found);
     const decision: Decision = {

@@ -22,7 +22,7 @@ export function addConsoleBench(program: Command): void {
     .option('--rounds <number>', 'how often each time is measured', wholeNumber(1, 100), 10)
     .option('--seconds <number>', 'how long CPU time and frames are counted', wholeNumber(2, 120), 10)
     .option('--heap-minutes <number>', 'how long a page stays open for its memory', wholeNumber(1, 60), 30)
-    .option('--rate <number>', 'requests per second that the topology shows', wholeNumber(1, 2_000), 150)
+    .option('--rate <number>', 'requests per second that the topology shows', wholeNumber(1, 2_000), 120)
     .addOption(
       new Option(
         '--quick',

@@ -61,18 +61,22 @@ describe('the plans of the statements for sets', () => {
     }
   }
 
-  it.each(['small', 'large'])('read few rows after %s tables have grown', async () => {
-    await database.command('analyze', 'ANALYZE');
-    await database.transaction(async (sql) => {
-      await runSteps(sql);
-      await sql.run(grow, [addedRows]);
-      const before = new Map((await sql.run(countReads, [])).map(({ name, rows }) => [name, rows]));
-      await runSteps(sql);
-      const reads = (await sql.run(countReads, [])).map(({ name, rows }) => ({
-        name,
-        rows: rows - (before.get(name) ?? 0),
-      }));
-      expect(reads.filter(({ rows }) => rows > maxRowsRead)).toEqual([]);
-    });
-  });
+  it.each([0, addedRows])(
+    'read few rows of tables that have grown (%i rows added before the plan)',
+    async (count) => {
+      await database.run(grow, [count]);
+      await database.command('analyze', 'ANALYZE');
+      await database.transaction(async (sql) => {
+        await runSteps(sql);
+        await sql.run(grow, [addedRows]);
+        const before = new Map((await sql.run(countReads, [])).map(({ name, rows }) => [name, rows]));
+        await runSteps(sql);
+        const reads = (await sql.run(countReads, [])).map(({ name, rows }) => ({
+          name,
+          rows: rows - (before.get(name) ?? 0),
+        }));
+        expect(reads.filter(({ rows }) => rows > maxRowsRead)).toEqual([]);
+      });
+    },
+  );
 });

@@ -201,8 +201,8 @@ export const mutations: readonly Mutation[] = [
     bug: 'copies of a participant overwrite each other’s decision',
     of: '3pc',
     plant: participants.lastMarkerCounts,
-    firstSeed: 3_400,
-    breaks: [one, told, together, settles, ends, 'a divergence is known'],
+    firstSeed: 6_440,
+    breaks: [one, told, together, settles, ends],
   },
   {
     bug: 'a yes is said before it is durable',

@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import { CommanderError, type Command } from 'commander';
+import type { Command } from 'commander';
 import { withCleanup, type Cleanup } from '#labs/host/cleanup.js';
 import type { LabHost } from '#labs/host/lab-host.js';
 import { openKubeHost, openLocalHost, openRemoteHost } from '#labs/host/open-host.js';
@@ -23,6 +23,7 @@ import { addRpcCall } from './rpc.js';
 
 interface LabOptions extends ShopOptions {
   readonly events?: true;
+  readonly list?: true;
   readonly html?: string;
 }
 
@@ -65,17 +66,21 @@ function addRun(command: Command, entry: LabEntry): Command {
   for (const option of labOptions(lab.params, texts.params)) command.addOption(option);
   addShopOptions(command).addOption(eventsOption());
   if (texts.page !== undefined) command.option('--html <file>', 'file for a report with plots');
-  const { list: choices } = texts;
-  if (choices !== undefined)
+  if (texts.list !== undefined)
     command.option('--list', 'describe the choices, and end').on('option:list', () => {
-      process.stdout.write(`${choices()}\n`);
-      throw new CommanderError(0, 'tristate.list', '');
+      for (const option of command.options) option.makeOptionMandatory(false);
     });
   if (texts.help !== undefined) command.addHelpText('after', `\n${texts.help}`);
   return command.action((options: LabOptions) => run(command, entry, options));
 }
 
 async function run(command: Command, { lab, texts }: LabEntry, options: LabOptions): Promise<void> {
+  const choices = options.list && texts.list?.();
+  if (choices !== undefined) {
+    if (options.json) printJson(choices.json);
+    else process.stdout.write(`${choices.text}\n`);
+    return;
+  }
   const { json, events: asEvents, html, ...rest } = options;
   const { state: _state, url: _url, adminTokenFile: _file, kube: _kube, release: _release, ...given } = rest;
   const params = lab.params.safeParse(given);

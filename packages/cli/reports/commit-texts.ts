@@ -63,7 +63,7 @@ const textWidth = 100;
 export const commitTexts: LabTexts<(typeof commitLab)['params'], CommitEvent, CommitResult> = {
   summary: 'show a weakness of two-phase commit, and other protocols under the same fault',
   params: { scenario: 'weakness to show' },
-  list: listScenarios,
+  list: () => ({ text: listScenarios(), json: scenariosAsJson() }),
   steps: {
     order: ({ scenario, number }) => `act ${number}: ${scenarios[scenario].acts[number - 1]}`,
     ...traceSteps,
@@ -88,6 +88,14 @@ function listScenarios(): string {
       [name, indent(scenarios[name].weakness), ...acts.map((act) => `  ${commandOf(act)}`), ''].join('\n'),
     )
     .join('\n');
+}
+
+function scenariosAsJson(): object[] {
+  return commitScenarios.map(({ name, acts }) => ({
+    name,
+    weakness: scenarios[name].weakness,
+    acts: acts.map((act, index) => ({ ...act, title: scenarios[name].acts[index], command: commandOf(act) })),
+  }));
 }
 
 function indent(text: string): string {

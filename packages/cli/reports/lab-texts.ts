@@ -7,6 +7,12 @@ type TextOfEach<Event extends LabEvent> = {
   readonly [Code in Event['code']]: (event: Extract<Event, { readonly code: Code }>) => string;
 };
 
+/** The output of --list, without and with --json. */
+interface Choices {
+  readonly text: string;
+  readonly json: readonly object[];
+}
+
 /** The English texts of a lab. */
 export interface LabTexts<Params extends z.ZodObject, Event extends LabEvent, Result extends object> {
   /** Begins with a verb: the help of the command. */
@@ -15,7 +21,7 @@ export interface LabTexts<Params extends z.ZodObject, Event extends LabEvent, Re
   /** Printed after the options in the help. */
   readonly help?: string;
   /** Printed by --list: the choices in detail. */
-  readonly list?: () => string;
+  readonly list?: () => Choices;
   readonly steps: TextOfEach<OfKind<Event, 'step'>>;
   /** Printed before the first act. */
   readonly heading?: (params: z.output<Params>) => string;
@@ -33,7 +39,7 @@ export interface AnyLabTexts {
   readonly summary: string;
   readonly params: Readonly<Record<string, string>>;
   readonly help?: string;
-  readonly list?: () => string;
+  readonly list?: () => Choices;
   readonly steps: Readonly<Record<string, (event: LabEvent) => string>>;
   readonly heading?: (params: object) => string;
   readonly act?: (act: LabEvent) => string;

@@ -25,8 +25,10 @@ export const paxosTexts: LabTexts<(typeof paxosLab)['params'], PaxosEvent, Paxos
     pace: 'with --real: real time for each simulated millisecond',
   },
   help: 'The order of the course is that of --list. Each scenario names the next one.',
-  list: () =>
-    paxosScenarios.map((name) => [name, indent(texts.en[name].situation), ''].join('\n')).join('\n'),
+  list: () => ({
+    text: paxosScenarios.map((name) => [name, indent(texts.en[name].situation), ''].join('\n')).join('\n'),
+    json: paxosScenarios.map((name) => ({ name, situation: texts.en[name].situation })),
+  }),
   steps: {
     course: ({ act }) => paxosActTitle(act, 'en') ?? act,
     process: ({ member, pid }) => `${member} is process ${pid}`,

@@ -22,7 +22,10 @@ export const raftTexts: LabTexts<(typeof raftLab)['params'], RaftEvent, RaftCour
     real: 'run each server as a process, with its log on disk and messages over TCP',
     pace: 'with --real: real time for each simulated millisecond',
   },
-  list: () => raftScenarios.map((name) => [name, indent(texts.en[name].situation), ''].join('\n')).join('\n'),
+  list: () => ({
+    text: raftScenarios.map((name) => [name, indent(texts.en[name].situation), ''].join('\n')).join('\n'),
+    json: raftScenarios.map((name) => ({ name, situation: texts.en[name].situation })),
+  }),
   steps: {
     course: ({ scenario }) => scenario,
     process: ({ member, pid }) => `${member} is process ${pid}`,

@@ -22,6 +22,7 @@ import { addTransaction } from './commands/transaction.js';
 import { addUp } from './commands/up.js';
 import { addVerify } from './commands/verify.js';
 import { Failure } from '#client/failure.js';
+import { UnreadableFile } from '#input/text-file.js';
 import { openRelease } from './open-release.js';
 import { kubeOption } from './options.js';
 
@@ -87,7 +88,8 @@ function report(error: unknown, json: boolean): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;
   const message = error instanceof Error ? error.message : String(error);
   if (json) process.stdout.write(`${JSON.stringify({ error: message })}\n`);
-  else if (error instanceof Failure) process.stderr.write(`\n${message}\n`);
+  else if (error instanceof Failure || error instanceof UnreadableFile)
+    process.stderr.write(`\n${message}\n`);
   else process.stderr.write(`${error instanceof Error ? (error.stack ?? message) : message}\n`);
   return 1;
 }

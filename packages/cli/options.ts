@@ -1,5 +1,6 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 
+import { formatDuration, parseDuration, type DurationUnit } from '#input/duration.js';
 import type { Release } from '#kube/release.js';
 import { defaultStateFolder } from '#launcher/state-folder.js';
 
@@ -12,6 +13,20 @@ export function wholeNumber(min: number, max: number): (text: string) => number 
     }
     return value;
   };
+}
+
+/** Reads a duration between two bounds. The bounds, the result and a bare number are in `unit`. */
+export function duration(min: number, max: number, unit: DurationUnit = 'ms'): (text: string) => number {
+  return (text) => {
+    const value = parseDuration(text, unit);
+    if (value === undefined || value < min || value > max)
+      throw new InvalidArgumentError(`Enter ${describeDuration(min, max, unit)}.`);
+    return unit === 'ms' ? Math.round(value) : value;
+  };
+}
+
+export function describeDuration(min: number, max: number, unit: DurationUnit): string {
+  return `a duration from ${formatDuration(min, unit)} to ${formatDuration(max, unit)} (a bare number is in ${unit})`;
 }
 
 export interface CommonOptions {

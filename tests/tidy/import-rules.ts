@@ -34,6 +34,7 @@ function packageImports(): Record<string, string> {
  */
 const MAY_IMPORT: Record<string, readonly string[]> = {
   protocols: [],
+  input: [],
   channel: [],
   rpc: ['channel', 'generated'],
   simulator: ['protocols'],
@@ -191,6 +192,7 @@ function composes(importer: string): boolean {
 
 function unitMessage(unit: string, targetUnit: string): string | undefined {
   const allowed = MAY_IMPORT[unit] ?? MAY_IMPORT[unit.replace(/:.*/, '')] ?? [];
+  if (targetUnit === 'input' && unit !== 'protocols' && unit !== 'bootstrap') return undefined;
   if (allowed.includes(targetUnit) || allowed.includes(packageOf(targetUnit))) return undefined;
   const choice = allowed.length === 0 ? 'only its own files' : `its own files, ${allowed.join(', ')}`;
   return `${unit} may not import ${targetUnit}; it may import ${choice}. Move what both need to where both may look`;

@@ -22,7 +22,7 @@ x-hardened: &hardened
 
 x-tristate: &tristate
   <<: *hardened
-  image: tristate:${TRISTATE_VERSION:-0.1.0}
+  image: tristate:${TRISTATE_VERSION:-0.2.0}
   build: { context: . }
   tmpfs: ['/tmp:size=64m']
   stop_grace_period: 20s

@@ -33,6 +33,6 @@ jobs:
         with: { version: v4.1.4 }
       - uses: helm/kind-action@a1b0e391336a6ee6713a0583f8c6240d70863de3 # v1.12.0
         with: { cluster_name: tristate, config: deploy/kind/cluster.yaml }
-      - run: docker build --tag tristate:0.1.0 .
-      - run: kind load docker-image tristate:0.1.0 --name tristate
+      - run: docker build --tag tristate:0.2.0 .
+      - run: kind load docker-image tristate:0.2.0 --name tristate
       - run: npm run test:cluster -- --context kind-tristate

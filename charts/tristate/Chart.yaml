@@ -2,8 +2,8 @@ apiVersion: v2
 name: tristate
 description: A shop that shows what every remote call can end in, success, failure, timeout.
 type: application
-version: 0.1.0
-appVersion: 0.1.0
+version: 0.2.0
+appVersion: 0.2.0
 kubeVersion: '>=1.30.0-0'
 keywords: [distributed-systems, microservices, two-phase-commit, saga, failover, demo]
 # The icon of the web console, so that the package needs no other site.
@@ -13,7 +13,7 @@ annotations:
   artifacthub.io/license: Apache-2.0
   artifacthub.io/images: |
     - name: tristate
-      image: tristate:0.1.0
+      image: tristate:0.2.0
       platforms: [linux/amd64, linux/arm64]
     - name: postgres
       image: postgres:18

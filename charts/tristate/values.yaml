@@ -186,7 +186,7 @@ node:
 
 image:
   repository: tristate
-  # Empty: the appVersion of the chart. A digest fixes the content: 0.1.0@sha256:…
+  # Empty: the appVersion of the chart. A digest fixes the content: 0.2.0@sha256:…
   tag: ''
   pullPolicy: IfNotPresent
 

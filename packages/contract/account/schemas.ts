@@ -8,16 +8,26 @@ const owner = z
   .regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/, 'must be 1 to 64 letters, digits, dots, hyphens or underscores')
   .meta({ example: 'alice' });
 
+/** The same in both examples, so that "Try it out" can log in to the account that it has created. */
+const examplePassword = 'choose-a-password';
+
 export const newAccountSchema = z
   .strictObject({
     owner,
-    password: z.string().min(8).max(200),
-    openingBalanceMinor: z.int().min(0).max(maxAmountMinor).meta({ description: 'Minor units (cents)' }),
+    password: z.string().min(8).max(200).meta({ example: examplePassword }),
+    openingBalanceMinor: z
+      .int()
+      .min(0)
+      .max(maxAmountMinor)
+      .meta({ description: 'Minor units (cents)', example: 100_000 }),
   })
   .meta({ id: 'NewAccount' });
 
 export const credentialsSchema = z
-  .strictObject({ owner: z.string().min(1).max(64), password: z.string().min(1).max(200) })
+  .strictObject({
+    owner: z.string().min(1).max(64).meta({ example: 'alice' }),
+    password: z.string().min(1).max(200).meta({ example: examplePassword }),
+  })
   .meta({ id: 'Credentials' });
 
 export const accountSchema = z

@@ -58,3 +58,31 @@ describe('an operation in the OpenAPI document', () => {
     expect(responses['409']?.description).toMatch(/`insufficient-funds`.*`out-of-stock`/);
   });
 });
+
+describe('a schema with an id', () => {
+  const documentOf = (body: z.ZodType, schema: z.ZodType): object =>
+    openApiDocument('1.2.3', {
+      '/api/boxes/{id}': {
+        put: { summary: 'Fills', body, answers: { 200: { description: 'Full', schema } }, problems: [] },
+      },
+    });
+
+  it('becomes a component, to which operations and other components refer', () => {
+    const box = z.strictObject({ thing: z.string().meta({ id: 'Thing' }) }).meta({ id: 'Box' });
+    const content = { 'application/json': { schema: { $ref: '#/components/schemas/Box' } } };
+    expect(documentOf(box, box)).toMatchObject({
+      paths: { '/api/boxes/{id}': { put: { operationId: 'putBoxesById', requestBody: { content } } } },
+      components: {
+        schemas: {
+          Thing: { type: 'string' },
+          Box: { properties: { thing: { $ref: '#/components/schemas/Thing' } } },
+        },
+      },
+    });
+  });
+
+  it('is refused if requests and responses need different shapes of it', () => {
+    const crate = z.strictObject({ size: z.int().default(1) }).meta({ id: 'Crate' });
+    expect(() => documentOf(crate, crate)).toThrow('The schema Crate has two shapes');
+  });
+});

@@ -1,6 +1,7 @@
-import { z } from 'zod';
+import type { z } from 'zod';
 import { errorCodes, type ErrorCode } from '../errors/codes.js';
 import { problemSchema } from '../errors/problem-schema.js';
+import { SchemaComponents } from './schema-components.js';
 
 /** Route of the public API, with the schemas that validate its requests. */
 export interface Operation {
@@ -13,6 +14,8 @@ export interface Operation {
   readonly body?: z.ZodType;
   readonly answers: Readonly<Record<number, AnswerDescription>>;
   readonly problems: readonly ErrorCode[];
+  /** For problems with more than the usual members. */
+  readonly problemBody?: z.ZodType;
 }
 
 interface AnswerDescription {
@@ -36,6 +39,7 @@ export type PathItems = Readonly<
 
 /** Creates the OpenAPI 3.1 document for all paths. */
 export function openApiDocument(version: string, paths: PathItems): object {
+  const components = new SchemaComponents();
   return {
     openapi: '3.1.0',
     info: {
@@ -46,15 +50,23 @@ export function openApiDocument(version: string, paths: PathItems): object {
       license: { name: 'Apache-2.0', identifier: 'Apache-2.0' },
     },
     servers: [{ url: '/' }],
+    tags: [
+      { name: 'shop', description: 'Accounts, products and orders' },
+      { name: 'control', description: 'Operation of the shop, with the admin token' },
+    ],
     paths: Object.fromEntries(
       Object.entries(paths).map(([path, methods]) => [
         path,
         Object.fromEntries(
-          Object.entries(methods).map(([method, operation]) => [method, describe(operation)]),
+          Object.entries(methods).map(([method, operation]) => [
+            method,
+            { ...identify(method, path), ...describe(operation, components) },
+          ]),
         ),
       ]),
     ),
     components: {
+      schemas: components.schemas,
       securitySchemes: {
         user: { type: 'http', scheme: 'bearer', description: 'From POST /api/tokens' },
         admin: { type: 'http', scheme: 'bearer', description: 'From the file admin-token' },
@@ -63,8 +75,20 @@ export function openApiDocument(version: string, paths: PathItems): object {
   };
 }
 
-function describe(operation: Operation): object {
-  const { summary, description, parameters = [], body, answers, problems } = operation;
+/** Generated clients name their functions after the id: `GET /api/orders/{id}` becomes `getOrdersById`. */
+function identify(method: string, path: string): { operationId: string; tags: string[] } {
+  const words = path
+    .replace(/^\/api\//, '')
+    .replaceAll('{', 'by-')
+    .split(/\W+/);
+  return {
+    operationId: method + words.map((word) => word.charAt(0).toUpperCase() + word.slice(1)).join(''),
+    tags: [path.startsWith('/api/') ? 'shop' : 'control'],
+  };
+}
+
+function describe(operation: Operation, components: SchemaComponents): object {
+  const { summary, description, parameters = [], body, answers } = operation;
   return {
     summary,
     ...(description === undefined ? {} : { description }),
@@ -73,21 +97,21 @@ function describe(operation: Operation): object {
     parameters: parameters.map(({ required, schema, ...rest }) => ({
       ...rest,
       required: rest.in === 'path' || required === true,
-      schema: schema === undefined ? { type: 'string' } : toSchema(schema, 'input'),
+      schema: schema === undefined ? { type: 'string' } : components.convert(schema, 'input'),
     })),
     ...(body === undefined
       ? {}
       : {
           requestBody: {
             required: true,
-            content: { 'application/json': { schema: toSchema(body, 'input') } },
+            content: { 'application/json': { schema: components.convert(body, 'input') } },
           },
         }),
-    responses: { ...describeAnswers(answers), ...describeProblems(problems) },
+    responses: { ...describeAnswers(answers, components), ...describeProblems(operation, components) },
   };
 }
 
-function describeAnswers(answers: Operation['answers']): object {
+function describeAnswers(answers: Operation['answers'], components: SchemaComponents): object {
   return Object.fromEntries(
     Object.entries(answers).map(([status, { description, schema, headers }]) => [
       status,
@@ -96,7 +120,7 @@ function describeAnswers(answers: Operation['answers']): object {
         ...(headers === undefined ? {} : { headers: describeHeaders(headers) }),
         ...(schema === undefined
           ? {}
-          : { content: { 'application/json': { schema: toSchema(schema, 'output') } } }),
+          : { content: { 'application/json': { schema: components.convert(schema, 'output') } } }),
       },
     ]),
   );
@@ -109,7 +133,10 @@ function describeHeaders(headers: Readonly<Record<string, string>>): object {
 }
 
 /** Codes with the same status share one entry, as OpenAPI requires. */
-function describeProblems(problems: readonly ErrorCode[]): object {
+function describeProblems(
+  { problems, problemBody = problemSchema }: Operation,
+  components: SchemaComponents,
+): object {
   const byStatus = new Map<number, ErrorCode[]>();
   for (const code of problems) {
     const { http } = errorCodes[code];
@@ -120,12 +147,8 @@ function describeProblems(problems: readonly ErrorCode[]): object {
       status,
       {
         description: codes.map((code) => `\`${code}\`: ${errorCodes[code].title}`).join('; '),
-        content: { 'application/problem+json': { schema: toSchema(problemSchema, 'output') } },
+        content: { 'application/problem+json': { schema: components.convert(problemBody, 'output') } },
       },
     ]),
   );
-}
-
-function toSchema(schema: z.ZodType, io: 'input' | 'output'): object {
-  return z.toJSONSchema(schema, { io, target: 'draft-2020-12', unrepresentable: 'any' });
 }

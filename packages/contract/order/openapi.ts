@@ -1,6 +1,14 @@
 import { z } from 'zod';
+import { problemSchema } from '../errors/problem-schema.js';
 import type { PathItems } from '../openapi/openapi.js';
 import { newOrderSchema, orderPageSchema, orderSchema } from './schemas.js';
+
+const orderProblemSchema = problemSchema
+  .extend({ order: orderSchema.optional() })
+  .meta({
+    id: 'OrderProblem',
+    description: 'Problem details, with the order if it was recorded as REJECTED',
+  });
 
 export const orderPaths: PathItems = {
   '/api/orders': {
@@ -25,6 +33,7 @@ export const orderPaths: PathItems = {
         201: { description: 'CONFIRMED', schema: orderSchema },
         202: { description: 'PENDING: the outcome is not known yet', schema: orderSchema },
       },
+      problemBody: orderProblemSchema,
       problems: [
         'validation-failed',
         'idempotency-key-missing',

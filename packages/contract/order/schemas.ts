@@ -7,7 +7,7 @@ const maxQuantity = 1_000;
 
 const itemSchema = z.strictObject({
   sku: skuSchema.meta({ example: 'MUG-BLU-1' }),
-  quantity: z.int().min(1).max(maxQuantity),
+  quantity: z.int().min(1).max(maxQuantity).meta({ example: 1 }),
 });
 
 export const newOrderSchema = z
@@ -33,7 +33,7 @@ export const newOrderSchema = z
       .string()
       .max(32)
       .optional()
-      .meta({ description: `One of ${protocolNames.join(', ')}` }),
+      .meta({ description: `One of ${protocolNames.join(', ')}`, example: 'saga' }),
   })
   .meta({ id: 'NewOrder' });
 

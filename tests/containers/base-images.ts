@@ -32,11 +32,17 @@ export type BaseImages = 'official' | 'stand-ins' | undefined;
  * their names if no registry is available. The replacement has the programs, user ids and folder owners of
  * the official images.
  */
-export function provideBaseImages({ environment }: Engine): BaseImages {
+export function provideBaseImages(engine: Engine): BaseImages {
+  const { environment } = engine;
   const isHere = (image: string): boolean => works('docker', ['image', 'inspect', image], environment);
   if (images.every(isHere)) return isHere(standIn) ? 'stand-ins' : 'official';
   if (images.every((image) => works('docker', ['pull', '--quiet', image], environment, pullTimeoutMs)))
     return 'official';
+  return makeStandIns(engine);
+}
+
+/** Builds the replacement, and gives it the names of all base images. */
+export function makeStandIns({ environment }: Engine): BaseImages {
   if (!works('mmdebstrap', ['--version']) && !installPackages('mmdebstrap')) return undefined;
   if (
     !works(

@@ -2,14 +2,14 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 
-import { root } from './folders.mjs';
+import { programsFolder } from './user-folders.mjs';
 
 /** Folders with one installation of PostgreSQL for each major version, which systems keep out of the PATH. */
 const VERSION_FOLDERS = ['/usr/lib/postgresql', '/opt/homebrew/opt', '/usr/local/opt'];
 
 /** The shop's own installation. For root it is where PostgreSQL's user can read it, wherever this checkout is. */
 export const OWN_POSTGRES =
-  process.getuid?.() === 0 ? '/opt/tristate/postgresql' : join(root, '.programs/postgresql');
+  process.getuid?.() === 0 ? '/opt/tristate/postgresql' : join(programsFolder, 'postgresql');
 
 /** Oldest major version with which the shop is tested. */
 const MIN_MAJOR = 15;

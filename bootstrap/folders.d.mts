@@ -1,2 +1,4 @@
+export const isCheckout: boolean;
 export function listFiles(folder: string, ending: string): string[];
 export function hashFiles(paths: readonly string[], extra?: string): string;
+export function readVersion(): string;

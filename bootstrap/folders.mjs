@@ -5,6 +5,12 @@ import { fileURLToPath } from 'node:url';
 
 export const root = resolve(dirname(fileURLToPath(import.meta.url)), '..');
 
+/** False in the npm package and in the container image, which are built already and have no sources. */
+export const isCheckout = existsSync(join(root, 'tsconfig.json'));
+
+/** @returns {string} the version of this package */
+export const readVersion = () => JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).version;
+
 /** Every file of ours under a folder of the repository whose name ends so, sorted, as paths relative to the root. */
 export function listFiles(folder, ending) {
   const absolute = join(root, folder);

@@ -2,13 +2,25 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { alone } from './alone.mjs';
-import { hashFiles, listFiles, readStamp, root } from './folders.mjs';
+import { hashFiles, isCheckout, listFiles, readStamp, root } from './folders.mjs';
 import { withImports } from './imports.mjs';
 import { Failure, runCommand } from './run-command.mjs';
 
 const PACKAGES_STAMP = 'node_modules/.tristate-packages';
 const TYPES_STAMP = 'generated/.stamp';
 const BUILD_STAMP = 'dist/.stamp';
+
+/** The options from `--include` on override what NODE_ENV or an outer npm passes down, as in `npm install --global .`. */
+const INSTALL_OPTIONS = [
+  '--loglevel=error',
+  '--no-audit',
+  '--no-fund',
+  '--include=dev',
+  '--include=optional',
+  '--no-global',
+  '--location=project',
+  '--no-dry-run',
+];
 
 const TYPES_TEMPLATES = ['bootstrap/buf.gen.yaml', 'bootstrap/buf.gen.store.yaml'];
 
@@ -17,6 +29,7 @@ const TYPES_TEMPLATES = ['bootstrap/buf.gen.yaml', 'bootstrap/buf.gen.store.yaml
  * sources, and is reported only when `verbose`.
  */
 export async function setUp(progress, { verbose = false } = {}) {
+  if (!isCheckout) return;
   const parts = [
     ['packages', findPackagesWork],
     ['types from proto/', findTypesWork],
@@ -40,7 +53,7 @@ function findPackagesWork() {
   }
   return async (report) => {
     report('npm ci');
-    await runCommand('npm', ['ci', '--loglevel=error', '--no-audit', '--no-fund'], { cwd: root });
+    await runCommand('npm', ['ci', ...INSTALL_OPTIONS], { cwd: root });
     done();
   };
 }

@@ -7,5 +7,7 @@ if (process.argv[2] === 'store' && process.argv[3] === 'run') {
   await runTool('bundle/services/store/main.js', { usesParts: () => false });
 } else
   await runTool('bundle/cli/main.js', {
-    usesParts: (args) => ['up', 'evolution'].includes(args[0]) && !args.includes('--help'),
+    usesParts: (args) =>
+      ['up', 'evolution'].includes(args[0]) &&
+      !args.some((arg) => ['--help', '-h', '--recorded'].includes(arg)),
   });

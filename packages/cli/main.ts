@@ -21,6 +21,7 @@ import { addStore } from './commands/store.js';
 import { addTransaction } from './commands/transaction.js';
 import { addUp } from './commands/up.js';
 import { addVerify } from './commands/verify.js';
+import { readVersion } from '#bootstrap/folders.mjs';
 import { Failure } from '#client/failure.js';
 import { UnreadableFile } from '#input/text-file.js';
 import { openRelease } from './open-release.js';
@@ -45,6 +46,7 @@ function endWithReader(error: NodeJS.ErrnoException): void {
 export function newProgram(): Command {
   const program = new Command('tristate')
     .description('A shop that shows what every remote call can end in: success, failure, timeout.')
+    .version(readVersion(), '-v, --version', 'print the version')
     .showHelpAfterError('(--help lists commands and options)')
     // `tristate lab` has options with the same names as those of each lab.
     .enablePositionalOptions()

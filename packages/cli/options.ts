@@ -1,6 +1,7 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 
 import { formatDuration, parseDuration, type DurationUnit } from '#input/duration.js';
+import { isCheckout } from '#bootstrap/folders.mjs';
 import type { Release } from '#kube/release.js';
 import { defaultStateFolder } from '#launcher/state-folder.js';
 
@@ -37,7 +38,7 @@ export interface CommonOptions {
 export function stateOption(): Option {
   return new Option('--state <folder>', 'folder with data, logs and secrets of the shop').default(
     defaultStateFolder,
-    '.tristate in the repository',
+    isCheckout ? '.tristate in the repository' : defaultStateFolder,
   );
 }
 

@@ -108,6 +108,7 @@ export class LocalConsole {
       environment: {
         PATH: process.env['PATH'] ?? '',
         HOME: process.env['HOME'] ?? '/',
+        XDG_DATA_HOME: process.env['XDG_DATA_HOME'] ?? '',
         NODE_ENV: 'production',
         ...leanAllocator,
         [stateMarker]: state.id,

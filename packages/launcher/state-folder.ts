@@ -13,12 +13,12 @@ import {
 } from 'node:fs';
 import { join, resolve } from 'node:path';
 
+import { stateFolder } from '#bootstrap/user-folders.mjs';
 import { errorCode } from '#client/error-code.js';
 import { Failure } from '#client/failure.js';
-import { repositoryRoot } from './repository.js';
 import { serviceNames } from './topology.js';
 
-export const defaultStateFolder = join(repositoryRoot, '.tristate');
+export const defaultStateFolder = stateFolder;
 
 /** Option that selects this folder in a command; empty for the default folder. */
 export function stateArgument(path: string): string {

@@ -1,6 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidArgumentError, Option, type Command } from 'commander';
+import { isCheckout } from '#bootstrap/folders.mjs';
+import { Failure } from '#client/failure.js';
 import { newProgress } from '#bootstrap/progress.mjs';
 import type { Evolution } from '#contract/console/evolution.js';
 import { runEvolution } from '#labs/evolution/run-evolution.js';
@@ -54,6 +56,10 @@ function parseStages(text: string): number[] {
 
 async function evolution(options: EvolutionOptions): Promise<void> {
   const { html, record, recorded, json } = options;
+  if (record && !isCheckout)
+    throw new Failure(
+      '--record changes the sources of the console, so it needs a checkout. Use --html or --json.',
+    );
   const result = recorded ? readRecording() : await run(options);
   if (record) writeFileSync(recording, formatEvolution(result));
   if (html !== undefined)

@@ -1,0 +1,22 @@
+// Where Tristate writes. A checkout keeps everything inside itself. An installed package writes to the user's data
+// folder, because its own may be read-only, and npm replaces it at each upgrade.
+import { homedir } from 'node:os';
+import { isAbsolute, join } from 'node:path';
+
+import { isCheckout, root } from './folders.mjs';
+
+/**
+ * Follows the XDG Base Directory Specification, which ignores an empty or relative value.
+ * @param {string} name
+ * @returns {string}
+ */
+function inDataFolder(name) {
+  const chosen = process.env.XDG_DATA_HOME ?? '';
+  return join(isAbsolute(chosen) ? chosen : join(homedir(), '.local/share'), 'tristate', name);
+}
+
+/** Data, logs and secrets of the shop, unless `--state` names another folder. */
+export const stateFolder = isCheckout ? join(root, '.tristate') : inDataFolder('state');
+
+/** Programs that the set-up installs without root. */
+export const programsFolder = isCheckout ? join(root, '.programs') : inDataFolder('programs');

@@ -2,6 +2,7 @@
 process.env.TRISTATE_TESTS = 'all';
 await import('./test.mjs');
 process.argv.push('--all');
+await import('./test-package.mjs');
 await import('./test-containers.mjs');
 process.argv.splice(2);
 await import('./test-mutations.mjs');

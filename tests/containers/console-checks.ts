@@ -6,10 +6,14 @@ import type { Attempt } from '#contract/console/shop.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
 import { listPlentifulProducts } from '#client/products.js';
 import { waitUntil } from '../e2e/wait-until.js';
-import type { Containers } from './containers.js';
+
+interface Addresses {
+  readonly url: string;
+  readonly consoleUrl: string;
+}
 
 /** Follows the front door to the page of the console, and places an order as the page does. */
-export async function orderThroughConsole({ url, consoleUrl }: Containers): Promise<void> {
+export async function orderThroughConsole({ url, consoleUrl }: Addresses): Promise<void> {
   const page = await fetch(url);
   assert.equal(page.url, `${consoleUrl}/`);
   const [, script = ''] = /src="(\/assets\/page-[^"]+)"/.exec(await page.text()) ?? [];
@@ -25,7 +29,7 @@ export async function orderThroughConsole({ url, consoleUrl }: Containers): Prom
 const runDeadlineMs = 60_000;
 
 /** The console starts the command line in its own container. */
-export async function loadThroughConsole({ consoleUrl }: Containers, adminToken: string): Promise<void> {
+export async function loadThroughConsole({ consoleUrl }: Addresses, adminToken: string): Promise<void> {
   const call = await openSession(consoleUrl, { adminToken });
   const parameters = { rate: 20, duration: 2 };
   const started = (await call('POST', '/api/runs', { kind: 'load', parameters })) as RunState;

@@ -4,3 +4,4 @@ export interface PostgresInstallation {
   readonly major: number;
 }
 export function listPostgres(): PostgresInstallation[];
+export function explainMissingPostgres(): string;

@@ -5,22 +5,37 @@ import { delimiter, dirname, join } from 'node:path';
 import { programsFolder } from './user-folders.mjs';
 
 /** Folders with one installation of PostgreSQL for each major version, which systems keep out of the PATH. */
-const VERSION_FOLDERS = ['/usr/lib/postgresql', '/opt/homebrew/opt', '/usr/local/opt'];
+const VERSION_FOLDERS = [
+  '/usr/lib/postgresql',
+  '/opt/homebrew/opt',
+  '/usr/local/opt',
+  '/Applications/Postgres.app/Contents/Versions',
+  ...(process.env.HOMEBREW_PREFIX ? [join(process.env.HOMEBREW_PREFIX, 'opt')] : []),
+];
 
 /** The shop's own installation. For root it is where PostgreSQL's user can read it, wherever this checkout is. */
 export const OWN_POSTGRES =
   process.getuid?.() === 0 ? '/opt/tristate/postgresql' : join(programsFolder, 'postgresql');
 
 /** Oldest major version with which the shop is tested. */
-const MIN_MAJOR = 15;
+export const MIN_MAJOR = 15;
 
 /** The PostgreSQL servers of this machine, the newest first. */
 export function listPostgres() {
+  return listAllPostgres().filter(({ major }) => major >= MIN_MAJOR);
+}
+
+/** @returns {string} why `listPostgres` is empty, with the found and the needed version */
+export function explainMissingPostgres() {
+  const found = listAllPostgres()[0]?.major;
+  return `PostgreSQL ${MIN_MAJOR} or newer is missing${found ? `: this machine has only ${found}` : ''}.`;
+}
+
+function listAllPostgres() {
   const folders = [OWN_POSTGRES, ...searchPath(), ...VERSION_FOLDERS.flatMap(listFolders)];
   return [...new Set(folders)]
     .filter((folder) => ['postgres', 'initdb'].every((name) => existsSync(join(folder, 'bin', name))))
     .map((folder) => ({ folder, major: majorOf(folder) }))
-    .filter(({ major }) => major >= MIN_MAJOR)
     .sort((left, right) => right.major - left.major);
 }
 
@@ -36,7 +51,7 @@ function searchPath() {
 function listFolders(parent) {
   if (!existsSync(parent)) return [];
   return readdirSync(parent)
-    .filter((name) => /^(\d+$|postgresql)/.test(name))
+    .filter((name) => /^(\d+$|postgresql)/.test(name) && existsSync(join(parent, name)))
     .map((name) => realpathSync(join(parent, name)));
 }
 

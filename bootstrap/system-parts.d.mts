@@ -1,1 +1,8 @@
+/** A program, with the names of its packages. */
+export interface SystemPart {
+  readonly program: string;
+  readonly apt: string;
+  readonly brew: string;
+}
+export const shopParts: readonly SystemPart[];
 export function findBrowser(): string | undefined;

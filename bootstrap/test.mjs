@@ -33,7 +33,9 @@ const installParts = async () => {
 
 try {
   await setUp(progress, { verbose: true });
-  await Promise.all([installParts(), ensureChartTools(progress)]);
+  // One after the other, so that no line of progress overwrites sudo's question for a password.
+  await installParts();
+  await ensureChartTools(progress);
 } catch (error) {
   tell(error);
 }

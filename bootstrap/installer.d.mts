@@ -1,0 +1,6 @@
+import type { SystemPart } from './system-parts.mjs';
+
+export function findInstaller(parts: readonly SystemPart[]): {
+  readonly shown: string;
+  readonly note?: string;
+};

@@ -1,0 +1,74 @@
+// Chooses how this system installs programs: with apt, with Homebrew, or by the user's hand.
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+
+import { MIN_MAJOR } from './find-postgres.mjs';
+import { findProgram } from './find-program.mjs';
+import { root } from './folders.mjs';
+import { runCommand } from './run-command.mjs';
+import { shellWord } from './shell-word.mjs';
+
+/**
+ * @typedef {object} Installer
+ * @property {string} shown the command, as a user would type it
+ * @property {string} [note] what the command does besides installing
+ * @property {() => boolean} authorize obtains the right to install, which may ask for a password
+ * @property {(report: (text: string) => void) => Promise<unknown>} [run] absent if the user has to run the command
+ */
+
+const APT_SCRIPT = join(root, 'bootstrap/install-with-apt.sh');
+const PROXY_VARIABLES = ['http_proxy', 'https_proxy', 'no_proxy'];
+
+/**
+ * @param {readonly {apt: string, brew: string}[]} parts
+ * @returns {Installer}
+ */
+export function findInstaller(parts) {
+  if (process.platform === 'linux' && findProgram('apt-get'))
+    return aptInstaller(parts.flatMap(({ apt }) => apt.split(' ')));
+  const formulas = [...new Set(parts.map(({ brew }) => brew))];
+  const shown = `brew install ${formulas.join(' ')}`;
+  const brew = findProgram('brew');
+  if (brew) return { shown, authorize: () => true, run: () => runCommand(brew, ['install', ...formulas]) };
+  const note = "This needs Homebrew (https://brew.sh). Your system's own packages work too.";
+  return { shown, note, authorize: () => false };
+}
+
+/**
+ * @param {string[]} packages
+ * @returns {Installer}
+ */
+function aptInstaller(packages) {
+  const isRoot = process.getuid() === 0;
+  const script = ['sh', APT_SCRIPT, ...packages];
+  // sudo removes these from the environment, and apt needs them behind a proxy.
+  const proxies = PROXY_VARIABLES.filter((name) => process.env[name]);
+  const kept = proxies.length > 0 ? [`--preserve-env=${proxies.join(',')}`] : [];
+  const [command, ...args] = isRoot ? script : ['sudo', '-n', ...kept, ...script];
+  const repository = packages.includes('postgresql')
+    ? ` If apt offers no PostgreSQL ${MIN_MAJOR} or newer, it adds the repository of the PostgreSQL project (PGDG).`
+    : '';
+  return {
+    shown: (isRoot ? script : ['sudo', ...kept, ...script]).map(shellWord).join(' '),
+    note: `This runs apt-get install, and starts no server.${repository}`,
+    authorize: () => isRoot || authorizeSudo(),
+    run: (report) => runCommand(command, args, { onOutput: (text) => report(lastLine(text)) }),
+  };
+}
+
+/**
+ * Lets sudo ask for a password, but only where a person can answer.
+ * @returns {boolean}
+ */
+function authorizeSudo() {
+  const isFree = () => spawnSync('sudo', ['-n', 'true'], { stdio: 'ignore' }).status === 0;
+  if (isFree()) return true;
+  return (
+    process.stdin.isTTY === true && spawnSync('sudo', ['-v'], { stdio: 'inherit' }).status === 0 && isFree()
+  );
+}
+
+/** @param {string} text */
+function lastLine(text) {
+  return text.trim().split('\n').at(-1).slice(0, 60);
+}

@@ -1,0 +1,1 @@
+export function shellWord(word: string): string;

@@ -1,0 +1,117 @@
+// The set-up on systems that the tests do not run on. Scripts imitate their apt, sudo and browser.
+import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { root } from '../chart/tools.js';
+
+let system = '';
+const inSystem = (file: string): string => path.join(system, file);
+const calls = (): string => readFileSync(inSystem('calls'), 'utf8');
+
+/** Adds a program that records its calls. */
+function addProgram(file: string, body = ''): void {
+  mkdirSync(path.dirname(inSystem(file)), { recursive: true });
+  const record = `echo ${path.basename(file)} "$@" >>"$DPKG_ROOT/calls"`;
+  writeFileSync(inSystem(file), `#!/bin/sh\n${record}\n${body}\n`, { mode: 0o755 });
+}
+
+function run(command: string, ...args: string[]): SpawnSyncReturns<string> {
+  const env = { PATH: `${inSystem('bin')}:${process.env['PATH']}`, DPKG_ROOT: system };
+  return spawnSync(command, args, { cwd: root, env, encoding: 'utf8' });
+}
+
+const evaluate = (code: string): SpawnSyncReturns<string> =>
+  run(process.execPath, '--input-type=module', '--eval', code);
+
+beforeEach(() => {
+  system = mkdtempSync(path.join(tmpdir(), 'tristate-system-'));
+  mkdirSync(inSystem('usr/sbin'), { recursive: true });
+  // It fails unless the policy forbids the start of servers.
+  addProgram('bin/apt-get', '"$DPKG_ROOT/usr/sbin/policy-rc.d"; [ $? = 101 ]');
+  addProgram('bin/update-rc.d');
+  addProgram('usr/share/postgresql-common/pgdg/apt.postgresql.org.sh', 'read -r enter');
+});
+afterEach(() => rmSync(system, { recursive: true }));
+
+describe('the installation with apt', () => {
+  const install = (offered: string): SpawnSyncReturns<string> => {
+    addProgram('bin/apt-cache', `printf 'postgresql:\\n  Installed: (none)\\n  Candidate: ${offered}\\n'`);
+    return run('sh', 'bootstrap/install-with-apt.sh', 'postgresql', 'nginx');
+  };
+
+  it('takes PostgreSQL from its project on Ubuntu 22.04, and names both versions', () => {
+    expect(install('14+238')).toMatchObject({
+      status: 0,
+      stdout: expect.stringContaining('offers PostgreSQL 14, and Tristate needs 15'),
+    });
+    expect(calls()).toMatch(/org\.sh\napt-get install .* postgresql-18 nginx\n/);
+  });
+
+  it('adds no repository where the system has a version that works', () => {
+    expect(install('15+248').status).toBe(0);
+    expect(calls()).toMatch(/apt-get install .* postgresql nginx\n/);
+    expect(calls()).not.toContain('org.sh');
+  });
+
+  it("disables new servers, but not the user's older PostgreSQL", () => {
+    addProgram('etc/init.d/postgresql');
+    install('14+238');
+    expect(calls()).toContain('update-rc.d nginx disable');
+    expect(calls()).not.toContain('update-rc.d postgresql');
+  });
+
+  it('removes its policy after a failure', () => {
+    addProgram('bin/apt-get', 'exit 100');
+    expect(install('16+257').status).toBe(100);
+    expect(existsSync(inSystem('usr/sbin/policy-rc.d'))).toBe(false);
+  });
+});
+
+describe('a sudo that needs a password', () => {
+  const setUp = (hasTerminal: boolean): SpawnSyncReturns<string> => {
+    addProgram('bin/sudo', '[ "$1" = -v ] && exit; grep -q "sudo -v" "$DPKG_ROOT/calls" && shift && "$@"');
+    addProgram('bin/apt-get', 'cp "$0" "$DPKG_ROOT/bin/new-server"');
+    return evaluate(`
+      Object.defineProperty(process, 'platform', { value: 'linux' });
+      process.getuid = () => 1000;
+      process.stdin.isTTY = ${hasTerminal};
+      const { ensureSystemParts } = await import('#bootstrap/system-parts.mjs');
+      const { newProgress } = await import('#bootstrap/progress.mjs');
+      await ensureSystemParts(newProgress(), [{ program: 'new-server', apt: 'new-server' }]);`);
+  };
+
+  it('asks for it on a terminal, and installs', () => {
+    expect(setUp(true)).toMatchObject({ status: 0, stdout: expect.stringContaining('✓ install new-server') });
+  });
+
+  it('does not ask without a terminal, and the user gets the command', () => {
+    expect(setUp(false)).toMatchObject({
+      status: 1,
+      stdout: expect.stringMatching(/sudo sh .*install-with-apt.sh'? new-server/),
+    });
+    expect(calls()).toBe('sudo -n true\n');
+  });
+});
+
+it("passes over Ubuntu's Chromium, which is a snap", () => {
+  for (const name of ['chromium', 'chromium-browser']) addProgram(`bin/${name}`, 'exec /snap/bin/chromium');
+  addProgram('bin/google-chrome');
+  const { stdout } = evaluate("console.log((await import('#bootstrap/browser.mjs')).findBrowser())");
+  expect(stdout.trim()).toBe(inSystem('bin/google-chrome'));
+});
+
+it('keeps LF in scripts when Git converts line ends, as on Windows', () => {
+  writeFileSync(inSystem('.gitattributes'), readFileSync(path.join(root, '.gitattributes')));
+  const git = (...args: string[]): unknown => run('git', '-C', system, '-c', 'core.autocrlf=true', ...args);
+  git('init');
+  git('add', '.');
+  git('checkout-index', '--all', '--prefix=windows/');
+  expect(readFileSync(inSystem('windows/bin/apt-get'), 'utf8')).not.toContain('\r');
+});
+
+it('keeps the state of a checkout in .tristate, as earlier releases did', () => {
+  const { stdout } = evaluate("console.log((await import('#bootstrap/user-folders.mjs')).stateFolder)");
+  expect(stdout.trim()).toBe(path.join(root, '.tristate'));
+});

@@ -3,6 +3,7 @@ import { Agent, request } from 'node:http';
 import { credentials, makeGenericClientConstructor } from '@grpc/grpc-js';
 import type { QuoteReply, QuoteRequest } from '#generated/tristate/inventory/v1/inventory.js';
 import { RpcClient } from '#rpc/rpc-client.js';
+import { directOptions } from '#service-kit/connections/reconnect-options.js';
 import type { StepsClientPlan } from './steps.js';
 import { Stopwatch, timedMethod } from './timed-method.js';
 
@@ -29,7 +30,7 @@ function connect(): Quote {
     }
     case 'grpc': {
       const Client = makeGenericClientConstructor({ quote: method }, 'Inventory');
-      const client = new Client(`${host}:${port}`, credentials.createInsecure());
+      const client = new Client(`${host}:${port}`, credentials.createInsecure(), directOptions);
       return (argument) =>
         new Promise((resolve, reject) => {
           client.makeUnaryRequest(

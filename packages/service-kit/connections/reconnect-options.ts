@@ -1,7 +1,14 @@
 import type { ChannelOptions } from '@grpc/grpc-js';
 
+/**
+ * For every channel. grpc-js follows `http_proxy` and `https_proxy` even on loopback, and Docker copies them into
+ * each container. A proxy to the internet cannot reach the processes of the shop.
+ */
+export const directOptions: ChannelOptions = { 'grpc.enable_http_proxy': 0 };
+
 /** For processes that restart, maybe at another address. The defaults of gRPC are for wide-area networks. */
 export const reconnectOptions: ChannelOptions = {
+  ...directOptions,
   'grpc.initial_reconnect_backoff_ms': 100,
   'grpc.max_reconnect_backoff_ms': 1_000,
   // Kubernetes gives the name of a pod to its successor, which has another address.

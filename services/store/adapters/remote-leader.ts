@@ -1,4 +1,5 @@
 import { credentials, Metadata, type ServiceError } from '@grpc/grpc-js';
+import { directOptions } from '#service-kit/connections/reconnect-options.js';
 import type { ReplicatedLog } from '#service-kit/consensus/replicated-log.js';
 import {
   LeaseClient,
@@ -53,7 +54,10 @@ export class RemoteLeader implements LeaderLeases {
     const address = url.replace(/^\w+:\/\//, '');
     if (this.client?.address !== address) {
       this.close();
-      this.client = { address, leases: new LeaseClient(address, credentials.createInsecure()) };
+      this.client = {
+        address,
+        leases: new LeaseClient(address, credentials.createInsecure(), directOptions),
+      };
     }
     return this.client.leases;
   }

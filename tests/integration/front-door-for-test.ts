@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { findServer } from '#launcher/find-server.js';
+import { errorLogArguments } from '#launcher/nginx.js';
 import { findFreePorts } from '#launcher/ports.js';
 import { listProcesses } from '#launcher/process-table.js';
 import type { OverloadConfig } from '#service-kit/config/process-config.js';
@@ -62,7 +63,7 @@ export class FrontDoorForTest {
     );
     door.write('round-robin', door.servers());
     const command = findServer('nginx');
-    const args = ['-e', 'stderr', '-p', `${folder}/`, '-c', 'nginx.conf'];
+    const args = [...errorLogArguments(findServer('nginx')), '-p', `${folder}/`, '-c', 'nginx.conf'];
     door.nginx = spawn(command, args, { stdio: 'ignore' });
     await door.until(() => door.strategy().then((strategy) => strategy === 'round-robin'));
     return door;

@@ -8,6 +8,7 @@ import type { UpstreamServer } from '#service-kit/nginx/upstream.js';
 import type { FrontDoorStrategy } from '#protocols/balancing/strategy.js';
 import { Failure } from '#client/failure.js';
 import { findServer } from '#launcher/find-server.js';
+import { errorLogArguments } from '#launcher/nginx.js';
 import { findFreePorts } from '#launcher/ports.js';
 import { answersOk } from '#launcher/readiness.js';
 import { waitFor } from '#client/wait-for.js';
@@ -41,7 +42,8 @@ export class NginxBalancer implements Balancer {
     // If root starts nginx, its workers run as another user.
     chmodSync(folder, 0o755);
     writeFileSync(join(folder, 'nginx.conf'), configure(port, strategy, servers));
-    const nginx = spawn(findServer('nginx'), ['-p', `${folder}/`, '-c', 'nginx.conf', '-e', 'stderr'], {
+    const command = findServer('nginx');
+    const nginx = spawn(command, ['-p', `${folder}/`, '-c', 'nginx.conf', ...errorLogArguments(command)], {
       stdio: ['ignore', 'ignore', 'pipe'],
     });
     const balancer = new NginxBalancer(port, folder, strategy, nginx);

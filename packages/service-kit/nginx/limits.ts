@@ -1,6 +1,7 @@
 import { isServiceOverloaded, maxWhileOverloaded, maxWithoutReports } from '../overload/overload-state.js';
 import type { FrontDoor } from './front-door.js';
 import type { UpstreamServer } from './upstream.js';
+import { zoneSize } from './zone-size.js';
 
 type Limited = Pick<FrontDoor, 'limits' | 'upstreams'>;
 
@@ -105,7 +106,7 @@ function limitedOf(upstreams: FrontDoor['upstreams']): string[] {
 }
 
 function zoneLine(zone: string, key: string): string {
-  return `limit_conn_zone ${key} zone=${zone}:32k;`;
+  return `limit_conn_zone ${key} zone=${zone}:${zoneSize};`;
 }
 
 function readZone(service: string): string {

@@ -1,5 +1,6 @@
 import { fullWeight, type FrontDoorStrategy } from '#protocols/balancing/strategy.js';
 import { shareOf, type Target } from '#protocols/balancing/target.js';
+import { zoneSize } from './zone-size.js';
 
 /** One instance of a service in nginx's configuration. */
 export interface UpstreamServer extends Target {
@@ -44,7 +45,7 @@ export function upstreamLines(
   const method = servers.length > 1 ? methodLines(strategy) : [];
   return [
     `upstream ${service} {`,
-    `  zone ${service} 64k;`,
+    `  zone ${service} ${zoneSize};`,
     ...method.map((line) => `  ${line}`),
     ...servers.map(({ address, down }, index) => {
       const weight = weights[index] ?? 1;

@@ -19,6 +19,7 @@ const databaseSuites = [
   'participant-plans',
   'participant-sequences',
   'participant-sets',
+  'participant-two-phase',
   'place-order',
   'service-identity',
 ].map((name) => `${tests}/integration/${name}.test.js`);

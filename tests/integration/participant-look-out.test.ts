@@ -85,19 +85,6 @@ describe('a participant in doubt', () => {
     expect(await balanceOf(database, account)).toBe(700);
   });
 
-  it.each([3, 20])('asks about each branch of a set of %i', async (size) => {
-    const others = Array.from({ length: size - 1 }, () => randomUUID());
-    action = debit(account, 30);
-    const votes = [gid, ...others].map((one) => ask(participant, { gid: one, action, phase: 'prepare' }));
-    expect(await Promise.all(votes)).toEqual(votes.map(() => 'done'));
-    const inDoubt = (one: string): boolean =>
-      told.some((reply) => reply.gid === one && reply.result === Result.IN_DOUBT);
-    await waitUntil('all are in doubt', deadlineMs, () => [gid, ...others].every(inDoubt) || undefined);
-    const answers = [gid, ...others].map((one) => ask(participant, { gid: one, action, phase: 'abort' }));
-    expect(await Promise.all(answers)).toEqual(votes.map(() => 'done'));
-    expect(await balanceOf(database, account)).toBe(1_000);
-  });
-
   it.each(['before', 'after'])(
     'completes an abort of 3PC that was interrupted %s its rollback',
     async (when) => {

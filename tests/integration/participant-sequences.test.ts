@@ -83,7 +83,6 @@ describe('a participant’s branch', () => {
       const { steps, length, expected: Expected } = protocols[protocol] as Protocol;
       const sequences = sequencesOf(steps, length);
       const run = async (sequence: readonly Step[]): Promise<void> => {
-        // Each branch has a participant of its own. Otherwise it would wait for the decisions of its set.
         const participant = newParticipantForTest(database);
         const expected = new Expected(refusal, action === 'confirmOrder');
         const branch = await newBranch[action](database, refusal !== undefined);

@@ -4,20 +4,9 @@ import type { Database, Statement } from '#database/postgres/database.js';
 import type { BranchAction } from '#service-kit/participant/branch-handler.js';
 import type { Participant } from '#service-kit/participant/participant.js';
 import type { Phase } from '#protocols/commit/messages.js';
-import { reserveStock } from '#services/inventory/adapters/reserve-stock.js';
-import { confirmOrder } from '#services/order/adapters/confirm-order.js';
 import { Trace } from '#service-kit/trace/trace.js';
-import {
-  balanceOf,
-  confirm,
-  debit,
-  newAccount,
-  newPendingOrder,
-  newProduct,
-  reserve,
-  stockOf,
-} from './branch-fixtures.js';
-import { ask, newBareParticipantForTest, newParticipantForTest } from './participant-for-test.js';
+import { balanceOf, debit, newAccount, newProduct, reserve, stockOf } from './branch-fixtures.js';
+import { ask, newParticipantForTest } from './participant-for-test.js';
 import { newPostgresForTest, type PostgresForTest } from './postgres-for-test.js';
 
 /** Real servers are slow on a busy machine. */
@@ -31,7 +20,6 @@ const lockProduct: Statement<never> = {
   name: 'test-lock-product',
   text: 'SELECT FROM inventory.products WHERE sku = $1 FOR UPDATE',
 };
-const listAliases: Statement<unknown> = { name: 'test-aliases', text: 'SELECT 1 FROM inventory.set_aliases' };
 const countFenceScans: Statement<unknown> = {
   name: 'test-fence-scans',
   text: "SELECT pg_stat_get_xact_numscans('inventory.fence'::regclass)",
@@ -203,150 +191,6 @@ describe('a set of branches', () => {
       const action = order(sku, 1);
       await participant.handler(action).apply(sql, [{ gid: randomUUID(), branch: 0, action }]);
       expect(await sql.run(countFenceScans, [])).toEqual(before);
-    });
-  });
-
-  describe('of two-phase commit', () => {
-    const gidsOf = (count: number): string[] => Array.from({ length: count }, () => randomUUID());
-    /** Prepares orders for one piece of a product each, as one set. */
-    const prepareAll = async (sku: string, count: number): Promise<string[]> => {
-      const gids = gidsOf(count);
-      const votes = await askAll(
-        'prepare',
-        gids.map(() => order(sku, 1)),
-        gids,
-      );
-      expect(votes).toEqual(gids.map(() => 'done'));
-      expect(gids.map((gid) => sizes.get(gid))).toEqual(gids.map(() => count));
-      return gids;
-    };
-    const decide = (phase: 'commit' | 'abort', gid: string, by = participant): Promise<string> =>
-      ask(by, { phase, gid, action: order('any', 1) });
-
-    it('shares one prepared transaction, which commits after all decisions', async () => {
-      const sku = await newProduct(database, 10);
-      const gids = await prepareAll(sku, 8);
-      const [last = '', ...others] = gids;
-      const answers = others.map((gid) => decide('commit', gid));
-      expect(await stockOf(database, sku)).toEqual({ available: 10, sold: 0 });
-      answers.push(decide('commit', last));
-      expect(await Promise.all(answers)).toEqual(gids.map(() => 'done'));
-      expect(await stockOf(database, sku)).toEqual({ available: 2, sold: 8 });
-      expect(await Promise.all(gids.map((gid) => decide('commit', gid)))).toEqual(gids.map(() => 'done'));
-      expect(await decide('abort', last)).toBe('contradiction');
-    });
-
-    it('undoes only the branches that were aborted', async () => {
-      const sku = await newProduct(database, 10);
-      const [first = '', ...others] = await prepareAll(sku, 4);
-      const answers = [decide('abort', first), ...others.map((gid) => decide('commit', gid))];
-      expect(await Promise.all(answers)).toEqual(['done', 'done', 'done', 'done']);
-      expect(await stockOf(database, sku)).toEqual({ available: 7, sold: 3 });
-      expect(await decide('abort', first)).toBe('done');
-      expect(await decide('commit', first)).toBe('contradiction');
-    });
-
-    it('is rolled back if all of its branches were aborted', async () => {
-      const sku = await newProduct(database, 10);
-      const gids = await prepareAll(sku, 3);
-      expect(await Promise.all(gids.map((gid) => decide('abort', gid)))).toEqual(['done', 'done', 'done']);
-      expect(await stockOf(database, sku)).toEqual({ available: 10, sold: 0 });
-      expect(await askAll('prepare', [order(sku, 1)], gids.slice(0, 1))).toEqual(['cancelled']);
-    });
-
-    it('ends if its decisions reach two instances, of which none has prepared it', async () => {
-      const sku = await newProduct(database, 10);
-      const gids = await prepareAll(sku, 4);
-      const instances = [newParticipantForTest(database), newParticipantForTest(database)];
-      const answers = gids.map((gid, i) => decide(i === 0 ? 'abort' : 'commit', gid, instances[i % 2]));
-      expect(await Promise.all(answers)).toEqual(['done', 'done', 'done', 'done']);
-      expect(await stockOf(database, sku)).toEqual({ available: 7, sold: 3 });
-    });
-
-    it('carries out a decision that arrives while the set is divided', async () => {
-      const [early, late] = [await newPendingOrder(database), await newPendingOrder(database)];
-      const dividing = newBareParticipantForTest(database);
-      const send = (phase: Phase, gid: string): Promise<string> =>
-        ask(dividing, { phase, gid, action: confirm });
-      let lateAnswer: Promise<string> | undefined;
-      dividing.register('confirmOrder', {
-        ...confirmOrder,
-        confirm: (sql, branches) => {
-          lateAnswer ??= send('commit', late);
-          return confirmOrder.confirm(sql, branches);
-        },
-      });
-      await send('abort', await newPendingOrder(database));
-      await Promise.all([send('prepare', early), send('prepare', late)]);
-      expect([await send('commit', early), await lateAnswer]).toEqual(['done', 'done']);
-      expect(await confirmOrder.find(database, { gid: late, branch: 0 })).toEqual({ state: 'applied' });
-    });
-
-    it('is found by its alias at any age, while unused aliases expire', async () => {
-      const [sku, other] = [await newProduct(database, 64), await newProduct(database, 9)];
-      await Promise.all((await prepareAll(other, 9)).map((gid) => decide('abort', gid)));
-      await database.command('age', "UPDATE inventory.set_aliases SET at = '-infinity'");
-      await database.command('age', "ALTER TABLE inventory.set_aliases ALTER at SET DEFAULT '-infinity'");
-      const gids = await prepareAll(sku, 64);
-      await Promise.all((await prepareAll(other, 9)).map((gid) => decide('commit', gid)));
-      expect(await database.run(listAliases, [])).toHaveLength(1);
-
-      const restarted = newParticipantForTest(database);
-      const answers = gids.map((gid, i) => decide(i === 0 ? 'abort' : 'commit', gid, restarted));
-      expect(await Promise.all(answers)).toEqual(gids.map(() => 'done'));
-      expect(await stockOf(database, sku)).toEqual({ available: 1, sold: 63 });
-      expect(await database.run(listAliases, [])).toEqual([]);
-    });
-
-    it('undoes an aborted branch after a crash between the commit and the compensation', async () => {
-      const sku = await newProduct(database, 10);
-      const [first = '', second = ''] = await prepareAll(sku, 2);
-      const crashing = newBareParticipantForTest(database);
-      crashing.register('reserveStock', {
-        ...reserveStock(() => undefined),
-        cancel: () => Promise.reject(new Error('crash')),
-      });
-      const answers = [decide('abort', first, crashing), decide('commit', second, crashing)];
-      expect(await Promise.all(answers)).toEqual(['silent', 'silent']);
-      expect(await stockOf(database, sku)).toEqual({ available: 8, sold: 2 });
-      expect(await decide('abort', first)).toBe('done');
-      expect(await decide('commit', second)).toBe('done');
-      expect(await stockOf(database, sku)).toEqual({ available: 9, sold: 1 });
-    });
-
-    it('rejects no order for stock that an aborted order is about to return', async () => {
-      const sku = await newProduct(database, 2);
-      const [poor = '', rich = ''] = await prepareAll(sku, 2);
-      const crashing = newBareParticipantForTest(database);
-      crashing.register('reserveStock', {
-        ...reserveStock(() => undefined),
-        cancel: () => Promise.reject(new Error('crash')),
-      });
-      await Promise.all([decide('abort', poor, crashing), decide('commit', rich, crashing)]);
-      const next = { phase: 'prepare', action: order(sku, 1), gid: randomUUID() } as const;
-      expect(await ask(participant, next)).toBe('silent');
-      expect(await decide('abort', poor)).toBe('done');
-      expect(await ask(participant, next)).toBe('done');
-      expect(await decide('commit', next.gid)).toBe('done');
-      expect(await askAll('prepare', [order(sku, 1)])).toEqual(['out-of-stock']);
-    });
-
-    it('leaves out rejected branches, which are rejected again later', async () => {
-      const [sku, soldOut] = [await newProduct(database, 10), await newProduct(database, 0)];
-      const gids = gidsOf(4);
-      const actions = gids.map((_, i) => order(i === 1 ? soldOut : sku, 1));
-      const right = ['done', 'out-of-stock', 'done', 'done'];
-      expect(await askAll('prepare', actions, gids)).toEqual(right);
-      expect(await ask(participant, { phase: 'prepare', action: actions[1], gid: gids[1] ?? '' })).toBe(
-        'out-of-stock',
-      );
-      const prepared = gids.filter((_, i) => i !== 1);
-      expect(await Promise.all(prepared.map((gid) => decide('commit', gid)))).toEqual([
-        'done',
-        'done',
-        'done',
-      ]);
-      expect(await stockOf(database, sku)).toEqual({ available: 7, sold: 3 });
     });
   });
 });

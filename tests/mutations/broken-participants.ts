@@ -1,12 +1,12 @@
 import type { Session } from '#database/postgres/sql.js';
-import { BranchExecutor } from '#service-kit/participant/branch-executor.js';
-import type { ApplyResult, BranchHandler, BranchKey } from '#service-kit/participant/branch-handler.js';
-import { done, type Answer } from '#service-kit/participant/branch-message.js';
+import type { ApplyResult } from '#service-kit/participant/branch-handler.js';
+import { done } from '#service-kit/participant/branch-message.js';
 import { Fence } from '#service-kit/participant/fence.js';
 import { Participant } from '#service-kit/participant/participant.js';
 import { PreparedTransactions } from '#service-kit/participant/prepared-transactions.js';
 import { Terms } from '#service-kit/participant/terms.js';
-import { TwoPhaseSets } from '#service-kit/participant/two-phase-sets.js';
+import { threePhaseName } from '#service-kit/participant/three-phase-branches.js';
+import { TwoPhaseBranches, twoPhaseName } from '#service-kit/participant/two-phase-branches.js';
 import { SetQueue } from '#service-kit/runtime/set-queue.js';
 import { orderBranch } from '../simulation/shop/orders-to-place.js';
 import { ParticipantConnection } from '../simulation/shop/participant-connection.js';
@@ -90,18 +90,7 @@ export const votesBeforePreparing = replace<PreparedTransactions['prepare']>(
   (original) => {
     return function (this: PreparedTransactions, ballot) {
       original.call(this, ballot).catch(() => undefined);
-      return Promise.resolve(ballot.branches.map(() => done('prepared', true)));
-    };
-  },
-);
-
-/** Rejects a branch for stock that an aborted one is about to return. */
-export const rejectsBeforeUndo = replace<PreparedTransactions['prepare']>(
-  PreparedTransactions.prototype,
-  'prepare',
-  (original) => {
-    return function (this: PreparedTransactions, ballot) {
-      return original.call(this, { ...ballot, isPremature: () => Promise.resolve(false) });
+      return Promise.resolve(done('prepared', true));
     };
   },
 );
@@ -125,14 +114,16 @@ export const takesRollbackForPrepared = replace<ParticipantConnection['session']
 );
 
 /** Treats COMMIT PREPARED of an unknown name as an error, even if it was already committed. */
-export const unknownIsFailure = replace<
-  (this: BranchExecutor, key: BranchKey, handler: BranchHandler) => Promise<Answer>
->(BranchExecutor.prototype, 'commit', () => {
-  return async function (key, handler) {
-    const size = await this['setsOf'](handler).twoPhase.decide(key, { abort: undefined });
-    return size === undefined ? { type: 'refused', code: 'unknown-transaction' } : done('committed', true);
-  };
-});
+export const unknownIsFailure = replace<TwoPhaseBranches['commit']>(
+  TwoPhaseBranches.prototype,
+  'commit',
+  () => {
+    return async function (this: TwoPhaseBranches, key) {
+      const wasPrepared = await this['parts'].prepared.commit(twoPhaseName(key));
+      return wasPrepared ? done('committed', true) : { type: 'refused', code: 'unknown-transaction' };
+    };
+  },
+);
 
 /** Rolls back prepared transactions after a crash. */
 export const abortsLivePrepares = replace<Participant['start']>(
@@ -156,29 +147,28 @@ export const followsEveryTerm = replace<Terms['accepts']>(Terms.prototype, 'acce
   };
 });
 
-/** ROLLBACK PREPARED is all there is to an abort. A branch that was committed with its set stays committed. */
-export const rollsBackWithoutFence = replace<() => Promise<void>>(
-  TwoPhaseSets.prototype,
-  'undo',
-  () => () => Promise.resolve(),
-);
-
-/** The decision to abort one branch of a set is not on disk before the set commits. */
-export const commitsSetBeforeDecision = replace<() => Promise<void>>(
-  TwoPhaseSets.prototype,
-  'storeDecisions',
-  () => () => Promise.resolve(),
-);
-
-/** Commits a set as soon as one of its branches is committed. */
-export const commitsSetEarly = replace<TwoPhaseSets['decide']>(
-  TwoPhaseSets.prototype,
-  'decide',
+/** ROLLBACK PREPARED is all there is to an abort. */
+export const rollsBackWithoutFence = replace<TwoPhaseBranches['abort']>(
+  TwoPhaseBranches.prototype,
+  'abort',
   (original) => {
-    return async function (this: TwoPhaseSets, branch, decision) {
-      const name = await this['find'](branch);
-      if (name === undefined || decision.abort !== undefined) return original.call(this, branch, decision);
-      return (await this['parts'].prepared.commit(this['aliases'].onServer(name))) ? 1 : undefined;
+    return async function (this: TwoPhaseBranches, key, code) {
+      const wasPrepared = await this['parts'].prepared.rollback(twoPhaseName(key));
+      return wasPrepared ? done('aborted', true) : original.call(this, key, code);
+    };
+  },
+);
+
+/** Commits an aborted branch and compensates it, as a prepared transaction that several orders share must. */
+export const compensatesAbort = replace<TwoPhaseBranches['abort']>(
+  TwoPhaseBranches.prototype,
+  'abort',
+  (original) => {
+    return async function (this: TwoPhaseBranches, key, code) {
+      const { prepared, handler, database } = this['parts'];
+      for (const name of handler.isFinal ? [] : [twoPhaseName(key), threePhaseName(key)])
+        if (await prepared.commit(name)) await handler.cancel(database, [{ ...key, code }]);
+      return original.call(this, key, code);
     };
   },
 );

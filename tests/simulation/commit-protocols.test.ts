@@ -28,8 +28,8 @@ describe('a shop with lost, late and repeated messages, crashes, pauses and part
     expect(result.aborted).toBeGreaterThan(schedules / 2);
     // Each divergence was repaired.
     if (protocol === '3pc') expect(result.diverged).toBeGreaterThan(0);
-    // Branches of several orders were executed together. 3PC prepares them one by one.
-    if (protocol !== '3pc') expect(result.sets).toBeGreaterThan(schedules / 10);
+    // Branches of several orders were executed together. 2PC and 3PC prepare them one by one.
+    if (protocol === 'saga' || protocol === 'tcc') expect(result.sets).toBeGreaterThan(schedules / 10);
     // Faults have affected nearly every failpoint; a longer run covers the others.
     const { reachable, missed } = coverageOf(result);
     expect(missed.length).toBeLessThan(reachable / 5);

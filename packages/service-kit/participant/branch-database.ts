@@ -4,8 +4,6 @@ import type { Session, Sql } from '#database/postgres/sql.js';
 /** What a participant needs of its database. The simulator has one in memory. */
 export interface BranchDatabase extends Sql {
   readonly poolSize: number;
-  /** Limit for the name of a prepared transaction. Default: PostgreSQL's. */
-  readonly maxPreparedNameLength?: number;
   readonly members: Pick<Members, 'epoch' | 'onEpoch'>;
   /** Runs a command without parameters, and returns its command tag. `name` is its label in the metrics. */
   command(name: string, text: string): Promise<string>;

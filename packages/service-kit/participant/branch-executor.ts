@@ -4,7 +4,7 @@ import { Semaphore } from '../overload/semaphore.js';
 import type { Clock } from '../runtime/clock.js';
 import { allAlone, inHalves, SetQueue } from '../runtime/set-queue.js';
 import type { BranchDatabase } from './branch-database.js';
-import { contradicted, done, doneBefore, type Answer, type ParticipantPhase } from './branch-message.js';
+import { contradicted, done, type Answer, type ParticipantPhase } from './branch-message.js';
 import type {
   ApplyResult,
   BranchAction,
@@ -14,10 +14,9 @@ import type {
   Cancellation,
   Change,
 } from './branch-handler.js';
-import { Disagreement, PreparedTransactions } from './prepared-transactions.js';
-import { maxPreparedBranches } from './set-name.js';
+import { PreparedTransactions } from './prepared-transactions.js';
 import { ThreePhaseBranches } from './three-phase-branches.js';
-import { TwoPhaseSets } from './two-phase-sets.js';
+import { TwoPhaseBranches } from './two-phase-branches.js';
 
 /** Connections reserved for decisions, which release the locks that other statements wait for. */
 const connectionsForDecisions = 2;
@@ -37,8 +36,7 @@ interface HandlerSets {
   readonly try: SetQueue<BranchWork, InSet<ApplyResult>>;
   readonly confirm: SetQueue<BranchKey, InSet<Change>>;
   readonly cancel: SetQueue<Cancellation, InSet<Change>>;
-  readonly prepare: SetQueue<BranchWork, InSet<Answer>>;
-  readonly twoPhase: TwoPhaseSets;
+  readonly twoPhase: TwoPhaseBranches;
 }
 
 /** One phase of a branch. */
@@ -53,8 +51,8 @@ export interface Task {
 }
 
 /**
- * Runs the phases of all protocols as transactions on the service's own database. Branches that arrive while a
- * statement runs are executed together by the next one.
+ * Runs the phases of all protocols as transactions on the service's own database. Branches of sagas and TCC that
+ * arrive while a statement runs are executed together by the next one.
  */
 export class BranchExecutor {
   readonly threePhase: ThreePhaseBranches;
@@ -88,11 +86,11 @@ export class BranchExecutor {
       case 'cancel':
         return cancelled(await this.setsOf(handler).cancel.add({ ...key, code }));
       case 'prepare':
-        return this.prepare(task);
+        return this.setsOf(handler).twoPhase.prepare(workOf(task), task.attempt);
       case 'commit':
-        return this.commit(key, handler);
+        return this.setsOf(handler).twoPhase.commit(key);
       case 'abort':
-        return this.abort(key, handler, code);
+        return this.setsOf(handler).twoPhase.abort(key, code);
       case 'can-commit':
         return this.work.use(() => this.threePhase.canCommit(workOf(task), task.attempt, handler));
       case 'pre-commit':
@@ -107,16 +105,14 @@ export class BranchExecutor {
   private setsOf(handler: BranchHandler): HandlerSets {
     const known = this.sets.get(handler);
     if (known !== undefined) return known;
-    const { database, work, prepared, clock } = this;
-    const twoPhase = new TwoPhaseSets({ database, handler, prepared, work, clock });
+    const { database, work, prepared, threePhase } = this;
     const sets: HandlerSets = {
       apply: this.newQueue((branches) => work.use(() => handler.apply(database, branches))),
       try: this.newQueue((branches) => work.use(() => handler.try(database, branches))),
       // It may wait for a row of a prepared transaction, so it must leave the reserved connections to its decision.
       confirm: this.newQueue((branches) => work.useUrgently(() => handler.confirm(database, branches))),
       cancel: this.newQueue((branches) => work.use(() => handler.cancel(database, branches))),
-      prepare: this.newQueue((branches) => work.use(() => twoPhase.prepare(branches)), maxPreparedBranches),
-      twoPhase,
+      twoPhase: new TwoPhaseBranches({ database, handler, prepared, threePhase, work }),
     };
     this.sets.set(handler, sets);
     return sets;
@@ -124,13 +120,12 @@ export class BranchExecutor {
 
   private newQueue<Item, Result>(
     work: (items: readonly Item[]) => Promise<readonly Result[]>,
-    maxItems = maxBranches,
   ): SetQueue<Item, InSet<Result>> {
     return new SetQueue(
       async (items) => (await work(items)).map((result) => ({ result, setSize: items.length })),
       {
         clock: this.clock,
-        maxItems,
+        maxItems: maxBranches,
         maxConcurrent: this.maxWorking,
         divide: (error, size) => this.divide(error, size),
       },
@@ -140,52 +135,10 @@ export class BranchExecutor {
   private divide(error: unknown, size: number): readonly (readonly number[])[] | undefined {
     // A Problem means that the database is unavailable, and that the outcome may be unknown.
     if (error instanceof Problem) return undefined;
-    if (error instanceof Disagreement) return withAlone(error.agrees);
     this.divided(error, size);
     // Halves would each wait for the locked row again, and delay all others.
     return hasSqlState(error, sqlState.lockNotAvailable) ? allAlone(size) : inHalves(size);
   }
-
-  private async prepare(task: Task): Promise<Answer> {
-    const { twoPhase, prepare } = this.setsOf(task.handler);
-    // The prepared transaction holds the lock on its own fence row. A second run would wait for it.
-    if (task.attempt > 1 && (await twoPhase.isPrepared(task.key))) return doneBefore;
-    return (await prepare.add(workOf(task))).result;
-  }
-
-  private async commit(key: BranchKey, handler: BranchHandler): Promise<Answer> {
-    const setSize = await this.setsOf(handler).twoPhase.decide(key, { abort: undefined });
-    if (setSize !== undefined) return done('committed', true, setSize);
-    // The transaction is not prepared. If its fence exists, it was committed before.
-    const fence = await handler.find(this.database, key);
-    if (fence === undefined && (await this.setsOf(handler).twoPhase.wasDivided(key))) {
-      await this.setsOf(handler).confirm.add(key);
-      return done('committed', true);
-    }
-    return fence?.state === 'applied' ? doneBefore : contradicted(fence);
-  }
-
-  private async abort(key: BranchKey, handler: BranchHandler, code: string): Promise<Answer> {
-    const { twoPhase } = this.setsOf(handler);
-    const setSize = await twoPhase.decide(key, { abort: code });
-    if (setSize !== undefined) return done('aborted', true, setSize);
-    // The abort passes the votes that wait. Its own may be among them, and would take locks for nothing.
-    const answer = await this.work.useUrgently(async () =>
-      (await twoPhase.isPrepared(key)) ? undefined : this.threePhase.abort(key, handler, code),
-    );
-    // The branch was prepared while the abort waited.
-    if (answer === undefined) return this.abort(key, handler, code);
-    if (answer.type !== 'invalid' || !(await twoPhase.undoAborted(key, code))) return answer;
-    return done('aborted', true);
-  }
-}
-
-/** Branches that vote yes stay together. Each of the others votes alone, so that its rejection becomes durable. */
-function withAlone(agrees: readonly boolean[]): readonly (readonly number[])[] {
-  const places = agrees.map((_, place) => place);
-  const together = places.filter((place) => agrees[place] === true);
-  const alone = places.filter((place) => agrees[place] !== true).map((place) => [place]);
-  return together.length === 0 ? alone : [...alone, together];
 }
 
 function applied(did: 'applied' | 'tried', { result, setSize }: InSet<ApplyResult>): Answer {

@@ -64,8 +64,7 @@ export interface BranchHandler<Action extends BranchAction = BranchAction> {
   /** Table of undecided tries, with gid, branch and at; undefined if a try stores nothing. */
   readonly reservations?: string;
   /**
-   * True if nothing can undo the work after its commit, and `confirm` can do it at any time after a yes. 2PC then divides
-   * a set whose decisions differ.
+   * True if `cancel` cannot undo the work after its commit, and `confirm` can do it at any time after a yes.
    */
   readonly isFinal?: true;
   /** Does the work, unless the fence shows that it was done, rejected or cancelled. */

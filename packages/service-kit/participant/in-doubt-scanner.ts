@@ -11,8 +11,7 @@ import type { Trace } from '../trace/trace.js';
 import type { BranchDatabase } from './branch-database.js';
 import type { BranchHandler, BranchKey } from './branch-handler.js';
 import type { DecidedAlone, ThreePhaseBranches } from './three-phase-branches.js';
-import { preparedByName } from './set-aliases.js';
-import { branchesOfSet } from './set-name.js';
+import { branchesOfSet, preparedSets } from './legacy-sets.js';
 import type { Terms } from './terms.js';
 
 const betweenLooksMs = 500;
@@ -37,7 +36,7 @@ export interface InDoubtScannerParts {
 
 interface Waiting {
   readonly kind: 'prepared' | 'set' | 'tried' | 'three-phase' | 'term';
-  /** Of a set: the name of its prepared transaction. */
+  /** Of a legacy set: the name of its prepared transaction. */
   readonly gid: string | null;
   readonly branch: number | null;
   /** The highest term known to any instance of the service. */
@@ -83,7 +82,7 @@ export class InDoubtScanner {
     for (const { kind, gid, branch, term } of waiting) {
       if (kind === 'term') this.parts.terms.learn(term ?? 0);
       else if (kind === 'set') {
-        for (const key of branchesOfSet(gid ?? '') ?? []) await this.resolveBranch('prepared', key);
+        for (const key of branchesOfSet(gid ?? '')) await this.resolveBranch('prepared', key);
       } else if (gid !== null && branch !== null) await this.resolveBranch(kind, { gid, branch });
     }
   }
@@ -177,8 +176,8 @@ function findWaiting({ schema, reservations }: BranchHandler): Statement<Waiting
       )
       SELECT kind, gid, branch, NULL::bigint AS term FROM waiting
       UNION ALL (
-        SELECT 'set', name, NULL, NULL FROM ${preparedByName(schema)}
-        WHERE name LIKE 'set:%' AND ${olderThan('prepared', inDoubtAfterMs)}
+        SELECT 'set', name, NULL, NULL FROM ${preparedSets(schema)}
+        WHERE ${olderThan('prepared', inDoubtAfterMs)}
         LIMIT ${maxBranches}
       )
       UNION ALL SELECT 'term', NULL, NULL, term FROM ${schema}.participant_term${tried}`,

@@ -43,8 +43,16 @@ type Moment = 'after-receive' | 'before-log' | 'after-log' | 'before-reply';
 const noReplies: readonly BranchReply[] = [];
 const wireResult = { done: Result.DONE, refused: Result.REFUSED, invalid: Result.INVALID } as const;
 
-/** Changes that other transactions can see. */
-const visible = new Set(['applied', 'tried', 'confirmed', 'cancelled', 'committed', 'redone']);
+/** Phases whose changes other transactions can see. */
+const visible = new Set<ParticipantPhase>([
+  'apply',
+  'try',
+  'confirm',
+  'cancel',
+  'commit',
+  'do-commit',
+  'redo',
+]);
 
 /**
  * A service's side of every commit protocol. It carries out each message and responds. After an error it does
@@ -173,8 +181,9 @@ export class Participant {
       const { did: state, setSize = 1 } = answer;
       const what = { kind: 'did', branch, state, ...(setSize > 1 && { setSize }) } as const;
       this.options.trace.record(gid, correlationId, what);
-      if (action !== undefined && visible.has(answer.did)) handler.changed?.(action);
     }
+    // A repeated message counts too: the process that made the change may have crashed before this call.
+    if (action !== undefined && answer.type === 'done' && visible.has(phase)) handler.changed?.(action);
     const after = this.hit(phase, 'after-log', request);
     if (after !== undefined) await after;
     return answer;

@@ -4,35 +4,18 @@ import { hasSqlState, sqlState } from '#database/postgres/sql-state.js';
 import { systemClock, type Clock } from '../runtime/clock.js';
 import type { BranchDatabase } from './branch-database.js';
 import { done, doneBefore, type Answer } from './branch-message.js';
-import type { ApplyResult, BranchHandler, BranchWork } from './branch-handler.js';
+import { only, type ApplyResult, type BranchHandler, type BranchWork } from './branch-handler.js';
 
-/** A vote about branches that are prepared together. */
+/** A vote about one branch. */
 export interface Ballot {
   /** Of the prepared transaction. */
   readonly name: string;
   readonly handler: BranchHandler;
-  readonly branches: readonly BranchWork[];
-  /** Whether an earlier message has prepared one of the branches. */
+  readonly branch: BranchWork;
+  /** Whether an earlier message has prepared the branch. */
   readonly wasPrepared: () => Promise<boolean>;
   /** Runs in the same transaction after the work. If it returns a code, the vote is no and nothing is done. */
   readonly objection?: (session: Session) => Promise<string | undefined>;
-  /** Whether a rejection may rest on the work of an aborted branch that is not undone yet. */
-  readonly isPremature?: (session: Session) => Promise<boolean>;
-}
-
-/** Not all branches of a set vote yes. The set had no effect. */
-export class Disagreement extends Error {
-  /** @param agrees for each branch */
-  constructor(readonly agrees: readonly boolean[]) {
-    super('The branches of a set do not agree');
-  }
-}
-
-/** The branch might have been rejected for stock or money that is about to return. It had no effect. */
-class PrematureRejection extends Error {
-  constructor() {
-    super('The work of an aborted branch is not undone yet');
-  }
 }
 
 /**
@@ -89,51 +72,42 @@ export class PreparedTransactions {
   /**
    * Votes. A yes is durable before the response.
    *
-   * @throws Disagreement if only some of several branches vote yes
-   * @throws Error if the vote is unknown, for example after a premature rejection. The coordinator asks again.
+   * @throws Error if the vote is unknown. The coordinator asks again.
    */
-  async prepare(ballot: Ballot): Promise<readonly Answer[]> {
-    const { branches } = ballot;
+  async prepare(ballot: Ballot): Promise<Answer> {
     try {
-      const vote = await this.database.session((session) => this.vote(session, ballot));
-      // Thrown here, since an error in the session would close its connection.
-      if (vote instanceof Error) throw vote;
-      return vote;
+      return await this.database.session((session) => this.vote(session, ballot));
     } catch (error) {
-      if (error instanceof PreparedBefore && branches.length === 1) return [doneBefore];
-      if (hasSqlState(error, sqlState.objectNotInPrerequisiteState)) return branches.map(() => switchedOff);
+      if (error instanceof PreparedBefore) return doneBefore;
+      if (hasSqlState(error, sqlState.objectNotInPrerequisiteState)) return switchedOff;
       throw error;
     }
   }
 
   private async vote(
     session: Session,
-    { name, handler, branches, wasPrepared, objection, isPremature }: Ballot,
-  ): Promise<readonly Answer[] | Disagreement | PrematureRejection> {
+    { name, handler, branch, wasPrepared, objection }: Ballot,
+  ): Promise<Answer> {
     const suspicion = this.suspect(wasPrepared);
     const work = Promise.all([
       session.command('BEGIN'),
-      handler.apply(session, branches),
+      only(handler.apply(session, [branch])),
       objection?.(session),
     ]);
-    const [, results, objected] = await Promise.race([work, suspicion.confirmed]).finally(suspicion.end);
+    const [, applied, objected] = await Promise.race([work, suspicion.confirmed]).finally(suspicion.end);
     if (objected !== undefined) {
       await session.command('ROLLBACK');
-      return branches.map(() => ({ type: 'refused', code: objected }));
+      return { type: 'refused', code: objected };
     }
-    const agrees = results.map((applied) => applied.result === 'applied' && applied.fresh);
-    if (agrees.includes(false)) {
-      const rejected = branches.length === 1 && results[0]?.result === 'refused';
-      const premature = rejected && (await isPremature?.(session)) === true;
+    if (applied.result === 'refused' || !applied.fresh) {
       // A rejection is durable too: the branch must not vote yes later.
-      await session.command(branches.length === 1 && !premature ? 'COMMIT' : 'ROLLBACK');
-      if (premature) return new PrematureRejection();
-      return branches.length > 1 ? new Disagreement(agrees) : results.map(answerWithoutVote);
+      await session.command('COMMIT');
+      return answerWithoutVote(applied);
     }
     const tag = await session.command(`PREPARE TRANSACTION '${name}'`);
     // In a failed transaction, PREPARE TRANSACTION rolls back. This tag is the only sign of it.
     if (tag !== 'PREPARE') throw new Error(`PREPARE TRANSACTION answered ${tag}`);
-    return branches.map(() => done('prepared', true, branches.length));
+    return done('prepared', true);
   }
 
   /** False if no prepared transaction has this name. */

@@ -8,7 +8,7 @@ import {
 import type { Session } from '#database/postgres/sql.js';
 import type { BranchDatabase } from './branch-database.js';
 import { contradicted, done, doneBefore, invalid, type Answer } from './branch-message.js';
-import { only, type BranchHandler, type BranchKey, type BranchWork } from './branch-handler.js';
+import type { BranchHandler, BranchKey, BranchWork } from './branch-handler.js';
 import type { PreparedTransactions } from './prepared-transactions.js';
 import { ThreePhaseMarkers, type Marker } from './three-phase-markers.js';
 
@@ -36,7 +36,7 @@ export class ThreePhaseBranches {
     // While a branch is aborted alone, only the marker shows it until the fence is written.
     const objection = async (session: Session): Promise<string | undefined> =>
       (await markers.isAborted(session, branch)) ? abortedAloneCode : undefined;
-    return only(this.prepared.prepare({ name, handler, branches: [branch], wasPrepared, objection }));
+    return this.prepared.prepare({ name, handler, branch, wasPrepared, objection });
   }
 
   async preCommit(key: BranchKey, handler: BranchHandler): Promise<Answer> {

@@ -66,11 +66,6 @@ const readyWithinMs = 250;
 export class ParticipantChannels implements BranchSender {
   private readonly ofService = new Map<string, ServiceChannels<Channel>>();
   private readonly waiting = new Set<() => void>();
-  /**
-   * Instances that were told to prepare a branch. They get the decision too, since they have the decisions about the
-   * other branches of the same set. Any other instance would first look for them.
-   */
-  private readonly preparing = new Map<string, Channel>();
 
   constructor(private readonly parts: ChannelsParts) {
     const { clients, metrics } = parts;
@@ -133,20 +128,11 @@ export class ParticipantChannels implements BranchSender {
     if (action === undefined || copies === 0) return;
     const service = actionOwner[action.$case];
     const channels = this.ofService.get(service);
-    const channel = this.preparedBy(message) ?? channels?.choose(keyOf(message.action, message.gid));
-    if (message.phase === 'prepare' && channel !== undefined) this.preparing.set(branchId(message), channel);
+    const channel = channels?.choose(keyOf(message.action, message.gid));
     const request = this.request(message, message.action, channel?.peer ?? service);
     if (channel === undefined) return;
     channels?.noteSent(channel, messageId(request));
     for (let copy = 0; copy < copies; copy += 1) channel.write(request);
-  }
-
-  private preparedBy(message: BranchMessage): Channel | undefined {
-    if (message.phase !== 'commit' && message.phase !== 'abort') return undefined;
-    const id = branchId(message);
-    const channel = this.preparing.get(id);
-    this.preparing.delete(id);
-    return channel?.isOpen === true ? channel : undefined;
   }
 
   private request(
@@ -196,8 +182,6 @@ export class ParticipantChannels implements BranchSender {
     if (reply.result === Result.IN_DOUBT || reply.result === Result.DECIDED_ALONE)
       return this.receiveUnaskedReply(channel, reply);
     if (reply.phase === WirePhase.REDO) return this.receiveRedoReply(reply);
-    // No decision goes to a branch that has rejected.
-    if (reply.result === Result.REFUSED) this.preparing.delete(branchId(reply));
     const phase = toPhase(reply.phase);
     const answer = toEvent(reply);
     if (phase === undefined || answer === undefined) return;
@@ -261,12 +245,8 @@ export class ParticipantChannels implements BranchSender {
 }
 
 /** Identical for a message and its response. */
-function messageId(message: BranchRequest | BranchReply): string {
-  return `${branchId(message)}/${message.phase}`;
-}
-
-function branchId({ gid, branch }: { readonly gid: string; readonly branch: number }): string {
-  return `${gid}/${branch}`;
+function messageId({ gid, branch, phase }: BranchRequest | BranchReply): string {
+  return `${gid}/${branch}/${phase}`;
 }
 
 /**

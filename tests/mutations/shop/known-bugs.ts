@@ -39,11 +39,11 @@ export const knownBugs: readonly KnownBug[] = [
     suite: 'tests/integration/coordinator-channels.test',
   },
   {
-    bug: '2PC: a decision is lost while its set is divided',
-    file: 'packages/service-kit/participant/two-phase-sets.ts',
-    search: 'ended.then(() => this.decide(branch, decision))',
-    replacement: 'ended',
-    suite: 'tests/integration/participant-sets.test',
+    bug: '2PC: a prepared set of an earlier release ends before all of its decisions',
+    file: 'packages/service-kit/participant/legacy-sets.ts',
+    search: 'decisions.length < set.branches.length',
+    replacement: 'decisions.length === 0',
+    suite: 'tests/integration/participant-two-phase.test',
   },
   {
     bug: 'coordinator: a branch in doubt is aborted before the log is read',

@@ -62,8 +62,10 @@ export class Laws implements Watch {
     states[branch] = to;
     if (!this.mayChange(branch, gid, from, to))
       return this.broken('what has ended stays ended', `branch ${branch} of ${gid}: ${from} becomes ${to}`);
+    if (to === 'applied' && !this.mayBeVisible(gid))
+      return this.broken('only committed work is visible', `branch ${branch} of ${gid} is applied`);
     this.checkRows(branch, gid, from, to);
-    if (to === 'refused' && !this.hasReason(branch, gid))
+    if (to === 'refused' && this.databases[branch]?.refusalOf(gid) === undefined)
       return this.broken('a rejection has a reason', `there is enough for branch ${branch} of ${gid}`);
     if (branch === orderBranch && (to === 'applied' || to === 'cancelled' || to === 'refused'))
       this.pending.delete(gid);
@@ -154,7 +156,7 @@ export class Laws implements Watch {
           const state = database.stateOf(gid);
           for (const portion of portions[database.branch] ?? []) {
             if (portion.row !== row) continue;
-            if (isDone(state)) left -= portion.amount;
+            if (state === 'applied') left -= portion.amount;
             if (state === 'tried') held += portion.amount;
           }
         });
@@ -167,11 +169,11 @@ export class Laws implements Watch {
     }
   }
 
-  /** 2PC isolates orders: none is rejected for an amount that an aborted one is about to return. */
-  private hasReason(branch: number, gid: number): boolean {
-    const database = this.databases[branch];
-    const returning = this.transactions[gid]?.protocol === '2pc' ? database?.returning() : undefined;
-    return database?.refusalOf(gid, returning) !== undefined;
+  /** The isolation of 2PC and 3PC: others see the work of a branch only after the decision to commit. */
+  private mayBeVisible(gid: number): boolean {
+    const protocol = this.transactions[gid]?.protocol;
+    if (protocol !== '2pc' && protocol !== '3pc') return true;
+    return this.isCommitLogged(gid) && !this.isLogged(gid, 'abort');
   }
 
   /** Records the violation. Shipping code could catch an exception. */
@@ -199,7 +201,7 @@ export class Laws implements Watch {
     for (const { row, amount } of database.portions(gid)) {
       const before = taken[row] ?? 0;
       const beforeHeld = reserved[row] ?? 0;
-      const isTaken = before + amount * (Number(isDone(to)) - Number(isDone(from)));
+      const isTaken = before + amount * (Number(to === 'applied') - Number(from === 'applied'));
       const isHeld = beforeHeld + amount * (Number(to === 'tried') - Number(from === 'tried'));
       taken[row] = isTaken;
       reserved[row] = isHeld;
@@ -285,11 +287,6 @@ export class Laws implements Watch {
  * A saga is T1 … Tn or T1 … Tj, Cj … C1 (Garcia-Molina and Salem 1987, section 1): the applied steps are a
  * prefix.
  */
-/** Whether the branch has taken its amounts. */
-function isDone(state: BranchState): boolean {
-  return state === 'applied' || state === 'undoing';
-}
-
 function isPrefix(states: readonly BranchState[]): boolean {
   const gap = states.findIndex((state) => state !== 'applied');
   return gap < 0 || !states.includes('applied', gap);

@@ -5,6 +5,7 @@ export type Law =
   | 'what has ended stays ended'
   | 'a cancel is remembered'
   | 'all branches or none'
+  | 'only committed work is visible'
   | 'steps run and are undone in order'
   | 'a message is sent after its record'
   | 'a decision needs every vote'

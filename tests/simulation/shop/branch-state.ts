@@ -1,16 +1,5 @@
-/**
- * State of a branch at its participant. The first one means that no message has arrived. `undoing`: it was aborted, and
- * committed with the others of its set.
- */
-export const branchStates = [
-  'untouched',
-  'prepared',
-  'tried',
-  'applied',
-  'undoing',
-  'refused',
-  'cancelled',
-] as const;
+/** State of a branch at its participant. The first one means that no message has arrived. */
+export const branchStates = ['untouched', 'prepared', 'tried', 'applied', 'refused', 'cancelled'] as const;
 export type BranchState = (typeof branchStates)[number];
 
 /** Receives all changes at participants, and checks the invariants. */

@@ -10,8 +10,6 @@ import type { OpenWork } from './participant-rows.js';
 export class ParticipantConnection extends DatabaseConnection implements BranchDatabase {
   /** Small, so that statements also wait for a free connection. */
   readonly poolSize = 4;
-  /** Small, so that the few orders of a schedule need aliases for their sets. */
-  readonly maxPreparedNameLength = 48;
   readonly members = { epoch: 0, onEpoch: (): void => undefined };
 
   constructor(

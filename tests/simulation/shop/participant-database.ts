@@ -2,13 +2,11 @@ import type { SetRow } from '#service-kit/participant/fence.js';
 import type { Marker } from '#service-kit/participant/three-phase-markers.js';
 import type { World } from '#simulator/kernel/world.js';
 import { sqlState } from '#database/postgres/sql-state.js';
-import { AliasTable } from './alias-table.js';
 import type { BranchState, Watch } from './branch-state.js';
 import { SqlError, type Tables } from './database-connection.js';
 import { LockTable, type LockOwner } from './lock-table.js';
-import { indexOfGid, orderBranch, type Portion, type Transaction } from './orders-to-place.js';
+import { indexOfGid, type Portion, type Transaction } from './orders-to-place.js';
 import type { FenceRow, OpenWork, Prepared } from './participant-rows.js';
-import { SetDecisions } from './set-decisions.js';
 import { findWaiting } from './waiting-branches.js';
 
 const nothing: readonly Portion[] = [];
@@ -25,13 +23,9 @@ export class ParticipantDatabase implements Tables {
   readonly value: number[];
   readonly held: number[];
   readonly fences = new Map<number, FenceRow>();
-  /** By branch. Those of a set share one. */
+  /** By branch. */
   readonly prepared = new Map<number, Prepared>();
   readonly byName = new Map<string, Prepared>();
-  readonly aliases = new AliasTable();
-  private readonly decisions: SetDecisions;
-  /** Branches that were aborted, and committed with the others of their set. */
-  readonly undoing = new Set<number>();
   readonly markers = new Map<number, { readonly state: Marker; readonly sinceMs: number }>();
   readonly locks: LockTable;
   /** Reservations that are neither confirmed nor cancelled. */
@@ -51,7 +45,6 @@ export class ParticipantDatabase implements Tables {
     this.value = [...opening];
     this.held = opening.map(() => 0);
     this.locks = new LockTable(world);
-    this.decisions = new SetDecisions(branch);
   }
 
   portions(gid: number): readonly Portion[] {
@@ -60,9 +53,7 @@ export class ParticipantDatabase implements Tables {
 
   stateOf(gid: number): BranchState {
     const state = this.fences.get(gid)?.state;
-    if (state === undefined)
-      return this.prepared.has(gid) || this.hasStoredVote(gid) ? 'prepared' : 'untouched';
-    if (state === 'applied' && this.undoing.has(gid)) return 'undoing';
+    if (state === undefined) return this.prepared.has(gid) ? 'prepared' : 'untouched';
     return state === 'confirmed' ? 'applied' : state;
   }
 
@@ -166,10 +157,8 @@ export class ParticipantDatabase implements Tables {
     this.locks.handOver(owner, prepared);
     this.byName.set(name, prepared);
     for (const gid of gids) {
-      // After a division, a repeated prepare only repeats the stored yes.
-      const hasVoted = this.stateOf(gid) === 'prepared' && !this.prepared.has(gid);
       this.prepared.set(gid, prepared);
-      if (!hasVoted) this.watch.branchChanged(this.branch, gid, 'untouched', 'prepared');
+      this.watch.branchChanged(this.branch, gid, 'untouched', 'prepared');
     }
   }
 
@@ -181,14 +170,6 @@ export class ParticipantDatabase implements Tables {
   refusalOf(gid: number, taken: ReadonlyMap<number, number> = nothingTaken): string | undefined {
     const isShort = this.portions(gid).some(({ row, amount }) => this.availableIn(row, taken) < amount);
     return isShort ? 'not-enough' : undefined;
-  }
-
-  /** Amounts that aborted branches are about to return, as negative ones. */
-  returning(): ReadonlyMap<number, number> {
-    const amounts = new Map<number, number>();
-    for (const gid of this.undoing)
-      for (const { row, amount } of this.portions(gid)) add(amounts, { row, amount: -amount });
-    return amounts;
   }
 
   /** Does or reserves the work of a set. All branches are judged first. */
@@ -241,10 +222,6 @@ export class ParticipantDatabase implements Tables {
   }
 
   private confirm(gid: number): boolean {
-    if (this.isNew(gid) && this.hasStoredVote(gid)) {
-      this.take(gid, 'applied');
-      return true;
-    }
     if (this.fences.get(gid)?.state !== 'tried') return false;
     this.move(gid, -1, -1);
     this.setFence(gid, 'confirmed', null);
@@ -277,14 +254,11 @@ export class ParticipantDatabase implements Tables {
   }
 
   private executePrepared(statement: string, values: readonly unknown[]): object[] {
-    if (statement.endsWith('-decisions')) return this.decisions.execute(statement, gidsOf(values), values);
-    if (statement.endsWith('-alias')) return this.aliases.execute(statement, values);
     const gid = typeof values[0] === 'string' ? indexOfGid(values[0]) : -1;
     switch (statement) {
-      case 'shop-list-prepared':
-        return [...this.byName.keys()].map((name) => ({ name: this.aliases.nameOf(name) }));
-      case 'shop-find-undoing':
-        return this.undoing.size > 0 ? [{}] : [];
+      case 'shop-list-sets':
+      case 'shop-read-decisions':
+        return [];
       case 'find-prepared':
         return this.isPrepared(values[0] as string) ? [{}] : [];
       case 'shop-mark':
@@ -315,20 +289,14 @@ export class ParticipantDatabase implements Tables {
     for (const gid of prepared.gids) {
       this.prepared.delete(gid);
       if (command.startsWith('COMMIT')) this.commitPrepared(gid);
-      else if (!this.hasStoredVote(gid)) this.watch.branchChanged(this.branch, gid, 'prepared', 'untouched');
+      else this.watch.branchChanged(this.branch, gid, 'prepared', 'untouched');
     }
     this.locks.release(prepared);
-  }
-
-  /** Whether the yes of an order's branch has outlived its prepared transaction. */
-  private hasStoredVote(gid: number): boolean {
-    return this.branch === orderBranch && this.decisions.has(gid);
   }
 
   private commitPrepared(gid: number): void {
     this.move(gid, -1, 0);
     this.fences.set(gid, { state: 'applied', code: null, sinceMs: this.world.nowMs });
-    if (this.decisions.isAborted(gid)) this.undoing.add(gid);
     this.watch.branchChanged(this.branch, gid, 'prepared', this.stateOf(gid));
   }
 
@@ -345,7 +313,6 @@ export class ParticipantDatabase implements Tables {
 
   private setFence(gid: number, state: FenceRow['state'], code: string | null): void {
     const from = this.stateOf(gid);
-    this.undoing.delete(gid);
     this.fences.set(gid, { state, code, sinceMs: this.world.nowMs });
     if (state === 'tried') this.tried.add(gid);
     else this.tried.delete(gid);

@@ -88,10 +88,9 @@ export class Shop implements OrderBook {
     if (open.size > 0) return `in the log ${[...open].join(', ')} are open`;
     const busy = this.coordinators.find(({ openTransactions }) => openTransactions > 0);
     if (busy !== undefined) return `${busy.process.name} has ${busy.openTransactions} open transactions`;
-    for (const { prepared, tried, undoing, locks, branch } of this.databases) {
+    for (const { prepared, tried, locks, branch } of this.databases) {
       const name = branchNames[branch] ?? '';
       if (prepared.size > 0) return `${name} has ${[...prepared.keys()].join(', ')} prepared`;
-      if (undoing.size > 0) return `${name} has not undone ${[...undoing].join(', ')}`;
       if (tried.size > 0) return `${name} has ${[...tried].join(', ')} reserved`;
       if (locks.held > 0) return `${name} has ${locks.held} rows locked`;
     }

@@ -10,7 +10,7 @@ export function findWaiting(database: ParticipantDatabase, nowMs: number): objec
   const { branch, byName, fences, markers, tried } = database;
   const isLate = (sinceMs: number, ms: number): boolean => nowMs - sinceMs > ms;
   const rows: object[] = [];
-  for (const { gids, name, isThreePhase, sinceMs } of byName.values()) {
+  for (const { gids, isThreePhase, sinceMs } of byName.values()) {
     const [gid = -1] = gids;
     const marker = markers.get(gid);
     const isWaiting = !isThreePhase
@@ -19,8 +19,7 @@ export function findWaiting(database: ParticipantDatabase, nowMs: number): objec
         ? isLate(sinceMs, waitingTimeoutMs)
         : marker.state !== 'pre-committed' || isLate(marker.sinceMs, preCommittedTimeoutMs);
     if (!isWaiting) continue;
-    if (gids.length > 1) rows.push({ kind: 'set', gid: database.aliases.nameOf(name), branch: null });
-    else rows.push({ kind: isThreePhase ? 'three-phase' : 'prepared', gid: gidOf(gid), branch });
+    rows.push({ kind: isThreePhase ? 'three-phase' : 'prepared', gid: gidOf(gid), branch });
   }
   for (const gid of tried) {
     const fence = fences.get(gid);

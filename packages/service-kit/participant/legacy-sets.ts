@@ -1,0 +1,119 @@
+import type { Statement } from '#database/postgres/sql.js';
+import type { BranchDatabase } from './branch-database.js';
+import type { BranchHandler, BranchKey } from './branch-handler.js';
+import type { PreparedTransactions } from './prepared-transactions.js';
+
+interface PreparedSet {
+  /** The name on the server, which is an alias for a set of more than 8 branches. */
+  readonly id: string;
+  readonly branches: readonly BranchKey[];
+}
+
+interface StoredDecision extends BranchKey {
+  /** Cause of the abort, and null for a commit. */
+  readonly abort: string | null;
+}
+
+/** The prepared sets of this database, as a table with `id`, the full `name`, and the time `prepared`. */
+export const preparedSets = (schema: string): string => `(
+  SELECT gid AS id, coalesce(name, gid) AS name, prepared
+  FROM pg_prepared_xacts LEFT JOIN ${schema}.set_aliases ON alias = gid
+  WHERE database = current_database() AND gid LIKE 'set:%'
+) AS sets`;
+
+/** After `set:`, each branch has 23 digits of base64url: one for its index, and 22 for a zero nibble and its gid. */
+export function branchesOfSet(name: string): BranchKey[] {
+  if (!/^set:([\w-]{23})+$/.test(name)) return [];
+  return (name.match(/[\w-]{23}/g) ?? []).map((digits) => {
+    const hex = Buffer.from(`A${digits}`, 'base64url').toString('hex');
+    const gid = hex.slice(4).replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
+    return { gid, branch: Number.parseInt(hex.slice(0, 3), 16) };
+  });
+}
+
+/**
+ * Recovers the prepared sets of data format 2, in which several branches of 2PC share one prepared transaction. This
+ * release creates none, but finds them after an upgrade with orders in flight.
+ *
+ * PostgreSQL ends a prepared transaction only as a whole, and a rollback would break the yes votes in it. So a set with
+ * mixed decisions commits, and its aborted branches are compensated.
+ */
+export class LegacySets {
+  private readonly list: Statement<{ id: string; name: string }>;
+  private readonly store: Statement<never>;
+  private readonly read: Statement<StoredDecision>;
+
+  constructor(
+    private readonly database: BranchDatabase,
+    private readonly handler: BranchHandler,
+    private readonly prepared: PreparedTransactions,
+  ) {
+    const { schema } = handler;
+    this.list = { name: `${schema}-list-sets`, text: `SELECT id, name FROM ${preparedSets(schema)}` };
+    this.store = {
+      name: `${schema}-store-decisions`,
+      text: `
+        INSERT INTO ${schema}.set_decisions (gid, branch, abort)
+        SELECT *, $3 FROM unnest($1::uuid[], $2::smallint[]) ON CONFLICT DO NOTHING`,
+    };
+    this.read = {
+      name: `${schema}-read-decisions`,
+      text: `
+        SELECT gid::text, branch, abort FROM ${schema}.set_decisions
+        JOIN unnest($1::uuid[], $2::smallint[]) AS asked (gid, branch) USING (gid, branch)
+        WHERE gid = ANY ($1::uuid[])`,
+    };
+  }
+
+  /** The prepared set that contains the branch. */
+  async find({ gid, branch }: BranchKey): Promise<PreparedSet | undefined> {
+    return (await this.database.run(this.list, []))
+      .map(({ id, name }) => ({ id, branches: branchesOfSet(name) }))
+      .find(({ branches }) => branches.some((one) => one.gid === gid && one.branch === branch));
+  }
+
+  /**
+   * Ends the set of a branch, if it has one. The caller then finds the result in the fence.
+   *
+   * @param abort cause of the abort, and null for a commit
+   * @throws Error while other branches of the set are undecided. The coordinator repeats its decision.
+   */
+  async decide(key: BranchKey, abort: string | null): Promise<void> {
+    const set = await this.find(key);
+    if (set === undefined) return;
+    const { database, handler, prepared } = this;
+    if (handler.isFinal === true) {
+      // Such a branch can be confirmed at any time. A stored row takes the place of its prepared yes.
+      await database.run(this.store, [...columnsOf(set.branches), null]);
+      await prepared.rollback(set.id);
+      return;
+    }
+    await database.run(this.store, [...columnsOf([key]), abort]);
+    const decisions = await database.run(this.read, columnsOf(set.branches));
+    if (decisions.length < set.branches.length)
+      throw new Error(
+        'A prepared set of an earlier release waits for the decisions about its other branches',
+      );
+    const aborted = decisions.flatMap(({ abort: code, ...one }) => (code === null ? [] : [{ ...one, code }]));
+    await (aborted.length === decisions.length ? prepared.rollback(set.id) : prepared.commit(set.id));
+    if (aborted.length > 0) await handler.cancel(database, aborted);
+  }
+
+  /**
+   * Completes a branch whose set has ended against its decision: it confirms a final branch that was rolled back, or
+   * compensates an aborted one that was committed. False if the branch is neither.
+   */
+  async complete(key: BranchKey, abort: string | null): Promise<boolean> {
+    const { database, handler } = this;
+    const [stored] = await database.run(this.read, columnsOf([key]));
+    if (stored === undefined || (stored.abort === null) !== (abort === null)) return false;
+    const [change] = await (abort === null
+      ? handler.confirm(database, [key])
+      : handler.cancel(database, [{ ...key, code: abort }]));
+    return change?.fence !== undefined && (change.fence.state === 'cancelled') === (abort !== null);
+  }
+}
+
+function columnsOf(branches: readonly BranchKey[]): unknown[] {
+  return [branches.map(({ gid }) => gid), branches.map(({ branch }) => branch)];
+}

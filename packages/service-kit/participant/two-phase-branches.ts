@@ -1,0 +1,69 @@
+import type { Semaphore } from '../overload/semaphore.js';
+import type { BranchDatabase } from './branch-database.js';
+import type { BranchHandler, BranchKey, BranchWork } from './branch-handler.js';
+import { contradicted, done, doneBefore, type Answer } from './branch-message.js';
+import { LegacySets } from './legacy-sets.js';
+import type { PreparedTransactions } from './prepared-transactions.js';
+import type { ThreePhaseBranches } from './three-phase-branches.js';
+
+interface TwoPhaseParts {
+  readonly database: BranchDatabase;
+  readonly handler: BranchHandler;
+  readonly prepared: PreparedTransactions;
+  readonly threePhase: ThreePhaseBranches;
+  /** Limits the statements that wait for locks. */
+  readonly work: Semaphore;
+}
+
+/**
+ * Branches of 2PC. Each has a prepared transaction of its own, because PostgreSQL commits or rolls back one only as a
+ * whole. So no other transaction ever sees the work of a branch that is aborted.
+ */
+export class TwoPhaseBranches {
+  private readonly legacySets: LegacySets;
+
+  constructor(private readonly parts: TwoPhaseParts) {
+    this.legacySets = new LegacySets(parts.database, parts.handler, parts.prepared);
+  }
+
+  async prepare(branch: BranchWork, attempt: number): Promise<Answer> {
+    const { prepared, handler, work } = this.parts;
+    const name = twoPhaseName(branch);
+    const wasPrepared = async (): Promise<boolean> =>
+      (await prepared.exists(name)) || (await this.legacySets.find(branch)) !== undefined;
+    // The prepared transaction holds the lock on its own fence row. A second run would wait for it.
+    if (attempt > 1 && (await wasPrepared())) return doneBefore;
+    return work.use(() => prepared.prepare({ name, handler, branch, wasPrepared }));
+  }
+
+  async commit(key: BranchKey): Promise<Answer> {
+    const { prepared, handler, database } = this.parts;
+    if (await prepared.commit(twoPhaseName(key))) return done('committed', true);
+    await this.legacySets.decide(key, null);
+    const fence = await handler.find(database, key);
+    if (fence?.state === 'applied') return doneBefore;
+    return (await this.legacySets.complete(key, null)) ? done('committed', true) : contradicted(fence);
+  }
+
+  /** 3PC aborts with the same message, so this ends a branch of either protocol. */
+  async abort(key: BranchKey, code: string): Promise<Answer> {
+    const { prepared, handler, threePhase, work } = this.parts;
+    const name = twoPhaseName(key);
+    // The rollback releases locks, so it must not queue behind the statements that wait for them.
+    if (!(await prepared.rollback(name))) await this.legacySets.decide(key, code);
+    // The abort overtakes the queued prepares. Its own may be among them, and would take locks for nothing.
+    const answer = await work.useUrgently(async () => {
+      // The branch may have been prepared while the abort was queued.
+      if (await prepared.exists(name)) await prepared.rollback(name);
+      return threePhase.abort(key, handler, code);
+    });
+    return answer.type === 'invalid' && (await this.legacySets.complete(key, code))
+      ? done('aborted', true)
+      : answer;
+  }
+}
+
+/** All databases of a server share the names of prepared transactions, so the name contains the branch. */
+export function twoPhaseName({ gid, branch }: BranchKey): string {
+  return `${gid}/${branch}`;
+}

@@ -1,3 +1,5 @@
+import { contradictionCode } from '#protocols/commit/messages.js';
+import { isRepairPhase } from '#service-kit/participant/branch-message.js';
 import type { Failpoints } from '#service-kit/faults/failpoints.js';
 import type { Clock } from '#service-kit/runtime/clock.js';
 import type { Count, Durations, Level, Log } from '#service-kit/runtime/observers.js';
@@ -32,15 +34,15 @@ export interface TermParts {
 /** Connects the parts of a coordinator for one term. */
 export function openTerm({ number, log, connect, depose, maxOpen, ...parts }: TermParts): Term {
   const channels = connect({
-    receive: (gid, answer) => {
-      if (runtime.isOpen(gid)) runtime.receive(gid, answer);
-      else if (answer.type === 'done' && answer.phase === 'cancel')
-        repairs.receive(gid, answer.branch, 'cancel', 'done');
-    },
-    redone: (gid, branch, result) => repairs.receive(gid, branch, 'redo', result),
+    receive: (gid, answer) => runtime.receive(gid, answer),
+    repairAnswered: (gid, branch, phase, result) => repairs.receive(gid, branch, phase, result),
     correlationOf: (gid) => runtime.correlationOf(gid),
-    rejected: (_, code) => {
+    rejected: (gid, branch, phase, code) => {
       if (code === 'old-term') depose('a participant knows a later term');
+      // A contradiction is the only rejection that no retry can change.
+      if (code !== contradictionCode) return;
+      if (isRepairPhase(phase)) repairs.receive(gid, branch, phase, 'refused');
+      else if (phase !== undefined) runtime.receive(gid, { type: 'refused', branch, phase, code });
     },
     inDoubt: (inquiry) => void inDoubt.answer(inquiry),
     decidedAlone: (inquiry, outcome) => void inDoubt.decidedAlone(inquiry, outcome),

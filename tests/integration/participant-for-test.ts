@@ -1,8 +1,4 @@
-import {
-  BranchReply_Result,
-  Phase as WirePhase,
-  type BranchRequest,
-} from '#generated/tristate/participant/v1/participant.js';
+import { BranchReply_Result, type BranchRequest } from '#generated/tristate/participant/v1/participant.js';
 import { noFailpoints } from '#service-kit/faults/failpoints.js';
 import type { BranchAction } from '#service-kit/participant/branch-handler.js';
 import { Participant, type ParticipantOptions } from '#service-kit/participant/participant.js';
@@ -59,7 +55,7 @@ export function requestOf({ gid, action, phase, attempt = 1, term = 1, branch = 
   return {
     gid,
     branch,
-    phase: phase === 'redo' ? WirePhase.REDO : wirePhase[phase],
+    phase: wirePhase[phase],
     action: action === undefined ? undefined : { action },
     attempt,
     code: 'aborted-by-test',

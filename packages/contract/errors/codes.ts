@@ -98,6 +98,11 @@ export const errorCodes = {
     grpc: 'ABORTED',
     title: 'A service lost contact with the coordinator and aborted its branch',
   },
+  'undone-by-repair': {
+    http: 409,
+    grpc: 'ABORTED',
+    title: 'The order was only partly done. A repair has returned its money and its items.',
+  },
   cancelled: {
     http: 409,
     grpc: 'ABORTED',

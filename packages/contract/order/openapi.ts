@@ -46,6 +46,7 @@ export const orderPaths: PathItems = {
         'prepared-transactions-off',
         'coordinator-restarted',
         'aborted-alone',
+        'undone-by-repair',
         'unknown-sku',
         'unknown-protocol',
         'idempotency-key-reused',

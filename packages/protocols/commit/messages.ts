@@ -27,6 +27,9 @@ export type Phase = (typeof phases)[number];
 /** Reason of an abort or a rejection; a stable code such as `insufficient-funds`. */
 export type AbortCode = string;
 
+/** A participant cannot follow a decision, because it has carried out the opposite one. */
+export const contradictionCode = 'contradiction';
+
 export type Outcome = { outcome: 'committed' } | { outcome: 'aborted'; code: AbortCode };
 
 /**
@@ -39,7 +42,7 @@ export type LogRecord =
   | { kind: 'pre-commit' }
   | { kind: 'commit' }
   | { kind: 'abort'; code: AbortCode }
-  /** Branches whose outcome differs from the decision: 3PC during a network partition. */
+  /** Branches whose outcome differs from the decision: 3PC during a network partition, or damaged data. */
   | { kind: 'diverged'; branches: readonly number[] }
   | { kind: 'end' };
 

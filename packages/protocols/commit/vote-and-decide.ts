@@ -1,5 +1,6 @@
 import { assertNever, invariant } from '../assert.js';
 import {
+  contradictionCode,
   retryDelayMs,
   type AbortCode,
   type CommitProtocol,
@@ -36,6 +37,8 @@ export interface VotingState {
    * from attempt 2.
    */
   readonly recovered: boolean;
+  /** Branches that cannot commit although they voted yes. */
+  readonly diverged?: readonly number[];
 }
 
 /** Longer than a short pause of a participant, and shorter than the 5 s for which a branch may hold locks. */
@@ -81,6 +84,7 @@ class Voting {
       case 'done':
         return this.done(event.branch, event.phase);
       case 'refused':
+        if (event.code === contradictionCode) return this.contradicted(event.branch, event.phase);
         if (state.phase !== 'voting' || event.phase !== this.rules.vote) return this.nothing();
         // The branch that voted no has already undone its part (R*), and needs no abort.
         return this.abort(event.code, event.branch);
@@ -110,6 +114,17 @@ class Voting {
       return isNextVote ? this.ask({ ...next, attempt: state.recovered ? 2 : 1 }) : this.nothing();
     }
     return state.phase === 'voting' ? this.commit() : end(next);
+  }
+
+  /**
+   * A branch has broken its yes vote, so its data was changed outside of the protocol. No retry can help. The
+   * transaction ends as diverged, which lets an operator repair it.
+   */
+  private contradicted(branch: number, phase: Phase): Step<VotingState> {
+    const { state, rules } = this;
+    if (state.phase !== 'committing' || phase !== rules.commit || state.answered[branch] === true)
+      return this.nothing();
+    return new Voting(rules, { ...state, diverged: [...(state.diverged ?? []), branch] }).done(branch, phase);
   }
 
   private commit(): Step<VotingState> {
@@ -190,9 +205,18 @@ class Voting {
 }
 
 function end(state: VotingState): Step<VotingState> {
+  const { diverged: branches } = state;
+  const divergence: Effect[] =
+    branches === undefined
+      ? []
+      : [
+          { type: 'diverged', branches },
+          { type: 'persist', record: { kind: 'diverged', branches }, forced: true },
+        ];
   return {
     state: { ...state, phase: 'ended' },
     effects: [
+      ...divergence,
       { type: 'persist', record: { kind: 'end' }, forced: false },
       {
         type: 'reply',

@@ -99,6 +99,8 @@ export class BranchExecutor {
         return this.threePhase.doCommit(key, handler);
       case 'redo':
         return this.work.use(() => this.threePhase.redo(workOf(task), handler));
+      case 'undo':
+        return cancelled({ result: await this.work.use(() => handler.undo(this.database, key)), setSize: 1 });
     }
   }
 

@@ -79,6 +79,8 @@ export interface BranchHandler<Action extends BranchAction = BranchAction> {
   forbid(sql: Sql, branch: Cancellation): Promise<Change>;
   /** Does the work although the participant of 3PC has aborted the branch alone. */
   redo(sql: Sql, branch: BranchWork<Action>): Promise<ApplyResult>;
+  /** Repair: takes the work back even after a commit or a confirm. No later message, not even `redo`, does it again. */
+  undo(sql: Sql, branch: BranchKey): Promise<Change>;
   /** State of the fence; undefined if the branch is unknown. */
   find(sql: Sql, branch: BranchKey): Promise<FenceState | undefined>;
   /**

@@ -2,8 +2,19 @@ import { Phase as WirePhase, type BranchRequest } from '#generated/tristate/part
 import type { Phase } from '#protocols/commit/messages.js';
 import type { BranchAction, FenceState } from './branch-handler.js';
 
-/** The phases of the commit protocols, as in messages. */
-export const wirePhase: Record<Phase, WirePhase> = {
+/** The phases of a repair, which belong to no protocol. Both are idempotent. */
+export type RepairPhase = 'redo' | 'undo';
+export type ParticipantPhase = Phase | RepairPhase;
+
+/** Code of a branch that a repair has undone. */
+export const undoneCode = 'undone-by-repair';
+
+export function isRepairPhase(phase: ParticipantPhase | undefined): phase is RepairPhase {
+  return phase === 'redo' || phase === 'undo';
+}
+
+/** The phases, as in messages. */
+export const wirePhase: Record<ParticipantPhase, WirePhase> = {
   apply: WirePhase.APPLY,
   cancel: WirePhase.CANCEL,
   try: WirePhase.TRY,
@@ -14,17 +25,24 @@ export const wirePhase: Record<Phase, WirePhase> = {
   'can-commit': WirePhase.CAN_COMMIT,
   'pre-commit': WirePhase.PRE_COMMIT,
   'do-commit': WirePhase.DO_COMMIT,
+  redo: WirePhase.REDO,
+  undo: WirePhase.UNDO,
 };
 
-const phaseOfWire = new Map(Object.entries(wirePhase).map(([phase, wire]) => [wire, phase as Phase]));
+const phaseOfWire = new Map(
+  Object.entries(wirePhase).map(([phase, wire]) => [wire, phase as ParticipantPhase]),
+);
 
 /** Undefined for a value that is no phase. */
-export function toPhase(wire: WirePhase): Phase | undefined {
+export function toParticipantPhase(wire: WirePhase): ParticipantPhase | undefined {
   return phaseOfWire.get(wire);
 }
 
-/** `redo` belongs to the repair, not to a protocol. */
-export type ParticipantPhase = Phase | 'redo';
+/** Undefined for a value that is no phase of a commit protocol. */
+export function toPhase(wire: WirePhase): Phase | undefined {
+  const phase = phaseOfWire.get(wire);
+  return isRepairPhase(phase) ? undefined : phase;
+}
 
 /** A message that passed validation. */
 export interface ValidMessage {
@@ -55,7 +73,7 @@ const withoutAction: ReadonlySet<ParticipantPhase> = new Set([
  */
 export function validMessage(request: BranchRequest): ValidMessage | undefined {
   const { gid, branch, phase: wire, action: wrapped, term } = request;
-  const phase = wire === WirePhase.REDO ? 'redo' : toPhase(wire);
+  const phase = toParticipantPhase(wire);
   if (phase === undefined || !uuid.test(gid) || !isIndex(branch, maxBranches)) return undefined;
   if (!isPositive(term, Number.MAX_SAFE_INTEGER)) return undefined;
   const action = wrapped?.action;

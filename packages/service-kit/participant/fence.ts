@@ -8,6 +8,7 @@ import {
   type FenceState,
   applyResultOf,
 } from './branch-handler.js';
+import { undoneCode } from './branch-message.js';
 
 /** The row of a service's fence table. */
 export interface FenceRow {
@@ -33,6 +34,7 @@ const maxAttempts = 3;
 export class Fence {
   private readonly findRows: Statement<FenceRow & { place: number }>;
   private readonly forbidRow: Statement<SetRow>;
+  private readonly sealRow: Statement<SetRow>;
 
   constructor(schema: string) {
     this.findRows = {
@@ -49,6 +51,13 @@ export class Fence {
         INSERT INTO ${schema}.fence (gid, branch, state) SELECT gid, branch, 'cancelled'
         FROM unnest($1::uuid[], $2::smallint[]) AS asked (gid, branch)
         ON CONFLICT DO NOTHING RETURNING 1::bigint AS place, state, code`,
+    };
+    this.sealRow = {
+      name: `${schema}-seal`,
+      text: `
+        UPDATE ${schema}.fence SET state = 'refused', code = '${undoneCode}'
+        WHERE gid = ANY ($1::uuid[]) AND branch = ANY ($2::smallint[]) AND state = 'cancelled'
+        RETURNING 1::bigint AS place, state, code`,
     };
   }
 
@@ -118,6 +127,19 @@ export class Fence {
   async forbid(sql: Sql, branch: BranchKey): Promise<Change> {
     const [change] = await this.decide(sql, [branch], this.forbidRow, []);
     return change as Change;
+  }
+
+  /**
+   * Runs a statement that cancels the branch in any state, and then marks it as refused. A late `redo` would execute a
+   * branch that is only cancelled.
+   *
+   * @throws Error if such a `redo` came between the two steps. The repair repeats its message.
+   */
+  async undo(sql: Sql, branch: BranchKey, statement: Statement<SetRow>): Promise<Change> {
+    await this.decide(sql, [branch], statement, ['applied', 'tried', 'confirmed']);
+    const [change] = await this.decide(sql, [branch], this.sealRow, ['cancelled']);
+    if (change?.fence?.state !== 'refused') throw new Error('The branch is being worked on');
+    return change;
   }
 
   private async findAll(sql: Sql, branches: readonly BranchKey[]): Promise<(FenceState | undefined)[]> {

@@ -12,6 +12,7 @@ import type { Trace } from '../trace/trace.js';
 import type { BranchDatabase } from './branch-database.js';
 import {
   invalid,
+  isRepairPhase,
   validMessage,
   type Answer,
   type InvalidCode,
@@ -52,6 +53,7 @@ const visible = new Set<ParticipantPhase>([
   'commit',
   'do-commit',
   'redo',
+  'undo',
 ]);
 
 /**
@@ -221,7 +223,7 @@ export class Participant {
   /** Undefined, the usual case, if no fault delays the caller. */
   private hit(phase: ParticipantPhase, moment: Moment, request: BranchRequest): Promise<Hit> | undefined {
     const { service, failpoints } = this.options;
-    if (service === undefined || phase === 'redo') return undefined;
+    if (service === undefined || isRepairPhase(phase)) return undefined;
     return failpoints.hit(`${service}.${phase}.${moment}`, request);
   }
 }

@@ -120,9 +120,9 @@ const lockedOf = (query: string): string => `
 /** Every statement locks accounts before fences. Otherwise a decision could deadlock with a repeated message. */
 const afterLocks = '(SELECT count(*) FROM locked) >= 0';
 const ofTried = 'SELECT account_id FROM account.holds WHERE gid = ANY ($1::uuid[])';
-const ofApplied = `
+const ofDone = (states: string): string => `
       SELECT account_id FROM account.entries AS done WHERE gid = ANY ($1::uuid[])
-        AND (SELECT state FROM account.fence WHERE ${ofBranch('fence', 'done')}) = 'applied'`;
+        AND (SELECT state FROM account.fence WHERE ${ofBranch('fence', 'done')}) IN (${states})`;
 
 /** The fence lets only one of a concurrent confirm and cancel have an effect. */
 export const confirm: Statement<SetRow> = {
@@ -149,14 +149,12 @@ export const confirm: Statement<SetRow> = {
 };
 
 /** Refunds debits, or releases holds. An applied branch has only debits, a tried one only holds. */
-export const cancel: Statement<SetRow> = {
-  name: 'account-cancel',
-  text: `
-    WITH ${asked}, ${lockedOf(`${ofTried} UNION ALL ${ofApplied}`)}, fence AS (
+const takeBack = (doneStates: string): string => `
+    WITH ${asked}, ${lockedOf(`${ofTried} UNION ALL ${ofDone(doneStates)}`)}, fence AS (
       INSERT INTO account.fence AS f (gid, branch, state)
       SELECT gid, branch, 'cancelled' FROM asked WHERE ${afterLocks} ORDER BY gid, branch
       ON CONFLICT (gid, branch) DO UPDATE SET state = 'cancelled'
-      WHERE (f.state = 'applied' AND ${isDebited}) OR (f.state = 'tried' AND ${isHeld})
+      WHERE (f.state IN (${doneStates}) AND ${isDebited}) OR (f.state = 'tried' AND ${isHeld})
       RETURNING f.gid, f.branch, f.state, f.code
     ), hold AS (
       DELETE FROM account.holds AS h USING fence
@@ -178,5 +176,9 @@ export const cancel: Statement<SetRow> = {
       UPDATE account.accounts
       SET balance_minor = balance_minor + total.debited_minor, held_minor = accounts.held_minor - total.held_minor
       FROM total WHERE ${ofTotal}
-    ) ${results}`,
-};
+    ) ${results}`;
+
+export const cancel: Statement<SetRow> = { name: 'account-cancel', text: takeBack("'applied'") };
+
+/** Only a repair takes back what TCC has confirmed. */
+export const undo: Statement<SetRow> = { name: 'account-undo', text: takeBack("'applied', 'confirmed'") };

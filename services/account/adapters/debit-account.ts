@@ -1,6 +1,6 @@
 import { only, type BranchAction, type BranchHandler } from '#service-kit/participant/branch-handler.js';
 import { Fence } from '#service-kit/participant/fence.js';
-import { cancel, confirm, debit, hold, redo } from './account-statements.js';
+import { cancel, confirm, debit, hold, redo, undo } from './account-statements.js';
 
 type DebitAccount = Extract<BranchAction, { $case: 'debitAccount' }>;
 
@@ -16,6 +16,7 @@ export const debitAccount: BranchHandler<DebitAccount> = {
   cancel: (sql, branches) => fence.decide(sql, branches, cancel, ['applied', 'tried']),
   forbid: (sql, key) => fence.forbid(sql, key),
   redo: (sql, branch) => only(fence.runFenced(sql, [branch], redo, valuesOf)),
+  undo: (sql, branch) => fence.undo(sql, branch, undo),
   find: (sql, key) => fence.find(sql, key),
 };
 

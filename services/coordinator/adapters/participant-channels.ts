@@ -1,12 +1,10 @@
 import {
   BranchReply_Result as Result,
   ParticipantService,
-  Phase as WirePhase,
   type BranchReply,
   type BranchRequest,
 } from '#generated/tristate/participant/v1/participant.js';
 import type { Branch } from '#generated/tristate/transaction/v1/transaction.js';
-import type { Phase } from '#protocols/commit/messages.js';
 import type { Failpoints } from '#service-kit/faults/failpoints.js';
 import { messageCopies } from '#service-kit/faults/message-copies.js';
 import type { ServiceClients } from '#service-kit/calls/service-clients.js';
@@ -24,7 +22,14 @@ import {
 } from '#service-kit/runtime/transaction-runtime.js';
 import type { Trace } from '#service-kit/trace/trace.js';
 import { actionOwner } from '#service-kit/participant/branch-handler.js';
-import { toPhase, wirePhase } from '#service-kit/participant/branch-message.js';
+import {
+  isRepairPhase,
+  toParticipantPhase,
+  toPhase,
+  wirePhase,
+  type ParticipantPhase,
+  type RepairPhase,
+} from '#service-kit/participant/branch-message.js';
 import type { BranchInquiry } from '../domain/in-doubt.js';
 
 /** Receiver of the participants' responses. */
@@ -33,9 +38,9 @@ export interface BranchInbox {
   /** Correlation id of the request behind a transaction; undefined if the transaction is not open. */
   correlationOf(gid: string): string | undefined;
   /** A participant has rejected a message. */
-  rejected(gid: string, code: string): void;
-  /** Response to `sendRepair`. A response to `cancel` arrives as that of a transaction. */
-  redone(gid: string, branch: number, result: 'done' | 'refused'): void;
+  rejected(gid: string, branch: number, phase: ParticipantPhase | undefined, code: string): void;
+  /** Response to `sendRepair`. */
+  repairAnswered(gid: string, branch: number, phase: RepairPhase, result: 'done' | 'refused'): void;
   /** A branch has waited for a decision for too long. */
   inDoubt(inquiry: BranchInquiry): void;
   /** 3PC: a branch of a transaction that is not open has decided alone. */
@@ -86,7 +91,7 @@ export class ParticipantChannels implements BranchSender {
   sendRepair(
     { gid, branches, correlationId }: Transaction,
     branch: number,
-    phase: 'redo' | 'cancel',
+    phase: RepairPhase,
     code: string,
   ): void {
     const action = branches[branch];
@@ -136,7 +141,7 @@ export class ParticipantChannels implements BranchSender {
   }
 
   private request(
-    message: Omit<BranchMessage, 'action' | 'phase'> & { readonly phase: Phase | 'redo' },
+    message: Omit<BranchMessage, 'action' | 'phase'> & { readonly phase: ParticipantPhase },
     action: Branch | undefined,
     to: string,
   ): BranchRequest {
@@ -146,7 +151,7 @@ export class ParticipantChannels implements BranchSender {
     return {
       gid,
       branch,
-      phase: phase === 'redo' ? WirePhase.REDO : wirePhase[phase],
+      phase: wirePhase[phase],
       action,
       attempt,
       code,
@@ -181,8 +186,8 @@ export class ParticipantChannels implements BranchSender {
     if (reply.result === Result.INVALID) return this.rejected(reply);
     if (reply.result === Result.IN_DOUBT || reply.result === Result.DECIDED_ALONE)
       return this.receiveUnaskedReply(channel, reply);
-    if (reply.phase === WirePhase.REDO) return this.receiveRedoReply(reply);
-    const phase = toPhase(reply.phase);
+    const phase = toParticipantPhase(reply.phase);
+    if (isRepairPhase(phase)) return this.receiveRepairReply(phase, reply);
     const answer = toEvent(reply);
     if (phase === undefined || answer === undefined) return;
     const { inbox, failpoints, trace } = this.parts;
@@ -197,16 +202,19 @@ export class ParticipantChannels implements BranchSender {
     }
   }
 
-  private receiveRedoReply({ gid, branch, result, code, sender: from, sentAtUs }: BranchReply): void {
+  private receiveRepairReply(
+    phase: RepairPhase,
+    { gid, branch, result, code, sender: from, sentAtUs }: BranchReply,
+  ): void {
     const { inbox, trace } = this.parts;
     const said = result === Result.DONE ? 'done' : `refused ${code}`;
     trace.received(gid, inbox.correlationOf(gid) ?? gid, {
-      message: `redo: ${said}`,
+      message: `${phase}: ${said}`,
       branch,
       from,
       sentAtUs,
     });
-    inbox.redone(gid, branch, result === Result.DONE ? 'done' : 'refused');
+    inbox.repairAnswered(gid, branch, phase, result === Result.DONE ? 'done' : 'refused');
   }
 
   /** No failpoints here: the participant repeats these messages, or is asked. */
@@ -236,11 +244,11 @@ export class ParticipantChannels implements BranchSender {
 
   private rejected({ gid, branch, phase, code, sender: from, sentAtUs }: BranchReply): void {
     const { inbox, trace, metrics, logger } = this.parts;
-    const message = `${toPhase(phase) ?? 'unknown'}: invalid ${code}`;
+    const message = `${toParticipantPhase(phase) ?? 'unknown'}: invalid ${code}`;
     trace.received(gid, inbox.correlationOf(gid) ?? gid, { message, branch, from, sentAtUs });
     metrics.rejected.inc({ code });
     logger.warn({ gid, branch, from, code }, 'a participant rejected a message as invalid');
-    inbox.rejected(gid, code);
+    inbox.rejected(gid, branch, toParticipantPhase(phase), code);
   }
 }
 

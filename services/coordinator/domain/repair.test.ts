@@ -59,7 +59,7 @@ function newRepairsForTest({ records = diverged, repair, answer = () => 'done' }
 }
 
 const redo = ['redo 0', 'redo 1', 'redo 2'];
-const cancel = ['cancel 0', 'cancel 1', 'cancel 2'];
+const undo = ['undo 2', 'undo 1', 'undo 0'];
 
 describe('the repair of a diverged transaction', () => {
   it('executes the missing branch', async () => {
@@ -73,13 +73,19 @@ describe('the repair of a diverged transaction', () => {
       branch === 1 && phase === 'redo' ? 'refused' : 'done';
     const { repairs, happened } = newRepairsForTest({ answer });
     expect(await repairs.repair('order-1')).toBe('undone');
-    expect(happened).toEqual([...redo, 'log undoing aborted-alone', ...cancel, 'log repaired undone']);
+    expect(happened).toEqual([
+      'redo 0',
+      'redo 1',
+      'log undoing undone-by-repair',
+      ...undo,
+      'log repaired undone',
+    ]);
   });
 
   it('continues to undo the branches after an interruption', async () => {
     const { repairs, happened } = newRepairsForTest({ repair: 'undoing' });
     expect(await repairs.repair('order-1')).toBe('undone');
-    expect(happened).toEqual([...cancel, 'log repaired undone']);
+    expect(happened).toEqual([...undo, 'log repaired undone']);
   });
 
   it.each<[string, Setting]>([
@@ -110,6 +116,22 @@ describe('the repair of a diverged transaction', () => {
     }
   });
 
+  it.each([
+    [undefined, 'does not respond'],
+    ['refused', 'cannot be undone'],
+  ] as const)('ends with an error if the response to an undo is %s', async (said, error) => {
+    jest.useFakeTimers();
+    try {
+      const { repairs, happened } = newRepairsForTest({ repair: 'undoing', answer: () => said });
+      const ended = repairs.repair('order-1').catch(String);
+      await jest.runAllTimersAsync();
+      expect(await ended).toContain(error);
+      expect(new Set(happened)).toEqual(new Set(['undo 2']));
+    } finally {
+      jest.useRealTimers();
+    }
+  });
+
   it('ends without a record when its coordinator is no longer active', async () => {
     const { repairs, happened } = newRepairsForTest({ answer: () => undefined });
     const repair = repairs.repair('order-1');
@@ -118,6 +140,6 @@ describe('the repair of a diverged transaction', () => {
     await Promise.resolve();
     repairs.close();
     await cutOff;
-    expect(happened).toEqual(redo);
+    expect(happened).toEqual(['redo 0']);
   });
 });

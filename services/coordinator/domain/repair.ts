@@ -1,3 +1,4 @@
+import { undoneCode, type RepairPhase } from '#service-kit/participant/branch-message.js';
 import { systemClock, type Clock } from '#service-kit/runtime/clock.js';
 import type { Log } from '#service-kit/runtime/observers.js';
 import type { Transaction } from '#service-kit/runtime/transaction-runtime.js';
@@ -13,8 +14,7 @@ export type RepairResult =
   | 'nothing-to-repair'
   | 'unknown-transaction';
 
-/** Phases of a repair. Both are idempotent. */
-export type RepairPhase = 'redo' | 'cancel';
+export type { RepairPhase };
 
 /** Sends a message to a branch, and may lose it. */
 export interface RepairSender {
@@ -31,22 +31,27 @@ interface RepairParts {
   readonly clock?: Clock;
 }
 
+type RepairAnswer = 'done' | 'refused';
+
+/** The message of a repair that waits for its response. */
 interface Asking {
+  readonly branch: number;
   readonly phase: RepairPhase;
-  readonly unanswered: Set<number>;
-  refused: boolean;
-  readonly answered: () => void;
+  /** Undefined: no response has arrived in time. */
+  readonly answered: (answer: RepairAnswer | undefined) => void;
 }
 
-/** Code of an order that a repair has undone. */
-const undoneCode = 'aborted-alone';
 const askAgainMs = 500;
+/** After 30 s without a response, the repair ends with an error, and can be requested again. */
+const maxAttempts = 60;
+/** Pauses of `askAgainMs` for an open transaction to end. Together they exceed its longest pause between retries. */
+const maxPausesForEnd = 6;
 
 /**
- * Repairs a diverged transaction, so that all its branches end in the same way. It first goes forward, and
- * runs the branches that have aborted alone. If one is rejected, it undoes all of them. Every branch gets the
- * message; it has no effect on those in the right state. The change of direction is logged before the first
- * undo, and the end after all responses. So an interrupted repair can be repeated.
+ * Repairs a diverged transaction, so that all its branches end in the same way. It first goes forward, and redoes
+ * one branch after the other. So an order is confirmed only after its payment. If a branch refuses, the repair
+ * undoes all of them in reverse order. A message has no effect on a branch in the right state. The change of
+ * direction is logged before the first undo, and the end after all responses. So an interrupted repair can be repeated.
  */
 export class Repairs {
   private readonly running = new Map<string, Promise<RepairResult>>();
@@ -68,33 +73,37 @@ export class Repairs {
     return running;
   }
 
-  receive(gid: string, branch: number, phase: RepairPhase, result: 'done' | 'refused'): void {
+  receive(gid: string, branch: number, phase: RepairPhase, answer: RepairAnswer): void {
     const asking = this.asking.get(gid);
-    if (asking?.phase !== phase || !asking.unanswered.delete(branch)) return;
-    if (result === 'refused') asking.refused = true;
-    if (asking.unanswered.size === 0) asking.answered();
+    if (asking?.phase === phase && asking.branch === branch) asking.answered(answer);
   }
 
   close(): void {
     this.isClosed = true;
-    for (const { answered } of this.asking.values()) answered();
+    for (const { answered } of this.asking.values()) answered(undefined);
   }
 
   private async run(gid: string): Promise<RepairResult> {
     const { log, isOpen, logger } = this.parts;
+    // A divergence is logged at the end of its transaction.
+    for (let pause = 0; pause < maxPausesForEnd && isOpen(gid); pause += 1)
+      await new Promise<void>((resolve) => this.clock.after(askAgainMs, resolve));
     const found = await log.read(gid);
     if (found === undefined) return 'unknown-transaction';
     const { transaction, records, repair } = found;
     if (isOpen(gid) || repair === 'repaired' || !records.some(({ kind }) => kind === 'diverged'))
       return 'nothing-to-repair';
     const isCommitted = decisionOf(records)?.outcome === 'committed';
-    if (repair !== 'undoing' && isCommitted && (await this.all(transaction, 'redo', '')) === 'done') {
+    if (repair !== 'undoing' && isCommitted && (await this.redoAll(transaction))) {
       await this.logRepair(transaction, 'repaired', 'committed');
       logger.info({ gid }, 'committed all branches of a diverged transaction');
       return 'committed';
     }
     if (repair !== 'undoing') await this.logRepair(transaction, 'undoing', undoneCode);
-    await this.all(transaction, 'cancel', undoneCode);
+    for (const branch of [...transaction.branches.keys()].reverse()) {
+      if ((await this.ask(transaction, branch, 'undo')) === 'refused')
+        throw new Error(`The repair has stopped: branch ${branch} cannot be undone`);
+    }
     await this.logRepair(transaction, 'repaired', 'undone');
     logger.warn({ gid }, 'undid all branches of a diverged transaction');
     return 'undone';
@@ -114,27 +123,29 @@ export class Repairs {
     });
   }
 
-  /** Sends the phase to all branches until each has responded. */
-  private async all(transaction: Transaction, phase: RepairPhase, code: string): Promise<'done' | 'refused'> {
-    const { gid, branches } = transaction;
-    const unanswered = new Set(branches.keys());
-    let cancel = (): void => undefined;
-    const ask = (): void => {
-      for (const branch of unanswered) this.parts.sender.sendRepair(transaction, branch, phase, code);
-      cancel = this.clock.after(askAgainMs, ask);
-    };
-    try {
-      const asking = await new Promise<Asking>((resolve) => {
-        const started: Asking = { phase, unanswered, refused: false, answered: () => resolve(started) };
-        this.asking.set(gid, started);
-        ask();
-      });
+  /** False as soon as a branch refuses. */
+  private async redoAll(transaction: Transaction): Promise<boolean> {
+    for (const branch of transaction.branches.keys())
+      if ((await this.ask(transaction, branch, 'redo')) === 'refused') return false;
+    return true;
+  }
+
+  /** Sends the phase to a branch until it responds. */
+  private async ask(transaction: Transaction, branch: number, phase: RepairPhase): Promise<RepairAnswer> {
+    const { gid } = transaction;
+    for (let attempt = 1; attempt <= maxAttempts; attempt += 1) {
       if (this.isClosed)
         throw new Error('The repair was cut off: this coordinator is no longer the active one');
-      return asking.refused ? 'refused' : 'done';
-    } finally {
+      let cancel = (): void => undefined;
+      const answer = await new Promise<RepairAnswer | undefined>((answered) => {
+        this.asking.set(gid, { branch, phase, answered });
+        cancel = this.clock.after(askAgainMs, () => answered(undefined));
+        this.parts.sender.sendRepair(transaction, branch, phase, phase === 'undo' ? undoneCode : '');
+      });
       cancel();
       this.asking.delete(gid);
+      if (answer !== undefined) return answer;
     }
+    throw new Error(`The repair has stopped: branch ${branch} does not respond to ${phase}`);
   }
 }

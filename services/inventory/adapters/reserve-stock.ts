@@ -1,6 +1,6 @@
 import { only, type BranchAction, type BranchHandler } from '#service-kit/participant/branch-handler.js';
 import { Fence } from '#service-kit/participant/fence.js';
-import { cancel, confirm, putAside, redo, take } from './stock-statements.js';
+import { cancel, confirm, putAside, redo, take, undo } from './stock-statements.js';
 
 export type ReserveStock = Extract<BranchAction, { $case: 'reserveStock' }>;
 
@@ -20,6 +20,7 @@ export function reserveStock(changed: (skus: readonly string[]) => void): Branch
     cancel: (sql, branches) => fence.decide(sql, branches, cancel, ['applied', 'tried']),
     forbid: (sql, branch) => fence.forbid(sql, branch),
     redo: (sql, branch) => only(fence.runFenced(sql, [branch], redo, valuesOf)),
+    undo: (sql, branch) => fence.undo(sql, branch, undo),
     find: (sql, branch) => fence.find(sql, branch),
     changed: (action) => changed(action.reserveStock.items.map(({ sku }) => sku)),
   };

@@ -132,9 +132,9 @@ const lockedOf = (query: string): string => `
 /** Every statement locks products before fences. Otherwise a decision could deadlock with a repeated message. */
 const afterLocks = '(SELECT count(*) FROM locked) >= 0';
 const ofTried = 'SELECT sku FROM inventory.reservations WHERE gid = ANY ($1::uuid[])';
-const ofApplied = `
+const ofDone = (states: string): string => `
       SELECT sku FROM inventory.movements AS done WHERE gid = ANY ($1::uuid[])
-        AND (SELECT state FROM inventory.fence WHERE ${ofBranch('fence', 'done')}) = 'applied'`;
+        AND (SELECT state FROM inventory.fence WHERE ${ofBranch('fence', 'done')}) IN (${states})`;
 
 /** The fence lets only one of a concurrent confirm and cancel have an effect. */
 export const confirm: Statement<SetRow> = {
@@ -161,14 +161,12 @@ export const confirm: Statement<SetRow> = {
 };
 
 /** Returns items to stock. An applied branch has only movements, a tried one only reservations. */
-export const cancel: Statement<SetRow> = {
-  name: 'inventory-cancel',
-  text: `
-    WITH ${asked}, ${lockedOf(`${ofTried} UNION ALL ${ofApplied}`)}, fence AS (
+const takeBack = (doneStates: string): string => `
+    WITH ${asked}, ${lockedOf(`${ofTried} UNION ALL ${ofDone(doneStates)}`)}, fence AS (
       INSERT INTO inventory.fence AS f (gid, branch, state)
       SELECT gid, branch, 'cancelled' FROM asked WHERE ${afterLocks} ORDER BY gid, branch
       ON CONFLICT (gid, branch) DO UPDATE SET state = 'cancelled'
-      WHERE (f.state = 'applied' AND ${isTaken}) OR (f.state = 'tried' AND ${isReserved})
+      WHERE (f.state IN (${doneStates}) AND ${isTaken}) OR (f.state = 'tried' AND ${isReserved})
       RETURNING f.gid, f.branch, f.state, f.code
     ), reservation AS (
       DELETE FROM inventory.reservations AS r USING fence
@@ -190,5 +188,9 @@ export const cancel: Statement<SetRow> = {
       SET available = product.available + total.quantity, reserved = product.reserved - total.reserved,
           sold = product.sold - total.sold
       FROM total WHERE ${ofTotal}
-    ) ${results}`,
-};
+    ) ${results}`;
+
+export const cancel: Statement<SetRow> = { name: 'inventory-cancel', text: takeBack("'applied'") };
+
+/** Only a repair takes back what TCC has confirmed. */
+export const undo: Statement<SetRow> = { name: 'inventory-undo', text: takeBack("'applied', 'confirmed'") };

@@ -9,6 +9,7 @@ import {
   type Change,
   type FenceState,
 } from '#service-kit/participant/branch-handler.js';
+import { undoneCode } from '#service-kit/participant/branch-message.js';
 import type { Sql, Statement } from '#database/postgres/database.js';
 
 type ConfirmOrder = Extract<BranchAction, { $case: 'confirmOrder' }>;
@@ -45,9 +46,16 @@ const redo: Statement<StatusRow> = {
   name: 'order-redo',
   text: `
     UPDATE orders.orders SET status = 'CONFIRMED', code = NULL
-    WHERE id = $1 AND status = 'REJECTED'
+    WHERE id = $1 AND status = 'REJECTED' AND code <> '${undoneCode}'
       AND EXISTS (SELECT FROM orders.three_phase WHERE gid = $1 AND branch = $2 AND state = 'aborted')
     RETURNING id::text, status`,
+};
+/** $1 gid. The only statement that rejects a CONFIRMED order. */
+const undo: Statement<StatusRow> = {
+  name: 'order-undo',
+  text: `
+    UPDATE orders.orders SET status = 'REJECTED', code = '${undoneCode}'
+    WHERE id = $1 AND code IS DISTINCT FROM '${undoneCode}' RETURNING id::text, status`,
 };
 /** $1 gids. */
 const statuses: Statement<StatusRow> = {
@@ -95,6 +103,10 @@ export const confirmOrder: BranchHandler<ConfirmOrder> = {
     return row === undefined
       ? applyResultOf(await this.find(sql, branch))
       : { result: 'applied', fresh: true };
+  },
+
+  undo(sql: Sql, branch: BranchKey): Promise<Change> {
+    return only(changeAll(sql, [branch], undo, [branch.gid]));
   },
 
   async find(sql: Sql, branch: BranchKey): Promise<FenceState | undefined> {

@@ -1,12 +1,17 @@
 import {
   BranchReply_Result as Result,
-  Phase as WirePhase,
   type BranchReply,
   type BranchRequest,
 } from '#generated/tristate/participant/v1/participant.js';
 import type { Failpoints } from '#service-kit/faults/failpoints.js';
 import { messageCopies } from '#service-kit/faults/message-copies.js';
-import { toPhase, wirePhase, type ParticipantPhase } from '#service-kit/participant/branch-message.js';
+import {
+  isRepairPhase,
+  toParticipantPhase,
+  toPhase,
+  wirePhase,
+  type ParticipantPhase,
+} from '#service-kit/participant/branch-message.js';
 import {
   describe,
   type BranchEvent,
@@ -82,11 +87,11 @@ export class BranchChannels implements BranchSender, RepairSender {
     if (!this.isOpen) return;
     const { inbox, failpoints, trace } = this.parts;
     const { gid, branch, result, code, sender: from, sentAtUs } = reply;
-    if (result === Result.INVALID) return inbox.rejected(gid, code);
+    const phase = toParticipantPhase(reply.phase);
+    if (result === Result.INVALID) return inbox.rejected(gid, branch, phase, code);
     if (result === Result.IN_DOUBT || result === Result.DECIDED_ALONE) return this.receiveUnasked(reply);
-    if (reply.phase === WirePhase.REDO)
-      return inbox.redone(gid, branch, result === Result.DONE ? 'done' : 'refused');
-    const phase = toPhase(reply.phase);
+    if (isRepairPhase(phase))
+      return inbox.repairAnswered(gid, branch, phase, result === Result.DONE ? 'done' : 'refused');
     if (phase === undefined) return;
     const event: BranchEvent =
       result === Result.DONE ? { type: 'done', branch, phase } : { type: 'refused', branch, phase, code };
@@ -129,12 +134,11 @@ export class BranchChannels implements BranchSender, RepairSender {
     const { gid, branch, phase, attempt, code, action, correlationId } = message;
     const to = `participant ${branch}`;
     const sentAtUs = trace.record(gid, correlationId, { kind: 'sent', message: phase, branch, attempt, to });
-    const wire = phase === 'redo' ? WirePhase.REDO : wirePhase[phase];
     const { process: sender } = trace;
     const request: BranchRequest = {
       gid,
       branch,
-      phase: wire,
+      phase: wirePhase[phase],
       action,
       attempt,
       code,

@@ -8,6 +8,7 @@ const reserve = statement('try');
 const confirm = statement('confirm');
 const cancel = statement('cancel');
 const redo = statement('redo');
+const undo = statement('undo');
 
 const fence = new Fence('shop');
 /** The tables know the work of each branch. */
@@ -23,6 +24,7 @@ export const participantBranch: BranchHandler = {
   cancel: (sql, branches) => fence.decide(sql, branches, cancel, ['applied', 'tried']),
   forbid: (sql, branch) => fence.forbid(sql, branch),
   redo: (sql, branch) => only(fence.runFenced(sql, [branch], redo, noValues)),
+  undo: (sql, branch) => fence.undo(sql, branch, undo),
   find: (sql, branch) => fence.find(sql, branch),
 };
 

@@ -1,3 +1,4 @@
+import { undoneCode } from '#service-kit/participant/branch-message.js';
 import type { SetRow } from '#service-kit/participant/fence.js';
 import type { Marker } from '#service-kit/participant/three-phase-markers.js';
 import type { World } from '#simulator/kernel/world.js';
@@ -54,6 +55,7 @@ export class ParticipantDatabase implements Tables {
   stateOf(gid: number): BranchState {
     const state = this.fences.get(gid)?.state;
     if (state === undefined) return this.prepared.has(gid) ? 'prepared' : 'untouched';
+    if (this.fences.get(gid)?.code === undoneCode) return 'cancelled';
     return state === 'confirmed' ? 'applied' : state;
   }
 
@@ -90,6 +92,10 @@ export class ParticipantDatabase implements Tables {
         return this.change(gidsOf(values), (gid) => this.confirm(gid));
       case 'shop-cancel':
         return this.change(gidsOf(values), (gid) => this.cancel(gid));
+      case 'shop-undo':
+        return this.change(gidsOf(values), (gid) => this.undo(gid));
+      case 'shop-seal':
+        return this.change(gidsOf(values), (gid) => this.seal(gid));
       case 'shop-forbid':
         return this.change(gidsOf(values), (gid) => this.forbid(gid));
       case 'shop-redo':
@@ -238,6 +244,19 @@ export class ParticipantDatabase implements Tables {
     return true;
   }
 
+  private undo(gid: number): boolean {
+    if (this.fences.get(gid)?.state !== 'confirmed') return this.cancel(gid);
+    this.move(gid, 1, 0);
+    this.setFence(gid, 'cancelled', null);
+    return true;
+  }
+
+  private seal(gid: number): boolean {
+    if (this.fences.get(gid)?.state !== 'cancelled') return false;
+    this.setFence(gid, 'refused', undoneCode);
+    return true;
+  }
+
   private forbid(gid: number): boolean {
     if (this.fences.has(gid)) return false;
     this.setFence(gid, 'cancelled', null);
@@ -335,7 +354,14 @@ export class ParticipantDatabase implements Tables {
 const notPrepared = new SqlError(sqlState.undefinedObject, 'the prepared transaction does not exist');
 
 /** Statements that change branches which may be in the fence. */
-const changesFence = new Set(['shop-confirm', 'shop-cancel', 'shop-forbid', 'shop-redo']);
+const changesFence = new Set([
+  'shop-confirm',
+  'shop-cancel',
+  'shop-forbid',
+  'shop-redo',
+  'shop-undo',
+  'shop-seal',
+]);
 
 function gidsOf([gids]: readonly unknown[]): number[] {
   return (gids as readonly string[]).map(indexOfGid);

@@ -91,6 +91,8 @@ describe('an order in one local transaction', () => {
     const mug = await newProduct(database, 5, 990);
     const items = [{ sku: mug, quantity: 2, priceMinor: 990 }];
     await shop.orders.setPrices(order.id, items, 1_980);
+    // Another instance has asked for the price before the product was added.
+    await shop.orders.rejectUnpriced(order.id, 'unknown-sku');
     const found = await shop.orders.byId(order.id);
     expect(found).toMatchObject({ items, totalMinor: 1_980, status: 'PENDING' });
     // Several instances may resume it concurrently.

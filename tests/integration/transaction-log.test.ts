@@ -58,6 +58,12 @@ describe('the coordinator’s log', () => {
     expect(await recordsOf(transaction)).toEqual(['begin', 'commit']);
   });
 
+  it('counts a presumed abort whose end record a crash has lost', async () => {
+    const [log, transaction] = [newLog(), newTransaction()];
+    await log.append(transaction, { kind: 'abort', code: 'coordinator-restarted' }, true);
+    expect(await log.outcomeOf(transaction.gid)).toMatchObject({ outcome: 'aborted', presumed: true });
+  });
+
   it('finds every open transaction, independent of the mark', async () => {
     const [log, old, ended, young] = [newLog(), newTransaction(), newTransaction(), newTransaction()];
     const open = async (): Promise<string[]> => {

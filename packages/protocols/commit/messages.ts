@@ -30,6 +30,9 @@ export type AbortCode = string;
 /** A participant cannot follow a decision, because it has carried out the opposite one. */
 export const contradictionCode = 'contradiction';
 
+/** A full coordinator has aborted the transaction instead of starting it. */
+export const overloadedCode = 'too-many-orders';
+
 export type Outcome = { outcome: 'committed' } | { outcome: 'aborted'; code: AbortCode };
 
 /**

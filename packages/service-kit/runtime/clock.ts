@@ -17,3 +17,6 @@ export const systemClock: Clock = {
   },
   soon: (run) => void setImmediate(run),
 };
+
+/** For code whose deadlines travel to other processes: its time is in epoch milliseconds. */
+export const wallClock: Clock = { ...systemClock, nowMs: () => Date.now() };

@@ -76,6 +76,18 @@ describe('the transaction runtime', () => {
     expect(runtime.isOpen('order-1')).toBe(false);
   });
 
+  it('takes no further step in a transaction that an error has stopped', async () => {
+    const fault: Fault = {
+      at: 'coordinator.begin.before-log',
+      hit: () => Promise.reject(new Error('a bug')),
+    };
+    const { runtime, happened } = newRuntimeForTest({ fault });
+    expect(await runtime.execute(newTransaction('saga'))).toBe('dropped');
+    runtime.receive('order-1', { type: 'done', branch: 0, phase: 'apply' });
+    expect(await runtime.execute(newTransaction('saga'), true)).toBe('dropped');
+    expect(happened).toEqual([]);
+  });
+
   it('returns the outcome of an ended transaction to a late request, without executing it again', async () => {
     const { runtime, happened, flush } = newRuntimeForTest();
     const ending = runtime.execute(newTransaction('saga'));

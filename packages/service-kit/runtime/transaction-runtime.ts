@@ -8,6 +8,7 @@ import type { What } from '#protocols/trace/protocol-event.js';
 import type { Trace } from '../trace/trace.js';
 import { systemClock, type Clock } from './clock.js';
 import type { Count, Durations, Level, Log } from './observers.js';
+import { RecentTransactions } from './recent-transactions.js';
 
 /** A transaction as stored in its begin record. */
 export interface Transaction {
@@ -100,7 +101,7 @@ const failedWriteRetryMs = 100;
 export class TransactionRuntime {
   private readonly open = new Map<string, Running>();
   /** Outcomes of the latest transactions, so that a late request does not start one of them again. */
-  private readonly ended = new Map<string, Outcome>();
+  private readonly ended = new RecentTransactions<Outcome>(maxEnded);
   private readonly clock: Clock;
   private isDropped = false;
 
@@ -110,6 +111,11 @@ export class TransactionRuntime {
 
   isOpen(gid: string): boolean {
     return this.open.has(gid);
+  }
+
+  /** Whether the transaction may have ended here so long ago that only the log knows it. */
+  mayHaveForgotten(gid: string): boolean {
+    return this.ended.mayHaveForgotten(gid);
   }
 
   /** Correlation id of the request behind a transaction; undefined if the transaction is not open. */
@@ -126,6 +132,7 @@ export class TransactionRuntime {
     const ended = this.ended.get(transaction.gid);
     if (ended !== undefined) return Promise.resolve(ended);
     const running = this.open.get(transaction.gid);
+    if (running?.dropped === true) return Promise.resolve('dropped');
     if (running === undefined && this.open.size >= this.parts.maxOpen) return 'overloaded';
     const joined = running ?? this.start(transaction);
     const ending = new Promise<Ending>((resolve) => joined.waiters.push(resolve));
@@ -153,11 +160,7 @@ export class TransactionRuntime {
   /** Abandons all transactions. They stay open in the log, and the next coordinator recovers them. */
   drop(): void {
     this.isDropped = true;
-    for (const running of this.open.values()) {
-      running.dropped = true;
-      clearTimers(running);
-      for (const resolve of running.waiters) resolve('dropped');
-    }
+    for (const running of this.open.values()) abandon(running);
     this.open.clear();
     this.parts.metrics.transactionsOpen.set(0);
   }
@@ -195,6 +198,7 @@ export class TransactionRuntime {
   }
 
   private deliver(running: Running, event: Event): void {
+    if (running.dropped) return;
     running.events.push(event);
     if (!running.busy) void this.work(running);
   }
@@ -216,7 +220,7 @@ export class TransactionRuntime {
     } catch (error) {
       // A violated invariant: the transaction stays open in the log, for an operator.
       this.parts.logger.fatal({ err: error, gid: running.transaction.gid }, 'a transaction was stopped');
-      clearTimers(running);
+      abandon(running);
     } finally {
       running.busy = false;
     }
@@ -316,11 +320,6 @@ export class TransactionRuntime {
 
   private remember(gid: string, outcome: Outcome): void {
     this.ended.set(gid, outcome);
-    if (this.ended.size <= maxEnded) return;
-    for (const [oldest] of this.ended) {
-      this.ended.delete(oldest);
-      return;
-    }
   }
 
   private diverged(running: Running, branches: readonly number[]): void {
@@ -346,7 +345,7 @@ function stepOf({ kind }: LogRecord): LoggedStep {
   return kind === 'commit' || kind === 'abort' ? 'decision' : kind;
 }
 
-/** Only 3PC can diverge. */
+/** Only 3PC diverges because of its messages. */
 function remember(running: Running, message: string): void {
   const { transaction, messages } = running;
   if (transaction.protocol !== '3pc') return;
@@ -366,6 +365,13 @@ export function describe(event: BranchEvent): string {
     default:
       return assertNever(event);
   }
+}
+
+/** The transaction takes no further step in this term. */
+function abandon(running: Running): void {
+  running.dropped = true;
+  clearTimers(running);
+  for (const resolve of running.waiters.splice(0)) resolve('dropped');
 }
 
 function clearTimers(running: Running): void {

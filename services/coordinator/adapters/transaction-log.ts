@@ -80,6 +80,11 @@ const readOne: Statement<LogRow> = {
   text: `SELECT gid::text, kind, body FROM coordinator.log WHERE gid = $1 ORDER BY kind <> 'begin'`,
 };
 
+const readMaxGid: Statement<{ gid: string }> = {
+  name: 'log-max-gid',
+  text: 'SELECT gid FROM coordinator.log ORDER BY gid DESC LIMIT 1',
+};
+
 interface LogParts {
   readonly sql: Sql;
   /** Term of the writing coordinator. */
@@ -131,8 +136,8 @@ export class GroupCommitLog implements CoordinatorLog {
   /** Resolves when all records so far are on disk. */
   private allWritten = Promise.resolve();
   private isFenced = false;
-  private fence: () => void = () => undefined;
-  private readonly untilFenced = new Promise<void>((resolve) => (this.fence = resolve));
+  /** Callers of `flushed`. A race with a promise of the whole term would keep each of them in memory. */
+  private readonly flushing = new Set<() => void>();
 
   constructor(private readonly parts: LogParts) {
     this.clock = parts.clock ?? systemClock;
@@ -159,7 +164,14 @@ export class GroupCommitLog implements CoordinatorLog {
   /** Resolves when all records are on disk, or can never be. */
   async flushed(): Promise<void> {
     if (this.waiting.length > 0) this.writeSoon();
-    await Promise.race([this.allWritten, this.untilFenced]);
+    if (this.isFenced) return;
+    await new Promise<void>((resolve) => {
+      this.flushing.add(resolve);
+      void this.allWritten.then(() => {
+        this.flushing.delete(resolve);
+        resolve();
+      });
+    });
   }
 
   /** The open transactions. Records without a begin record are ignored. */
@@ -171,6 +183,10 @@ export class GroupCommitLog implements CoordinatorLog {
       else if (row.kind === 'begin') byGid.set(row.gid, [row]);
     }
     return [...byGid.values()].flatMap((rows) => toTransaction(rows) ?? []);
+  }
+
+  async readMaxGid(): Promise<string> {
+    return (await this.parts.sql.run(readMaxGid, []))[0]?.gid ?? '';
   }
 
   async passEnded(): Promise<void> {
@@ -197,11 +213,13 @@ export class GroupCommitLog implements CoordinatorLog {
   async outcomeOf(gid: string): Promise<LoggedOutcome | undefined> {
     await this.flushed();
     const rows = await this.parts.sql.run(readOne, [gid]);
-    if (!rows.some(({ kind }) => kind === 'end')) return undefined;
+    const has = (wanted: LogRow['kind']): boolean => rows.some(({ kind }) => kind === wanted);
     const aborted = rows.find(({ kind }) => kind === 'abort');
-    if (aborted === undefined) return { outcome: 'committed' };
+    if (aborted === undefined) return has('end') ? { outcome: 'committed' } : undefined;
     const ended = { outcome: 'aborted', code: aborted.body?.code ?? '' } as const;
-    return rows.some(({ kind }) => kind === 'begin') ? ended : { ...ended, presumed: true };
+    // No takeover continues a transaction without a begin record, so its abort counts even if a crash lost the end.
+    if (!has('begin')) return { ...ended, presumed: true };
+    return has('end') ? ended : undefined;
   }
 
   /** Records of the same turn of the event loop belong together. */
@@ -229,7 +247,7 @@ export class GroupCommitLog implements CoordinatorLog {
   private end(): void {
     this.isFenced = true;
     this.waiting = [];
-    this.fence();
+    for (const resolve of this.flushing) resolve();
     this.parts.fenced();
   }
 

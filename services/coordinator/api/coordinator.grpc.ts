@@ -18,6 +18,7 @@ import type { ServiceServer } from '#service-kit/calls/service-server.js';
 import { StreamEndpoint } from '#service-kit/grpc/stream-endpoint.js';
 import { unary } from '#service-kit/grpc/unary-handler.js';
 import type { Logger } from '#service-kit/logging/logger.js';
+import type { Log } from '#service-kit/runtime/observers.js';
 import { textOf, type Transaction } from '#service-kit/runtime/transaction-runtime.js';
 import type { Trace } from '#service-kit/trace/trace.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
@@ -52,10 +53,14 @@ interface ServerParts {
   readonly logger: Logger;
 }
 
+export type ExecuteParts = Pick<ServerParts, 'coordinator' | 'epoch' | 'failpoints' | 'trace'> & {
+  readonly logger: Log;
+};
+
 /** Serves no requests until the returned endpoint is resumed. */
 export function serveCoordinator(parts: ServerParts): StreamEndpoint<ExecuteRequest, ExecuteReply> {
   const endpoint = new StreamEndpoint<ExecuteRequest, ExecuteReply>(
-    (request) => receive(parts, request),
+    (request) => receiveExecute(parts, request),
     parts.server,
   );
   endpoint.suspend();
@@ -77,8 +82,8 @@ export function serveCoordinator(parts: ServerParts): StreamEndpoint<ExecuteRequ
  * Passes a request through its failpoint. Without a response, the order stays PENDING, and the order service
  * asks again.
  */
-async function receive(
-  parts: ServerParts,
+export async function receiveExecute(
+  parts: ExecuteParts,
   request: ExecuteRequest,
 ): Promise<ExecuteReply | readonly ExecuteReply[] | undefined> {
   const transaction = toTransaction(request);
@@ -104,7 +109,7 @@ async function receive(
 }
 
 async function execute(
-  { coordinator, failpoints, trace, logger }: ServerParts,
+  { coordinator, failpoints, trace, logger }: ExecuteParts,
   transaction: Transaction,
   resumed: boolean,
   to: string,

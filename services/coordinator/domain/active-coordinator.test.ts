@@ -26,6 +26,7 @@ function newCoordinatorForTest(known: Partial<CoordinatorLog>, ready: Promise<vo
     },
     read: () => Promise.resolve(undefined),
     readOpen: () => Promise.resolve([]),
+    readMaxGid: () => Promise.resolve(''),
     passEnded: () => Promise.resolve(),
     outcomeOf: () => Promise.resolve(undefined),
     appendRepair: () => Promise.resolve(),

@@ -9,7 +9,7 @@ import type {
 } from '#service-kit/runtime/transaction-runtime.js';
 import type { InDoubt } from './in-doubt.js';
 import type { RepairResult, Repairs } from './repair.js';
-import type { LogRecord } from '#protocols/commit/messages.js';
+import { overloadedCode, type LogRecord } from '#protocols/commit/messages.js';
 
 /** Records of a transaction in the log, in the order of writing. */
 export interface LoggedTransaction {
@@ -38,6 +38,8 @@ export type LoggedOutcome = { outcome: 'committed' } | { outcome: 'aborted'; cod
 export interface CoordinatorLog extends TransactionLog {
   /** The transactions that have not ended. */
   readOpen(): Promise<LoggedTransaction[]>;
+  /** The highest gid in the log; empty if the log is. */
+  readMaxGid(): Promise<string>;
   /** Moves the start of the next `readOpen` past ended transactions. Does not throw. */
   passEnded(): Promise<void>;
   /** Includes all records appended before; undefined for an unknown transaction. */
@@ -80,6 +82,8 @@ const passEndedEveryMs = 10_000;
 export class ActiveCoordinator {
   private term: Term | undefined;
   private left: Term | undefined;
+  /** Earlier terms have logged no transaction with a higher gid. */
+  private maxEarlierGid = '';
   private readonly starts: GroupStart;
   private cancelPassing = (): void => undefined;
 
@@ -101,8 +105,13 @@ export class ActiveCoordinator {
   async enter(number: number): Promise<void> {
     const term = this.open(number);
     this.term = term;
-    const [open] = await Promise.all([term.log.readOpen(), term.channels.ready()]);
+    const [open, maxGid] = await Promise.all([
+      term.log.readOpen(),
+      term.log.readMaxGid(),
+      term.channels.ready(),
+    ]);
     if (this.term !== term) return;
+    this.maxEarlierGid = maxGid;
     for (const { transaction, records } of open) term.runtime.recover(transaction, records, number);
     if (open.length > 0) this.logger.info({ transactions: open.length }, 'recovered open transactions');
     term.inDoubt.begin();
@@ -131,28 +140,44 @@ export class ActiveCoordinator {
 
   /**
    * Runs a transaction to its end, joins it if it is open, or returns its outcome. `resumed`: it may have
-   * been requested before.
+   * been requested before. `overloaded` decides nothing, unlike an abort with the code for overload.
    */
   execute(transaction: Transaction, resumed: boolean): Promise<Ending | 'overloaded'> {
-    return this.starts.run(() => this.executeNow(transaction, resumed));
+    const { term } = this;
+    if (term === undefined) return Promise.resolve('dropped');
+    return this.starts.run(() => this.executeNow(term, transaction, resumed));
   }
 
-  /** Starts the transaction in the same turn as its last check. Otherwise it may end in between. */
-  private async executeNow(transaction: Transaction, resumed: boolean): Promise<Ending | 'overloaded'> {
-    const { term } = this;
-    if (term === undefined) return 'dropped';
+  /** Starts or refuses the transaction in the same turn as its last check. Otherwise it may end in between. */
+  private async executeNow(
+    term: Term,
+    transaction: Transaction,
+    resumed: boolean,
+  ): Promise<Ending | 'overloaded'> {
     const { gid } = transaction;
     const { log, runtime, inDoubt } = term;
-    while (!runtime.isOpen(gid) && (resumed || inDoubt.knows(gid))) {
+    while (this.term === term && !runtime.isOpen(gid) && (resumed || this.mayBeLogged(term, gid))) {
       await inDoubt.settled(gid);
       const decided = await log.outcomeOf(gid);
-      if (decided?.outcome === 'aborted' && decided.presumed === true)
+      if (decided?.outcome === 'aborted' && decided.presumed === true && decided.code !== overloadedCode)
         return abortAll(term, transaction, decided.code);
       if (decided !== undefined) return decided;
-      // The transaction may have been aborted because of a branch in doubt while the log was read.
+      // The transaction may have been refused, or aborted because of a branch in doubt, while the log was read.
       if (!inDoubt.knows(gid)) break;
     }
-    return runtime.execute(transaction, resumed);
+    const ending = runtime.execute(transaction, resumed);
+    // The client of a resumed order has been told that it is PENDING, so that order waits for room.
+    return ending === 'overloaded' && !resumed ? inDoubt.refuse(transaction) : ending;
+  }
+
+  /** Even the first request for a transaction can arrive after its end, if a retry has overtaken it. */
+  private mayBeLogged({ runtime, inDoubt }: Term, gid: string): boolean {
+    return (
+      gid <= this.maxEarlierGid ||
+      runtime.mayHaveForgotten(gid) ||
+      inDoubt.knows(gid) ||
+      inDoubt.mayHaveForgotten(gid)
+    );
   }
 
   private passEndedLater(term: Term): void {

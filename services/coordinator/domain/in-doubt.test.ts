@@ -37,6 +37,7 @@ function newLogForTest(
     readOpen: () => Promise.resolve([]),
     outcomeOf: () => Promise.resolve(undefined),
     appendRepair: () => Promise.resolve(),
+    readMaxGid: () => Promise.resolve(''),
     passEnded: () => Promise.resolve(),
     flushed: () => Promise.resolve(),
   };

@@ -1,9 +1,10 @@
 import { systemClock, type Clock } from '#service-kit/runtime/clock.js';
 import type { Count, Log } from '#service-kit/runtime/observers.js';
+import { RecentTransactions } from '#service-kit/runtime/recent-transactions.js';
 import type { Transaction } from '#service-kit/runtime/transaction-runtime.js';
 import type { Trace } from '#service-kit/trace/trace.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
-import type { LogRecord, Outcome, Phase } from '#protocols/commit/messages.js';
+import { overloadedCode, type LogRecord, type Outcome, type Phase } from '#protocols/commit/messages.js';
 import type { CoordinatorLog, LoggedTransaction } from './active-coordinator.js';
 
 /** Code of an abort without a decision in the log. */
@@ -11,6 +12,9 @@ export const presumedAbortCode = 'coordinator-restarted';
 
 /** Maximum number of cached decisions. They save a query of the log for each inquiry. */
 const maxRemembered = 1_024;
+
+/** Maximum number of decisions that wait for the log. Beyond it, a refusal decides nothing. */
+const maxDeciding = 4_096;
 
 const readAgainMs = 500;
 
@@ -51,7 +55,7 @@ interface InDoubtParts {
  */
 export class InDoubt {
   private readonly deciding = new Map<string, Promise<Decision | undefined>>();
-  private readonly decided = new Map<string, Decision>();
+  private readonly decided = new RecentTransactions<Decision>(maxRemembered);
   private isOpenTakenUp = false;
 
   constructor(private readonly parts: InDoubtParts) {}
@@ -66,7 +70,29 @@ export class InDoubt {
 
   /** Whether the log contains the outcome of this transaction, or is about to. */
   knows(gid: string): boolean {
-    return this.decided.has(gid) || this.deciding.has(gid);
+    return this.decided.get(gid) !== undefined || this.deciding.has(gid);
+  }
+
+  /** Whether the transaction may have been aborted here so long ago that only the log knows it. */
+  mayHaveForgotten(gid: string): boolean {
+    return this.decided.mayHaveForgotten(gid);
+  }
+
+  /**
+   * Aborts a transaction for which the coordinator has no room. It must be neither open nor in the log. The client may
+   * use its key for a new order afterwards, so the refusal must bind all other requests for this transaction, in all terms.
+   */
+  async refuse(transaction: Transaction): Promise<Outcome | 'overloaded'> {
+    if (this.deciding.size >= maxDeciding) return 'overloaded';
+    const { gid } = transaction;
+    const decision: Decision = { outcome: { outcome: 'aborted', code: overloadedCode }, protocol: undefined };
+    const deciding = this.logAbort(transaction, overloadedCode).then(() => {
+      this.decided.set(gid, decision);
+      this.deciding.delete(gid);
+      return decision;
+    });
+    this.deciding.set(gid, deciding);
+    return (await deciding).outcome;
   }
 
   /** Waits for a decision that is being read or made. */
@@ -151,31 +177,27 @@ export class InDoubt {
       outcome: outcome ?? { outcome: 'aborted', code: presumedAbortCode },
       protocol,
     };
-    this.remember(gid, decision);
+    this.decided.set(gid, decision);
     return decision;
   }
 
   private async presumeAbort(gid: string, found: LoggedTransaction | undefined): Promise<void> {
-    const { log, trace, logger } = this.parts;
     const transaction: Transaction = found?.transaction ?? {
       gid,
       protocol: '2pc',
       branches: [],
       correlationId: gid,
     };
-    void log.append(transaction, { kind: 'abort', code: presumedAbortCode }, true);
-    await log.append(transaction, { kind: 'end' }, true);
-    trace.record(gid, transaction.correlationId, { kind: 'logged', record: 'abort', forced: true });
-    logger.warn({ gid }, 'aborted a transaction without a decision');
+    await this.logAbort(transaction, presumedAbortCode);
   }
 
-  private remember(gid: string, decision: Decision): void {
-    this.decided.set(gid, decision);
-    if (this.decided.size <= maxRemembered) return;
-    for (const [oldest] of this.decided) {
-      this.decided.delete(oldest);
-      break;
-    }
+  private async logAbort(transaction: Transaction, code: string): Promise<void> {
+    const { log, trace, logger } = this.parts;
+    const { gid } = transaction;
+    void log.append(transaction, { kind: 'abort', code }, true);
+    await log.append(transaction, { kind: 'end' }, true);
+    trace.record(gid, transaction.correlationId, { kind: 'logged', record: 'abort', forced: true });
+    logger.warn({ gid, code }, 'aborted a transaction without a decision');
   }
 }
 

@@ -41,6 +41,7 @@ function newRepairsForTest({ records = diverged, repair, answer = () => 'done' }
       read: (gid) => Promise.resolve(gid === 'order-1' ? found : undefined),
       readOpen: () => Promise.resolve([]),
       outcomeOf: () => Promise.resolve(undefined),
+      readMaxGid: () => Promise.resolve(''),
       passEnded: () => Promise.resolve(),
       flushed: () => Promise.resolve(),
     },
@@ -102,7 +103,7 @@ describe('the repair of a diverged transaction', () => {
   });
 
   it('retries a silent branch, and runs once for simultaneous requests', async () => {
-    jest.useFakeTimers();
+    jest.useFakeTimers({ doNotFake: ['queueMicrotask'] });
     try {
       let asked = 0;
       const answer = (branch: number): Answer => (branch !== 2 || (asked += 1) > 2 ? 'done' : undefined);
@@ -120,7 +121,7 @@ describe('the repair of a diverged transaction', () => {
     [undefined, 'does not respond'],
     ['refused', 'cannot be undone'],
   ] as const)('ends with an error if the response to an undo is %s', async (said, error) => {
-    jest.useFakeTimers();
+    jest.useFakeTimers({ doNotFake: ['queueMicrotask'] });
     try {
       const { repairs, happened } = newRepairsForTest({ repair: 'undoing', answer: () => said });
       const ended = repairs.repair('order-1').catch(String);

@@ -9,6 +9,7 @@ import {
   type Change,
   type FenceState,
 } from '#service-kit/participant/branch-handler.js';
+import { overloadedCode } from '#protocols/commit/messages.js';
 import { undoneCode } from '#service-kit/participant/branch-message.js';
 import type { Sql, Statement } from '#database/postgres/database.js';
 
@@ -32,12 +33,16 @@ const confirm: Statement<StatusRow> = {
     UPDATE orders.orders AS o SET status = 'CONFIRMED' FROM pending
     WHERE o.id = ANY ($1::uuid[]) AND o.id = pending.id RETURNING o.id::text, o.status`,
 };
-/** $1 gids, $2 codes. */
+/**
+ * $1 gids, $2 codes. An order that a full coordinator has refused releases its idempotency key. Keys from clients
+ * contain no blanks, so no client can send the key that takes its place.
+ */
 const reject: Statement<StatusRow> = {
   name: 'order-cancel',
   text: `
     WITH ${pending}
-    UPDATE orders.orders AS o SET status = 'REJECTED', code = asked.code
+    UPDATE orders.orders AS o SET status = 'REJECTED', code = asked.code,
+      idempotency_key = CASE asked.code WHEN '${overloadedCode}' THEN 'released ' || o.id ELSE idempotency_key END
     FROM pending JOIN unnest($1::uuid[], $2::text[]) AS asked (id, code) USING (id)
     WHERE o.id = ANY ($1::uuid[]) AND o.id = pending.id RETURNING o.id::text, o.status`,
 };

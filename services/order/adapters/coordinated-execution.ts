@@ -3,16 +3,22 @@ import {
   type ExecuteReply,
 } from '#generated/tristate/coordinator/v1/coordinator.js';
 import { Protocol } from '#generated/tristate/transaction/v1/transaction.js';
-import type { Database } from '#database/postgres/database.js';
-import { systemClock } from '#service-kit/runtime/clock.js';
+import { overloadedCode } from '#protocols/commit/messages.js';
+import type { BranchDatabase } from '#service-kit/participant/branch-database.js';
+import { wallClock, type Clock } from '#service-kit/runtime/clock.js';
 import { GroupStart } from '#service-kit/runtime/group-start.js';
 import type { CoordinatorChannels } from './coordinator-channels.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import { branchesOf } from '../domain/branches.js';
-import type { ExecutionResult, OrderExecution, PricedOrder } from '../domain/order-execution.js';
+import {
+  overloadRetryMs,
+  type ExecutionResult,
+  type OrderExecution,
+  type PricedOrder,
+} from '../domain/order-execution.js';
 import { isCoordinated, type Order } from '../domain/orders.js';
 import { OrderInserts } from './order-inserts.js';
-import { releaseOrder } from './orders.js';
+import { confirmOrder } from './confirm-order.js';
 
 const wireProtocol: Record<CommitProtocolName, Protocol> = {
   none: Protocol.NONE,
@@ -22,22 +28,22 @@ const wireProtocol: Record<CommitProtocolName, Protocol> = {
   '3pc': Protocol.THREE_PHASE_COMMIT,
 };
 
-/** Delay before a client may retry an order that was not stored in time. */
-const lateRetryMs = 1_000;
-
 /**
  * Execution in stages with a database for each service. The order is stored as PENDING, and the coordinator
- * runs its transaction. Without a response the outcome is unknown.
+ * runs its transaction. Without a response the outcome is unknown. Only the coordinator decides a stored order, since a
+ * retry in another process may have started its transaction.
  */
 export class CoordinatedExecution implements OrderExecution {
   private readonly inserts: OrderInserts;
-  private readonly starts = new GroupStart(systemClock);
+  private readonly starts: GroupStart;
 
   constructor(
-    private readonly database: Database,
-    private readonly coordinator: CoordinatorChannels,
+    private readonly database: BranchDatabase,
+    private readonly coordinator: Pick<CoordinatorChannels, 'execute'>,
+    clock: Clock = wallClock,
   ) {
-    this.inserts = new OrderInserts(database);
+    this.inserts = new OrderInserts(database, clock);
+    this.starts = new GroupStart(clock);
   }
 
   protocolOf(asked: CommitProtocolName): CommitProtocolName {
@@ -51,13 +57,9 @@ export class CoordinatedExecution implements OrderExecution {
   private async placeNow(order: PricedOrder, deadlineAtMs: number): Promise<ExecutionResult> {
     const { epoch } = this.database.members;
     const inserted = await this.inserts.add(order, deadlineAtMs);
-    if (inserted === 'late') return { outcome: 'overloaded', retryAfterMs: lateRetryMs };
+    if (inserted === 'late') return { outcome: 'overloaded', retryAfterMs: overloadRetryMs };
     if (inserted === 'duplicate') return { outcome: 'duplicate' };
-    const result = await this.execute(order, { resumed: false, epoch }, deadlineAtMs);
-    if (result.outcome !== 'overloaded') return result;
-    // The request had no effect, so the client may use the key again. The order stays if another process has
-    // continued it.
-    return (await releaseOrder(this.database, order.id)) ? result : { outcome: 'unknown' };
+    return this.execute(order, { resumed: false, epoch }, deadlineAtMs);
   }
 
   resume(order: Order, deadlineAtMs: number): Promise<ExecutionResult> {
@@ -78,7 +80,14 @@ export class CoordinatedExecution implements OrderExecution {
       ...asked,
     };
     const result = await this.coordinator.execute(request, deadlineAtMs);
-    return result.outcome === 'success' ? toResult(result.reply) : { outcome: 'unknown' };
+    if (result.outcome !== 'success') return { outcome: 'unknown' };
+    if (result.reply.code !== overloadedCode) return toResult(result.reply);
+    // A full coordinator logs the abort, but sends no messages. The order's own branch, the last one, ends here.
+    const ownBranch = { gid: order.id, branch: request.branches.length - 1, code: overloadedCode };
+    const { fence } = await confirmOrder.forbid(this.database, ownBranch);
+    return fence?.state === 'cancelled'
+      ? { outcome: 'overloaded', retryAfterMs: overloadRetryMs }
+      : { outcome: 'unknown' };
   }
 }
 
@@ -89,7 +98,6 @@ function toResult(reply: ExecuteReply): ExecutionResult {
     case Outcome.ABORTED:
       return { outcome: 'rejected', code: reply.code };
     case Outcome.OVERLOADED:
-      return { outcome: 'overloaded', retryAfterMs: reply.retryAfterMs };
     case Outcome.UNSPECIFIED:
       return { outcome: 'unknown' };
   }

@@ -1,5 +1,6 @@
 import { Problem } from '#contract/errors/problem.js';
-import type { Database } from '#database/postgres/database.js';
+import type { Database, Sql } from '#database/postgres/database.js';
+import type { Clock } from '#service-kit/runtime/clock.js';
 import { inHalves, SetQueue } from '#service-kit/runtime/set-queue.js';
 import type { NewOrder } from '../domain/orders.js';
 import { insertOrders } from './orders.js';
@@ -19,8 +20,9 @@ const otherConnections = 2;
 export class OrderInserts {
   private readonly queue: SetQueue<Waiting, Inserted>;
 
-  constructor(database: Database) {
-    this.queue = new SetQueue((waiting) => insertInTime(database, waiting), {
+  constructor(database: Sql & Pick<Database, 'poolSize'>, clock: Clock) {
+    this.queue = new SetQueue((waiting) => insertInTime(database, waiting, clock.nowMs()), {
+      clock,
       maxItems: 256,
       maxConcurrent: Math.max(1, database.poolSize - otherConnections),
       // A Problem means that the database is unavailable.
@@ -34,9 +36,12 @@ export class OrderInserts {
   }
 }
 
-async function insertInTime(database: Database, waiting: readonly Waiting[]): Promise<readonly Inserted[]> {
-  const now = Date.now();
-  const inTime = waiting.filter(({ deadlineAtMs }) => now < deadlineAtMs).map(({ order }) => order);
+async function insertInTime(
+  database: Sql,
+  waiting: readonly Waiting[],
+  nowMs: number,
+): Promise<readonly Inserted[]> {
+  const inTime = waiting.filter(({ deadlineAtMs }) => nowMs < deadlineAtMs).map(({ order }) => order);
   const results = inTime.length === 0 ? [] : await insertOrders(database, inTime);
   const resultOf = new Map(inTime.map((order, index) => [order, results[index]]));
   return waiting.map(({ order }) => resultOf.get(order) ?? 'late');

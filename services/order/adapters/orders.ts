@@ -1,4 +1,4 @@
-import type { Database, Sql, Statement } from '#database/postgres/database.js';
+import type { Sql, Statement } from '#database/postgres/database.js';
 import type {
   NewOrder,
   Order,
@@ -62,14 +62,9 @@ const reject: Statement<never> = {
   name: 'order-reject',
   text: `UPDATE orders.orders SET status = 'REJECTED', code = $2 WHERE id = $1 AND status = 'PENDING'`,
 };
-/** Keys from clients contain no blanks, so no client can reuse a released key. */
-const release: Statement<{ id: string }> = {
-  name: 'order-release',
-  text: `
-    UPDATE orders.orders
-    SET status = 'REJECTED', code = 'too-many-orders', idempotency_key = 'released ' || id
-    WHERE id = $1 AND status = 'PENDING'
-    RETURNING id`,
+const rejectUnpriced: Statement<never> = {
+  name: 'order-reject-unpriced',
+  text: `${reject.text} AND total_minor IS NULL`,
 };
 /** Orders without a protocol are never finished later. Orders without prices have not started. */
 const unfinished: Statement<OrderRow> = {
@@ -108,16 +103,11 @@ export async function insertOrder(sql: Sql, order: NewOrder): Promise<'added' | 
   return result;
 }
 
-/** Releases an order without any effect, and its idempotency key. False if it is not PENDING. */
-export async function releaseOrder(sql: Sql, id: string): Promise<boolean> {
-  return (await sql.run(release, [id])).length === 1;
-}
-
 /** Orders in PostgreSQL. */
 export class PostgresOrders implements Orders {
   /** @param reader for requests of users about their own orders */
   constructor(
-    private readonly database: Database,
+    private readonly database: Sql,
     private readonly reads: Sql = database,
   ) {}
 
@@ -149,6 +139,10 @@ export class PostgresOrders implements Orders {
 
   async reject(id: string, code: string): Promise<void> {
     await this.database.run(reject, [id, code]);
+  }
+
+  async rejectUnpriced(id: string, code: string): Promise<void> {
+    await this.database.run(rejectUnpriced, [id, code]);
   }
 
   async unfinished(olderThanMs: number, limit: number): Promise<Order[]> {

@@ -41,6 +41,10 @@ export class ShardedOrders implements Orders {
     return this.ofOrder(id).reject(id, code);
   }
 
+  rejectUnpriced(id: string, code: string): Promise<void> {
+    return this.ofOrder(id).rejectUnpriced(id, code);
+  }
+
   /** An order's id begins with its creation time. */
   async unfinished(olderThanMs: number, limit: number): Promise<Order[]> {
     const found = await Promise.all(this.shards.map((shard) => shard.unfinished(olderThanMs, limit)));

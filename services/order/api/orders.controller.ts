@@ -46,6 +46,7 @@ export class OrdersController {
       accountId,
       idempotencyKey: parseKey(http.headers['idempotency-key']?.toString()),
       protocol: parseProtocol(body.protocol, this.config.order.protocol),
+      isDefaultProtocol: body.protocol === undefined,
       items: body.items,
     };
     const placed = await this.admission.order(() => this.placeOrder.place(request, deadlineAtMs));

@@ -7,6 +7,9 @@ export interface PricedOrder extends NewOrder {
   readonly totalMinor: number;
 }
 
+/** Delay before a client may retry an order that had no effect because of an overload. */
+export const overloadRetryMs = 1_000;
+
 export type ExecutionResult =
   | { outcome: 'committed' }
   | { outcome: 'rejected'; code: string }

@@ -67,6 +67,8 @@ export interface Orders {
   /** Adds prices to an order that was stored without them. */
   setPrices(id: string, items: readonly PricedItem[], totalMinor: number): Promise<void>;
   reject(id: string, code: string): Promise<void>;
+  /** Rejects an order unless it has prices. With them, its transaction may have begun, and only that can decide it. */
+  rejectUnpriced(id: string, code: string): Promise<void>;
   /** PENDING orders that are older than `olderThanMs` and must be finished, oldest first. */
   unfinished(olderThanMs: number, limit: number): Promise<Order[]>;
 }

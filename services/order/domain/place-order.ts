@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto';
+import { protocolNames } from '#contract/choices.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
-import type { ExecutionResult, OrderExecution } from './order-execution.js';
+import { overloadRetryMs, type ExecutionResult, type OrderExecution } from './order-execution.js';
 import { newOrderId } from './order-shards.js';
 import type { NewOrder, Order, OrderStatus, Orders, PricedItem, RequestedItem } from './orders.js';
 import type { PriceList } from './price-list.js';
@@ -9,6 +10,8 @@ export interface PlaceOrderRequest {
   readonly accountId: string;
   readonly idempotencyKey: string;
   readonly protocol: CommitProtocolName;
+  /** True if the client has named no protocol. The default can change between a request and its retry. */
+  readonly isDefaultProtocol?: boolean;
   readonly items: readonly RequestedItem[];
 }
 
@@ -29,11 +32,13 @@ export class PlaceOrder {
     private readonly orders: Orders,
     private readonly prices: PriceList,
     private readonly execution: OrderExecution,
+    private readonly nowMs: () => number = Date.now,
+    private readonly newId: (accountId: string) => string = newOrderId,
   ) {}
 
   /** Responds by `deadlineAtMs` (epoch milliseconds), if necessary with a PENDING order. */
   async place(request: PlaceOrderRequest, deadlineAtMs: number): Promise<PlaceOrderResult> {
-    const now = Date.now();
+    const now = this.nowMs();
     const skus = request.items.map(({ sku }) => sku);
     const prices = await this.prices.quote(skus, now + (deadlineAtMs - now) * quoteShare);
     const order = this.newOrder(request);
@@ -46,18 +51,17 @@ export class PlaceOrder {
     const pricedOrder = { ...order, items, totalMinor: totalOf(items) };
     const result = await this.execution.place(pricedOrder, deadlineAtMs);
     if (result.outcome === 'duplicate') return this.repeat(request, deadlineAtMs);
-    if (result.outcome === 'overloaded') return { result: 'overloaded', retryAfterMs: result.retryAfterMs };
     if (result.outcome === 'rejected' && result.code === 'price-changed') this.prices.forget(skus);
-    return { result: 'placed', order: withOutcome(pricedOrder, result) };
+    return resultOf(pricedOrder, result);
   }
 
   private newOrder(request: PlaceOrderRequest): NewOrder {
     const { accountId, idempotencyKey, items } = request;
     const protocol = this.execution.protocolOf(request.protocol);
     const requestHash = hashOf(request);
-    const createdAt = new Date().toISOString();
+    const createdAt = new Date(this.nowMs()).toISOString();
     return {
-      id: newOrderId(accountId),
+      id: this.newId(accountId),
       accountId,
       idempotencyKey,
       requestHash,
@@ -83,11 +87,14 @@ export class PlaceOrder {
   /** Response to a request with a used key: the same order, in its current state. */
   private async repeat(request: PlaceOrderRequest, deadlineAtMs: number): Promise<PlaceOrderResult> {
     const found = await this.orders.byKey(request.accountId, request.idempotencyKey);
-    if (found === undefined) throw new Error('An idempotency key is taken, but its order is missing');
-    if (found.requestHash !== hashOf(request)) return { result: 'key-reused' };
+    // A full coordinator has refused the order with this key in the meantime, which has released the key.
+    if (found === undefined) return { result: 'overloaded', retryAfterMs: overloadRetryMs };
+    const protocols = request.isDefaultProtocol === true ? protocolNames : [request.protocol];
+    if (!protocols.some((protocol) => hashOf({ ...request, protocol }) === found.requestHash))
+      return { result: 'key-reused' };
     const { order } = found;
     if (order.status !== 'PENDING' || order.totalMinor === null) return { result: 'placed', order };
-    return { result: 'placed', order: withOutcome(order, await this.execution.resume(order, deadlineAtMs)) };
+    return resultOf(order, await this.execution.resume(order, deadlineAtMs));
   }
 }
 
@@ -107,6 +114,12 @@ export function priced(
 
 export function totalOf(items: readonly PricedItem[]): number {
   return items.reduce((sum, { quantity, priceMinor }) => sum + quantity * priceMinor, 0);
+}
+
+function resultOf(order: Order, result: ExecutionResult): PlaceOrderResult {
+  return result.outcome === 'overloaded'
+    ? { result: 'overloaded', retryAfterMs: result.retryAfterMs }
+    : { result: 'placed', order: withOutcome(order, result) };
 }
 
 function withOutcome(order: Order, result: ExecutionResult): Order {

@@ -1,4 +1,5 @@
-import type { Logger } from '#service-kit/logging/logger.js';
+import { wallClock, type Clock } from '#service-kit/runtime/clock.js';
+import type { Log } from '#service-kit/runtime/observers.js';
 import type { OrderExecution } from './order-execution.js';
 import type { Order, Orders } from './orders.js';
 import { priced, totalOf } from './place-order.js';
@@ -15,22 +16,23 @@ const deadlineMs = 2_000;
  * may do so at once, since every step is idempotent.
  */
 export class ResumeOrders {
-  private timer: NodeJS.Timeout | undefined;
+  private cancelNext: (() => void) | undefined;
 
   constructor(
     private readonly orders: Orders,
     private readonly prices: PriceList,
     private readonly execution: OrderExecution,
-    private readonly logger: Logger,
+    private readonly logger: Log,
+    private readonly clock: Clock = wallClock,
   ) {}
 
   start(): void {
-    this.timer = setTimeout(() => void this.round(), everyMs);
+    this.cancelNext = this.clock.after(everyMs, () => void this.round());
   }
 
   stop(): void {
-    clearTimeout(this.timer);
-    this.timer = undefined;
+    this.cancelNext?.();
+    this.cancelNext = undefined;
   }
 
   private async round(): Promise<void> {
@@ -40,12 +42,12 @@ export class ResumeOrders {
     } catch (error) {
       this.logger.warn({ err: error }, 'cannot resume unfinished orders; retrying');
     } finally {
-      if (this.timer !== undefined) this.start();
+      if (this.cancelNext !== undefined) this.start();
     }
   }
 
   private async resume(order: Order): Promise<void> {
-    const deadlineAtMs = Date.now() + deadlineMs;
+    const deadlineAtMs = this.clock.nowMs() + deadlineMs;
     const ready = order.totalMinor === null ? await this.price(order, deadlineAtMs) : order;
     if (ready === undefined) return;
     const result = await this.execution.resume(ready, deadlineAtMs);
@@ -62,7 +64,7 @@ export class ResumeOrders {
     if (prices === 'unavailable') return undefined;
     const items = priced(order.items, prices);
     if (items === undefined) {
-      await this.orders.reject(order.id, 'unknown-sku');
+      await this.orders.rejectUnpriced(order.id, 'unknown-sku');
       return undefined;
     }
     await this.orders.setPrices(order.id, items, totalOf(items));

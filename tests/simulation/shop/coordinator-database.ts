@@ -3,7 +3,7 @@ import { SimulatedProcess } from '#simulator/kernel/simulated-process.js';
 import type { World } from '#simulator/kernel/world.js';
 import type { Tables } from './database-connection.js';
 import { LockTable } from './lock-table.js';
-import { indexOfGid } from './orders-to-place.js';
+import { gidOf, indexOfGid } from './orders-to-place.js';
 
 export interface LogWrite {
   readonly gid: number;
@@ -75,6 +75,8 @@ export class CoordinatorDatabase implements Tables {
         return [...this.open].flatMap((gid) => this.rowsOf(gid));
       case 'log-transaction':
         return [...this.rowsOf(indexOfGid(values[0] as string))];
+      case 'log-max-gid':
+        return this.records.size === 0 ? [] : [{ gid: gidOf(Math.max(...this.records.keys())) }];
       case 'log-mark':
         return [];
       case 'leadership-look':

@@ -252,25 +252,25 @@ extraVolumeMounts: []
 # CPUs in proportion to their requests: the store and the databases must also respond while other pods start.
 resources:
   service:
-    requests: { cpu: 40m, memory: 72Mi }
+    requests: { cpu: 30m, memory: 72Mi }
     limits: { memory: 384Mi }
   postgres:
-    requests: { cpu: 120m, memory: 128Mi }
+    requests: { cpu: 100m, memory: 128Mi }
     limits: { memory: 512Mi }
   store:
-    requests: { cpu: 50m, memory: 32Mi }
+    requests: { cpu: 40m, memory: 32Mi }
     limits: { memory: 320Mi }
   redis:
-    requests: { cpu: 25m, memory: 32Mi }
+    requests: { cpu: 15m, memory: 32Mi }
     limits: { memory: 128Mi }
   nginx:
-    requests: { cpu: 25m, memory: 24Mi }
+    requests: { cpu: 15m, memory: 24Mi }
     limits: { memory: 128Mi }
   frontDoor:
-    requests: { cpu: 25m, memory: 64Mi }
+    requests: { cpu: 15m, memory: 64Mi }
     limits: { memory: 256Mi }
   console:
-    requests: { cpu: 25m, memory: 64Mi }
+    requests: { cpu: 15m, memory: 64Mi }
     limits: { memory: 512Mi }
 
 # Adds instances of order, inventory, account and the monolith under load. `replicas` is the minimum.

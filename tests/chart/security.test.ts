@@ -130,7 +130,8 @@ describe('the console', () => {
 });
 
 describe('the default install', () => {
-  it('requests at most 1.2 CPUs and 1.6 GiB', () => {
+  // The pods of kind itself request 950m, and a small machine has two CPUs.
+  it('requests at most 0.9 CPUs and 1.6 GiB', () => {
     const workloads = workloadsOf(objectsOf(render(undefined))).filter(({ object }) => object.kind !== 'Pod');
     const sum = (read: (requests: Record<string, string>) => number): number =>
       workloads.reduce(
@@ -139,7 +140,7 @@ describe('the default install', () => {
           replicas * pod.containers.reduce((own, { resources }) => own + read(resources?.requests ?? {}), 0),
         0,
       );
-    expect(sum(({ cpu = '0' }) => processors(cpu))).toBeLessThanOrEqual(1.2);
+    expect(sum(({ cpu = '0' }) => processors(cpu))).toBeLessThanOrEqual(0.9);
     expect(sum(({ memory = '0Mi' }) => mebibytes(memory))).toBeLessThanOrEqual(1.6 * 1024);
   });
 });

@@ -1,5 +1,5 @@
 # The complete shop (stage 10) in containers, with the topology of the chart and of `npm start`; a test
-# compares the three. Docker Compose v2 and 1.29 can run it.
+# compares the three. It needs Docker Compose 1.29 or newer.
 #
 #     docker compose up --detach                            http://localhost:8080, console at http://localhost:8090
 #     docker compose --profile observability up --detach    adds Prometheus and Grafana, http://localhost:3000
@@ -23,7 +23,8 @@ x-hardened: &hardened
 x-tristate: &tristate
   <<: *hardened
   image: tristate:${TRISTATE_VERSION:-0.2.0}
-  build: { context: . }
+  # `secrets` builds the image for all services.
+  pull_policy: never
   tmpfs: ['/tmp:size=64m']
   stop_grace_period: 20s
 
@@ -172,6 +173,8 @@ services:
   # container runs as root, because the volumes belong to three different users.
   secrets:
     <<: *tristate
+    # Only here: Compose builds services in parallel, and several builds of one tag collide.
+    build: { context: . }
     user: '0:0'
     cap_add: [CHOWN, DAC_OVERRIDE, FOWNER]
     restart: 'no'
@@ -608,6 +611,7 @@ services:
     command: [dist/bundle/services/front-door/main.js]
     environment: &front-door-environment
       TRISTATE_FRONT_DOOR_ONCE: 'yes'
+      TRISTATE_FRONT_DOOR_SIGNAL: 'no'
       TRISTATE_FRONT_DOOR_FOLDER: /run/nginx
       TRISTATE_FRONT_DOOR_LISTEN: '8080'
       TRISTATE_FRONT_DOOR_WORKERS: '2'
@@ -633,8 +637,7 @@ services:
     <<: *hardened
     image: nginx:1.29
     user: '1000:1000'
-    entrypoint: [nginx]
-    command: [-p, /run/nginx/, -c, nginx.conf, -e, stderr]
+    entrypoint: [bash, /opt/tristate/run.sh]
     ports:
       - '127.0.0.1:${TRISTATE_PORT:-8080}:8080'
     tmpfs: ['/tmp:size=16m']
@@ -648,13 +651,12 @@ services:
       retries: 20
     volumes:
       - nginx:/run/nginx
+      - ./deploy/nginx/run.sh:/opt/tristate/run.sh:ro
 
-  # Writes the configuration of nginx after each change of the members, and signals nginx. It shares the
-  # process namespace of nginx for the signal.
+  # Writes the configuration of nginx after each change of the members. The container of nginx watches the file.
   front-door:
     <<: *tristate
     command: [--max-old-space-size=64, dist/bundle/services/front-door/main.js]
-    pid: service:nginx
     environment:
       <<: *front-door-environment
       TRISTATE_FRONT_DOOR_ONCE: 'no'

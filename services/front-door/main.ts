@@ -22,7 +22,7 @@ const lookEveryMs = 500;
  */
 async function follow(config: FrontDoorConfig): Promise<void> {
   const logger = createLogger({ name: 'front-door', service: 'front-door', logLevel: 'info' });
-  const file = new ConfigurationFile(config.folder);
+  const file = new ConfigurationFile(config.folder, config.signalsNginx);
   const pressure = new PressureFiles(config.folder);
   const names = new Names();
   const planned: FrontDoor = {

@@ -23,6 +23,8 @@ interface ComposeService {
   readonly profiles?: readonly string[];
   readonly ports?: readonly string[];
   readonly image: string;
+  readonly build?: unknown;
+  readonly pull_policy?: string;
 }
 
 /** With the default transport. */
@@ -283,4 +285,10 @@ describe('the topology with a database for each context', () => {
     const secret = stage.objects.find(({ metadata }) => metadata.name === 'tristate-database');
     expect(Object.keys(secret?.data ?? {})).toEqual(expect.arrayContaining(passwords));
   });
+});
+
+it('Compose builds the image once, and never tries to pull it', () => {
+  const own = Object.entries(compose).filter(([, { image }]) => image.startsWith('tristate:'));
+  expect(own.filter(([, { build }]) => build !== undefined).map(([name]) => name)).toEqual(['secrets']);
+  expect(own.filter(([, service]) => service.pull_policy !== 'never')).toEqual([]);
 });

@@ -13,6 +13,8 @@ export interface FrontDoorConfig {
   readonly folder: string;
   /** Write the initial configuration for nginx, and end. */
   readonly once: boolean;
+  /** False where nginx has another process namespace, and its container watches the configuration. */
+  readonly signalsNginx: boolean;
   /** HOST:PORT, or a port alone. */
   readonly listen: string;
   readonly workers: number;
@@ -47,6 +49,7 @@ const addresses = z.string().transform((text, context) => {
 const environmentSchema = z.object({
   TRISTATE_FRONT_DOOR_FOLDER: z.string().min(1),
   TRISTATE_FRONT_DOOR_ONCE: z.enum(['yes', 'no']).default('no'),
+  TRISTATE_FRONT_DOOR_SIGNAL: z.enum(['yes', 'no']).default('yes'),
   TRISTATE_FRONT_DOOR_LISTEN: z.string().regex(/^([^:\s]+:)?\d{1,5}$/, 'must be HOST:PORT or a port'),
   TRISTATE_FRONT_DOOR_WORKERS: z.coerce.number().int().min(1).max(64).default(2),
   TRISTATE_FRONT_DOOR_UPSTREAM_KEEP_ALIVE: z.coerce.number().int().min(1).max(1024).default(128),
@@ -76,6 +79,7 @@ export function readFrontDoorConfig(
   return Object.freeze({
     folder: env.TRISTATE_FRONT_DOOR_FOLDER,
     once: env.TRISTATE_FRONT_DOOR_ONCE === 'yes',
+    signalsNginx: env.TRISTATE_FRONT_DOOR_SIGNAL === 'yes',
     listen: env.TRISTATE_FRONT_DOOR_LISTEN,
     workers: env.TRISTATE_FRONT_DOOR_WORKERS,
     upstreamKeepAlive: env.TRISTATE_FRONT_DOOR_UPSTREAM_KEEP_ALIVE,

@@ -3,14 +3,17 @@ import { join } from 'node:path';
 
 /** nginx's configuration, in a folder that it shares with nginx's container. */
 export class ConfigurationFile {
-  constructor(private readonly folder: string) {}
+  constructor(
+    private readonly folder: string,
+    private readonly signalsNginx = true,
+  ) {}
 
   /** Writes the configuration, and tells nginx to reload it. nginx keeps the old one if the new one is invalid. */
   update(text: string): void {
     const path = join(this.folder, 'nginx.conf');
     writeFileSync(`${path}.next`, text);
     renameSync(`${path}.next`, path);
-    this.signal();
+    if (this.signalsNginx) this.signal();
   }
 
   private signal(): void {

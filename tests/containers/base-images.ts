@@ -1,4 +1,5 @@
-import { unpackedCompose } from './compose.js';
+import { existsSync } from 'node:fs';
+import { debianPlugins } from './compose.js';
 import type { Engine } from './engine.js';
 import { installPackages, run, works } from './run.js';
 
@@ -22,6 +23,7 @@ const packages = [
   'ca-certificates',
   'prometheus',
   'docker-compose',
+  'docker-buildx',
 ];
 
 /** Whether the images are the official ones, or replacements; undefined if there are none. */
@@ -35,14 +37,17 @@ export type BaseImages = 'official' | 'stand-ins' | undefined;
 export function provideBaseImages(engine: Engine): BaseImages {
   const { environment } = engine;
   const isHere = (image: string): boolean => works('docker', ['image', 'inspect', image], environment);
-  if (images.every(isHere)) return isHere(standIn) ? 'stand-ins' : 'official';
+  if (images.every(isHere)) {
+    if (!isHere(standIn)) return 'official';
+    return existsSync(debianPlugins) ? 'stand-ins' : makeStandIns(engine);
+  }
   if (images.every((image) => works('docker', ['pull', '--quiet', image], environment, pullTimeoutMs)))
     return 'official';
   return makeStandIns(engine);
 }
 
 /** Builds the replacement, and gives it the names of all base images. */
-export function makeStandIns({ environment }: Engine): BaseImages {
+function makeStandIns({ environment }: Engine): BaseImages {
   if (!works('mmdebstrap', ['--version']) && !installPackages('mmdebstrap')) return undefined;
   if (
     !works(
@@ -74,7 +79,8 @@ function systemAsTar(): string {
     'chroot "$1" useradd -u 1000 -m node',
     'chown 999:999 "$1"/var/lib/postgresql',
     'install -d -o 65534 -g 65534 "$1"/prometheus',
-    `mv "$1"/usr/libexec/docker/cli-plugins/docker-compose ${unpackedCompose}`,
+    `mkdir -p ${debianPlugins}`,
+    `mv "$1"/usr/libexec/docker/cli-plugins/* ${debianPlugins}`,
     'mkdir -p "$1"/usr/lib/node_modules',
     'cp -a "$(npm root --global)/npm" "$1"/usr/lib/node_modules/',
     'ln -sf ../lib/node_modules/npm/bin/npm-cli.js "$1"/usr/bin/npm',

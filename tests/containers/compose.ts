@@ -1,22 +1,39 @@
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { engineFolder, type Engine } from './engine.js';
-import { installPackages, run, works } from './run.js';
+import { installPackages, works } from './run.js';
 
-/** Command that runs Compose. */
-export type Compose = readonly [string, ...string[]];
+/** Compose and buildx of Debian, which arrive with the stand-ins of the base images. */
+export const debianPlugins = path.join(engineFolder, 'plugins');
 
-/** Version of Compose v2 that works with the engine of the Debian release. */
-export const unpackedCompose = path.join(engineFolder, 'docker-compose');
+/** The current Compose, from conda-forge. Its buildx reports no version, so Compose would refuse that one. */
+const currentVersion = '5.5.1';
+const currentFolder = path.join(engineFolder, `compose-${currentVersion}`);
+const installTimeoutMs = 300_000;
 
-/** Every Compose that is here or can be installed; v2 before v1. */
-export function findComposes({ environment }: Engine): Compose[] {
-  const second = [['docker', 'compose'] as const, [unpackedCompose] as const].find(([command, ...args]) =>
-    works(command, [...args, 'version'], environment),
+/** @returns the engine with an environment in which `docker compose` works, or undefined if there is no Compose */
+export function withCompose(engine: Engine): Engine | undefined {
+  if (works('docker', ['compose', 'version'], engine.environment)) return engine;
+  const current = path.join(currentFolder, 'bin');
+  if (!existsSync(current)) {
+    const options = ['--yes', '--override-channels', '--channel', 'conda-forge', '--prefix', currentFolder];
+    works('micromamba', ['create', ...options, `docker-compose=${currentVersion}`], {}, installTimeoutMs);
+  }
+  process.stdout.write(`Compose: ${existsSync(current) ? currentVersion : "Debian's"}\n`);
+  const folder = path.join(engineFolder, 'client');
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(
+    path.join(folder, 'config.json'),
+    JSON.stringify({ cliPluginsExtraDirs: [current, debianPlugins] }),
   );
-  const isHere = works('docker-compose', ['version']) || installPackages('docker-compose');
-  return [...(second === undefined ? [] : [second]), ...(isHere ? [['docker-compose'] as const] : [])];
+  const environment = { ...engine.environment, DOCKER_CONFIG: folder };
+  return works('docker', ['compose', 'version'], environment) ? { ...engine, environment } : undefined;
 }
 
-export function versionOf([command, ...args]: Compose): string {
-  return run(command, [...args, 'version', '--short']).trim();
+/** Programs of earlier versions of Compose that are here or can be installed. */
+export function findOlderComposes(): string[] {
+  if (!works('docker-compose', ['version'])) installPackages('docker-compose');
+  return [path.join(debianPlugins, 'docker-compose'), 'docker-compose'].filter((program) =>
+    works(program, ['version']),
+  );
 }

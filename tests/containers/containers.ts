@@ -1,18 +1,16 @@
 import { spawnSync, type ChildProcess } from 'node:child_process';
 import path from 'node:path';
 import { root } from '../chart/tools.js';
-import type { Compose } from './compose.js';
 import { stopWhenOrphaned, type Engine } from './engine.js';
 import { run } from './run.js';
 
 interface ContainersOptions {
   readonly engine: Engine;
-  readonly composeCommand: Compose;
   readonly ports: { readonly shop: number; readonly console: number; readonly prometheus: number };
   /** Version of the image. */
   readonly version: string;
-  /** Compose file (default: docker-compose.yml). */
-  readonly file?: string;
+  /** Compose files. Each one overrides those before it. */
+  readonly files: readonly string[];
 }
 
 const downArguments = [
@@ -36,7 +34,7 @@ export class Containers {
   readonly consoleUrl: string;
   readonly prometheusUrl: string;
 
-  constructor({ engine, composeCommand, ports, version, file = 'docker-compose.yml' }: ContainersOptions) {
+  constructor({ engine, ports, version, files }: ContainersOptions) {
     this.environment = {
       ...engine.environment,
       TRISTATE_VERSION: version,
@@ -49,27 +47,27 @@ export class Containers {
       '--progress=quiet',
       '--project-directory',
       root,
-      '--file',
-      path.join(root, file),
+      ...files.flatMap((file) => ['--file', path.resolve(root, file)]),
       '-p',
       project,
     ];
-    this.composeCommand = [...composeCommand, ...options];
+    this.composeCommand = ['docker', 'compose', ...options];
     this.url = `http://127.0.0.1:${ports.shop}`;
     this.consoleUrl = `http://localhost:${ports.console}`;
     this.prometheusUrl = `http://127.0.0.1:${ports.prometheus}`;
   }
 
+  /** The command of the README, which also builds a missing image. */
   up(): void {
     const environment = Object.entries(this.environment).map(([name, value]) => `${name}=${value}`);
     this.watcher = stopWhenOrphaned('env', ...environment, ...this.composeCommand, ...downArguments);
-    this.compose('up', '--detach', '--no-build');
+    this.compose('up', '--detach');
   }
 
   /** Replaces the services by others that call each other over this transport. The data stays. */
   changeTransport(transport: 'grpc' | 'rpc'): void {
     this.environment['TRISTATE_TRANSPORT'] = transport;
-    this.compose('up', '--detach', '--no-build');
+    this.compose('up', '--detach');
   }
 
   /** Starts one service of a profile beside the running ones. */

@@ -27,8 +27,7 @@ export function isCompleteBuildDone(): boolean {
   return readFileSync(builtVersion, 'utf8').trim() === hashFiles(buildFiles);
 }
 
-export function buildCompletely({ environment }: Engine, image: string): void {
-  run('docker', ['build', '--quiet', '--network=host', '--tag', image, root], environment);
+export function recordCompleteBuild(): void {
   writeFileSync(builtVersion, `${hashFiles(buildFiles)}\n`);
 }
 
@@ -42,14 +41,20 @@ function dockerfileForOutput(): string {
   return shortened;
 }
 
+/** Fills a folder with a build context that takes the output of the last build. @returns the folder */
+export function writeOutputContext(context: string): string {
+  execFileSync(process.execPath, ['bootstrap/image.mjs'], { cwd: root });
+  for (const file of ['package.json', 'package-lock.json', 'dist/image'])
+    cpSync(path.join(root, file), path.join(context, file), { recursive: true });
+  writeFileSync(path.join(context, 'Dockerfile'), dockerfileForOutput());
+  return context;
+}
+
 /** Packs the output of the last build into the image, without building it again. */
 export function buildFromOutput({ environment }: Engine, image: string): void {
-  execFileSync(process.execPath, ['bootstrap/image.mjs'], { cwd: root });
   const context = mkdtempSync(path.join(tmpdir(), 'tristate-image-'));
   try {
-    for (const file of ['package.json', 'package-lock.json', 'dist/image'])
-      cpSync(path.join(root, file), path.join(context, file), { recursive: true });
-    writeFileSync(path.join(context, 'Dockerfile'), dockerfileForOutput());
+    writeOutputContext(context);
     run('docker', ['build', '--quiet', '--network=host', '--tag', image, context], environment);
   } finally {
     rmSync(context, { recursive: true, force: true });

@@ -11,10 +11,11 @@ import { chartFolder, root } from '../chart/tools.js';
 import { takeOwnPorts } from '../run/own-ports.js';
 import { provideBaseImages } from './base-images.js';
 import { waitUntil } from '../e2e/wait-until.js';
-import { findComposes, versionOf, type Compose } from './compose.js';
+import { writeOverride } from './compose-override.js';
+import { findOlderComposes, withCompose } from './compose.js';
 import { Containers } from './containers.js';
 import { engineFolder, findEngine, type Engine } from './engine.js';
-import { buildCompletely, buildFromOutput, isCompleteBuildDone, requireSmall } from './image.js';
+import { isCompleteBuildDone, recordCompleteBuild, requireSmall, writeOutputContext } from './image.js';
 import { Observability } from './observability.js';
 import { run, works } from './run.js';
 import { ShopChecks } from './shop-checks.js';
@@ -50,9 +51,9 @@ async function testContainers({ all = false }: Options): Promise<void> {
     const base = provideBaseImages(engine);
     if (base === undefined) return skip('the base images can neither be pulled nor made');
     process.stdout.write(`base images: ${base}\n`);
-    const [compose, ...others] = findComposes(engine);
-    if (compose === undefined) return skip('neither docker compose nor docker-compose is here');
-    await check({ engine, composes: [compose, ...others], all });
+    const composing = withCompose(engine);
+    if (composing === undefined) return skip('docker compose is missing');
+    await check(composing, { all, isComplete: all || !isCompleteBuildDone() });
   } finally {
     await engine.stop();
   }
@@ -62,35 +63,35 @@ function skip(why: string): void {
   process.stdout.write(`The containers are not tested: ${why}.\n`);
 }
 
-interface Tested {
-  readonly engine: Engine;
-  readonly composes: readonly [Compose, ...Compose[]];
+interface Extent {
   readonly all: boolean;
+  /** Whether the sources are built inside the container. */
+  readonly isComplete: boolean;
 }
 
-async function check({ engine, composes, all }: Tested): Promise<void> {
+async function check(engine: Engine, extent: Extent): Promise<void> {
   const version = `test-${randomUUID().slice(0, 8)}`;
   const image = `tristate:${version}`;
   const [shop = 0, console = 0, prometheus = 0] = await findFreePorts(3);
-  const common = { engine, composeCommand: composes[0], ports: { shop, console, prometheus }, version };
+  const common = { engine, ports: { shop, console, prometheus }, version };
   const steps = new Steps();
-  const isComplete = all || !isCompleteBuildDone();
+  const folder = mkdtempSync(path.join(tmpdir(), 'tristate-compose-'));
   try {
-    await steps.run(`the image is built ${isComplete ? 'completely' : 'from the last build'}`, () => {
-      (isComplete ? buildCompletely : buildFromOutput)(engine, image);
-      // Flushes the files of the build now. During the start, the flush would delay the primary and cause a failover.
-      run('sync', [], engine.environment);
+    const config = ['--project-directory', root, '--profile', 'observability', 'config', '--quiet'];
+    await steps.run('Compose accepts the compose file with its monitoring', () => {
+      run('docker', ['compose', ...config], engine.environment);
     });
-    await steps.run('the image is small', () => requireSmall(engine, image));
-    for (const [command, ...args] of all ? composes : [composes[0]]) {
-      await steps.run(`Compose ${versionOf([command, ...args])} accepts the compose file`, () => {
-        const config = ['--project-directory', root, '--profile', 'observability', 'config', '--quiet'];
-        run(command, [...args, ...config], engine.environment);
+    for (const older of extent.all ? findOlderComposes() : []) {
+      await steps.run(`Compose ${run(older, ['version', '--short']).trim()} accepts it too`, () => {
+        run(older, config, engine.environment);
       });
     }
-    await checkStage1(steps, new Containers({ ...common, file: 'tests/containers/stage-01.yml' }));
-    await checkStage10(steps, new Containers(common), all);
+    const override = writeOverride(folder, extent.isComplete ? root : writeOutputContext(folder));
+    await checkStage10(steps, new Containers({ ...common, files: ['docker-compose.yml', override] }), extent);
+    await steps.run('the image is small', () => requireSmall(engine, image));
+    await checkStage1(steps, new Containers({ ...common, files: ['tests/containers/stage-01.yml'] }));
   } finally {
+    rmSync(folder, { recursive: true, force: true });
     works('docker', ['image', 'rm', image], engine.environment);
   }
   steps.printCount();
@@ -122,10 +123,18 @@ async function checkStage1(steps: Steps, containers: Containers): Promise<void> 
   }
 }
 
-async function checkStage10(steps: Steps, containers: Containers, all: boolean): Promise<void> {
+async function checkStage10(
+  steps: Steps,
+  containers: Containers,
+  { all, isComplete }: Extent,
+): Promise<void> {
   steps.containers = containers;
   try {
-    await steps.run('stage 10 starts', () => containers.up());
+    const how = isComplete ? 'completely' : 'from the last build';
+    await steps.run(`docker compose up --detach builds the image ${how}, and starts stage 10`, () => {
+      containers.up();
+      if (isComplete) recordCompleteBuild();
+    });
     const token = containers.read('control-plane', '/run/tristate/secrets/admin-token');
     await steps.run('stage 10 passes the checks of helm test', () => askShop(containers, token));
     await steps.run('commands reach stage 10 by its address', () => runCommands(containers, token));

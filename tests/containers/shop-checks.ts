@@ -54,6 +54,8 @@ export class ShopChecks {
       ['a pause fault silences process 1, which then continues', () => this.faults.pause()],
       ['all invariants hold', () => this.conserved()],
       ['a service ends at SIGTERM', () => this.stopped()],
+      ['the process that configures nginx outlives a restart of nginx', () => this.outlivedNginx()],
+      // This gives the services new addresses, so it also shows that the restarted nginx reloads.
       ['the services change from gRPC to the RPC, and confirm orders', () => this.changed()],
     ];
   }
@@ -119,6 +121,16 @@ export class ShopChecks {
     const { processes } = await this.control.topology();
     assert.ok(processes.some(({ rpcAddress }) => rpcAddress !== undefined));
     await this.conserved();
+  }
+
+  private async outlivedNginx(): Promise<void> {
+    const restarts = this.containers.restarts('front-door');
+    this.containers.kill('nginx');
+    this.containers.start('nginx');
+    await this.servedBy(['inventory-1', 'inventory-2']);
+    // Only a running container can read a file.
+    assert.match(this.containers.read('front-door', '/run/nginx/nginx.conf'), /upstream order/);
+    assert.equal(this.containers.restarts('front-door'), restarts);
   }
 
   private stopped(): void {

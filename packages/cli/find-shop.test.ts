@@ -33,7 +33,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-function fileWith(content: string): string {
+function fileWith(content: string | Buffer): string {
   const path = join(folder, 'token');
   writeFileSync(path, content);
   return path;
@@ -46,6 +46,12 @@ describe('the shop of a command', () => {
     expect(shop).toMatchObject({ url, adminToken, launched: undefined });
   });
 
+  test('is found without a scheme, and with a token that PowerShell has saved', async () => {
+    const adminTokenFile = fileWith(Buffer.from(`\uFEFF${adminToken}\r\n`, 'utf16le'));
+    const shop = await findShop({ state: folder, url: new URL(url).host, adminTokenFile });
+    expect(shop).toMatchObject({ url, adminToken });
+  });
+
   test('needs an admin token only for commands that use it', async () => {
     const shop = await findShop({ state: folder, url });
     expect(() => shop.control).toThrow(/needs the admin token .* --admin-token-file/);
@@ -56,7 +62,7 @@ describe('the shop of a command', () => {
   });
 
   test.each([
-    ['an address without http://', 'localhost:8080', adminToken, /"localhost:8080" is not the address/],
+    ['another scheme', 'ftp://localhost', adminToken, /"ftp:..localhost" is not the address/],
     ['an address with a path', 'http://localhost/shop', adminToken, /is not the address of a shop/],
     ['a port without a server', 'http://127.0.0.1:2', adminToken, /Cannot reach .*ECONNREFUSED.*--url/],
     ['the token of another shop', undefined, 'another-token', /rejects the admin token/],
@@ -67,7 +73,7 @@ describe('the shop of a command', () => {
   });
 
   test.each([
-    ['missing', 'missing', /missing: it does not exist/],
+    ['missing', 'missing', /missing: there is no such file/],
     ['a folder', '.', /it is a folder/],
   ])('is not found if the file of the token is %s', async (_, name, message) => {
     const options = { state: folder, url, adminTokenFile: join(folder, name) };

@@ -1,9 +1,8 @@
-import { readFileSync } from 'node:fs';
-
 import { ControlClient } from '#client/control-client.js';
-import { errorCode } from '#client/error-code.js';
 import { Failure } from '#client/failure.js';
 import { describeError, FrontDoorClient, type ShopResponse } from '#client/front-door-client.js';
+import { parseHttpUrl } from '#input/http-url.js';
+import { readTextFile } from '#input/text-file.js';
 import { requireRun } from '#launcher/require-run.js';
 import type { RunRecord } from '#launcher/run-record.js';
 import type { StateFolder } from '#launcher/state-folder.js';
@@ -64,25 +63,13 @@ export function findLaunchedShop(statePath: string): FoundShop {
 }
 
 function readUrl(text: string): string {
-  const url = URL.canParse(text) ? new URL(text) : undefined;
-  if (url !== undefined && ['http:', 'https:'].includes(url.protocol) && url.pathname === '/')
-    return url.origin;
+  const url = parseHttpUrl(text);
+  if (url?.pathname === '/') return url.origin;
   throw new Failure(`"${text}" is not the address of a shop. Write it as in --url http://localhost:8080.`);
 }
 
 function readToken(path: string): string {
-  let token: string;
-  try {
-    token = readFileSync(path, 'utf8').trim();
-  } catch (error) {
-    const reasons: Readonly<Record<string, string>> = {
-      ENOENT: 'it does not exist',
-      EACCES: 'this user may not read it',
-      EISDIR: 'it is a folder',
-    };
-    const reason = reasons[String(errorCode(error))] ?? String(error);
-    throw new Failure(`Cannot read the admin token from ${path}: ${reason}.`, { cause: error });
-  }
+  const token = readTextFile(path).trim();
   if (/^[\x21-\x7e]+$/.test(token)) return token;
   throw new Failure(`${path} does not contain an admin token: it must be one line of printable characters.`);
 }
@@ -99,10 +86,11 @@ async function checkAccess({ url, frontDoor }: FoundShop, token: string | undefi
       { cause: error },
     );
   }
+  if (token === undefined) return;
   if (response.status === 401 || response.status === 403)
     throw new Failure(
       `The shop at ${url} rejects the admin token of --admin-token-file. Each shop has its own token: save it again.`,
     );
-  if (response.status === 404 && token !== undefined)
+  if (response.status === 404)
     throw new Failure(`The server at ${url} is not a Tristate shop. Check --url.`);
 }

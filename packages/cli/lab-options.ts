@@ -2,6 +2,8 @@ import { InvalidArgumentError, Option } from 'commander';
 import { z } from 'zod';
 import { optionName, writeValue } from '#contract/console/run-arguments.js';
 import type { ParameterSchema } from '#contract/console/run-kinds.js';
+import { isDurationUnit, parseDuration } from '#input/duration.js';
+import { findName, plainName } from '#input/names.js';
 
 /** The options of a command for the parameters of a lab. Each rejects what the schema rejects. */
 export function labOptions(params: z.ZodObject, texts: Readonly<Record<string, string>>): Option[] {
@@ -45,30 +47,33 @@ function read(text: string, schema: ParameterSchema): unknown {
       return readNumber(text, schema.unit) ?? text;
     case 'array': {
       const { items = {}, unit } = schema;
-      if (text === 'all' && items.enum !== undefined) return [...items.enum];
+      if (plainName(text) === 'all' && items.enum !== undefined) return [...items.enum];
       return [...new Set(text.split(',').map((part) => read(part.trim(), { unit, ...items })))];
     }
     case 'object':
-      return readWeights(text);
+      return readWeights(text, schema.propertyNames?.enum ?? []);
     default:
-      return text;
+      return findName(text, schema.enum ?? []) ?? text;
   }
 }
 
-/** `800`, `800ms`, `1.5s`, `50us`, `20%` or `500kB`, in the unit of the parameter. */
+/** `800`, `1.5s`, `20%`, `200/s` or `500kB`, in the unit of the parameter. */
 function readNumber(text: string, unit = ''): number | undefined {
-  const [, digits, suffix = unit] = /^(\d+(?:\.\d+)?)(ms|µs|s|%|kB)?$/.exec(text.replace('us', 'µs')) ?? [];
-  if (digits === undefined) return undefined;
-  if (suffix === unit) return Number(digits);
-  return suffix === 's' && unit === 'ms' ? Number(digits) * 1_000 : undefined;
+  if (isDurationUnit(unit)) return parseDuration(text, unit);
+  const [, digits, suffix] = /^(\d+(?:\.\d+)?) *(.*)$/.exec(text.trim().toLowerCase()) ?? [];
+  return suffix === '' || suffix === unit.toLowerCase() ? Number(digits) : undefined;
 }
 
 /** `browse=3,order=1`; a name alone has the weight 1. */
-function readWeights(text: string): unknown {
-  const parts = text.split(',').map((part) => part.trim().split('='));
-  const names = new Set(parts.map(([name]) => name));
-  if (names.size < parts.length || parts.some(({ length }) => length > 2)) return text;
-  return Object.fromEntries(parts.map(([name = '', weight = '1']) => [name, readNumber(weight) ?? weight]));
+function readWeights(text: string, names: readonly string[]): unknown {
+  const weights = new Map<string, number>();
+  for (const part of text.split(',')) {
+    const [typed = '', weight = '1', ...more] = part.split('=');
+    const name = findName(typed, names);
+    if (name === undefined || weights.has(name) || more.length > 0) return text;
+    weights.set(name, readNumber(weight) ?? NaN);
+  }
+  return Object.fromEntries(weights);
 }
 
 /** The accepted values, as the end of "It must be …". */
@@ -77,7 +82,7 @@ function describe(schema: ParameterSchema): string {
   if (schema.enum !== undefined) return schema.enum.join(', ');
   switch (type) {
     case 'integer':
-      return `a whole number from ${minimum} to ${maximum}`;
+      return `a whole number from ${minimum} to ${maximum}${isDurationUnit(unit) ? ` ${unit}` : ''}`;
     case 'number':
       return `a number from ${minimum}${unit} to ${maximum}${unit}`;
     case 'array': {

@@ -26,12 +26,14 @@ import { Failure } from '#client/failure.js';
 import { UnreadableFile } from '#input/text-file.js';
 import { openRelease } from './open-release.js';
 import { kubeOption } from './options.js';
+import { acceptAnySpelling, respellArguments } from './spelling.js';
 
 /** Runs a command line, `tristate` itself left out, and sets the exit code: 1 failure, 2 wrong usage. */
 export async function main(args: readonly string[]): Promise<void> {
   process.stdout.on('error', endWithReader);
   try {
-    await newProgram().parseAsync(args, { from: 'user' });
+    const program = newProgram();
+    await program.parseAsync(respellArguments(program, args), { from: 'user' });
   } catch (error) {
     process.exitCode = report(error, args.includes('--json'));
   }
@@ -82,6 +84,7 @@ export function newProgram(): Command {
     addSecrets,
   ];
   for (const add of commands) add(program);
+  acceptAnySpelling(program);
   return program;
 }
 

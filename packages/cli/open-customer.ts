@@ -1,5 +1,6 @@
 import { CustomerSession } from '#client/customer-session.js';
 import { Failure } from '#client/failure.js';
+import { findName } from '#input/names.js';
 import { readUsers } from '#launcher/users.js';
 import type { FoundShop } from './find-shop.js';
 
@@ -24,10 +25,11 @@ export async function openCustomer(
     );
   }
   const users = readUsers(launched.state);
-  const user = users.find((candidate) => candidate.owner === (owner ?? defaultOwner));
+  const owners = users.map((candidate) => candidate.owner);
+  const name = findName(owner ?? defaultOwner, owners);
+  const user = users.find((candidate) => candidate.owner === name);
   if (user === undefined) {
-    const owners = users.map((candidate) => candidate.owner).join(', ');
-    throw new Failure(`The seeded user ${owner} does not exist. The users are ${owners}.`);
+    throw new Failure(`The seeded user ${owner} does not exist. The users are ${owners.join(', ')}.`);
   }
   const session = new CustomerSession(frontDoor, user, { timeoutMs });
   await session.bearerToken();

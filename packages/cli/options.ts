@@ -16,6 +16,11 @@ export function wholeNumber(min: number, max: number): (text: string) => number 
   };
 }
 
+/** Reads `20` or `20%`. */
+export function percent(min: number, max: number): (text: string) => number {
+  return (text) => wholeNumber(min, max)(text.replace(/ *%$/, ''));
+}
+
 /** Reads a duration between two bounds. The bounds, the result and a bare number are in `unit`. */
 export function duration(min: number, max: number, unit: DurationUnit = 'ms'): (text: string) => number {
   return (text) => {
@@ -26,7 +31,7 @@ export function duration(min: number, max: number, unit: DurationUnit = 'ms'): (
   };
 }
 
-export function describeDuration(min: number, max: number, unit: DurationUnit): string {
+function describeDuration(min: number, max: number, unit: DurationUnit): string {
   return `a duration from ${formatDuration(min, unit)} to ${formatDuration(max, unit)} (a bare number is in ${unit})`;
 }
 

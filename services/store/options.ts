@@ -1,5 +1,7 @@
-import { readFileSync } from 'node:fs';
 import { Command, InvalidArgumentError } from 'commander';
+import { parseDuration } from '#input/duration.js';
+import { plainName } from '#input/names.js';
+import { readTextFile } from '#input/text-file.js';
 
 export interface Address {
   readonly host: string;
@@ -49,8 +51,8 @@ export function readStoreOptions(args: readonly string[]): StoreOptions {
     )
     .option('--max-mb <number>', 'refuse writes when keys and history need more memory', wholeNumber, 128)
     .option('--keep-revisions <number>', 'compact older revisions automatically', wholeNumber)
-    .option('--election-ms <number>', 'time without a leader before an election', wholeNumber, 300)
-    .option('--log-level <level>', 'fatal, error, warn, info, debug or trace', 'info')
+    .option('--election-ms <number>', 'time without a leader before an election', milliseconds, 300)
+    .option('--log-level <level>', 'fatal, error, warn, info, debug or trace', plainName, 'info')
     .addHelpText(
       'after',
       '\nExample: tristate store run --name n0 --data /tmp/n0 --client 127.0.0.1:2379 \\\n  --peer 127.0.0.1:2380 --members n0=127.0.0.1:2380',
@@ -103,9 +105,15 @@ function wholeNumber(text: string): number {
   return Number(text);
 }
 
+function milliseconds(text: string): number {
+  const ms = parseDuration(text);
+  if (ms === undefined) throw new InvalidArgumentError('it must be a duration such as 300ms or 1s.');
+  return wholeNumber(String(ms));
+}
+
 function readSecret(path: string | undefined): string | undefined {
   if (path === undefined) return undefined;
-  const secret = readFileSync(path, 'utf8').trim();
+  const secret = readTextFile(path).trim();
   if (secret === '') throw new Error(`${path} is empty`);
   return secret;
 }

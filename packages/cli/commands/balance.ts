@@ -1,5 +1,6 @@
 import { Argument, InvalidArgumentError, Option, type Command } from 'commander';
 
+import { plainName } from '#input/names.js';
 import {
   clientStrategies,
   frontDoorStrategies,
@@ -81,7 +82,7 @@ export function addWeight(
   text: string,
   before: Readonly<Record<string, number>> | undefined,
 ): Record<string, number> {
-  const [, name = '', digits = ''] = /^([a-z0-9.-]+)=(\d+)$/.exec(text) ?? [];
+  const [, name = '', digits = ''] = /^([a-z0-9.-]+)=(\d+)$/.exec(plainName(text)) ?? [];
   const weight = Number(digits);
   if (name === '' || weight < minWeight || weight > maxWeight) {
     throw new InvalidArgumentError(

@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Argument, type Command } from 'commander';
 
 import { failoverModes, synchronousModes } from '#contract/choices.js';
+import { plainName } from '#input/names.js';
 import { clusterTable } from '../reports/cluster-table.js';
 import type { Cluster, SynchronousMode } from '#client/database-client.js';
 import { findShop } from '../find-shop.js';
@@ -59,7 +60,7 @@ function addFailover(database: Command): void {
       .description(
         'promote a replica, also while the primary is healthy; returns when the new primary accepts writes',
       )
-      .option('--to <server>', 'replica to promote (default: the one with the smallest lag)'),
+      .option('--to <server>', 'replica to promote (default: the one with the smallest lag)', plainName),
   ).action(async ({ to }: { to?: string }, command: Command) => {
     const options = allOptions<ShopOptions>(command);
     const { control } = await findShop(options);

@@ -9,7 +9,8 @@ import { runEvolution } from '#labs/evolution/run-evolution.js';
 import { planStage } from '#launcher/plan-stage.js';
 import { chartFolder, repositoryRoot } from '#launcher/repository.js';
 import { listStages, stageNumbers } from '#launcher/topology.js';
-import { jsonOption, noUrlOption, printJson, wholeNumber } from '../options.js';
+import { duration, jsonOption, noUrlOption, printJson } from '../options.js';
+import { prepareOutputFiles, writeOutputFile } from '../output-files.js';
 import { renderEvolution } from '../reports/evolution-html.js';
 import { describeEvolution, formatEvolution } from '../reports/evolution-text.js';
 
@@ -29,7 +30,7 @@ export function addEvolution(program: Command): void {
     .command('evolution')
     .description('run one stage after another under the same load and the same fault, and compare them')
     .option('--stages <numbers>', 'stages to run, for example 1,4,10', parseStages, stageNumbers(chartFolder))
-    .option('--seconds <number>', 'duration of the load at each stage', wholeNumber(4, 120), 12)
+    .option('--seconds <number>', 'duration of the load at each stage', duration(4, 120, 's'), 12)
     .option('--html <file>', 'file for a page with the pictures, texts and figures of all stages')
     .option('--record', 'keep the result for the console, which shows it after the next build')
     .addOption(
@@ -60,10 +61,11 @@ async function evolution(options: EvolutionOptions): Promise<void> {
     throw new Failure(
       '--record changes the sources of the console, so it needs a checkout. Use --html or --json.',
     );
+  prepareOutputFiles({ html });
   const result = recorded ? readRecording() : await run(options);
   if (record) writeFileSync(recording, formatEvolution(result));
   if (html !== undefined)
-    writeFileSync(html, renderEvolution(result, listStages(chartFolder).map(planStage)));
+    writeOutputFile(html, renderEvolution(result, listStages(chartFolder).map(planStage)));
   if (json) printJson(result);
   else process.stdout.write(`\n${describeEvolution(result)}\n`);
   process.exitCode = result.stages.every(({ invariants }) => invariants.ok) ? 0 : 1;

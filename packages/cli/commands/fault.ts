@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 
 import { faultLimits } from '#contract/faults/fault.js';
+import { plainName } from '#input/names.js';
 import { actionsAt, failpoints, faultActions, isFailpoint } from '#protocols/commit/failpoints.js';
 import type { ControlClient } from '#client/control-client.js';
 import { findShop } from '../find-shop.js';
@@ -8,7 +9,15 @@ import type { Fault } from '#client/faults-client.js';
 import { lagLine, refuseOptionsOfFailpoints, replicaLagFault } from '../reports/replica-lag.js';
 import { Failure } from '#client/failure.js';
 import { closest } from '#launcher/topology.js';
-import { addShopOptions, jsonOption, printJson, wholeNumber, type ShopOptions } from '../options.js';
+import {
+  addShopOptions,
+  duration,
+  jsonOption,
+  percent,
+  printJson,
+  wholeNumber,
+  type ShopOptions,
+} from '../options.js';
 
 /** A replica lag is harmless, so its time to live is optional. */
 const lagTtlSeconds = 60;
@@ -34,7 +43,7 @@ export function addFault(program: Command): void {
     .description('inject faults into the running shop; each fault ends after its time to live');
   fault
     .command('points')
-    .argument('[filter]', 'part of the name, for example prepare')
+    .argument('[filter]', 'part of the name, for example prepare', plainName)
     .description('list the failpoints, and the actions that each supports')
     .addOption(jsonOption())
     .action(listPoints);
@@ -52,19 +61,19 @@ export function addFault(program: Command): void {
 
 function addAdd(fault: Command): void {
   const count = wholeNumber(1, faultLimits.maxCount);
-  const seconds = wholeNumber(faultLimits.minTtlMs / msPerSecond, faultLimits.maxTtlMs / msPerSecond);
-  const durationMs = wholeNumber(faultLimits.minDurationMs, faultLimits.maxDurationMs);
+  const seconds = duration(faultLimits.minTtlMs / msPerSecond, faultLimits.maxTtlMs / msPerSecond, 's');
+  const durationMs = duration(faultLimits.minDurationMs, faultLimits.maxDurationMs);
   addShopOptions(
     fault
       .command('add')
-      .argument('<point>', `failpoint, as listed by \`fault points\`, or ${replicaLagFault}`)
-      .argument('[action]', `action at a failpoint: ${faultActions.join(', ')}`)
+      .argument('<point>', `failpoint, as listed by \`fault points\`, or ${replicaLagFault}`, plainName)
+      .argument('[action]', `action at a failpoint: ${faultActions.join(', ')}`, plainName)
       .description('inject a fault; a crash acts once, other actions each time the failpoint is reached')
       .option('--ttl <seconds>', `time to live in seconds (${replicaLagFault}: ${lagTtlSeconds})`, seconds)
-      .option('--process <name>', 'instance, or service for all its instances (default: all)')
-      .option('--ms <number>', `lag of the replica in ms, with ${replicaLagFault}`, wholeNumber(1, maxLagMs))
+      .option('--process <name>', 'instance, or service for all its instances (default: all)', plainName)
+      .option('--ms <number>', `lag of the replica in ms, with ${replicaLagFault}`, duration(1, maxLagMs))
       .option('--duration <ms>', 'duration of a delay or a pause in ms', durationMs)
-      .option('--percent <number>', 'share of the cases in which the fault acts', wholeNumber(1, 100))
+      .option('--percent <number>', 'share of the cases in which the fault acts', percent(1, 100))
       .option('--nth <number>', 'first time that the fault acts, counted for each instance', count)
       .option('--times <number>', 'maximum number of times that the fault acts', count)
       .option('--correlation <id>', 'X-Correlation-Id of the only request that the fault hits'),
@@ -105,7 +114,7 @@ async function add(
   const fault = {
     point,
     action,
-    ttlMs: options.ttl * msPerSecond,
+    ttlMs: Math.round(options.ttl * msPerSecond),
     process: options.process,
     durationMs: options.duration,
     percent: options.percent,
@@ -129,7 +138,7 @@ async function addLag(action: string | undefined, options: AddOptions): Promise<
   refuseOptionsOfFailpoints({ ...options });
   const { database } = (await findShop(options)).control;
   await database.read();
-  const lag = await database.addLag(member, ms, ttl * msPerSecond);
+  const lag = await database.addLag(member, ms, Math.round(ttl * msPerSecond));
   if (json) printJson(lag);
   else process.stdout.write(`${lagLine(lag)}\n`);
 }

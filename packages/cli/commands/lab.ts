@@ -1,4 +1,3 @@
-import { writeFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import { withCleanup, type Cleanup } from '#labs/host/cleanup.js';
 import type { LabHost } from '#labs/host/lab-host.js';
@@ -13,6 +12,7 @@ import { describeIssue, labOptions } from '../lab-options.js';
 import { documentOf, eventsOption, newEventOutput, newTextOutput } from '../lab-output.js';
 import { labs } from '../labs.js';
 import { addShopOptions, printJson, type ShopOptions } from '../options.js';
+import { prepareOutputFiles, writeOutputFile } from '../output-files.js';
 import { describeLabs, listLabs } from '../reports/lab-list.js';
 import type { LabEntry } from '../reports/lab-texts.js';
 import { loadTexts } from '../reports/load-text.js';
@@ -85,6 +85,7 @@ async function run(command: Command, { lab, texts }: LabEntry, options: LabOptio
   const { state: _state, url: _url, adminTokenFile: _file, kube: _kube, release: _release, ...given } = rest;
   const params = lab.params.safeParse(given);
   if (!params.success) return command.error(`error: ${describeIssue(params.error)}`);
+  prepareOutputFiles({ html });
   const events: LabEvent[] = [];
   const print = asEvents ? newEventOutput() : newTextOutput(texts);
   const passed = await withCleanup(async (cleanup) =>
@@ -96,7 +97,7 @@ async function run(command: Command, { lab, texts }: LabEntry, options: LabOptio
   );
   if (json) printJson(documentOf(texts, events));
   const result = events.find(({ kind }) => kind === 'result');
-  if (html !== undefined && result !== undefined) writeFileSync(html, texts.page?.(result) ?? '');
+  if (html !== undefined && result !== undefined) writeOutputFile(html, texts.page?.(result) ?? '');
   process.exitCode = passed ? 0 : events.some(isUndecided) ? 2 : 1;
 }
 

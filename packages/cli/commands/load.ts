@@ -1,4 +1,3 @@
-import { writeFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import { z } from 'zod';
 
@@ -20,7 +19,8 @@ import { findShop, type FoundShop } from '../find-shop.js';
 import { labOptions } from '../lab-options.js';
 import { eventsOption, newEventOutput } from '../lab-output.js';
 import { planLoad, type LoadOptions } from '../load-options.js';
-import { addShopOptions, printJson, wholeNumber } from '../options.js';
+import { addShopOptions, duration, percent, printJson, wholeNumber } from '../options.js';
+import { prepareOutputFiles, writeOutputFile } from '../output-files.js';
 import { describeLoad, loadTexts } from '../reports/load-text.js';
 import { clearStatus, showStatus } from '../status-line.js';
 
@@ -71,13 +71,13 @@ function addSendingOptions(command: Command): Command {
       'number of client addresses (default: 16 on this machine)',
       wholeNumber(1, maxClients),
     )
-    .option('--hot-client <percent>', 'share of the requests that come from one client', wholeNumber(1, 99))
+    .option('--hot-client <percent>', 'share of the requests that come from one client', percent(1, 99))
     .option(
       '--connections <number>',
       'maximum number of connections (default: 1024, closed loop: 64)',
       wholeNumber(1, maxConnections),
     )
-    .option('--timeout <ms>', 'deadline of each request in ms', wholeNumber(1, 120_000), 10_000)
+    .option('--timeout <ms>', 'deadline of each request in ms', duration(1, 120_000), 10_000)
     .option(
       '--workers <number>',
       'number of sending processes (default: as many as the rate needs)',
@@ -94,18 +94,21 @@ function addSendingOptions(command: Command): Command {
 
 async function load(options: LoadCommandOptions): Promise<void> {
   const emit: Emit = options.events ? newEventOutput() : () => undefined;
+  const { csv, log, html } = options;
   try {
+    prepareOutputFiles({ csv, log, html });
     const shop = await findShop(options);
     const result = await withCleanup((cleanup) => measure(shop, options, cleanup, emit));
     clearStatus();
-    if (options.csv !== undefined) writeFileSync(options.csv, renderCsv(result));
-    if (options.log !== undefined) writeFileSync(options.log, renderLog(result.log));
-    if (options.html !== undefined) writeFileSync(options.html, renderLoadHtml(result, new Date()));
     emit({ kind: 'result', code: 'result', ...summarizeLoad(result) });
     const verdicts = judgeLoad(result);
     for (const verdict of verdicts) emit(verdict);
     if (options.json) printJson(summarizeLoad(result));
     else if (!options.events) process.stdout.write(`\n${describeLoad(result)}\n`);
+    // After the figures are printed, so that a full disk does not lose them.
+    if (csv !== undefined) writeOutputFile(csv, renderCsv(result));
+    if (log !== undefined) writeOutputFile(log, renderLog(result.log));
+    if (html !== undefined) writeOutputFile(html, renderLoadHtml(result, new Date()));
     process.exitCode = verdicts.every(({ ok }) => ok) ? 0 : 1;
   } catch (error) {
     if (!options.events) throw error;
@@ -125,7 +128,7 @@ async function measure(
   if (shop.launched !== undefined) cleanup.defer(lockShop(shop.launched.state, 'load'));
   const params = z.object(loadParams.shape).parse(options);
   emit({ kind: 'step', code: 'start', lab: 'load', params });
-  const { strategy, duration, warmUp } = params;
+  const { strategy, warmUp } = params;
   if (strategy !== undefined) {
     emit({ kind: 'step', code: 'set-strategy', strategy });
     await useStrategy(shop, strategy, cleanup);
@@ -138,7 +141,7 @@ async function measure(
   const onProgress = (progress: LoadProgress): void => {
     if (!options.events) return tellProgress(progress, plan.durationMs);
     const { atMs: sinceMs } = progress;
-    if (!isMeasuring && sinceMs >= 0) emit({ kind: 'step', code: 'measure', seconds: duration, sinceMs });
+    if (!isMeasuring && sinceMs >= 0) emit({ kind: 'step', code: 'measure', seconds: params.duration, sinceMs });
     isMeasuring = sinceMs >= 0;
     seconds.update(progress);
   };

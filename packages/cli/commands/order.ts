@@ -5,7 +5,7 @@ import { Failure } from '#client/failure.js';
 import { listSkus } from '#client/products.js';
 import { findShop } from '../find-shop.js';
 import { openCustomer } from '../open-customer.js';
-import { addShopOptions, printJson, wholeNumber, type ShopOptions } from '../options.js';
+import { addShopOptions, duration, printJson, wholeNumber, type ShopOptions } from '../options.js';
 import type { NewOrder, PlacedOrder, CustomerSession } from '#client/customer-session.js';
 import { explainOrder } from '../explain-order.js';
 import { faultForm, type WrittenFault } from '#labs/commit/fault-syntax.js';
@@ -43,7 +43,7 @@ export function addOrder(program: Command): void {
       .option(
         '--timeout <seconds>',
         'duration in seconds for which a request without a response is retried',
-        wholeNumber(1, 600),
+        duration(0.1, 600, 's'),
         30,
       )
       .option('--wait', 'wait until pending orders are final')
@@ -54,7 +54,7 @@ export function addOrder(program: Command): void {
           `fault for this order only, once unless it ends in #NTH+: ${faultForm}; can be repeated`,
         ).argParser(faultArgument),
       )
-      .option('--fault-ttl <ms>', 'duration in ms of a fault with #NTH+', wholeNumber(1_000, 60_000), 6_000),
+      .option('--fault-ttl <ms>', 'duration in ms of a fault with #NTH+', duration(1_000, 60_000), 6_000),
   ).action(order);
 }
 
@@ -64,7 +64,7 @@ async function order(options: OrderOptions): Promise<void> {
   if (staged && count > 1)
     throw new Failure('--fault and --explain work with a single order: leave --count out.');
   const shop = await findShop(options);
-  const customer = await openCustomer(shop, options.user, options.timeout * 1000);
+  const customer = await openCustomer(shop, options.user, Math.round(options.timeout * 1000));
   const skus = options.sku ?? (await listSkus(shop.frontDoor));
   if (staged) {
     await explainOrder({ control: shop.control, customer }, newOrder(options, skus), {

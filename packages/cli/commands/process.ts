@@ -2,10 +2,11 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { actOnProcess } from '#client/processes-client.js';
 import { maxSelfPauseMs, type SelfAct } from '#contract/console/pulse.js';
+import { plainName } from '#input/names.js';
 import { withCleanup } from '#labs/host/cleanup.js';
 import type { Release } from '#kube/release.js';
 import { breakServer } from '#labs/host/server-fault.js';
-import { addShopOptions, printJson, wholeNumber, type ShopOptions } from '../options.js';
+import { addShopOptions, duration, printJson, type ShopOptions } from '../options.js';
 import { findShop, type FoundShop } from '../find-shop.js';
 
 interface PauseOptions extends ShopOptions {
@@ -18,15 +19,18 @@ export function addProcess(program: Command): void {
     .description('kill, pause or drain one process of the running shop');
   const add = (name: string, description: string): Command =>
     addShopOptions(
-      process.command(name).argument('<name>', 'process, for example inventory-2').description(description),
+      process
+        .command(name)
+        .argument('<name>', 'process, for example inventory-2', plainName)
+        .description(description),
     );
   add('kill', 'kill a process at once; the launcher, compose or Kubernetes starts it again').action(
     (name: string, options: ShopOptions) => act(name, { act: 'kill' }, options),
   );
   add('pause', 'stop a process without closing its connections, and continue it later')
-    .option('--seconds <number>', 'duration of the pause', wholeNumber(1, maxSelfPauseMs / 1_000), 5)
+    .option('--seconds <number>', 'duration of the pause', duration(0.1, maxSelfPauseMs / 1_000, 's'), 5)
     .action((name: string, { seconds, ...options }: PauseOptions) =>
-      act(name, { act: 'pause', forMs: seconds * 1_000 }, options),
+      act(name, { act: 'pause', forMs: Math.round(seconds * 1_000) }, options),
     );
   add('drain', 'send no more requests to a process').action(drain);
   add('undrain', 'send requests to a drained process again').action(drain);

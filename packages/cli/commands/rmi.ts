@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { InvalidArgumentError, type Command } from 'commander';
 import { Failure } from '#client/failure.js';
+import { readTextFile } from '#input/text-file.js';
 import type { TracedMessage } from '#jrmp/client-connection.js';
 import { CallError, JavaException } from '#jrmp/errors.js';
 import { parseMethod, type JavaMethod } from '#jrmp/java-method.js';
@@ -15,7 +15,7 @@ import type { Endpoint } from '#jrmp/transport.js';
 import { withCleanup, type Cleanup } from '#labs/host/cleanup.js';
 import { readJvm } from '#labs/rmi/jvm-values.js';
 import { bindSharedObjects, declarations } from '#labs/rmi/shared-objects.js';
-import { jsonOption, printJson, wholeNumber } from '../options.js';
+import { duration, jsonOption, printJson, wholeNumber } from '../options.js';
 import { describeJvm } from '../reports/jvm-text.js';
 import { describeMessage, describeResult, describeRmiEvent, eventToJson } from '../reports/rmi-events.js';
 
@@ -46,7 +46,7 @@ function addServe(lab: Command): void {
     .option(
       '--lease <seconds>',
       'time after which the references of a silent client are released',
-      seconds,
+      duration(0.5, 3_600, 's'),
       10,
     )
     .option('--allow-bind', 'let other processes bind names in the registry')
@@ -61,19 +61,11 @@ Objects and their Java interfaces, in the default package:
   room  interface Room extends Remote { int join(Listener listener, int times) throws RemoteException; }
         interface Listener extends Remote { void heard(String text) throws RemoteException; }`;
 
-function seconds(text: string): number {
-  const [, digits = ''] = /^(\d+(?:\.\d+)?)s?$/.exec(text) ?? [];
-  const value = Number(digits);
-  if (digits === '' || value < 0.5 || value > 3_600)
-    throw new InvalidArgumentError('Enter a time from 0.5 to 3600 seconds.');
-  return value;
-}
-
 async function serve({ lease, json, port, host, publicHost, allowBind }: ServeOptions): Promise<void> {
   const print = (line: string): void => void process.stdout.write(`${line}\n`);
   await withCleanup(async (cleanup) => {
     const server = await RmiServer.listen({
-      ...{ port, host, maxLeaseMs: 1_000 * lease, allowBind: allowBind ?? false },
+      ...{ port, host, maxLeaseMs: Math.round(1_000 * lease), allowBind: allowBind ?? false },
       ...(publicHost === undefined ? {} : { publicHost }),
       onEvent: (event) => print(json ? JSON.stringify(eventToJson(event)) : describeRmiEvent(event)),
     }).catch((error: NodeJS.ErrnoException) => {
@@ -234,7 +226,7 @@ async function jmx(
   { beans, user, passwordFile, json }: JmxOptions,
 ): Promise<void> {
   await withCleanup(async (cleanup) => {
-    const password = passwordFile === undefined ? '' : readFileSync(passwordFile, 'utf8').trimEnd();
+    const password = passwordFile === undefined ? '' : readTextFile(passwordFile).trimEnd();
     const credentials = user === undefined ? undefined : ([user, password] as const);
     const connection = await openJmx(newClient(cleanup, { limits: jvmLimits }), address, credentials);
     cleanup.defer(() => connection.close());

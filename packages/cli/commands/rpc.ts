@@ -1,8 +1,9 @@
 import type { Command } from 'commander';
 import { Failure } from '#client/failure.js';
+import { plainName } from '#input/names.js';
 import type { CallReport } from '#labs/rpc/call-method.js';
 import { findLaunchedShop } from '../find-shop.js';
-import { jsonOption, printJson, stateOption, wholeNumber, type CommonOptions } from '../options.js';
+import { duration, jsonOption, printJson, stateOption, type CommonOptions } from '../options.js';
 
 interface CallOptions extends CommonOptions {
   readonly deadline: number;
@@ -14,10 +15,10 @@ export function addRpcCall(lab: Command): void {
     .enablePositionalOptions()
     .command('call')
     .description('call a method of a service in the running shop, and print the outcome and the reply')
-    .argument('<service>', 'inventory, account, order or coordinator')
+    .argument('<service>', 'inventory, account, order or coordinator', plainName)
     .argument('<method>', 'name of the method, for example Quote')
     .argument('[request]', 'fields of the request as JSON', '{}')
-    .option('--deadline <ms>', 'time until the deadline', wholeNumber(1, 60_000), 2_000)
+    .option('--deadline <ms>', 'time until the deadline', duration(1, 60_000), 2_000)
     .addOption(stateOption())
     .addOption(jsonOption())
     .addHelpText('after', callHelp)

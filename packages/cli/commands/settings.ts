@@ -6,6 +6,7 @@ import {
   type SettingsChange,
   type SettingsView,
 } from '#contract/control/settings.js';
+import { findName, plainName } from '#input/names.js';
 import { findShop } from '../find-shop.js';
 import { closest } from '#launcher/topology.js';
 import { addShopOptions, printJson, type ShopOptions } from '../options.js';
@@ -45,7 +46,8 @@ export function addSettings(program: Command): void {
 
 /** Reads one argument, and adds it to those before. */
 export function addSwitch(text: string, before: SettingsChange | undefined): SettingsChange {
-  const [name = '', value, ...more] = text.split('=');
+  const [typed = '', value, ...more] = text.split('=').map(plainName);
+  const name = findName(typed, switchNames) ?? typed;
   if ((value !== 'on' && value !== 'off') || more.length > 0)
     throw new InvalidArgumentError(`Write ${switchNames.includes(name) ? name : 'NAME'}=on or =off.`);
   if (!switchNames.includes(name)) {

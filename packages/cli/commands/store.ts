@@ -36,7 +36,7 @@ export function addStore(program: Command): void {
 }
 
 function endpoints(text: string): string[] {
-  const found = text.split(',');
+  const found = text.split(',').map((address) => address.trim().replace(/^http:\/\/|\/$/gi, ''));
   if (!found.every((address) => /^[^:/\s]+:\d{1,5}$/.test(address)))
     throw new InvalidArgumentError('Write it as HOST:PORT,HOST:PORT.');
   return found;

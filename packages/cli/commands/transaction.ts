@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 
+import { plainName } from '#input/names.js';
 import { findShop } from '../find-shop.js';
 import { addShopOptions, allOptions, printJson, type ShopOptions } from '../options.js';
 import { drawDiagram } from '#protocols/trace/diagram/diagram.js';
@@ -12,13 +13,13 @@ export function addTransaction(program: Command): void {
     program
       .command('transaction')
       .description('draw the events of a recent order')
-      .argument('<gid>', 'id of the order'),
+      .argument('<gid>', 'id of the order', plainName),
   ).action(show);
   addShopOptions(
     transaction
       .command('repair')
       .description('give a diverged transaction one outcome in all branches')
-      .argument('<gid>', 'id of the order'),
+      .argument('<gid>', 'id of the order', plainName),
   ).action(repair);
 }
 

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 
 import { findShop } from '../find-shop.js';
-import { addShopOptions, printJson, wholeNumber, type ShopOptions } from '../options.js';
+import { addShopOptions, duration, printJson, type ShopOptions } from '../options.js';
 import { describeLaws } from '../reports/describe-verdict.js';
 
 interface VerifyOptions extends ShopOptions {
@@ -17,7 +17,7 @@ export function addVerify(program: Command): void {
       .option(
         '--wait <seconds>',
         'time for transactions in flight to end, before a difference is a violation',
-        wholeNumber(0, 60),
+        duration(0, 60, 's'),
         15,
       ),
   ).action(verify);
@@ -25,7 +25,7 @@ export function addVerify(program: Command): void {
 
 async function verify(options: VerifyOptions): Promise<void> {
   const { control } = await findShop(options);
-  const report = await control.invariants(options.wait * 1_000);
+  const report = await control.invariants(Math.round(options.wait * 1_000));
   if (options.json) printJson(report);
   else process.stdout.write(`${describeLaws(report).join('\n')}\n`);
   process.exitCode = report.ok ? 0 : 1;

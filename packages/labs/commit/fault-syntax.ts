@@ -1,3 +1,5 @@
+import { parseDuration } from '#input/duration.js';
+import { plainName } from '#input/names.js';
 import {
   actionsAt,
   failpoints,
@@ -29,7 +31,7 @@ const maxSuggestions = 3;
 
 /** Reads `coordinator.decision.after-log=pause:3000@coordinator-1#2`. */
 export function parseFault(text: string): ParsedFault {
-  const match = form.exec(text);
+  const match = form.exec(plainName(text));
   if (match === null) return refuse(`A fault is written ${faultForm}, for example ${example}`);
   const [, point = '', action = '', duration, process, nthText = '1'] = match;
   if (!isFailpoint(point)) {
@@ -41,11 +43,11 @@ export function parseFault(text: string): ParsedFault {
   if (known === undefined || !allowed.includes(known)) {
     return refuse(`${action || '(nothing)'} cannot happen at ${point}; there are ${allowed.join(', ')}`);
   }
-  const durationMs = duration === undefined ? undefined : wholeNumber(duration, maxDurationMs);
+  const durationMs = duration === undefined ? undefined : wholeNumber(String(parseDuration(duration)), maxDurationMs);
   if (durationMs === 'wrong' || (durationMs !== undefined && !hasDuration(known))) {
     return refuse(
       hasDuration(known)
-        ? `A duration is a whole number of ms up to ${maxDurationMs}, not ${duration}`
+        ? `A duration is a whole number of ms up to ${maxDurationMs}, such as 500 or 3s, not ${duration}`
         : `Only a pause and a delay have a duration, not ${known}`,
     );
   }

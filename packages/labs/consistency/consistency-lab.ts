@@ -1,6 +1,7 @@
 import { z } from 'zod';
 
 import { consistencyLevels, readYourWritesStrategies, type ConsistencyLevel } from '#contract/choices.js';
+import { plainName } from '#input/names.js';
 import type { Count, Lab, Step, Verdict } from '../lab.js';
 import { reportOf, type ConsistencyReport } from './consistency-report.js';
 import { Experiment } from './experiment.js';
@@ -30,7 +31,7 @@ const params = z
     duration: z.int().min(1).max(3_600).default(10).meta({ unit: 's' }),
     reads: z.int().min(1).max(100_000_000).optional(),
     lagMs: z.int().min(0).max(60_000).default(0).meta({ unit: 'ms' }),
-    member: z.string().optional(),
+    member: z.string().overwrite(plainName).optional(),
   })
   .refine(({ level, strategy }) => strategy === undefined || level === 'read-your-writes', {
     path: ['strategy'],

@@ -24,13 +24,13 @@ export const loadParams = z.strictObject({
     .default(5)
     .meta({ onlyWith: { shape: ['steps'] } }),
   period: z
-    .int()
-    .min(1)
+    .number()
+    .min(0.1)
     .max(maxDurationSeconds)
     .optional()
     .meta({ unit: 's', onlyWith: { shape: ['wave'] } }),
-  duration: z.int().min(1).max(maxDurationSeconds).default(10).meta({ unit: 's' }),
-  warmUp: z.int().min(0).max(120).default(2).meta({ unit: 's' }),
+  duration: z.number().min(0.1).max(maxDurationSeconds).default(10).meta({ unit: 's' }),
+  warmUp: z.number().min(0).max(120).default(2).meta({ unit: 's' }),
   scenario: z
     .partialRecord(z.enum(scenarioNames), z.int().min(1).max(maxWeight))
     .default({ ...defaultWeights }),

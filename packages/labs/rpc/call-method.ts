@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { Failure } from '#client/failure.js';
 import type { Topology } from '#contract/control/schemas.js';
 import { serviceNames } from '#contract/service-names.js';
+import { findName } from '#input/names.js';
 import type { StateFolder } from '#launcher/state-folder.js';
 import { callersOf } from '#service-kit/auth/callers.js';
 import { KnownCallees } from '#service-kit/balancing/known-callees.js';
@@ -61,7 +62,8 @@ function findMethod(service: string, name: string): CallableMethod {
     const services = [...new Set(callableMethods.flatMap(({ services: names }) => names))].join(', ');
     throw new Failure(`${service} has no method to call. Choose one of ${services}.`);
   }
-  const found = ofService.find((method) => method.name.toLowerCase() === name.toLowerCase());
+  const meant = findName(name, ofService.map((method) => method.name));
+  const found = ofService.find((method) => method.name === meant);
   if (found !== undefined) return found;
   throw new Failure(
     `${service} has no method ${name}. It has ${ofService.map((one) => one.name).join(', ')}.`,

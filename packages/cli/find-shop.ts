@@ -56,6 +56,13 @@ export async function findShop({
   return shop;
 }
 
+/** Like `findShop()`, but without an admin token `--url` may name any HTTP server, which is not asked for a shop's routes. */
+export async function findServer(options: ShopOptions): Promise<FoundShop> {
+  const { url, adminTokenFile, release } = options;
+  if (url === undefined || adminTokenFile !== undefined || release !== undefined) return findShop(options);
+  return new FoundShop(readUrl(url), undefined, undefined);
+}
+
 /** The running shop of a state folder. @throws Failure if there is none */
 export function findLaunchedShop(statePath: string): FoundShop {
   const launched = requireRun(statePath);
@@ -91,6 +98,5 @@ async function checkAccess({ url, frontDoor }: FoundShop, token: string | undefi
     throw new Failure(
       `The shop at ${url} rejects the admin token of --admin-token-file. Each shop has its own token: save it again.`,
     );
-  if (response.status === 404)
-    throw new Failure(`The server at ${url} is not a Tristate shop. Check --url.`);
+  if (response.status === 404) throw new Failure(`The server at ${url} is not a Tristate shop. Check --url.`);
 }

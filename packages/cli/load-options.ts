@@ -2,8 +2,9 @@ import { availableParallelism } from 'node:os';
 
 import { Failure } from '#client/failure.js';
 import { maxRate, type LoadParams } from '#labs/load/load-params.js';
+import { hasClientAddresses } from '#load/client-addresses.js';
 import type { LoadPlan, RequestKind } from '#load/load-plan.js';
-import { requireTarget, type LoadTarget } from '#load/load-target.js';
+import { reachTarget, requireTarget, toRequestTarget } from '#load/load-target.js';
 import { toMix } from '#load/scenarios.js';
 import { maxRateOf, type RateShape } from '#load/schedule/rate-shape.js';
 import { prepareVisitors } from '#load/shop-visitors.js';
@@ -29,36 +30,38 @@ const defaultClients = 16;
 /** Requests per second that one process sends on schedule, with a reserve. */
 const rateOfOneWorker = 25_000;
 const maxLogged = 5_000_000;
+/** All of 2xx, and 304 Not Modified. Redirects are not followed, so they count as errors. */
+const successfulStatuses = [...Array.from({ length: 100 }, (_, index) => 200 + index), 304];
 
 /** Also opens the accounts of the customers. */
 export async function planLoad({ url, frontDoor }: FoundShop, options: LoadOptions): Promise<LoadPlan> {
   // The shop has accepted the admin token, which proves the permission.
   const isOwned = options.iOwnThisTarget === true || options.adminTokenFile !== undefined;
-  const target = requireTarget(url, isOwned);
-  const clients = requireClients(options, target);
-  const plan = planFrom(options, target, clients);
+  const target = await reachTarget(requireTarget(url, isOwned));
+  const clients = await requireClients(options, target.host);
+  const plan = { ...target, ...planFrom(options, clients) };
   if (options.get !== undefined) return { ...plan, kinds: [readPaths(options.get)] };
   return { ...plan, ...(await prepareVisitors(frontDoor, toMix(options.scenario), clients)) };
 }
 
-function requireClients({ clients, connections }: LoadOptions, { isLoopback, host }: LoadTarget): number {
-  const ownAddresses = isLoopback && host !== '::1' && process.platform === 'linux';
-  if (!ownAddresses && clients !== undefined && clients > 1) {
-    throw new Failure(
-      '--clients needs Linux and a target in 127.0.0.0/8: other targets see one address of this machine.',
+async function requireClients(
+  { clients, connections, hotClient }: LoadOptions,
+  host: string,
+): Promise<number> {
+  const wanted = clients ?? Math.min(defaultClients, connections ?? defaultClients);
+  const isAsked = clients !== undefined || hotClient !== undefined;
+  if (isAsked && wanted > 1 && !(await hasClientAddresses(host, wanted))) {
+    process.stderr.write(
+      '! All clients share one address, so ip-hash treats them as one. Separate addresses need a target in ' +
+        '127.0.0.0/8, and a system that has this whole network, such as Linux.\n',
     );
   }
-  const wanted = ownAddresses ? (clients ?? Math.min(defaultClients, connections ?? defaultClients)) : 1;
   if (connections !== undefined && connections < wanted)
     throw new Failure(`${wanted} clients need at least as many --connections, not ${connections}.`);
   return wanted;
 }
 
-function planFrom(
-  options: LoadOptions,
-  { host, port }: LoadTarget,
-  clients: number,
-): Omit<LoadPlan, 'kinds'> {
+function planFrom(options: LoadOptions, clients: number): Omit<LoadPlan, 'kinds' | 'host' | 'port'> {
   const { closed = false, hotClient, duration, rate } = options;
   if (hotClient !== undefined && clients < 2)
     throw new Failure('--hot-client needs other clients beside it: --clients 2 or more.');
@@ -70,8 +73,6 @@ function planFrom(
       `A log of more than ${maxLogged} requests is not supported: reduce rate or duration, or leave --log out.`,
     );
   return {
-    host,
-    port,
     loop: closed ? { kind: 'closed', connections } : { kind: 'open', shape, connections },
     durationMs: Math.round(duration * 1000),
     warmUpMs: Math.round(options.warmUp * 1000),
@@ -101,9 +102,11 @@ function shapeFrom({ shape: kind, rate, duration, steps, period, ...options }: L
 }
 
 function readPaths(paths: readonly string[]): RequestKind {
-  for (const path of paths) {
-    if (!/^\/[!-~]*$/.test(path))
-      throw new Failure(`"${path}" is not a path: a path starts with / and has no spaces.`);
-  }
-  return { name: 'get', weight: 1, method: 'GET', paths, expected: [200] };
+  return {
+    name: 'get',
+    weight: 1,
+    method: 'GET',
+    paths: paths.map(toRequestTarget),
+    expected: successfulStatuses,
+  };
 }

@@ -33,6 +33,8 @@ export interface ClosedLoop {
 
 export interface LoadPlan {
   readonly host: string;
+  /** The name in the URL, for the Host header, if `host` is its address. */
+  readonly hostName?: string;
   readonly port: number;
   /** Ports of further instances, if clients choose one. Each client always uses the same one. */
   readonly otherPorts?: readonly number[];
@@ -44,8 +46,10 @@ export interface LoadPlan {
   /** Timeout from the scheduled start. A later response counts as an error. */
   readonly timeoutMs: number;
   readonly seed: number;
-  /** Number of client addresses in the loopback network; with 1, the system chooses the address. */
+  /** Number of clients. Each has its own connections and, where possible, its own loopback address. */
   readonly clients: number;
+  /** All clients use one address. `runLoad()` sets this if the system or the target allows no others. */
+  readonly sharesAddress?: boolean;
   readonly hotClientShare?: number;
   /** One header line for each client, for example its token. Clients share them if there are fewer. */
   readonly clientHeaders?: readonly string[];
@@ -83,3 +87,13 @@ export function clientAddress(client: number): string {
 }
 
 export const maxClients = 250;
+
+/** Host and port as a URL and the Host header write them (RFC 9110, section 7.2). */
+export function authorityOf({
+  host,
+  hostName = host,
+  port,
+}: Pick<LoadPlan, 'host' | 'hostName' | 'port'>): string {
+  const name = hostName.includes(':') ? `[${hostName}]` : hostName;
+  return port === 80 ? name : `${name}:${port}`;
+}

@@ -32,10 +32,19 @@ export interface LoadResult {
   readonly backEnds: ReadonlyMap<string, Histogram>;
   readonly kinds: ReadonlyMap<string, KindResult>;
   readonly clients: ClientCounts;
+  readonly orders: OrderCounts;
   readonly rates: LoadRates;
   readonly schedule: ScheduleVerdict;
   /** In the order of their schedule; empty if they were not requested. */
   readonly log: readonly LoggedRequest[];
+}
+
+/** The expected responses to orders. None of them is an error, but only a confirmed order has done all its work. */
+export interface OrderCounts {
+  readonly confirmed: number;
+  readonly pending: number;
+  readonly rejected: number;
+  readonly rejectedByReason: Readonly<Record<string, number>>;
 }
 
 export interface KindResult {
@@ -74,13 +83,18 @@ export interface TalliedLoad {
   readonly seconds: readonly LoadCounts[];
   readonly sendDelay: Histogram;
   readonly takeUpDelay: Histogram;
+  readonly overLimit: number;
+  readonly rejections: Readonly<Record<string, number>>;
   readonly backEnds: ReadonlyMap<string, Histogram>;
   readonly kinds: ReadonlyMap<string, KindResult>;
   readonly clients: ClientCounts;
   readonly log: readonly LoggedRequest[];
 }
 
-export function toResult(plan: LoadPlan, { takeUpDelay, ...tallied }: TalliedLoad): LoadResult {
+export function toResult(
+  plan: LoadPlan,
+  { takeUpDelay, overLimit, rejections, ...tallied }: TalliedLoad,
+): LoadResult {
   const { total, sendDelay } = tallied;
   const inSecond = (count: number): number => (count / plan.durationMs) * 1000;
   const rates = {
@@ -88,9 +102,13 @@ export function toResult(plan: LoadPlan, { takeUpDelay, ...tallied }: TalliedLoa
     sent: inSecond(total.sent),
     answered: inSecond(total.inTime),
   };
-  const schedule = judgeSchedule(plan, rates, { sendDelay, takeUpDelay });
+  const overLimitShare = overLimit / Math.max(1, total.due);
+  const schedule = judgeSchedule(plan, rates, { sendDelay, takeUpDelay, overLimitShare });
   const log = [...tallied.log].sort((left, right) => left.number - right.number);
-  return { plan, ...tallied, log, rates, schedule };
+  const { 201: confirmed = 0, 202: pending = 0 } = tallied.kinds.get('order')?.statuses ?? {};
+  const rejected = Object.values(rejections).reduce((sum, count) => sum + count, 0);
+  const orders = { confirmed, pending, rejected, rejectedByReason: rejections };
+  return { plan, ...tallied, orders, log, rates, schedule };
 }
 
 /** By name, with order-2 before order-10. */

@@ -14,6 +14,8 @@ export class LoadTally {
   private readonly kinds = new Map<string, { latency: Histogram; statuses: Record<string, number> }>();
   private readonly clients: Record<string, Record<string, number>> = {};
   private readonly log: LoggedRequest[] = [];
+  private readonly rejections: Record<string, number> = {};
+  private overLimit = 0;
 
   add(message: WorkerMessage): void {
     if (message.kind === 'seconds') for (const report of message.seconds) this.addSecond(report);
@@ -38,8 +40,19 @@ export class LoadTally {
   /** @param seconds duration of the run, including seconds without scheduled requests */
   finish(seconds: number): TalliedLoad {
     this.ensure(seconds - 1);
-    const { total, sendDelay, takeUpDelay, backEnds, kinds, clients, log } = this;
-    return { total, seconds: this.seconds, sendDelay, takeUpDelay, backEnds, kinds, clients, log };
+    const { total, sendDelay, takeUpDelay, backEnds, kinds, clients, log, rejections, overLimit } = this;
+    return {
+      total,
+      seconds: this.seconds,
+      sendDelay,
+      takeUpDelay,
+      backEnds,
+      kinds,
+      clients,
+      log,
+      rejections,
+      overLimit,
+    };
   }
 
   private addSecond(report: SecondReport): void {
@@ -57,6 +70,8 @@ export class LoadTally {
       for (const [name, latency] of Object.entries(report.backEnds))
         addAll(counts.backEndCounts, { [name]: latency.counts.reduce((sum, count) => sum + count, 0) });
     }
+    this.overLimit += report.overLimit ?? 0;
+    addAll(this.rejections, report.rejections ?? {});
     this.sendDelay.add(report.sendDelay);
     this.takeUpDelay.add(report.takeUpDelay);
     for (const [name, latency] of Object.entries(report.backEnds)) this.backEnd(name).add(latency);

@@ -25,9 +25,9 @@ class LoadWorker {
     this.pacer = new Pacer(plan.beginsAtEpochMs - performance.timeOrigin);
     this.recorder = new Recorder(plan.kinds, plan.durationMs);
     const writer = new RequestWriter(plan);
-    const { host, port, otherPorts = [], loop, timeoutMs } = plan;
+    const { host, port, otherPorts = [], loop, timeoutMs, sharesAddress = false } = plan;
     this.pool = new ConnectionPool(
-      { host, ports: [port, ...otherPorts], limits: connectionLimits(plan), timeoutMs },
+      { host, ports: [port, ...otherPorts], limits: connectionLimits(plan), timeoutMs, sharesAddress },
       (request) => writer.render(request),
       this.newEvents(),
       () => this.pacer.now(),
@@ -57,6 +57,7 @@ class LoadWorker {
     return {
       onSent: (request) => this.recorder.sent(request),
       onRetry: (request) => this.recorder.retried(request),
+      onOverLimit: (request) => this.recorder.overLimit(request),
       onAnswer: (request, head, doneMs) => {
         this.recorder.answered(request, head, doneMs);
         const { number, kind, dueMs, sentMs } = request;

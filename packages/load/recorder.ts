@@ -1,7 +1,7 @@
 import { Histogram, type HistogramCounts } from '#protocols/histogram.js';
 import type { RequestKind } from './load-plan.js';
 import { newOutcomes, outcomeOfLoss, outcomeOfStatus, type OutcomeCounts } from './request-outcome.js';
-import type { ResponseHead } from './wire/response-reader.js';
+import { isRejection, type ResponseHead } from './wire/response-reader.js';
 import type { LossKind, TimedRequest } from './wire/timed-request.js';
 
 /** New results of the requests scheduled in one second. */
@@ -15,6 +15,10 @@ export interface SecondReport {
   readonly inTime: number;
   readonly retries: number;
   readonly errors: Readonly<Record<string, number>>;
+  /** Rejected orders, by reason. */
+  readonly rejections?: Readonly<Record<string, number>>;
+  /** Requests that had to wait, because their client could open no further connection. */
+  readonly overLimit?: number;
   readonly outcomes: Readonly<OutcomeCounts>;
   /** Delay between schedule and sending, and the part of it that the load tester caused. */
   readonly sendDelay: HistogramCounts;
@@ -35,6 +39,8 @@ class Second {
   sent = 0;
   inTime = 0;
   retries = 0;
+  overLimit = 0;
+  readonly rejections: Record<string, number> = {};
   readonly errors: Record<string, number> = {};
   readonly outcomes = newOutcomes();
   readonly sendDelay = new Histogram();
@@ -86,18 +92,24 @@ export class Recorder {
     if (request.dueMs >= 0) this.secondOf(request).retries += 1;
   }
 
-  answered(request: TimedRequest, { status, servedBy }: ResponseHead, doneMs: number): void {
+  overLimit(request: TimedRequest): void {
+    if (request.dueMs >= 0) this.secondOf(request).overLimit += 1;
+  }
+
+  answered(request: TimedRequest, { status, servedBy, code }: ResponseHead, doneMs: number): void {
     if (request.dueMs < 0) return;
     const second = this.secondOf(request);
     const name = this.nameOf(request);
     const statuses = (second.statuses[name] ??= {});
     statuses[status] = (statuses[status] ?? 0) + 1;
     const isExpected = this.expected[request.kind]?.has(status) === true;
-    second.outcomes[outcomeOfStatus(status, isExpected)] += 1;
+    const isRead = this.kinds[request.kind]?.method === 'GET';
+    second.outcomes[isRead && isExpected ? 'success' : outcomeOfStatus(status, isExpected)] += 1;
     if (!isExpected) {
       addTo(second.errors, `status ${status}`);
       return;
     }
+    if (isRejection(status)) addTo(second.rejections, code ?? `status ${status}`);
     const latencyUs = (doneMs - request.dueMs) * 1000;
     const backEnd = servedBy === '' ? backEndNotTold : servedBy;
     (second.kinds[name] ??= new Histogram()).record(latencyUs);

@@ -1,3 +1,4 @@
+import { isRejection } from './wire/response-reader.js';
 import type { LossKind } from './wire/timed-request.js';
 
 /** success: the expected effect; failure: certainly without an effect; timeout: the effect is unknown. */
@@ -9,12 +10,10 @@ export function newOutcomes(): OutcomeCounts {
 
 /** Pending orders, and responses of nginx for a service that did not respond. */
 const openStatuses = new Set([202, 502, 504]);
-/** An order without an effect, although the response is expected. */
-const rejections = new Set([409, 422]);
 
 export function outcomeOfStatus(status: number, isExpected: boolean): keyof OutcomeCounts {
   if (openStatuses.has(status)) return 'timeout';
-  return isExpected && !rejections.has(status) ? 'success' : 'failure';
+  return isExpected && !isRejection(status) ? 'success' : 'failure';
 }
 
 export function outcomeOfLoss(kind: LossKind): keyof OutcomeCounts {

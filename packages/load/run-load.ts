@@ -2,6 +2,7 @@ import { fork, type ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { Failure } from '#client/failure.js';
+import { hasClientAddresses } from './client-addresses.js';
 import type { LoadPlan, WorkerPlan } from './load-plan.js';
 import { toResult, type LoadCounts, type LoadResult } from './load-result.js';
 import { LoadTally } from './load-tally.js';
@@ -32,9 +33,11 @@ export interface RunOptions {
 
 /** Sends a load from separate processes. Resolves after the last response or timeout. */
 export async function runLoad(
-  plan: LoadPlan,
+  asked: LoadPlan,
   { onProgress, signal, during }: RunOptions = {},
 ): Promise<LoadResult> {
+  const sharesAddress = asked.clients > 1 && !(await hasClientAddresses(asked.host, asked.clients));
+  const plan = sharesAddress ? { ...asked, sharesAddress } : asked;
   signal?.throwIfAborted();
   const tally = new LoadTally();
   const beginsAtEpochMs = performance.timeOrigin + performance.now() + startMs + plan.warmUpMs;
@@ -76,7 +79,8 @@ function startWorker(plan: WorkerPlan, tally: LoadTally): { child: ChildProcess;
       if (message.kind === 'end') isComplete = true;
     });
     child.once('error', reject);
-    child.once('exit', (code, signal) => {
+    // Unlike 'exit', this follows the last message.
+    child.once('close', (code, signal) => {
       if (isComplete) resolve();
       else reject(new Failure(`A process of the load tester ended early with ${signal ?? code}.`));
     });

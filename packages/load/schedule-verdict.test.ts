@@ -37,6 +37,8 @@ test('the verdict names the cause of the delay: the load tester or the connectio
   expect(textOf(own)).toContain('did not get enough CPU time');
   const busy = judgeSchedule(plan, rates, { sendDelay, takeUpDelay: delays(0.1, 0.1, 0.1) });
   expect(textOf(busy)).toContain('All 64 connections');
+  const belowLimit = judgeSchedule(plan, rates, { sendDelay, takeUpDelay: delays(0.1), overLimitShare: 0 });
+  expect(textOf(belowLimit)).toContain('New connections opened slowly');
 });
 
 test('a closed loop has no schedule', () => {

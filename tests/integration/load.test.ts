@@ -1,10 +1,15 @@
 // The load tester with servers of known behaviour: its requests, counts and messages must match.
+import { execFile } from 'node:child_process';
 import { createServer, type Server, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
+import { describeLoad } from '#cli/reports/load-text.js';
+import { judgeLoad } from '#labs/load/load-events.js';
+import { repositoryRoot } from '#launcher/repository.js';
 import type { LoadPlan } from '#load/load-plan.js';
 import { errorCount } from '#load/load-result.js';
 import { runLoad } from '#load/run-load.js';
+import { kindOf } from '#load/scenarios.js';
 
 jest.setTimeout(60_000);
 
@@ -54,7 +59,10 @@ describe('an open loop', () => {
     expect(result.total.due).toBe(100);
     expect(result.total.latency.count).toBe(100);
     expect(errorCount(result.total)).toBe(0);
-    expect(addresses).toEqual(new Set(['127.1.1.1', '127.1.2.1', '127.1.3.1', '127.1.4.1']));
+    const isShared = process.platform !== 'linux' && result.plan.sharesAddress;
+    expect(addresses).toEqual(
+      new Set(isShared ? ['127.0.0.1'] : ['127.1.1.1', '127.1.2.1', '127.1.3.1', '127.1.4.1']),
+    );
     expect([...result.backEnds.keys()].sort()).toEqual(['one', 'two']);
     expect(result.log.map(({ dueMs }) => Math.round(dueMs))).toEqual(
       Array.from({ length: 100 }, (_, number) => number * 10),
@@ -183,4 +191,57 @@ test('a connection that the server closes while idle causes one retry and no err
   expect(total.retries).toBeGreaterThan(0);
   expect(new Set(keys).size).toBe(100);
   expect(keys.length).toBe(100 + total.retries);
+});
+
+test('rejected orders are reported with their reason', async () => {
+  const port = await serve((_, response) => void response.writeHead(409).end('{"code":"out-of-stock"}'));
+  const kinds = [kindOf({ scenario: 'order', weight: 1 }, { skus: ['SOLD-OUT'], words: [] })];
+  const text = describeLoad(await runLoad(planFor(port, { kinds, warmUpMs: 0, durationMs: 200 })));
+  expect(text).toContain('20 of 20 answered orders were rejected: 20 × out-of-stock');
+  expect(text).not.toMatch(/No errors|correct responses/);
+});
+
+test('a closed loop whose clients all hang since the warm-up fails', async () => {
+  const port = await serve(() => undefined);
+  const loop = { kind: 'closed', connections: 2 } as const;
+  const result = await runLoad(planFor(port, { loop, durationMs: 100, timeoutMs: 800 }));
+  expect(judgeLoad(result)).toMatchObject([{ ok: false }]);
+  expect(describeLoad(result)).toContain('Nothing was measured');
+});
+
+/** Runs the command as on macOS: in all its processes, binding an address in 127.1.0.0/16 fails. */
+function runWithOneAddress(line: string): Promise<unknown> {
+  const preload = `
+    const { prototype } = process.binding('tcp_wrap').TCP;
+    const { bind } = prototype;
+    prototype.bind = function (address, ...rest) {
+      return address.startsWith('127.1.') ? process.binding('uv').UV_EADDRNOTAVAIL : bind.call(this, address, ...rest);
+    };`;
+  const args = [
+    `--import=data:text/javascript,${encodeURIComponent(preload)}`,
+    'bootstrap/tristate.mjs',
+    ...line.split(' '),
+    '--json',
+  ];
+  // The exit code also depends on the schedule, which a busy machine misses.
+  return new Promise<string>((resolve) => {
+    execFile(process.execPath, args, { cwd: repositoryRoot }, (_, stdout) => resolve(stdout));
+  }).then((stdout): unknown => JSON.parse(stdout));
+}
+
+describe('on a system with one loopback address', () => {
+  test('`load --get` sends valid requests to any server, and reads all its responses', async () => {
+    const seen = new Set<string>();
+    const port = await serve(({ url, headers, socket }, response) => {
+      seen.add(`${socket.remoteAddress} ${headers.host}${url}`);
+      response.writeEarlyHints({ link: '</a.css>; rel=preload' });
+      if (url === '/old') socket.end('HTTP/1.0 200 OK\r\n\r\nuntil the end');
+      else response.writeHead(204).end();
+    });
+    const line = `load --url localhost:${port} --get /s?q=茶 old --rate 100 --duration 200ms --warm-up 0`;
+    expect(await runWithOneAddress(line)).toMatchObject({ errors: { total: 0 }, outcomes: { success: 20 } });
+    expect([...seen].sort()).toEqual(
+      ['/old', '/s?q=%E8%8C%B6'].map((path) => `127.0.0.1 localhost:${port}${path}`),
+    );
+  });
 });

@@ -15,7 +15,7 @@ import { renderLoadHtml } from '#load/report/load-html.js';
 import { summarizeLoad } from '#load/report/load-summary.js';
 import { runLoad, type LoadProgress } from '#load/run-load.js';
 import { scenarios } from '#load/scenarios.js';
-import { findShop, type FoundShop } from '../find-shop.js';
+import { findServer, type FoundShop } from '../find-shop.js';
 import { labOptions } from '../lab-options.js';
 import { eventsOption, newEventOutput } from '../lab-output.js';
 import { planLoad, type LoadOptions } from '../load-options.js';
@@ -60,15 +60,15 @@ ${Object.entries(scenarios)
   .map(([name, text]) => `  ${name.padEnd(12)}${text}`)
   .join('\n')}
 
-A latency begins at the scheduled start of its request. Errors are counted separately. Exit code 1: requests failed, or
-the load tester did not keep its schedule.
+A latency begins at the scheduled start of its request. Errors are counted separately. Exit code 1: requests failed,
+none was answered, or the load tester did not keep its schedule.
 `;
 
 function addSendingOptions(command: Command): Command {
   return command
     .option(
       '--clients <number>',
-      'number of client addresses (default: 16 on this machine)',
+      'number of clients, each with its own loopback address where possible (default: 16)',
       wholeNumber(1, maxClients),
     )
     .option('--hot-client <percent>', 'share of the requests that come from one client', percent(1, 99))
@@ -97,7 +97,7 @@ async function load(options: LoadCommandOptions): Promise<void> {
   const { csv, log, html } = options;
   try {
     prepareOutputFiles({ csv, log, html });
-    const shop = await findShop(options);
+    const shop = await findServer(options);
     const result = await withCleanup((cleanup) => measure(shop, options, cleanup, emit));
     clearStatus();
     emit({ kind: 'result', code: 'result', ...summarizeLoad(result) });
@@ -141,7 +141,8 @@ async function measure(
   const onProgress = (progress: LoadProgress): void => {
     if (!options.events) return tellProgress(progress, plan.durationMs);
     const { atMs: sinceMs } = progress;
-    if (!isMeasuring && sinceMs >= 0) emit({ kind: 'step', code: 'measure', seconds: params.duration, sinceMs });
+    if (!isMeasuring && sinceMs >= 0)
+      emit({ kind: 'step', code: 'measure', seconds: params.duration, sinceMs });
     isMeasuring = sinceMs >= 0;
     seconds.update(progress);
   };

@@ -3,7 +3,7 @@ import type { LoadEvent } from '#labs/load/load-events.js';
 import type { LoadParams } from '#labs/load/load-params.js';
 import { renderTable } from '../text-table.js';
 import { errorCount, sorted, type LoadResult } from '#load/load-result.js';
-import { describePlan, summarizeLatency } from '#load/report/load-summary.js';
+import { describePlan, describeWarnings, summarizeLatency } from '#load/report/load-summary.js';
 
 type StepCode = Extract<LoadEvent, { readonly kind: 'step' }>['code'];
 
@@ -32,14 +32,15 @@ export const loadTexts = {
 const header = ['', 'responses', 'share', 'p50 ms', 'p90', 'p95', 'p99', 'p99.9', 'max'];
 
 export function describeLoad(result: LoadResult): string {
-  const { plan, total, rates, schedule, backEnds, kinds } = result;
+  const { plan, total, rates, schedule, backEnds, kinds, orders } = result;
   const row = latencyRow(total.latency.count);
   return [
     describePlan(plan),
     ...(schedule.kind === 'no-schedule'
       ? []
       : [schedule.kind === 'kept' ? schedule.text : `! ${schedule.text}`]),
-    `${whole(rates.answered)} correct responses/s in the run. ${describeErrors(result)}`,
+    `${whole(rates.answered)} ${orders.rejected > 0 ? 'responses' : 'correct responses'}/s in the run. ${describeErrors(result)}`,
+    ...describeWarnings(result).map((text) => `! ${text}`),
     '',
     renderTable(header, [
       row('all', total.latency),
@@ -53,13 +54,14 @@ export function describeLoad(result: LoadResult): string {
   ].join('\n');
 }
 
-function describeErrors({ total }: LoadResult): string {
+function describeErrors({ total, orders }: LoadResult): string {
   const retried =
     total.retries === 0
       ? ''
       : ` ${total.retries} requests were retried, because the server had closed their idle connection.`;
   const count = errorCount(total);
-  if (count === 0) return `No errors.${retried}`;
+  if (count === 0)
+    return `${orders.rejected > 0 ? 'Apart from rejected orders, no request failed.' : 'No errors.'}${retried}`;
   const kinds = Object.entries(total.errors).map(([kind, number]) => `${number} × ${kind}`);
   return `${count} errors, not included in the latencies: ${kinds.join(', ')}.${retried}`;
 }
@@ -68,7 +70,9 @@ function latencyRow(all: number): (name: string, latency: Histogram) => string[]
   return (name, latency) => {
     const { count, p50Ms, p90Ms, p95Ms, p99Ms, p999Ms, maxMs } = summarizeLatency(latency);
     const share = `${((100 * count) / Math.max(1, all)).toFixed(1)} %`;
-    const latencies = [p50Ms, p90Ms, p95Ms, p99Ms, p999Ms, maxMs].map((ms) => ms.toFixed(2));
+    const latencies = [p50Ms, p90Ms, p95Ms, p99Ms, p999Ms, maxMs].map((ms) =>
+      count === 0 ? '–' : ms.toFixed(2),
+    );
     return [name, String(count), share, ...latencies];
   };
 }

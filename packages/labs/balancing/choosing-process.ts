@@ -23,7 +23,7 @@ function handle(incoming: IncomingMessage, response: ServerResponse, left: numbe
   const nowMs = performance.now();
   const isUsable = (address: string): boolean =>
     !down.has(address) && (restsUntil.get(address) ?? 0) <= nowMs;
-  const key = incoming.socket.remoteAddress ?? '';
+  const key = String(incoming.headers['x-forwarded-for']);
   const address = chooser.choose({
     key,
     nowMs,

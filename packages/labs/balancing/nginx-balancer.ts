@@ -74,7 +74,7 @@ export class NginxBalancer implements Balancer {
 }
 
 function configure(port: number, strategy: FrontDoorStrategy, servers: readonly UpstreamServer[]): string {
-  return renderFrontDoor({
+  const ofShop = renderFrontDoor({
     listen: `127.0.0.1:${port}`,
     workers: 1,
     upstreamKeepAlive: 64,
@@ -82,4 +82,6 @@ function configure(port: number, strategy: FrontDoorStrategy, servers: readonly 
     strategy,
     upstreams: new Map([['inventory', servers]]),
   });
+  // The clients of the lab name their addresses in a header. The shop itself must not trust that header.
+  return ofShop.replaceAll(/\$(?:binary_)?remote_addr/g, '$http_x_forwarded_for');
 }

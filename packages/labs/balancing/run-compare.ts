@@ -6,10 +6,11 @@ import {
   type FrontDoorStrategy,
 } from '#protocols/balancing/strategy.js';
 import type { UpstreamServer } from '#service-kit/nginx/upstream.js';
-import type { LoadPlan, RequestKind } from '#load/load-plan.js';
+import { clientAddress, type LoadPlan, type RequestKind } from '#load/load-plan.js';
 import type { LoadResult } from '#load/load-result.js';
 import { runLoad } from '#load/run-load.js';
 import type { Step } from '../lab.js';
+import { requireResponses } from '../observe/require-responses.js';
 import { BackEnds } from './back-ends.js';
 import type { Balancer } from './balancer.js';
 import { ChoosingBalancer } from './choosing-balancer.js';
@@ -101,6 +102,7 @@ async function measure(
       runLoad(plan, { signal: options.signal }),
       perform(scenario, backEnds, balancer, options.seconds * 1000),
     ]);
+    requireResponses(result.total.latency.count, `the load under ${strategy}`, result.total.errors);
     const retries = await balancer.retries();
     const run = summarizeRun(result, backEnds.names, scenario.backEnds, retries);
     return { run, latency: result.total.latency };
@@ -121,6 +123,8 @@ async function measureMoved(
     const before = await load();
     await balancer.update(backEnds.servers().slice(0, -1));
     const after = await load();
+    for (const { total } of [before, after])
+      requireResponses(total.latency.count, `the load under ${strategy}`, total.errors);
     return movedShare(homesOf(before.clients), homesOf(after.clients));
   });
 }
@@ -198,6 +202,12 @@ function planFor(
     timeoutMs,
     seed,
     clients,
+    // Not every system has 64 loopback addresses, so the balancers tell the clients apart by a header.
+    sharesAddress: true,
+    clientHeaders: Array.from(
+      { length: clients },
+      (_, client) => `X-Forwarded-For: ${clientAddress(client)}`,
+    ),
     ...(hotClientShare !== undefined && { hotClientShare }),
     workers: 1,
   };

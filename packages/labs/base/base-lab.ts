@@ -8,6 +8,7 @@ import type { LabHost } from '../host/lab-host.js';
 import type { Act, Count, Lab, Step, Verdict } from '../lab.js';
 import { waitForView } from '../observe/front-door-view.js';
 import { checkInvariants, judgeInvariants, type InvariantsVerdict } from '../observe/invariants.js';
+import { requireResponses } from '../observe/require-responses.js';
 import { closedLoop, openLoop } from './loads.js';
 import { Observer } from './observer.js';
 import type { EndingCounts, Summary } from './tally.js';
@@ -116,6 +117,9 @@ export const baseLab: Lab<typeof params, BaseEvent, BaseResult> = {
     emit({ kind: 'step', code: 'overload-with-shedding', perSecond, seconds });
     const [shedding, observed] = await Promise.all([openLoop(visitors, perSecond, plan), observer.look()]);
     emit({ kind: 'act', code: 'with', ...shedding });
+    // Without shedding, a collapse to no response at all is a result. With it, the shop must answer.
+    const refused = shedding.order.perSecond.refused + shedding.page.perSecond.refused;
+    requireResponses(totalOf(shedding) + refused, 'the overload with shedding');
     await rest(host, emit);
     const verdict = await checkInvariants(host.control);
     return { factor, deadlineMs, atOnce, capacity, without, with: shedding, observed, verdict };

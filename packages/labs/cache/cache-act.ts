@@ -1,5 +1,6 @@
 import { allProtections, type SettingsChange } from '#contract/control/settings.js';
 import type { Count } from '../lab.js';
+import { requireResponses } from '../observe/require-responses.js';
 import { attacks, visit, type AttackName, type AttackParts } from './attacks.js';
 import { readCounts, since, type Counts } from './inventory-metrics.js';
 import type { ReadsSummary } from './readers.js';
@@ -35,7 +36,8 @@ export async function measureBase(parts: AttackParts): Promise<number> {
   await readers.readAll(skus);
   await visit({ ...parts, seconds: settleSeconds });
   const before = await readCounts(host);
-  const { seconds } = await visit({ ...parts, seconds: baseSeconds });
+  const { seconds, reads, failed } = await visit({ ...parts, seconds: baseSeconds });
+  requireResponses(reads - failed, 'the readers', { failed });
   return since(await readCounts(host), before).queries / seconds;
 }
 
@@ -55,6 +57,7 @@ export async function performCacheAct(
   await sampler.start();
   const summary = await attacks[attack].perform(parts);
   const counts = await sampler.stop();
+  requireResponses(summary.reads - summary.failed, 'the readers', { failed: summary.failed });
   return {
     ...summary,
     protection,

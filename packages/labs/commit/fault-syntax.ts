@@ -43,7 +43,8 @@ export function parseFault(text: string): ParsedFault {
   if (known === undefined || !allowed.includes(known)) {
     return refuse(`${action || '(nothing)'} cannot happen at ${point}; there are ${allowed.join(', ')}`);
   }
-  const durationMs = duration === undefined ? undefined : wholeNumber(String(parseDuration(duration)), maxDurationMs);
+  const durationMs =
+    duration === undefined ? undefined : wholeNumber(String(parseDuration(duration)), maxDurationMs);
   if (durationMs === 'wrong' || (durationMs !== undefined && !hasDuration(known))) {
     return refuse(
       hasDuration(known)

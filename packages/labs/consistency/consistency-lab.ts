@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { consistencyLevels, readYourWritesStrategies, type ConsistencyLevel } from '#contract/choices.js';
 import { plainName } from '#input/names.js';
 import type { Count, Lab, Step, Verdict } from '../lab.js';
+import { requireResponses } from '../observe/require-responses.js';
 import { reportOf, type ConsistencyReport } from './consistency-report.js';
 import { Experiment } from './experiment.js';
 import { holdReplicaLag, replicaNames } from './replica-lag.js';
@@ -58,7 +59,9 @@ export const consistencyLab: Lab<typeof params, ConsistencyEvent, ConsistencyRep
     };
     const plan = { url: host.shop.url, level, strategy, durationMs: duration * 1_000, isEnough, lagMs };
     const result = await new Experiment({ ...plan, replicas }).run();
-    return reportOf(result, { level, strategy, lag });
+    const report = reportOf(result, { level, strategy, lag });
+    requireResponses(report.reads, `the reads under ${level}`, report.refused);
+    return report;
   },
 
   judge({ level, violations, kept }) {

@@ -14,6 +14,7 @@ import { prepareVisitors } from '#load/shop-visitors.js';
 import { invariant } from '#protocols/assert.js';
 import type { Cleanup } from '../host/cleanup.js';
 import { checkInvariants } from '../observe/invariants.js';
+import { requireResponses } from '../observe/require-responses.js';
 import { newOwnShop, removeOwnShop } from './own-shop.js';
 import { figuresOf } from './stage-figures.js';
 
@@ -63,6 +64,7 @@ export async function measureStage(
     onProgress: ({ atMs }) => report(`load, ${Math.max(0, Math.round(atMs / 1_000))} of ${seconds} s`),
     during: { atMs: killedAtMs, act: () => signal(victim, 'SIGKILL') },
   });
+  requireResponses(result.total.latency.count, `the load at stage ${stage}`, result.total.errors);
   const { processes } = await inspectShop(shop.state, runOf(shop.state));
   const servers = processes.filter(({ kind }) => kind !== 'launcher');
   report('invariants');

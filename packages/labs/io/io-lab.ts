@@ -86,7 +86,7 @@ export const ioLab: Lab<typeof params, IoEvent, IoResult> = {
     const echoes = sum((one) => one.echoes);
     const crashes = refused.filter(({ refusal }) => refusal.code === 'crash');
     return [
-      { kind: 'verdict', code: 'echoes', ok: wrong + missing === 0, echoes, wrong, missing },
+      { kind: 'verdict', code: 'echoes', ok: echoes > 0 && wrong + missing === 0, echoes, wrong, missing },
       ...crashes.map((one) => ({ kind: 'verdict', code: 'crash', ok: false, ...one }) as const),
       ...extremesOf(measurements, 'cpu', ({ cpuUs }) => cpuUs),
       ...extremesOf(measurements, 'idle', ({ idleCpu }) => idleCpu),

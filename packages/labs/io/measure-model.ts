@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Failure } from '#client/failure.js';
 import type { LabHost } from '../host/lab-host.js';
+import { requireResponses } from '../observe/require-responses.js';
 import { EchoClient, type EchoCount } from './echo-client.js';
 import { EchoServer } from './echo-server.js';
 import { limitOf, type Limit, type ModelName, type Refusal } from './io-models.js';
@@ -90,6 +91,7 @@ async function measure(
   const before = await server.usage();
   const count = await client.echo(ms, maxInFlight);
   const after = await server.usage();
+  requireResponses(count.echoes, `the client of ${model}`, { wrong: count.wrong, missing: count.missing });
   await delay(idleMs);
   const idle = await server.usage();
   return {

@@ -1,5 +1,6 @@
+import type { DelayCause } from '#load/schedule-verdict.js';
 import type { FrontDoorStrategy } from '#protocols/balancing/strategy.js';
-import { errorCount, type LoadCounts, type LoadResult } from '#load/load-result.js';
+import { errorCount, type LoadCounts, type LoadResult, type OrderCounts } from '#load/load-result.js';
 import { summarizeSecond, type SecondSummary } from '#load/report/load-summary.js';
 import type { LoadProgress } from '#load/run-load.js';
 import type { Count, Step, Verdict } from '../lab.js';
@@ -19,7 +20,10 @@ export type LoadEvent =
   /** A later event for the same second replaces the earlier one: it has the late responses too. */
   | Count<'second', SecondSummary>
   | Verdict<'schedule-kept', SentRequests>
-  | Verdict<'schedule-missed', SentRequests & { readonly cause: 'cpu-time' | 'connections' }>
+  | Verdict<'schedule-missed', SentRequests & { readonly cause: DelayCause }>
+  | Verdict<'no-response'>
+  /** A rejection is a correct response of the shop, so this does not fail the run. */
+  | Verdict<'orders-rejected', OrderCounts>
   | Verdict<'no-errors', { readonly requests: number }>
   | Verdict<'errors', { readonly requests: number; readonly errors: number }>;
 
@@ -44,16 +48,19 @@ function endedRequests({ outcomes: { success, failure, timeout } }: LoadCounts):
   return success + failure + timeout;
 }
 
-export function judgeLoad({ total, rates, schedule }: LoadResult): (LoadEvent & Verdict<string>)[] {
+export function judgeLoad({ total, rates, schedule, orders }: LoadResult): (LoadEvent & Verdict<string>)[] {
   const { asked = 0, sent } = rates;
   const [requests, errors] = [total.due, errorCount(total)];
   const verdict = { kind: 'verdict' } as const;
+  // The clients of a closed loop may all be waiting for requests of the warm-up.
+  if (errors === 0 && total.latency.count === 0) return [{ ...verdict, code: 'no-response', ok: false }];
   return [
     ...(schedule.kind === 'no-schedule'
       ? []
       : schedule.kind === 'kept'
         ? [{ ...verdict, code: 'schedule-kept', ok: true, asked, sent } as const]
         : [{ ...verdict, code: 'schedule-missed', ok: false, asked, sent, cause: schedule.cause } as const]),
+    ...(orders.rejected > 0 ? [{ ...verdict, code: 'orders-rejected', ok: true, ...orders } as const] : []),
     errors === 0
       ? { ...verdict, code: 'no-errors', ok: true, requests }
       : { ...verdict, code: 'errors', ok: false, requests, errors },

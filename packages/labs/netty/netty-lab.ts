@@ -6,6 +6,7 @@ import { EchoClient, type EchoCount } from '../io/echo-client.js';
 import { EchoServer } from '../io/echo-server.js';
 import type { Refusal } from '../io/io-models.js';
 import type { Act, Lab, Step, Verdict } from '../lab.js';
+import { requireResponses } from '../observe/require-responses.js';
 import { blockLoop, timeline, type ObservedLoop } from './block-loop.js';
 import { loopModels, type EventLoop, type LoopModel } from './loop-models.js';
 import { messageWithWork } from './message-work.js';
@@ -97,7 +98,7 @@ export const nettyLab: Lab<typeof params, NettyEvent, NettyResult> = {
       {
         kind: 'verdict',
         code: 'echoes',
-        ok: wrong + missing === 0,
+        ok: measured.length > 0 && wrong + missing === 0,
         echoes: sum((one) => one.echoes),
         wrong,
         missing,
@@ -141,6 +142,7 @@ async function measureThreads(
   const loops = await blockLoop(client.connections, await server.ask<EventLoop[]>('loops'), block);
   client.close();
   server.close();
+  requireResponses(count.echoes, `the client of ${model}`, { wrong: count.wrong, missing: count.missing });
   const cpuUs = ((after.cpuMs - before.cpuMs) * 1_000) / count.echoes;
   return { model, ...count, cpuUs, ...timeline, blockMs: block, loops };
 }

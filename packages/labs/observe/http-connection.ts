@@ -52,7 +52,11 @@ export class HttpConnection {
 
   private open(): Socket {
     const { hostname, port } = this.url;
-    const socket = connect({ host: hostname, port: Number(port), noDelay: true });
+    const socket = connect({
+      host: hostname.replace(/^\[|\]$/g, ''),
+      port: Number(port || 80),
+      noDelay: true,
+    });
     socket.setTimeout(this.timeoutMs, () => this.drop(`no answer after ${this.timeoutMs} ms`));
     socket.on('data', (chunk) => this.receive(chunk));
     socket.on('error', (error) => this.drop(error.message));

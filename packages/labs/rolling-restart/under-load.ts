@@ -4,11 +4,13 @@ import { Failure } from '#client/failure.js';
 import type { FrontDoorClient } from '#client/front-door-client.js';
 import type { LoadPlan } from '#load/load-plan.js';
 import { errorCount, type LoadCounts } from '#load/load-result.js';
+import { reachTarget, requireTarget } from '#load/load-target.js';
 import { runLoad, type LoadProgress } from '#load/run-load.js';
 import type { WeightedScenario } from '#load/scenarios.js';
 import { prepareVisitors } from '#load/shop-visitors.js';
 import { awaitStep } from '../lab-timeout.js';
 import type { Count, Step } from '../lab.js';
+import { requireResponses } from '../observe/require-responses.js';
 
 /** The requests of the visitors during the work. */
 export interface LoadSeen {
@@ -58,10 +60,9 @@ export async function underLoad(
 ): Promise<LoadSeen> {
   emit({ kind: 'step', code: 'open-accounts', clients });
   const { kinds, clientHeaders } = await prepareVisitors(client, mix, clients);
-  const { hostname, port } = new URL(client.url);
   const plan: LoadPlan = {
-    host: hostname === 'localhost' ? '127.0.0.1' : hostname,
-    port: Number(port),
+    // The lab has the admin token of the shop, which proves the permission.
+    ...(await reachTarget(requireTarget(client.url, true))),
     kinds,
     clientHeaders,
     loop: { kind: 'open', shape: { kind: 'constant', rate }, connections },
@@ -69,17 +70,18 @@ export async function underLoad(
     warmUpMs,
     timeoutMs,
     seed,
-    clients: process.platform === 'linux' ? clients : 1,
+    clients,
     workers: 1,
   };
   emit({ kind: 'step', code: 'raise-rate', rate, seconds: rampMs / 1_000 });
   const ramp = { kind: 'ramp', rate: Math.max(1, rate * rampFrom), peak: rate } as const;
-  await runLoad({
+  const { total } = await runLoad({
     ...plan,
     loop: { kind: 'open', shape: ramp, connections },
     durationMs: rampMs,
     warmUpMs: 0,
   });
+  requireResponses(total.latency.count, 'the load', total.errors);
   const ending = new AbortController();
   let latest: LoadProgress | undefined;
   let failure: unknown;
@@ -99,6 +101,7 @@ export async function underLoad(
     await delay(lastAnswersMs);
     if (failure !== undefined || latest === undefined)
       throw new Failure(`The load has ended: ${String(failure)}`);
+    requireResponses(latest.total.latency.count, 'the load', latest.total.errors);
     return seen(latest.total);
   } finally {
     ending.abort(new Failure('The load was long enough.'));

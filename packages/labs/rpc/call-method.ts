@@ -62,7 +62,10 @@ function findMethod(service: string, name: string): CallableMethod {
     const services = [...new Set(callableMethods.flatMap(({ services: names }) => names))].join(', ');
     throw new Failure(`${service} has no method to call. Choose one of ${services}.`);
   }
-  const meant = findName(name, ofService.map((method) => method.name));
+  const meant = findName(
+    name,
+    ofService.map((method) => method.name),
+  );
   const found = ofService.find((method) => method.name === meant);
   if (found !== undefined) return found;
   throw new Failure(

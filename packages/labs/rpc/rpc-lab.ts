@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Act, Lab, Step, Verdict } from '../lab.js';
+import { requireResponses } from '../observe/require-responses.js';
 import {
   overloadLayers,
   type OverloadLayer,
@@ -97,6 +98,9 @@ function judgeOutcomes(outcomes: readonly Outcomes[]): RpcVerdict[] {
   const last = outcomes.at(-1);
   if (before === undefined || last === undefined) return [];
   const { unknown, falseFailures, falseSuccesses } = last;
+  requireResponses(last.success + last.notBegun, `the calls of the layer ${last.layer}`, {
+    timeout: unknown,
+  });
   return [
     { kind: 'verdict', code: 'doubt', ok: true, before, after: unknown },
     {

@@ -1,20 +1,22 @@
 import { histogramRelativeError, type Histogram } from '#protocols/histogram.js';
+import { authorityOf } from '../load-plan.js';
 import { errorCount, sorted, type LoadResult } from '../load-result.js';
 import { renderHtmlTable, renderPage, renderParagraph } from './html-page.js';
-import { describePlan, summarizeLatency } from './load-summary.js';
+import { describePlan, describeWarnings, summarizeLatency } from './load-summary.js';
 import { renderPlot, type PlotLine } from './svg-plot.js';
 
 /** The result as a self-contained page with plots. */
 export function renderLoadHtml(result: LoadResult, madeAt: Date): string {
   const { plan, schedule, rates, total } = result;
   const parts = [
-    renderParagraph(`http://${plan.host}:${plan.port}, ${madeAt.toISOString()}. ${describePlan(plan)}`),
+    renderParagraph(`http://${authorityOf(plan)}, ${madeAt.toISOString()}. ${describePlan(plan)}`),
     ...(schedule.kind === 'no-schedule'
       ? []
       : [renderParagraph(schedule.text, schedule.kind === 'kept' ? 'plain' : 'warning')]),
     renderParagraph(
       `${rates.answered.toFixed(0)} expected responses/s; ${errorCount(total)} errors; ${total.retries} retries.`,
     ),
+    ...describeWarnings(result).map((text) => renderParagraph(text, 'warning')),
     renderHtmlTable(
       ['', 'answers', 'mean ms', 'p50', 'p90', 'p95', 'p99', 'p99.9', 'max'],
       [
@@ -41,7 +43,9 @@ export function renderLoadHtml(result: LoadResult, madeAt: Date): string {
 
 function latencyCells(name: string, latency: Histogram): string[] {
   const { count, meanMs, p50Ms, p90Ms, p95Ms, p99Ms, p999Ms, maxMs } = summarizeLatency(latency);
-  const latencies = [meanMs, p50Ms, p90Ms, p95Ms, p99Ms, p999Ms, maxMs].map((ms) => ms.toFixed(2));
+  const latencies = [meanMs, p50Ms, p90Ms, p95Ms, p99Ms, p999Ms, maxMs].map((ms) =>
+    count === 0 ? '–' : ms.toFixed(2),
+  );
   return [name, String(count), ...latencies];
 }
 

@@ -38,6 +38,7 @@ export function summarizeLoad(result: LoadResult): object {
     schedule,
     requests: { due: total.due, sent: total.sent, inTime: total.inTime, retries: total.retries },
     outcomes: total.outcomes,
+    orders: result.orders,
     errors: { total: errorCount(total), byKind: total.errors },
     latency: { ...summarizeLatency(total.latency), relativeError: histogramRelativeError },
     sendDelay: summarizeLatency(sendDelay),
@@ -68,7 +69,8 @@ export function summarizeSecond({ latency, ...counts }: LoadCounts, second: numb
 export function describePlan(plan: LoadPlan): string {
   const { loop, durationMs, warmUpMs, clients, workers, seed } = plan;
   const time = `${durationMs / 1000} s after ${warmUpMs / 1000} s of warm-up`;
-  const addresses = clients === 1 ? 'one client address' : `${clients} client addresses`;
+  const addresses =
+    clients === 1 || plan.sharesAddress ? 'one client address' : `${clients} client addresses`;
   const from = `${addresses}, ${workers === 1 ? 'one process' : `${workers} processes`}, seed ${seed}`;
   if (loop.kind === 'closed')
     return `Closed loop of ${loop.connections} clients for ${time}; ${from}; latencies are measured from sending.`;
@@ -78,6 +80,21 @@ export function describePlan(plan: LoadPlan): string {
       ? `${shape.rate} requests/s`
       : `${shape.kind} from ${shape.rate} to ${shape.peak} requests/s`;
   return `Open loop, ${rate} for ${time}; ${from}; latencies are measured from the scheduled start.`;
+}
+
+/** What a reader must know before believing the latencies. */
+export function describeWarnings({ total, orders }: LoadResult): string[] {
+  if (total.latency.count === 0) return ['Nothing was measured: no request got an expected response.'];
+  const { confirmed, pending, rejected, rejectedByReason } = orders;
+  const all = confirmed + pending + rejected;
+  const reasons = Object.entries(rejectedByReason).map(([reason, count]) => `${count} × ${reason}`);
+  const warnings = [];
+  if (rejected > 0)
+    warnings.push(
+      `${rejected} of ${all} answered orders were rejected: ${reasons.join(', ')}. The rate and the latencies include them.`,
+    );
+  if (pending > 0) warnings.push(`${pending} of ${all} answered orders were still pending (status 202).`);
+  return warnings;
 }
 
 function round(value: number): number {

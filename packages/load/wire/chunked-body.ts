@@ -1,12 +1,13 @@
 const lineEnd = 0x0a;
+const maxLineLength = 64 * 1024;
 
-type WalLocation = 'size' | 'data' | 'data-end' | 'trailer';
+type Place = 'size' | 'data' | 'data-end' | 'trailer';
 
 /**
  * Finds the end of a body in chunked transfer coding (RFC 9112, section 7.1), for any division into packets.
  */
 export class ChunkedBody {
-  private place: WalLocation = 'size';
+  private place: Place = 'size';
   private left = 0;
   private line = '';
 
@@ -23,11 +24,13 @@ export class ChunkedBody {
       }
       const end = bytes.indexOf(lineEnd, at);
       this.line += bytes.toString('latin1', at, end === -1 ? bytes.length : end);
+      if (this.line.length > maxLineLength) throw new Error('A line of a chunked body is too long');
       if (end === -1) return undefined;
       at = end + 1;
       const line = this.line.trimEnd();
       this.line = '';
       if (this.place === 'trailer' && line === '') return at;
+      if (this.place === 'data-end' && line !== '') throw new Error('A chunk is longer than its size');
       if (this.place === 'size') this.startChunk(line);
       else if (this.place === 'data-end') this.place = 'size';
     }
@@ -36,7 +39,7 @@ export class ChunkedBody {
 
   private startChunk(line: string): void {
     this.left = Number.parseInt(line, 16);
-    if (Number.isNaN(this.left)) throw new Error(`Invalid size of a chunk: "${line}"`);
+    if (!/^[\da-f]+[ \t]*(?:;|$)/i.test(line)) throw new Error(`Invalid size of a chunk: "${line}"`);
     this.place = this.left === 0 ? 'trailer' : 'data';
   }
 }

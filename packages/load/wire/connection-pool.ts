@@ -11,11 +11,14 @@ export interface PoolPlan {
   /** Maximum of connections for each client. */
   readonly limits: readonly number[];
   readonly timeoutMs: number;
+  readonly sharesAddress?: boolean;
 }
 
 export interface PoolEvents {
   onSent(request: TimedRequest): void;
   onRetry(request: TimedRequest): void;
+  /** The request has to wait, because its client may open no further connection. */
+  onOverLimit?(request: TimedRequest): void;
   /** The connection is free again, and may already have the next request. */
   onAnswer(request: TimedRequest, head: ResponseHead, doneMs: number): void;
   onLoss(request: TimedRequest, kind: LossKind): void;
@@ -81,6 +84,7 @@ export class ConnectionPool {
     }
     client.line.push(request);
     this.waiting += 1;
+    if (client.open - client.opening + client.line.length > client.limit) this.events.onOverLimit?.(request);
     this.openWhatIsNeeded(request.client, client);
   }
 
@@ -89,6 +93,7 @@ export class ConnectionPool {
     const oldest = this.now() - this.plan.timeoutMs;
     for (const connection of this.connections)
       if (connection.request !== undefined && connection.request.dueMs < oldest) connection.close('timeout');
+    for (const [connection, { dueMs }] of this.firsts) if (dueMs < oldest) connection.close('connect');
     for (const { line } of this.clients)
       while (line.first !== undefined && line.first.dueMs < oldest) {
         const request = line.shift();
@@ -114,9 +119,10 @@ export class ConnectionPool {
   }
 
   private open(number: number, client: Client): LoadConnection {
-    const { host, ports } = this.plan;
+    const { host, ports, sharesAddress, timeoutMs } = this.plan;
     const port = ports[number % ports.length] ?? 0;
-    const localAddress = this.clients.length > 1 ? { localAddress: clientAddress(number) } : {};
+    const localAddress =
+      this.clients.length > 1 && !sharesAddress ? { localAddress: clientAddress(number) } : {};
     client.opening += 1;
     client.open += 1;
     const connection: LoadConnection = new LoadConnection({ host, port, ...localAddress }, number, {
@@ -128,7 +134,9 @@ export class ConnectionPool {
       onAnswer: (_, request, head) => {
         const doneMs = this.now();
         if (!head.closes) this.free(connection);
-        this.events.onAnswer(request, head, doneMs);
+        // The deadline may have passed since the last sweep.
+        if (doneMs - request.dueMs > timeoutMs) this.events.onLoss(request, 'timeout');
+        else this.events.onAnswer(request, head, doneMs);
       },
       onEnd: (_, end) => this.onEnd(connection, end),
     });

@@ -55,6 +55,7 @@ export class LoadConnection {
     });
     // 'close' follows every error with the same information.
     this.socket.on('error', () => undefined);
+    this.socket.on('end', () => this.answer(this.reader.end()));
     this.socket.on('close', () => this.end());
   }
 
@@ -70,16 +71,24 @@ export class LoadConnection {
   }
 
   private receive(chunk: Buffer): void {
-    const { request } = this;
+    if (this.request === undefined) {
+      // Some servers send a 408 before they close an idle connection. It is no error of the next request.
+      this.socket.destroy();
+      return;
+    }
     let head: ResponseHead | undefined;
     try {
-      if (request === undefined) throw new Error('A response arrived without a request');
       head = this.reader.push(chunk);
     } catch {
       this.close('unreadable');
       return;
     }
-    if (head === undefined) return;
+    this.answer(head);
+  }
+
+  private answer(head: ResponseHead | undefined): void {
+    const { request } = this;
+    if (head === undefined || request === undefined) return;
     this.answers += 1;
     this.request = undefined;
     if (head.closes) this.socket.destroy();

@@ -1,9 +1,11 @@
-import type { RequestKind } from '../load-plan.js';
+import { authorityOf, type RequestKind } from '../load-plan.js';
 import type { TimedRequest } from './timed-request.js';
 
 interface Target {
   readonly host: string;
   readonly port: number;
+  readonly hostName?: string;
+  readonly otherPorts?: readonly number[];
   readonly kinds: readonly RequestKind[];
   readonly clientHeaders?: readonly string[];
   readonly keyPrefix: string;
@@ -13,11 +15,15 @@ interface Target {
 export class RequestWriter {
   private readonly heads: readonly (readonly string[])[];
   private readonly payloads: readonly (readonly string[])[];
+  private readonly hostLines: readonly string[];
   private readonly clientLines: readonly string[];
 
   constructor(private readonly target: Target) {
     this.heads = target.kinds.map(({ method, paths }) =>
-      paths.map((path) => `${method} ${path} HTTP/1.1\r\nHost: ${target.host}:${target.port}\r\n`),
+      paths.map((path) => `${method} ${path} HTTP/1.1\r\n`),
+    );
+    this.hostLines = [target.port, ...(target.otherPorts ?? [])].map(
+      (port) => `Host: ${authorityOf({ ...target, port })}\r\nUser-Agent: tristate\r\n`,
     );
     this.payloads = target.kinds.map(({ bodies = [] }) =>
       // Decoded as latin1, the bytes of UTF-8 stay unchanged.
@@ -32,8 +38,9 @@ export class RequestWriter {
 
   /** Must be written as latin1. */
   render({ kind, client, choice, number }: TimedRequest): string {
-    const head = (this.heads[kind] && chosen(this.heads[kind], choice)) ?? '';
-    const { clientLines } = this;
+    const requestLine = (this.heads[kind] && chosen(this.heads[kind], choice)) ?? '';
+    const { hostLines, clientLines } = this;
+    const head = requestLine + (hostLines[client % hostLines.length] ?? '');
     const line = clientLines.length === 0 ? '' : (clientLines[client % clientLines.length] ?? '');
     const payloads = this.payloads[kind];
     if (payloads === undefined || payloads.length === 0) return `${head}${line}\r\n`;

@@ -37,9 +37,6 @@ test('a rejection says how long to wait', () => {
 });
 
 test('an invalid response causes an error', () => {
-  expect(() => new ResponseReader().push(Buffer.from('HTTP/1.1 200 OK\r\nServer: x\r\n\r\n'))).toThrow(
-    /without a length/,
-  );
   expect(() => new ResponseReader().push(Buffer.concat([response(200, 'a'), Buffer.from('b')]))).toThrow(
     /More data than one response/,
   );
@@ -70,4 +67,54 @@ test('the reader reports whether a part of a response has arrived', () => {
   expect(reader.hasBegun).toBe(true);
   reader.push(Buffer.from('04 No Content\r\n\r\n'));
   expect(reader.hasBegun).toBe(false);
+});
+
+const ok = 'HTTP/1.1 200 OK\r\n';
+
+test.each<[string, Partial<ResponseHead>]>([
+  [
+    `HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\n${ok}Content-Length: 1\r\n\r\na`,
+    { status: 200 },
+  ],
+  ['HTTP/1.1 304 Not Modified\r\nContent-Length: 50\r\n\r\n', { status: 304, closes: false }],
+  ['HTTP/1.1 204\r\nTransfer-Encoding: chunked\r\n\r\n', { status: 204 }],
+  [`${ok}Content-Length: 1\r\nTransfer-Encoding: gzip, Chunked\r\n\r\n1\r\na\r\n0\r\n\r\n`, { closes: true }],
+  [`${ok}Content-Length:\t2\r\nContent-Length: 2 \r\n\r\nab`, { closes: false }],
+  [`${ok}Connection: TE,\r\n close\r\nContent-Length: 0\r\n\r\n`, { closes: true }],
+  [`${ok}Set-Cookie: ${'a'.repeat(800)}\r\nContent-Length: 0\r\n\r\n`, { status: 200 }],
+  ['HTTP/1.0 200 OK\nContent-Length: 4\n\n\r\n\r\n', { closes: true }],
+  ['HTTP/1.0 200 OK\r\nConnection: Keep-Alive\r\nContent-Length: 0\r\n\r\n', { closes: false }],
+  [
+    response(503, '', 'Retry-After: Fri, 31 Dec 2999 23:59:59 GMT\r\n').toString(),
+    { retryAfterMs: 86_400_000 },
+  ],
+  [response(409, '{"code":"out-of-stock"}').toString(), { code: 'out-of-stock' }],
+])('response %# of RFC 9112 is read in one packet, and byte by byte', (text, expected) => {
+  expect(new ResponseReader().push(Buffer.from(text))).toMatchObject(expected);
+  const reader = new ResponseReader();
+  const heads = [...Buffer.from(text)].map((byte) => reader.push(Buffer.of(byte)));
+  expect(heads.pop()).toMatchObject(expected);
+  expect(heads.filter(Boolean)).toEqual([]);
+});
+
+test.each([
+  ['', 200],
+  ['Transfer-Encoding: gzip\r\n', 200],
+  ['Content-Length: 9\r\n', undefined],
+  ['Transfer-Encoding: chunked\r\n', undefined],
+])('the end of the connection after %j gives the status %s', (field, status) => {
+  const reader = new ResponseReader();
+  expect(reader.push(Buffer.from(`${ok}${field}\r\n1\r\na`))).toBeUndefined();
+  expect(reader.end()?.status).toBe(status);
+});
+
+test.each([
+  ['no status line', 'RTSP/1.0 200 OK\r\nContent-Length: 0\r\n\r\n'],
+  ['Invalid Content-Length', `${ok}Content-Length: 1\r\nContent-Length: 2\r\n\r\na`],
+  ['Invalid Content-Length', `${ok}Content-Length: 1x\r\n\r\na`],
+  ['Invalid size', `${ok}Transfer-Encoding: chunked\r\n\r\n-5\r\na`],
+  ['longer than its size', `${ok}Transfer-Encoding: chunked\r\n\r\n1\r\nab\r\n`],
+  ['too long', ok + 'a'.repeat(300_000)],
+])('a response is refused: %s', (message, text) => {
+  expect(() => new ResponseReader().push(Buffer.from(text))).toThrow(message);
 });

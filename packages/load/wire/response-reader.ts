@@ -1,71 +1,69 @@
 import { ChunkedBody } from './chunked-body.js';
+import { parseHead, type ResponseHead } from './response-head.js';
 
-const headEnd = Buffer.from('\r\n\r\n');
-const contentLength = /\r\ncontent-length: *(\d+)/i;
-const chunked = /\r\ntransfer-encoding: *chunked/i;
-const closing = /\r\nconnection: *close/i;
-const servedBy = /\r\nx-served-by: *([^\r]*)/i;
-const retryAfter = /\r\nretry-after: *(\d+)/i;
-/** Statuses that reject a request for now. A 202 has the header too, and is no rejection. */
-const rejecting = new Set([429, 503]);
+export type { ResponseHead };
 
-export interface ResponseHead {
-  readonly status: number;
-  /** The server closes the connection after this response. */
-  readonly closes: boolean;
-  /** Process that responded, from X-Served-By; empty without the header. */
-  readonly servedBy: string;
-  /** How long a rejected client should wait; 0 for all others. */
-  readonly retryAfterMs: number;
+const maxHeadBytes = 256 * 1024;
+/** Most heads end within these bytes, so that the body need not be decoded. */
+const usualHeadBytes = 768;
+/** A lone LF may end a line (RFC 9112, section 2.2). */
+const headEnd = /\n\r?\n/;
+const maxRejectionBytes = 4_096;
+const problemCode = /"code": ?"([a-z]+(?:-[a-z]+)*)"/;
+
+/** The statuses with which the shop rejects an order. */
+export function isRejection(status: number): boolean {
+  return status === 409 || status === 422;
 }
 
 /**
- * Finds the end of each HTTP/1.1 response on a connection with one request at a time. It reads only the
- * status, the length, the process that responded, and whether the connection stays open. A response in one
- * packet is not copied.
+ * Finds the end of each HTTP/1.1 response on a connection with one request at a time. Bodies are skipped, except for
+ * the reason of a rejection. A response in one packet is not copied.
  */
 export class ResponseReader {
+  /** A part of the response has arrived. If the connection ends now, the server may have executed the request. */
+  hasBegun = false;
   private head: ResponseHead | undefined;
+  /** Infinity for a body that ends with the connection. */
   private bodyLeft = 0;
   private chunks: ChunkedBody | undefined;
   private partial: Buffer | undefined;
-
-  /**
-   * A part of the response has arrived. If the connection ends now, the server may have executed the request.
-   */
-  get hasBegun(): boolean {
-    return this.head !== undefined || this.partial !== undefined;
-  }
+  private rejection = '';
 
   /** Processes a packet without keeping it. Returns the response when it is complete. */
   push(chunk: Buffer): ResponseHead | undefined {
-    if (this.head !== undefined) return this.takeBody(chunk, 0);
+    this.hasBegun = true;
     const bytes = this.partial === undefined ? chunk : Buffer.concat([this.partial, chunk]);
-    const end = bytes.indexOf(headEnd);
-    if (end === -1) {
-      // The memory of the packet is reused.
-      this.partial = bytes === chunk ? Buffer.from(chunk) : bytes;
-      return undefined;
-    }
     this.partial = undefined;
-    this.takeHead(bytes.toString('latin1', 0, end));
-    return this.takeBody(bytes, end + headEnd.length);
+    let at = 0;
+    while (this.head === undefined) {
+      const text = findHead(bytes, at, usualHeadBytes) ?? findHead(bytes, at, maxHeadBytes);
+      if (text === undefined) {
+        if (bytes.length - at > maxHeadBytes) throw new Error('The head of the response is too long');
+        // The memory of the packet is reused.
+        this.partial = Buffer.from(bytes.subarray(at));
+        return undefined;
+      }
+      this.takeHead(text);
+      at += text.length;
+    }
+    if (isRejection(this.head.status))
+      this.rejection += bytes.toString('latin1', at, at + maxRejectionBytes - this.rejection.length);
+    return this.takeBody(bytes, at);
+  }
+
+  /** The server has closed the connection in order. Returns the response if that completes it. */
+  end(): ResponseHead | undefined {
+    return this.bodyLeft === Infinity ? this.complete() : undefined;
   }
 
   private takeHead(text: string): void {
-    const status = Number(text.slice(9, 12));
-    this.head = {
-      status,
-      closes: closing.test(text),
-      servedBy: servedBy.exec(text)?.[1] ?? '',
-      retryAfterMs: rejecting.has(status) ? 1_000 * Number(retryAfter.exec(text)?.[1] ?? 0) : 0,
-    };
-    const length = contentLength.exec(text)?.[1];
-    if (length !== undefined) this.bodyLeft = Number(length);
-    else if (chunked.test(text)) this.chunks = new ChunkedBody();
-    // RFC 9112, section 6.3: these responses have no body.
-    else if (status === 204 || status === 304) this.bodyLeft = 0;
-    else throw new Error(`Cannot read a response without a length:\n${text}`);
+    const { head, framing } = parseHead(text);
+    // Any number of interim responses may precede the final one (RFC 9110, section 15.2).
+    if (head.status < 200) return;
+    this.head = head;
+    if (framing === 'chunked') this.chunks = new ChunkedBody();
+    else this.bodyLeft = framing === 'until-close' ? Infinity : framing;
   }
 
   private takeBody(bytes: Buffer, from: number): ResponseHead | undefined {
@@ -79,8 +77,22 @@ export class ResponseReader {
     }
     if (this.bodyLeft > 0) return undefined;
     if (this.bodyLeft < 0) throw new Error('More data than one response arrived');
-    const { head } = this;
-    this.head = undefined;
-    return head;
+    return this.complete();
   }
+
+  private complete(): ResponseHead | undefined {
+    const { head, rejection } = this;
+    this.head = undefined;
+    this.hasBegun = false;
+    this.rejection = '';
+    const code = rejection === '' ? undefined : problemCode.exec(rejection)?.[1];
+    return head === undefined || code === undefined ? head : { ...head, code };
+  }
+}
+
+/** The head that begins at `from`, with its empty line, if it ends within `maxBytes`. */
+function findHead(bytes: Buffer, from: number, maxBytes: number): string | undefined {
+  const text = bytes.toString('latin1', from, from + maxBytes);
+  const end = headEnd.exec(text);
+  return end === null ? undefined : text.slice(0, end.index + end[0].length);
 }

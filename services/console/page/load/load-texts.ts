@@ -32,7 +32,12 @@ export const loadTexts = labTexts<typeof loadParams, LoadEvent>(
       'schedule-missed': ({ cause }) =>
         cause === 'cpu-time'
           ? 'The load was late: this machine had no CPU time left. Choose a lower rate.'
-          : 'The load was late: all connections were in use.',
+          : cause === 'connecting'
+            ? 'The load was late: new connections opened slowly or not at all.'
+            : 'The load was late: all connections were in use.',
+      'no-response': () => 'Nothing was measured: no request got a response.',
+      'orders-rejected': ({ rejected, confirmed }) =>
+        `The shop rejected ${whole(rejected)} orders and confirmed ${whole(confirmed)}. The latencies include both.`,
       'no-errors': ({ requests }) => `All ${whole(requests)} requests got the expected response.`,
       errors: ({ requests, errors }) =>
         `${whole(errors)} of ${whole(requests)} requests got an error, or no response.`,
@@ -65,7 +70,12 @@ export const loadTexts = labTexts<typeof loadParams, LoadEvent>(
       'schedule-missed': ({ cause }) =>
         cause === 'cpu-time'
           ? '负载滞后：本机没有剩余的 CPU 时间。请降低速率。'
-          : '负载滞后：所有连接都在使用中。',
+          : cause === 'connecting'
+            ? '负载滞后：新连接建立缓慢或失败。'
+            : '负载滞后：所有连接都在使用中。',
+      'no-response': () => '没有测量结果：所有请求都没有得到响应。',
+      'orders-rejected': ({ rejected, confirmed }) =>
+        `商店拒绝了 ${whole(rejected)} 个订单，确认了 ${whole(confirmed)} 个。延迟包含两者。`,
       'no-errors': ({ requests }) => `${whole(requests)} 个请求全部得到预期的响应。`,
       errors: ({ requests, errors }) => `${whole(requests)} 个请求中有 ${whole(errors)} 个出错或没有响应。`,
     },

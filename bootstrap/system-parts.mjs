@@ -27,6 +27,8 @@ export const onDemandParts = [
   { program: 'javac', apt: 'default-jdk-headless', brew: 'openjdk' },
   { program: 'etcd', apt: 'etcd-server', brew: 'etcd' },
   { program: 'etcdctl', apt: 'etcd-client', brew: 'etcd' },
+  { program: 'pgbouncer', apt: 'pgbouncer', brew: 'pgbouncer' },
+  { program: 'cc', apt: 'build-essential', brew: 'gcc' },
   { program: 'patroni', apt: 'patroni', brew: 'patroni' },
 ];
 

@@ -2,6 +2,7 @@ import type { DatabaseConfig } from '../config.js';
 import { MemberReplica } from './member-replica.js';
 import type { Replica } from './members.js';
 import { parseLsn, startPosition } from './position.js';
+import { PoolerRefusal, refusePooler } from './refuse-pooler.js';
 import { noLeaseDeadline, ServerPool, type ServerPoolParts } from './server-pool.js';
 import type { Statement } from './sql.js';
 
@@ -42,8 +43,13 @@ export class ReadEndpoint {
     return this.isReadable ? [this.replica] : [];
   }
 
-  start(): void {
+  /** @throws PoolerRefusal */
+  async start(): Promise<void> {
     this.timer ??= setTimeout(() => void this.observe(), 0).unref();
+    await refusePooler(this.pool, readAddressOf(this.config)).catch((error: unknown) => {
+      // Replicas that are down do not prevent the start: reads use the primary.
+      if (error instanceof PoolerRefusal) throw error;
+    });
   }
 
   close(): Promise<void> {

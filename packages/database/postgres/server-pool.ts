@@ -3,6 +3,7 @@ import { Problem } from '#contract/errors/problem.js';
 import type { Logger } from 'pino';
 import type { DatabaseMetrics } from '../database-metrics.js';
 import { connectionOptions } from './connection-options.js';
+import { SilentConnections, socketOf } from './silent-connections.js';
 import { hasSqlState, isConnectionFailure, sqlState, type Session, type Statement } from './sql.js';
 
 // Forgotten transactions and waits for a lock must release their connection.
@@ -10,6 +11,8 @@ const lockTimeoutMs = 2_000;
 const statementTimeoutMs = 10_000;
 const idleInTransactionTimeoutMs = 5_000;
 const connectTimeoutMs = 3_000;
+/** A server that still runs has reported the statement's timeout by then. */
+const maxSilenceMs = statementTimeoutMs + 2_000;
 
 export const plannerOptions = [
   // Otherwise PostgreSQL plans a statement for a set again at each use, which takes a third of its time.
@@ -73,7 +76,11 @@ export class ServerPool {
         `-c idle_in_transaction_session_timeout=${idleInTransactionTimeoutMs}`,
       ].join(' '),
     });
+    const silent = new SilentConnections(this.busy, maxSilenceMs, (connections) =>
+      logger.warn({ server, connections }, 'the database does not respond; its connections are replaced'),
+    );
     this.pool.on('connect', (client) => {
+      silent.add(client);
       this.clients.add(client);
       // A query reports its broken connection too. Without a listener, the process would end.
       client.on('error', () => undefined);
@@ -84,6 +91,7 @@ export class ServerPool {
     this.pool.on('acquire', (client) => this.busy.add(client));
     this.pool.on('release', (_, client) => this.busy.delete(client));
     this.pool.on('remove', (client) => {
+      silent.delete(client);
       this.clients.delete(client);
       this.busy.delete(client);
       this.unconfirmed.delete(client);
@@ -331,6 +339,5 @@ function isCancelledWait({ routine }: { readonly routine?: string | undefined })
 
 /** pg's own `end` waits for responses in flight, which a paused server never sends. */
 export function destroySocket(client: pg.ClientBase): void {
-  const { connection } = client as unknown as { connection: { stream: { destroy(): void } } };
-  connection.stream.destroy();
+  socketOf(client).destroy();
 }

@@ -4,6 +4,7 @@ import type { DatabaseMetrics } from '../database-metrics.js';
 import { standAlone, type Members } from './members.js';
 import type { Primary, PrimarySource } from './primary-source.js';
 import { ReadEndpoint } from './read-endpoint.js';
+import { PoolerRefusal, refusePooler } from './refuse-pooler.js';
 import { ServerPool, noLeaseDeadline } from './server-pool.js';
 import { isTimeout } from './server-probe.js';
 import { waitForStart } from './wait-for-start.js';
@@ -54,15 +55,10 @@ export class StandAloneServer implements PrimarySource {
     return undefined;
   }
 
-  start(): Promise<void> {
-    const missing = (): Promise<string | undefined> =>
-      this.ping().then(
-        () => undefined,
-        (error: unknown) => (error instanceof Error ? error.message : String(error)),
-      );
+  async start(): Promise<void> {
     this.observing ??= setTimeout(() => void this.observe(), observeMs).unref();
-    this.reads?.start();
-    return waitForStart(missing, this.logger, { pollMs: startPollMs });
+    await waitForStart(() => this.whyUnusable(), this.logger, { pollMs: startPollMs });
+    await this.reads?.start();
   }
 
   async ping(): Promise<void> {
@@ -77,6 +73,17 @@ export class StandAloneServer implements PrimarySource {
     clearTimeout(this.observing);
     this.observing = undefined;
     await Promise.all([this.primary.pool.close(), this.reads?.close()]);
+  }
+
+  /** @throws PoolerRefusal, since waiting does not help against it */
+  private async whyUnusable(): Promise<string | undefined> {
+    try {
+      await refusePooler(this.primary.pool, this.primary.connectionString);
+      return undefined;
+    } catch (error) {
+      if (error instanceof PoolerRefusal || !(error instanceof Error)) throw error;
+      return error.cause instanceof Error ? `${error.message} (${error.cause.message})` : error.message;
+    }
   }
 
   /** Tells the topology whether the server responds. The members of a cluster have a monitor for this. */

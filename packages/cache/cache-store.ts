@@ -1,8 +1,11 @@
 import { readFileSync } from 'node:fs';
+import { isIP } from 'node:net';
+import type { ConnectionOptions } from 'node:tls';
 import { Redis } from 'ioredis';
 import type { RedisConfig } from '#service-kit/config/process-config.js';
 import type { Logger } from '#service-kit/logging/logger.js';
 import { startTimer, type Metrics } from '#service-kit/metrics/metrics.js';
+import { isRefusedWrite, probeWrite, whyUnsupported } from './redis-checks.js';
 import { scripts, type Scripts } from './scripts.js';
 
 export type ScriptedRedis = Redis & Scripts;
@@ -15,6 +18,13 @@ const silencesOfACommand = 8;
 const maxReconnectMs = 1_000;
 /** Interval of the probes while Redis is silent. */
 const probeMs = 200;
+/**
+ * A connection that has been useless for so long is replaced. After a failover it still leads to the vanished or
+ * demoted server, while the address leads to the new primary.
+ */
+const maxUselessMs = 3_000;
+/** The start of a process does not wait longer to learn which kind of server Redis is. */
+const maxStartMs = 3_000;
 
 /**
  * The connection to Redis. Without Redis, reads use the database. After one command without a response, Redis
@@ -23,6 +33,12 @@ const probeMs = 200;
 export class CacheStore {
   private readonly redis: ScriptedRedis;
   private answers = false;
+  private refuses = false;
+  private unsupported: string | undefined;
+  private uselessSinceMs: number | undefined;
+  private isOutageLogged = false;
+  private endFirstContact: (() => void) | undefined;
+  private readonly firstContact = new Promise<void>((resolve) => (this.endFirstContact = resolve));
   private closed = false;
   private returning = false;
   private probe: NodeJS.Timeout | undefined;
@@ -37,9 +53,29 @@ export class CacheStore {
   ) {
     this.redis = newScriptedRedis(config, silencesOfACommand * watch.silentMs);
     this.redis.on('connect', () => this.redis.stream.on('data', () => this.watch.heard()));
-    this.redis.on('ready', () => void this.comeBack());
+    this.redis.on('ready', () => void this.inspect());
     this.redis.on('error', (error: Error) => this.goAway(error));
-    this.redis.on('close', () => this.goAway());
+    this.redis.on('close', () => {
+      this.endFirstContact?.();
+      this.goAway();
+    });
+  }
+
+  /**
+   * Waits for the first contact. A Redis that is down does not prevent the start.
+   *
+   * @throws Error for a Redis Sentinel or a Redis Cluster
+   */
+  async requireSupported(): Promise<void> {
+    const timer = setTimeout(() => this.endFirstContact?.(), maxStartMs);
+    await this.firstContact;
+    clearTimeout(timer);
+    if (this.unsupported !== undefined) throw new Error(this.unsupported);
+  }
+
+  /** True from a refused write until Redis is in use again. Its entries miss the invalidations of that time. */
+  get refusesWrites(): boolean {
+    return this.refuses;
   }
 
   /** Whether Redis responded to the latest command. */
@@ -71,7 +107,7 @@ export class CacheStore {
       const outcome = timeout ? 'timeout' : 'failure';
       this.metrics.redis.observe({ command, outcome }, elapsed());
       this.metrics.traffic.countCall('redis', outcome);
-      if (timeout) this.goAway(error);
+      if (timeout || isRefusedWrite(error)) this.goAway(error);
       else if (this.redis.status === 'ready')
         this.logger.warn({ err: error, command }, 'Redis refused a command');
       return undefined;
@@ -85,12 +121,26 @@ export class CacheStore {
     this.redis.disconnect();
   }
 
+  private async inspect(): Promise<void> {
+    this.uselessSinceMs = undefined;
+    this.unsupported = await whyUnsupported(this.redis);
+    this.endFirstContact?.();
+    if (this.unsupported === undefined) await this.comeBack();
+    else this.logger.error(this.unsupported);
+  }
+
   private goAway(error?: Error): void {
     this.returning = false;
+    const isRefusal = isRefusedWrite(error);
     this.metrics.redisUp.set(0);
     // A silent Redis keeps its connections.
-    this.metrics.traffic.noteServer('redis', this.redis.status === 'ready' ? 'silent' : 'down');
-    if (this.answers) this.logger.warn({ err: error }, 'Redis cannot be reached; reads go to the database');
+    this.metrics.traffic.noteServer('redis', this.redis.status === 'ready' && !isRefusal ? 'silent' : 'down');
+    if (isRefusal && !this.refuses)
+      this.logger.warn({ err: error }, 'Redis refuses writes; reads go to the database');
+    else if (!this.isOutageLogged && !this.closed)
+      this.logger.warn({ err: error }, 'Redis cannot be reached; reads go to the database');
+    this.isOutageLogged = true;
+    this.refuses ||= isRefusal;
     this.answers = false;
     // A lost connection reports its return; a silent one needs probes.
     if (this.redis.status === 'ready') this.probeLater();
@@ -98,23 +148,29 @@ export class CacheStore {
 
   private probeLater(): void {
     if (this.closed || this.probe !== undefined) return;
+    const uselessMs = performance.now() - (this.uselessSinceMs ??= performance.now());
     this.probe = setTimeout(() => {
       this.probe = undefined;
-      void this.comeBack();
+      if (this.answers || this.redis.status !== 'ready') return;
+      if (uselessMs > maxUselessMs) this.redis.stream.destroy();
+      else void this.comeBack();
     }, probeMs);
     this.probe.unref();
   }
 
   private async comeBack(): Promise<void> {
-    if (this.closed || this.returning || this.answers) return;
+    if (this.closed || this.returning || this.answers || this.unsupported !== undefined) return;
     this.returning = true;
-    const answer = await this.attempt('ping', (redis) => redis.ping());
+    const answer = await this.attempt('ping', probeWrite);
     // Invalidations are sent before this process reads from Redis again.
     if (answer !== undefined) await Promise.all(this.listeners.map((listener) => listener()));
     if (!this.returning) return;
     this.returning = false;
     if (answer === undefined) return this.probeLater();
     this.answers = true;
+    this.refuses = false;
+    this.isOutageLogged = false;
+    this.uselessSinceMs = undefined;
     this.metrics.redisUp.set(1);
     this.metrics.traffic.noteServer('redis', 'responding');
     this.logger.info('Redis answers');
@@ -127,7 +183,7 @@ function newScriptedRedis({ url, passwordFile, caFile }: RedisConfig, commandTim
   const redis = new Redis(url, {
     commandTimeout,
     ...(passwordFile !== undefined && { password: password() }),
-    ...(caFile !== undefined && { tls: { ca: readFileSync(caFile, 'utf8') } }),
+    ...((caFile !== undefined || new URL(url).protocol === 'rediss:') && { tls: tlsOptions(url, caFile) }),
     connectTimeout: 1_000,
     // Without a connection, commands fail at once instead of queueing.
     enableOfflineQueue: false,
@@ -141,6 +197,15 @@ function newScriptedRedis({ url, passwordFile, caFile }: RedisConfig, commandTim
     redis.defineCommand(name, numberOfKeys === undefined ? { lua } : { lua, numberOfKeys });
   }
   return redis as ScriptedRedis;
+}
+
+/** Providers choose the database by the server name (SNI), which ioredis does not send by itself. */
+function tlsOptions(url: string, caFile: string | undefined): ConnectionOptions {
+  const host = new URL(url).hostname.replace(/^\[|\]$/g, '');
+  return {
+    ...(isIP(host) === 0 && { servername: host }),
+    ...(caFile !== undefined && { ca: readFileSync(caFile, 'utf8') }),
+  };
 }
 
 /** Number of turns of the event loop without a response that count as silence, and their minimum distance. */

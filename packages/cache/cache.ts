@@ -113,7 +113,10 @@ export class Cache<Value> {
       if (found !== undefined) return found;
       if (held.generation === undefined) void this.loader.settle();
     }
-    const copy = this.fallback.find(id, demanded, held, this.reader.floorOf(held?.text ?? null));
+    // Refused writes can last for days, too long to serve copies that miss the writes of other processes.
+    const copy = this.parts.store.refusesWrites
+      ? undefined
+      : this.fallback.find(id, demanded, held, this.reader.floorOf(held?.text ?? null));
     if (copy !== undefined) return this.foundIn(copy, this.reader.valueOf(copy), 'copy');
     return this.fetch(id, demanded, reading === undefined ? 'unavailable' : missedBy(reading.kind));
   }

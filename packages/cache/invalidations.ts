@@ -47,6 +47,8 @@ export class Invalidations {
 
   private async catchUp(): Promise<void> {
     await this.running;
+    // Other processes may not have sent their refused invalidations again yet.
+    this.everything ||= this.store.refusesWrites;
     await this.sendInvalidations(true);
   }
 
@@ -72,21 +74,22 @@ export class Invalidations {
     if (!returning && !this.store.up) return false;
     try {
       const floor = floorAt(await this.position());
-      if (everything && (await this.entries.settle(floor, true)) === undefined) return false;
+      if (everything && !(await this.entries.invalidateAll(floor))) return false;
       return await this.entries.invalidate(ids, floor, returning);
     } catch {
       // Without a primary there is no floor. The cached values can still be deleted.
-      if (!returning) await this.entries.dropBlindly(ids);
+      if (!returning && ids.length > 0) await this.entries.dropBlindly(ids);
       return false;
     }
   }
 
-  /** Redis reports its return; the primary does not, and needs a retry. */
+  /** Covers a missing primary, and writes that are committed while Redis returns. */
   private sendLater(): void {
-    if (this.retry !== undefined || !this.store.up) return;
+    if (this.retry !== undefined) return;
     this.retry = setTimeout(() => {
       this.retry = undefined;
-      void this.add([]);
+      if (this.store.up) void this.add([]);
+      else this.sendLater();
     }, retryMs);
     this.retry.unref();
   }

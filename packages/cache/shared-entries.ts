@@ -11,6 +11,7 @@ import {
   type CacheGeneration,
   type Held,
 } from './entry.js';
+import { probeWrite } from './redis-checks.js';
 
 /** Result of a lookup that may load. */
 export interface Leased extends Held {
@@ -62,7 +63,14 @@ export class SharedEntries {
   private async sendLookUps(): Promise<void> {
     const lookUps = this.lookUps.splice(0);
     const keys = [...lookUps.map(({ id }) => this.entryKey(id)), this.spaceKey];
-    const texts = await this.store.run('mget', (redis) => redis.mget(keys));
+    const texts = await this.store.run('mget', async (redis) => {
+      // A Redis that refuses writes also refuses the invalidations of other processes, and still serves reads.
+      // Both commands leave in one packet.
+      redis.stream.cork();
+      const replies = Promise.all([redis.mget(keys), probeWrite(redis)]);
+      redis.stream.uncork();
+      return (await replies)[0];
+    });
     const generation = parseGeneration(texts?.at(-1));
     lookUps.forEach(({ resolve }, index) => resolve(texts && { text: texts[index] ?? null, generation }));
   }
@@ -124,6 +132,12 @@ export class SharedEntries {
       if (done === undefined) return false;
     }
     return true;
+  }
+
+  /** Invalidates all entries, and the filter, which may lack new ids. False if Redis has not received it. */
+  async invalidateAll(floor: PositionKey): Promise<boolean> {
+    const dropped = await this.store.attempt('del', (redis) => redis.del(this.knownKey));
+    return dropped !== undefined && (await this.settle(floor, true)) !== undefined;
   }
 
   /** Creates the generation if it is missing; `raise` raises the floor of an existing one. */

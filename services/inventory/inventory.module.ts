@@ -97,7 +97,7 @@ export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplica
     };
   }
 
-  onModuleInit(): void {
+  async onModuleInit(): Promise<void> {
     this.participant.register(
       'reserveStock',
       reserveStock((skus) => void this.cache?.invalidate(skus)),
@@ -109,6 +109,7 @@ export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplica
       serveAudit(this.serviceServer, books);
       serveInventory(this.serviceServer, this.products);
     }
+    await this.cacheStore?.requireSupported();
   }
 
   onModuleDestroy(): void {

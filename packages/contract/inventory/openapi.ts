@@ -26,7 +26,8 @@ export const inventoryPaths: PathItems = {
       summary: 'Show a product',
       parameters: [{ name: 'sku', in: 'path', description: 'For example MUG-BLU-1' }],
       description:
-        'During an overload, the response can be stale. It then has the headers X-Degraded: stale, and Age in seconds.',
+        'During an overload, the response can be stale. It then has the headers X-Degraded: stale, and Age in seconds. ' +
+        'While Redis cannot be reached, it can miss the writes of other sessions for up to 20 s, unless X-Consistency is strong.',
       answers: { 200: { description: 'The product', schema: productSchema } },
       problems: ['validation-failed', 'not-found', 'overloaded'],
     },
@@ -34,7 +35,10 @@ export const inventoryPaths: PathItems = {
   '/control/products': {
     post: {
       summary: 'Add a product',
-      description: 'After the response, every read finds the product, even if its absence was cached.',
+      description:
+        'After the response, every read finds the product, even if its absence was cached. ' +
+        'Exception: if Redis could not be reached, or has only just begun to accept writes again, a read may miss it for up to 60 s. ' +
+        'Reads with X-Consistency: strong always find it.',
       admin: true,
       body: newProductSchema,
       answers: { 201: { description: 'Added', schema: productSchema } },

@@ -23,6 +23,8 @@ LABEL org.opencontainers.image.title="tristate" \
       org.opencontainers.image.version="0.2.0" \
       org.opencontainers.image.base.name="node:24-bookworm-slim"
 ENV NODE_ENV=production
+# Half of these threads may look up names. Each dead container can occupy one for seconds.
+ENV UV_THREADPOOL_SIZE=64
 # glibc returns the memory that V8's compiler threads have freed.
 ENV GLIBC_TUNABLES=glibc.malloc.arena_max=1:glibc.malloc.trim_threshold=262144
 WORKDIR /app

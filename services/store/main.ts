@@ -1,4 +1,5 @@
 import { limitConnectTime } from '#service-kit/connections/limit-connect-time.js';
+import { shareLookUps } from '#service-kit/connections/share-look-ups.js';
 import { openReplicatedLog } from '#service-kit/consensus/open-replicated-log.js';
 import { createLogger } from '#service-kit/logging/logger.js';
 import { StoreMetrics } from './adapters/store-metrics.js';
@@ -46,6 +47,7 @@ async function run(options: StoreOptions): Promise<void> {
 }
 
 limitConnectTime();
+shareLookUps();
 try {
   await run(readStoreOptions(process.argv.slice(2)));
 } catch (error) {

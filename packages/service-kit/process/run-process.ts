@@ -7,6 +7,7 @@ import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { readProcessConfig, type ProcessConfig } from '../config/process-config.js';
 import type { ServiceName } from '#contract/service-names.js';
 import { limitConnectTime } from '../connections/limit-connect-time.js';
+import { shareLookUps } from '../connections/share-look-ups.js';
 import { serveControl } from '../faults/control-endpoint.js';
 import { isControlled } from '#contract/faults/fault.js';
 import { createHttpApp } from '../http/http-app.js';
@@ -36,6 +37,7 @@ const shutdownMs = 8_000;
  */
 export async function runProcess(service: ServiceDefinition): Promise<void> {
   limitConnectTime();
+  shareLookUps();
   let config: ProcessConfig;
   try {
     config = readProcessConfig(service.name);

@@ -10,6 +10,7 @@ import { FrontDoorClient } from '#client/front-door-client.js';
 import { chartFolder } from './repository.js';
 import { seedUsers, type SeededUser } from './users.js';
 import { prepareDataFolders, type DataFolders } from './data-folder.js';
+import { prepareExternalStore } from './external-store.js';
 import { watchFrontDoor } from './front-door-watch.js';
 import { planNginx } from './nginx.js';
 import {
@@ -149,6 +150,7 @@ export class LocalShop {
     const others = await findFreePorts(portsNeeded(this.values), publicPorts(this.values, port));
     const plan = planShop(this.values, { frontDoor: port, others }, this.memberNames());
     const { state, values, supervisor } = this;
+    const storeEnvironment = await prepareExternalStore({ state, ...folders }, values.store.external);
     await this.startTcpProxy(plan);
     // The members of the store need no database, and start beside it.
     const store = this.startStore(folders, plan);
@@ -160,7 +162,7 @@ export class LocalShop {
     // Clones keep the disk busy, so the services start first.
     const replicas = cluster?.servers.mustClone === false ? cluster.startReplicas() : undefined;
     await this.startRedis(folders, plan);
-    await this.startServices(plan);
+    await this.startServices(plan, storeEnvironment);
     await this.startNginx(folders, plan);
     if (cluster) await progress.step('replicas', () => replicas ?? cluster.startReplicas());
     const client = new FrontDoorClient(this.url);
@@ -198,7 +200,7 @@ export class LocalShop {
     await this.options.progress.step('Redis', () => this.supervisor.start([planRedis(folders, settings)]));
   }
 
-  private async startServices(plan: ShopPlan): Promise<void> {
+  private async startServices(plan: ShopPlan, storeEnvironment: Record<string, string>): Promise<void> {
     const { services, members, postgresPort, redisPort, store } = plan;
     const context = {
       state: this.state,
@@ -209,6 +211,7 @@ export class LocalShop {
       postgresPort,
       redisPort,
       storeUrls: storeUrls(this.values, store),
+      storeEnvironment,
       nodeOptions: this.options.nodeOptions,
       consoleUrl: this.consoleUrl,
     };

@@ -22,6 +22,8 @@ export interface ServicesContext {
   readonly redisPort: number | undefined;
   /** Empty at stages without a store. */
   readonly storeUrls: string;
+  /** Prefix, login and certificates for an external etcd. */
+  readonly storeEnvironment?: Readonly<Record<string, string>>;
   readonly nodeOptions: string | undefined;
   /** Undefined without a console. */
   readonly consoleUrl: string | undefined;
@@ -82,7 +84,7 @@ function serviceEnvironment(service: PlannedService, context: ServicesContext): 
     TRISTATE_STAGE: String(values.stage.number),
     TRISTATE_HTTP_ADDRESS: `127.0.0.1:${service.httpPort}`,
     TRISTATE_SECRETS_DIR: join(state.secretsFolder, service.service),
-    ...(watches && storeUrls !== '' && { TRISTATE_STORE_URLS: storeUrls }),
+    ...(watches && storeUrls !== '' && { TRISTATE_STORE_URLS: storeUrls, ...context.storeEnvironment }),
     ...(!watches && orderSettings(context)),
     ...(service.service !== 'database-failover' && balancingSettings(values)),
     TRISTATE_HEARTBEAT_INTERVAL_MS: String(values.heartbeat.intervalMs),

@@ -74,7 +74,11 @@ export class ControlPlaneModule implements OnModuleInit, BeforeApplicationShutdo
           inject: [LOGGER],
           useFactory: (logger: Logger) =>
             new StoredSettings(
-              config.store === undefined ? undefined : new StoreClient(config.store),
+              config.store === undefined
+                ? undefined
+                : new StoreClient(config.store, (sentence, { details }) =>
+                    logger.warn({ details }, sentence),
+                  ),
               logger,
             ),
         },

@@ -67,7 +67,7 @@ export function newDatabaseFailover(
       ? undefined
       : new StoreLeadership({
           ...instance,
-          store: new StoreClient(store),
+          store: new StoreClient(store, (sentence, { details }) => logger.warn({ details }, sentence)),
           logger,
           began: (latest) => {
             const stored = latest === undefined ? undefined : parseClusterRecord(latest);

@@ -4,6 +4,11 @@ import type { DatabaseMember } from '#database/config.js';
 /** HOST:PORT */
 export const address = z
   .string()
+  .refine((text) => !/^\[?[\da-f]*:[\da-f]*:/i.test(text), {
+    error:
+      'is an IPv6 address, which is not supported: the shop needs IPv4, and in a dual-stack cluster IPv4 as the first family',
+    abort: true,
+  })
   .regex(/^[^:\s]+:\d{1,5}$/, 'must be HOST:PORT')
   .transform((text) => {
     const [host = '', port = ''] = text.split(':');
@@ -25,8 +30,10 @@ export const members = z.string().transform((text, context) => {
 /** http://HOST:PORT,http://HOST:PORT */
 export const storeUrls = z
   .string()
-  .regex(/^https?:\/\/[^/,\s]+(,https?:\/\/[^/,\s]+)*$/, 'must be http://HOST:PORT,http://HOST:PORT')
-  .transform((text) => text.split(','));
+  .regex(/^[^@]*$/, 'must not contain a login: set TRISTATE_STORE_USER and TRISTATE_STORE_PASSWORD_FILE')
+  .regex(/^https?:\/\/[^/,\s]+\/?(,https?:\/\/[^/,\s]+\/?)*$/, 'must be http://HOST:PORT,http://HOST:PORT')
+  .transform((text) => text.split(','))
+  .refine((urls) => urls.every((url) => URL.canParse(url)), 'has an invalid host or port');
 
 /** Address of the console for browsers. It becomes a part of nginx's configuration. */
 export const consoleUrl = z

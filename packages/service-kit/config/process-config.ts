@@ -31,7 +31,8 @@ import type {
 } from '#database/config.js';
 import { contextsSchema, readDatabases } from './database-config.js';
 import type { StoreAccess } from '../store/store-client.js';
-import { address, consoleUrl, json, members, onOff, otlpEndpoint, storeUrls } from './environment-values.js';
+import { address, consoleUrl, json, members, onOff, otlpEndpoint } from './environment-values.js';
+import { readStoreAccess, storeVariables } from './store-config.js';
 import { readVersion } from './version.js';
 
 /**
@@ -201,9 +202,13 @@ const environmentSchema = z.object({
   TRISTATE_HEARTBEAT_DETECTOR: z.enum(detectorNames).default('phi-accrual'),
   TRISTATE_HEARTBEAT_KEEP_SHARE: z.coerce.number().min(0).max(1).default(0.5),
   TRISTATE_HEARTBEAT_SLOW_START_MS: z.coerce.number().int().min(0).max(600_000).default(3_000),
-  TRISTATE_STORE_URLS: storeUrls.optional(),
-  TRISTATE_STORE_PASSWORD_FILE: z.string().min(1).optional(),
-  TRISTATE_REDIS_URL: z.url({ protocol: /^rediss?$/ }).optional(),
+  ...storeVariables.shape,
+  TRISTATE_REDIS_URL: z
+    .url({
+      protocol: /^rediss?$/,
+      error: 'must be the redis:// or rediss:// URL of one server; Sentinel and Cluster are not supported',
+    })
+    .optional(),
   TRISTATE_REDIS_PASSWORD_FILE: z.string().min(1).optional(),
   TRISTATE_REDIS_CA_FILE: z.string().min(1).optional(),
   TRISTATE_SECRETS_DIR: z.string().min(1),
@@ -264,7 +269,7 @@ export function readProcessConfig(
     },
     databaseFailover: databaseFailoverConfig(env),
     redis: redisConfig(env),
-    store: storeAccess(env),
+    store: readStoreAccess(env),
     heartbeat: {
       intervalMs: env.TRISTATE_HEARTBEAT_INTERVAL_MS,
       detector: env.TRISTATE_HEARTBEAT_DETECTOR,
@@ -296,12 +301,6 @@ function redisConfig(env: z.infer<typeof environmentSchema>): RedisConfig | unde
   const { TRISTATE_REDIS_URL: url } = env;
   if (url === undefined) return undefined;
   return { url, passwordFile: env.TRISTATE_REDIS_PASSWORD_FILE, caFile: env.TRISTATE_REDIS_CA_FILE };
-}
-
-function storeAccess(env: z.infer<typeof environmentSchema>): StoreAccess | undefined {
-  const { TRISTATE_STORE_URLS: urls, TRISTATE_STORE_PASSWORD_FILE: file } = env;
-  if (urls === undefined) return undefined;
-  return { urls, password: file === undefined ? undefined : readFileSync(file, 'utf8').trim() };
 }
 
 function databaseFailoverConfig(env: z.infer<typeof environmentSchema>): DatabaseFailoverConfig | undefined {

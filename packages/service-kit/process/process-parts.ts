@@ -154,7 +154,7 @@ export function createProcessParts(config: ProcessConfig): ProcessParts {
 
 function newMetrics({ service, name, store }: ProcessConfig): Metrics {
   const metrics = new Metrics({ service, process: name });
-  if (store !== undefined) observeStore(store.urls, metrics.traffic);
+  if (store !== undefined) observeStore(store.urls, metrics.traffic, store);
   return metrics;
 }
 

@@ -1,5 +1,4 @@
 import {
-  credentials,
   Metadata,
   status as GrpcStatus,
   type CallOptions,
@@ -10,6 +9,7 @@ import {
   AuthClient,
   KVClient,
   LeaseClient,
+  MaintenanceClient,
   type AuthenticateResponse,
   type DeleteRangeRequest,
   type DeleteRangeResponse,
@@ -19,10 +19,13 @@ import {
   type PutResponse,
   type RangeRequest,
   type RangeResponse,
+  type StatusResponse,
   type TxnRequest,
   type TxnResponse,
 } from '#generated/store/rpc.js';
 import { keepAliveOptions, reconnectOptions } from '../connections/reconnect-options.js';
+import { explainStoreError } from './explain-store-error.js';
+import { channelOf, defaultKeyPrefix, type StoreAccess } from './store-access.js';
 
 /** Outcome of a request. After a timeout it is unknown whether the store has executed it. */
 export type StoreResult<Reply> =
@@ -30,25 +33,36 @@ export type StoreResult<Reply> =
   | { readonly outcome: 'failure'; readonly error: ServiceError }
   | { readonly outcome: 'timeout' };
 
-export interface StoreAccess {
-  /** http://HOST:PORT of the members. */
-  readonly urls: readonly string[];
-  /** Of the user `root`; undefined for a store without authentication. */
-  readonly password: string | undefined;
-}
+export type { StoreAccess };
+
+/** Told once why a member is unusable, until the cause changes or a request succeeds. */
+export type TroubleListener = (sentence: string, error: ServiceError) => void;
+
+/** etcd checks a password with bcrypt, which can outlast the request that needs the login. */
+const loginMs = 5_000;
+/** A refused login is not repeated sooner, since each one costs the server CPU time. */
+const refusedLoginMs = 1_000;
 
 /** Connections to one member. They open at the first request. */
 class MemberConnection {
   readonly keys: KVClient;
   readonly leases: LeaseClient;
   readonly auth: AuthClient;
+  readonly maintenance: MaintenanceClient;
+  /** A login in flight, or one that was just refused. */
+  login: Promise<StoreResult<AuthenticateResponse>> | undefined;
+  trouble: string | undefined;
 
-  constructor(address: string) {
-    const insecure = credentials.createInsecure();
-    this.keys = new KVClient(address, insecure, { ...reconnectOptions, ...keepAliveOptions });
+  constructor(
+    readonly url: string,
+    tls: StoreAccess['tls'],
+  ) {
+    const { address, security, options } = channelOf(url, tls);
+    this.keys = new KVClient(address, security, { ...reconnectOptions, ...keepAliveOptions, ...options });
     const shared = { channelOverride: this.keys.getChannel() };
-    this.leases = new LeaseClient(address, insecure, shared);
-    this.auth = new AuthClient(address, insecure, shared);
+    this.leases = new LeaseClient(address, security, shared);
+    this.auth = new AuthClient(address, security, shared);
+    this.maintenance = new MaintenanceClient(address, security, shared);
   }
 }
 
@@ -66,10 +80,18 @@ type Unary<Request, Reply> = (
 export class StoreClient {
   private readonly members: readonly MemberConnection[];
   private current = 0;
+  private isClosed = false;
+  /** Valid at all members. */
   private token: string | undefined;
+  /** Beginning of this shop's keys. Requests take complete keys. */
+  readonly prefix: string;
 
-  constructor(private readonly access: StoreAccess) {
-    this.members = access.urls.map((url) => new MemberConnection(url.replace(/^\w+:\/\//, '')));
+  constructor(
+    private readonly access: StoreAccess,
+    private readonly onTrouble?: TroubleListener,
+  ) {
+    this.prefix = access.prefix ?? defaultKeyPrefix;
+    this.members = access.urls.map((url) => new MemberConnection(url, access.tls));
     if (this.members.length === 0) throw new Error('No address of the store is configured');
   }
 
@@ -102,78 +124,126 @@ export class StoreClient {
   }
 
   /** A TTL of 0 in the reply: the lease has ended. */
-  async keepAlive(ID: bigint, deadlineMs: number): Promise<StoreResult<LeaseKeepAliveResponse>> {
-    const metadata = await this.metadata(deadlineMs);
-    if (!(metadata instanceof Metadata)) return metadata;
-    const index = this.current;
-    return new Promise((resolve) => {
-      const stream = this.at(index).leases.leaseKeepAlive(metadata, { deadline: Date.now() + deadlineMs });
-      stream.on('data', (reply: LeaseKeepAliveResponse) => {
-        resolve({ outcome: 'success', reply });
-        stream.end();
-      });
-      stream.on('error', (error) => resolve(this.failed(index, error as ServiceError)));
-      // Only the first outcome counts.
-      stream.on('end', () => resolve({ outcome: 'timeout' }));
-      stream.write({ ID });
-    });
+  keepAlive(ID: bigint, deadlineMs: number): Promise<StoreResult<LeaseKeepAliveResponse>> {
+    return this.withLogin(
+      deadlineMs,
+      (member, metadata, deadline) =>
+        new Promise((resolve) => {
+          const stream = member.leases.leaseKeepAlive(metadata, { deadline });
+          stream.on('data', (reply: LeaseKeepAliveResponse) => {
+            resolve({ outcome: 'success', reply });
+            stream.end();
+          });
+          stream.on('error', (error) => resolve(this.failed(member, error as ServiceError)));
+          // Only the first outcome counts.
+          stream.on('end', () => resolve({ outcome: 'timeout' }));
+          stream.write({ ID });
+        }),
+    );
+  }
+
+  status(deadlineMs: number): Promise<StoreResult<StatusResponse>> {
+    return this.call((member) => member.maintenance.status.bind(member.maintenance), {}, deadlineMs);
   }
 
   close(): void {
+    this.isClosed = true;
     for (const { keys } of this.members) keys.close();
   }
 
-  private async call<Request, Reply>(
+  private call<Request, Reply>(
     method: (member: MemberConnection) => Unary<Request, Reply>,
     request: Request,
     deadlineMs: number,
   ): Promise<StoreResult<Reply>> {
+    return this.withLogin(
+      deadlineMs,
+      (member, metadata, deadline) =>
+        new Promise((resolve) => {
+          method(member)(request, metadata, { deadline }, (error, reply) =>
+            resolve(error === null ? { outcome: 'success', reply } : this.failed(member, error)),
+          );
+        }),
+    );
+  }
+
+  /** A request with an outdated token was not executed, so it is sent once more after a new login. */
+  private async withLogin<Reply>(
+    deadlineMs: number,
+    send: (member: MemberConnection, metadata: Metadata, deadline: number) => Promise<StoreResult<Reply>>,
+  ): Promise<StoreResult<Reply>> {
     const deadline = Date.now() + deadlineMs;
-    const metadata = await this.metadata(deadlineMs);
-    if (!(metadata instanceof Metadata)) return metadata;
-    const index = this.current;
-    return new Promise((resolve) => {
-      method(this.at(index))(request, metadata, { deadline }, (error, reply) =>
-        resolve(error === null ? { outcome: 'success', reply } : this.failed(index, error)),
-      );
-    });
+    const member = this.members[this.current] as MemberConnection;
+    for (let isRepeated = false; ; isRepeated = true) {
+      const metadata = await this.metadata(member, deadline);
+      if (!(metadata instanceof Metadata)) return metadata;
+      if (this.isClosed) return { outcome: 'timeout' };
+      const { token } = this;
+      const result = await send(member, metadata, deadline);
+      if (result.outcome === 'success') member.trouble = undefined;
+      if (result.outcome !== 'failure' || !isOutdatedToken(result.error)) return result;
+      if (this.token === token) this.token = undefined;
+      if (isRepeated) return result;
+    }
   }
 
-  private at(index: number): MemberConnection {
-    return this.members[index] as MemberConnection;
+  private failed(member: MemberConnection, error: ServiceError): NoSuccess {
+    const trouble = explainStoreError(error);
+    if (trouble !== member.trouble && !isOutdatedToken(error) && !this.isClosed)
+      this.onTrouble?.(`The store (etcd) at ${member.url} ${trouble}.`, error);
+    member.trouble = trouble;
+    return noResponse.has(error.code) ? this.leave(member) : { outcome: 'failure', error };
   }
 
-  /** The next request goes to another member if this one did not respond. */
-  private failed(index: number, error: ServiceError): NoSuccess {
-    if (error.code === GrpcStatus.UNAUTHENTICATED) this.token = undefined;
-    if (!noResponse.has(error.code)) return { outcome: 'failure', error };
-    if (index === this.current) this.current = (index + 1) % this.members.length;
+  /** The next request goes to another member, since this one did not respond. */
+  private leave(member: MemberConnection): NoSuccess {
+    if (member === this.members[this.current]) this.current = (this.current + 1) % this.members.length;
     return { outcome: 'timeout' };
   }
 
   /** @returns the reason if the client cannot log in */
-  private async metadata(deadlineMs: number): Promise<Metadata | NoSuccess> {
+  private async metadata(member: MemberConnection, deadline: number): Promise<Metadata | NoSuccess> {
     const { password } = this.access;
     const metadata = new Metadata();
-    if (password === undefined) return metadata;
-    if (this.token === undefined) {
-      const result = await this.authenticate(password, deadlineMs);
-      if (result.outcome !== 'success') return result;
-      this.token = result.reply.token;
+    if (password === undefined || this.isClosed) return metadata;
+    if (this.token !== undefined) {
+      metadata.set('token', this.token);
+      return metadata;
     }
-    metadata.set('token', this.token);
+    let timer: NodeJS.Timeout | undefined;
+    const late = new Promise<NoSuccess>((resolve) => {
+      timer = setTimeout(() => resolve(this.leave(member)), Math.max(0, deadline - Date.now()));
+    });
+    const result = await Promise.race([(member.login ??= this.logIn(member, password)), late]);
+    clearTimeout(timer);
+    if (result.outcome !== 'success') return result;
+    metadata.set('token', result.reply.token);
     return metadata;
   }
 
-  private authenticate(password: string, deadlineMs: number): Promise<StoreResult<AuthenticateResponse>> {
-    const index = this.current;
-    const options = { deadline: Date.now() + deadlineMs };
-    return new Promise((resolve) => {
-      this.at(index).auth.authenticate({ name: 'root', password }, new Metadata(), options, (error, reply) =>
-        resolve(error === null ? { outcome: 'success', reply } : this.failed(index, error)),
+  private async logIn(
+    member: MemberConnection,
+    password: string,
+  ): Promise<StoreResult<AuthenticateResponse>> {
+    const request = { name: this.access.user ?? 'root', password };
+    const result = await new Promise<StoreResult<AuthenticateResponse>>((resolve) => {
+      member.auth.authenticate(request, new Metadata(), { deadline: Date.now() + loginMs }, (error, reply) =>
+        resolve(error === null ? { outcome: 'success', reply } : this.failed(member, error)),
       );
     });
+    if (result.outcome === 'success') this.token = result.reply.token;
+    if (result.outcome === 'failure') setTimeout(() => (member.login = undefined), refusedLoginMs).unref();
+    else member.login = undefined;
+    return result;
   }
+}
+
+/** etcd's tokens expire, and its JWTs also end with any change of a user or a role. */
+function isOutdatedToken({ code, details }: ServiceError): boolean {
+  return (
+    code === GrpcStatus.UNAUTHENTICATED ||
+    /invalid auth token|revision (of auth store|in header) is old/.test(details)
+  );
 }
 
 type NoSuccess = Exclude<StoreResult<never>, { readonly outcome: 'success' }>;

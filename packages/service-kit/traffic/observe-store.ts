@@ -1,6 +1,6 @@
-import { credentials, Metadata, status } from '@grpc/grpc-js';
-import { MaintenanceClient, type StatusResponse } from '#generated/store/rpc.js';
-import { reconnectOptions } from '../connections/reconnect-options.js';
+import { status } from '@grpc/grpc-js';
+import type { StatusResponse } from '#generated/store/rpc.js';
+import { StoreClient, type StoreAccess } from '../store/store-client.js';
 import type { Traffic } from './traffic.js';
 
 const timeoutMs = 900;
@@ -9,21 +9,17 @@ const timeoutMs = 900;
  * Adds the state of each member to the counters, for the console. The members are asked only while someone reads them.
  *
  * @param urls http://HOST:PORT of `store-1`, `store-2` and so on
+ * @param access certificates and login, if the members need them
  * @returns the function that closes the connections
  */
-export function observeStore(urls: readonly string[], traffic: Traffic): () => void {
-  const members = urls.map((url, index) => ({
-    name: `store-${index + 1}`,
-    client: new MaintenanceClient(
-      url.replace(/^\w+:\/\//, ''),
-      credentials.createInsecure(),
-      reconnectOptions,
-    ),
-  }));
+export function observeStore(urls: readonly string[], traffic: Traffic, access?: StoreAccess): () => void {
+  const members = urls.map(
+    (url, index) => new ObservedMember(`store-${index + 1}`, { password: undefined, ...access, urls: [url] }),
+  );
   let isAsking = false;
   const ask = async (): Promise<void> => {
     isAsking = true;
-    const answers = await Promise.all(members.map(({ client }) => askStatus(client)));
+    const answers = await Promise.all(members.map((member) => member.ask()));
     members.forEach(({ name }, index) => {
       const answer = answers[index];
       traffic.noteServer(name, typeof answer === 'string' ? answer : 'responding');
@@ -38,14 +34,36 @@ export function observeStore(urls: readonly string[], traffic: Traffic): () => v
   return () => members.forEach(({ client }) => client.close());
 }
 
-function askStatus(client: MaintenanceClient): Promise<StatusResponse | 'down' | 'silent'> {
-  const options = { deadline: Date.now() + timeoutMs };
-  return new Promise((resolve) => {
-    client.status({}, new Metadata(), options, (error, reply) => {
-      if (error === null) resolve(reply);
-      else resolve(error.code === status.DEADLINE_EXCEEDED ? 'silent' : 'down');
+class ObservedMember {
+  client: StoreClient;
+  private usesLogin = false;
+  private absence: 'down' | 'silent' = 'silent';
+
+  constructor(
+    readonly name: string,
+    private readonly access: StoreAccess,
+  ) {
+    this.client = this.open(undefined);
+  }
+
+  async ask(): Promise<StatusResponse | 'responding' | 'down' | 'silent'> {
+    const result = await this.client.status(timeoutMs);
+    if (result.outcome === 'success') return result.reply;
+    if (result.outcome === 'timeout') return this.absence;
+    // Current versions of etcd tell their status only to root. Others are asked without a login, which needs a leader.
+    if (!this.usesLogin) {
+      this.usesLogin = true;
+      this.client.close();
+      this.client = this.open(this.access.password);
+    }
+    return 'responding';
+  }
+
+  private open(password: string | undefined): StoreClient {
+    return new StoreClient({ ...this.access, password }, (_, { code }) => {
+      this.absence = code === status.DEADLINE_EXCEEDED ? 'silent' : 'down';
     });
-  });
+  }
 }
 
 function isLeader({ leader, header }: StatusResponse): boolean {

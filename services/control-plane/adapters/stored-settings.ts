@@ -8,7 +8,8 @@ const retryMs = 500;
 /** A change does not wait longer for the store: settings must also work while it is unavailable. */
 const maxWaitMs = 1_500;
 
-const keyOf = (name: string): Buffer => Buffer.from(`/tristate/control-plane/${name}`);
+const keyOf = ({ prefix }: StoreClient, name: string): Buffer =>
+  Buffer.from(`${prefix}control-plane/${name}`);
 
 /** Keeps settings in the replicated store, so that they survive a restart of the control plane. */
 export class StoredSettings {
@@ -30,7 +31,7 @@ export class StoredSettings {
     restored: (value: Value) => void,
   ): Promise<void> {
     while (this.store !== undefined && !this.end.signal.aborted && !this.unsaved.has(name)) {
-      const result = await this.store.range({ key: keyOf(name) }, deadlineMs);
+      const result = await this.store.range({ key: keyOf(this.store, name) }, deadlineMs);
       if (result.outcome !== 'success') {
         await this.pause();
         continue;
@@ -63,7 +64,7 @@ export class StoredSettings {
     for (let value = this.unsaved.get(name); value !== undefined; value = this.unsaved.get(name)) {
       if (this.end.signal.aborted) return;
       const bytes = Buffer.from(JSON.stringify(value));
-      const { outcome } = await store.put({ key: keyOf(name), value: bytes }, deadlineMs);
+      const { outcome } = await store.put({ key: keyOf(store, name), value: bytes }, deadlineMs);
       if (outcome !== 'success') {
         this.logger.warn({ name, outcome }, 'the store does not have the latest setting yet');
         await this.pause();

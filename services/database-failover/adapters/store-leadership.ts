@@ -9,11 +9,6 @@ import { Leadership, leadershipTimings } from '#protocols/failover/leadership.js
 import type { Logger } from '#service-kit/logging/logger.js';
 import type { StoreClient } from '#service-kit/store/store-client.js';
 
-const folder = '/tristate/database-failover/';
-/** Exists as long as the lease of its holder. The value is the holder's HTTP address. */
-const leadershipKey = Buffer.from(`${folder}leadership`);
-const recordKey = Buffer.from(`${folder}record`);
-const folderEnd = Buffer.from('/tristate/database-failover0');
 const requestMs = 400;
 const leaseSeconds = leadershipTimings.leaseMs / 1_000;
 
@@ -50,8 +45,16 @@ export class StoreLeadership {
   private isStopped = false;
   /** Whether this instance has continued from the record since it became active. */
   private hasBegun = false;
+  private readonly folder: string;
+  /** Exists as long as the lease of its holder. The value is the holder's HTTP address. */
+  private readonly leadershipKey: Buffer;
+  private readonly recordKey: Buffer;
 
-  constructor(private readonly options: LeadershipOptions) {}
+  constructor(private readonly options: LeadershipOptions) {
+    this.folder = `${options.store.prefix}database-failover`;
+    this.leadershipKey = Buffer.from(`${this.folder}/leadership`);
+    this.recordKey = Buffer.from(`${this.folder}/record`);
+  }
 
   /** Whether this instance may act now. */
   isActive(): boolean {
@@ -86,9 +89,9 @@ export class StoreLeadership {
     clearTimeout(this.timer);
     this.lose();
     if (held !== undefined) {
-      const value = { key: leadershipKey, rangeEnd: Buffer.alloc(0), prevKv: false };
+      const value = { key: this.leadershipKey, rangeEnd: Buffer.alloc(0), prevKv: false };
       const success = [{ request: { $case: 'requestDeleteRange' as const, value } }];
-      await store.transact({ compare: [isHolder(held.session)], success, failure: [] }, requestMs);
+      await store.transact({ compare: [this.isHolder(held.session)], success, failure: [] }, requestMs);
     }
     store.close();
   }
@@ -97,12 +100,15 @@ export class StoreLeadership {
   async write(record: string): Promise<void> {
     const { held } = this;
     if (held === undefined || !this.knowsRecord) throw new Error('The store does not respond');
-    const put = putOf(recordKey, record, 0n);
+    const put = putOf(this.recordKey, record, 0n);
     const result = await this.options.store.transact(
       {
         compare: [
-          isHolder(held.session),
-          equal(recordKey, Compare_CompareTarget.MOD, { $case: 'modRevision', value: this.recordRevision }),
+          this.isHolder(held.session),
+          equal(this.recordKey, Compare_CompareTarget.MOD, {
+            $case: 'modRevision',
+            value: this.recordRevision,
+          }),
         ],
         success: [{ request: { $case: 'requestPut', value: put } }],
         failure: [],
@@ -172,8 +178,11 @@ export class StoreLeadership {
     if (granted.outcome !== 'success') return granted.outcome === 'timeout' ? 'no response' : 'not held';
     const lease = granted.reply.ID;
     this.attempted = lease;
-    const put = putOf(leadershipKey, address, lease);
-    const absent = equal(leadershipKey, Compare_CompareTarget.CREATE, { $case: 'createRevision', value: 0n });
+    const put = putOf(this.leadershipKey, address, lease);
+    const absent = equal(this.leadershipKey, Compare_CompareTarget.CREATE, {
+      $case: 'createRevision',
+      value: 0n,
+    });
     const result = await store.transact(
       { compare: [absent], success: [{ request: { $case: 'requestPut', value: put } }], failure: [] },
       requestMs,
@@ -195,22 +204,25 @@ export class StoreLeadership {
     this.options.began(seen.record?.value.toString());
   }
 
+  private isHolder(session: bigint): Compare {
+    return equal(this.leadershipKey, Compare_CompareTarget.CREATE, {
+      $case: 'createRevision',
+      value: session,
+    });
+  }
+
   /** Undefined without a response. */
   private async read(): Promise<{ holder: KeyValue | undefined; record: KeyValue | undefined } | undefined> {
-    const range = { key: Buffer.from(folder), rangeEnd: folderEnd };
+    const range = { key: Buffer.from(`${this.folder}/`), rangeEnd: Buffer.from(`${this.folder}0`) };
     const result = await this.options.store.range(range, requestMs);
     if (result.outcome !== 'success') return undefined;
     const find = (key: Buffer): KeyValue | undefined => result.reply.kvs.find((one) => one.key.equals(key));
-    return { holder: find(leadershipKey), record: find(recordKey) };
+    return { holder: find(this.leadershipKey), record: find(this.recordKey) };
   }
 }
 
 function putOf(key: Buffer, value: string, lease: bigint): PutRequest {
   return { key, value: Buffer.from(value), lease, prevKv: false, ignoreValue: false, ignoreLease: false };
-}
-
-function isHolder(session: bigint): Compare {
-  return equal(leadershipKey, Compare_CompareTarget.CREATE, { $case: 'createRevision', value: session });
 }
 
 function equal(key: Buffer, target: Compare_CompareTarget, targetUnion: Compare['targetUnion']): Compare {

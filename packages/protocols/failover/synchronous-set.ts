@@ -31,7 +31,7 @@ export class SynchronousSet {
 
   /** @param primary latest response of the primary */
   next(memory: Memory, primary: Seen): SetChange {
-    this.noteDetached(primary);
+    this.noteDetached(memory, primary);
     if (memory.synchronous === 'none') return this.switchOff(memory, primary);
     const replicas = this.members.filter((name) => name !== primary.name);
     const attached = attachedOf(primary).filter((name) => replicas.includes(name));
@@ -76,8 +76,9 @@ export class SynchronousSet {
     return { kind: 'remember', synchronousReplicas: to };
   }
 
-  private noteDetached(primary: Seen): void {
-    for (const name of this.members) {
+  private noteDetached(memory: Memory, primary: Seen): void {
+    // After a start with fewer replicas, the record names some that are no longer members.
+    for (const name of new Set([...this.members, ...memory.synchronousReplicas])) {
       if (attachedOf(primary).includes(name)) this.detachedSinceMs.delete(name);
       else if (!this.detachedSinceMs.has(name)) this.detachedSinceMs.set(name, primary.askedAtMs);
     }

@@ -1,15 +1,18 @@
 import { spawn } from 'node:child_process';
 import { closeSync } from 'node:fs';
 import { join } from 'node:path';
+import { json as readJsonStream } from 'node:stream/consumers';
 
 import { Failure } from '#client/failure.js';
 import type { RemoteTransport } from '#contract/choices.js';
 import { repositoryRoot } from './repository.js';
 import { logTail, openLog } from './process-log.js';
 import { openStateFolder } from './state-folder.js';
+import { noOwnValues, type OwnValues } from './values/own-values.js';
 
 interface DetachedOptions {
-  readonly stage: number;
+  readonly stage?: number;
+  readonly own?: OwnValues;
   readonly port: number;
   readonly state: string;
   readonly json?: true;
@@ -32,6 +35,11 @@ type Message =
 /** True in a launcher that `up --detach` has started. */
 export const startedDetached = process.send !== undefined;
 
+/** The values that `up --detach` has read for this launcher. */
+export function valuesOfStarter(): Promise<OwnValues> {
+  return readJsonStream(process.stdin) as Promise<OwnValues>;
+}
+
 /** Sends a message to the command that started this launcher, while it is connected. */
 export function tellStarter(message: Message): void {
   if (process.connected) process.send?.(message);
@@ -46,8 +54,10 @@ export async function startDetached(options: DetachedOptions): Promise<unknown> 
   const logPath = join(folder.logsFolder, 'launcher.log');
   const log = openLog(logPath);
   const args = upArguments(options, folder.path);
-  const child = spawn(process.execPath, args, { stdio: ['ignore', log, log, 'ipc'], detached: true });
+  const child = spawn(process.execPath, args, { stdio: ['pipe', log, log, 'ipc'], detached: true });
   closeSync(log);
+  // Files of values may be pipes that only this process can read. If the launcher ends early, its log has the reason.
+  child.stdin?.on('error', () => undefined).end(JSON.stringify(options.own ?? noOwnValues));
   const show = (text: string): void => {
     (options.json ? process.stderr : process.stdout).write(`${text}\n`);
   };
@@ -82,7 +92,9 @@ function upArguments(
     '--max-semi-space-size=1',
     join(repositoryRoot, 'bootstrap/cli.mjs'),
     'up',
-    ...['--stage', String(stage), '--port', String(port), '--state', state, '--listen', listen],
+    '--values-of-starter',
+    ...(stage === undefined ? [] : ['--stage', String(stage)]),
+    ...['--port', String(port), '--state', state, '--listen', listen],
     ...(json ? ['--json'] : []),
     ...(transport === undefined ? [] : ['--transport', transport]),
     ...(networkFaults ? ['--network-faults'] : []),

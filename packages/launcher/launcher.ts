@@ -5,6 +5,7 @@ import type { LocalShopOptions, StartedShop } from './local-shop.js';
 import { OwnRun } from './own-run.js';
 import { ServerActs } from './server-acts.js';
 import { endShopUser } from './shop-lock.js';
+import { shopValues } from './shop-values.js';
 import { StageChange } from './stage-change.js';
 import { openStateFolder, type StateFolder } from './state-folder.js';
 import { SwitchableShop } from './switchable-shop.js';
@@ -32,11 +33,12 @@ export class Launcher {
   private ending: Promise<void> | undefined;
 
   constructor(private readonly options: LauncherOptions) {
-    const { stage, port, stateFolder, progress, console: consoleOptions } = options;
+    const { port, stateFolder, progress, console: consoleOptions } = options;
+    const { values } = shopValues(options);
     this.state = openStateFolder(stateFolder);
-    this.run = new OwnRun(this.state, { stage, url: `http://localhost:${port}` });
+    this.run = new OwnRun(this.state, { stage: values.stage.number, url: `http://localhost:${port}` });
     this.shop = new SwitchableShop({ ...options, run: this.run });
-    if (consoleOptions === undefined) return;
+    if (consoleOptions === undefined || !values.console.enabled) return;
     this.console = new LocalConsole({
       ...consoleOptions,
       state: this.state,

@@ -1,5 +1,4 @@
 import type { Progress } from '#bootstrap/progress.mjs';
-import type { RemoteTransport } from '#contract/choices.js';
 import type { FrontDoor } from '#service-kit/nginx/front-door.js';
 import type { UpstreamServer } from '#service-kit/nginx/upstream.js';
 import { readClusterRecord } from '#database/postgres/cluster-record.js';
@@ -7,7 +6,6 @@ import { fullWeight } from '#protocols/balancing/strategy.js';
 
 import { Failure } from '#client/failure.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
-import { chartFolder } from './repository.js';
 import { seedUsers, type SeededUser } from './users.js';
 import { prepareDataFolders, type DataFolders } from './data-folder.js';
 import { prepareExternalStore } from './external-store.js';
@@ -27,31 +25,21 @@ import { startDatabase } from './postgres/start-database.js';
 import { planRedis } from './redis.js';
 import { OwnRun } from './own-run.js';
 import { planService } from './services.js';
-import { planStoreMember, storeUrls, withExternalStore } from './store.js';
+import { planStoreMember, storeUrls } from './store.js';
 import { openStateFolder, type StateFolder } from './state-folder.js';
 import { ProcessSupervisor, type ProcessPlan } from './process-supervisor.js';
 import { findSystemUser } from './system-user.js';
-import { readValues, type Values } from './topology.js';
-import { withTransport } from './with-transport.js';
+import type { Values } from './topology.js';
+import { checkDatabases, setAsideResizedStore } from './existing-data.js';
+import { existingRoles } from './postgres/roles.js';
+import { shopValues, type ShopValuesOptions } from './shop-values.js';
+import { applyStoredSettings } from './stored-settings.js';
 import { planTcpProxy } from './tcp-proxy/plan-tcp-proxy.js';
 
-export interface LocalShopOptions {
-  readonly stage: number;
+export interface LocalShopOptions extends ShopValuesOptions {
   readonly port: number;
   readonly stateFolder: string;
   readonly progress: Progress;
-  /** Adds TCP proxies before the PostgreSQL servers, independent of the values. */
-  readonly networkFaults?: boolean;
-  /** Number of replicas; replaces the one in the values. */
-  readonly replicas?: number;
-  /** Transport of calls between the services; replaces the one in the values. */
-  readonly transport?: RemoteTransport;
-  /** Executes every order to its end, however long it takes: for benchmarks. */
-  readonly neverSheds?: boolean;
-  /** Collector that receives the traces of requests. */
-  readonly otlpEndpoint?: string;
-  /** URLs of an etcd cluster, which replaces the members of the store. */
-  readonly store?: string;
   /** NODE_OPTIONS of the services, for a profiler. */
   readonly nodeOptions?: string;
   /** Record of a launcher whose run lasts longer than this shop. Absent: the shop has its own. */
@@ -81,7 +69,9 @@ const stopOrder = ['nginx', 'service', 'store', 'postgres', 'redis', 'tcp-proxy'
 /** Shop that runs on this machine, started by this process. */
 export class LocalShop {
   readonly state: StateFolder;
+  readonly stage: number;
   private readonly values: Values;
+  private readonly notices: readonly string[];
   private readonly supervisor: ProcessSupervisor;
   private readonly url: string;
   private readonly run: OwnRun;
@@ -92,19 +82,14 @@ export class LocalShop {
   private ending: Promise<void> | undefined;
 
   constructor(private readonly options: LocalShopOptions) {
-    const { stage, port, stateFolder, progress, networkFaults, replicas, neverSheds, otlpEndpoint, store } =
-      options;
-    const planned = readValues(chartFolder, stage);
-    const { transport } = options;
-    const read = transport === undefined ? planned : withTransport(planned, transport);
-    const taking = neverSheds === true ? withPatience(read) : read;
-    const sized = replicas === undefined ? taking : withReplicas(taking, replicas);
-    const traced = otlpEndpoint === undefined ? sized : { ...sized, monitoring: { otlpEndpoint } };
-    const values = store === undefined ? traced : withExternalStore(traced, store);
-    this.values = networkFaults === true ? withNetworkFaults(values) : values;
+    const { port, stateFolder, progress } = options;
+    const { values, notices } = shopValues(options);
+    this.values = values;
+    this.notices = notices;
+    this.stage = values.stage.number;
     this.state = openStateFolder(stateFolder);
     this.url = `http://localhost:${port}`;
-    this.run = options.run ?? new OwnRun(this.state, { stage, url: this.url });
+    this.run = options.run ?? new OwnRun(this.state, { stage: this.stage, url: this.url });
     this.supervisor = new ProcessSupervisor(this.state.logsFolder, {
       onLine: (text) => progress.line(text),
       onChange: (processes) => this.run.update({ processes }),
@@ -117,15 +102,17 @@ export class LocalShop {
    */
   async start(consoleUrl?: string): Promise<StartedShop> {
     this.consoleUrl = consoleUrl;
-    const { progress, port, stage } = this.options;
+    const { progress, port } = this.options;
     try {
       await this.run.claim((text) => progress.line(text));
-      this.run.update({ phase: 'starting', stage });
+      this.run.update({ phase: 'starting', stage: this.stage });
+      this.notify(this.notices);
       for (const one of publicPorts(this.values, port)) await refuseTakenPort(one, port);
       return await this.startParts();
     } catch (error) {
+      const cause = await this.supervisor.findFirstCause(error);
       await this.stop();
-      throw error;
+      throw cause;
     }
   }
 
@@ -151,6 +138,8 @@ export class LocalShop {
     const plan = planShop(this.values, { frontDoor: port, others }, this.memberNames());
     const { state, values, supervisor } = this;
     const storeEnvironment = await prepareExternalStore({ state, ...folders }, values.store.external);
+    this.notify(checkDatabases(values, plan.databases, existingRoles(state)));
+    this.notify(setAsideResizedStore(folders.dataFolder, values.store.replicas));
     await this.startTcpProxy(plan);
     // The members of the store need no database, and start beside it.
     const store = this.startStore(folders, plan);
@@ -159,18 +148,27 @@ export class LocalShop {
       store,
     ]);
     this.servers = cluster?.servers;
-    // Clones keep the disk busy, so the services start first.
-    const replicas = cluster?.servers.mustClone === false ? cluster.startReplicas() : undefined;
+    // Services write at their start, and a synchronous commit needs a replica. Otherwise the services start before
+    // any clone, which keeps the disk busy.
+    if (cluster?.isSynchronous) await progress.step('replicas', cluster.startReplicas);
+    const later = cluster?.isSynchronous ? undefined : cluster;
+    const replicas = later?.servers.mustClone === false ? later.startReplicas() : undefined;
     await this.startRedis(folders, plan);
     await this.startServices(plan, storeEnvironment);
     await this.startNginx(folders, plan);
-    if (cluster) await progress.step('replicas', () => replicas ?? cluster.startReplicas());
+    if (later) await progress.step('replicas', () => replicas ?? later.startReplicas());
     const client = new FrontDoorClient(this.url);
     const users = await progress.step('users', () => seedUsers(this.state, client));
+    const own = this.options.own?.values ?? {};
+    await applyStoredSettings(client, { state, values, own, onLine: (text) => progress.line(text) });
     this.run.update({ phase: 'ready' });
     const [, ...otherPorts] = publicPorts(this.values, port);
     const otherUrls = otherPorts.map((other) => `http://localhost:${other}`);
     return { url: this.url, otherUrls, stageName: this.values.stage.name, users };
+  }
+
+  private notify(notices: readonly string[]): void {
+    for (const notice of notices) this.options.progress.line(`! ${notice}`);
   }
 
   private memberNames(): string[] {
@@ -289,25 +287,6 @@ export class LocalShop {
   }
 }
 
-/** Starts the database failover only if there are replicas. */
-function withReplicas(values: Values, replicas: number): Values {
-  const planned = values.services['database-failover'];
-  const failover = { ...planned, replicas: replicas === 0 ? 0 : Math.max(1, planned.replicas) };
-  return {
-    ...values,
-    services: { ...values.services, 'database-failover': failover },
-    postgres: { ...values.postgres, replicas },
-  };
-}
-
-function withNetworkFaults(values: Values): Values {
-  if (values.postgres.replicas === 0)
-    throw new Failure(
-      `Stage ${values.stage.number} has one PostgreSQL server: --network-faults needs replicas.`,
-    );
-  return { ...values, postgres: { ...values.postgres, networkFaults: true } };
-}
-
 /** @param asked first of the ports, from --port */
 async function refuseTakenPort(port: number, asked: number): Promise<void> {
   if (port > maxTcpPort) throw new Failure(`The instances need ports up to ${port}. Choose a lower --port.`);
@@ -321,17 +300,4 @@ async function refuseTakenPort(port: number, asked: number): Promise<void> {
   if (state === 'forbidden') {
     throw new Failure(`Port ${port} requires root. Choose a --port of 1024 or higher.`);
   }
-}
-
-/** Time for an order in a benchmark. */
-const patientDeadlineMs = 20_000;
-
-/** Without the overload protection, and with a deadline that no order reaches. */
-function withPatience(values: Values): Values {
-  const { overload, orders } = values;
-  return {
-    ...values,
-    overload: { ...overload, enabled: false },
-    orders: { ...orders, deadlineMs: patientDeadlineMs },
-  };
 }

@@ -11,10 +11,33 @@ export function openLog(path: string): number {
 }
 
 /** Last lines of a log for an error message; empty without a log. */
-export function logTail(path: string): string {
+export function logTail(path: string, offset = 0): string {
+  return linesOf(path, offset).slice(-tailLines).join('\n');
+}
+
+/** The first fatal error of a service, Node, PostgreSQL or nginx. A stack trace often pushes it out of the last lines. */
+export function fatalMessage(path: string, offset: number): string | undefined {
+  for (const line of linesOf(path, offset)) {
+    // PostgreSQL also says FATAL when it only rejects or ends a session.
+    if (/the database system is|terminating connection|connection to client/.test(line)) continue;
+    const [, ofService] = /^\{"level":(?:60|"fatal").*?"message":("(?:\\.|[^"\\])*")/.exec(line) ?? [];
+    if (ofService !== undefined) return JSON.parse(ofService) as string;
+    const [, text] = /(?:FATAL(?: ERROR)?:|PANIC:|\[emerg\])\s+(.+)/.exec(line) ?? [];
+    if (text !== undefined) return text;
+  }
+  return undefined;
+}
+
+/** Position at which the lines of the next start will begin. */
+export function logOffset(path: string): number {
+  const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+  return size > rotateAtBytes ? 0 : size;
+}
+
+function linesOf(path: string, offset: number): string[] {
   try {
-    return readFileSync(path, 'utf8').trimEnd().split('\n').slice(-tailLines).join('\n');
+    return readFileSync(path).toString('utf8', offset).trimEnd().split('\n');
   } catch {
-    return '';
+    return [];
   }
 }

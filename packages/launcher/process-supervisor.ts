@@ -7,9 +7,10 @@ import { errorCode } from '#client/error-code.js';
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
 import { Background } from './background.js';
-import { logTail, openLog } from './process-log.js';
+import { logOffset, openLog } from './process-log.js';
 import { findProcess, isGone } from './process-table.js';
 import type { ProcessKind, RunningProcess } from './run-record.js';
+import { firstCause, StartFailure, type UnreadyProcess } from './start-failure.js';
 import type { SystemUser } from './system-user.js';
 
 /** Reason of a start. `replaced`: the process was killed so that it can start in a new role. */
@@ -32,14 +33,19 @@ export interface ProcessPlan {
   /** Number of ends before the process was ready for the first time, after which the start has failed. */
   readonly startAttempts: number;
   readonly isReady: () => Promise<boolean>;
+  /** Whether the process responds, even if it is not ready. */
+  readonly isAlive?: () => Promise<boolean>;
+  /** No other process waits for this one. */
+  readonly isOptional?: boolean;
   /** Removes remains of a killed process. Resolves when the new one may start. */
   readonly beforeStart?: (reason: StartReason) => Promise<void>;
   /** Receives the messages of the process, which then has a channel to the launcher. */
   readonly onMessage?: (message: unknown) => void;
 }
 
-interface Supervised {
+interface Supervised extends Pick<UnreadyProcess, 'step' | 'logPath' | 'logOffset'> {
   readonly plan: ProcessPlan;
+  end: UnreadyProcess['end'];
   child: ChildProcess | undefined;
   running: RunningProcess | undefined;
   wasReady: boolean;
@@ -90,7 +96,8 @@ export class ProcessSupervisor {
   /** Starts the processes in parallel. Resolves when all are ready, and throws when one has failed. */
   async start(plans: readonly ProcessPlan[], report: (text: string) => void = () => {}): Promise<void> {
     if (this.closed) throw new Failure('Stopped while starting.');
-    const entries = plans.map((plan) => this.add(plan));
+    const step = this.supervised.size;
+    const entries = plans.map((plan) => this.add(plan, step));
     let ready = 0;
     await Promise.all(
       entries.map(async (entry) => {
@@ -98,6 +105,22 @@ export class ProcessSupervisor {
         report(`${++ready} of ${plans.length} ready`);
       }),
     );
+  }
+
+  /** After a failed start: the failure of the process that has caused the error, or the error itself. */
+  async findFirstCause(error: unknown): Promise<unknown> {
+    if (this.closed || !(error instanceof Failure)) return error;
+    const step = error instanceof StartFailure ? error.process.step : undefined;
+    // A process of another step that has never been ready starts in parallel, so nothing has waited for it yet.
+    const suspects = [...this.supervised.values()].filter(
+      (entry) => entry.step === step || (entry.wasReady && entry.plan.isOptional !== true),
+    );
+    const unready = await Promise.all(
+      suspects.map(async (entry) =>
+        entry.child !== undefined && (await entry.plan.isReady()) ? [] : [await describe(entry)],
+      ),
+    );
+    return firstCause(error, unready.flat());
   }
 
   /** Prevents further starts. */
@@ -155,9 +178,14 @@ export class ProcessSupervisor {
     }
   }
 
-  private add(plan: ProcessPlan): Supervised {
+  private add(plan: ProcessPlan, step: number): Supervised {
+    const logPath = join(this.logsFolder, `${plan.name}.log`);
     const entry: Supervised = {
       plan,
+      step,
+      logPath,
+      logOffset: logOffset(logPath),
+      end: undefined,
       child: undefined,
       running: undefined,
       wasReady: false,
@@ -188,19 +216,21 @@ export class ProcessSupervisor {
     );
     if (outcome === 'stopped') throw new Failure('Stopped while starting.');
     if (outcome !== 'ready') {
-      const log = join(this.logsFolder, `${plan.name}.log`);
       const what =
-        outcome === 'failed' ? 'ended at its start' : `was not ready after ${readyTimeoutMs / 1000} s`;
-      throw new Failure(`${plan.name} ${what}. The end of ${log}:\n${logTail(log)}`);
+        outcome === 'failed'
+          ? `ended at its start with ${entry.end?.how}`
+          : `was not ready after ${readyTimeoutMs / 1000} s`;
+      throw new StartFailure(await describe(entry), what);
     }
     entry.wasReady = true;
+    entry.end = undefined;
   }
 
   private async spawn(entry: Supervised, reason: StartReason): Promise<void> {
     const { plan } = entry;
     await plan.beforeStart?.(reason);
     if (this.closed || this.stopping.has(plan.name)) return;
-    const log = openLog(join(this.logsFolder, `${plan.name}.log`));
+    const log = openLog(entry.logPath);
     const child = spawn(plan.command, plan.args, {
       cwd: plan.workingFolder,
       env: plan.environment,
@@ -246,6 +276,7 @@ export class ProcessSupervisor {
       this.restart(entry, 'replaced', 0);
       return;
     }
+    entry.end ??= { atMs: performance.now(), how };
     if (!entry.wasReady && ++entry.failedStarts >= plan.startAttempts) return;
     const livedMs = performance.now() - entry.startedAtMs;
     // The process was asked to end, for example by `npm run dev` after a change. This is not a failure.
@@ -278,6 +309,10 @@ export class ProcessSupervisor {
     killGroup(pid);
     await entry.ended;
   }
+}
+
+async function describe({ plan, step, end, logPath, logOffset }: Supervised): Promise<UnreadyProcess> {
+  return { name: plan.name, step, end, logPath, logOffset, isWaiting: (await plan.isAlive?.()) ?? false };
 }
 
 function killGroup(pid: number): void {

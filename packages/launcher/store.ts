@@ -82,5 +82,8 @@ export function storeUrls({ store }: Values, members: readonly PlannedStoreMembe
 
 /** Changes nothing at stages without a store. */
 export function withExternalStore(values: Values, external: string): Values {
-  return values.store.replicas === 0 ? values : { ...values, store: { replicas: 0, external } };
+  const { store } = values;
+  return store.replicas === 0 && store.external === ''
+    ? values
+    : { ...values, store: { ...store, replicas: 0, external } };
 }

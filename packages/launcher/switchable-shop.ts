@@ -15,6 +15,7 @@ export interface SwitchableShopOptions extends LocalShopOptions {
 export class SwitchableShop {
   /** The stage that was ready last. */
   stage: number;
+  private readonly firstStage: number;
   private shop: LocalShop;
   private consoleUrl: string | undefined;
   private isStarted = false;
@@ -22,7 +23,8 @@ export class SwitchableShop {
 
   constructor(private readonly options: SwitchableShopOptions) {
     this.shop = new LocalShop(options);
-    this.stage = options.stage;
+    this.stage = this.shop.stage;
+    this.firstStage = this.stage;
   }
 
   async start(consoleUrl: string | undefined): Promise<StartedShop> {
@@ -88,11 +90,18 @@ export class SwitchableShop {
   }
 
   private newShop(stage: number): LocalShop {
+    if (stage === this.firstStage) return new LocalShop(this.options);
     const { transport, ...options } = this.options;
     const values = readValues(chartFolder, stage);
     const networkFaults = values.postgres.replicas > 0 && options.networkFaults === true;
     const keepsTransport = transport !== undefined && transportObjection(values, transport) === undefined;
-    return new LocalShop({ ...options, stage, networkFaults, ...(keepsTransport && { transport }) });
+    return new LocalShop({
+      ...options,
+      stage,
+      stageWins: true,
+      networkFaults,
+      ...(keepsTransport && { transport }),
+    });
   }
 }
 

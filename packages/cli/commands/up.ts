@@ -1,15 +1,19 @@
 import { isIPv4 } from 'node:net';
 import { styleText } from 'node:util';
 import { InvalidArgumentError, Option, type Command } from 'commander';
+import { stringify } from 'yaml';
 
 import { newProgress } from '#bootstrap/progress.mjs';
 
 import { remoteTransports, type RemoteTransport } from '#contract/choices.js';
-import { startDetached, startedDetached, tellStarter } from '#launcher/detach.js';
+import { startDetached, startedDetached, tellStarter, valuesOfStarter } from '#launcher/detach.js';
 import { Launcher, type StartedLauncher } from '#launcher/launcher.js';
 import { runUntilStopped } from '#launcher/run-until-stopped.js';
 import { stateArgument, type StateFolder } from '#launcher/state-folder.js';
-import { defaultStage, stageNumbers } from '#launcher/topology.js';
+import { defaultStage, stageNumbers, type ChosenValues } from '#launcher/topology.js';
+import { shopValues } from '#launcher/shop-values.js';
+import { readOwnValues, type ValuesOptions } from '#launcher/values/own-values.js';
+import { readSchema } from '#launcher/values/schema.js';
 import {
   jsonOption,
   noUrlOption,
@@ -20,8 +24,10 @@ import {
 } from '../options.js';
 import { chartFolder } from '#launcher/repository.js';
 
-export interface UpOptions extends CommonOptions {
-  readonly stage: number;
+export interface UpOptions extends CommonOptions, ValuesOptions {
+  readonly stage?: number;
+  readonly valuesOfStarter?: true;
+  readonly dryRun?: true;
   readonly port: number;
   readonly detach?: true;
   readonly transport?: RemoteTransport;
@@ -37,15 +43,15 @@ export interface UpOptions extends CommonOptions {
 const defaultPort = 8080;
 
 export function addUp(program: Command): void {
-  program
+  const command = program
     .command('up')
     .description('start the shop on this machine, and restart processes that end')
     .option(
       '--stage <number>',
-      `stage of the architecture, from \`tristate stages\`: ${stageNumbers(chartFolder).join(', ')}`,
+      `stage of the architecture, from \`tristate stages\`: ${stageNumbers(chartFolder).join(', ')} (default: ${defaultStage})`,
       wholeNumber(1, 10),
-      defaultStage,
-    )
+    );
+  addValuesOptions(command)
     .addOption(
       new Option(
         '--transport <name>',
@@ -94,8 +100,40 @@ export function addUp(program: Command): void {
     .action(up);
 }
 
-async function up(options: UpOptions): Promise<void> {
+function addValuesOptions(command: Command): Command {
+  const collect = (text: string, earlier: string[] = []): string[] => [...earlier, text];
+  return command
+    .option(
+      '-f, --values <file>',
+      'YAML file with values of the chart, on top of those of the stage; repeatable, and later files win',
+      collect,
+    )
+    .option(
+      '--set <key=value>',
+      'value on top of all files, as in Helm, for example services.order.replicas=3; repeatable',
+      collect,
+    )
+    .option('--set-string <key=text>', 'like --set, but the value is always a text', collect)
+    .option('--set-json <key=json>', 'like --set, with a value in JSON', collect)
+    .option('--dry-run', 'check the values and print the result of their merge, without starting anything')
+    .addOption(new Option('--values-of-starter').hideHelp());
+}
+
+function printValues({ values, notices }: ChosenValues, { json }: UpOptions): void {
+  if (json) return printJson({ values, notices });
+  process.stdout.write(stringify(values, { version: '1.1' }));
+  for (const notice of notices) process.stderr.write(`! ${notice}\n`);
+}
+
+async function up(given: UpOptions): Promise<void> {
+  const own = await (given.valuesOfStarter
+    ? valuesOfStarter()
+    : readOwnValues(given, readSchema(chartFolder)));
+  const options = { ...given, own };
+  if (options.dryRun) return printValues(shopValues(options), options);
   if (options.detach) {
+    // Reports mistakes in the values before a state folder or a process exists.
+    shopValues(options);
     const result = await startDetached(options);
     if (options.json) printJson(result);
     return;

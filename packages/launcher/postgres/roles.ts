@@ -1,4 +1,4 @@
-import { chownSync, writeFileSync } from 'node:fs';
+import { chownSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Client } from 'pg';
 
@@ -21,6 +21,13 @@ const passwordPath = (state: StateFolder, role: string): string =>
 /** Generated at the first use, and kept in the state folder. */
 export function passwordOf(state: StateFolder, role: string): string {
   return readOrMakeSecret(passwordPath(state, role));
+}
+
+/** Roles of earlier runs. Each database has a role of the same name. */
+export function existingRoles(state: StateFolder): string[] {
+  return readdirSync(state.secretsFolder).flatMap(
+    (name) => /^database-(.+)\.password$/.exec(name)?.[1] ?? [],
+  );
 }
 
 const connectTimeoutMs = 5_000;
@@ -68,6 +75,8 @@ export async function createDatabases(
   port: number,
   databases: readonly string[],
 ): Promise<void> {
+  // All passwords first: after an interrupted start, a part of them would look like data with fewer shards.
+  for (const name of databases) passwordOf(state, name);
   await asSuperuser(state, port, async (client) => {
     for (const name of databases) {
       await createRole(client, name, passwordOf(state, name), 'LOGIN');

@@ -4,6 +4,7 @@ import { readClusterRecord } from '#database/postgres/cluster-record.js';
 import { Failure } from '#client/failure.js';
 import type { DataFolders } from '../data-folder.js';
 import { poolConnections, type PlannedMember, type ShopPlan } from '../plan.js';
+import { postgresAnswers } from '../readiness.js';
 import type { StateFolder } from '../state-folder.js';
 import type { ProcessSupervisor } from '../process-supervisor.js';
 import type { Values } from '../topology.js';
@@ -26,11 +27,15 @@ export interface DatabaseContext {
 /** Reason for the start of a primary. */
 export interface StartedCluster {
   readonly servers: Servers;
-  /** Resolves when the replicas respond, or after a timeout: the shop does not need them to start. */
+  /** Whether a commit waits for a replica. */
+  readonly isSynchronous: boolean;
+  /** Resolves when the replicas respond, or after a timeout. Throws only if commits need one, and none responds. */
   readonly startReplicas: () => Promise<void>;
 }
 
 const firstMember = 'postgres-1';
+/** Before the database failover runs, no replica can take the place of a primary that does not start. */
+const primaryStartAttempts = 5;
 const host = '127.0.0.1';
 
 /** Starts PostgreSQL: a single server, or the primary of a cluster. */
@@ -72,14 +77,17 @@ async function startCluster(context: DatabaseContext): Promise<StartedCluster> {
     await createClusterRoles(state, port, { services: plan.databases, members: names });
   };
   await progress.step('PostgreSQL', async () => {
-    await supervisor.start([servers.plan(primary)]);
+    await supervisor.start([{ ...servers.plan(primary), startAttempts: primaryStartAttempts }]);
     await servers.servePrimary(makeRoles);
   });
   const replicas = plan.members.filter(({ name }) => name !== primary.name);
+  const isSynchronous = record.synchronous !== 'none' || synchronous !== 'none';
   const startReplicas = async (): Promise<void> => {
     try {
-      await supervisor.start(replicas.map((member) => servers.plan(member)));
+      await supervisor.start(replicas.map((member) => ({ ...servers.plan(member), isOptional: true })));
     } catch (error) {
+      const answers = await Promise.all(replicas.map(({ port }) => postgresAnswers(port)));
+      if (isSynchronous && !answers.includes(true)) throw error;
       progress.line(
         `! not all replicas have started: ${error instanceof Error ? error.message : String(error)}`,
       );
@@ -87,7 +95,7 @@ async function startCluster(context: DatabaseContext): Promise<StartedCluster> {
   };
   void servers.watch((member) => supervisor.replace(member));
   void servers.serveEachPrimary(makeRoles);
-  return { servers, startReplicas };
+  return { servers, isSynchronous, startReplicas };
 }
 
 async function createMissing({ state, folders, progress }: DatabaseContext, member: string): Promise<void> {
@@ -126,7 +134,10 @@ const spareConnections = 80;
  */
 const clusterConnections = 300;
 
-function settingsOf({ values, plan }: DatabaseContext): Omit<ServerSettings, 'alone'> {
+export function settingsOf({
+  values,
+  plan,
+}: Pick<DatabaseContext, 'values' | 'plan'>): Omit<ServerSettings, 'alone'> {
   const { maxPreparedTransactions, sharedBuffersMb } = values.postgres;
   const needed = poolConnections(plan) + spareConnections;
   const maxConnections = plan.members.length > 0 ? Math.max(needed, clusterConnections) : needed;

@@ -1,0 +1,67 @@
+import { Failure } from '#client/failure.js';
+import type { RemoteTransport } from '#contract/choices.js';
+import { chartFolder } from './repository.js';
+import { withExternalStore } from './store.js';
+import { chooseValues, type ChosenValues, type Values, type ValuesChoice } from './topology.js';
+import { withTransport } from './with-transport.js';
+
+export interface ShopValuesOptions extends ValuesChoice {
+  /** Adds TCP proxies before the PostgreSQL servers, independent of the values. */
+  readonly networkFaults?: boolean;
+  /** Number of replicas; replaces the one in the values. */
+  readonly replicas?: number;
+  /** Transport of calls between the services; replaces the one in the values. */
+  readonly transport?: RemoteTransport;
+  /** Executes every order to its end, however long it takes: for benchmarks. */
+  readonly neverSheds?: boolean;
+  /** Collector that receives the traces of requests. */
+  readonly otlpEndpoint?: string;
+  /** URLs of an etcd cluster, which replaces the members of the store. */
+  readonly store?: string;
+}
+
+/** The values of a shop on this machine. Options such as --transport have precedence over all files. */
+export function shopValues(options: ShopValuesOptions): ChosenValues {
+  const { transport, networkFaults, replicas, neverSheds, otlpEndpoint, store } = options;
+  const chosen = chooseValues(chartFolder, options);
+  let { values } = chosen;
+  if (transport !== undefined) values = withTransport(values, transport);
+  if (neverSheds === true) values = withPatience(values);
+  if (replicas !== undefined) values = withReplicas(values, replicas);
+  if (otlpEndpoint !== undefined) values = { ...values, monitoring: { ...values.monitoring, otlpEndpoint } };
+  if (store !== undefined) values = withExternalStore(values, store);
+  if (networkFaults === true) values = withNetworkFaults(values);
+  return { values, notices: chosen.notices };
+}
+
+/** Starts the database failover only if there are replicas. */
+function withReplicas(values: Values, replicas: number): Values {
+  const planned = values.services['database-failover'];
+  const failover = { ...planned, replicas: replicas === 0 ? 0 : Math.max(1, planned.replicas) };
+  return {
+    ...values,
+    services: { ...values.services, 'database-failover': failover },
+    postgres: { ...values.postgres, replicas },
+  };
+}
+
+function withNetworkFaults(values: Values): Values {
+  if (values.postgres.replicas === 0)
+    throw new Failure(
+      `Stage ${values.stage.number} has one PostgreSQL server: --network-faults needs replicas.`,
+    );
+  return { ...values, postgres: { ...values.postgres, networkFaults: true } };
+}
+
+/** Time for an order in a benchmark. */
+const patientDeadlineMs = 20_000;
+
+/** Without the overload protection, and with a deadline that no order reaches. */
+function withPatience(values: Values): Values {
+  const { overload, orders } = values;
+  return {
+    ...values,
+    overload: { ...overload, enabled: false },
+    orders: { ...orders, deadlineMs: patientDeadlineMs },
+  };
+}

@@ -1,0 +1,109 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+
+import { ControlClient } from '#client/control-client.js';
+import type { FrontDoorClient } from '#client/front-door-client.js';
+import { dataFolderOf, readJson, writeJson, type StateFolder } from './state-folder.js';
+import { valueAt, type Mapping } from './values/mapping.js';
+import type { Values } from './values/values.js';
+
+const maxWaitMs = 30_000;
+const retryMs = 200;
+
+/** A value that an operator can also change at run time, and that the shop then keeps in its data. */
+interface StoredSetting {
+  readonly path: string;
+  readonly running: string | boolean;
+  /** What a shop has that was never given this value. */
+  readonly initial: string | boolean;
+  readonly apply: () => Promise<unknown>;
+}
+
+interface StartedWith {
+  readonly state: StateFolder;
+  readonly values: Values;
+  /** From --values and --set. */
+  readonly own: Mapping;
+  readonly onLine: (text: string) => void;
+}
+
+/**
+ * Makes values take effect on existing data. A value replaces the stored setting if the user has passed it, or if it has
+ * changed since the last start. Otherwise the operator's setting stays, and a notice says so.
+ */
+export async function applyStoredSettings(client: FrontDoorClient, started: StartedWith): Promise<void> {
+  const deadlineMs = performance.now() + maxWaitMs;
+  for (;;) {
+    try {
+      return await applyOnce(client, started);
+    } catch (error) {
+      // After a crash, no database failover is active until the lease of the earlier one has expired.
+      if (performance.now() > deadlineMs) throw error;
+      await delay(retryMs);
+    }
+  }
+}
+
+async function applyOnce(
+  client: FrontDoorClient,
+  { state, values, own, onLine }: StartedWith,
+): Promise<void> {
+  const control = new ControlClient(client, readFileSync(state.adminTokenPath, 'utf8').trim());
+  const file = join(dataFolderOf(state), 'applied-values.json');
+  const applied = (readJson(file) ?? {}) as Mapping;
+  const settings = await Promise.all([ofDatabase(control, values), ofControlPlane(control, values)]);
+  for (const { path, running, initial, apply } of settings.flat()) {
+    const wanted = valueAt(values, path) as string | boolean;
+    const isRequested = valueAt(own, path) !== undefined || wanted !== (applied[path] ?? initial);
+    applied[path] = wanted;
+    if (running === wanted) continue;
+    if (isRequested) {
+      await apply();
+      onLine(`✓ ${path} changed from ${running} to ${wanted}`);
+    } else
+      onLine(
+        `! ${path} stays ${running}, as it was set in an earlier run. To change it: --set ${path}=${wanted}`,
+      );
+  }
+  writeJson(file, applied);
+}
+
+async function ofDatabase({ database }: ControlClient, { postgres }: Values): Promise<StoredSetting[]> {
+  if (postgres.replicas === 0) return [];
+  const { mode, synchronous } = await database.read();
+  return [
+    {
+      path: 'postgres.failover',
+      running: mode,
+      initial: 'hot',
+      apply: () => database.setMode(postgres.failover),
+    },
+    {
+      path: 'postgres.synchronous',
+      running: synchronous,
+      initial: 'none',
+      apply: () => database.setSynchronous(postgres.synchronous),
+    },
+  ];
+}
+
+async function ofControlPlane(control: ControlClient, values: Values): Promise<StoredSetting[]> {
+  if (values.services['control-plane'].replicas === 0) return [];
+  const [balancing, { settings }] = await Promise.all([control.balancing.read(), control.settings.read()]);
+  const { overload, ...otherSettings } = settings;
+  return [
+    ...(['frontDoor', 'grpc', 'adaptive'] as const).map((key) => ({
+      path: `balancing.${key}`,
+      running: balancing[key],
+      initial: key === 'adaptive' ? false : 'round-robin',
+      apply: () => control.balancing.change({ [key]: values.balancing[key] }),
+    })),
+    {
+      path: 'overload.enabled',
+      running: overload?.enabled ?? values.overload.enabled,
+      initial: true,
+      apply: () => control.settings.replace(otherSettings),
+    },
+  ];
+}

@@ -1,0 +1,61 @@
+import { existsSync } from 'node:fs';
+import { text } from 'node:stream/consumers';
+
+import { withCurrentNames } from './former-values.js';
+import { isMapping, overlay, type Mapping } from './mapping.js';
+import type { SchemaNode } from './schema.js';
+import { applySet } from './set-option.js';
+import { parseValues, readValuesFile } from './values-file.js';
+
+/** Arguments of the options that Helm has under the same names. */
+export interface ValuesOptions {
+  readonly values?: readonly string[];
+  readonly set?: readonly string[];
+  readonly setString?: readonly string[];
+  readonly setJson?: readonly string[];
+}
+
+/** What a user adds to the values of the chart. */
+export interface OwnValues {
+  readonly values: Mapping;
+  /** Files and options, for messages. */
+  readonly sources: readonly string[];
+  readonly notices: readonly string[];
+}
+
+export const noOwnValues: OwnValues = { values: {}, sources: [], notices: [] };
+
+/** Merges in Helm's order, in which later ones win: files from left to right, --set-json, --set, --set-string. */
+export async function readOwnValues(options: ValuesOptions, schema: SchemaNode): Promise<OwnValues> {
+  const sources: string[] = [];
+  const notices = new Set<string>();
+  const current = (given: Mapping): Mapping => withCurrentNames(given, (notice) => notices.add(notice));
+  let values: Mapping = {};
+  for (const file of (options.values ?? []).flatMap((one) => (existsSync(one) ? one : one.split(',')))) {
+    const layer =
+      file === '-' ? parseValues(await text(process.stdin), 'standard input') : readValuesFile(file);
+    sources.push(layer.source);
+    values = overlay(values, current(layer.values));
+  }
+  const sets = [
+    ['--set-json', options.setJson],
+    ['--set', options.set],
+    ['--set-string', options.setString],
+  ] as const;
+  for (const [option, all = []] of sets) {
+    if (all.length > 0) sources.push(option);
+    // `list[1]=x` changes one item of a list from an earlier file or option.
+    for (const argument of all)
+      values = overlay(values, current(applySet(listsOf(values), option, argument, schema)));
+  }
+  return { values, sources, notices: [...notices] };
+}
+
+function listsOf(values: Mapping): Mapping {
+  return Object.fromEntries(
+    Object.entries(values).flatMap(([key, value]): [string, unknown][] => {
+      if (isMapping(value)) return [[key, listsOf(value)]];
+      return Array.isArray(value) ? [[key, value]] : [];
+    }),
+  );
+}

@@ -1,0 +1,87 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Ajv, type ErrorObject, type ValidateFunction } from 'ajv';
+
+import type { Mapping } from './mapping.js';
+
+export interface SchemaNode {
+  readonly $ref?: string;
+  readonly type?: string;
+  readonly enum?: readonly unknown[];
+  readonly properties?: Readonly<Record<string, SchemaNode>>;
+  readonly definitions?: Readonly<Record<string, SchemaNode>>;
+}
+
+const schemas = new Map<string, SchemaNode>();
+
+export function readSchema(chartFolder: string): SchemaNode {
+  const path = join(chartFolder, 'values.schema.json');
+  const schema = schemas.get(path) ?? (JSON.parse(readFileSync(path, 'utf8')) as SchemaNode);
+  schemas.set(path, schema);
+  return schema;
+}
+
+/** Cached, because compiling a schema takes far longer than a validation. */
+const validators = new WeakMap<SchemaNode, ValidateFunction>();
+
+/** Errors of the values according to the schema, one sentence each. */
+export function checkValues(values: Mapping, schema: SchemaNode): string[] {
+  const validate = validators.get(schema) ?? new Ajv({ allErrors: true, strict: true }).compile(schema);
+  validators.set(schema, validate);
+  if (validate(values)) return [];
+  return (validate.errors ?? []).map((error) => describe(error, schema));
+}
+
+function describe(error: ErrorObject, schema: SchemaNode): string {
+  const path = error.instancePath.slice(1).split('/').filter(Boolean);
+  const at = path.join('.') || 'the values';
+  const parameters = error.params as Record<string, unknown>;
+  if (error.keyword === 'additionalProperties') {
+    const key = String(parameters['additionalProperty']);
+    const near = closest(key, Object.keys(schemaAt(schema, path)?.properties ?? {}));
+    const suggestion = near === undefined ? '' : ` (did you mean ${[...path, near].join('.')}?)`;
+    return `unknown key ${[...path, key].join('.')}${suggestion}`;
+  }
+  if (error.keyword === 'required') {
+    const key = [...path, String(parameters['missingProperty'])].join('.');
+    return `${key} needs a value (null, or a key without a value, removes the default)`;
+  }
+  if (error.keyword === 'enum') {
+    return `${at} must be one of ${(parameters['allowedValues'] as unknown[]).join(', ')}`;
+  }
+  return `${at} ${error.message ?? 'is invalid'}`;
+}
+
+export function schemaAt(schema: SchemaNode, path: readonly (string | number)[]): SchemaNode | undefined {
+  let node: SchemaNode | undefined = schema;
+  for (const key of path) {
+    node = node?.properties?.[key];
+    const reference: string | undefined = node?.$ref?.split('/').at(-1);
+    if (reference !== undefined) node = schema.definitions?.[reference];
+  }
+  return node;
+}
+
+const maxTypingErrors = 3;
+
+/** Known key with the fewest different characters, if there are only a few. */
+export function closest(key: string, known: readonly string[]): string | undefined {
+  const ranked = known
+    .map((candidate) => ({ candidate, distance: editDistance(key.toLowerCase(), candidate.toLowerCase()) }))
+    .sort((left, right) => left.distance - right.distance);
+  const best = ranked[0];
+  return best && best.distance <= Math.min(maxTypingErrors, key.length - 1) ? best.candidate : undefined;
+}
+
+function editDistance(left: string, right: string): number {
+  let previous = Array.from({ length: right.length + 1 }, (_, index) => index);
+  for (let row = 1; row <= left.length; row++) {
+    const current = [row];
+    for (let column = 1; column <= right.length; column++) {
+      const substitution = (previous[column - 1] ?? 0) + (left[row - 1] === right[column - 1] ? 0 : 1);
+      current.push(Math.min(substitution, (previous[column] ?? 0) + 1, (current[column - 1] ?? 0) + 1));
+    }
+    previous = current;
+  }
+  return previous[right.length] ?? 0;
+}

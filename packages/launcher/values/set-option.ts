@@ -1,0 +1,102 @@
+import { Failure } from '#client/failure.js';
+import { parseDuration } from '#input/duration.js';
+import { findName } from '#input/names.js';
+import { isMapping, overlay, type Mapping } from './mapping.js';
+import { schemaAt, type SchemaNode } from './schema.js';
+
+export type SetOption = '--set' | '--set-string' | '--set-json';
+type Path = readonly (string | number)[];
+
+/**
+ * Applies the argument of an option in Helm's syntax: `a.b=1,c={x,y},d[0].e=z`. A backslash escapes the next character.
+ * @returns the changed values
+ */
+export function applySet(values: Mapping, option: SetOption, argument: string, schema: SchemaNode): Mapping {
+  const isJson = option === '--set-json';
+  if (isJson && argument.trimStart().startsWith('{'))
+    return overlay(values, takeJson(argument).value as Mapping);
+  let changed = values;
+  let rest = argument;
+  while (rest.trim() !== '') {
+    const [start, key = ''] = /^((?:\\.|[^\\=,])+)=/s.exec(rest) ?? [];
+    if (start === undefined)
+      throw new Failure(
+        `${option} ${argument}: "${rest}" is not KEY=VALUE, such as services.order.replicas=3. Write a comma inside a value as \\,`,
+      );
+    const path = parsePath(key.trim());
+    const convert = (text: string): unknown => (option === '--set' ? typed(text, path, schema) : text);
+    const remaining = rest.slice(start.length);
+    const { value, length } = isJson ? takeJson(remaining) : takeText(remaining, convert);
+    changed = withValue(changed, path, value) as Mapping;
+    rest = remaining.slice(length + ','.length);
+  }
+  return changed;
+}
+
+/** The value at the start of a text, and the number of its characters. */
+interface Taken {
+  readonly value: unknown;
+  readonly length: number;
+}
+
+function takeText(text: string, convert: (text: string) => unknown): Taken {
+  const [list, items = ''] = /^\{((?:\\.|[^\\}])*)\}(?=,|$)/s.exec(text) ?? [];
+  if (list !== undefined) {
+    const value = (items.match(/(?:\\.|[^\\,])+/gs) ?? []).map((item) => convert(unescaped(item)));
+    return { value, length: list.length };
+  }
+  const [single = ''] = /^(?:\\.|[^\\,])*/s.exec(text) ?? [];
+  return { value: convert(unescaped(single)), length: single.length };
+}
+
+function takeJson(text: string): Taken {
+  for (const { index } of text.matchAll(/,|$/g)) {
+    try {
+      return { value: JSON.parse(text.slice(0, index)), length: index };
+    } catch {
+      // This comma is inside the value.
+    }
+  }
+  throw new Failure(`--set-json: ${text} is not JSON. A text needs double quotes.`);
+}
+
+function parsePath(key: string): Path {
+  if (!/^(?:(?:\\.|[^\\.[])+(?:\[\d{1,3}\])*(?:\.(?!$)|$))+$/s.test(key))
+    throw new Failure(
+      `"${key}" is not the path of a value, such as services.order.replicas or extraEnv[0].name.`,
+    );
+  return [...key.matchAll(/\[(\d+)\]|(?:\\.|[^\\.[])+/gs)].map(([name, index]) =>
+    index === undefined ? unescaped(name) : Number(index),
+  );
+}
+
+function unescaped(text: string): string {
+  return text.replace(/\\(.)/gs, '$1');
+}
+
+/** Helm's types. Where the schema knows better, it also reads fractions, durations, and choices in any letter case. */
+function typed(text: string, path: Path, schema: SchemaNode): unknown {
+  const node = schemaAt(schema, path);
+  const word = text.trim().toLowerCase();
+  if (word === 'null') return null;
+  const choice = findName(text, node?.enum?.filter((one) => typeof one === 'string') ?? []);
+  if (choice !== undefined) return choice;
+  if (node?.type === 'string') return text;
+  if (word === 'true' || word === 'false') return word === 'true';
+  if (/^(0|-?[1-9]\d*)$/.test(word)) return Number(word);
+  if (node?.type === 'number' && /^\d*\.\d+$/.test(word)) return Number(word);
+  if (node?.type === 'integer' && String(path.at(-1)).endsWith('Ms')) return parseDuration(text) ?? text;
+  return text;
+}
+
+function withValue(target: unknown, [key, ...deeper]: Path, value: unknown): unknown {
+  if (key === undefined) return value;
+  if (typeof key === 'string') {
+    const mapping = isMapping(target) ? target : {};
+    return { ...mapping, [key]: withValue(mapping[key], deeper, value) };
+  }
+  const list: readonly unknown[] = Array.isArray(target) ? target : [];
+  return Array.from({ length: Math.max(list.length, key + 1) }, (_, index) =>
+    index === key ? withValue(list[index], deeper, value) : (list[index] ?? null),
+  );
+}

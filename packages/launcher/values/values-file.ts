@@ -1,0 +1,38 @@
+import { parseAllDocuments, type Document } from 'yaml';
+
+import { Failure } from '#client/failure.js';
+import { readTextFile } from '#input/text-file.js';
+import { isMapping, overlay, type Layer, type Mapping } from './mapping.js';
+
+/** Kubernetes cannot store a larger release either. */
+const maxFileBytes = 1024 * 1024;
+
+export function readValuesFile(path: string): Layer {
+  return parseValues(readTextFile(path, maxFileBytes), path);
+}
+
+/** Reads YAML or JSON as Helm does: `yes` and `off` are booleans, and later keys and documents replace earlier ones. */
+export function parseValues(text: string, source: string): Layer {
+  const documents = parseAllDocuments(text, {
+    version: '1.1',
+    uniqueKeys: false,
+    logLevel: 'error',
+    // Helm leaves dates as text.
+    customTags: (tags) => tags.filter((tag) => typeof tag === 'string' || !tag.tag.endsWith(':timestamp')),
+  });
+  return { source, values: documents.map((document) => contentOf(document, source)).reduce(overlay, {}) };
+}
+
+function contentOf(document: Document, source: string): Mapping {
+  let content: unknown;
+  try {
+    const [error] = document.errors;
+    if (error !== undefined) throw error;
+    // The detour through JSON copies what aliases share, and rejects an alias that contains itself.
+    content = JSON.parse(JSON.stringify(document.toJS() ?? {}));
+  } catch (error) {
+    throw new Failure(`${source} is not valid YAML: ${(error as Error).message.trimEnd()}`);
+  }
+  if (isMapping(content)) return content;
+  throw new Failure(`${source} must contain keys and values, such as "transport: rpc".`);
+}

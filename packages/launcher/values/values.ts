@@ -1,0 +1,77 @@
+import type { FailoverMode, RemoteTransport, SynchronousMode } from '#contract/choices.js';
+import type { ServiceName } from '#contract/service-names.js';
+import type { ClientStrategy, FrontDoorStrategy } from '#protocols/balancing/strategy.js';
+import type { DetectorName } from '#protocols/failure-detector/detector.js';
+
+/** Stage of the architecture, with its description. */
+export interface Stage {
+  readonly number: number;
+  readonly name: string;
+  readonly pressure: string;
+  readonly change: string;
+  readonly gain: string;
+  readonly newProblem: string;
+}
+
+/** Values of the chart, validated by the schema; values.schema.json describes each key. */
+export interface Values {
+  readonly stage: Stage;
+  /** Protocol of calls between separate services. */
+  readonly transport: RemoteTransport;
+  readonly services: Readonly<Record<ServiceName, ServiceValues>>;
+  readonly orders: { readonly protocol: string; readonly deadlineMs: number; readonly maxInFlight: number };
+  readonly frontDoor: {
+    readonly enabled: boolean;
+    readonly workers: number;
+    readonly upstreamKeepAlive: number;
+  };
+  readonly balancing: {
+    readonly frontDoor: FrontDoorStrategy;
+    readonly grpc: ClientStrategy;
+    readonly adaptive: boolean;
+  };
+  readonly postgres: {
+    readonly split: boolean;
+    readonly orderShards: number;
+    readonly replicas: number;
+    readonly synchronous: SynchronousMode;
+    readonly failover: FailoverMode;
+    readonly patience: number;
+    readonly maxReplicaLagMs: number;
+    /** `beside`: on the machine of the monolith. Only the chart acts on it. */
+    readonly placement: 'beside' | 'apart';
+    readonly networkFaults: boolean;
+    readonly maxPreparedTransactions: number;
+    readonly sharedBuffersMb: number;
+  };
+  readonly consistency: {
+    readonly default: string;
+    readonly readYourWrites: string;
+    readonly windowMs: number;
+    readonly waitMs: number;
+  };
+  readonly overload: {
+    readonly enabled: boolean;
+    readonly ordersInFlight: number;
+    readonly readsInFlight: number;
+  };
+  readonly heartbeat: {
+    readonly intervalMs: number;
+    readonly detector: DetectorName;
+    readonly keepShare: number;
+    readonly slowStartMs: number;
+  };
+  readonly store: { readonly replicas: number; readonly external: string };
+  readonly redis: { readonly enabled: boolean; readonly maxMemoryMb: number };
+  readonly monitoring: { readonly otlpEndpoint: string };
+  readonly console: { readonly enabled: boolean };
+  readonly log: { readonly level: string };
+  readonly node: { readonly maxOldSpaceMb: number; readonly maxSemiSpaceMb: number };
+}
+
+interface ServiceValues {
+  readonly replicas: number;
+  /** Absent for a service without a database. */
+  readonly database?: string;
+  readonly databasePoolSize?: number;
+}

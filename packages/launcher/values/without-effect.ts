@@ -1,0 +1,77 @@
+import { serviceNames, type ServiceName } from '#contract/service-names.js';
+import type { Values } from './values.js';
+
+/** Why a value has no effect in this topology; undefined if it has one. */
+type Obstacle = (values: Values) => string | undefined;
+
+const none: Obstacle = () => undefined;
+const needs =
+  (isMet: (values: Values) => boolean, reason: string): Obstacle =>
+  (values) =>
+    isMet(values) ? undefined : reason;
+const needsService = (service: ServiceName): Obstacle =>
+  needs(({ services }) => services[service].replicas > 0, `services.${service}.replicas is 0`);
+const needsReplicas = needs(({ postgres }) => postgres.replicas > 0, 'postgres.replicas is 0');
+const needsNginx = needs(({ frontDoor }) => frontDoor.enabled, 'frontDoor.enabled is false');
+const needsCalls = needs(
+  ({ services }) => services.monolith.replicas === 0,
+  'the monolith makes no remote calls',
+);
+
+/** A split monolith uses the databases of these services. */
+const contexts: readonly ServiceName[] = ['order', 'inventory', 'account'];
+
+function needsDatabase(service: ServiceName): Obstacle {
+  return (values) => {
+    const isSplit = values.services.monolith.replicas > 0 && values.postgres.split;
+    if (isSplit && service === 'monolith') return 'postgres.split is true';
+    return isSplit && contexts.includes(service) ? undefined : needsService(service)(values);
+  };
+}
+
+/** The values that the launcher knows. Any other value is reported, so that a new one cannot be ignored silently. */
+const localValues: readonly (readonly [RegExp, Obstacle])[] = [
+  [/^(stage\.\w+|log\.level|node\.max(Old|Semi)SpaceMb|monitoring\.otlpEndpoint)$/, none],
+  [/^(services\.[\w-]+|postgres|store)\.replicas$/, none],
+  [/^(frontDoor|redis|overload|console)\.enabled$/, none],
+  ...serviceNames.flatMap((service): [RegExp, Obstacle][] => [
+    [new RegExp(`^services\\.${service}\\.database$`), needsDatabase(service)],
+    [new RegExp(`^services\\.${service}\\.databasePoolSize$`), needsService(service)],
+  ]),
+  [/^(transport|balancing\.grpc)$/, needsCalls],
+  [/^orders\.deadlineMs$/, none],
+  [/^orders\.(protocol|maxInFlight)$/, needsService('coordinator')],
+  [/^(frontDoor\.(workers|upstreamKeepAlive)|balancing\.frontDoor)$/, needsNginx],
+  [
+    /^(balancing\.adaptive|heartbeat\.(intervalMs|detector|keepShare|slowStartMs))$/,
+    needsService('control-plane'),
+  ],
+  [/^postgres\.(orderShards|maxPreparedTransactions|sharedBuffersMb)$/, none],
+  [/^postgres\.split$/, needsService('monolith')],
+  [/^postgres\.(synchronous|failover|maxReplicaLagMs|networkFaults)$/, needsReplicas],
+  [/^postgres\.patience$/, (values) => (values.store.replicas > 0 ? undefined : needsReplicas(values))],
+  [/^consistency\.(default|readYourWrites|windowMs|waitMs)$/, none],
+  [
+    /^overload\.(orders|reads)InFlight$/,
+    needs(({ overload }) => overload.enabled, 'overload.enabled is false'),
+  ],
+  [/^store\.external$/, (values) => needsReplicas(values) && needsService('control-plane')(values)],
+  [/^redis\.maxMemoryMb$/, needs(({ redis }) => redis.enabled, 'redis.enabled is false')],
+  [
+    /^postgres\.(enabled$|external\.)/,
+    () => 'a shop on this machine keeps its data in a PostgreSQL of its own',
+  ],
+  [/^redis\.(externalUrl|caSecret)$/, () => 'a shop on this machine uses only a Redis of its own'],
+  [/^(exposure|console)\.port$/, () => '--port and --console-port choose the ports on this machine'],
+];
+
+/** Notices about those of the values at `paths` that do not act on a shop on this machine, one for each reason. */
+export function noticesWithoutEffect(paths: readonly string[], values: Values): string[] {
+  const byReason = new Map<string, string[]>();
+  for (const path of paths) {
+    const [, obstacle] = localValues.find(([pattern]) => pattern.test(path)) ?? [];
+    const reason = obstacle === undefined ? 'this shop does not run in Kubernetes' : obstacle(values);
+    if (reason !== undefined) byReason.set(reason, [...(byReason.get(reason) ?? []), path]);
+  }
+  return [...byReason].map(([reason, all]) => `No effect, because ${reason}: ${all.join(', ')}`);
+}

@@ -88,3 +88,36 @@ describe('restartDelayMs', () => {
     expect([1, 2, 3, 4, 5, 6, 7, 8].map(restartDelayMs)).toEqual([0, 200, 400, 800, 1600, 3200, 5000, 5000]);
   });
 });
+
+describe('a failed start', () => {
+  test('names the server that has ended, and not the service that needed it', async () => {
+    const logs = mkdtempSync(join(tmpdir(), 'tristate-supervisor-'));
+    let hasEnded = false;
+    const supervisor = new ProcessSupervisor(logs, {
+      onChange: () => undefined,
+      onLine: () => (hasEnded = true),
+    });
+    const plan = (name: string, script: string): ProcessPlan => ({
+      ...newPlanForTest(script),
+      name,
+      workingFolder: logs,
+      isReady: () => Promise.resolve(!hasEnded),
+    });
+    try {
+      await supervisor.start([
+        plan('postgres', 'console.log("PANIC:  No space left on device"); process.exit(3)'),
+      ]);
+      await waitFor(() => hasEnded, { timeoutMs: 30_000 });
+      const failure = await supervisor
+        .start([plan('account', sleeper), plan('order', 'process.exit(1)')])
+        .catch((error: unknown) => supervisor.findFirstCause(error));
+      expect((failure as Error).message.split('\n').slice(0, 2)).toEqual([
+        'postgres ended with code 3: No space left on device',
+        'After that: order ended at its start with code 1.',
+      ]);
+    } finally {
+      supervisor.killAll();
+      rmSync(logs, { recursive: true });
+    }
+  });
+});

@@ -6,6 +6,7 @@ import { stringify } from 'yaml';
 import { newProgress } from '#bootstrap/progress.mjs';
 
 import { remoteTransports, type RemoteTransport } from '#contract/choices.js';
+import { parseHttpUrl } from '#input/http-url.js';
 import { startDetached, startedDetached, tellStarter, valuesOfStarter } from '#launcher/detach.js';
 import { Launcher, type StartedLauncher } from '#launcher/launcher.js';
 import { runUntilStopped } from '#launcher/run-until-stopped.js';
@@ -158,9 +159,9 @@ async function up(given: UpOptions): Promise<void> {
 }
 
 function readHttpUrl(text: string): string {
-  if (!/^https?:\/\//.test(text) || !URL.canParse(text))
-    throw new InvalidArgumentError('Enter an address such as http://localhost:4318.');
-  return text;
+  const url = parseHttpUrl(text);
+  if (url === undefined) throw new InvalidArgumentError('Enter an address such as http://localhost:4318.');
+  return url.href.replace(/\/$/, '');
 }
 
 function readHttpUrls(text: string): string {
@@ -206,9 +207,9 @@ The shop (${stageName}) is open.
 
 Place an order:
 
-  TOKEN=$(curl -s ${url}/api/tokens ${json} -d '${login}' | sed 's/.*"token":"\\([^"]*\\)".*/\\1/')
-  SKU=$(curl -s '${url}/api/products?pageSize=1' | sed 's/.*"sku":"\\([^"]*\\)".*/\\1/')
-  curl -i ${url}/api/orders ${json} -H "Authorization: Bearer $TOKEN" -H "Idempotency-Key: $(date +%s)" \\
+  TOKEN=$(curl --noproxy localhost -s ${url}/api/tokens ${json} -d '${login}' | sed 's/.*"token":"\\([^"]*\\)".*/\\1/')
+  SKU=$(curl --noproxy localhost -s '${url}/api/products?pageSize=1' | sed 's/.*"sku":"\\([^"]*\\)".*/\\1/')
+  curl --noproxy localhost -i ${url}/api/orders ${json} -H "Authorization: Bearer $TOKEN" -H "Idempotency-Key: $(date +%s)" \\
     -d '${order}'
 
 or: npx tristate order${at} --count 5, npx tristate status${at}, npx tristate verify${at}

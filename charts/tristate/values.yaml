@@ -164,6 +164,15 @@ store:
   replicas: 3
   # URLs of your own etcd cluster instead, separated by commas: http://etcd-0.example:2379. Set replicas to 0.
   external: ''
+  # User of that etcd, whose password is in the Secret secrets.existingStore. Empty: root.
+  user: ''
+  # For https:// URLs: Secrets with the certificate of your own authority (ca.crt), and with a client
+  # certificate (tls.crt and tls.key).
+  caSecret: ''
+  clientCertSecret: ''
+  # Prefix of the shop's keys in that etcd. Empty: the installed one, or /tristate/shops/NAMESPACE/RELEASE/ for a
+  # new release. With secrets.existingKeys it is /tristate/: set a prefix if such shops share an etcd.
+  prefix: ''
 
 redis:
   enabled: true
@@ -207,6 +216,8 @@ secrets:
   existingDatabase: ''
   # Password of your own Redis, in the key `password`. Empty: it needs none.
   existingRedis: ''
+  # Password of your own etcd, in the key `password`. Empty: it needs no login.
+  existingStore: ''
 
 serviceAccount:
   create: true
@@ -288,6 +299,9 @@ persistence:
   # false: do not check that the class exists. The check needs the right to list StorageClasses.
   checkStorageClass: true
   size: 2Gi
+  # Volumes of the store's members and of the database failover. Raise them to the minimum of your storage class.
+  storeSize: 512Mi
+  failoverSize: 16Mi
   # true: `helm uninstall` keeps the volumes.
   retainOnUninstall: true
 

@@ -116,13 +116,19 @@ export class Pods {
 
   private async find(process: string): Promise<Pod> {
     const pods = await this.list();
-    const names = [process, `${process}-1`].map((name) => `${this.fullname}-${name}`);
+    const names = [process, `${process}-1`];
     const found =
-      pods.find(({ metadata }) => names.includes(metadata.name)) ??
+      pods.find((pod) => names.includes(this.processOf(pod))) ??
       pods.find(({ metadata }) => metadata.labels[component] === (components[process] ?? process));
     if (found !== undefined) return found;
-    const known = pods.map(({ metadata }) => metadata.name.slice(this.fullname.length + 1)).sort();
+    const known = pods.map((pod) => this.processOf(pod)).sort();
     throw new Failure(`The release has no process ${process}. Its pods are ${known.join(', ')}.`);
+  }
+
+  /** The chart shortens the release's part of a name that would be too long. */
+  private processOf({ metadata: { name, labels } }: Pod): string {
+    if (name.startsWith(`${this.fullname}-`)) return name.slice(this.fullname.length + 1);
+    return name.slice(name.lastIndexOf(`-${labels[component]}-`) + 1);
   }
 
   private async list(): Promise<readonly Pod[]> {

@@ -131,6 +131,10 @@ const replicas = (installed: object): Question => ({
   template: 'tristate.scaledReplicas',
   parameters: { minimum: 2, installed },
 });
+const storeSize = (installed: object, size: string): Question => ({
+  template: 'tristate.sizeRefusal',
+  parameters: { root: rootWith({ storeSize: size }), installed, key: 'storeSize' },
+});
 const withoutVolumes = { spec: { replicas: 3 } };
 const twoClasses = {
   items: [
@@ -149,6 +153,8 @@ const decisions: readonly (readonly [string, Question, string])[] = [
   ],
   ['larger volumes', volumes(claim('2Gi'), { size: '8Gi' }), 'set persistence.size to 2Gi'],
   ['another class', volumes(claim('2Gi', 'fast'), {}), 'set persistence.storageClass to "fast"'],
+  ['larger volumes of the store', storeSize(claim('512Mi'), '1Gi'), 'set persistence.storeSize to 512Mi'],
+  ['the same volumes of the store', storeSize(claim('1Gi'), '1024Mi'), ''],
   ['volumes for a new release', volumes({}, {}), ''],
   ['no volumes as before', volumes(withoutVolumes, { enabled: false }), ''],
   ['the same size in another unit', volumes(claim('2Gi'), { size: '2048Mi' }), ''],

@@ -58,7 +58,9 @@ Environment of a process, in the order of packages/launcher/services.ts; a test 
 {{- with include "tristate.storeUrls" .root -}}
 {{- if $watches -}}
 {{- $plain = append $plain (list "TRISTATE_STORE_URLS" .) -}}
-{{- if not $values.store.external -}}
+{{- if $values.store.external -}}
+{{- $plain = concat $plain (include "tristate.externalStoreEnvironment" $.root | fromYamlArray) -}}
+{{- else -}}
 {{- $plain = append $plain (list "TRISTATE_STORE_PASSWORD_FILE" "/run/tristate/secrets/admin-token") -}}
 {{- end -}}
 {{- end -}}

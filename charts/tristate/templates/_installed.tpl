@@ -32,6 +32,19 @@ persistence.storageClass is {{ $wanted.storageClass | quote }}, but release {{ .
 {{- end -}}
 
 {{/*
+The same for the size of other volumes. Takes (dict "root" $ "installed" STATEFULSET "key" KEY), with a key of
+`persistence`.
+*/}}
+{{- define "tristate.sizeRefusal" -}}
+{{- $wanted := get .root.Values.persistence .key -}}
+{{- $claim := dig "spec" "volumeClaimTemplates" list .installed | first | default dict -}}
+{{- $size := dig "spec" "resources" "requests" "storage" "" $claim -}}
+{{- if and $size $wanted (ne (include "tristate.bytes" $size) (include "tristate.bytes" $wanted)) -}}
+persistence.{{ .key }} is {{ $wanted }}, but the volumes of release {{ .root.Release.Name }} have {{ $size }}, and Kubernetes cannot change this: set persistence.{{ .key }} to {{ $size }}
+{{- end -}}
+{{- end -}}
+
+{{/*
 Reason why the cluster cannot provide the volumes, or nothing. Takes (dict "root" $ "classes" LIST), with the
 StorageClasses of the cluster.
 */}}

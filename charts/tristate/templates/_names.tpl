@@ -11,6 +11,20 @@
 {{- end -}}
 {{- end -}}
 
+{{/*
+Name of a service's StatefulSet. Above 52 characters Kubernetes creates no pods, because their label
+controller-revision-hash would be too long. Only such names are shortened, since a renamed StatefulSet loses its volumes.
+Takes (dict "root" $ "service" NAME).
+*/}}
+{{- define "tristate.statefulSetName" -}}
+{{- $fullname := include "tristate.fullname" .root -}}
+{{- $room := sub 51 (len .service) | int -}}
+{{- if gt (len $fullname) $room -}}
+{{- $fullname = printf "%s-%s" ($fullname | trunc (sub $room 7 | int) | trimSuffix "-") (sha256sum $fullname | trunc 6) -}}
+{{- end -}}
+{{ $fullname }}-{{ .service }}
+{{- end -}}
+
 {{/* Selector of a component's pods. It is immutable, so that upgrades work. Takes (dict "root" $ "component" NAME). */}}
 {{- define "tristate.selector" -}}
 app.kubernetes.io/name: {{ default .root.Chart.Name .root.Values.nameOverride }}

@@ -170,4 +170,11 @@ inventory uses Redis. Takes (dict "root" $ "service" NAME "role" ROLE).
 {{- if and $usesRedis $values.redis.caSecret }}
 - { name: redis-ca, secret: {{ $values.redis.caSecret }}, mountPath: /run/tristate/redis-ca }
 {{- end }}
+{{- if and $values.store.external (has .service (list "control-plane" "database-failover")) }}
+{{- range $name, $secret := dict "etcd" $values.secrets.existingStore "etcd-ca" $values.store.caSecret "etcd-client" $values.store.clientCertSecret }}
+{{- if $secret }}
+- { name: {{ $name }}, secret: {{ $secret }}, mountPath: /run/tristate/{{ $name }} }
+{{- end }}
+{{- end }}
+{{- end }}
 {{- end -}}

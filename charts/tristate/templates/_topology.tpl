@@ -21,7 +21,7 @@ numbered from 1.
 {{/* Host name of the n-th instance inside the cluster. Takes (dict "root" $ "service" NAME "index" N). */}}
 {{- define "tristate.copyHost" -}}
 {{- $name := printf "%s-%s" (include "tristate.fullname" .root) .service -}}
-{{ $name }}-{{ .index }}.{{ $name }}
+{{ include "tristate.statefulSetName" . }}-{{ .index }}.{{ $name }}
 {{- end -}}
 
 {{/*

@@ -34,7 +34,7 @@ spec:
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ $name }}
+  name: {{ include "tristate.statefulSetName" $context }}
   labels:
     {{- include "tristate.labels" $context | nindent 4 }}
 spec:
@@ -165,7 +165,7 @@ spec:
         {{- end }}
         resources:
           requests:
-            storage: 16Mi
+            storage: {{ $root.Values.persistence.failoverSize | default "16Mi" }}
   {{- end }}
 {{- if include "tristate.isScaled" $context }}
 ---

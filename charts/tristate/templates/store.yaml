@@ -133,7 +133,7 @@ spec:
         {{- end }}
         resources:
           requests:
-            storage: 512Mi
+            storage: {{ .Values.persistence.storeSize | default "512Mi" }}
   {{- end }}
 {{- if and .Values.pods.disruptionBudget (gt (int .Values.store.replicas) 1) }}
 ---

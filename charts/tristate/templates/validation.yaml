@@ -111,3 +111,20 @@
 {{- end -}}
 {{- end -}}
 {{- end -}}
+{{- range $service, $key := dict "store" "storeSize" "database-failover" "failoverSize" -}}
+{{- $name := include "tristate.statefulSetName" (dict "root" $ "service" $service) -}}
+{{- $installed := lookup "apps/v1" "StatefulSet" $.Release.Namespace $name | default dict -}}
+{{- with include "tristate.sizeRefusal" (dict "root" $ "installed" $installed "key" $key) -}}
+{{- fail . -}}
+{{- end -}}
+{{- end -}}
+{{- $store := .Values.store -}}
+{{- if and (not $store.external) (or $store.user $store.prefix $store.caSecret $store.clientCertSecret .Values.secrets.existingStore) -}}
+{{- fail "a login, a certificate or a prefix for etcd is set, but store.external is empty: set it to the URLs of your etcd" -}}
+{{- end -}}
+{{- if and (or $store.caSecret $store.clientCertSecret) (contains "http://" $store.external) -}}
+{{- fail "a certificate for etcd is set, but store.external has a URL without encryption: use https://" -}}
+{{- end -}}
+{{- if or (contains "@" $store.external) (and $store.user (not .Values.secrets.existingStore)) -}}
+{{- fail "a login to etcd needs store.user and secrets.existingStore, a Secret with the key password, and has no place in store.external" -}}
+{{- end -}}

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { RemoteTransport } from '#contract/choices.js';
 
 import { leanAllocator } from './memory.js';
+import { otelEnvironment } from './otel-environment.js';
 import { repositoryRoot } from './repository.js';
 import type { PlannedMember, PlannedService } from './plan.js';
 import { contextsEnvironment, databaseEnvironment } from './postgres/roles.js';
@@ -69,6 +70,8 @@ export function planService(service: PlannedService, context: ServicesContext): 
 function serviceEnvironment(service: PlannedService, context: ServicesContext): Record<string, string> {
   const { state, values, services, url, consoleUrl, storeUrls } = context;
   const { otlpEndpoint } = values.monitoring;
+  const otel = otelEnvironment();
+  const isTraced = otlpEndpoint !== '' || Object.keys(otel).some((name) => name.endsWith('_ENDPOINT'));
   const sharesOneProcess = service.service === 'monolith';
   const knowsTopology = sharesOneProcess || service.service === controlPlane(values);
   const watches = watchers.has(service.service);
@@ -77,6 +80,7 @@ function serviceEnvironment(service: PlannedService, context: ServicesContext): 
     HOME: process.env['HOME'] ?? '/',
     NODE_ENV: 'production',
     ...leanAllocator,
+    ...otel,
     ...(context.nodeOptions !== undefined && { NODE_OPTIONS: context.nodeOptions }),
     [stateMarker]: state.id,
     TRISTATE_SERVICE: service.service,
@@ -97,8 +101,7 @@ function serviceEnvironment(service: PlannedService, context: ServicesContext): 
     ...(!sharesOneProcess && { TRISTATE_PEERS: peers(services, values.transport) }),
     ...(!sharesOneProcess && { TRISTATE_TRANSPORT: values.transport }),
     ...(knowsTopology && { TRISTATE_TOPOLOGY: topology(context, url) }),
-    ...((sharesOneProcess || otlpEndpoint !== '') &&
-      consoleUrl !== undefined && { TRISTATE_CONSOLE_URL: consoleUrl }),
+    ...((sharesOneProcess || isTraced) && consoleUrl !== undefined && { TRISTATE_CONSOLE_URL: consoleUrl }),
     ...(otlpEndpoint !== '' && { TRISTATE_OTLP_ENDPOINT: otlpEndpoint }),
     ...databaseSettings(service, context),
     ...(service.service === 'database-failover' && databaseFailoverSettings(context)),

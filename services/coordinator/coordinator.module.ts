@@ -32,6 +32,7 @@ import { ActiveCoordinator, type Term } from './domain/active-coordinator.js';
 import { Leadership } from './adapters/leadership.js';
 import { GroupCommitLog, readLogOnDisk } from './adapters/transaction-log.js';
 import { openTerm } from './open-term.js';
+import { tracer } from '#service-kit/spans/tracer.js';
 
 const participants = ['inventory', 'account', 'order'] as const;
 
@@ -111,7 +112,8 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
       term,
       isOver: () => this.database.members.epoch !== epoch,
       // Also if the response of a participant has caused the write.
-      forRequest: (correlationId, write) => runInScope({ correlationId }, write),
+      forRequest: (gid, write) =>
+        runInScope({ correlationId: gid, span: tracer?.transactions.parentFor(gid) }, write),
       fenced: () => this.leadership.depose(term, 'the log contains a later term'),
       metrics,
       logger,

@@ -2,12 +2,12 @@ import { describe, expect, it } from '@jest/globals';
 import { describeConsole } from '../console/describe-console.js';
 import { bestEffortShop, describeContract } from './contract.js';
 import { expectProblem } from './expect-problem.js';
-import { useShop } from './shop.js';
+import { useTracedShop } from './tracing.js';
 import { ShopClient } from './shop-client.js';
 import { describeSilentApplications } from './silent-applications.js';
 
 describe('stage 9, applications that call each other over REST', () => {
-  const shop = useShop(9);
+  const shop = useTracedShop(9);
   describeContract(() => bestEffortShop(shop()));
   describeConsole(shop, { theme: 'dark', language: 'zh', cause: 'pause' });
 

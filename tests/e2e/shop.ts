@@ -29,9 +29,14 @@ export interface CliResult {
 }
 
 /** Runs a command of `tristate` in a separate process. */
-export function tristate(args: readonly string[], program = cliPath): Promise<CliResult> {
+export function tristate(
+  args: readonly string[],
+  program = cliPath,
+  variables?: Record<string, string>,
+): Promise<CliResult> {
   return new Promise((resolve) => {
-    const options = { cwd: repository, timeout: COMMAND_DEADLINE_MS, killSignal: 'SIGKILL' } as const;
+    const env = variables && { ...process.env, ...variables };
+    const options = { cwd: repository, env, timeout: COMMAND_DEADLINE_MS, killSignal: 'SIGKILL' } as const;
     execFile(process.execPath, [program, ...args], options, (error, stdout, stderr) => {
       const exitCode = error === null ? 0 : typeof error.code === 'number' ? error.code : -1;
       resolve({ exitCode, stdout, stderr });
@@ -69,6 +74,8 @@ export interface TestShopOptions {
   /** URLs of an etcd cluster. */
   readonly store?: string;
   readonly hasNetworkFaults?: boolean;
+  /** Further variables for `tristate up`. */
+  readonly environment?: () => Record<string, string>;
 }
 
 /** A shop of its own on a free port, whose state is in a folder of its own. */
@@ -118,7 +125,11 @@ export class TestShop {
   }
 
   async start(): Promise<void> {
-    const { exitCode, stdout, stderr } = await tristate(this.upArguments);
+    const { exitCode, stdout, stderr } = await tristate(
+      this.upArguments,
+      cliPath,
+      this.options.environment?.(),
+    );
     if (exitCode !== 0) throw new Error(`tristate up ended with ${exitCode}\n${stdout}\n${stderr}`);
   }
 

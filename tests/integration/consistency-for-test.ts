@@ -196,7 +196,7 @@ function configOf(database: DatabaseConfig, grpcPort: number): ProcessConfig {
     order: { protocol: 'saga', deadlineMs: 2_000, maxInFlight: 64 },
     topology: undefined,
     consoleUrl: undefined,
-    otlpEndpoint: undefined,
+    tracing: undefined,
     // The service calls itself like order would call it.
     secrets: { tokenKey: key, serviceKey: key, callers: { order: hashOfKey(key) }, adminToken: key },
     passwordCost: 'low',

@@ -1,9 +1,11 @@
 import { formatRequirement } from '#database/consistency/consistency-requirement.js';
 import type { Sessions } from '#database/consistency/sessions.js';
 import { acceptCorrelationId, currentScope, type RequestScope } from '../logging/correlation.js';
+import type { Span, TraceHeaders } from '../logging/span.js';
+import { tracer } from '../spans/tracer.js';
 
 /** Information of a call about the request that it works for. */
-export interface CallScope {
+export interface CallScope extends TraceHeaders {
   readonly correlationId?: string | undefined;
   /** Consistency level of its reads. */
   readonly consistency?: string | undefined;
@@ -15,10 +17,11 @@ export interface CallScope {
 export function currentCallScope(): CallScope {
   const scope = currentScope();
   if (scope === undefined) return {};
-  const { correlationId, requestReads } = scope;
-  if (requestReads === undefined) return { correlationId };
+  const { correlationId, requestReads, span } = scope;
+  if (requestReads === undefined) return { correlationId, ...span?.headers() };
   return {
     correlationId,
+    ...span?.headers(),
     consistency: formatRequirement(requestReads.requirement),
     ...(requestReads.keepsSession && { session: requestReads.token() }),
   };
@@ -33,9 +36,17 @@ export function scopeOfCall(
   { correlationId: offered, consistency, session }: CallScope,
   endsAtMs: number,
   sessions: Sessions | undefined,
+  span?: Span,
 ): RequestScope {
   const correlationId = acceptCorrelationId(offered);
-  const scope = { correlationId, ...(Number.isFinite(endsAtMs) && { deadlineAtMs: endsAtMs }) };
+  const scope = { correlationId, span, ...(Number.isFinite(endsAtMs) && { deadlineAtMs: endsAtMs }) };
   if (sessions === undefined || consistency === undefined) return scope;
   return { ...scope, requestReads: sessions.join(consistency, session) };
+}
+
+/** Starts the span in which a callee executes a call, if the caller has one. Heartbeats, for example, have none. */
+export function startCalleeSpan(system: 'grpc' | 'rpc', method: string, scope: CallScope): Span | undefined {
+  if (scope.traceparent === undefined) return undefined;
+  const attributes = { [`${system}.method`]: method };
+  return tracer?.start({ name: method, kind: 'server', attributes }, scope.correlationId ?? '', scope);
 }

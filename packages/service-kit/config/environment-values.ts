@@ -41,12 +41,6 @@ export const consoleUrl = z
   .regex(/^[\w:/.[\]-]+$/, 'may contain a host, a port and a path only')
   .optional();
 
-/** Base address of an OpenTelemetry collector. docker-compose.yml passes an empty text without one. */
-export const otlpEndpoint = z
-  .union([z.literal(''), z.url({ protocol: /^https?$/ })])
-  .transform((url) => (url === '' ? undefined : url))
-  .optional();
-
 export const onOff = z.enum(['on', 'off']).transform((value) => value === 'on');
 
 export const json = z.string().transform((text, context): unknown => {

@@ -31,8 +31,9 @@ import type {
 } from '#database/config.js';
 import { contextsSchema, readDatabases } from './database-config.js';
 import type { StoreAccess } from '../store/store-client.js';
-import { address, consoleUrl, json, members, onOff, otlpEndpoint } from './environment-values.js';
+import { address, consoleUrl, json, members, onOff } from './environment-values.js';
 import { readStoreAccess, storeVariables } from './store-config.js';
+import { readTracingConfig, type TracingConfig } from './tracing-config.js';
 import { readVersion } from './version.js';
 
 /**
@@ -82,7 +83,7 @@ export interface ProcessConfig {
   /** Address of the console for browsers, to which `/` leads. */
   readonly consoleUrl: string | undefined;
   /** OpenTelemetry collector that receives the spans of this process. Without it, there are no spans. */
-  readonly otlpEndpoint: string | undefined;
+  readonly tracing: TracingConfig | undefined;
   readonly secrets: Secrets;
   readonly passwordCost: PasswordCost;
   readonly logLevel: string;
@@ -218,7 +219,6 @@ const environmentSchema = z.object({
   TRISTATE_ORDER_MAX_IN_FLIGHT: z.coerce.number().int().min(1).max(100_000).default(4096),
   TRISTATE_TOPOLOGY: json.pipe(topologySchema).optional(),
   TRISTATE_CONSOLE_URL: consoleUrl,
-  TRISTATE_OTLP_ENDPOINT: otlpEndpoint,
   TRISTATE_PASSWORD_COST: z.enum(passwordCosts).default('full'),
   TRISTATE_LOG_LEVEL: z.enum(['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent']).default('info'),
 });
@@ -285,7 +285,7 @@ export function readProcessConfig(
     },
     topology: env.TRISTATE_TOPOLOGY,
     consoleUrl: env.TRISTATE_CONSOLE_URL,
-    otlpEndpoint: env.TRISTATE_OTLP_ENDPOINT,
+    tracing: readTracingConfig(environment),
     secrets: {
       tokenKey: readSecret(env.TRISTATE_SECRETS_DIR, 'token-key'),
       serviceKey: readSecret(env.TRISTATE_SECRETS_DIR, 'service-key'),

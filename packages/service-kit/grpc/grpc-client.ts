@@ -41,6 +41,7 @@ import {
   correlationIdKey,
   sessionKey,
 } from './scope-metadata.js';
+import { currentSpan, traceCall } from '../spans/tracer.js';
 
 /** With the error of grpc-js. */
 export type GrpcResult<Reply> =
@@ -163,7 +164,17 @@ export class GrpcClients implements ServiceClients {
    *
    * @param name the method, as a label in the metrics
    */
-  async call<Request, Reply>(
+  call<Request, Reply>(
+    name: string,
+    method: Unary<Request, Reply>,
+    request: Request,
+    deadlineAtMs: number,
+    settings?: CallSettings,
+  ): Promise<GrpcResult<Reply>> {
+    return traceCall('grpc', name, () => this.callWithRetry(name, method, request, deadlineAtMs, settings));
+  }
+
+  private async callWithRetry<Request, Reply>(
     name: string,
     method: Unary<Request, Reply>,
     request: Request,
@@ -174,6 +185,10 @@ export class GrpcClients implements ServiceClients {
     const endsAtMs = Math.min(deadlineAtMs, currentScope()?.deadlineAtMs ?? deadlineAtMs);
     const { idempotent = false, key, firstTryShare = 1 } = settings;
     const metadata = this.metadata();
+    // Only here: a stream outlives the request that opens it, so each of its messages has these headers.
+    const { traceparent, tracestate } = currentSpan()?.headers() ?? {};
+    if (traceparent) metadata.set('traceparent', traceparent);
+    if (tracestate) metadata.set('tracestate', tracestate);
     if (key !== undefined) metadata.set(balancingKeyKey, key);
     const now = Date.now();
     this.budget.earn();

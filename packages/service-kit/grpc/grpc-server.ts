@@ -14,12 +14,14 @@ import {
 import { HealthService as HealthDefinition } from '#generated/grpc/health/v1/health.js';
 import type { Callers } from '../auth/callers.js';
 import { bearerToken } from '../auth/secrets.js';
-import { scopeOfCall } from '../calls/call-scope.js';
+import { isNoAnswer } from '../balancing/circuits.js';
+import { scopeOfCall, startCalleeSpan } from '../calls/call-scope.js';
 import { drainMs, type Drainable, type ServiceServer } from '../calls/service-server.js';
 import type { Address } from '#database/config.js';
 import type { Sessions } from '#database/consistency/sessions.js';
 import { runInScope, type RequestScope } from '../logging/correlation.js';
 import type { Logger } from '../logging/logger.js';
+import type { SpanOutcome } from '../logging/span.js';
 import { startTimer, type Metrics } from '../metrics/metrics.js';
 import { HealthService } from './health-service.js';
 import { callerKey, consistencyKey, correlationIdKey, sessionKey } from './scope-metadata.js';
@@ -99,6 +101,7 @@ function requestScope(metrics: Metrics, sessions: Sessions | undefined): ServerI
           { method: method.path, code: GrpcStatus[status.code] ?? 'UNKNOWN' },
           elapsed(),
         );
+        scope?.span?.end(outcomeOf(status.code), { 'grpc.code': GrpcStatus[status.code] });
         next(status);
       })
       .build();
@@ -108,13 +111,14 @@ function requestScope(metrics: Metrics, sessions: Sessions | undefined): ServerI
         next(
           new ServerListenerBuilder()
             .withOnReceiveMetadata((metadata, nextMetadata) => {
-              scope = scopeOf(metadata, sessions, call.getDeadline());
+              scope = scopeOf(method.path, metadata, sessions, call.getDeadline());
               runInScope(scope, () => nextMetadata(metadata));
             })
             // Each part of a call arrives as an event of its connection, without the context of the part
             // before.
             .withOnReceiveMessage((message, nextMessage) => inScope(() => nextMessage(message)))
             .withOnReceiveHalfClose((nextHalfClose) => inScope(nextHalfClose))
+            .withOnCancel(() => scope?.span?.end('timeout'))
             .build(),
         );
       },
@@ -123,14 +127,26 @@ function requestScope(metrics: Metrics, sessions: Sessions | undefined): ServerI
   };
 }
 
-function scopeOf(metadata: Metadata, sessions: Sessions | undefined, deadline: Deadline): RequestScope {
+function outcomeOf(code: GrpcStatus): SpanOutcome {
+  if (code === GrpcStatus.OK) return 'success';
+  return isNoAnswer(code) || code === GrpcStatus.CANCELLED ? 'timeout' : 'failure';
+}
+
+function scopeOf(
+  path: string,
+  metadata: Metadata,
+  sessions: Sessions | undefined,
+  deadline: Deadline,
+): RequestScope {
   const text = (key: string): string | undefined => metadata.get(key)[0]?.toString();
   const scope = {
     correlationId: text(correlationIdKey),
     consistency: text(consistencyKey),
     session: text(sessionKey),
+    traceparent: text('traceparent'),
+    tracestate: text('tracestate'),
   };
-  return scopeOfCall(scope, Number(deadline), sessions);
+  return scopeOfCall(scope, Number(deadline), sessions, startCalleeSpan('grpc', path, scope));
 }
 
 const healthPrefix = '/grpc.health.v1.Health/';

@@ -18,6 +18,7 @@ import { ProblemFilter, sendProblem } from './problem-filter.js';
 import { beginRequestReads, followRequestReads } from './reading-hooks.js';
 import { validationPipe } from './validation.js';
 import { guardWrites } from './write-guard.js';
+import { startRequestSpan } from './request-span.js';
 
 /**
  * Longer than nginx's timeout, so that this process never closes a connection on which nginx sends a request.
@@ -79,11 +80,16 @@ function observeRequests(
   begin: (request: FastifyRequest, reply: FastifyReply) => 'refused' | undefined,
 ): void {
   fastify.addHook('onRequest', (request, reply, next) => {
-    const correlationId = acceptCorrelationId(request.headers['x-correlation-id']?.toString());
+    const { 'x-correlation-id': offered, traceparent } = request.headers;
+    const correlationId = acceptCorrelationId(offered?.toString(), traceparent?.toString());
+    const span = startRequestSpan(request, reply, correlationId);
     void reply.header('X-Served-By', config.name).header('X-Correlation-Id', correlationId);
     if (begin(request, reply) === 'refused') return;
     const { requestReads } = request;
-    runInScope(requestReads === undefined ? { correlationId } : { correlationId, requestReads }, next);
+    runInScope(
+      requestReads === undefined ? { correlationId, span } : { correlationId, span, requestReads },
+      next,
+    );
   });
   fastify.addHook('onResponse', (request, reply, next) => {
     const labels = {

@@ -18,7 +18,7 @@ export function createLogger(
     formatters: { level: (label) => ({ level: label }) },
     mixin: () => {
       const scope = currentScope();
-      return scope === undefined ? {} : { correlationId: scope.correlationId };
+      return scope === undefined ? {} : { correlationId: scope.correlationId, ...scope.span?.ids };
     },
   });
 }

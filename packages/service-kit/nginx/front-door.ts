@@ -14,6 +14,7 @@ import {
 } from './limits.js';
 import { frontDoorProblems, problemBody } from './problems.js';
 import { balancingKeyLines, upstreamLines, type UpstreamServer } from './upstream.js';
+import { traceIdInParent } from '../logging/correlation.js';
 
 export interface FrontDoor {
   /** HOST:PORT, or a port alone. */
@@ -151,6 +152,10 @@ function httpLines(): string[] {
     '# The correlation id of a caller is kept if it is harmless in logs and headers.',
     'map $http_x_correlation_id $correlation_id {',
     '  "~^[A-Za-z0-9._:-]{1,64}$" $http_x_correlation_id;',
+    '  default $trace_or_request_id;',
+    '}',
+    'map $http_traceparent $trace_or_request_id {',
+    `  "~${traceIdInParent.source}" $1;`,
     '  default $request_id;',
     '}',
     '',

@@ -16,6 +16,7 @@ import type { Trace } from '../trace/trace.js';
 import { validMessage } from './branch-message.js';
 import type { Participant } from './participant.js';
 import { executeBranch } from './single-branches.js';
+import { handleInSpan } from './branch-span.js';
 
 /** Serves a participant, one stream for each coordinator, and starts it. */
 export async function serveParticipant(
@@ -24,7 +25,7 @@ export async function serveParticipant(
   logger: Logger,
 ): Promise<void> {
   const endpoint = new StreamEndpoint<BranchRequest, BranchReply>(
-    (request) => participant.handle(request),
+    (request) => handleInSpan(participant, request),
     server,
   );
   const execute = unary<BranchRequest, BranchReply>(() => {

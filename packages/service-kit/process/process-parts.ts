@@ -34,8 +34,7 @@ import { standAlone } from '#database/postgres/members.js';
 import { startPosition } from '#database/postgres/position.js';
 import { RestClients } from '../rest/rest-client.js';
 import { Settings } from '../settings/settings.js';
-import { SpanExporter } from '../spans/span-exporter.js';
-import { SpanRecorder } from '../spans/span-recorder.js';
+import { tracer } from '../spans/tracer.js';
 import { EventRecorder } from '../trace/event-recorder.js';
 import { EventsController } from '../events/events.controller.js';
 import { Trace } from '../trace/trace.js';
@@ -51,8 +50,6 @@ export interface ProcessParts {
   readonly failpoints: Failpoints;
   readonly trace: Trace;
   readonly recorder: EventRecorder;
-  /** Absent without a collector. */
-  readonly spans: SpanExporter | undefined;
   /** Settings that an operator can change at run time. */
   readonly settings: Settings;
   /** Receives faults from the control plane, and sends events of transactions. */
@@ -88,7 +85,7 @@ export function createProcessParts(config: ProcessConfig): ProcessParts {
   const { serviceKey } = config.secrets;
   const callers = new Callers(config.secrets.callers);
   const settings = new Settings(config);
-  const { trace, recorder, spans } = openTrace(config, metrics, logger);
+  const { trace, recorder } = openTrace(config.name);
   const failpoints = new ActiveFaults({ trace, metrics, logger });
   const { members = [], readAddress } = config.database ?? {};
   const consistency = { ...config.consistency, replicated: members.length > 1 || readAddress !== undefined };
@@ -133,7 +130,6 @@ export function createProcessParts(config: ProcessConfig): ProcessParts {
     failpoints,
     trace,
     recorder,
-    spans,
     settings,
     control: new ControlEndpoint(failpoints, recorder, settings, logger),
     admission,
@@ -159,21 +155,13 @@ function newMetrics({ service, name, store }: ProcessConfig): Metrics {
 }
 
 /** Events for diagrams, and spans if there is a collector. */
-function openTrace(
-  { otlpEndpoint: endpoint, service, name, version, consoleUrl }: ProcessConfig,
-  metrics: Metrics,
-  logger: Logger,
-): Pick<ProcessParts, 'trace' | 'recorder' | 'spans'> {
+function openTrace(name: string): Pick<ProcessParts, 'trace' | 'recorder'> {
   const recorder = new EventRecorder();
-  if (endpoint === undefined) return { trace: new Trace(name, recorder.record), recorder, spans: undefined };
-  const spans = new SpanExporter({ endpoint, service, process: name, version, logger });
-  const spanRecorder = new SpanRecorder({ add: spans.add, consoleUrl });
-  spanRecorder.follow(metrics);
   const trace = new Trace(name, (event, correlationId) => {
     recorder.record(event, correlationId);
-    spanRecorder.noteEvent(event, correlationId);
+    tracer?.transactions.noteEvent(event, correlationId);
   });
-  return { trace, recorder, spans };
+  return { trace, recorder };
 }
 
 type ServerParts = Pick<ProcessParts, 'callers' | 'metrics' | 'logger' | 'sessions'>;

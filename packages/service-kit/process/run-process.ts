@@ -17,6 +17,8 @@ import { requirePreparedTransactions } from '../participant/prepared-transaction
 import { untilReachable } from '#database/postgres/wait-for-start.js';
 import { createProcessParts, processPartsModule, type ProcessParts } from './process-parts.js';
 import { Schemas, schemasByDatabase, type SchemaMigrations } from './schemas.js';
+import { startTracing } from '../spans/start-tracing.js';
+import { tracer } from '../spans/tracer.js';
 
 /** The service-specific parts of a process. */
 export interface ServiceDefinition {
@@ -50,6 +52,7 @@ export async function runProcess(service: ServiceDefinition): Promise<void> {
   const parts = createProcessParts(config);
   const goesOn = endOnSignal(parts.logger);
   try {
+    await startTracing(config, parts.metrics, parts.logger);
     const app = await start(service, parts);
     goesOn();
     // The launcher starts services with the optimizing compiler off (--no-opt), which saves a fifth of the start.
@@ -160,7 +163,7 @@ async function stop(app: NestFastifyApplication, parts: ProcessParts, signal: st
   await end('calls', parts.serviceServer?.close());
   await end('HTTP', app.close());
   await end('database', parts.databases?.close());
-  await end('spans', parts.spans?.flush());
+  await end('spans', tracer?.close());
   parts.heartbeats?.close();
   clearTimeout(late);
   logger.info('stopped');

@@ -9,6 +9,7 @@ import { currentScope } from '../logging/correlation.js';
 import { startTimer, type Metrics } from '../metrics/metrics.js';
 import { outcomeOfStatus, type CallOutcome } from '../traffic/traffic.js';
 import { hasAnswered, send, type Attempt, type RestRequest } from './send.js';
+import { traceCall } from '../spans/tracer.js';
 
 /** Outcome of a call between two services. A timeout is not a failure: the callee may have done the work. */
 export type RestResult<Reply> =
@@ -53,7 +54,7 @@ export class RestClients {
 
   async call<Reply>(call: RestCall<Reply>): Promise<RestResult<Reply>> {
     const elapsed = startTimer();
-    const result = await this.try(call);
+    const result = await traceCall('rest', call.name, () => this.try(call));
     this.metrics.restClient.observe({ call: call.name, outcome: result.outcome }, elapsed());
     return result;
   }
@@ -96,6 +97,7 @@ export class RestClients {
     return {
       Authorization: `Bearer ${this.serviceKey}`,
       ...(scope === undefined ? {} : { 'X-Correlation-Id': scope.correlationId }),
+      ...(scope?.span?.headers() as Record<string, string> | undefined),
       ...(method === 'GET' && scope?.requestReads !== undefined ? consistencyOf(scope.requestReads) : {}),
     };
   }

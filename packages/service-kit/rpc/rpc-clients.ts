@@ -21,6 +21,7 @@ import { currentScope } from '../logging/correlation.js';
 import { startTimer, type Metrics } from '../metrics/metrics.js';
 import { formatScope } from './scope-text.js';
 import { maxFrameBytes } from './rpc-service-server.js';
+import { traceCall } from '../spans/tracer.js';
 
 /** Reasons for which another instance, or the same one a moment later, may execute the call. */
 const worthRetrying = new Set(['late', 'full', 'closing', 'unreachable', 'not-sent']);
@@ -50,7 +51,19 @@ export class RpcClients implements ServiceClients {
     this.balancer = new Balancer(callees, self, metrics);
   }
 
-  async ask<Request, Reply>(
+  ask<Request, Reply>(
+    callee: Callee,
+    method: UnaryMethod<Request, Reply>,
+    request: Request,
+    deadlineAtMs: number,
+    settings?: CallSettings,
+  ): Promise<CallResult<Reply>> {
+    return traceCall('rpc', nameOf(method), () =>
+      this.askWithRetry(callee, method, request, deadlineAtMs, settings),
+    );
+  }
+
+  private async askWithRetry<Request, Reply>(
     callee: Callee,
     method: UnaryMethod<Request, Reply>,
     request: Request,

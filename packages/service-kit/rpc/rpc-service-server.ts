@@ -20,7 +20,7 @@ import { RpcServer } from '#rpc/rpc-server.js';
 import type { ServedStream as RpcStream, StreamListener } from '#rpc/served-stream.js';
 import type { Callers } from '../auth/callers.js';
 import { isNoAnswer } from '../balancing/circuits.js';
-import { scopeOfCall } from '../calls/call-scope.js';
+import { scopeOfCall, startCalleeSpan } from '../calls/call-scope.js';
 import { drainMs, type Drainable, type ServedStream, type ServiceServer } from '../calls/service-server.js';
 import { callerKey, sessionKey } from '../grpc/scope-metadata.js';
 import { runInScope } from '../logging/correlation.js';
@@ -112,16 +112,20 @@ export class RpcServiceServer implements ServiceServer {
 
   private answer(path: string, handle: UnaryHandler, request: unknown, call: IncomingCall): Promise<unknown> {
     const elapsed = startTimer();
-    const scope = scopeOfCall(parseScope(call.scope), Date.now() + call.remainingMs, this.parts.sessions);
+    const received = parseScope(call.scope);
+    const span = startCalleeSpan('rpc', path, received);
+    const scope = scopeOfCall(received, Date.now() + call.remainingMs, this.parts.sessions, span);
     const { rpcServer } = this.parts.metrics;
     return runInScope(scope, async () => {
       try {
         const reply = await callHandler(handle, request, call);
         rpcServer.observe({ method: path, outcome: 'success' }, elapsed());
+        span?.end('success');
         return reply;
       } catch (error) {
         const outcome = error instanceof Rejection ? 'failure' : 'timeout';
         rpcServer.observe({ method: path, outcome }, elapsed());
+        span?.end(outcome);
         throw error;
       }
     });

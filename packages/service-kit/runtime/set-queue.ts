@@ -1,3 +1,5 @@
+import type { Span } from '../logging/span.js';
+import { currentSpan, runForSpans } from '../spans/tracer.js';
 import { systemClock, type Clock } from './clock.js';
 
 /** A set that takes longer no longer delays the next one. */
@@ -19,6 +21,7 @@ export interface SetQueueOptions {
 
 interface Waiting<Item, Result> {
   readonly item: Item;
+  readonly span: Span | undefined;
   readonly resolve: (result: Result) => void;
   readonly reject: (error: unknown) => void;
 }
@@ -45,7 +48,7 @@ export class SetQueue<Item, Result> {
 
   add(item: Item): Promise<Result> {
     return new Promise((resolve, reject) => {
-      this.waiting.push({ item, resolve, reject });
+      this.waiting.push({ item, span: currentSpan(), resolve, reject });
       this.planStart();
     });
   }
@@ -86,7 +89,7 @@ export class SetQueue<Item, Result> {
 
   private async run(set: readonly Waiting<Item, Result>[]): Promise<void> {
     try {
-      const results = await this.work(set.map(({ item }) => item));
+      const results = await runForSpans(set, () => this.work(set.map(({ item }) => item)));
       if (results.length !== set.length) throw new Error('A set has one result for each item');
       set.forEach(({ resolve }, index) => resolve(results[index] as Result));
     } catch (error) {

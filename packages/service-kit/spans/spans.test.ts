@@ -1,141 +1,165 @@
-import { createServer, type Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { json } from 'node:stream/consumers';
-import { afterEach, expect, test } from '@jest/globals';
-import { z } from 'zod';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { Server, ServerCredentials, type handleUnaryCall } from '@grpc/grpc-js';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { pino } from 'pino';
+import type { What } from '#protocols/trace/protocol-event.js';
+import type { TracingConfig } from '../config/tracing-config.js';
 import { runInScope } from '../logging/correlation.js';
+import type { Span, TraceHeaders } from '../logging/span.js';
 import { Metrics } from '../metrics/metrics.js';
-import { rootIdOf, traceIdOf, type Span } from './span.js';
-import { SpanExporter } from './span-exporter.js';
-import { SpanRecorder } from './span-recorder.js';
+import { SetQueue } from '../runtime/set-queue.js';
+import { CollectorForTest } from './collector-for-test.js';
+import { startSdkTracer, traceIdOf } from './sdk-tracer.js';
+import { traceStatements } from './statement-spans.js';
+import { setTracer, type Tracer } from './tracer.js';
 
 const correlationId = '0198c2f0-1111-7222-8333-444455556666';
+const traceId = correlationId.replaceAll('-', '');
 const gid = '0198c2f0-aaaa-7bbb-8ccc-ddddeeeeffff';
+const metrics = new Metrics({ service: 'order', process: 'order-1' });
+traceStatements(metrics);
 
-/** Schema of OTLP in JSON: ids in hexadecimal digits, times as texts. */
-const otlpSchema = z.strictObject({
-  resourceSpans: z.array(
-    z.strictObject({
-      resource: z.strictObject({ attributes: z.array(z.unknown()) }),
-      scopeSpans: z.array(
-        z.strictObject({
-          scope: z.strictObject({ name: z.string(), version: z.string() }),
-          spans: z.array(
-            z.strictObject({
-              traceId: z.string().regex(/^[0-9a-f]{32}$/),
-              spanId: z.string().regex(/^[0-9a-f]{16}$/),
-              parentSpanId: z
-                .string()
-                .regex(/^[0-9a-f]{16}$/)
-                .optional(),
-              name: z.string(),
-              kind: z.number().int().min(1).max(5),
-              startTimeUnixNano: z.string().regex(/^\d{19}$/),
-              endTimeUnixNano: z.string().regex(/^\d{19}$/),
-              attributes: z.array(
-                z.strictObject({ key: z.string(), value: z.strictObject({ stringValue: z.string() }) }),
-              ),
-              status: z.strictObject({ code: z.literal(2) }).optional(),
-            }),
-          ),
-        }),
-      ),
-    }),
-  ),
-});
+let collector: CollectorForTest;
+let tracer: Tracer;
 
-let collector: Server | undefined;
-afterEach(() => void collector?.close());
-
-function follow(consoleUrl?: string): { metrics: Metrics; recorder: SpanRecorder; spans: Span[] } {
-  const spans: Span[] = [];
-  const metrics = new Metrics({ service: 'order', process: 'order-1' });
-  const recorder = new SpanRecorder({ add: (span) => spans.push(span), consoleUrl });
-  recorder.follow(metrics);
-  return { metrics, recorder, spans };
+function start(config: Partial<TracingConfig> = {}): void {
+  tracer = startSdkTracer(
+    { url: `${collector.url}/v1/traces`, protocol: 'http/json', ...config },
+    { service: 'order', name: 'order-1', version: '1', consoleUrl: 'http://localhost:8090' },
+    pino({ level: 'silent' }),
+  );
+  setTracer(tracer);
 }
 
-test('a measured request is the parent of its measured statements', () => {
-  const { metrics, spans } = follow();
-  runInScope({ correlationId }, () => {
-    metrics.sql.startTimer({ statement: 'insert-order' })({ outcome: 'success' });
-    metrics.httpServer.observe({ method: 'POST', route: '/api/orders', status: '202' }, 0.2);
-  });
-  const [statement, request] = spans;
-  expect(request).toMatchObject({ name: 'POST /api/orders', kind: 'server', outcome: 'timeout' });
-  expect(request?.parentId).toBeUndefined();
-  expect(statement).toMatchObject({ name: 'insert-order', kind: 'client', outcome: 'success' });
-  expect(statement?.parentId).toBe(request?.id);
-  expect(statement?.traceId).toBe(correlationId.replaceAll('-', ''));
+const request = (from: TraceHeaders = {}, id = correlationId): Span =>
+  tracer.start({ name: 'request', kind: 'server' }, id, from);
+const note = (what: What): void =>
+  tracer.transactions.noteEvent({ gid, process: 'order-1', atUs: 1, what }, correlationId);
+
+beforeEach(async () => {
+  collector = new CollectorForTest();
+  await collector.start();
+  start();
+});
+afterEach(() => collector.stop());
+
+test.each([undefined, 'nonsense', `00-${'0'.repeat(32)}-${'1'.repeat(16)}-01`])(
+  'the correlation id names the trace of a request with the traceparent %s',
+  async (traceparent) => {
+    request({ traceparent }).end('success');
+    await tracer.close();
+    expect(collector.spans).toMatchObject([{ traceId, attributes: { 'service.instance.id': 'order-1' } }]);
+    expect(collector.spans[0]?.parentSpanId).toBeUndefined();
+  },
+);
+
+test("a caller's decision against sampling is kept and passed on", async () => {
+  const span = request({ traceparent: `00-${'a'.repeat(32)}-${'1'.repeat(16)}-00` });
+  expect(span.headers().traceparent).toMatch(/^00-a{32}-\w{16}-00$/);
+  span.end('success');
+  await tracer.close();
+  expect(collector.spans).toEqual([]);
 });
 
-test('another process finds the same parent from the correlation id', () => {
-  const { metrics, spans } = follow();
-  runInScope({ correlationId: 'my-test' }, () =>
-    metrics.httpServer.observe({ method: 'GET', route: '/internal/prices', status: '200' }, 0.01),
-  );
-  expect(spans).toMatchObject([{ traceId: traceIdOf('my-test'), parentId: rootIdOf('my-test') }]);
+test('only a failure has the status ERROR', async () => {
+  for (const outcome of ['success', 'failure', 'timeout'] as const) request().end(outcome);
+  await tracer.close();
+  const statuses = collector.spans.map(({ attributes, status }) => [
+    attributes['tristate.outcome'],
+    status.code,
+  ]);
+  expect(Object.fromEntries(statuses)).toEqual({ success: 0, failure: 2, timeout: 0 });
 });
 
-test('work without a request, and probes, have no span', () => {
-  const { metrics, spans } = follow();
-  metrics.sql.observe({ statement: 'position', outcome: 'success' }, 0.01);
-  runInScope({ correlationId }, () =>
-    metrics.httpServer.observe({ method: 'GET', route: '/readyz', status: '200' }, 0.01),
+test('the statement of a set is in the traces of its items, and in no other', async () => {
+  const work = (ids: readonly string[]): Promise<readonly string[]> => {
+    metrics.sql.startTimer({ statement: ids.join('+') })({ outcome: 'success' });
+    return Promise.resolve(ids);
+  };
+  const queue = new SetQueue(work, { maxItems: 2, maxConcurrent: 1, divide: () => undefined });
+  await Promise.all(
+    ['a', 'b', 'c'].map((id) =>
+      runInScope({ correlationId: id, span: request({}, id) }, () => queue.add(id)),
+    ),
   );
-  expect(spans).toEqual([]);
-});
-
-test('the spans of an order link to its diagram', () => {
-  const { metrics, recorder, spans } = follow('http://localhost:8090');
-  const event = { gid, process: 'order-1', atUs: 1 };
-  recorder.noteEvent({ ...event, what: { kind: 'began', protocol: 'local' } }, correlationId);
-  recorder.noteEvent({ ...event, what: { kind: 'ended', outcome: 'committed' } }, correlationId);
-  runInScope({ correlationId }, () =>
-    metrics.httpServer.observe({ method: 'POST', route: '/api/orders', status: '201' }, 0.1),
-  );
-  const link = { 'tristate.order': gid, 'tristate.diagram': `http://localhost:8090/orders/${gid}` };
-  expect(spans).toMatchObject([
-    { name: 'transaction', outcome: 'success', attributes: link },
-    { name: 'POST /api/orders', attributes: link },
+  await work(['without a request']);
+  await tracer.close();
+  expect(collector.spans).toMatchObject([
+    { name: 'a+b', traceId: traceIdOf('a') },
+    { name: 'a+b', traceId: traceIdOf('b') },
+    { name: 'c', traceId: traceIdOf('c') },
   ]);
 });
 
-test('a collector receives OTLP, and a missing one delays nothing', async () => {
-  const received: unknown[] = [];
-  const server = (collector = createServer((request, response) => {
-    void json(request).then((body) => {
-      received.push({ path: request.url, body });
-      response.end('{}');
-    });
-  }));
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const warnings: unknown[] = [];
-  const logger = { warn: (...entry: unknown[]) => void warnings.push(entry) };
-  const exporter = new SpanExporter({ endpoint, service: 'order', process: 'order-1', version: '1', logger });
-  const span: Span = {
-    traceId: traceIdOf(correlationId),
-    id: rootIdOf(correlationId),
-    name: 'GET /api/products',
-    kind: 'server',
-    startedAtMs: 1_798_000_000_000.25,
-    endedAtMs: 1_798_000_000_001.5,
-    outcome: 'failure',
-    attributes: { 'http.status': '404' },
-  };
-  exporter.add(span);
-  await exporter.flush();
-  expect(received).toHaveLength(1);
-  const { path, body } = received[0] as { path: string; body: unknown };
-  expect(path).toBe('/v1/traces');
-  const [sent] = otlpSchema.parse(body).resourceSpans[0]?.scopeSpans[0]?.spans ?? [];
-  expect(sent).toMatchObject({ startTimeUnixNano: '1798000000000250000', status: { code: 2 } });
-  expect(warnings).toEqual([]);
+test('the spans of an order link to its diagram', async () => {
+  const span = request();
+  runInScope({ correlationId, span }, () => note({ kind: 'began', protocol: 'local' }));
+  note({ kind: 'ended', outcome: 'committed' });
+  span.end('success');
+  await tracer.close();
+  const attributes = { 'tristate.order': gid, 'tristate.diagram': `http://localhost:8090/orders/${gid}` };
+  expect(collector.spans).toMatchObject([
+    { name: 'transaction', parentSpanId: span.ids.spanId, attributes },
+    { name: 'request', attributes },
+  ]);
+});
 
-  await new Promise((resolve) => server.close(resolve));
-  server.closeAllConnections();
-  exporter.add(span);
-  await exporter.flush();
-  expect(warnings).toHaveLength(1);
+test('a coordinator that takes over continues the trace', async () => {
+  note({ kind: 'took-over', term: 2, records: ['begin'] });
+  tracer.transactions.startMessage({ gid, branch: 0, phase: 'abort', attempt: 2 }, 'inventory-1');
+  note({ kind: 'received', message: 'abort: done', branch: 0, from: 'inventory-1', sentAtUs: 1 });
+  note({ kind: 'ended', outcome: 'aborted coordinator-restarted' });
+  await tracer.close();
+  expect(collector.spans).toMatchObject([
+    { traceId, name: 'abort', attributes: { 'tristate.outcome': 'success' } },
+    { traceId, name: 'transaction', attributes: { 'tristate.outcome': 'failure' } },
+  ]);
+});
+
+test('while the collector hangs, the process keeps one batch and one queue of spans', async () => {
+  let answer = (): void => undefined;
+  collector.answering = new Promise((resolve) => (answer = resolve));
+  for (let round = 0; round < 20; round += 1) {
+    for (let count = 0; count < 1_000; count += 1) request().end('success');
+    await nextTurn();
+  }
+  answer();
+  while (collector.spans.length < 512 + 4_096) await nextTurn();
+  await tracer.close();
+  expect(collector.spans.length).toBe(512 + 4_096);
+});
+
+test('spans can be sent as protobuf', async () => {
+  start({ protocol: 'http/protobuf' });
+  request().end('success');
+  await tracer.close();
+  expect(collector.requests).toMatchObject([
+    { path: '/v1/traces', headers: { 'content-type': 'application/x-protobuf' } },
+  ]);
+  expect(collector.requests[0]?.body.toString('hex')).toContain(traceId);
+});
+
+test('spans can be sent over gRPC', async () => {
+  const server = new Server();
+  const received = new Promise<Buffer>((resolve) => {
+    const handle: handleUnaryCall<Buffer, Buffer> = (call, reply) => {
+      resolve(call.request);
+      reply(null, Buffer.alloc(0));
+    };
+    const raw = (bytes: Buffer): Buffer => bytes;
+    server.register('/opentelemetry.proto.collector.trace.v1.TraceService/Export', handle, raw, raw, 'unary');
+  });
+  try {
+    const port = await promisify(server.bindAsync.bind(server))(
+      '127.0.0.1:0',
+      ServerCredentials.createInsecure(),
+    );
+    start({ protocol: 'grpc', url: `http://127.0.0.1:${port}` });
+    request().end('success');
+    await tracer.close();
+    expect((await received).toString('hex')).toContain(traceId);
+  } finally {
+    server.forceShutdown();
+  }
 });

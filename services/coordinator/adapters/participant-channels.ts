@@ -31,6 +31,7 @@ import {
   type RepairPhase,
 } from '#service-kit/participant/branch-message.js';
 import type { BranchInquiry } from '../domain/in-doubt.js';
+import { tracer } from '#service-kit/spans/tracer.js';
 
 /** Receiver of the participants' responses. */
 export interface BranchInbox {
@@ -159,6 +160,7 @@ export class ParticipantChannels implements BranchSender {
       term,
       sender: trace.process,
       sentAtUs,
+      ...tracer?.transactions.startMessage(message, to),
     };
   }
 

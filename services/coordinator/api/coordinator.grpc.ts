@@ -24,6 +24,7 @@ import type { Trace } from '#service-kit/trace/trace.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import type { Outcome } from '#protocols/commit/messages.js';
 import type { ActiveCoordinator, RecordOnDisk } from '../domain/active-coordinator.js';
+import { runInSpan, tracer } from '#service-kit/spans/tracer.js';
 
 const protocolOfWire = new Map<Protocol, CommitProtocolName>([
   [Protocol.NONE, 'none'],
@@ -60,7 +61,7 @@ export type ExecuteParts = Pick<ServerParts, 'coordinator' | 'epoch' | 'failpoin
 /** Serves no requests until the returned endpoint is resumed. */
 export function serveCoordinator(parts: ServerParts): StreamEndpoint<ExecuteRequest, ExecuteReply> {
   const endpoint = new StreamEndpoint<ExecuteRequest, ExecuteReply>(
-    (request) => receiveExecute(parts, request),
+    (request) => receiveInSpan(parts, request),
     parts.server,
   );
   endpoint.suspend();
@@ -76,6 +77,17 @@ export function serveCoordinator(parts: ServerParts): StreamEndpoint<ExecuteRequ
     },
   });
   return endpoint;
+}
+
+/** The span succeeds with any response. That of the transaction shows whether it has committed. */
+function receiveInSpan(parts: ServerParts, request: ExecuteRequest): ReturnType<typeof receiveExecute> {
+  const span = tracer?.start({ name: 'Coordinator/Execute', kind: 'server' }, request.correlationId, request);
+  if (span === undefined) return receiveExecute(parts, request);
+  return runInSpan(
+    span,
+    () => receiveExecute(parts, request),
+    (replies) => [[replies ?? []].flat().length > 0 ? 'success' : 'timeout'],
+  );
 }
 
 /**

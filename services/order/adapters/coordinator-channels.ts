@@ -13,6 +13,8 @@ import type { Logger } from '#service-kit/logging/logger.js';
 import { startTimer, type Metrics } from '#service-kit/metrics/metrics.js';
 import type { CallOutcome } from '#service-kit/traffic/traffic.js';
 import type { Trace } from '#service-kit/trace/trace.js';
+import type { TraceHeaders } from '#service-kit/logging/span.js';
+import { currentSpan, traceCall } from '#service-kit/spans/tracer.js';
 
 /**
  * Outcome of a request to the coordinator. There is no failure: without a response, the outcome of the
@@ -28,6 +30,7 @@ type Channel = StreamChannel<ExecuteRequest, ExecuteReply>;
 interface Call {
   readonly ask: Ask;
   readonly correlationId: string;
+  readonly traceHeaders: TraceHeaders | undefined;
   readonly resolve: (result: ExecuteResult) => void;
   readonly timer: NodeJS.Timeout;
   /** Undefined until a coordinator is available. */
@@ -66,7 +69,7 @@ export class CoordinatorChannels {
   /** Requests a transaction, and waits for its outcome until `deadlineAtMs` (epoch milliseconds). */
   async execute(ask: Ask, deadlineAtMs: number): Promise<ExecuteResult> {
     const elapsed = startTimer();
-    const result = await this.call(ask, deadlineAtMs);
+    const result = await traceCall('grpc', 'Coordinator/Execute', () => this.call(ask, deadlineAtMs));
     this.parts.metrics.grpcClient.observe(
       { method: 'Coordinator/Execute', outcome: result.outcome },
       elapsed(),
@@ -86,6 +89,7 @@ export class CoordinatorChannels {
       const call: Call = {
         ask,
         correlationId: currentScope()?.correlationId ?? ask.gid,
+        traceHeaders: currentSpan()?.headers(),
         resolve,
         timer: setTimeout(() => this.end(call, { outcome: 'timeout' }), leftMs),
         sentOn: undefined,
@@ -112,7 +116,7 @@ export class CoordinatorChannels {
     else this.count(call.sentOn, 'timeout');
     call.sentOn = channel;
     call.sentBefore = true;
-    channel.write({ ...ask, resumed, correlationId, sender: trace.process, sentAtUs });
+    channel.write({ ...ask, resumed, correlationId, sender: trace.process, sentAtUs, ...call.traceHeaders });
   }
 
   private connect(address: string): Channel {

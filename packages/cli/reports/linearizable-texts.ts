@@ -4,8 +4,15 @@ import type {
   linearizableLab,
   LinearizableResult,
 } from '#labs/linearizable/linearizable-lab.js';
+import { maxHistoryMib, type HistoryNote } from '#labs/linearizable/read-history.js';
 import { whole } from './figures.js';
 import type { LabTexts } from './lab-texts.js';
+
+const noteTexts: Readonly<Record<HistoryNote, string>> = {
+  'sorted-by-time':
+    '! The lines are not in the order of their times. They were sorted, which assumes that all times come from one clock.',
+  'faults-skipped': 'Lines about faults (process "nemesis") were skipped.',
+};
 
 export const linearizableTexts: LabTexts<
   (typeof linearizableLab)['params'],
@@ -13,23 +20,25 @@ export const linearizableTexts: LabTexts<
   LinearizableResult
 > = {
   summary: 'decide whether a recorded history of a register is linearizable',
-  params: { history: 'file with one JSON object a line, in the order of time' },
+  params: { history: 'file with one JSON object a line, or with a JSON array of them' },
   help: `Format:
   {"process": 0, "type": "invoke", "f": "write", "value": 3}
   {"process": 1, "type": "invoke", "f": "cas", "value": [3, 4]}
   {"process": 0, "type": "ok", "f": "write", "value": 3}
 type is invoke, ok, fail or info (the outcome is unknown). f is read, write or cas. With a field "key", each key is a
-register of its own. The value is null before the first write.
+register of its own. The value is null before the first write. The events are in the order of time, or each has a
+field "time". The file may have up to ${maxHistoryMib} MiB.
 
 Exit code: 0 linearizable, 1 not linearizable, 2 unknown`,
   steps: {
     'read-history': ({ history }) => `reading ${history}`,
     search: ({ operations }) => `searching an order of ${whole(operations)} operations`,
   },
-  result: ({ keys, operations, steps }) =>
-    operations === 0
+  result: ({ keys, operations, steps, notes }) =>
+    notes.map((note) => `${noteTexts[note]}\n`).join('') +
+    (operations === 0
       ? ''
-      : `${whole(operations)} operations${keys === 1 ? '' : ` on ${whole(keys)} keys`}, ${whole(steps)} steps of the search`,
+      : `${whole(operations)} operations${keys === 1 ? '' : ` on ${whole(keys)} keys`}, ${whole(steps)} steps of the search`),
   verdicts: {
     linearizable: () => 'linearizable: the operations have an order that explains every result.',
     'not-linearizable': describeContradiction,

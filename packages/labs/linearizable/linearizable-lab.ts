@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { Failure } from '#client/failure.js';
 import { checkLinearizability, type RegisterValue } from '#protocols/consistency/linearizability.js';
 import type { Lab, Step, Verdict } from '../lab.js';
-import { readHistory, type RecordedOperation } from './read-history.js';
+import { readHistory, type HistoryNote, type RecordedOperation } from './read-history.js';
 
 /** An operation whose result no order of all operations explains. */
 export interface Contradiction {
@@ -20,6 +20,7 @@ export interface Contradiction {
 
 export type LinearizableResult = {
   readonly history: string;
+  readonly notes: readonly HistoryNote[];
   readonly keys: number;
   readonly operations: number;
   /** Of the search. */
@@ -50,16 +51,17 @@ export const linearizableLab: Lab<typeof params, LinearizableEvent, Linearizable
   async run(_host, { history }, emit) {
     emit({ kind: 'step', code: 'read-history', history });
     let keys: Map<string, RecordedOperation[]>;
+    const notes: HistoryNote[] = [];
     try {
-      keys = await readHistory(history);
+      keys = await readHistory(history, (note) => notes.push(note));
     } catch (error) {
       // Without a history there is no verdict. The exit code for "not linearizable" would be wrong.
       if (!(error instanceof Failure)) throw error;
-      return { history, keys: 0, operations: 0, steps: 0, verdict: 'unknown', reason: error.message };
+      return { history, notes, keys: 0, operations: 0, steps: 0, verdict: 'unknown', reason: error.message };
     }
     const operations = [...keys.values()].reduce((sum, { length }) => sum + length, 0);
     emit({ kind: 'step', code: 'search', operations });
-    return { history, keys: keys.size, operations, ...judgeKeys(keys) };
+    return { history, notes, keys: keys.size, operations, ...judgeKeys(keys) };
   },
 
   judge(result) {
@@ -87,9 +89,9 @@ function judgeKeys(keys: ReadonlyMap<string, readonly RecordedOperation[]>): Key
     if (result.verdict === 'unknown')
       reason ??= `The search reached its limit of ${result.limit === 'maxSteps' ? 'steps' : 'states'}${key === '' ? '' : ` for the key ${key}`}.`;
     if (result.verdict === 'not-linearizable') {
-      const { f, value, outcome, invokedAt, endedAt, process, ...rest } =
+      const { f, value, outcome, invokedAt, endedAt, process, lines, ...rest } =
         result.operation as RecordedOperation;
-      const operation = { key, process, f, value, outcome, lines: [invokedAt, endedAt] as const };
+      const operation = { key, process, f, value, outcome, lines: lines ?? ([invokedAt, endedAt] as const) };
       const expected = 'expected' in rest ? { expected: rest.expected } : {};
       return {
         steps,

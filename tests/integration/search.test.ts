@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import pg from 'pg';
 import type { Database } from '#database/postgres/database.js';
@@ -80,6 +81,52 @@ describe('the search', () => {
       const asked = { query, page, pageSize: 5 };
       const { items, total } = await search.find({ ...asked, consistency: 'strong' });
       expect({ items, total }).toEqual(await products.search(asked));
+    }
+  });
+
+  /** The skus that SQL finds, after checking that the index finds the same. */
+  const findBothWays = async (query: string): Promise<string[]> => {
+    const asked = { query, page: 1, pageSize: 100 };
+    const { items, total } = await search.find({ ...asked, consistency: 'strong' });
+    expect(await products.search(asked)).toEqual({ items, total });
+    return items.map(({ sku }) => sku);
+  };
+
+  it.each([
+    ['mug ', 24],
+    ['\u3000ＭＵＧ\u200b', 24],
+    ['mug  blue', 4],
+    ['“blue mug” size 2', 1],
+  ])('finds for %j %d products', async (query, count) => {
+    expect(await findBothWays(query)).toHaveLength(count);
+  });
+
+  it.each([
+    ['Café Crème', 'CREME cafe\u0301', true],
+    ['Große Tasse', 'GROSSE', true],
+    ['ŁÓDŹ Œuf', 'lodz oeuf', true],
+    ['IŞIK İnce', 'ışık ince', true],
+    ['Чёрная Кружка', 'кружка ЧЕРНАЯ', true],
+    ['Καφές', 'ΚΑΦΕΣ', true],
+    ['蓝色茶杯', '茶杯，蓝', true],
+    ['ﾏｸﾞカップ', 'まぐ', true],
+    ['إِبْرِيق', 'ابريق', true],
+    ['Baker’s tin', "baker's", true],
+    ['한국', '한국'.normalize('NFD'), true],
+    ['한글', '하', false],
+    ['ガラス', 'カラス', false],
+    ['कुल', 'कल', false],
+  ])('compares the name %j with the query %j: %s', async (name, query, isFound) => {
+    const sku = randomUUID();
+    await products.add(product(sku, name));
+    expect((await findBothWays(query)).includes(sku)).toBe(isFound);
+  });
+
+  it('finds a name by its folded form in SQL, for all letters of the common scripts', async () => {
+    for (let first = 0x80; first < 0x700; first += 64) {
+      const name = String.fromCodePoint(...Array.from({ length: 64 }, (_, offset) => first + offset));
+      await products.add(product(`LETTERS-${first}`, name));
+      expect(await findBothWays(`letters ${name}`)).toContain(`LETTERS-${first}`);
     }
   });
 

@@ -8,7 +8,12 @@ export const inventoryPaths: PathItems = {
     get: {
       summary: 'Lists products',
       parameters: [
-        { name: 'query', in: 'query', description: 'Part of a name or SKU', schema: z.string().max(100) },
+        {
+          name: 'query',
+          in: 'query',
+          description: 'Words that the name or SKU must contain, in any order; case and accents are ignored',
+          schema: z.string().max(100),
+        },
         { name: 'page', in: 'query', description: 'From 1', schema: z.int().min(1).default(1) },
         {
           name: 'pageSize',

@@ -12,7 +12,7 @@ export interface ProductPage {
 }
 
 export interface ProductQuery {
-  /** Part of a name or SKU; empty for all. */
+  /** Words that the name or SKU must contain; empty for all. */
   readonly query: string;
   /** From 1. */
   readonly page: number;

@@ -1,3 +1,9 @@
+import {
+  ignoredCharacters,
+  ligatures,
+  searchWords,
+  translationFor,
+} from '#contract/inventory/search-text.js';
 import type { PriceSource } from '#service-kit/catalogue/price-source.js';
 import { hasSqlState, sqlState, type Sql, type Statement } from '#database/postgres/database.js';
 import type { Product, ProductPage, ProductQuery, Products } from '../domain/products.js';
@@ -16,18 +22,28 @@ export const bySku: Statement<ProductRow> = {
   text: `SELECT ${columns} FROM inventory.products WHERE sku = $1`,
 };
 
+/** The steps of `fold()`. ASCII, where each character has one byte, needs only the last of them. */
+const searchedText = `(sku || ' ' || name) COLLATE "C"`;
+const plainText = [...ligatures].reduce(
+  (text, [letter, letters]) => `replace(${text}, '${letter}', '${letters}')`,
+  `normalize(regexp_replace(normalize(${searchedText}, NFKD), $4, '', 'g'), NFC)`,
+);
+const foldedText = `
+  CASE WHEN octet_length(name) = length(name) THEN lower(${searchedText}) ELSE translate(${plainText}, $5, $6) END`;
+
 /**
- * $1 pattern, $2 limit, $3 offset. Each row contains the total. A page past the end has one row with the
- * total only.
+ * $1 a pattern for each word, $2 limit, $3 offset, $4 ignored characters, $5 and $6 the translation of letters. Each row
+ * contains the total. A page past the end has one row with the total only.
  */
 const search: Statement<ProductRow & { total: number }> = {
   name: 'product-search',
   text: `
     WITH found AS MATERIALIZED (
-      SELECT ${columns} FROM inventory.products WHERE name ILIKE $1 OR sku ILIKE $1
+      SELECT ${columns} FROM inventory.products WHERE cardinality($1::text[]) = 0 OR ${foldedText} LIKE ALL ($1)
     )
     SELECT page.*, (SELECT count(*) FROM found)::int AS total
-    FROM (SELECT 1) AS always LEFT JOIN (SELECT * FROM found ORDER BY sku LIMIT $2 OFFSET $3) AS page ON true`,
+    FROM (SELECT 1) AS always
+    LEFT JOIN (SELECT * FROM found ORDER BY sku COLLATE "C" LIMIT $2 OFFSET $3) AS page ON true`,
 };
 
 const insert: Statement<never> = {
@@ -57,7 +73,14 @@ export class PostgresProducts implements Products, PriceSource {
   }
 
   async search({ query, page, pageSize }: ProductQuery): Promise<ProductPage> {
-    const rows = await this.reads.run(search, [containing(query), pageSize, (page - 1) * pageSize]);
+    const words = searchWords(query);
+    const rows = await this.reads.run(search, [
+      words.map(containing),
+      pageSize,
+      (page - 1) * pageSize,
+      ignoredCharacters,
+      ...translationFor(words),
+    ]);
     // Past the last page, the only row contains the total and no product.
     const items = rows.filter((row) => (row.sku as string | null) !== null).map(toProduct);
     return { items, total: rows[0]?.total ?? 0 };

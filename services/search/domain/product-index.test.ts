@@ -23,7 +23,8 @@ describe('the product index', () => {
     ['', ['MUG-BLU-2', 'MUG_BLU.1', 'TEA-GRE-1', 'X']],
     ['b', ['MUG-BLU-2', 'MUG_BLU.1']],
     ['ue', ['MUG-BLU-2', 'MUG_BLU.1']],
-    ['é', ['X']],
+    ['É', ['MUG-BLU-2', 'MUG_BLU.1', 'TEA-GRE-1', 'X']],
+    [' clay,  blue ', ['MUG-BLU-2']],
     ['BLUE mug', ['MUG-BLU-2', 'MUG_BLU.1']],
     ['mug-blu', ['MUG-BLU-2']],
     ['gre', ['TEA-GRE-1']],
@@ -59,7 +60,7 @@ describe('the product index', () => {
       { sku: 'Y', name: 'é' },
       { sku: 'Y', name: 'é' },
     ]);
-    expect(index.search(page('é'))).toEqual({ skus: ['X', 'Y'], total: 2 });
+    expect(index.search(page('é', 2, 3))).toEqual({ skus: ['X', 'Y'], total: 5 });
     expect(index.size).toBe(5);
   });
 
@@ -88,9 +89,10 @@ describe('the product index', () => {
         (all, query, cut, size) => {
           const index = indexOf(...all.slice(0, cut));
           index.add(all.slice(cut));
-          const holds = (whole: string): boolean => fold(whole).includes(fold(query));
+          const holds = (whole: string): boolean =>
+            query.split(' ').every((word) => fold(whole).includes(fold(word)));
           const expected = all
-            .filter((product) => holds(product.sku) || holds(product.name))
+            .filter((product) => holds(`${product.sku} ${product.name}`))
             .map((product) => product.sku)
             .sort((one, other) => (one < other ? -1 : 1));
           const found = [];

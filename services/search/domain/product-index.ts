@@ -1,4 +1,7 @@
 import type { ProductQuery } from '#contract/inventory/products.js';
+import { fold, searchWords } from '#contract/inventory/search-text.js';
+
+export { fold };
 
 /** The searchable fields of a product. */
 export interface Searched {
@@ -53,33 +56,28 @@ export class ProductIndex {
   }
 
   search({ query, page, pageSize }: ProductQuery): FoundSkus {
-    const found = this.holding(fold(query));
+    const found = this.holding(searchWords(query));
     const from = (page - 1) * pageSize;
     return { skus: found.slice(from, from + pageSize).map(({ sku }) => sku), total: found.length };
   }
 
-  /** In order. For a part that is shorter than a trigram, every product is checked. */
-  private holding(part: string): readonly Entry[] {
-    if (part === '') return this.inOrder;
-    const holds = ({ text }: Entry): boolean => text.includes(part);
-    if (part.length < gramLength) return this.inOrder.filter(holds);
-    return this.candidates(part).filter(holds).sort(bySku);
+  /** In order. If all words are shorter than a trigram, every product is checked. */
+  private holding(words: readonly string[]): readonly Entry[] {
+    if (words.length === 0) return this.inOrder;
+    const holds = ({ text }: Entry): boolean => words.every((word) => text.includes(word));
+    if (words.every(({ length }) => length < gramLength)) return this.inOrder.filter(holds);
+    return this.candidates(words).filter(holds).sort(bySku);
   }
 
-  /** All products that may contain the part. */
-  private candidates(part: string): readonly Entry[] {
+  /** All products that may contain the words. */
+  private candidates(words: readonly string[]): readonly Entry[] {
     let fewest: readonly Entry[] | undefined;
-    for (const gram of gramsOf(part)) {
+    for (const gram of words.flatMap((word) => [...gramsOf(word)])) {
       const holders = this.byGram.get(gram) ?? [];
       if (fewest === undefined || holders.length < fewest.length) fewest = holders;
     }
     return fewest ?? [];
   }
-}
-
-/** Compares like ILIKE in a database without a locale, as the shop's are: only ASCII letters ignore case. */
-export function fold(text: string): string {
-  return text.replaceAll(/[A-Z]+/g, (letters) => letters.toLowerCase());
 }
 
 function gramsOf(text: string): Set<string> {

@@ -1,8 +1,10 @@
 import { CommanderError, type Command } from 'commander';
+import { acceptAnySpelling } from '#cli/spelling.js';
 import { Failure } from '#client/failure.js';
 
 /** Runs a command line of the tests. The exit code is 1 for a failure, 2 for wrong usage. */
 export async function runProgram(program: Command, args: readonly string[]): Promise<void> {
+  acceptAnySpelling(program);
   try {
     await program.parseAsync(args, { from: 'user' });
   } catch (error) {

@@ -4,6 +4,7 @@ import {
   type ConsistencyLevel,
   type ReadYourWrites,
 } from '#contract/choices.js';
+import { findName } from '#input/names.js';
 import type { ConsistencyConfig } from '../config.js';
 import { Problem } from '#contract/errors/problem.js';
 
@@ -40,7 +41,7 @@ export function formatRequirement({ level, strategy }: ConsistencyRequirement): 
 }
 
 function named<Name extends string>(names: readonly Name[], text: string | undefined): Name | undefined {
-  return names.find((name) => name === text?.toLowerCase());
+  return findName(text ?? '', names);
 }
 
 function unknownConsistency(): Problem {

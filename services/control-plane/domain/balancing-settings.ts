@@ -1,3 +1,4 @@
+import { findName } from '#input/names.js';
 import type { BalancingConfig } from '#service-kit/config/process-config.js';
 import { adaptedFactor } from '#protocols/balancing/adaptive-weight.js';
 import {
@@ -104,8 +105,8 @@ export class BalancingSettings {
   change(change: BalancingChange): BalancingRefusal | undefined {
     const { frontDoor, grpc } = this.state;
     const chosen = {
-      frontDoor: frontDoorStrategies.find((name) => name === (change.frontDoor ?? frontDoor)),
-      grpc: clientStrategies.find((name) => name === (change.grpc ?? grpc)),
+      frontDoor: findName(change.frontDoor ?? frontDoor, frontDoorStrategies),
+      grpc: findName(change.grpc ?? grpc, clientStrategies),
     };
     if (chosen.frontDoor === undefined)
       return unknownStrategy('frontDoor', change.frontDoor, frontDoorStrategies);

@@ -1,6 +1,7 @@
 import { Controller, Get, Inject, Param, Post, Query, Req, Res, UseGuards } from '@nestjs/common';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { z } from 'zod';
+import { findName } from '#input/names.js';
 import { Tokens, type Principal } from '#service-kit/auth/tokens.js';
 import type { ProcessConfig } from '#service-kit/config/process-config.js';
 import { protocolNames, type ProtocolName } from '#contract/choices.js';
@@ -125,7 +126,7 @@ function parseKey(key: string | undefined): string {
 
 function parseProtocol(asked: string | undefined, fallback: ProtocolName): ProtocolName {
   if (asked === undefined) return fallback;
-  const protocol = protocolNames.find((name) => name === asked);
+  const protocol = findName(asked, protocolNames);
   if (protocol !== undefined) return protocol;
   const message = `must be one of ${protocolNames.join(', ')}`;
   throw new Problem('unknown-protocol', `protocol: ${message}`, { errors: [{ field: 'protocol', message }] });

@@ -4,6 +4,7 @@ import { newProgress } from '#bootstrap/progress.mjs';
 import { jsonOption, printJson, wholeNumber } from '#cli/options.js';
 import { renderConsoleReport } from '../report/console-report.js';
 import { saveResult } from '../report/results-folder.js';
+import { wholeDuration } from '../whole-duration.js';
 import { benchConsole } from './console-bench.js';
 
 export interface ConsoleBenchOptions {
@@ -20,8 +21,13 @@ export function addConsoleBench(program: Command): void {
     .command('console')
     .description('the web console in Chromium: times, frames, CPU and memory, beside their bounds')
     .option('--rounds <number>', 'how often each time is measured', wholeNumber(1, 100), 10)
-    .option('--seconds <number>', 'how long CPU time and frames are counted', wholeNumber(2, 120), 10)
-    .option('--heap-minutes <number>', 'how long a page stays open for its memory', wholeNumber(1, 60), 30)
+    .option('--seconds <number>', 'how long CPU time and frames are counted', wholeDuration(2, 120), 10)
+    .option(
+      '--heap-minutes <number>',
+      'how long a page stays open for its memory',
+      wholeDuration(1, 60, 'm'),
+      30,
+    )
     .option('--rate <number>', 'requests per second that the topology shows', wholeNumber(1, 2_000), 120)
     .addOption(
       new Option(

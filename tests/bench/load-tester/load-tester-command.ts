@@ -5,6 +5,7 @@ import { jsonOption, printJson, wholeNumber } from '#cli/options.js';
 import { requireWrk } from '../find-tools.js';
 import { renderLoadTesterReport } from '../report/load-tester-report.js';
 import { saveResult } from '../report/results-folder.js';
+import { wholeDuration } from '../whole-duration.js';
 import { benchLoadTester } from './load-tester-bench.js';
 
 export interface LoadTesterOptions {
@@ -22,7 +23,7 @@ export function addLoadTesterBench(program: Command): void {
     .command('load')
     .description('the load tester itself: its highest rate beside that of wrk, and how well it keeps a rate')
     .option('--rounds <number>', 'how often each is measured', wholeNumber(1, 100), 3)
-    .option('--seconds <number>', 'how long each time', wholeNumber(1, 120), 8)
+    .option('--seconds <number>', 'how long each time', wholeDuration(1, 120), 8)
     .option(
       '--rates <numbers...>',
       'requests per second of the open loop',

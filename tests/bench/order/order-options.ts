@@ -1,6 +1,8 @@
 import { InvalidArgumentError, type Command } from 'commander';
 import { jsonOption, wholeNumber } from '#cli/options.js';
+import { findName } from '#input/names.js';
 import { customerCount } from '../limit/order-script.js';
+import { wholeDuration } from '../whole-duration.js';
 
 export const caseNames = ['saga', '2pc', 'local', 'reads'] as const;
 export type CaseName = (typeof caseNames)[number];
@@ -27,11 +29,11 @@ const maxRounds = 20;
 
 export function addTimeOptions(command: Command): Command {
   return command
-    .option('--seconds <number>', 'length of a measurement in seconds', wholeNumber(1, maxRoundSeconds), 5)
+    .option('--seconds <number>', 'length of a measurement in seconds', wholeDuration(1, maxRoundSeconds), 5)
     .option(
       '--warm-up <seconds>',
       'load before the first measurement of a case',
-      wholeNumber(1, maxRoundSeconds),
+      wholeDuration(1, maxRoundSeconds),
       20,
     )
     .option('--rounds <number>', 'rounds, of which the medians count', wholeNumber(1, maxRounds), 3);
@@ -59,7 +61,7 @@ function readClients(text: string): number[] {
 
 function readCases(text: string): CaseName[] {
   return text.split(',').map((part) => {
-    const found = caseNames.find((name) => name === part);
+    const found = findName(part, caseNames);
     if (found === undefined) throw new InvalidArgumentError(`Each must be one of ${caseNames.join(', ')}.`);
     return found;
   });

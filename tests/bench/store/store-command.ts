@@ -3,6 +3,7 @@ import { newProgress } from '#bootstrap/progress.mjs';
 import { whole } from '#cli/reports/figures.js';
 import { jsonOption, printJson, wholeNumber } from '#cli/options.js';
 import { renderTable } from '#cli/text-table.js';
+import { wholeDuration } from '../whole-duration.js';
 import { benchStore, type StoreBenchOptions, type StoreBenchResult } from './store-bench.js';
 
 export function addStoreBench(program: Command): void {
@@ -10,7 +11,7 @@ export function addStoreBench(program: Command): void {
     .command('store')
     .description("the replicated store beside Debian's etcd (packages etcd-server and etcd-client)")
     .option('--rounds <number>', 'rounds of each measurement; the two alternate', wholeNumber(1, 50), 5)
-    .option('--seconds <number>', 'length of a round', wholeNumber(1, 60), 2)
+    .option('--seconds <number>', 'length of a round', wholeDuration(1, 60), 2)
     .addOption(jsonOption())
     .action(async (options: StoreBenchOptions & { readonly json?: true }) => {
       const result = await benchStore(options, newProgress({ stream: process.stderr }));

@@ -46,11 +46,17 @@ describe('nginx', () => {
     door.tookMs.clear();
   });
 
-  it('identifies a client by its complete address, and an account by any of its tokens', async () => {
+  // macOS has no loopback address but 127.0.0.1.
+  const hasAddresses = process.platform === 'linux';
+
+  (hasAddresses ? it : it.skip)('identifies a client by its complete address', async () => {
     await door.use('ip-hash');
     const byAddress = await homesOfAddresses();
     expect(await homesOfAddresses()).toEqual(byAddress);
     expect(new Set(byAddress).size).toBe(3);
+  });
+
+  it('identifies an account by any of its tokens', async () => {
     await door.use('consistent-hash');
     const byAccount = await homesOfAccounts();
     expect(await homesOfAccounts()).toEqual(byAccount);
@@ -62,6 +68,7 @@ describe('nginx', () => {
       ['ip-hash', homesOfAddresses],
       ['consistent-hash', homesOfAccounts],
     ] as const) {
+      if (strategy === 'ip-hash' && !hasAddresses) continue;
       await door.use(strategy);
       const before = await homesNow();
       await door.use('round-robin');

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { describeConsole } from '../console/describe-console.js';
+import { describeAnyText } from './any-text.js';
 import { describeBadInput } from './bad-input.js';
 import { describeBadRequests } from './bad-requests.js';
 import { describeContract, localShop } from './contract.js';
@@ -23,4 +24,6 @@ describe('stage 1, one process', () => {
     const change = { body: { overload: { enabled: false } } };
     expectProblem(await admin.call('PUT', '/control/settings', change), 409, 'no-control-streams');
   });
+
+  describeAnyText(shop);
 });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { describeConsole } from '../console/describe-console.js';
+import { describeAnyText } from './any-text.js';
 import { describeBadRequests } from './bad-requests.js';
 import { describeConsistency } from './consistency.js';
 import { asAsked, describeContract, everyProtocol, type Shop } from './contract.js';
@@ -22,7 +23,7 @@ describe('stage 10, services', () => {
   describeSettings(shop);
   describeConsistency(shop);
 
-  // The last test of this shop, since nothing repairs what it breaks.
+  // After all tests that check invariants, since nothing repairs what it breaks.
   it('violates an invariant with an order without a protocol, and verify names the invariant', async () => {
     const [product] = await plentifulProducts(new ShopClient(shop().url));
     const customer = await Customer.open(shop().url, product.priceMinor - 1);
@@ -39,4 +40,6 @@ describe('stage 10, services', () => {
       expect.stringMatching(/stock|item|sku/i),
     ]);
   });
+
+  describeAnyText(shop);
 });

@@ -25,7 +25,12 @@ export const newAccountSchema = z
 
 export const credentialsSchema = z
   .strictObject({
-    owner: z.string().min(1).max(64).meta({ example: 'alice' }),
+    owner: z
+      .string()
+      .min(1)
+      .max(64)
+      .refine((text) => !text.includes('\0'), 'must not hold a zero byte')
+      .meta({ example: 'alice' }),
     password: z.string().min(1).max(200).meta({ example: examplePassword }),
   })
   .meta({ id: 'Credentials' });

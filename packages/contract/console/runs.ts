@@ -1,11 +1,16 @@
 import { z } from 'zod';
 import type { NodeState } from './pulse.js';
 
+/** A parameter becomes an argument of a process, which cannot hold a zero byte. */
+const parameterSchema = z
+  .unknown()
+  .refine((value) => typeof value !== 'string' || !value.includes('\0'), 'must not hold a zero byte');
+
 /** Body of `POST /api/runs`. The console checks the parameters against the description of the lab. */
 export const newRunSchema = z.strictObject({
   /** A lab of `tristate lab --list`, or `load`. */
   kind: z.string().regex(/^[a-z][a-z-]{0,30}$/, 'must be the name of a lab, or load'),
-  parameters: z.record(z.string().max(40), z.unknown()).default({}),
+  parameters: z.record(z.string().max(40), parameterSchema).default({}),
 });
 export type NewRun = z.input<typeof newRunSchema>;
 

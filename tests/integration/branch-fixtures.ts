@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { BranchAction } from '#service-kit/participant/branch-handler.js';
-import type { Database, Statement } from '#database/postgres/database.js';
+import type { Database, Sql, Statement } from '#database/postgres/database.js';
 import type { PricedItem } from '#services/order/domain/orders.js';
 import { PostgresOrders } from '#services/order/adapters/orders.js';
 
@@ -67,8 +67,7 @@ export async function stockOf(database: Database, sku: string): Promise<{ availa
   return row;
 }
 
-export async function newPendingOrder(database: Database): Promise<string> {
-  const id = randomUUID();
+export async function newPendingOrder(database: Sql, id: string = randomUUID()): Promise<string> {
   const added = await new PostgresOrders(database).add({
     id,
     accountId: randomUUID(),

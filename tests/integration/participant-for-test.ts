@@ -3,7 +3,7 @@ import { noFailpoints } from '#service-kit/faults/failpoints.js';
 import type { BranchAction } from '#service-kit/participant/branch-handler.js';
 import { Participant, type ParticipantOptions } from '#service-kit/participant/participant.js';
 import { wirePhase, type ParticipantPhase } from '#service-kit/participant/branch-message.js';
-import type { Database } from '#database/postgres/database.js';
+import type { BranchDatabase } from '#service-kit/participant/branch-database.js';
 import { OrderTrace } from '#services/order/domain/order-trace.js';
 import { Trace } from '#service-kit/trace/trace.js';
 import { debitAccount } from '#services/account/adapters/debit-account.js';
@@ -13,13 +13,13 @@ import { newMetricsForTest, silent } from './postgres-for-test.js';
 
 /** A participant without branches. */
 export function newBareParticipantForTest(
-  database: Database,
+  database: BranchDatabase,
   options: Partial<ParticipantOptions> = {},
 ): Participant {
   return new Participant({
     service: undefined,
     database,
-    metrics: newMetricsForTest(),
+    metrics: options.metrics ?? newMetricsForTest(),
     logger: silent,
     failpoints: noFailpoints,
     trace: new Trace('participant-1'),
@@ -29,7 +29,7 @@ export function newBareParticipantForTest(
 
 /** A participant with the shop's real branches. */
 export function newParticipantForTest(
-  database: Database,
+  database: BranchDatabase,
   options: Partial<ParticipantOptions> = {},
 ): Participant {
   const participant = newBareParticipantForTest(database, options);

@@ -1,17 +1,22 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import type { Participant } from '#service-kit/participant/participant.js';
 import type { Database } from '#database/postgres/database.js';
 import { PreparedTransactions } from '#service-kit/participant/prepared-transactions.js';
 import { ThreePhaseBranches } from '#service-kit/participant/three-phase-branches.js';
+import { confirmOrder } from '#services/order/adapters/confirm-order.js';
+import { PostgresOrders } from '#services/order/adapters/orders.js';
+import { gidOf } from '../simulation/shop/orders-to-place.js';
 import { FencedBranch, ThreePhaseBranch, type ExpectedBranch, type Step } from './branch-expectations.js';
-import { newBranch, type BranchFixture } from './branch-fixtures.js';
-import { ask, newParticipantForTest } from './participant-for-test.js';
+import { onPostgres, onSimulatedTables, type BranchUnderTest } from './branch-backends.js';
+import { ask } from './participant-for-test.js';
 import { newPostgresForTest, type PostgresForTest } from './postgres-for-test.js';
 
 /** Real servers are slow on a busy machine. */
 jest.setTimeout(60_000);
 
-/** Every branch gives the expected responses to every sequence of messages, and has the expected effects. */
+/**
+ * The contract of a branch: it gives the expected responses to every sequence of messages, and has the expected effects.
+ * The tables of the simulation pass the same tests as PostgreSQL, so that they cannot be kinder.
+ */
 
 interface Protocol {
   readonly steps: readonly Step[];
@@ -58,52 +63,107 @@ const cases = [
   { action: 'confirmOrder', refusal: undefined },
 ] as const;
 
-describe('a participant’s branch', () => {
-  let postgres: PostgresForTest;
-  let database: Database;
+let postgres: PostgresForTest;
+let server: Database;
+let lastOrder = 0;
 
-  beforeAll(async () => {
-    postgres = newPostgresForTest();
-    database = await postgres.open('shop', ['account', 'inventory', 'orders']);
-  });
-  afterAll(() => postgres.remove());
+beforeAll(async () => {
+  postgres = newPostgresForTest();
+  server = await postgres.open('shop', ['account', 'inventory', 'orders']);
+});
+afterAll(() => postgres.remove());
 
-  const play = async (participant: Participant, branch: BranchFixture, step: Step): Promise<string> => {
-    if (step.phase !== 'silence')
-      return ask(participant, { ...branch, phase: step.phase, attempt: step.attempt });
-    const alone = new ThreePhaseBranches(database, new PreparedTransactions(database));
-    const key = { gid: branch.gid, branch: 0 };
-    return (await alone.decideAlone(key, participant.handler(branch.action))) ?? 'silent';
-  };
+async function play({ database, participant, gid, action }: BranchUnderTest, sequence: readonly Step[]) {
+  const alone = new ThreePhaseBranches(database, new PreparedTransactions(database));
+  const answers = [];
+  for (const { phase, attempt } of sequence) {
+    if (phase !== 'silence') answers.push(await ask(participant, { gid, action, phase, attempt }));
+    else answers.push((await alone.decideAlone({ gid, branch: 0 }, participant.handler(action))) ?? 'silent');
+  }
+  return answers;
+}
 
+describe.each([
+  ['PostgreSQL', onPostgres(() => server)],
+  ['the simulated tables', onSimulatedTables],
+])('a participant’s branch on %s', (_, withBranch) => {
   const everyCase = Object.keys(protocols).flatMap((protocol) => cases.map((one) => ({ protocol, ...one })));
   it.each(everyCase)(
     'of $protocol: $action, where it refuses with $refusal',
     async ({ protocol, action, refusal }) => {
       const { steps, length, expected: Expected } = protocols[protocol] as Protocol;
       const sequences = sequencesOf(steps, length);
-      const run = async (sequence: readonly Step[]): Promise<void> => {
-        const participant = newParticipantForTest(database);
-        const expected = new Expected(refusal, action === 'confirmOrder');
-        const branch = await newBranch[action](database, refusal !== undefined);
-        const [answers, right]: [string[], string[]] = [[], []];
-        for (const step of sequence) {
-          answers.push(await play(participant, branch, step));
-          right.push(expected.answer(step));
-        }
-        const [effects, reserved] = [await branch.effects(), await branch.reserved()];
-        // A remaining prepared transaction would hold its locks.
-        for (const phase of ['abort', 'commit', 'do-commit'] as const)
-          await ask(participant, { ...branch, phase });
-        expect({ sequence, answers, effects, reserved }).toEqual({
-          sequence,
-          answers: right,
-          effects: expected.effects,
-          reserved: expected.reserved,
+      const run = (sequence: readonly Step[]) =>
+        withBranch(action, refusal !== undefined, async (branch) => {
+          const expected = new Expected(refusal, action === 'confirmOrder');
+          const answers = await play(branch, sequence);
+          const right = sequence.map((step) => expected.answer(step));
+          const [effects, reserved] = [await branch.effects(), await branch.reserved()];
+          // A remaining prepared transaction would hold its locks.
+          await play(branch, first('abort', 'commit', 'do-commit'));
+          expect({ sequence, answers, effects, reserved }).toEqual({
+            sequence,
+            answers: right,
+            effects: expected.effects,
+            reserved: expected.reserved,
+          });
         });
-      };
       for (let done = 0; done < sequences.length; done += batch)
         await Promise.all(sequences.slice(done, done + batch).map(run));
     },
+  );
+
+  it.each(cases)('is redone once after an abort alone: $action, refusal $refusal', ({ action, refusal }) =>
+    withBranch(action, refusal !== undefined, async (branch) => {
+      await branch.markAborted();
+      expect(await play(branch, first('redo', 'redo'))).toEqual([refusal ?? 'done', refusal ?? 'done']);
+      expect(await branch.effects()).toBe(refusal === undefined ? 1 : 0);
+    }),
+  );
+
+  it.each(cases)(
+    'is undone for good after any history: $action, refusal $refusal',
+    async ({ action, refusal }) => {
+      const histories = [
+        first(),
+        first('apply'),
+        first('apply', 'cancel'),
+        first('try'),
+        first('try', 'confirm'),
+        first('prepare', 'commit'),
+        first('can-commit', 'do-commit'),
+        first('can-commit', 'silence'),
+        first('can-commit', 'silence', 'redo'),
+      ];
+      for (const history of histories) {
+        await withBranch(action, refusal !== undefined, async (branch) => {
+          await play(branch, history);
+          expect(await play(branch, first('undo', 'undo'))).toEqual(['done', 'done']);
+          const late = await play(branch, first('redo', 'apply', 'try', 'confirm', 'prepare', 'do-commit'));
+          expect(late.filter((answer) => answer === 'done' || answer === 'silent')).toEqual([]);
+          expect([history, await branch.effects(), await branch.reserved()]).toEqual([history, 0, 0]);
+        });
+      }
+    },
+  );
+
+  it.each([
+    ['too-many-orders', 'added'],
+    ['out-of-stock', 'duplicate'],
+  ])('of an order that is rejected with %s: the next one under its key is %s', (code, added) =>
+    withBranch('confirmOrder', false, async ({ database, gid }) => {
+      const orders = new PostgresOrders(database);
+      const next = {
+        ...(await orders.byId(gid))!,
+        id: gidOf(++lastOrder),
+        idempotencyKey: gid,
+        requestHash: '',
+      };
+      expect(await orders.add(next)).toBe('duplicate');
+      await orders.rejectUnpriced(gid, 'unknown-sku');
+      await confirmOrder.forbid(database, { gid, branch: 0, code });
+      expect(await orders.byId(gid)).toMatchObject({ status: 'REJECTED', code });
+      expect(await orders.add(next)).toBe(added);
+    }),
   );
 });

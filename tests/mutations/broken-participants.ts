@@ -8,6 +8,7 @@ import { Terms } from '#service-kit/participant/terms.js';
 import { threePhaseName } from '#service-kit/participant/three-phase-branches.js';
 import { TwoPhaseBranches, twoPhaseName } from '#service-kit/participant/two-phase-branches.js';
 import { SetQueue } from '#service-kit/runtime/set-queue.js';
+import { confirmOrder } from '#services/order/adapters/confirm-order.js';
 import { orderBranch } from '../simulation/shop/orders-to-place.js';
 import { ParticipantConnection } from '../simulation/shop/participant-connection.js';
 import { ParticipantDatabase } from '../simulation/shop/participant-database.js';
@@ -173,6 +174,13 @@ export const compensatesAbort = replace<TwoPhaseBranches['abort']>(
   },
 );
 
+/** A repair only cancels the order, which has no effect on a CONFIRMED one. */
+export const confirmedOrderStays = replace<typeof confirmOrder.undo>(
+  confirmOrder,
+  'undo',
+  () => (sql, key) => confirmOrder.forbid(sql, { ...key, code: 'cancelled' }),
+);
+
 type RunSet = (...set: unknown[]) => Promise<readonly ApplyResult[]>;
 
 const changedResults = (change: (results: readonly ApplyResult[]) => readonly ApplyResult[]): Plant =>
@@ -196,13 +204,13 @@ export const forgetsNeighbours = replace<() => boolean>(tables, 'mustWait', () =
 
 /** Rejects a branch for which only the others of its set leave too little. */
 export const rejectsInsteadOfWaiting = replace<
-  (gids: readonly number[], state: string) => { state: string }[]
+  (gids: readonly number[], state: string) => { place: number; state: string }[]
 >(tables, 'work', (original) => {
   return function (this: ParticipantDatabase, gids, state) {
     const rows = original.call(this, gids, state);
-    return rows.map((row, index) => {
+    return rows.map((row) => {
       if (row.state !== 'waiting') return row;
-      this['setFence'](gids[index] ?? -1, 'refused', 'not-enough');
+      this['setFence'](gids[row.place - 1] ?? -1, 'refused', 'not-enough');
       return { ...row, state: 'refused', code: 'not-enough' };
     });
   };
@@ -222,14 +230,16 @@ export const repeatsWithinSet = replace<(...registration: unknown[]) => void>(
 );
 
 /** Reports the branches of a failed set as done. */
-export const failedSetIsDone = replace<(...item: unknown[]) => Promise<unknown>>(
+export const failedSetIsDone = replace<(item: object) => Promise<unknown>>(
   SetQueue.prototype,
   'add',
   (original) => {
-    return function (this: unknown, ...item) {
-      return original
-        .apply(this, item)
-        .catch(() => ({ result: { result: 'applied', fresh: true }, setSize: 1 }));
+    return function (this: unknown, item) {
+      const result = original.call(this, item);
+      // New orders are stored in sets too.
+      return 'branch' in item
+        ? result.catch(() => ({ result: { result: 'applied', fresh: true }, setSize: 1 }))
+        : result;
     };
   },
 );

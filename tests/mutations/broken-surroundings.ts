@@ -1,7 +1,9 @@
+import { overloadedCode } from '#protocols/commit/messages.js';
 import { TransactionRuntime } from '#service-kit/runtime/transaction-runtime.js';
+import { ActiveCoordinator } from '#services/coordinator/domain/active-coordinator.js';
 import { InDoubt } from '#services/coordinator/domain/in-doubt.js';
 import { CoordinatorDatabase } from '../simulation/shop/coordinator-database.js';
-import { OrderDesk } from '../simulation/shop/order-desk.js';
+import { OrderDatabase } from '../simulation/shop/order-database.js';
 import { replace } from './plant.js';
 
 /** Known bugs in a log, a coordinator and an order service. */
@@ -28,19 +30,21 @@ export const answersBeforeReading = replace<InDoubt['answer']>(InDoubt.prototype
   };
 });
 
-/** The key is checked after the execution of the order. */
-export const keyAfterEffect = replace<OrderDesk['place']>(OrderDesk.prototype, 'place', () => {
-  return function (this: OrderDesk, key, answer) {
-    const world = this['world'];
-    const book = this['book'];
-    world.plan(undefined, world.random.between(0.5, 2), () => {
-      const gid = book.add(key);
-      this['recorded'](() =>
-        this['execute'](gid, false, () => {
-          const known = book.record(key);
-          answer({ gid: known.gid, answer: book.statusOf(known.gid) });
-        }),
-      );
-    });
-  };
-});
+/** The table of orders has no unique index on the idempotency key. */
+export const keyIsNotUnique = replace<() => number[]>(OrderDatabase.prototype, 'withKey', () => () => []);
+
+/** A full coordinator refuses an order, and does not keep a retry from starting it. */
+export const forgetsOverload = replace<InDoubt['refuse']>(
+  InDoubt.prototype,
+  'refuse',
+  () => () => Promise.resolve({ outcome: 'aborted', code: overloadedCode }),
+);
+
+/** A first request is taken for a new transaction, although its retry has ended in an earlier term. */
+export const trustsFirstRequest = replace<ActiveCoordinator['mayBeLogged']>(
+  ActiveCoordinator.prototype,
+  'mayBeLogged',
+  () =>
+    ({ inDoubt }, gid) =>
+      inDoubt.knows(gid),
+);

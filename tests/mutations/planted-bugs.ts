@@ -265,10 +265,28 @@ export const mutations: readonly Mutation[] = [
     breaks: [one, stays],
   },
   {
-    bug: 'the idempotency key is checked after the effect',
+    bug: 'the idempotency key is not unique',
     of: 'saga',
-    plant: surroundings.keyAfterEffect,
+    plant: surroundings.keyIsNotUnique,
     breaks: ['a key pays once'],
+  },
+  {
+    bug: 'a retry starts an order that a full coordinator has refused',
+    of: 'tcc',
+    plant: surroundings.forgetsOverload,
+    breaks: ['a key pays once', votes, together, told],
+  },
+  {
+    bug: 'a first request begins a transaction that its retry has ended',
+    of: '2pc',
+    plant: surroundings.trustsFirstRequest,
+    breaks: [one, stays],
+  },
+  {
+    bug: 'a repair cannot undo a CONFIRMED order',
+    of: '3pc',
+    plant: participants.confirmedOrderStays,
+    breaks: ['a repair ends with one outcome'],
   },
   {
     bug: 'an aborted branch commits, and is compensated',

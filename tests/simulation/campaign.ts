@@ -18,6 +18,10 @@ export interface CampaignResult {
   aborted: number;
   /** 3PC: transactions that diverged. All of them were detected and repaired. */
   diverged: number;
+  /** Those of them that the repair had to undo. */
+  undone: number;
+  /** Requests that were refused because of an overload. */
+  refused: number;
   /** `none`: orders with incomplete branches. */
   broken: number;
   /** Number of statements that executed a set of several branches. */
@@ -39,6 +43,8 @@ export function runCampaign({ protocol, firstSeed, schedules }: Campaign): Campa
     total.committed += result.committed;
     total.aborted += result.aborted;
     total.diverged += result.diverged;
+    total.undone += result.undone;
+    total.refused += result.refused;
     total.broken += result.broken;
     total.sets += result.sets;
     if (result.violation === undefined) continue;
@@ -50,7 +56,16 @@ export function runCampaign({ protocol, firstSeed, schedules }: Campaign): Campa
 }
 
 export function emptyResult(protocol: CommitProtocolName): CampaignResult {
-  const counts = { schedules: 0, committed: 0, aborted: 0, diverged: 0, broken: 0, sets: 0 };
+  const counts = {
+    schedules: 0,
+    committed: 0,
+    aborted: 0,
+    diverged: 0,
+    undone: 0,
+    refused: 0,
+    broken: 0,
+    sets: 0,
+  };
   return { protocol, ...counts, hits: [], failure: undefined };
 }
 
@@ -59,6 +74,8 @@ export function addResult(total: CampaignResult, part: CampaignResult): void {
   total.committed += part.committed;
   total.aborted += part.aborted;
   total.diverged += part.diverged;
+  total.undone += part.undone;
+  total.refused += part.refused;
   total.broken += part.broken;
   total.sets += part.sets;
   part.hits.forEach((hits, point) => (total.hits[point] = (total.hits[point] ?? 0) + hits));

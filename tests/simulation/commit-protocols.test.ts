@@ -26,8 +26,10 @@ describe('a shop with lost, late and repeated messages, crashes, pauses and part
     const result = await run({ protocol, schedules });
     expect(result.committed).toBeGreaterThan(schedules / 2);
     expect(result.aborted).toBeGreaterThan(schedules / 2);
-    // Each divergence was repaired.
-    if (protocol === '3pc') expect(result.diverged).toBeGreaterThan(0);
+    expect(result.refused).toBeGreaterThan(schedules / 10);
+    // Repairs went in both directions.
+    if (protocol === '3pc')
+      expect(Math.min(result.undone, result.diverged - result.undone)).toBeGreaterThan(0);
     // Branches of several orders were executed together. 2PC and 3PC prepare them one by one.
     if (protocol === 'saga' || protocol === 'tcc') expect(result.sets).toBeGreaterThan(schedules / 10);
     // Faults have affected nearly every failpoint; a longer run covers the others.

@@ -2,6 +2,7 @@ import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import { drawFaults } from './faults/draw-faults.js';
 import { reductionsOf, withoutParts, type Drawn, type Reduction } from './faults/reductions.js';
 import { Coverage } from '#simulator/kernel/coverage.js';
+import type { FaultPlan } from '#simulator/kernel/fault-plan.js';
 import { Random } from '#simulator/kernel/random.js';
 import { World } from '#simulator/kernel/world.js';
 import { Violation, type Law } from './laws/violation.js';
@@ -27,6 +28,10 @@ export interface ScheduleResult {
   readonly aborted: number;
   /** 3PC: transactions that diverged, were detected, and were repaired. */
   readonly diverged: number;
+  /** Those of them that the repair had to undo. */
+  readonly undone: number;
+  /** Requests that were refused because of an overload. */
+  readonly refused: number;
   /** `none`: orders whose branches have different outcomes. */
   readonly broken: number;
   /** Number of statements that executed a set of several branches. */
@@ -42,6 +47,8 @@ export interface ScheduleResult {
 const maxFaultyMs = 7_000;
 const healingMs = 30_000;
 const repairEveryMs = 500;
+/** The faults return for the first requests of an operator. */
+const faultyRepairs = 6;
 const maxRepairs = 40;
 
 const streams = { shop: 1, faults: 2, network: 3, choices: 4 } as const;
@@ -50,7 +57,7 @@ function draw({ protocol, seed }: ScheduleName): Drawn & { faultyMs: number } {
   const random = new Random(seed, streams.faults);
   const faultyMs = random.between(300, maxFaultyMs);
   return {
-    shop: drawShop(new Random(seed, streams.shop)),
+    shop: drawShop(new Random(seed, streams.shop), protocol),
     faults: drawFaults(random, protocol, faultyMs),
     faultyMs,
   };
@@ -74,7 +81,7 @@ export function runSchedule(
   const { faultyMs } = drawn;
   const { shop: plan, faults } = withoutParts(drawn, without);
   const world = new World(new Random(seed, streams.network), coverage, isTold);
-  const shop = new Shop(world, new Random(seed, streams.choices), protocol, plan);
+  const shop = new Shop(world, new Random(seed, streams.choices), plan);
   let violation: ScheduleResult['violation'];
   try {
     world.disturb(faults);
@@ -83,7 +90,8 @@ export function runSchedule(
     world.heal();
     world.run(world.nowMs + healingMs, () => shop.isQuiet);
     requireEnd(shop);
-    repairAll(world, shop);
+    repairAll(world, shop, faults);
+    requireEnd(shop);
     shop.laws.checkAllRows();
   } catch (error) {
     // A failed assertion in a protocol is also a violation.
@@ -94,7 +102,18 @@ export function runSchedule(
   const { committed, aborted, diverged } = shop.laws;
   const broken = protocol === 'none' ? brokenOrders(shop) : 0;
   const sets = shop.databases.reduce((sum, { sharedStatements }) => sum + sharedStatements, 0);
-  return { committed, aborted, diverged: diverged.size, broken, sets, violation, history: world.history };
+  const undone = [...diverged].filter((gid) => shop.log.has(gid, 'undoing')).length;
+  return {
+    committed,
+    aborted,
+    diverged: diverged.size,
+    undone,
+    refused: shop.customers.refused,
+    broken,
+    sets,
+    violation,
+    history: world.history,
+  };
 }
 
 function requireEnd(shop: Shop): void {
@@ -110,21 +129,27 @@ function requireEnd(shop: Shop): void {
 }
 
 /** Diverged transactions are in the log, and are repaired by command until all branches agree. */
-function repairAll(world: World, shop: Shop): void {
+function repairAll(world: World, shop: Shop, faults: FaultPlan): void {
   const { diverged } = shop.laws;
   for (const gid of diverged) {
     if (!hasOneOutcome(shop, gid) && !shop.log.has(gid, 'diverged'))
       throw new Violation('a divergence is known', `${describe(shop, gid)}, and the log does not say so`);
   }
+  if (shop.divergences().length === 0) return;
+  world.disturb(faults);
   for (let round = 0; round < maxRepairs; round++) {
+    if (round === faultyRepairs) world.heal();
     const open = shop.divergences();
     if (open.length === 0) break;
     for (const gid of open) shop.repair(gid);
     world.run(world.nowMs + repairEveryMs, () => shop.divergences().length === 0);
   }
+  // Late messages of the repairs arrive.
+  world.heal();
+  world.run(world.nowMs + healingMs, () => shop.isQuiet);
   for (const gid of diverged) {
-    if (!hasOneOutcome(shop, gid))
-      throw new Violation('a divergence is known', `${describe(shop, gid)} after its repair`);
+    if (!hasOneOutcome(shop, gid) || shop.divergences().includes(gid))
+      throw new Violation('a repair ends with one outcome', `${describe(shop, gid)} after its repair`);
   }
 }
 

@@ -51,10 +51,22 @@ export function describeResult(result: Result): Record<string, unknown> {
     const { protocol, schedules, elections, committed, reads } = result;
     return { protocol, schedules, elections, committed, reads, violations };
   }
-  const { protocol, schedules, committed, aborted, diverged, broken, sets } = result;
+  const { protocol, schedules, committed, aborted, diverged, undone, refused, broken, sets } = result;
   const { reachable, missed } = coverageOf(result);
   const failpoints = { reachable, hit: reachable - missed.length, missed };
-  return { protocol, schedules, committed, aborted, diverged, broken, sets, failpoints, violations };
+  return {
+    protocol,
+    schedules,
+    committed,
+    aborted,
+    diverged,
+    undone,
+    refused,
+    broken,
+    sets,
+    failpoints,
+    violations,
+  };
 }
 
 export function linesOf(result: Result, verbose: boolean): string[] {
@@ -64,14 +76,14 @@ export function linesOf(result: Result, verbose: boolean): string[] {
     const { elections, committed, reads } = result;
     return [`${start} ${elections} elections, ${committed} entries committed, ${reads} reads; ${violations}`];
   }
-  const { protocol, committed, aborted, diverged, broken, sets } = result;
+  const { protocol, committed, aborted, diverged, undone, refused, broken, sets } = result;
   const { reachable, missed } = coverageOf(result);
-  const more = protocol === '3pc' ? `, ${diverged} diverged and repaired` : '';
+  const more = protocol === '3pc' ? `, ${diverged} diverged and repaired (${undone} undone)` : '';
   const lost = protocol === 'none' ? `, ${broken} left half done, as it does` : '';
   const together = `${sets} sets of several branches`;
   const hits = `faults at ${reachable - missed.length} of ${reachable} failpoints`;
   return [
-    `${start} ${committed} committed, ${aborted} aborted${more}${lost}; ${together}; ${hits}; ${violations}`,
+    `${start} ${committed} committed, ${aborted} aborted${more}${lost}; ${refused} refusals; ${together}; ${hits}; ${violations}`,
     ...(verbose ? missed.map((point) => `      not hit: ${point}`) : []),
   ];
 }

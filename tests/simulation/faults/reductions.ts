@@ -38,7 +38,7 @@ export function withoutParts({ shop, faults }: Drawn, without: readonly Reductio
       ...shop,
       wishes: shop.wishes
         .filter((_, index) => isKept(`order-${index}`))
-        .map((wish, key) => ({ ...wish, key, isTwin: wish.isTwin && isKept('twins') })),
+        .map((wish, key) => ({ ...wish, key, twinAfterMs: isKept('twins') ? wish.twinAfterMs : undefined })),
     },
     faults: {
       network: {

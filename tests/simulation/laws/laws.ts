@@ -18,7 +18,7 @@ const firstPhases: ReadonlySet<Phase> = new Set(['apply', 'try', 'prepare', 'can
  * it touches. This finds as much as a complete check after every event, since all other data is unchanged.
  */
 export class Laws implements Watch {
-  /** Orders that are neither CONFIRMED nor REJECTED. */
+  /** Orders that are neither CONFIRMED nor REJECTED, and that the shop has to finish. */
   readonly pending = new Set<number>();
   /** 3PC: transactions whose branches have different outcomes. */
   readonly diverged = new Set<number>();
@@ -51,7 +51,7 @@ export class Laws implements Watch {
   }
 
   orderPlaced(gid: number): void {
-    this.pending.add(gid);
+    if (this.transactions[gid]?.protocol !== 'none') this.pending.add(gid);
     this.states[gid] = Array<BranchState>(branchCount).fill('untouched');
   }
 
@@ -119,6 +119,9 @@ export class Laws implements Watch {
     if (before !== undefined && before !== outcome && !this.isExcused(gid))
       return this.broken('an outcome stays', `order ${key} was answered ${before} and is ${outcome}`);
     this.answers.set(key, outcome);
+    const stored = this.statesOf(gid)[orderBranch];
+    if ((stored === 'applied') !== (outcome === 'committed') && !this.isExcused(gid))
+      this.broken('an outcome stays', `order ${gid} is answered ${outcome}, but its row is ${stored}`);
   }
 
   /** Otherwise the cancelled message would have an effect when it arrives late (suspension). */
@@ -240,7 +243,7 @@ export class Laws implements Watch {
       return;
     }
     states.forEach((state, branch) => {
-      if (state === 'applied' || state === 'prepared' || state === 'tried') return;
+      if (this.canCommit(gid, branch, state)) return;
       if (!this.abortedAlone(gid, branch))
         return this.broken('all branches or none', `${gid}: ${states.join(', ')}`);
     });
@@ -268,10 +271,16 @@ export class Laws implements Watch {
   private checkVotes(gid: number): void {
     const states = this.statesOf(gid);
     states.forEach((state, branch) => {
-      if (state === 'prepared' || state === 'tried' || state === 'applied') return;
+      if (this.canCommit(gid, branch, state)) return;
       if (!this.abortedAlone(gid, branch))
         return this.broken('a decision needs every vote', `${gid} is committed with ${states.join(', ')}`);
     });
+  }
+
+  /** The try of the order's own branch stores nothing: its yes is that the order is PENDING. */
+  private canCommit(gid: number, branch: number, state: BranchState): boolean {
+    if (state === 'untouched') return branch === orderBranch && this.transactions[gid]?.protocol === 'tcc';
+    return state === 'prepared' || state === 'tried' || state === 'applied';
   }
 
   private isCommitLogged(gid: number): boolean {

@@ -16,6 +16,7 @@ export type Law =
   | 'an outcome stays'
   | 'a key pays once'
   | 'a divergence is known'
+  | 'a repair ends with one outcome'
   | 'every order ends'
   | 'nothing stays locked or reserved'
   | 'the protocol goes on';

@@ -1,7 +1,11 @@
+import {
+  ExecuteReply_Outcome as WireOutcome,
+  type ExecuteReply,
+  type ExecuteRequest,
+} from '#generated/tristate/coordinator/v1/coordinator.js';
 import type { Outcome } from '#protocols/commit/messages.js';
 import type { Failpoints } from '#service-kit/faults/failpoints.js';
-import { messageCopies } from '#service-kit/faults/message-copies.js';
-import type { Transaction } from '#service-kit/runtime/transaction-runtime.js';
+import { receiveExecute, type ExecuteParts } from '#services/coordinator/api/coordinator.grpc.js';
 import { Leadership } from '#services/coordinator/adapters/leadership.js';
 import { GroupCommitLog } from '#services/coordinator/adapters/transaction-log.js';
 import { ActiveCoordinator, type Term } from '#services/coordinator/domain/active-coordinator.js';
@@ -16,15 +20,10 @@ import { newLog, newTrace, noMetric } from './observation.js';
 import { indexOfGid } from './orders-to-place.js';
 import { SimulatedFailpoints } from './simulated-failpoints.js';
 
-export type ExecuteReply = (outcome: Outcome) => void;
-
 /** The laws that a coordinator has to keep. */
 export interface CoordinatorWatch {
   outcomeTold(gid: number, outcome: Outcome): void;
 }
-
-/** Exceeds the transactions of a schedule. */
-const maxOpen = 100;
 
 /** The shop's coordinator in a simulated process: active or standby, with its lease, its log and its terms. */
 export class CoordinatorProcess {
@@ -33,7 +32,7 @@ export class CoordinatorProcess {
   openTransactions = 0;
   private coordinator: ActiveCoordinator | undefined;
   private connection: DatabaseConnection | undefined;
-  private failpoints: Failpoints | undefined;
+  private executeParts: ExecuteParts | undefined;
   private channels: BranchChannels | undefined;
   private isAccepting = false;
 
@@ -43,6 +42,7 @@ export class CoordinatorProcess {
     name: string,
     private readonly send: SendToParticipant,
     private readonly watch: CoordinatorWatch,
+    private readonly maxOpen: number,
   ) {
     this.process = new SimulatedProcess(name);
     this.process.whenStarted.push(() => this.start());
@@ -50,9 +50,9 @@ export class CoordinatorProcess {
     world.add(this.process);
   }
 
-  /** Whether it considers itself the active coordinator, and takes requests. */
-  get isActive(): boolean {
-    return this.isAccepting;
+  /** The term in which it considers itself the active coordinator and takes requests; 0 at a standby. */
+  get activeTerm(): number {
+    return this.isAccepting ? (this.coordinator?.termNumber ?? 0) : 0;
   }
 
   /** Only the streams of the current term are open. */
@@ -60,36 +60,24 @@ export class CoordinatorProcess {
     return this.channels?.isOpen === true ? this.channels : undefined;
   }
 
-  /**
-   * Opens a stream for requests; undefined at a standby. The stream breaks at the end of the term, and loses
-   * the requests in flight. `resumed`: the request may be a retry, also from another coordinator.
-   */
-  openStream(): ((transaction: Transaction, resumed: boolean, reply: ExecuteReply) => void) | undefined {
-    const { coordinator, failpoints } = this;
-    if (!this.isAccepting || coordinator === undefined || failpoints === undefined) return undefined;
-    const { termNumber } = coordinator;
-    const isBroken = (): boolean => coordinator.termNumber !== termNumber;
-    const execute = async (
-      transaction: Transaction,
-      resumed: boolean,
-      reply: ExecuteReply,
-    ): Promise<void> => {
-      // After an error, the request gets no response.
-      const ending = await coordinator.execute(transaction, resumed).catch(() => 'dropped' as const);
-      if (ending === 'dropped' || ending === 'overloaded') return;
-      const hit = failpoints.hit('coordinator.execute.before-reply', transaction);
-      if (hit !== undefined && (await messageCopies(hit)) === 0) return;
-      if (isBroken()) return;
-      this.watch.outcomeTold(indexOfGid(transaction.gid), ending);
-      reply(ending);
-    };
-    return (transaction, resumed, reply) => {
-      if (isBroken()) return;
-      const hit = failpoints.hit('coordinator.execute.after-receive', transaction);
-      if (hit === undefined) return void execute(transaction, resumed, reply);
-      void messageCopies(hit).then((copies) => {
-        for (let copy = 0; copy < copies && !isBroken(); copy += 1) void execute(transaction, resumed, reply);
-      });
+  /** Opens a stream for requests. It breaks at the end of the term, and loses the requests in flight. */
+  openStream(): (request: ExecuteRequest, reply: (reply: ExecuteReply) => void) => void {
+    const { executeParts, activeTerm } = this;
+    return (request, reply) => {
+      if (executeParts === undefined || this.activeTerm !== activeTerm) return;
+      const tell = (answer: ExecuteReply): void => {
+        if (this.activeTerm !== activeTerm) return;
+        const { outcome, code } = answer;
+        const gid = indexOfGid(answer.gid);
+        if (outcome === WireOutcome.COMMITTED) this.watch.outcomeTold(gid, { outcome: 'committed' });
+        if (outcome === WireOutcome.ABORTED) this.watch.outcomeTold(gid, { outcome: 'aborted', code });
+        reply(answer);
+      };
+      receiveExecute(executeParts, request).then(
+        (replies) => [replies ?? []].flat().forEach(tell),
+        // After an error, the request gets no response.
+        () => undefined,
+      );
     };
   }
 
@@ -123,7 +111,7 @@ export class CoordinatorProcess {
     });
     this.coordinator = coordinator;
     this.connection = sql;
-    this.failpoints = failpoints;
+    this.executeParts = { coordinator, failpoints, logger, trace: newTrace(life), epoch: () => 0 };
     void leadership.start();
   }
 
@@ -148,7 +136,7 @@ export class CoordinatorProcess {
         return this.channels;
       },
       depose: (why) => leadership.depose(term, why),
-      maxOpen,
+      maxOpen: this.maxOpen,
       failpoints,
       trace,
       metrics: {

@@ -1,12 +1,16 @@
+import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import type { Random } from '#simulator/kernel/random.js';
-import type { Portion } from './orders-to-place.js';
+import { branchCount, type Portion } from './orders-to-place.js';
 
 /** Order of a customer, and its time. */
 export interface Wish {
   readonly key: number;
   readonly atMs: number;
-  /** Sends two identical requests at once, under one key. */
-  readonly isTwin: boolean;
+  readonly protocol: CommitProtocolName;
+  /** Delay of a second request under the same key, which does not wait for the response to the first. */
+  readonly twinAfterMs: number | undefined;
+  /** The order is rejected in its table before its transaction begins. So the last branch refuses, after all others. */
+  readonly isWithdrawn: boolean;
   readonly portions: readonly (readonly Portion[])[];
 }
 
@@ -15,6 +19,10 @@ export interface ShopPlan {
   readonly coordinators: number;
   /** Processes of each participant, with a common database. */
   readonly copies: number;
+  /** Maximum number of open transactions at a coordinator. */
+  readonly maxOpen: number;
+  /** 3PC: branches that get no decision while the faults last. Random faults alone rarely cause a divergence. */
+  readonly cutOff: readonly number[];
   readonly opening: readonly (readonly number[])[];
   readonly wishes: readonly Wish[];
 }
@@ -23,7 +31,7 @@ const maxWishes = 5;
 /** In a rush so many orders arrive at once. Otherwise the last participant rarely gets a set. */
 const rushWishes = 10;
 
-export function drawShop(random: Random): ShopPlan {
+export function drawShop(random: Random, protocol: CommitProtocolName): ShopPlan {
   const coordinators = random.chance(0.8) ? 2 : 1;
   const copies = random.chance(0.4) ? 2 : 1;
   const skus = 1 + random.below(3);
@@ -32,7 +40,11 @@ export function drawShop(random: Random): ShopPlan {
   const isRich = random.chance(isRush ? 0.9 : 0.4);
   const fill = (count: number): number[] =>
     Array.from({ length: count }, () => (isRich ? 20 : 1 + random.below(7)));
-  const placedWithinMs = isRush ? 0 : random.pick([0, 50, 500, 2_500]);
+  const maxOpen = random.chance(0.25) ? 1 + random.below(2) : 100;
+  const isMixed = protocol !== 'none' && random.chance(0.1);
+  const cutOff =
+    protocol === '3pc' && random.chance(0.15) ? [random.below(branchCount), random.below(branchCount)] : [];
+  const placedWithinMs = isRush ? 0 : cutOff.length > 0 ? 7_000 : random.pick([0, 50, 500, 2_500]);
   const length = isRush ? rushWishes : 1 + random.below(maxWishes);
   const wishes = Array.from({ length }, (_, key): Wish => {
     const first = random.below(skus);
@@ -44,11 +56,12 @@ export function drawShop(random: Random): ShopPlan {
     return {
       key,
       atMs: random.between(0, placedWithinMs),
-      isTwin: random.chance(0.2),
-      // A withdrawn order is rejected by its own branch, the last one, after all others have run.
-      portions: [stock, money, [{ row: key, amount: random.chance(0.1) ? 2 : 1 }]],
+      protocol: isMixed ? random.pick(['saga', 'tcc', '2pc', '3pc'] as const) : protocol,
+      twinAfterMs: random.chance(0.3) ? random.between(0, random.pick([0, 30, 1_000])) : undefined,
+      isWithdrawn: random.chance(0.05),
+      portions: [stock, money, []],
     };
   });
-  const opening = [fill(skus), fill(accounts), wishes.map(() => 1)];
-  return { coordinators, copies, opening, wishes };
+  const opening = [fill(skus), fill(accounts), []];
+  return { coordinators, copies, maxOpen, cutOff, opening, wishes };
 }

@@ -1,7 +1,5 @@
-import type { Branch } from '#generated/tristate/transaction/v1/transaction.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import type { ActionName } from '#service-kit/participant/branch-handler.js';
-import type { Transaction as SentTransaction } from '#service-kit/runtime/transaction-runtime.js';
 
 /**
  * Amount that an order takes from one row of a participant: a quantity of a product, or money of an account.
@@ -23,7 +21,7 @@ export interface Transaction {
   /** Idempotency key of the customer, for which at most one payment is allowed. */
   readonly key: number;
   readonly protocol: CommitProtocolName;
-  /** Amounts of each branch. At the last branch, each order has its own row. */
+  /** Amounts of each branch. The order's own branch has none. */
   readonly portions: readonly (readonly Portion[])[];
 }
 
@@ -38,18 +36,4 @@ export function gidOf(index: number): string {
 /** The reverse of `gidOf`. More text may follow the id. */
 export function indexOfGid(gid: string): number {
   return Number.parseInt(gid.slice(uuidStart.length, uuidStart.length + digits), 16);
-}
-
-/** The transaction as the order service sends it to the coordinator. */
-export function toSent({ gid: index, protocol, portions }: Transaction): SentTransaction {
-  const [stock = [], money = []] = portions;
-  const items = stock.map(({ row, amount }) => ({ sku: `product-${row}`, quantity: amount, priceMinor: 1 }));
-  const { row: account = 0, amount: amountMinor = 0 } = money[0] ?? {};
-  const branches: Branch[] = [
-    { action: { $case: 'reserveStock', reserveStock: { items } } },
-    { action: { $case: 'debitAccount', debitAccount: { accountId: gidOf(account), amountMinor } } },
-    { action: { $case: 'confirmOrder', confirmOrder: {} } },
-  ];
-  const gid = gidOf(index);
-  return { gid, protocol, branches, correlationId: gid };
 }

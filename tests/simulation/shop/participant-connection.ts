@@ -45,7 +45,7 @@ export class ParticipantConnection extends DatabaseConnection implements BranchD
 class OpenTransaction implements Session, LockOwner {
   locks: readonly number[] = [];
   isGone = false;
-  private readonly work: OpenWork = { results: new Map(), taken: new Map() };
+  private readonly work: OpenWork = new Map();
   /** The latest statement. Its error also is that of the following ones. */
   private latest: Promise<unknown> = Promise.resolve();
 

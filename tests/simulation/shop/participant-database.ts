@@ -8,8 +8,11 @@ import { SqlError, type Tables } from './database-connection.js';
 import { LockTable, type LockOwner } from './lock-table.js';
 import { indexOfGid, type Portion, type Transaction } from './orders-to-place.js';
 import type { FenceRow, OpenWork, Prepared } from './participant-rows.js';
+import { commonName } from './statement-names.js';
 import { findWaiting } from './waiting-branches.js';
 
+/** By branch: the code of a rejection. */
+const shortages = ['out-of-stock', 'insufficient-funds'];
 const nothing: readonly Portion[] = [];
 const nothingTaken: ReadonlyMap<number, number> = new Map();
 
@@ -18,6 +21,7 @@ const nothingTaken: ReadonlyMap<number, number> = new Map();
  * their locks, the markers of 3PC, and the highest known term. All instances of a service share them.
  *
  * Each statement has the effect of the service's SQL. It is executed at its commit, under its locks.
+ * tests/integration/participant-sequences.test.ts holds these tables and PostgreSQL to the same contract.
  */
 export class ParticipantDatabase implements Tables {
   readonly server = undefined;
@@ -26,7 +30,6 @@ export class ParticipantDatabase implements Tables {
   readonly fences = new Map<number, FenceRow>();
   /** By branch. */
   readonly prepared = new Map<number, Prepared>();
-  readonly byName = new Map<string, Prepared>();
   readonly markers = new Map<number, { readonly state: Marker; readonly sinceMs: number }>();
   readonly locks: LockTable;
   /** Reservations that are neither confirmed nor cancelled. */
@@ -37,7 +40,7 @@ export class ParticipantDatabase implements Tables {
 
   /** @param opening initial amount of each row */
   constructor(
-    private readonly world: World,
+    protected readonly world: World,
     readonly branch: number,
     readonly opening: readonly number[],
     private readonly transactions: readonly Transaction[],
@@ -60,13 +63,14 @@ export class ParticipantDatabase implements Tables {
   }
 
   /** Rows that the branches change, and their rows of the fence. A branch in the fence locks nothing else. */
-  locksOf(statement: string, values: readonly unknown[]): number[] {
-    const isNewWork = statement === 'shop-apply' || statement === 'shop-try';
+  locksOf(name: string, values: readonly unknown[]): number[] {
+    const statement = commonName(name);
+    const isNewWork = statement === 'apply' || statement === 'try';
     if (!isNewWork && !changesFence.has(statement)) return [];
     const locks = new Set<number>();
     for (const gid of gidsOf(values)) {
       locks.add(this.opening.length + gid);
-      if (statement === 'shop-forbid' || (isNewWork && this.fences.has(gid))) continue;
+      if (statement === 'forbid' || (isNewWork && this.fences.has(gid))) continue;
       for (const { row } of this.portions(gid)) locks.add(row);
     }
     return [...locks];
@@ -77,40 +81,41 @@ export class ParticipantDatabase implements Tables {
   }
 
   isPoll(statement: string): boolean {
-    return statement === 'shop-look-out';
+    return commonName(statement) === 'look-out';
   }
 
-  execute(statement: string, values: readonly unknown[]): object[] {
-    if (Array.isArray(values[0]) && values[0].length > 1 && statement !== 'shop-find-fence')
+  execute(name: string, values: readonly unknown[]): object[] {
+    const statement = commonName(name);
+    if (Array.isArray(values[0]) && values[0].length > 1 && statement !== 'find-fence')
       this.sharedStatements += 1;
     switch (statement) {
-      case 'shop-apply':
+      case 'apply':
         return this.work(gidsOf(values), 'applied');
-      case 'shop-try':
+      case 'try':
         return this.work(gidsOf(values), 'tried');
-      case 'shop-confirm':
+      case 'confirm':
         return this.change(gidsOf(values), (gid) => this.confirm(gid));
-      case 'shop-cancel':
+      case 'cancel':
         return this.change(gidsOf(values), (gid) => this.cancel(gid));
-      case 'shop-undo':
+      case 'undo':
         return this.change(gidsOf(values), (gid) => this.undo(gid));
-      case 'shop-seal':
+      case 'seal':
         return this.change(gidsOf(values), (gid) => this.seal(gid));
-      case 'shop-forbid':
+      case 'forbid':
         return this.change(gidsOf(values), (gid) => this.forbid(gid));
-      case 'shop-redo':
+      case 'redo':
         return this.redo(gidsOf(values)[0] ?? -1);
-      case 'shop-find-fence':
+      case 'find-fence':
         return gidsOf(values).flatMap((gid, index) => {
           const fence = this.fences.get(gid);
           return fence === undefined ? [] : [{ place: index + 1, state: fence.state, code: fence.code }];
         });
-      case 'shop-raise-term':
+      case 'raise-term':
         this.term = Math.max(this.term, values[0] as number);
         return [{ term: this.term }];
-      case 'shop-read-term':
+      case 'read-term':
         return [{ term: this.term }];
-      case 'shop-look-out':
+      case 'look-out':
         return [
           ...findWaiting(this, this.world.nowMs),
           { kind: 'term', gid: null, branch: null, term: this.term },
@@ -122,50 +127,33 @@ export class ParticipantDatabase implements Tables {
 
   /** Whether a statement in an open transaction does the work of a branch. */
   isWork(statement: string): boolean {
-    return statement === 'shop-apply';
+    return commonName(statement) === 'apply';
   }
 
-  /** Does the work of a set in an open transaction, which holds the locks and sees its own changes. */
-  workIn({ results, taken }: OpenWork, values: readonly unknown[]): SetRow[] {
-    const gids = gidsOf(values);
-    const rows = this.judge(gids, taken);
-    for (const row of rows) {
-      const gid = gids[row.place - 1] ?? -1;
-      if (row.state === 'waiting') continue;
-      results.set(gid, row);
-      if (row.state === 'refused') continue;
-      for (const portion of this.portions(gid)) add(taken, portion);
-    }
+  /** Does the work of a branch in an open transaction, which holds the locks. */
+  workIn(work: OpenWork, values: readonly unknown[]): object[] {
+    const [gid = -1] = gidsOf(values);
+    const rows = this.judge([gid]);
+    for (const row of rows) work.set(gid, row);
     return rows;
   }
 
   /** Commits the work of an open transaction. */
-  commit({ results }: OpenWork): void {
-    for (const [gid, { state, code }] of results) {
+  commit(work: OpenWork): void {
+    for (const [gid, { state, code }] of work) {
       if (state === 'refused') this.setFence(gid, state, code);
       else this.take(gid, 'applied');
     }
   }
 
   /** The locks of the open transaction move to the prepared one. */
-  prepare(command: string, { results }: OpenWork, owner: LockOwner): void {
+  prepare(command: string, work: OpenWork, owner: LockOwner): void {
     const name = nameIn(command);
-    const gids = [...results.keys()];
-    const isThreePhase = name.endsWith('/3pc');
-    const prepared: Prepared = {
-      gids,
-      name,
-      isThreePhase,
-      sinceMs: this.world.nowMs,
-      locks: [],
-      isGone: false,
-    };
+    const [gid = -1] = work.keys();
+    const prepared: Prepared = { gid, name, sinceMs: this.world.nowMs, locks: [], isGone: false };
     this.locks.handOver(owner, prepared);
-    this.byName.set(name, prepared);
-    for (const gid of gids) {
-      this.prepared.set(gid, prepared);
-      this.watch.branchChanged(this.branch, gid, 'untouched', 'prepared');
-    }
+    this.prepared.set(gid, prepared);
+    this.watch.branchChanged(this.branch, gid, 'untouched', 'prepared');
   }
 
   /** Whether the fence lets a branch do its work. */
@@ -173,14 +161,16 @@ export class ParticipantDatabase implements Tables {
     return !this.fences.has(gid);
   }
 
-  refusalOf(gid: number, taken: ReadonlyMap<number, number> = nothingTaken): string | undefined {
-    const isShort = this.portions(gid).some(({ row, amount }) => this.availableIn(row, taken) < amount);
-    return isShort ? 'not-enough' : undefined;
+  refusalOf(gid: number): string | undefined {
+    const isShort = this.portions(gid).some(
+      ({ row, amount }) => this.availableIn(row, nothingTaken) < amount,
+    );
+    return isShort ? shortages[this.branch] : undefined;
   }
 
   /** Does or reserves the work of a set. All branches are judged first. */
   private work(gids: readonly number[], state: 'applied' | 'tried'): SetRow[] {
-    const rows = this.judge(gids, nothingTaken);
+    const rows = this.judge(gids);
     for (const { place, state: result, code } of rows) {
       const gid = gids[place - 1] ?? -1;
       if (result === 'refused') this.setFence(gid, result, code);
@@ -193,11 +183,11 @@ export class ParticipantDatabase implements Tables {
    * Result of each branch that is not in the fence. A branch waits for the next statement if the rows suffice for it
    * alone, and not for all branches up to it.
    */
-  private judge(gids: readonly number[], taken: ReadonlyMap<number, number>): SetRow[] {
-    const wanted = new Map<number, number>(taken);
+  private judge(gids: readonly number[]): SetRow[] {
+    const wanted = new Map<number, number>();
     return gids.flatMap((gid, index): SetRow[] => {
       if (!this.isNew(gid)) return [];
-      const code = this.refusalOf(gid, taken);
+      const code = this.refusalOf(gid);
       if (code !== undefined) return [{ place: index + 1, state: 'refused', code }];
       return [{ place: index + 1, state: this.mustWait(gid, wanted) ? 'waiting' : 'applied', code: null }];
     });
@@ -275,24 +265,26 @@ export class ParticipantDatabase implements Tables {
   private executePrepared(statement: string, values: readonly unknown[]): object[] {
     const gid = typeof values[0] === 'string' ? indexOfGid(values[0]) : -1;
     switch (statement) {
-      case 'shop-list-sets':
-      case 'shop-read-decisions':
+      case 'list-sets':
+      case 'read-decisions':
         return [];
       case 'find-prepared':
         return this.isPrepared(values[0] as string) ? [{}] : [];
-      case 'shop-mark':
+      case 'mark':
         return this.isPrepared(values[3] as string) && this.mark(gid, values[2] as Marker) ? [{}] : [];
-      case 'shop-mark-committed':
+      case 'mark-committed':
         if (this.markers.get(gid)?.state !== 'pre-committed') return [];
         this.markers.set(gid, { state: 'committed', sinceMs: this.world.nowMs });
         return [{}];
-      case 'shop-read-mark': {
+      case 'read-mark': {
         const marker = this.markers.get(gid)?.state ?? null;
         return [{ marker, prepared: this.isPrepared(values[2] as string) }];
       }
-      case 'shop-find-aborted':
+      case 'find-aborted':
         return this.markers.get(gid)?.state === 'aborted' ? [{}] : [];
       default:
+        if (!statement.includes(' PREPARED '))
+          this.world.fail(new Error(`The simulated database does not know the statement ${statement}`));
         this.endPrepared(statement);
         return [];
     }
@@ -301,15 +293,12 @@ export class ParticipantDatabase implements Tables {
   /** COMMIT PREPARED or ROLLBACK PREPARED. */
   private endPrepared(command: string): void {
     const name = nameIn(command);
-    if (!this.isPrepared(name)) throw notPrepared;
-    const prepared = this.byName.get(name);
-    if (prepared === undefined) return;
-    this.byName.delete(name);
-    for (const gid of prepared.gids) {
-      this.prepared.delete(gid);
-      if (command.startsWith('COMMIT')) this.commitPrepared(gid);
-      else this.watch.branchChanged(this.branch, gid, 'prepared', 'untouched');
-    }
+    const gid = indexOfGid(name);
+    const prepared = this.prepared.get(gid);
+    if (prepared?.name !== name) throw notPrepared;
+    this.prepared.delete(gid);
+    if (command.startsWith('COMMIT')) this.commitPrepared(gid);
+    else this.watch.branchChanged(this.branch, gid, 'prepared', 'untouched');
     this.locks.release(prepared);
   }
 
@@ -327,10 +316,10 @@ export class ParticipantDatabase implements Tables {
   }
 
   private isPrepared(name: string): boolean {
-    return this.byName.has(name);
+    return this.prepared.get(indexOfGid(name))?.name === name;
   }
 
-  private setFence(gid: number, state: FenceRow['state'], code: string | null): void {
+  protected setFence(gid: number, state: FenceRow['state'], code: string | null): void {
     const from = this.stateOf(gid);
     this.fences.set(gid, { state, code, sinceMs: this.world.nowMs });
     if (state === 'tried') this.tried.add(gid);
@@ -354,16 +343,9 @@ export class ParticipantDatabase implements Tables {
 const notPrepared = new SqlError(sqlState.undefinedObject, 'the prepared transaction does not exist');
 
 /** Statements that change branches which may be in the fence. */
-const changesFence = new Set([
-  'shop-confirm',
-  'shop-cancel',
-  'shop-forbid',
-  'shop-redo',
-  'shop-undo',
-  'shop-seal',
-]);
+const changesFence = new Set(['confirm', 'cancel', 'forbid', 'redo', 'undo', 'seal']);
 
-function gidsOf([gids]: readonly unknown[]): number[] {
+export function gidsOf([gids]: readonly unknown[]): number[] {
   return (gids as readonly string[]).map(indexOfGid);
 }
 

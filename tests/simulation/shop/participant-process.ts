@@ -5,16 +5,21 @@ import {
 } from '#generated/tristate/participant/v1/participant.js';
 import { toPhase } from '#service-kit/participant/branch-message.js';
 import { Participant } from '#service-kit/participant/participant.js';
+import type { BranchHandler } from '#service-kit/participant/branch-handler.js';
+import { debitAccount } from '#services/account/adapters/debit-account.js';
+import { reserveStock } from '#services/inventory/adapters/reserve-stock.js';
+import { confirmOrder } from '#services/order/adapters/confirm-order.js';
 import { ProcessLife } from '#simulator/kernel/process-life.js';
 import { SimulatedProcess } from '#simulator/kernel/simulated-process.js';
 import type { World } from '#simulator/kernel/world.js';
 import type { Watch } from './branch-state.js';
 import { newLog, newTrace, noMetric } from './observation.js';
-import { actionNames, branchNames, indexOfGid, orderBranch } from './orders-to-place.js';
-import { finalBranch, participantBranch } from './participant-branch.js';
+import { actionNames, branchNames, indexOfGid } from './orders-to-place.js';
 import { ParticipantConnection } from './participant-connection.js';
 import type { ParticipantDatabase } from './participant-database.js';
 import { SimulatedFailpoints } from './simulated-failpoints.js';
+
+const handlers: readonly BranchHandler[] = [reserveStock(() => undefined), debitAccount, confirmOrder];
 
 /** Sends a message to every coordinator with an open stream. */
 export type SendToCoordinators = (from: ParticipantProcess, reply: BranchReply) => void;
@@ -76,10 +81,7 @@ export class ParticipantProcess {
       trace: newTrace(life),
       clock: life,
     });
-    participant.register(
-      actionNames[branch] ?? 'confirmOrder',
-      branch === orderBranch ? finalBranch : participantBranch,
-    );
+    participant.register(actionNames[branch] ?? 'confirmOrder', handlers[branch] ?? confirmOrder);
     this.connection = database;
     const send = (reply: BranchReply): number => {
       life.act(() => this.sendToCoordinators(this, reply));

@@ -8,16 +8,12 @@ export interface FenceRow {
   readonly sinceMs: number;
 }
 
-/** PREPARE TRANSACTION: the work of one or more branches is done but not visible, and its locks are held. */
+/** PREPARE TRANSACTION: the work of a branch is done but not visible, and its locks are held. */
 export interface Prepared extends LockOwner {
-  readonly gids: readonly number[];
+  readonly gid: number;
   readonly name: string;
-  readonly isThreePhase: boolean;
   readonly sinceMs: number;
 }
 
-/** Work in a transaction that is still open: the result of each branch, and the amounts taken from each row. */
-export interface OpenWork {
-  readonly results: Map<number, SetRow>;
-  readonly taken: Map<number, number>;
-}
+/** Work in a transaction that is still open: the result of each branch. */
+export type OpenWork = Map<number, SetRow>;

@@ -7,11 +7,11 @@ const inDoubtAfterMs = 3_000;
 
 /** Rows of the branches that have waited too long for a decision, for the scanner of a participant. */
 export function findWaiting(database: ParticipantDatabase, nowMs: number): object[] {
-  const { branch, byName, fences, markers, tried } = database;
+  const { branch, prepared, fences, markers, tried } = database;
   const isLate = (sinceMs: number, ms: number): boolean => nowMs - sinceMs > ms;
   const rows: object[] = [];
-  for (const { gids, isThreePhase, sinceMs } of byName.values()) {
-    const [gid = -1] = gids;
+  for (const { gid, name, sinceMs } of prepared.values()) {
+    const isThreePhase = name.endsWith('/3pc');
     const marker = markers.get(gid);
     const isWaiting = !isThreePhase
       ? isLate(sinceMs, inDoubtAfterMs)

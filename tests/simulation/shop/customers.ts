@@ -1,0 +1,72 @@
+import type { PlaceOrderRequest, PlaceOrderResult } from '#services/order/domain/place-order.js';
+import type { Random } from '#simulator/kernel/random.js';
+import { SimulatedProcess } from '#simulator/kernel/simulated-process.js';
+import type { World } from '#simulator/kernel/world.js';
+import type { Laws } from '../laws/laws.js';
+import type { Wish } from './draw-shop.js';
+import type { OrderDesk } from './order-desk.js';
+import { gidOf, indexOfGid } from './orders-to-place.js';
+
+/** Maximum of requests by a customer without a final response, under the same key. */
+const maxRequests = 3;
+const askAgainMs = 2_500;
+
+/** Customers send their orders to any instance, and repeat them after a refusal, a PENDING or a silence. */
+export class Customers {
+  waiting = 0;
+  /** Number of responses that refused an order because of an overload. */
+  refused = 0;
+  /** It never fails. */
+  private readonly process = new SimulatedProcess('customers', false);
+
+  constructor(
+    private readonly world: World,
+    private readonly random: Random,
+    private readonly desks: readonly OrderDesk[],
+    private readonly laws: Laws,
+  ) {
+    this.process.isUp = true;
+  }
+
+  want(wish: Wish): void {
+    const { atMs, twinAfterMs } = wish;
+    for (const afterMs of twinAfterMs === undefined ? [0] : [0, twinAfterMs]) {
+      this.waiting += 1;
+      this.world.plan(undefined, atMs + afterMs, () => this.request(wish, 1));
+    }
+  }
+
+  private request(wish: Wish, attempt: number): void {
+    const { world, random, process } = this;
+    const desk = this.desks[random.below(this.desks.length)];
+    if (desk === undefined) return;
+    let isOver = false;
+    const end = (isFinal: boolean): void => {
+      if (isOver) return;
+      isOver = true;
+      if (isFinal || attempt === maxRequests) this.waiting -= 1;
+      else this.request(wish, attempt + 1);
+    };
+    const receive = (placed: PlaceOrderResult): void => {
+      if (placed.result === 'key-reused')
+        world.fail(new Error(`A retry of key ${wish.key} is taken for another order`));
+      else if (placed.result === 'overloaded') {
+        this.refused += 1;
+        world.plan(undefined, random.pick([0, 30, placed.retryAfterMs]), () => end(false));
+      } else if (placed.order.status !== 'PENDING') {
+        const { id, status } = placed.order;
+        this.laws.customerTold(indexOfGid(id), wish.key, status === 'CONFIRMED' ? 'committed' : 'aborted');
+        end(true);
+      }
+    };
+    world.startTimer(undefined, askAgainMs, () => end(false));
+    world.send(process, desk.process, () =>
+      desk.place(requestOf(wish), (placed) => world.send(desk.process, process, () => receive(placed))),
+    );
+  }
+}
+
+function requestOf({ key, protocol, portions: [stock = [], money = []] }: Wish): PlaceOrderRequest {
+  const items = stock.map(({ row, amount }) => ({ sku: `product-${row}`, quantity: amount }));
+  return { accountId: gidOf(money[0]?.row ?? 0), idempotencyKey: String(key), protocol, items };
+}

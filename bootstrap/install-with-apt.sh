@@ -17,6 +17,17 @@ install_packages() {
   apt-get install -o DPkg::Lock::Timeout=300 -q -y --no-install-recommends "$@"
 }
 
+offered_major() {
+  apt-cache policy "$1" | sed -n 's/^ *Candidate: \([0-9]*\).*/\1/p' | head -n 1
+}
+
+add_postgres_repository() {
+  echo "Adding the repository of the PostgreSQL project (PGDG)."
+  install_packages postgresql-common ca-certificates gnupg
+  # The script waits for Enter.
+  echo | "$system/usr/share/postgresql-common/pgdg/apt.postgresql.org.sh"
+}
+
 # Debian starts a server as soon as it is installed, on public ports, unless this file forbids it.
 policy=$system/usr/sbin/policy-rc.d
 if [ ! -e "$policy" ]; then
@@ -29,7 +40,7 @@ fi
 # A server that was here before belongs to the user, and keeps starting with the machine.
 new_services=
 for package; do
-  for service in "$package" "${package%-server}"; do
+  for service in "$package" "${package%-*}"; do
     [ -e "$system/etc/init.d/$service" ] || new_services="$new_services $service"
   done
 done
@@ -39,17 +50,17 @@ apt-get update -q || true
 
 for package; do
   shift
-  if [ "$package" = postgresql ]; then
-    offered=$(apt-cache policy postgresql | sed -n 's/^ *Candidate: \([0-9]*\).*/\1/p')
-    if [ -n "$offered" ] && [ "$offered" -lt "$min_postgres" ]; then
-      echo "This system offers PostgreSQL $offered, and Tristate needs $min_postgres or newer."
-      echo "Adding the repository of the PostgreSQL project (PGDG)."
-      install_packages postgresql-common ca-certificates gnupg
-      # The script waits for Enter.
-      echo | "$system/usr/share/postgresql-common/pgdg/apt.postgresql.org.sh"
-      package=postgresql-$preferred_postgres
-    fi
-  fi
+  case $package in
+    postgresql)
+      offered=$(offered_major postgresql)
+      if [ -n "$offered" ] && [ "$offered" -lt "$min_postgres" ]; then
+        echo "This system offers PostgreSQL $offered, and Tristate needs $min_postgres or newer."
+        add_postgres_repository
+        package=postgresql-$preferred_postgres
+      fi
+      ;;
+    postgresql-[0-9]*) [ -n "$(offered_major "$package")" ] || add_postgres_repository ;;
+  esac
   set -- "$@" "$package"
 done
 install_packages "$@"

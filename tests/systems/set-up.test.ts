@@ -36,9 +36,9 @@ beforeEach(() => {
 afterEach(() => rmSync(system, { recursive: true }));
 
 describe('the installation with apt', () => {
-  const install = (offered: string): SpawnSyncReturns<string> => {
+  const install = (offered: string, name = 'postgresql'): SpawnSyncReturns<string> => {
     addProgram('bin/apt-cache', `printf 'postgresql:\\n  Installed: (none)\\n  Candidate: ${offered}\\n'`);
-    return run('sh', 'bootstrap/install-with-apt.sh', 'postgresql', 'nginx');
+    return run('sh', 'bootstrap/install-with-apt.sh', name, 'nginx');
   };
 
   it('takes PostgreSQL from its project on Ubuntu 22.04, and names both versions', () => {
@@ -47,6 +47,11 @@ describe('the installation with apt', () => {
       stdout: expect.stringContaining('offers PostgreSQL 14, and Tristate needs 15'),
     });
     expect(calls()).toMatch(/org\.sh\napt-get install .* postgresql-18 nginx\n/);
+  });
+
+  it('takes a version for existing data from there too', () => {
+    expect(install('(none)', 'postgresql-17').status).toBe(0);
+    expect(calls()).toMatch(/org\.sh\napt-get install .* postgresql-17 nginx\n/);
   });
 
   it('adds no repository where the system has a version that works', () => {

@@ -7,5 +7,6 @@ export function requireNode() {
   console.error(
     `Tristate needs Node ${NEEDED.join('.')} or newer; this is Node ${process.versions.node} (${process.execPath}).`,
   );
+  console.error('Install it from https://nodejs.org, or with nvm:\n  nvm install --lts');
   process.exit(1);
 }

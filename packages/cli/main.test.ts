@@ -29,6 +29,7 @@ describe('command line', () => {
       'consistency',
       'balance',
       'secrets',
+      'doctor',
     ]);
     const leaves = program.commands.flatMap((command) =>
       command.commands.length > 0 ? command.commands : [command],

@@ -4,6 +4,7 @@ import { addBalance } from './commands/balance.js';
 import { addConsistency } from './commands/consistency.js';
 import { addConsole } from './commands/console.js';
 import { addDatabase } from './commands/database.js';
+import { addDoctor } from './commands/doctor.js';
 import { addDown } from './commands/down.js';
 import { addDrill } from './commands/drill.js';
 import { addEvolution } from './commands/evolution.js';
@@ -82,6 +83,7 @@ export function newProgram(): Command {
     addConsistency,
     addBalance,
     addSecrets,
+    addDoctor,
   ];
   for (const add of commands) add(program);
   acceptAnySpelling(program);

@@ -57,7 +57,7 @@ function choosePostgres(dataFolder: string, user: SystemUser | undefined): Postg
   );
 }
 
-function majorOfData(dataFolder: string): number | undefined {
+export function majorOfData(dataFolder: string): number | undefined {
   const file = readdirSync(dataFolder)
     .map((name) => join(dataFolder, name, 'PG_VERSION'))
     .find((path) => existsSync(path));

@@ -13,9 +13,11 @@ import {
 } from 'node:fs';
 import { join, resolve } from 'node:path';
 
+import { shellWord } from '#bootstrap/shell-word.mjs';
 import { stateFolder } from '#bootstrap/user-folders.mjs';
 import { errorCode } from '#client/error-code.js';
 import { Failure } from '#client/failure.js';
+import { findProblemOfNewFolder } from './folder-problem.js';
 import { serviceNames } from './topology.js';
 
 export const defaultStateFolder = stateFolder;
@@ -23,7 +25,7 @@ export const defaultStateFolder = stateFolder;
 /** Option that selects this folder in a command; empty for the default folder. */
 export function stateArgument(path: string): string {
   if (path === defaultStateFolder) return '';
-  return ` --state ${/^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`}`;
+  return ` --state ${shellWord(path)}`;
 }
 
 /** Folder with all persistent data of a shop on this machine. */
@@ -111,9 +113,8 @@ function readIdentity(path: string): Identity | undefined {
 }
 
 function createIdentity(path: string): string {
-  if (existsSync(path) && readdirSync(path).length > 0) {
-    throw new Failure(`${path} contains other files. Choose an empty or a new folder with --state.`);
-  }
+  const problem = findProblemOfNewFolder(path);
+  if (problem !== undefined) throw new Failure(`${problem} Choose an empty or a new folder with --state.`);
   mkdirSync(path, { recursive: true });
   const identity: Identity = { id: randomUUID() };
   writeJson(join(path, 'identity.json'), identity);
@@ -147,7 +148,7 @@ export function readJson(path: string): unknown {
   try {
     return JSON.parse(readFileSync(path, 'utf8'));
   } catch (error) {
-    if (errorCode(error) === 'ENOENT') return undefined;
+    if (errorCode(error) === 'ENOENT' || errorCode(error) === 'ENOTDIR') return undefined;
     // A file that is incomplete after a power failure counts as missing.
     if (error instanceof SyntaxError) return undefined;
     throw error;

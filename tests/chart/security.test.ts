@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { chartNeeds } from '#kube/cluster-room.js';
 import { containersOf, mebibytes, processors, workloadsOf, type Workload } from './pods.js';
 import { objectsOf, render, valueFiles } from './render.js';
 
@@ -142,6 +143,9 @@ describe('the default install', () => {
       );
     expect(sum(({ cpu = '0' }) => processors(cpu))).toBeLessThanOrEqual(0.9);
     expect(sum(({ memory = '0Mi' }) => mebibytes(memory))).toBeLessThanOrEqual(1.6 * 1024);
+    // `tristate doctor --kube` asks for this much room.
+    expect(chartNeeds).toMatchObject({ milliCpus: 900, memoryBytes: 1.6 * 2 ** 30 });
+    expect(workloads.reduce((pods, { replicas }) => pods + replicas, 0)).toBeLessThanOrEqual(chartNeeds.pods);
   });
 });
 

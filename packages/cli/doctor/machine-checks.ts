@@ -1,0 +1,105 @@
+import { spawnSync } from 'node:child_process';
+import { statfsSync } from 'node:fs';
+import { totalmem } from 'node:os';
+
+import { shellWord } from '#bootstrap/shell-word.mjs';
+import { findProblemOfNewFolder, findWriteProblem, nearestExisting } from '#launcher/folder-problem.js';
+import { findFreePorts, probePort } from '#launcher/ports.js';
+import { findLiveRun } from '#launcher/run-record.js';
+import { findStateFolder, stateArgument, type StateFolder } from '#launcher/state-folder.js';
+import { failed, gibibyte, gibibytes, passed, warned, type Check } from './check.js';
+import { checkPrograms } from './program-checks.js';
+
+/** What stage 10 needs, with some room to spare. */
+const needs = {
+  ports: 50,
+  openFiles: 1_024,
+  processes: 512,
+  memoryBytes: 1.5 * gibibyte,
+  diskBytes: gibibyte,
+};
+
+/** Checks whether `tristate up` can start with this state folder and port. It leaves nothing behind. */
+export async function checkMachine(path: string, port: number): Promise<Check[]> {
+  const writeProblem = findWriteProblem(path);
+  const state = writeProblem === undefined ? findStateFolder(path) : undefined;
+  const problem = state ? undefined : findProblemOfNewFolder(path);
+  return [
+    ...checkPrograms(state),
+    await checkPort(port, path, state),
+    await checkPortRange(),
+    checkLimit('open files', '-n', 'nofile', needs.openFiles),
+    checkLimit('processes', '-u', 'nproc', needs.processes),
+    checkMemory(path),
+    problem === undefined
+      ? passed('state folder', path)
+      : failed('state folder', problem, 'npx tristate up --state ~/tristate-state'),
+    checkDisk(path),
+    checkProxy(),
+  ];
+}
+
+async function checkPort(port: number, path: string, state: StateFolder | undefined): Promise<Check> {
+  const run = state && findLiveRun(state);
+  if (run) return passed('port', `this shop runs at ${run.url}`);
+  const found = await probePort(port);
+  if (found === 'free') return passed('port', `${port} is free`);
+  let other = 8081;
+  while ((await probePort(other)) !== 'free') other += 1;
+  const reason = found === 'in-use' ? 'is in use' : 'requires root';
+  return failed('port', `${port} ${reason}.`, `npx tristate up${stateArgument(path)} --port ${other}`);
+}
+
+function checkPortRange(): Promise<Check> {
+  return findFreePorts(needs.ports).then(
+    () => passed('other ports', `at least ${needs.ports} are free`),
+    (error: Error) => failed('other ports', error.message, 'export TRISTATE_PORTS=10000-19999'),
+  );
+}
+
+/** Asks a child process, which has the limits that the servers will have. */
+function checkLimit(name: string, flag: string, resource: string, minimum: number): Check {
+  const { stdout, status } = spawnSync('/bin/bash', ['-c', `ulimit ${flag}`], { encoding: 'utf8' });
+  if (status !== 0) return warned(name, 'The limit is unknown without bash.', `ulimit ${flag}`);
+  const limit = stdout.trim();
+  if (limit === 'unlimited') return passed(name, 'no limit');
+  if (Number(limit) >= minimum) return passed(name, `up to ${limit}`);
+  const wanted = 4 * minimum;
+  // Only root may raise a hard limit.
+  const fix =
+    process.platform === 'linux'
+      ? `sudo prlimit --pid $$ --${resource}=${wanted}`
+      : `ulimit ${flag} ${wanted}`;
+  return failed(name, `The limit is ${limit}; the shop needs ${minimum}.`, fix);
+}
+
+function checkMemory(path: string): Check {
+  const bytes = Math.min(totalmem(), process.constrainedMemory() || Infinity);
+  if (bytes >= needs.memoryBytes) return passed('memory', gibibytes(bytes));
+  const found = `${gibibytes(bytes)}; stage 10 should have ${gibibytes(needs.memoryBytes)}.`;
+  return warned('memory', found, `npx tristate up${stateArgument(path)} --stage 1`);
+}
+
+function checkDisk(path: string): Check {
+  const folder = nearestExisting(path);
+  const { bavail, bsize } = statfsSync(folder);
+  const found = `${gibibytes(bavail * bsize)} free`;
+  if (bavail * bsize >= needs.diskBytes) return passed('disk', found);
+  const problem = `${found} in ${shellWord(folder)}; the shop needs ${gibibytes(needs.diskBytes)}.`;
+  return failed('disk', problem, 'npx tristate up --state FOLDER_ON_ANOTHER_DISK');
+}
+
+/** The value is never printed, since it may contain a password. */
+function checkProxy(): Check {
+  const variable = ['http_proxy', 'HTTP_PROXY', 'all_proxy', 'ALL_PROXY'].find((name) => process.env[name]);
+  const exempt = (process.env['no_proxy'] ?? process.env['NO_PROXY'] ?? '').split(/[\s,]+/).filter(Boolean);
+  const missing = ['localhost', '127.0.0.1'].filter(
+    (host) => !exempt.includes(host) && !exempt.includes('*'),
+  );
+  if (variable === undefined || missing.length === 0) return passed('proxy', 'none for this machine');
+  return warned(
+    'proxy',
+    `${variable} is set, so clients such as curl may send requests for the shop to the proxy.`,
+    `export no_proxy=${shellWord([...exempt, ...missing].join(','))}`,
+  );
+}

@@ -1,0 +1,58 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+
+import { explainMissingPostgres } from '#bootstrap/find-postgres.mjs';
+import { findProgram } from '#bootstrap/find-program.mjs';
+import { findInstaller } from '#bootstrap/installer.mjs';
+import { shopParts } from '#bootstrap/system-parts.mjs';
+import { listUsablePostgres, majorOfData } from '#launcher/data-folder.js';
+import { findWriteProblem } from '#launcher/folder-problem.js';
+import { dataFolderOf, type StateFolder } from '#launcher/state-folder.js';
+import { findSystemUser } from '#launcher/system-user.js';
+import { failed, isAtLeast, passed, type Check } from './check.js';
+
+const versionTimeoutMs = 10_000;
+
+export function checkPrograms(state: StateFolder | undefined): Check[] {
+  return [
+    // The bootstrap has refused an older Node, and printed the fix.
+    passed('Node', `${process.versions.node} (${process.execPath})`),
+    checkPostgres(state),
+    // The versions of Ubuntu 22.04, the oldest supported system.
+    checkServer('Redis', 'redis-server', '6.0'),
+    checkServer('nginx', 'nginx', '1.18'),
+  ];
+}
+
+const installCommand = (program: string): string =>
+  findInstaller(shopParts.filter((part) => part.program === program)).shown;
+
+function checkServer(name: string, program: string, minVersion: string): Check {
+  const fix = installCommand(program);
+  const path = findProgram(program);
+  if (path === undefined) return failed(name, `${program} is missing.`, fix);
+  const { status, output, error } = spawnSync(path, ['-v'], { encoding: 'utf8', timeout: versionTimeoutMs });
+  const text = error?.message ?? output.join('').trim();
+  const version = /\d+\.\d+\.\d+/.exec(text)?.[0];
+  if (status !== 0 || version === undefined) return failed(name, `${path} does not run: ${text}`, fix);
+  const found = `${version} (${path})`;
+  return isAtLeast(version, minVersion)
+    ? passed(name, found)
+    : failed(name, `${found}; the shop needs ${minVersion} or newer.`, fix);
+}
+
+function checkPostgres(state: StateFolder | undefined): Check {
+  const name = 'PostgreSQL';
+  const data = state && dataFolderOf(state);
+  const isReadable = data !== undefined && existsSync(data) && findWriteProblem(data) === undefined;
+  const needed = isReadable ? majorOfData(data) : undefined;
+  const chosen = listUsablePostgres(findSystemUser()).find(({ major }) => major === (needed ?? major));
+  if (chosen) return passed(name, `${chosen.major} (${chosen.folder})`);
+  if (needed === undefined) return failed(name, explainMissingPostgres(), installCommand('postgres'));
+  const part = { program: 'postgres', apt: `postgresql-${needed}`, brew: `postgresql@${needed}` };
+  return failed(
+    name,
+    `The data in ${data} needs version ${needed}, which is missing.`,
+    findInstaller([part]).shown,
+  );
+}

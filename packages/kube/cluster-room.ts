@@ -1,0 +1,95 @@
+import { z } from 'zod';
+import { Kubectl } from './kubectl.js';
+
+/** Bounds of the default installation. A test compares them with the rendered chart. */
+export const chartNeeds = { version: '1.30', milliCpus: 900, memoryBytes: 1.6 * 2 ** 30, pods: 25 } as const;
+
+export interface ClusterRoom {
+  /** The version of each node that accepts ordinary pods. */
+  readonly versions: readonly string[];
+  /** What those nodes have together, less the requests of their pods. */
+  readonly free: { readonly milliCpus: number; readonly memoryBytes: number; readonly pods: number };
+}
+
+/** Reads a quantity of Kubernetes, such as 250m, 1.5Gi, 500M or 1e9. */
+function readQuantity(text: string): number {
+  const [, digits, prefix = ' ', binary] = /^(.*?)(?:([numkKMGTPE])(i)?)?$/.exec(text) ?? [];
+  const power = 'num kMGTPE'.indexOf(prefix.replace('K', 'k')) - 3;
+  return Number(digits) * (binary ? 1024 : 1000) ** power;
+}
+
+const quantities = z.record(z.string(), z.string().transform(readQuantity)).default({});
+const resources = z.object({ requests: quantities }).optional();
+const containers = z.array(z.object({ resources, restartPolicy: z.string().optional() })).default([]);
+const nodeSchema = z.object({
+  metadata: z.object({ name: z.string() }),
+  spec: z.object({
+    unschedulable: z.boolean().default(false),
+    taints: z.array(z.object({ effect: z.string() })).default([]),
+  }),
+  status: z.object({ allocatable: quantities, nodeInfo: z.object({ kubeletVersion: z.string() }) }),
+});
+const podSchema = z.object({
+  metadata: z.object({ namespace: z.string(), labels: z.record(z.string(), z.string()).default({}) }),
+  spec: z.object({
+    nodeName: z.string().optional(),
+    containers,
+    initContainers: containers,
+    resources,
+    overhead: quantities,
+  }),
+  status: z.object({ phase: z.string() }),
+});
+
+type Pod = z.output<typeof podSchema>;
+
+const sum = (amounts: readonly number[]): number => amounts.reduce((total, amount) => total + amount, 0);
+
+/** @param release RELEASE or NAMESPACE/RELEASE, whose pods are not counted; without it, no pod of a shop is counted */
+export async function readClusterRoom(release: string | undefined): Promise<ClusterRoom> {
+  const kubectl = new Kubectl(undefined);
+  const allNodes = await kubectl.read(z.object({ items: z.array(nodeSchema) }), 'nodes');
+  const allPods = await kubectl.read(z.object({ items: z.array(podSchema) }), 'pods', '--all-namespaces');
+  // Kubernetes taints a node that is not ready.
+  const nodes = allNodes.items.filter(
+    ({ spec }) => !spec.unschedulable && spec.taints.every(({ effect }) => effect === 'PreferNoSchedule'),
+  );
+  const names = new Set(nodes.map(({ metadata }) => metadata.name));
+  const pods = allPods.items.filter(
+    (pod) =>
+      names.has(pod.spec.nodeName ?? '') &&
+      !['Succeeded', 'Failed'].includes(pod.status.phase) &&
+      !isOfShop(pod, release),
+  );
+  const capacity = (name: string): number => sum(nodes.map(({ status }) => status.allocatable[name] ?? 0));
+  const free = (name: string): number =>
+    Math.max(0, capacity(name) - sum(pods.map((pod) => requestOf(pod, name))));
+  return {
+    versions: nodes.map(({ status }) => status.nodeInfo.kubeletVersion.replace(/^v/, '')),
+    free: {
+      milliCpus: Math.round(free('cpu') * 1_000),
+      memoryBytes: free('memory'),
+      pods: capacity('pods') - pods.length,
+    },
+  };
+}
+
+function isOfShop({ metadata: { namespace, labels } }: Pod, release: string | undefined): boolean {
+  const name = labels['app.kubernetes.io/instance'];
+  const isMeant = release === undefined || release === name || release === `${namespace}/${name}`;
+  return isMeant && labels['app.kubernetes.io/part-of'] === 'tristate';
+}
+
+/** As the scheduler counts: init containers run one after the other, but sidecars keep running. */
+function requestOf({ spec }: Pod, name: string): number {
+  let sidecars = 0;
+  let atStart = 0;
+  for (const container of spec.initContainers) {
+    const request = container.resources?.requests[name] ?? 0;
+    atStart = Math.max(atStart, sidecars + request);
+    if (container.restartPolicy === 'Always') sidecars += request;
+  }
+  const running =
+    sidecars + sum(spec.containers.map((container) => container.resources?.requests[name] ?? 0));
+  return (spec.resources?.requests[name] ?? Math.max(atStart, running)) + (spec.overhead[name] ?? 0);
+}

@@ -1,0 +1,147 @@
+import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import type { Check } from '#cli/doctor/check.js';
+import { findFreePorts } from '#launcher/ports.js';
+import { openStateFolder } from '#launcher/state-folder.js';
+import { root } from '../chart/tools.js';
+
+let folder = '';
+let port = 0;
+beforeEach(async () => {
+  folder = mkdtempSync(path.join(tmpdir(), 'tristate-doctor-'));
+  [port = 0] = await findFreePorts(1);
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+function write(file: string, text: string): void {
+  mkdirSync(path.dirname(path.join(folder, file)), { recursive: true });
+  writeFileSync(path.join(folder, file), text, { mode: 0o755 });
+}
+
+/** Runs the command after some lines of shell. @returns each problem with its fix, by the name of its check */
+function problems(words = 'doctor', before = ''): Record<string, string> {
+  const script = `${before}\nexec "$@" ${words} --json --state state --port ${port}`;
+  const args = ['-c', script, 'sh', process.execPath, path.join(root, 'bootstrap/cli.mjs')];
+  const env = { PATH: `${folder}/bin:${process.env['PATH']}` };
+  const { status, stdout } = spawnSync('sh', args, { cwd: folder, env, encoding: 'utf8' });
+  const { checks } = JSON.parse(stdout) as { checks: Check[] };
+  expect(status).toBe(checks.some((check) => check.status === 'failed') ? 1 : 0);
+  return Object.fromEntries(
+    checks.flatMap((check) => (check.status === 'ok' ? [] : [[check.name, `${check.found} ${check.fix}`]])),
+  );
+}
+
+it('finds no problem where the tests run, and creates no state', () => {
+  expect(problems()).toEqual({});
+  expect(existsSync(path.join(folder, 'state'))).toBe(false);
+});
+
+it('reports all problems of a machine at once, each with its fix', async () => {
+  write('bin/nginx', '#!/bin/sh\necho nginx version: nginx/1.9.15 >&2');
+  write('bin/redis-server', '#!/bin/sh\necho libssl.so.1.0.0 is missing >&2; exit 127');
+  write('state/notes.txt', '');
+  const other = createServer();
+  await once(other.listen(port, '127.0.0.1'), 'listening');
+  try {
+    const before = `ulimit -n 256; export TRISTATE_PORTS=many http_proxy=http://127.0.0.1:${port} no_proxy=corp`;
+    expect(problems('doctor', before)).toEqual({
+      nginx: expect.stringMatching(/^1\.9\.15 .* needs 1\.18 .*install.* nginx$/),
+      Redis: expect.stringMatching(/does not run: libssl.*install.* redis/),
+      port: expect.stringMatching(/in use.* up --state \S+ --port \d+$/),
+      'other ports': expect.stringContaining('export TRISTATE_PORTS='),
+      'open files': expect.stringMatching(/is 256.*limit.*4096$/),
+      'state folder': expect.stringMatching(/contains other files.* --state/),
+      proxy: expect.stringMatching(/export no_proxy=corp,localhost,127\.0\.0\.1$/),
+    });
+  } finally {
+    other.close();
+  }
+});
+
+it('names the version of PostgreSQL that existing data needs', () => {
+  openStateFolder(path.join(folder, 'state'));
+  write('state/data/postgres-1/PG_VERSION', '99\n');
+  expect(problems()).toEqual({ PostgreSQL: expect.stringMatching(/needs version 99.* postgresql[-@]99$/) });
+});
+
+describe('a new state folder', () => {
+  it('may have been opened in Finder', () => {
+    write('.DS_Store', '');
+    expect(existsSync(openStateFolder(folder).adminTokenPath)).toBe(true);
+  });
+
+  it('must not be a file', () => {
+    write('state', '');
+    expect(() => openStateFolder(path.join(folder, 'state'))).toThrow(/is not a folder.*--state/);
+  });
+
+  it('must keep permissions, which a Windows drive in WSL does not', () => {
+    write(
+      'windows.cjs',
+      `const fs = require('fs'), { statSync } = fs;
+      fs.statSync = (...args) => { const stats = statSync(...args); stats.mode |= 0o777; return stats; };`,
+    );
+    expect(problems('doctor', 'export NODE_OPTIONS=--require=./windows.cjs')).toEqual({
+      'state folder': expect.stringContaining('without Unix permissions'),
+    });
+  });
+});
+
+describe('with --kube', () => {
+  const node = (name: string, spec = {}): object => ({
+    metadata: { name },
+    spec,
+    status: {
+      allocatable: { cpu: '2', memory: '4194304Ki', pods: '110' },
+      nodeInfo: { kubeletVersion: 'v1.34.0' },
+    },
+  });
+  const containers = (cpu: string, memory = '290Mi'): object[] => [
+    { resources: { requests: { cpu, memory } } },
+  ];
+  const pod = (spec: object, phase = 'Running', labels = {}): object => ({
+    metadata: { namespace: 'shop', labels },
+    spec: { nodeName: 'one', ...spec },
+    status: { phase },
+  });
+  const ofKind = pod({ containers: containers('950m') });
+
+  function imitateCluster(nodes: object[], pods: object[]): void {
+    write('bin/kubectl', '#!/bin/sh\ncat "$2.json"');
+    write('nodes.json', JSON.stringify({ items: nodes }));
+    write('pods.json', JSON.stringify({ items: pods }));
+  }
+
+  it("finds room on kind with two CPUs, beside ended pods and the release's own", () => {
+    const large = { containers: containers('1') };
+    const labels = { 'app.kubernetes.io/instance': 'shop', 'app.kubernetes.io/part-of': 'tristate' };
+    imitateCluster([node('one')], [ofKind, pod(large, 'Succeeded'), pod(large, 'Running', labels)]);
+    expect(problems('--kube shop/shop doctor')).toEqual({});
+    expect(problems('doctor --kube other')).toEqual({ 'cluster CPU': expect.stringMatching(/^50m free/) });
+  });
+
+  it('counts init containers, but no node that refuses pods', () => {
+    imitateCluster(
+      [
+        node('one'),
+        node('two', { unschedulable: true }),
+        node('three', { taints: [{ effect: 'NoSchedule' }] }),
+      ],
+      [ofKind, pod({ containers: containers('100m', '3G'), initContainers: containers('0.5', '1e9') })],
+    );
+    expect(problems('doctor --kube')).toEqual({
+      'cluster CPU': expect.stringMatching(/^550m free.*helm install/),
+      'cluster memory': expect.stringMatching(/^0\.9 GiB free/),
+    });
+  });
+
+  it('reports a cluster that cannot be reached', () => {
+    write('bin/kubectl', '#!/bin/sh\necho connection refused >&2; exit 1');
+    expect(problems('doctor --kube')).toEqual({ cluster: expect.stringMatching(/refused.*use-context/) });
+  });
+});

@@ -29,7 +29,7 @@ const TYPES_TEMPLATES = ['bootstrap/buf.gen.yaml', 'bootstrap/buf.gen.store.yaml
  * sources, and is reported only when `verbose`.
  */
 export async function setUp(progress, { verbose = false } = {}) {
-  if (!isCheckout) return;
+  if (!isCheckout) return requireBuild();
   const parts = [
     ['packages', findPackagesWork],
     ['types from proto/', findTypesWork],
@@ -40,6 +40,14 @@ export async function setUp(progress, { verbose = false } = {}) {
     if (findWork()) await progress.step(title, (report) => alone(() => findWork()?.(report)));
     else if (verbose) progress.line(`✓ ${title}  up to date`);
   }
+}
+
+/** An installation from git with `--ignore-scripts` has neither the sources nor the build. */
+function requireBuild() {
+  if (existsSync(join(root, 'dist/bundle'))) return;
+  throw new Failure(
+    'Tristate was installed without its build. Run `npm pack` in a checkout, and install that tarball.',
+  );
 }
 
 function findPackagesWork() {

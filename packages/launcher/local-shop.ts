@@ -226,22 +226,16 @@ export class LocalShop {
   }
 
   private async startNginx(folders: DataFolders, { services }: ShopPlan): Promise<void> {
-    const { balancing, frontDoor, orders, overload } = this.values;
     const { port, progress } = this.options;
-    if (!frontDoor.enabled) return;
+    if (!this.values.frontDoor.enabled) return;
     const upstreams = new Map<string, UpstreamServer[]>();
     for (const { service, httpPort } of services) {
       const server = { address: `127.0.0.1:${httpPort}`, weight: fullWeight };
       upstreams.set(service, [...(upstreams.get(service) ?? []), server]);
     }
-    const { workers, upstreamKeepAlive } = frontDoor;
     const door = {
       listen: `127.0.0.1:${port}`,
-      workers,
-      upstreamKeepAlive,
-      orderDeadlineMs: orders.deadlineMs,
-      strategy: balancing.frontDoor,
-      limits: overload,
+      ...frontDoorOf(this.values),
       consoleUrl: this.consoleUrl,
       upstreams,
     };
@@ -285,6 +279,23 @@ export class LocalShop {
     clearTimeout(timer);
     if (this.options.run === undefined) this.run.release();
   }
+}
+
+/** The settings of nginx that come from the values. */
+export function frontDoorOf({
+  balancing,
+  frontDoor,
+  orders,
+  overload,
+}: Values): Pick<FrontDoor, 'workers' | 'upstreamKeepAlive' | 'orderDeadlineMs' | 'strategy' | 'limits'> {
+  const { workers, upstreamKeepAlive } = frontDoor;
+  return {
+    workers,
+    upstreamKeepAlive,
+    orderDeadlineMs: orders.deadlineMs,
+    strategy: balancing.frontDoor,
+    limits: overload,
+  };
 }
 
 /** @param asked first of the ports, from --port */

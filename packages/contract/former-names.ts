@@ -44,6 +44,16 @@ export function currentName(kind: NameKind, name: string): string {
   return Object.hasOwn(names, name) ? (names[name] ?? name) : name;
 }
 
+/**
+ * The process among `known` that a name means. `registry-2` is `control-plane-2`, and `supervisor`, of which there was only
+ * one, is the first database failover.
+ */
+export function currentProcess(name: string, known: readonly string[]): string {
+  const current = name.replace(/^[a-z]+(?=$|-\d+$)/, (service) => currentName('process', service));
+  if (current === name || known.includes(name)) return name;
+  return known.includes(`${current}-1`) ? `${current}-1` : current;
+}
+
 export function formerNameNotice(former: string, current: string): string {
   return `${former} is deprecated, and still works. Use ${current} instead.`;
 }

@@ -5,6 +5,8 @@ import { chartFolder } from './tools.js';
 
 export interface SchemaNode {
   readonly description?: string;
+  /** A former name, which docs/upgrading.md lists. */
+  readonly deprecated?: boolean;
   readonly type?: string;
   readonly maximum?: number;
   readonly enum?: readonly string[];
@@ -49,7 +51,9 @@ function leavesOf(node: SchemaNode, value: unknown, at: readonly string[]): Leaf
   )
     return [{ path: at.join('.'), node: resolved(node), value }];
   return Object.entries(properties).flatMap(([key, child]) =>
-    key === 'global' ? [] : leavesOf(child, (value as Mapping | undefined)?.[key], [...at, key]),
+    key === 'global' || child.deprecated
+      ? []
+      : leavesOf(child, (value as Mapping | undefined)?.[key], [...at, key]),
   );
 }
 

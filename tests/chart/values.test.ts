@@ -1,6 +1,7 @@
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from '@jest/globals';
+import { valuesWithOwnUnit } from '#launcher/values/former-values.js';
 import { render, template, withoutSecrets } from './render.js';
 import { chartFolder } from './tools.js';
 import { leaves, resolved, schema, valuesTable, type Leaf, type SchemaNode } from './values-table.js';
@@ -39,7 +40,7 @@ describe('the values', () => {
   });
 
   it('are in the schema if a template reads them', () => {
-    const known = new Set<string>();
+    const known = new Set(valuesWithOwnUnit);
     for (const { path: leaf } of leaves())
       leaf.split('.').forEach((_, index, keys) => known.add(keys.slice(0, index + 1).join('.')));
     const read = [...templates.matchAll(/\.Values((?:\.[A-Za-z][A-Za-z0-9]*)+)/g)].map(([, key = '']) =>

@@ -44,7 +44,12 @@ complain() {
   said="$*"
 }
 
-password_of() { cat "$passwords/$1.password"; }
+password_of() {
+  local file=$passwords/$1.password
+  # A Secret of the first release has the password of the database failover under its former name.
+  if [ "$1" = failover ] && [ ! -s "$file" ]; then file=$passwords/supervisor.password; fi
+  cat "$file"
+}
 has_password() { [ -s "$passwords/$1.password" ]; }
 # Changes with the list of databases and with each password.
 source_of_roles() { sha256sum "$databases" "$passwords"/*.password 2>/dev/null; }

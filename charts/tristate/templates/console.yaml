@@ -1,3 +1,4 @@
+{{- include "tristate.adoptFormerValues" . -}}
 {{- if .Values.console.enabled }}
 {{- $context := dict "root" . "component" "console" }}
 {{- $name := printf "%s-console" (include "tristate.fullname" .) }}

@@ -1,3 +1,4 @@
+{{- include "tristate.adoptFormerValues" . -}}
 {{- $context := dict "root" . "component" "front-door" }}
 {{- $name := printf "%s-front-door" (include "tristate.fullname" .) }}
 ---

@@ -1,3 +1,4 @@
+{{- include "tristate.adoptFormerValues" . -}}
 {{- if .Values.networkPolicy.enabled }}
 {{- $root := . }}
 {{- $fullname := include "tristate.fullname" . }}

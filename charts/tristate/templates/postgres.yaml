@@ -1,3 +1,4 @@
+{{- include "tristate.adoptFormerValues" . -}}
 {{- if .Values.postgres.enabled }}
 {{- $context := dict "root" . "component" "postgres" }}
 {{- $name := printf "%s-postgres" (include "tristate.fullname" .) }}

@@ -1,3 +1,4 @@
+{{- include "tristate.adoptFormerValues" . -}}
 {{- if and .Values.redis.enabled (not .Values.redis.externalUrl) }}
 {{- $context := dict "root" . "component" "redis" }}
 {{- $name := printf "%s-redis" (include "tristate.fullname" .) }}

@@ -1,3 +1,4 @@
+{{- include "tristate.adoptFormerValues" . -}}
 {{/*
 Secrets are generated at the first install. An upgrade reads the existing Secrets from the cluster, and
 generates only missing keys. `helm template` and --dry-run have no access to the cluster, and generate all

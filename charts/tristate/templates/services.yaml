@@ -1,3 +1,4 @@
+{{- include "tristate.adoptFormerValues" . -}}
 {{- $root := . -}}
 {{- $callPort := ternary "rpc" "grpc" (eq .Values.transport "rpc") -}}
 {{- range $service, $values := .Values.services }}
@@ -187,8 +188,13 @@ spec:
       resource:
         name: cpu
         target:
+          {{- with $root.Values.autoscaling.targetCpuPercent }}
+          type: Utilization
+          averageUtilization: {{ . }}
+          {{- else }}
           type: AverageValue
           averageValue: {{ $root.Values.autoscaling.targetCpu }}
+          {{- end }}
 {{- end }}
 {{- if and $root.Values.pods.disruptionBudget (gt (int $values.replicas) 1) }}
 ---

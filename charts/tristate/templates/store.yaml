@@ -1,3 +1,4 @@
+{{- include "tristate.adoptFormerValues" . -}}
 {{- if gt (int .Values.store.replicas) 0 }}
 {{- $context := dict "root" . "component" "store" "service" "control-plane" }}
 {{- $name := printf "%s-store" (include "tristate.fullname" .) }}

@@ -1,3 +1,4 @@
+{{- include "tristate.adoptFormerValues" . -}}
 {{/* Combinations of values that values.schema.json cannot check. Each message contains the fix. */}}
 {{- $services := .Values.services -}}
 {{- $serving := 0 -}}

@@ -1,3 +1,4 @@
+{{- include "tristate.adoptFormerValues" . -}}
 {{- $context := dict "root" . "component" "test" }}
 {{- $name := printf "%s-test" (include "tristate.fullname" .) }}
 # Not a hook: Helm does not delete the hooks of a test with the release. The suffix -script avoids a conflict

@@ -1,0 +1,2 @@
+# The values themselves describe this stage: the overlay changes nothing.
+{}

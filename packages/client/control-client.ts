@@ -2,6 +2,7 @@ import { z } from 'zod';
 
 import { repairSchema, transactionSchema } from '#contract/control/fault-schemas.js';
 import { topologySchema, verdictSchema, type Topology } from '#contract/control/schemas.js';
+import type { Product } from '#contract/inventory/products.js';
 import { AdminCalls } from './admin-calls.js';
 import { BalancingClient } from './balancing-client.js';
 import { DatabaseClient } from './database-client.js';
@@ -51,6 +52,11 @@ export class ControlClient {
     const body = { correlationId, ttlMs };
     const call = { method: 'POST', path: '/control/traces', body, ...options } as const;
     await this.admin.request(call, z.unknown(), 'The order could not be traced');
+  }
+
+  async addProduct(body: Product): Promise<void> {
+    const call = { method: 'POST', path: '/control/products', body } as const;
+    await this.admin.request(call, z.unknown(), `The product ${body.sku} could not be added`);
   }
 
   transaction(gid: string): Promise<RecordedTransaction> {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { describeConsole } from '../console/describe-console.js';
 import { describeAnyText } from './any-text.js';
+import { describeApiDocument } from './api-document.js';
 import { describeBadInput } from './bad-input.js';
 import { describeBadRequests } from './bad-requests.js';
 import { describeContract, localShop } from './contract.js';
@@ -13,6 +14,7 @@ describe('stage 1, one process', () => {
   describe('bad input', () => describeBadInput(shop));
   describe('bad requests', () => describeBadRequests(shop));
   describeContract(() => localShop(shop()));
+  describe('the API document', () => describeApiDocument(shop));
   describeConsole(shop, { theme: 'light', language: 'en', stopped: 'monolith' });
 
   it('reports that it has no failpoints', async () => {

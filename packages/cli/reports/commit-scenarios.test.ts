@@ -17,8 +17,8 @@ describe('the scenarios of the commit lab', () => {
   });
 
   it('each have a counterpart in another protocol', () => {
-    for (const { acts } of commitScenarios) {
-      expect(acts[0]?.protocol).toBe('2pc');
+    for (const { acts, isLastPiece } of commitScenarios) {
+      expect(acts.at(isLastPiece ? -1 : 0)?.protocol).toBe('2pc');
       expect(acts.some(({ protocol }) => protocol !== '2pc')).toBe(true);
     }
   });

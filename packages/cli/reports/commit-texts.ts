@@ -1,4 +1,9 @@
-import { commitScenarios, type Act, type ScenarioName } from '#labs/commit/commit-scenarios.js';
+import {
+  commitScenarios,
+  type Act,
+  type Scenario,
+  type ScenarioName,
+} from '#labs/commit/commit-scenarios.js';
 import type { CommitAct, CommitEvent, commitLab, CommitResult } from '#labs/commit/commit-lab.js';
 import { faultsOf } from '#labs/commit/perform-act.js';
 import { hasColour } from '../status-line.js';
@@ -56,12 +61,23 @@ const scenarios: Readonly<Record<ScenarioName, ScenarioTexts>> = {
       'Saga: the coordinator retries the step, since a repetition has no second effect',
     ],
   },
+  isolation: {
+    weakness:
+      'A customer without money orders the last piece. Before that order is undone, a customer with money orders it ' +
+      'too. A saga and TCC have no isolation: the second customer sees the effect of an order that will be rejected. ' +
+      'The locks of 2PC prevent that.',
+    acts: [
+      'Saga: the step has committed, so the other customer is told "out of stock"',
+      'TCC: the reservation is visible too, with the same result',
+      '2PC: the other customer waits for the lock, and gets the piece',
+    ],
+  },
 };
 
 const textWidth = 100;
 
 export const commitTexts: LabTexts<(typeof commitLab)['params'], CommitEvent, CommitResult> = {
-  summary: 'show a weakness of two-phase commit, and other protocols under the same fault',
+  summary: 'show a weakness of 2PC or of sagas, and other protocols under the same fault',
   params: { scenario: 'weakness to show' },
   list: () => ({ text: listScenarios(), json: scenariosAsJson() }),
   steps: {
@@ -71,7 +87,13 @@ export const commitTexts: LabTexts<(typeof commitLab)['params'], CommitEvent, Co
   heading: ({ scenario }) => `${scenario}\n${indent(scenarios[scenario].weakness)}`,
   act: renderAct,
   result: ({ acts }) => comparisonTable(acts),
-  verdicts: { invariants: describeInvariants },
+  verdicts: {
+    isolation: ({ ok, unexpected }) =>
+      ok
+        ? 'only 2PC sold the last piece; the saga and TCC reported "out of stock" and left it unsold'
+        : `the orders under ${unexpected.join(' and ')} did not end as described; run the lab again without other load`,
+    invariants: describeInvariants,
+  },
 };
 
 function renderAct(act: CommitAct): string {
@@ -84,17 +106,22 @@ function renderAct(act: CommitAct): string {
 
 function listScenarios(): string {
   return commitScenarios
-    .map(({ name, acts }) =>
-      [name, indent(scenarios[name].weakness), ...acts.map((act) => `  ${commandOf(act)}`), ''].join('\n'),
-    )
+    .map((scenario) => {
+      const commands = new Set(scenario.acts.map((act) => `  ${commandOf(scenario, act)}`));
+      return [scenario.name, indent(scenarios[scenario.name].weakness), ...commands, ''].join('\n');
+    })
     .join('\n');
 }
 
 function scenariosAsJson(): object[] {
-  return commitScenarios.map(({ name, acts }) => ({
+  return commitScenarios.map(({ name, acts, ...rest }) => ({
     name,
     weakness: scenarios[name].weakness,
-    acts: acts.map((act, index) => ({ ...act, title: scenarios[name].acts[index], command: commandOf(act) })),
+    acts: acts.map((act, index) => ({
+      ...act,
+      title: scenarios[name].acts[index],
+      command: commandOf({ name, ...rest }, act),
+    })),
   }));
 }
 
@@ -104,8 +131,12 @@ function indent(text: string): string {
     .join('\n');
 }
 
-/** The same act without the second customer. */
-function commandOf({ protocol, faults, faultTtlMs }: Act): string {
+/** The same act without the second customer, if it makes sense alone. */
+function commandOf(
+  { name, isLastPiece }: Omit<Scenario, 'acts'>,
+  { protocol, faults, faultTtlMs }: Act,
+): string {
+  if (isLastPiece) return `npx tristate lab commit --scenario ${name}`;
   const written = faults.map((fault) => `--fault ${fault}`).join(' ');
   return `npx tristate order --protocol ${protocol} ${written} --fault-ttl ${faultTtlMs} --explain`;
 }

@@ -7,6 +7,7 @@ const services = ['inventory', 'account', 'order'];
 
 /** The measurements, with a line for each act. */
 export function comparisonTable(acts: readonly CommitAct[]): string {
+  if (acts.some(({ piecesLeft }) => piecesLeft !== undefined)) return lastPieceTable(acts);
   const withRival = acts.some(({ rival }) => rival !== undefined);
   const header = [
     '',
@@ -35,6 +36,18 @@ export function comparisonTable(acts: readonly CommitAct[]): string {
   });
   const note = acts.some(({ protocol }) => protocol === 'tcc') ? '\n* a reservation, not a lock' : '';
   return alignColumns([header, ...rows]).join('\n') + note;
+}
+
+function lastPieceTable(acts: readonly CommitAct[]): string {
+  const header = ['', 'customer without money', 'customer with money', 'pieces left', 'invariants'];
+  const rows = acts.map(({ protocol, order, rival, piecesLeft, verdict }) => [
+    protocol,
+    outcomeOf(order),
+    rival === undefined ? '-' : `${outcomeOf(rival)} in ${whole(rival.latencyMs)} ms`,
+    `${piecesLeft}`,
+    verdict.ok ? 'hold' : 'VIOLATED',
+  ]);
+  return alignColumns([header, ...rows]).join('\n');
 }
 
 /** The protocol, and the number of the act if several acts use the protocol. */

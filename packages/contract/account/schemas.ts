@@ -6,7 +6,7 @@ const maxAmountMinor = 1_000_000_000_000;
 const owner = z
   .string()
   .regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/, 'must be 1 to 64 letters, digits, dots, hyphens or underscores')
-  .meta({ example: 'alice' });
+  .meta({ example: 'carol' });
 
 /** The same in both examples, so that "Try it out" can log in to the account that it has created. */
 const examplePassword = 'choose-a-password';
@@ -30,7 +30,7 @@ export const credentialsSchema = z
       .min(1)
       .max(64)
       .refine((text) => !text.includes('\0'), 'must not hold a zero byte')
-      .meta({ example: 'alice' }),
+      .meta({ example: 'carol' }),
     password: z.string().min(1).max(200).meta({ example: examplePassword }),
   })
   .meta({ id: 'Credentials' });

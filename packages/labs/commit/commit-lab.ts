@@ -14,6 +14,7 @@ import {
   type Act as PlannedAct,
   type ScenarioName,
 } from './commit-scenarios.js';
+import { addLastPiece, countPieces, judgeIsolation, type IsolationVerdict } from './last-piece.js';
 import { performAct, type PerformedAct } from './perform-act.js';
 import type { TraceStep } from './trace-order.js';
 
@@ -23,6 +24,8 @@ export interface CommitAct extends PlannedAct {
   readonly number: number;
   readonly order: PlacedOrder;
   readonly rival: PlacedOrder | undefined;
+  /** Stock after both orders, if they competed for the last piece. */
+  readonly piecesLeft?: number;
   readonly holds: readonly Hold[];
   readonly events: readonly ProtocolEvent[];
   readonly log: readonly object[];
@@ -40,6 +43,7 @@ export type CommitEvent =
   | Step<'order', { readonly scenario: ScenarioName; readonly number: number }>
   | TraceStep
   | Act<'order', CommitAct>
+  | IsolationVerdict
   | InvariantsVerdict;
 
 const params = z.strictObject({ scenario: z.enum(scenarioNames) });
@@ -55,11 +59,16 @@ export const commitLab: Lab<typeof params, CommitEvent, CommitResult> = {
 
   async run(host, { scenario: name }, emit) {
     const scenario = commitScenarios.find((one) => one.name === name);
-    const [sku] = await listSkus(host.shop);
+    const { isLastPiece } = scenario ?? {};
+    const sku = isLastPiece ? await addLastPiece(host.control) : (await listSkus(host.shop))[0];
     if (scenario === undefined || sku === undefined) throw new Failure('The shop has no products.');
     const parts = {
       control: host.control,
-      customer: await CustomerSession.open(host.shop, { name: 'lab', timeoutMs }),
+      customer: await CustomerSession.open(host.shop, {
+        name: 'lab',
+        timeoutMs,
+        ...(isLastPiece && { openingBalanceMinor: 0 }),
+      }),
       rival: await CustomerSession.open(host.shop, { name: 'rival', timeoutMs }),
       defer: (undo: Parameters<typeof host.defer>[0]) => host.defer(undo),
       emit,
@@ -68,7 +77,12 @@ export const commitLab: Lab<typeof params, CommitEvent, CommitResult> = {
     for (const [index, planned] of scenario.acts.entries()) {
       const number = index + 1;
       emit({ kind: 'step', code: 'order', scenario: name, number });
-      const act = { scenario: name, number, ...measuredAct(await performAct(parts, scenario, planned, sku)) };
+      const act = {
+        scenario: name,
+        number,
+        ...measuredAct(await performAct(parts, scenario, planned, sku)),
+        ...(isLastPiece && { piecesLeft: await countPieces(host.shop, sku) }),
+      };
       emit({ kind: 'act', code: 'order', ...act });
       acts.push(act);
     }
@@ -76,9 +90,9 @@ export const commitLab: Lab<typeof params, CommitEvent, CommitResult> = {
   },
 
   /** The invariants of the first act that violates one, else those of the last. */
-  judge({ acts }) {
+  judge({ scenario, acts }) {
     const { verdict } = acts.find((act) => !act.verdict.ok) ?? acts.at(-1) ?? {};
-    return [judgeInvariants(verdict)];
+    return [...(scenario === 'isolation' ? [judgeIsolation(acts)] : []), judgeInvariants(verdict)];
   },
 };
 

@@ -1,11 +1,9 @@
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
-import {
-  commitScenarios as scenarioNames,
-  type CommitScenario as ScenarioName,
-} from '#simulator/commit/scenarios.js';
+import { commitScenarios as simulatedScenarios } from '#simulator/commit/scenarios.js';
 
-/** The simulated courses of the console have the same names. */
-export { scenarioNames, type ScenarioName };
+/** The simulated courses of the console have one order each, so `isolation` exists only in the shop. */
+export const scenarioNames = [...simulatedScenarios, 'isolation'] as const;
+export type ScenarioName = (typeof scenarioNames)[number];
 
 /** One order under one set of faults. */
 export interface Act {
@@ -15,11 +13,13 @@ export interface Act {
   readonly faultTtlMs: number;
 }
 
-/** A weakness of two-phase commit, and other protocols under the same fault. */
+/** A weakness of one protocol, and other protocols under the same fault. */
 export interface Scenario {
   readonly name: ScenarioName;
-  /** Delay after which another customer orders the same product; without it, there is none. */
+  /** Delay after which another customer orders the same product. */
   readonly rivalAfterMs?: number;
+  /** A customer without money orders the last piece. Another one orders it as soon as the fault acts. */
+  readonly isLastPiece?: true;
   readonly acts: readonly Act[];
 }
 
@@ -108,6 +108,16 @@ export const commitScenarios: readonly Scenario[] = [
         faults: ['inventory.apply.before-reply=drop-reply#1+'],
         faultTtlMs: 4_500,
       },
+    ],
+  },
+  {
+    name: 'isolation',
+    isLastPiece: true,
+    // The delays end before a waiting order's lock timeout of 2 s. 2PC is last, because it sells the piece.
+    acts: [
+      { protocol: 'saga', faults: ['coordinator.cancel.before-send=delay:1800'], faultTtlMs: 2_000 },
+      { protocol: 'tcc', faults: ['coordinator.cancel.before-send=delay:1800'], faultTtlMs: 2_000 },
+      { protocol: '2pc', faults: ['coordinator.abort.before-send=delay:1800'], faultTtlMs: 2_000 },
     ],
   },
 ];

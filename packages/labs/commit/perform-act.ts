@@ -3,6 +3,7 @@ import { invariant } from '#protocols/assert.js';
 
 import type { PlacedOrder, CustomerSession } from '#client/customer-session.js';
 import { parseFault, type WrittenFault } from './fault-syntax.js';
+import { untilFaultActs } from './last-piece.js';
 import { traceOrder, type OrderParts, type TracedOrder } from './trace-order.js';
 import type { Act, Scenario } from './commit-scenarios.js';
 
@@ -15,15 +16,15 @@ export interface PerformedAct extends TracedOrder {
 /** Places an order under the faults of an act, and meanwhile an order of another customer for the same product. */
 export async function performAct(
   parts: OrderParts & { readonly rival: CustomerSession },
-  { rivalAfterMs }: Scenario,
+  { rivalAfterMs, isLastPiece }: Scenario,
   act: Act,
   sku: string,
 ): Promise<PerformedAct> {
   const order = { items: [{ sku, quantity: 1 }], protocol: act.protocol };
   let rival: PlacedOrder | undefined;
-  const meanwhile = async (): Promise<void> => {
-    if (rivalAfterMs === undefined) return;
-    await delay(rivalAfterMs);
+  const meanwhile = async (correlationId: string): Promise<void> => {
+    if (rivalAfterMs === undefined && !isLastPiece) return;
+    await (isLastPiece ? untilFaultActs(parts.control, correlationId) : delay(rivalAfterMs));
     rival = await parts.rival.placeOrder(order, { wait: true });
   };
   const { faultTtlMs } = act;

@@ -37,7 +37,7 @@ export interface OrderFaults {
   /** The time to live of faults that act repeatedly. */
   readonly faultTtlMs: number;
   /** Runs while the order has no outcome yet. */
-  readonly meanwhile?: () => Promise<void>;
+  readonly meanwhile?: (correlationId: string) => Promise<void>;
 }
 
 /** Places one order under faults that hit no other order, waits until its transaction has settled, and checks the invariants. */
@@ -57,7 +57,10 @@ export async function traceOrder(
   try {
     for (const fault of faults)
       ids.push((await control.faults.add(faultRequest(fault, correlationId, faultTtlMs))).id);
-    const [placed] = await Promise.all([placeWatched(parts, order, correlationId), meanwhile?.()]);
+    const [placed] = await Promise.all([
+      placeWatched(parts, order, correlationId),
+      meanwhile?.(correlationId),
+    ]);
     if (placed.id === undefined)
       return { order: placed, transaction: undefined, verdict: await control.invariants(lawsWaitMs) };
     const pauseMs = Math.max(0, ...faults.map(({ durationMs }) => durationMs ?? 0)) || undefined;

@@ -2,6 +2,7 @@ import type { CommitAct, CommitEvent } from '#labs/commit/commit-lab.js';
 import { Bars, type Bar } from '../../parts/bars.js';
 import type { Outcome } from '#contract/console/attempt-outcome.js';
 import { OutcomeMark } from '../../parts/outcome-mark.js';
+import { parameter } from '../../shell/address.js';
 import { duration, translations } from '../../shell/language.js';
 import { Link } from '../../shell/link.js';
 import { CommitCourse } from '../consensus/lazy-ring.js';
@@ -18,6 +19,12 @@ const texts = translations(
     free: 'No branch waited for the decision.',
     messages: 'Show the messages',
     measured: 'Measured in this shop',
+    isolation:
+      'A customer without money orders the last piece. Before that order is undone, a customer with money orders it too. Who gets it? Run the lab to place both orders in this shop, under a saga, TCC and 2PC.',
+    poor: 'Without money',
+    solvent: 'With money',
+    outOfStock: 'is told “out of stock”',
+    piecesLeft: 'Pieces left afterwards: ',
   },
   {
     protocols: { '2pc': '2PC', '3pc': '3PC', tcc: 'TCC', saga: 'Saga' },
@@ -29,6 +36,12 @@ const texts = translations(
     free: '没有分支等待决定。',
     messages: '查看消息',
     measured: '在本商店中测得',
+    isolation:
+      '一位余额不足的顾客订购了最后一件商品。在该订单撤销之前，一位余额充足的顾客也来订购。谁能买到？运行实验，分别用 Saga、TCC 和 2PC 在本商店中下这两个订单。',
+    poor: '余额不足的顾客',
+    solvent: '余额充足的顾客',
+    outOfStock: '被告知“缺货”',
+    piecesLeft: '事后剩余库存：',
   },
 );
 
@@ -48,6 +61,11 @@ const outcomes: Readonly<Record<PlacedOrder['outcome'], Outcome>> = {
  */
 export function CommitPicture(props: PictureProps) {
   const acts = eventsOf<CommitEvent>(props).filter((event) => event.kind === 'act');
+  const started = props.events.find(({ code }) => code === 'start')?.['params'] as
+    | { scenario?: string }
+    | undefined;
+  // The simulated courses have one order, and isolation needs two.
+  const isSimulated = (parameter('scenario') ?? started?.scenario) !== 'isolation';
   const max = Math.max(
     ...acts.flatMap(({ holds, order, rival }) => [
       order.latencyMs,
@@ -57,7 +75,7 @@ export function CommitPicture(props: PictureProps) {
   );
   return (
     <>
-      <CommitCourse {...props} />
+      {isSimulated ? <CommitCourse {...props} /> : <p>{texts().isolation}</p>}
       {acts.length > 0 && <h2>{texts().measured}</h2>}
       <div class="acts">
         {acts.map((act) => (
@@ -70,7 +88,8 @@ export function CommitPicture(props: PictureProps) {
 
 function CommitActView({ act, max }: { readonly act: CommitAct; readonly max: number }) {
   const t = texts();
-  const { protocol, holds, order, rival, faults } = act;
+  const { protocol, holds, order, rival, faults, piecesLeft } = act;
+  const isLastPiece = piecesLeft !== undefined;
   const [held, tone] =
     protocol === 'tcc' ? ([t.reserves, 'hollow'] as const) : ([t.locks, 'strong'] as const);
   const bars: Bar[] = [
@@ -81,14 +100,14 @@ function CommitActView({ act, max }: { readonly act: CommitAct; readonly max: nu
       tone,
     })),
     {
-      label: <Waiting text={t.client} order={order} />,
+      label: <Waiting text={isLastPiece ? t.poor : t.client} order={order} />,
       value: order.latencyMs,
       text: duration(order.latencyMs),
     },
   ];
   if (rival !== undefined)
     bars.push({
-      label: <Waiting text={t.rival} order={rival} />,
+      label: <Waiting text={isLastPiece ? t.solvent : t.rival} order={rival} />,
       value: rival.latencyMs,
       text: duration(rival.latencyMs),
     });
@@ -102,6 +121,12 @@ function CommitActView({ act, max }: { readonly act: CommitAct; readonly max: nu
       </h2>
       {holds.length === 0 && <p class="muted">{t.free}</p>}
       <Bars bars={bars} max={max} />
+      {isLastPiece && (
+        <p>
+          {t.piecesLeft}
+          <strong>{piecesLeft}</strong>
+        </p>
+      )}
       {order.id !== undefined && <Link to={`/orders/${order.id}`}>{t.messages} ▸</Link>}
     </section>
   );
@@ -111,7 +136,8 @@ function Waiting({ text, order }: { readonly text: string; readonly order: Place
   const outcome = outcomes[order.outcome];
   return (
     <>
-      {text} <OutcomeMark outcome={outcome} /> {texts().outcomes[outcome]}
+      {text} <OutcomeMark outcome={outcome} />{' '}
+      {order.code === 'out-of-stock' ? texts().outOfStock : texts().outcomes[outcome]}
     </>
   );
 }

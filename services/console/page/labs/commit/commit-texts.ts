@@ -12,6 +12,7 @@ export const commitTexts = labTexts<(typeof commitLab)['params'], CommitEvent>(
         'coordinator-single-point-of-failure': 'A single coordinator fails',
         'partial-commit-messages': 'The decision reaches only some',
         'over-cautious-abort': 'A lost vote aborts the order',
+        isolation: 'A saga has no isolation',
       },
     },
     steps: {
@@ -23,7 +24,12 @@ export const commitTexts = labTexts<(typeof commitLab)['params'], CommitEvent>(
       'wait-for-branches': () => 'All branches are decided',
       'wait-for-resume': () => 'Paused processes resume',
     },
-    verdicts: {},
+    verdicts: {
+      isolation: ({ ok }) =>
+        ok
+          ? 'Only 2PC sold the last piece.'
+          : 'The orders did not end as described. Run the lab again without other load.',
+    },
   },
   {
     question: '协调者无响应时，哪些服务在等待？',
@@ -35,6 +41,7 @@ export const commitTexts = labTexts<(typeof commitLab)['params'], CommitEvent>(
         'coordinator-single-point-of-failure': '唯一的协调者故障',
         'partial-commit-messages': '决定只到达部分参与者',
         'over-cautious-abort': '丢失一票导致中止',
+        isolation: 'Saga 没有隔离性',
       },
     },
     steps: {
@@ -45,6 +52,9 @@ export const commitTexts = labTexts<(typeof commitLab)['params'], CommitEvent>(
       'wait-for-branches': () => '所有分支已决定',
       'wait-for-resume': () => '暂停的进程恢复',
     },
-    verdicts: {},
+    verdicts: {
+      isolation: ({ ok }) =>
+        ok ? '只有 2PC 卖出了最后一件商品。' : '订单的结果与描述不符。请在没有其他负载时重新运行。',
+    },
   },
 );

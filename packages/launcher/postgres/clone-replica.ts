@@ -1,24 +1,27 @@
+import { execFile } from 'node:child_process';
 import { chownSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import type { Client } from 'pg';
 
 import type { Address } from '#database/config.js';
 import { primaryConninfo, slotOf } from '#database/postgres/replication-names.js';
 
 import { errorCode } from '#client/error-code.js';
+import type { DataFolders } from '../data-folder.js';
 import type { SystemUser } from '../system-user.js';
-import { takeBaseCopy } from './base-copy.js';
+import { serverEnvironment } from './server.js';
 import { cloneOrderFile, standbyFile } from './server-folder.js';
 
 export interface Clone {
   /** Session of a superuser on the primary. */
   readonly client: Client;
-  readonly primaryFolder: string;
+  readonly primary: Address;
   readonly replica: string;
   readonly replicaFolder: string;
   /** Number of the clone request. */
   readonly cloneOrder: number;
-  readonly user: SystemUser | undefined;
+  readonly folders: DataFolders;
 }
 
 /**
@@ -26,15 +29,40 @@ export interface Clone {
  * is created before the copy begins, so that the primary keeps all WAL that the copy needs.
  */
 export async function cloneReplica(clone: Clone): Promise<void> {
-  const { client, primaryFolder, replica, replicaFolder, user } = clone;
+  const { client, primary, replica, replicaFolder, folders } = clone;
+  const { user } = folders;
   const unfinished = `${replicaFolder}.unfinished`;
   rmSync(unfinished, { recursive: true, force: true });
   await renewSlot(client, slotOf(replica));
-  await takeBaseCopy({ client, from: primaryFolder, to: unfinished, user });
+  await takeBaseBackup(primary, unfinished, folders);
+  // The settings of the primary's role, such as its synchronous replicas, do not apply to the copy.
+  rmSync(join(unfinished, settingsFile), { force: true });
   writeServerFile(join(unfinished, standbyFile), '', user);
   writeServerFile(join(unfinished, cloneOrderFile), String(clone.cloneOrder), user);
   rmSync(replicaFolder, { recursive: true, force: true });
   renameSync(unfinished, replicaFolder);
+}
+
+/**
+ * The replica fetches the WAL from its slot. It flushes the copy to disk at its first start, because the copied
+ * control file records an unclean shutdown.
+ */
+async function takeBaseBackup(primary: Address, to: string, folders: DataFolders): Promise<void> {
+  const { postgres, dataFolder, user } = folders;
+  const args = [
+    `--dbname=${primaryConninfo('clone', primary)} connect_timeout=5`,
+    `--pgdata=${to}`,
+    '--checkpoint=fast',
+    '--wal-method=none',
+    '--no-sync',
+    '--no-manifest',
+    '--no-password',
+  ];
+  await promisify(execFile)(join(postgres.folder, 'bin/pg_basebackup'), args, {
+    cwd: dataFolder,
+    env: serverEnvironment(folders),
+    ...(user && { uid: user.uid, gid: user.gid }),
+  });
 }
 
 const duplicateObject = '42710';

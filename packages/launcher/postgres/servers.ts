@@ -174,11 +174,11 @@ export class Servers {
         if (answer.rows[0]?.waiting !== false) throw new Error(`${primary.name} is not promoted yet`);
         await cloneReplica({
           client,
-          primaryFolder: this.folderOf(primary.name),
+          primary,
           replica: member,
           replicaFolder: this.folderOf(member),
           cloneOrder: record.cloneOrders[member] ?? 0,
-          user: folders.user,
+          folders,
         });
       });
       this.complaints.delete(member);

@@ -1,6 +1,5 @@
 import { overloadedCode } from '#protocols/commit/messages.js';
 import { TransactionRuntime } from '#service-kit/runtime/transaction-runtime.js';
-import { ActiveCoordinator } from '#services/coordinator/domain/active-coordinator.js';
 import { InDoubt } from '#services/coordinator/domain/in-doubt.js';
 import { CoordinatorDatabase } from '../simulation/shop/coordinator-database.js';
 import { OrderDatabase } from '../simulation/shop/order-database.js';
@@ -38,13 +37,4 @@ export const forgetsOverload = replace<InDoubt['refuse']>(
   InDoubt.prototype,
   'refuse',
   () => () => Promise.resolve({ outcome: 'aborted', code: overloadedCode }),
-);
-
-/** A first request is taken for a new transaction, although its retry has ended in an earlier term. */
-export const trustsFirstRequest = replace<ActiveCoordinator['mayBeLogged']>(
-  ActiveCoordinator.prototype,
-  'mayBeLogged',
-  () =>
-    ({ inDoubt }, gid) =>
-      inDoubt.knows(gid),
 );

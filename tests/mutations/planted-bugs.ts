@@ -201,7 +201,7 @@ export const mutations: readonly Mutation[] = [
     bug: 'copies of a participant overwrite each other’s decision',
     of: '3pc',
     plant: participants.lastMarkerCounts,
-    firstSeed: 6_440,
+    firstSeed: 6_800,
     breaks: [one, told, together, settles, ends],
   },
   {
@@ -275,12 +275,6 @@ export const mutations: readonly Mutation[] = [
     of: 'tcc',
     plant: surroundings.forgetsOverload,
     breaks: ['a key pays once', votes, together, told],
-  },
-  {
-    bug: 'a first request begins a transaction that its retry has ended',
-    of: '2pc',
-    plant: surroundings.trustsFirstRequest,
-    breaks: [one, stays],
   },
   {
     bug: 'a repair cannot undo a CONFIRMED order',

@@ -53,6 +53,13 @@ export const knownBugs: readonly KnownBug[] = [
     suite: 'services/coordinator/domain/in-doubt.test',
   },
   {
+    bug: 'coordinator: a late first request is taken for a new transaction',
+    file: 'services/coordinator/domain/active-coordinator.ts',
+    search: 'gid <= this.maxEarlierGid',
+    replacement: 'false',
+    suite: 'tests/integration/coordinated-orders.test',
+  },
+  {
     bug: 'replicas: a session reads what is older than its own write',
     file: 'packages/database/consistency/route.ts',
     search: 'if (place > minLsn) minLsn = place;',

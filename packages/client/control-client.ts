@@ -43,7 +43,7 @@ export class ControlClient {
   /** Checks the invariants, after transactions in flight had at most `waitMs` to settle. */
   invariants(waitMs: number): Promise<Verdict> {
     const path = `/control/invariants?waitMs=${waitMs}`;
-    const call = { method: 'GET', path, timeoutMs: waitMs + 30_000 } as const;
+    const call = { method: 'GET', path, timeoutMs: waitMs + 90_000 } as const;
     return this.admin.request(call, verdictSchema, 'The invariants could not be checked');
   }
 

@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 
 import { findShop } from '../find-shop.js';
 import { addShopOptions, duration, printJson, type ShopOptions } from '../options.js';
+import { adviseRepair } from '../reports/advise-repair.js';
 import { describeLaws } from '../reports/describe-verdict.js';
 
 interface VerifyOptions extends ShopOptions {
@@ -27,6 +28,6 @@ async function verify(options: VerifyOptions): Promise<void> {
   const { control } = await findShop(options);
   const report = await control.invariants(Math.round(options.wait * 1_000));
   if (options.json) printJson(report);
-  else process.stdout.write(`${describeLaws(report).join('\n')}\n`);
+  else process.stdout.write(`${[...describeLaws(report), ...adviseRepair(report)].join('\n')}\n`);
   process.exitCode = report.ok ? 0 : 1;
 }

@@ -4,6 +4,8 @@ import {
   type Book,
   type ListEntriesReply,
   type ListEntriesRequest,
+  type ReadPageReply,
+  type ReadPageRequest,
   type SummarizeReply,
   type SummarizeRequest,
 } from '#generated/tristate/audit/v1/audit.js';
@@ -18,7 +20,8 @@ import type { AuditSource } from './audit.js';
 /** Serves the books of this process to the other services. */
 export function serveAudit(server: ServiceServer, source: AuditSource): void {
   const implementation: AuditServer = {
-    summarize: unary<SummarizeRequest, SummarizeReply>(() => source.summarize()),
+    summarize: unary<SummarizeRequest, SummarizeReply>((request) => source.summarize(request)),
+ readPage: unary<ReadPageRequest, ReadPageReply>((request) => source.readPage(request)),
     listEntries: unary<ListEntriesRequest, ListEntriesReply>(({ book, prefixes }) =>
       source.listEntries(book, prefixes),
     ),
@@ -38,8 +41,12 @@ export class RemoteAuditSource implements AuditSource {
     private readonly clients: ServiceClients,
   ) {}
 
-  summarize(): Promise<SummarizeReply> {
-    return this.ask(AuditService.summarize, {});
+  summarize(request: SummarizeRequest = { withoutBuckets: false }): Promise<SummarizeReply> {
+    return this.ask(AuditService.summarize, request);
+  }
+
+  readPage(request: ReadPageRequest): Promise<ReadPageReply> {
+    return this.ask(AuditService.readPage, request);
   }
 
   listEntries(book: Book, prefixes: readonly string[]): Promise<ListEntriesReply> {

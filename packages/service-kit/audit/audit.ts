@@ -1,9 +1,10 @@
-import type { Book, ListEntriesReply, SummarizeReply } from '#generated/tristate/audit/v1/audit.js';
+import type { Book, ListEntriesReply, ReadPageReply, ReadPageRequest, SummarizeReply, SummarizeRequest } from '#generated/tristate/audit/v1/audit.js';
 import type { Sql, Statement } from '#database/postgres/database.js';
 
 /** A service's books, for checking the invariants (see audit.proto). */
 export interface AuditSource {
-  summarize(): Promise<SummarizeReply>;
+  summarize(request?: SummarizeRequest): Promise<SummarizeReply>;
+  readPage(request: ReadPageRequest): Promise<ReadPageReply>;
   listEntries(book: Book, prefixes: readonly string[]): Promise<ListEntriesReply>;
 }
 
@@ -20,76 +21,17 @@ export class Audit {
   }
 }
 
-interface BucketRow {
-  prefix: string;
-  entries: number;
-  checksum: string;
-}
-
-interface EntryRow {
-  gid: string;
-  content: string;
-  amount_minor: number;
-}
-
 /** A book is a query with the columns gid, content and amount_minor; `name` names its statements. */
 export interface BookQuery {
   readonly book: Book;
   readonly name: string;
   readonly text: string;
+  /** A query with the column gid that reads only an index. It has at least the gids of the book. */
+  readonly gids: string;
 }
 
-/** How many digits of a gid, written as a UUID, name its bucket: nine and the hyphen between them. */
-const prefixLength = 10;
-
-export async function readBuckets(
-  sql: Sql,
-  { book, name, text }: BookQuery,
-): Promise<SummarizeReply['buckets']> {
-  const statement: Statement<BucketRow> = {
-    name: `${name}-buckets`,
-    text: `
-      SELECT left(gid::text, ${prefixLength}) AS prefix, count(*)::int AS entries,
-             sum(hashtextextended(gid::text || content, 0))::text AS checksum
-      FROM (${text}) AS book GROUP BY 1`,
-  };
-  return (await sql.run(statement, [])).map((row) => ({ book, ...row }));
-}
-
-/** Merges the books of several databases: the checksum of a bucket is the sum over all its entries. */
-export function mergeBuckets(buckets: SummarizeReply['buckets']): SummarizeReply['buckets'] {
-  const merged = new Map<string, SummarizeReply['buckets'][number]>();
-  for (const bucket of buckets) {
-    const name = `${bucket.book} ${bucket.prefix}`;
-    const other = merged.get(name);
-    merged.set(
-      name,
-      other === undefined
-        ? bucket
-        : {
-            ...bucket,
-            entries: bucket.entries + other.entries,
-            checksum: String(BigInt(bucket.checksum) + BigInt(other.checksum)),
-          },
-    );
-  }
-  return [...merged.values()];
-}
-
-export async function readEntries(
-  sql: Sql,
-  { name, text }: BookQuery,
-  prefixes: readonly string[],
-): Promise<ListEntriesReply> {
-  const statement: Statement<EntryRow> = {
-    name: `${name}-entries`,
-    text: `SELECT gid::text, content, amount_minor FROM (${text}) AS book WHERE left(gid::text, ${prefixLength}) = ANY ($1)`,
-  };
-  const rows = await sql.run(statement, [prefixes]);
-  return {
-    entries: rows.map((row) => ({ gid: row.gid, content: row.content, amountMinor: row.amount_minor })),
-  };
-}
+/** Content of a PENDING order. It equals no entry of another service. */
+export const pendingContent = 'PENDING';
 
 const forgottenPrepared: Statement<{ forgotten: number }> = {
   name: 'audit-prepared',

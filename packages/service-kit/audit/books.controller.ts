@@ -1,10 +1,13 @@
-import { Body, Controller, Get, HttpCode, Inject, Param, Post, UseGuards } from '@nestjs/common';
+import { Body, Controller, Get, HttpCode, Inject, Param, Post, Query, UseGuards } from '@nestjs/common';
+import type { ReadPageReply, ReadPageRequest, SummarizeRequest } from '#generated/tristate/audit/v1/audit.js';
 import { Problem } from '#contract/errors/problem.js';
 import { ServiceGuard } from '../http/service-guard.js';
 import { Audit, type AuditSource } from './audit.js';
 import {
   entriesRequestSchema,
+  pageRequestSchema,
   serviceSchema,
+  summaryRequestSchema,
   type Entries,
   type EntriesRequest,
   type Summary,
@@ -18,8 +21,17 @@ export class BooksController {
   constructor(@Inject(Audit) private readonly audit: Audit) {}
 
   @Get(':service')
-  summarize(@Param('service', { schema: serviceSchema }) service: string): Promise<Summary> {
-    return this.sourceOf(service).summarize();
+  summarize(@Param('service', { schema: serviceSchema }) service: string, @Query({ schema: summaryRequestSchema }) request: SummarizeRequest): Promise<Summary> {
+    return this.sourceOf(service).summarize(request);
+  }
+
+  @Post(':service/page')
+  @HttpCode(200)
+  readPage(
+    @Param('service', { schema: serviceSchema }) service: string,
+    @Body({ schema: pageRequestSchema }) request: ReadPageRequest,
+  ): Promise<ReadPageReply> {
+    return this.sourceOf(service).readPage(request);
   }
 
   /** POST for a read, since the parameters are too long for a query string. */

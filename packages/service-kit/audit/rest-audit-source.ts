@@ -1,9 +1,10 @@
-import type { Book } from '#generated/tristate/audit/v1/audit.js';
+import type { z } from 'zod';
+import type { Book, ReadPageReply, ReadPageRequest, SummarizeRequest } from '#generated/tristate/audit/v1/audit.js';
 import type { ServiceName } from '#contract/service-names.js';
 import { Problem } from '#contract/errors/problem.js';
 import type { RestClients, RestResult } from '../rest/rest-client.js';
 import type { AuditSource } from './audit.js';
-import { entriesSchema, summarySchema, type Entries, type Summary } from './books-resource.js';
+import { entriesSchema, pageSchema, summarySchema, type Entries, type Summary } from './books-resource.js';
 import { booksPrefix } from '#contract/internal-paths.js';
 
 /** Longer than an order's deadline, since a large book takes longer to sum up. */
@@ -16,22 +17,23 @@ export class RestAuditSource implements AuditSource {
     private readonly clients: RestClients,
   ) {}
 
-  async summarize(): Promise<Summary> {
-    const call = { ...this.common('books'), method: 'GET', path: this.path, reply: summarySchema } as const;
+  async summarize(request?: SummarizeRequest): Promise<Summary> {
+    const path = `${this.path}?withoutBuckets=${request?.withoutBuckets ?? false}`;
+    const call = { ...this.common('books'), method: 'GET', path, reply: summarySchema } as const;
     return this.expect(await this.clients.call(call));
   }
 
-  async listEntries(book: Book, prefixes: readonly string[]): Promise<Entries> {
-    const path = `${this.path}/entries`;
-    const body = { book, prefixes };
-    const call = {
-      ...this.common('entries'),
-      method: 'POST',
-      path,
-      body,
-      reply: entriesSchema,
-    } as const;
-    return this.expect(await this.clients.call(call));
+  readPage(request: ReadPageRequest): Promise<ReadPageReply> {
+    return this.post('page', request, pageSchema);
+  }
+
+  listEntries(book: Book, prefixes: readonly string[]): Promise<Entries> {
+    return this.post('entries', { book, prefixes }, entriesSchema);
+  }
+
+  private async post<Reply>(name: string, body: object, reply: z.ZodType<Reply>): Promise<Reply> {
+    const path = `${this.path}/${name}`;
+    return this.expect(await this.clients.call({ ...this.common(name), method: 'POST', path, body, reply }));
   }
 
   private get path(): string {

@@ -1,13 +1,13 @@
-import { Book, type ListEntriesReply, type SummarizeReply } from '#generated/tristate/audit/v1/audit.js';
+import { Book, type ListEntriesReply, type ReadPageReply, type ReadPageRequest, type SummarizeReply, type SummarizeRequest } from '#generated/tristate/audit/v1/audit.js';
 import {
   preparedLaw,
-  readBuckets,
-  readEntries,
   undecidedAfterSeconds,
   undecidedLaw,
   type AuditSource,
   type BookQuery,
 } from '#service-kit/audit/audit.js';
+import { readPage } from '#service-kit/audit/book-pages.js';
+import { readBuckets, readEntries } from '#service-kit/audit/buckets.js';
 import type { Database, Statement } from '#database/postgres/database.js';
 
 /**
@@ -17,22 +17,26 @@ import type { Database, Statement } from '#database/postgres/database.js';
 const moneyBook: BookQuery = {
   book: Book.MONEY,
   name: 'account-money',
+  gids: 'SELECT gid FROM account.entries',
   text: `
-    SELECT gid, string_agg(account_id || ':' || amount_minor, ',' ORDER BY branch) AS content,
-           sum(amount_minor)::bigint AS amount_minor
-    FROM account.entries AS debit
-    WHERE kind = 'debit' AND NOT EXISTS (
-      SELECT FROM account.entries AS refund
-      WHERE refund.gid = debit.gid AND refund.branch = debit.branch AND refund.kind = 'refund'
-    )
+    SELECT gid, string_agg(content, ',') AS content, sum(amount_minor)::bigint AS amount_minor
+    FROM (
+      SELECT gid, min(account_id || ':' || amount_minor) AS content, min(amount_minor) AS amount_minor
+      FROM account.entries GROUP BY gid, branch HAVING every(kind = 'debit')
+    ) AS debit
     GROUP BY gid`,
 };
+
+/** A refund counts with the amount of its debit, so that a refund of another amount is found. */
+const refundedDebit = `
+    SELECT amount_minor FROM account.entries WHERE gid = entry.gid AND branch = entry.branch AND kind = 'debit'`;
 
 const totals: Statement<{ opening: number; balances: number; taken: number }> = {
   name: 'account-totals',
   text: `
     SELECT coalesce(sum(opening_balance_minor), 0)::bigint AS opening, coalesce(sum(balance_minor), 0)::bigint AS balances,
-           (SELECT coalesce(sum(amount_minor), 0)::bigint FROM (${moneyBook.text}) AS book) AS taken
+           (SELECT coalesce(sum(CASE kind WHEN 'debit' THEN amount_minor ELSE -(${refundedDebit}) END), 0)::bigint
+            FROM account.entries AS entry) AS taken
     FROM account.accounts`,
 };
 
@@ -52,11 +56,11 @@ const holds: Statement<{ accounts: number; wrong: number; forgotten: number }> =
 export class AccountAudit implements AuditSource {
   constructor(private readonly database: Database) {}
 
-  async summarize(): Promise<SummarizeReply> {
+  async summarize(request?: SummarizeRequest): Promise<SummarizeReply> {
     const [[sums], [held], buckets, prepared] = await Promise.all([
       this.database.run(totals, []),
       this.database.run(holds, []),
-      readBuckets(this.database, moneyBook),
+      request?.withoutBuckets === true ? [] : readBuckets(this.database, moneyBook),
       preparedLaw(this.database),
     ]);
     const { opening = 0, balances = 0, taken = 0 } = sums ?? {};
@@ -84,6 +88,10 @@ export class AccountAudit implements AuditSource {
       ],
     };
   }
+
+  readPage(request: ReadPageRequest): Promise<ReadPageReply> {
+ return readPage([this.database], moneyBook, request);
+}
 
   listEntries(_book: Book, prefixes: readonly string[]): Promise<ListEntriesReply> {
     return readEntries(this.database, moneyBook, prefixes);

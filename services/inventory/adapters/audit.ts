@@ -1,27 +1,26 @@
-import { Book, type ListEntriesReply, type SummarizeReply } from '#generated/tristate/audit/v1/audit.js';
+import { Book, type ListEntriesReply, type ReadPageReply, type ReadPageRequest, type SummarizeReply, type SummarizeRequest } from '#generated/tristate/audit/v1/audit.js';
 import {
   preparedLaw,
-  readBuckets,
-  readEntries,
   undecidedAfterSeconds,
   undecidedLaw,
   type AuditSource,
   type BookQuery,
 } from '#service-kit/audit/audit.js';
+import { readPage } from '#service-kit/audit/book-pages.js';
+import { readBuckets, readEntries } from '#service-kit/audit/buckets.js';
 import type { Database, Statement } from '#database/postgres/database.js';
 
 /** Stock that transactions have taken and not returned. */
 const stockBook: BookQuery = {
   book: Book.STOCK,
   name: 'inventory-stock',
+  gids: 'SELECT gid FROM inventory.movements',
   text: `
     SELECT gid, string_agg(sku || '*' || quantity, ',' ORDER BY sku COLLATE "C") AS content, 0::bigint AS amount_minor
-    FROM inventory.movements AS taken
-    WHERE kind = 'taken' AND NOT EXISTS (
-      SELECT FROM inventory.movements AS returned
-      WHERE returned.gid = taken.gid AND returned.branch = taken.branch AND returned.kind = 'returned'
-        AND returned.sku = taken.sku
-    )
+    FROM (
+      SELECT gid, sku, min(quantity) AS quantity
+      FROM inventory.movements GROUP BY gid, branch, sku HAVING every(kind = 'taken')
+    ) AS taken
     GROUP BY gid`,
 };
 
@@ -33,31 +32,39 @@ interface SkuRow {
   forgotten: number;
 }
 
+const maxNamedSkus = 20;
+
+/** Names the first products for which a condition holds; null if there is none. */
+const skusWhere = (condition: string): string => `
+    array_to_string((array_agg(sku ORDER BY sku) FILTER (WHERE ${condition}))[:${maxNamedSkus}], ', ') ||
+    coalesce(' and ' || nullif(greatest(count(*) FILTER (WHERE ${condition}) - ${maxNamedSkus}, 0), 0) || ' more', '')`;
+
+/** The sums are materialized. Otherwise PostgreSQL may read all movements once for each product. */
 const wrongSkus: Statement<SkuRow> = {
   name: 'inventory-laws',
   text: `
-    WITH moved AS (
-      SELECT sku, sum(CASE kind WHEN 'taken' THEN quantity ELSE -quantity END)::int AS sold
+    WITH moved AS MATERIALIZED (
+      SELECT sku, sum(CASE kind WHEN 'taken' THEN quantity ELSE -quantity END) AS quantity
       FROM inventory.movements GROUP BY sku
-    ), aside AS (
-      SELECT sku, sum(quantity)::int AS reserved FROM inventory.reservations GROUP BY sku
+    ), aside AS MATERIALIZED (
+      SELECT sku, sum(quantity) AS quantity FROM inventory.reservations GROUP BY sku
     )
     SELECT count(*)::int AS checked,
-           string_agg(sku, ', ') FILTER (WHERE available + reserved + sold <> initial) AS wrong,
-           string_agg(sku, ', ') FILTER (WHERE sold <> coalesce((SELECT moved.sold FROM moved WHERE moved.sku = product.sku), 0)) AS sold,
-           string_agg(sku, ', ') FILTER (WHERE reserved <> coalesce((SELECT aside.reserved FROM aside WHERE aside.sku = product.sku), 0)) AS reserved,
+           ${skusWhere('available + reserved + sold <> initial')} AS wrong,
+           ${skusWhere('sold <> coalesce(moved.quantity, 0)')} AS sold,
+           ${skusWhere('reserved <> coalesce(aside.quantity, 0)')} AS reserved,
            (SELECT count(DISTINCT gid)::int FROM inventory.reservations
             WHERE at < now() - interval '${undecidedAfterSeconds} seconds') AS forgotten
-    FROM inventory.products AS product`,
+    FROM inventory.products LEFT JOIN moved USING (sku) LEFT JOIN aside USING (sku)`,
 };
 
 export class InventoryAudit implements AuditSource {
   constructor(private readonly database: Database) {}
 
-  async summarize(): Promise<SummarizeReply> {
+  async summarize(request?: SummarizeRequest): Promise<SummarizeReply> {
     const [[row], buckets, prepared] = await Promise.all([
       this.database.run(wrongSkus, []),
-      readBuckets(this.database, stockBook),
+      request?.withoutBuckets === true ? [] : readBuckets(this.database, stockBook),
       preparedLaw(this.database),
     ]);
     const all = `${row?.checked ?? 0} skus`;
@@ -80,6 +87,10 @@ export class InventoryAudit implements AuditSource {
       totals: [],
     };
   }
+
+  readPage(request: ReadPageRequest): Promise<ReadPageReply> {
+ return readPage([this.database], stockBook, request);
+}
 
   listEntries(_book: Book, prefixes: readonly string[]): Promise<ListEntriesReply> {
     return readEntries(this.database, stockBook, prefixes);

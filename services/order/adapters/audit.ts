@@ -1,32 +1,39 @@
-import { Book, type ListEntriesReply, type SummarizeReply } from '#generated/tristate/audit/v1/audit.js';
+import { Book, type ListEntriesReply, type ReadPageReply, type ReadPageRequest, type SummarizeReply, type SummarizeRequest } from '#generated/tristate/audit/v1/audit.js';
 import {
-  mergeBuckets,
+  pendingContent,
   preparedLaw,
-  readBuckets,
-  readEntries,
   type AuditSource,
   type BookQuery,
 } from '#service-kit/audit/audit.js';
+import { readPage } from '#service-kit/audit/book-pages.js';
+import { mergeBuckets, readBuckets, readEntries } from '#service-kit/audit/buckets.js';
 import type { Sql, Statement } from '#database/postgres/database.js';
+
+const gids = 'SELECT id AS gid FROM orders.orders';
+
+const entriesWith = (content: string, amountMinor: string): string => `
+    SELECT id AS gid, CASE status WHEN 'PENDING' THEN '${pendingContent}' ELSE ${content} END AS content,
+           ${amountMinor} AS amount_minor
+    FROM orders.orders WHERE status <> 'REJECTED'`;
 
 /** Amounts that confirmed orders have debited. */
 const moneyBook: BookQuery = {
   book: Book.MONEY,
   name: 'order-money',
-  text: `
-    SELECT id AS gid, account_id || ':' || total_minor AS content, total_minor AS amount_minor
-    FROM orders.orders WHERE status = 'CONFIRMED'`,
+  gids,
+  text: entriesWith(`account_id || ':' || total_minor`, 'total_minor'),
 };
 
 /** Items that confirmed orders have taken out of stock. */
 const stockBook: BookQuery = {
   book: Book.STOCK,
   name: 'order-stock',
-  text: `
-    SELECT id AS gid, 0::bigint AS amount_minor,
-           (SELECT string_agg((item ->> 'sku') || '*' || (item ->> 'quantity'), ',' ORDER BY (item ->> 'sku') COLLATE "C")
-            FROM jsonb_array_elements(items) AS item) AS content
-    FROM orders.orders WHERE status = 'CONFIRMED'`,
+  gids,
+  text: entriesWith(
+    `(SELECT string_agg((item ->> 'sku') || '*' || (item ->> 'quantity'), ',' ORDER BY (item ->> 'sku') COLLATE "C")
+      FROM jsonb_array_elements(items) AS item)`,
+    '0::bigint',
+  ),
 };
 
 const maxPending = 10_000;
@@ -50,11 +57,11 @@ export class OrderAudit implements AuditSource {
     this.shards = shards;
   }
 
-  async summarize(): Promise<SummarizeReply> {
+  async summarize(request?: SummarizeRequest): Promise<SummarizeReply> {
     const [open, money, stock, sums, prepared] = await Promise.all([
       this.ofAll((shard) => shard.run(pending, [])),
-      this.ofAll((shard) => readBuckets(shard, moneyBook)),
-      this.ofAll((shard) => readBuckets(shard, stockBook)),
+      request?.withoutBuckets === true ? [] : this.ofAll((shard) => readBuckets(shard, moneyBook)),
+      request?.withoutBuckets === true ? [] : this.ofAll((shard) => readBuckets(shard, stockBook)),
       this.ofAll((shard) => shard.run(confirmed, [])),
       preparedLaw(...this.shards),
     ]);
@@ -72,6 +79,10 @@ export class OrderAudit implements AuditSource {
       totals: [{ name: 'confirmed', value: sums.reduce((sum, { total }) => sum + total, 0) }],
     };
   }
+
+  readPage(request: ReadPageRequest): Promise<ReadPageReply> {
+ return readPage(this.shards, request.book === Book.STOCK ? stockBook : moneyBook, request);
+}
 
   async listEntries(book: Book, prefixes: readonly string[]): Promise<ListEntriesReply> {
     const query = book === Book.STOCK ? stockBook : moneyBook;

@@ -1,0 +1,86 @@
+import type { Book, PageEntry, ReadPageReply } from '#generated/tristate/audit/v1/audit.js';
+import type { AuditSource } from './audit.js';
+import { gidAfter, type GidRange } from '../retention/gid-range.js';
+
+/** A transaction whose order is PENDING, or on which two services disagree. */
+export interface Difference {
+  readonly gid: string;
+  /** Entry of the order service; undefined if the order is REJECTED or missing. */
+  readonly ordered: PageEntry | undefined;
+  /** Entry of the account or inventory service. */
+  readonly taken: PageEntry | undefined;
+}
+
+export interface ComparedPage extends GidRange {
+  /** The slots whose checksums differ. */
+  readonly slots: readonly number[];
+  /** Changes with any entry in these slots, in either service. */
+  readonly fingerprint: string;
+}
+
+export interface ListedPage extends ComparedPage {
+  readonly differences: readonly Difference[];
+}
+
+interface PagePair extends GidRange {
+  readonly ordered: ReadPageReply;
+  readonly taken: ReadPageReply;
+}
+
+/** Compares a book of the order service with that of a participant. It has one page in memory at a time. */
+export class BookComparison {
+  constructor(
+    private readonly book: Book,
+    private readonly order: AuditSource,
+    private readonly participant: AuditSource,
+  ) {}
+
+  /** Compares the checksums of a range. */
+  async *compare(range: GidRange): AsyncGenerator<ComparedPage> {
+    for await (const { ordered, taken, ...page } of this.read(range, [])) {
+      const slots = [...ordered.checksums.keys()].filter((slot) => ordered.checksums[slot] !== taken.checksums[slot]);
+      const sums = [ordered, taken].map(({ checksums }) => sumOf(slots.map((slot) => checksums[slot] ?? '0')));
+      yield { ...page, slots, fingerprint: sums.join() };
+    }
+  }
+
+  /** Compares the entries of the slots that differed. New orders may have turned the page into several. */
+  async *list({ first, last, slots }: ComparedPage): AsyncGenerator<ListedPage> {
+    if (slots.length === 0) return;
+    for await (const { ordered, taken, ...page } of this.read({ first, last }, slots)) {
+      const sums = [ordered, taken].map(({ entries }) => sumOf(entries.map(({ hash }) => hash)));
+      yield { ...page, slots, fingerprint: sums.join(), differences: differencesOf(ordered.entries, taken.entries) };
+    }
+  }
+
+  private async *read(range: GidRange, slots: readonly number[]): AsyncGenerator<PagePair> {
+    for (let { first, last } = range; ; ) {
+      const request = { book: this.book, first, slots: [...slots] };
+      const ordered = await this.order.readPage({ ...request, last });
+      const taken = await this.participant.readPage({ ...request, last: ordered.last });
+      ({ last } = taken);
+      // The participant has more transactions in this range, so the shorter page is read again.
+      if (last !== ordered.last) continue;
+      yield { first, last, ordered, taken };
+      if (last === range.last) return;
+      [first, last] = [gidAfter(last), range.last];
+    }
+  }
+}
+
+function sumOf(hashes: readonly string[]): bigint {
+  return hashes.reduce((sum, hash) => sum + BigInt(hash), 0n);
+}
+
+function differencesOf(orders: readonly PageEntry[], takings: readonly PageEntry[]): Difference[] {
+  const unmatched = new Map(takings.map((entry) => [entry.gid, entry]));
+  const differences: Difference[] = [];
+  for (const ordered of orders) {
+    const { gid } = ordered;
+    const taken = unmatched.get(gid);
+    unmatched.delete(gid);
+    if (ordered.hash !== taken?.hash) differences.push({ gid, ordered, taken });
+  }
+  for (const [gid, taken] of unmatched) differences.push({ gid, ordered: undefined, taken });
+  return differences;
+}

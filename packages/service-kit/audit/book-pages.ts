@@ -1,0 +1,65 @@
+import type { PageEntry, ReadPageReply, ReadPageRequest } from '#generated/tristate/audit/v1/audit.js';
+import type { Sql, Statement } from '#database/postgres/sql.js';
+import { pendingContent, type BookQuery } from './audit.js';
+import { gidBefore, lowestGid, type GidRange } from '../retention/gid-range.js';
+
+/** Maximum number of transactions in a page. It limits the time of a statement and the size of a reply. */
+export const maxPageSize = 2_000;
+/** Number of checksums of a page, a power of two. */
+const slotCount = 64;
+
+const slotOfEntry = `uuid_hash(gid) & ${slotCount - 1}`;
+const hashOfEntry = `hashtextextended(coalesce(content, ''), uuid_hash_extended(gid, 0))`;
+
+/** Reads the first page of a range from all databases of a service (see audit.proto). */
+export async function readPage(
+  shards: readonly Sql[],
+  book: BookQuery,
+  request: ReadPageRequest,
+): Promise<ReadPageReply> {
+  const size = Math.floor(maxPageSize / shards.length);
+  const last = lowestGid(await Promise.all(shards.map((sql) => findEnd(sql, book, request, size))));
+  const read = async <Row>(statement: Statement<Row>, ...more: unknown[]): Promise<Row[]> =>
+    (await Promise.all(shards.map((sql) => sql.run(statement, [request.first, last, ...more])))).flat();
+  if (request.slots.length > 0) {
+    const rows = await read(entriesOf(book), request.slots);
+    return { last, checksums: [], entries: rows };
+  }
+  const sums = Array.from({ length: slotCount }, () => 0n);
+  for (const { slot, checksum } of await read(checksumsOf(book)))
+    sums[slot] = (sums[slot] ?? 0n) + BigInt(checksum);
+  return { last, checksums: sums.map(String), entries: [] };
+}
+
+async function findEnd(sql: Sql, { name, gids }: BookQuery, { first, last }: GidRange, size: number): Promise<string> {
+  const statement: Statement<{ gid: string }> = {
+    name: `${name}-page-end`,
+    // With an upper bound, PostgreSQL would expect few rows, and might sort the rest of the table for each page.
+    text: `SELECT DISTINCT gid FROM (${gids}) AS book WHERE gid >= $1 ORDER BY gid OFFSET $2 LIMIT 1`,
+  };
+  const [next] = await sql.run(statement, [first, size]);
+  return next === undefined || next.gid > last ? last : gidBefore(next.gid);
+}
+
+function checksumsOf({ name, text }: BookQuery): Statement<{ slot: number; checksum: string }> {
+  return {
+    name: `${name}-page-checksums`,
+    text: `
+      SELECT ${slotOfEntry} AS slot, sum(${hashOfEntry})::text AS checksum
+      FROM (${text}) AS book WHERE gid BETWEEN $1 AND $2 GROUP BY 1`,
+  };
+}
+
+function entriesOf({ name, text }: BookQuery): Statement<PageEntry> {
+  return {
+    name: `${name}-page-entries`,
+    // Materialized, so that each content is computed once.
+    text: `
+      WITH page AS MATERIALIZED (
+        SELECT * FROM (${text}) AS book WHERE gid BETWEEN $1 AND $2 AND (${slotOfEntry}) = ANY ($3::int[])
+      )
+      SELECT gid, ${hashOfEntry}::text AS hash, coalesce(amount_minor, 0) AS "amountMinor",
+             content IS NOT DISTINCT FROM '${pendingContent}' AS pending
+      FROM page`,
+  };
+}

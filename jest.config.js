@@ -21,6 +21,7 @@ const databaseSuites = [
   'participant-sets',
   'participant-two-phase',
   'place-order',
+  'retention',
   'service-identity',
 ].map((name) => `${tests}/integration/${name}.test.js`);
 

@@ -64,6 +64,9 @@ orders:
   deadlineMs: 2000
   # Maximum of orders in flight at the coordinator. Further orders get 429 with Retry-After.
   maxInFlight: 4096
+  # Time after which the log records and fences of an ended transaction are deleted: 10s or more (units s, m, h, d), or
+  # forever. The orders themselves stay.
+  retention: 7d
 
 # nginx in front of all instances. If disabled, only instances of the monolith can serve; on one machine they
 # use the shop's port and the next ones.

@@ -100,7 +100,10 @@ function serviceEnvironment(service: PlannedService, context: ServicesContext): 
     ...(service.callPort !== undefined && { TRISTATE_CALL_ADDRESS: `127.0.0.1:${service.callPort}` }),
     ...(!sharesOneProcess && { TRISTATE_PEERS: peers(services, values.transport) }),
     ...(!sharesOneProcess && { TRISTATE_TRANSPORT: values.transport }),
-    ...(knowsTopology && { TRISTATE_TOPOLOGY: topology(context, url) }),
+    ...(knowsTopology && {
+      TRISTATE_TOPOLOGY: topology(context, url),
+      TRISTATE_ORDER_RETENTION: values.orders.retention ?? '7d',
+    }),
     ...((sharesOneProcess || isTraced) && consoleUrl !== undefined && { TRISTATE_CONSOLE_URL: consoleUrl }),
     ...(otlpEndpoint !== '' && { TRISTATE_OTLP_ENDPOINT: otlpEndpoint }),
     ...databaseSettings(service, context),

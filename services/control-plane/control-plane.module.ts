@@ -3,6 +3,7 @@ import {
   Module,
   type BeforeApplicationShutdown,
   type DynamicModule,
+  type OnApplicationBootstrap,
   type OnModuleInit,
 } from '@nestjs/common';
 import { Audit, type AuditSource } from '#service-kit/audit/audit.js';
@@ -14,8 +15,9 @@ import type { ServiceServer } from '#service-kit/calls/service-server.js';
 import type { Logger } from '#service-kit/logging/logger.js';
 import { MembershipView } from '#service-kit/membership/members-view.js';
 import type { ServiceDefinition } from '#service-kit/process/run-process.js';
-import { LOGGER, SERVICE_CLIENTS, SERVICE_SERVER } from '#service-kit/config/tokens.js';
+import { LOGGER, PROCESS_CONFIG, SERVICE_CLIENTS, SERVICE_SERVER } from '#service-kit/config/tokens.js';
 import { RestClients } from '#service-kit/rest/rest-client.js';
+import { remoteRecords } from '#service-kit/retention/retention-grpc.js';
 import { probeTimeoutMs } from '#protocols/failure-detector/defaults.js';
 import { BalancingController } from './api/balancing.controller.js';
 import { BOOKS, ControlController } from './api/control.controller.js';
@@ -32,14 +34,16 @@ import { ProcessControl } from './process-control.js';
 import type { AuditLog } from './domain/audit-log.js';
 import { BalancingSettings } from './domain/balancing-settings.js';
 import type { Books } from './domain/check-invariants.js';
+import { Retention } from './domain/retention.js';
 import { ServiceMembers } from './domain/service-members.js';
 import { StoredSettings } from './adapters/stored-settings.js';
 import { probe } from './adapters/probe.js';
 
-/** The control plane: members, invariants, faults and settings. */
+/** The control plane: members, invariants, retention, faults and settings. */
 @Module({})
-export class ControlPlaneModule implements OnModuleInit, BeforeApplicationShutdown {
+export class ControlPlaneModule implements OnModuleInit, OnApplicationBootstrap, BeforeApplicationShutdown {
   static readonly openApi = controlPaths;
+  private retention: Retention | undefined;
 
   constructor(
     @Inject(ProcessControl) private readonly control: ProcessControl,
@@ -49,6 +53,9 @@ export class ControlPlaneModule implements OnModuleInit, BeforeApplicationShutdo
     @Inject(MembershipView) private readonly ownView: MembershipView,
     @Inject(StoredSettings) private readonly stored: StoredSettings,
     @Inject(LOGGER) private readonly logger: Logger,
+    @Inject(PROCESS_CONFIG) private readonly config: ProcessConfig,
+    @Inject(SERVICE_CLIENTS) private readonly clients: ServiceClients,
+    @Inject(BOOKS) private readonly books: () => Books,
   ) {}
 
   static register(config: ProcessConfig): DynamicModule {
@@ -113,6 +120,14 @@ export class ControlPlaneModule implements OnModuleInit, BeforeApplicationShutdo
     members.onChange(() => this.ownView.update(members.view()));
   }
 
+  onApplicationBootstrap(): void {
+    const { retentionMs = Infinity, peers } = this.config;
+    if (retentionMs === Infinity) return;
+    const log = peers.has('coordinator') ? remoteRecords('coordinator', this.clients) : undefined;
+    this.retention = new Retention({ books: this.books(), log, retentionMs, logger: this.logger });
+    this.retention.start();
+  }
+
   private restoreSettings(): void {
     const { stored, balancing, control } = this;
     void stored.restore('settings', settingsSchema, (change) => control.settings.restore(change));
@@ -121,6 +136,7 @@ export class ControlPlaneModule implements OnModuleInit, BeforeApplicationShutdo
   }
 
   beforeApplicationShutdown(): void {
+    this.retention?.stop();
     this.stored.close();
     this.members?.close();
     this.control.close();

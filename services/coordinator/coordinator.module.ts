@@ -25,11 +25,13 @@ import {
   SERVICE_CLIENTS,
   SERVICE_SERVER,
 } from '#service-kit/config/tokens.js';
+import { serveRetention } from '#service-kit/retention/retention-grpc.js';
 import { systemClock } from '#service-kit/runtime/clock.js';
 import { Trace } from '#service-kit/trace/trace.js';
 import { serveCoordinator } from './api/coordinator.grpc.js';
 import { ActiveCoordinator, type Term } from './domain/active-coordinator.js';
 import { Leadership } from './adapters/leadership.js';
+import { logRecords } from './adapters/log-records.js';
 import { GroupCommitLog, readLogOnDisk } from './adapters/transaction-log.js';
 import { openTerm } from './open-term.js';
 import { tracer } from '#service-kit/spans/tracer.js';
@@ -89,6 +91,7 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
       trace: this.trace,
       logger: this.logger,
     });
+    serveRetention(this.serviceServer, logRecords(this.database));
     await this.leadership.start();
   }
 

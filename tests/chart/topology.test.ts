@@ -27,10 +27,10 @@ interface ComposeService {
   readonly pull_policy?: string;
 }
 
-/** With the default transport. */
+/** With the default transport and retention. */
 const composeText = readFileSync(path.join(root, 'docker-compose.yml'), 'utf8').replaceAll(
-  '${TRISTATE_TRANSPORT:-grpc}',
-  'grpc',
+  /\$\{TRISTATE_(?:TRANSPORT|ORDER_RETENTION):-(\w+)\}/g,
+  '$1',
 );
 
 const compose = (

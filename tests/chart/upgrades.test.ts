@@ -30,6 +30,7 @@ describe('an upgrade', () => {
     // The primary's lease expires without the database failover: only its own settings may restart it.
     ['orders.protocol="tcc"', orderTakers],
     ['orders.deadlineMs=2500', [...orderTakers, 'front-door']],
+    ['orders.retention="36h"', ['control-plane']],
     ['consistency.waitMs=50', orderTakers],
     ['overload.enabled=false', [...orderTakers, 'front-door']],
     ['balancing.grpc="ewma"', [...orderTakers, 'control-plane']],

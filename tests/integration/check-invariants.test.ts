@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { Book } from '#generated/tristate/audit/v1/audit.js';
 import { PreparedTransactions } from '#service-kit/participant/prepared-transactions.js';
 import { ThreePhaseBranches } from '#service-kit/participant/three-phase-branches.js';
 import type { Database } from '#database/postgres/database.js';
@@ -7,6 +8,7 @@ import { AccountAudit } from '#services/account/adapters/audit.js';
 import { InventoryAudit } from '#services/inventory/adapters/audit.js';
 import { OrderAudit } from '#services/order/adapters/audit.js';
 import { checkInvariants } from '#services/control-plane/domain/check-invariants.js';
+import { pastOrdersSql } from '../bench/verify/past-orders.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { confirm, debit, newAccount, newPendingOrder, newProduct, reserve } from './branch-fixtures.js';
 import { ask, newParticipantForTest } from './participant-for-test.js';
@@ -79,6 +81,44 @@ describe('the conservation laws', () => {
 
   it('hold for a shop whose orders went right', async () => {
     expect(await brokenLaws()).toEqual([]);
+  });
+
+  it('count every damaged order of several pages, in replies of a limited size', async () => {
+    for (const sql of Object.values(pastOrdersSql({ from: 1, to: 5_000, startMs: 1e12, apartMs: 5_000 })))
+      await database.command('past', sql);
+    expect(await brokenLaws()).toEqual([]);
+    const account = new AccountAudit(database);
+    const replies = jest.spyOn(account, 'readPage');
+    const books = { account, inventory: new InventoryAudit(database), order: new OrderAudit(database) };
+    // More debits without an order than a page holds, and the last order of a page without its stock.
+    await doctor(
+      'DELETE FROM orders.orders WHERE id IN (SELECT id FROM orders.orders ORDER BY id OFFSET 2000 LIMIT 2500)',
+    );
+    await doctor(
+      'DELETE FROM inventory.movements WHERE gid = (SELECT id FROM orders.orders ORDER BY id OFFSET 1999 LIMIT 1)',
+    );
+    await doctor(
+      `INSERT INTO inventory.movements SELECT repeat(digit, 32)::uuid, 0, 'taken', 'PAST-1', 1 FROM unnest('{0,f}'::text[]) AS digit`,
+    );
+    const [sum, debits, takings] = (await checkInvariants(books, 0)).laws;
+    expect(Number(sum?.expected) - Number(sum?.actual)).toBe(250_000);
+    expect(debits?.actual).toMatch(/^2500 exceptions: .* and 2495 more$/);
+    expect(takings?.actual).toMatch(/^2503 exceptions/);
+    const pages = await Promise.all(
+      replies.mock.results.map(({ value }) => value as Promise<{ entries: string }>),
+    );
+    expect(Math.max(...pages.map(({ entries }) => entries.split('\n').length))).toBe(2_000);
+  });
+
+  it('still give the buckets and entries that release 0.1.0 asks for', async () => {
+    await newPendingOrder(database);
+    const [account, order] = [new AccountAudit(database), new OrderAudit(database)];
+    const { buckets } = await account.summarize();
+    expect(new Set((await order.summarize()).buckets.filter(({ book }) => book === Book.MONEY))).toEqual(
+      new Set(buckets),
+    );
+    const { entries: listed } = await account.listEntries(Book.MONEY, [gid.slice(0, 10)]);
+    expect(listed).toContainEqual({ gid, content: expect.stringMatching(/:2480$/), amountMinor: 2480 });
   });
 
   it('miss money', async () => {

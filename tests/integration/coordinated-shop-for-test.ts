@@ -90,7 +90,7 @@ export class CoordinatedShopForTest {
         .then((placed) => (placed.result === 'placed' ? placed.order.status : placed.result))
         .finally(() => channels.close());
     };
-    return { inventory, account, orders, place, ...(await this.startCoordinator()) };
+    return { inventory, account, order, orders, place, ...(await this.startCoordinator()) };
   }
 
   async stop(): Promise<void> {

@@ -98,6 +98,7 @@ Environment of a process, in the order of packages/launcher/services.ts; a test 
 {{- end -}}
 {{- if has .service (list "monolith" (include "tristate.controlPlane" .root)) -}}
 {{- $plain = append $plain (list "TRISTATE_TOPOLOGY" (include "tristate.topology" .root)) -}}
+{{- $plain = append $plain (list "TRISTATE_ORDER_RETENTION" ($values.orders.retention | default "7d")) -}}
 {{- end -}}
 {{- with $values.monitoring.otlpEndpoint -}}
 {{- $plain = append $plain (list "TRISTATE_OTLP_ENDPOINT" .) -}}

@@ -11,6 +11,8 @@ export const sqlState = {
   queryCanceled: '57014',
   readOnlyTransaction: '25006',
   objectNotInPrerequisiteState: '55000',
+  /** Raised by the shop's own functions for a transaction that is older than the retention. */
+  retired: 'TR001',
 } as const;
 
 /** Whether a statement has failed with this SQLSTATE. */

@@ -19,7 +19,12 @@ export interface Values {
   /** Protocol of calls between separate services. */
   readonly transport: RemoteTransport;
   readonly services: Readonly<Record<ServiceName, ServiceValues>>;
-  readonly orders: { readonly protocol: string; readonly deadlineMs: number; readonly maxInFlight: number };
+  readonly orders: {
+    readonly protocol: string;
+    readonly deadlineMs: number;
+    readonly maxInFlight: number;
+    readonly retention?: string;
+  };
   readonly frontDoor: {
     readonly enabled: boolean;
     readonly workers: number;

@@ -39,7 +39,7 @@ const localValues: readonly (readonly [RegExp, Obstacle])[] = [
     [new RegExp(`^services\\.${service}\\.databasePoolSize$`), needsService(service)],
   ]),
   [/^(transport|balancing\.grpc)$/, needsCalls],
-  [/^orders\.deadlineMs$/, none],
+  [/^orders\.(deadlineMs|retention)$/, none],
   [/^orders\.(protocol|maxInFlight)$/, needsService('coordinator')],
   [/^(frontDoor\.(workers|upstreamKeepAlive)|balancing\.frontDoor)$/, needsNginx],
   [

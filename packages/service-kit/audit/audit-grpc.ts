@@ -15,18 +15,21 @@ import type { UnaryMethod } from '#rpc/method.js';
 import { unary } from '../grpc/unary-handler.js';
 import type { ServiceClients } from '../calls/service-clients.js';
 import type { ServiceServer } from '../calls/service-server.js';
+import { remoteRecords, serveRetention } from '../retention/retention-grpc.js';
+import type { WorkingRecords } from '../retention/working-records.js';
 import type { AuditSource } from './audit.js';
 
 /** Serves the books of this process to the other services. */
 export function serveAudit(server: ServiceServer, source: AuditSource): void {
   const implementation: AuditServer = {
     summarize: unary<SummarizeRequest, SummarizeReply>((request) => source.summarize(request)),
- readPage: unary<ReadPageRequest, ReadPageReply>((request) => source.readPage(request)),
+    readPage: unary<ReadPageRequest, ReadPageReply>((request) => source.readPage(request)),
     listEntries: unary<ListEntriesRequest, ListEntriesReply>(({ book, prefixes }) =>
       source.listEntries(book, prefixes),
     ),
   };
   server.add(AuditService, implementation);
+  serveRetention(server, source.records);
 }
 
 /** Longer than an order's deadline, since a large book takes longer to sum up. */
@@ -36,10 +39,14 @@ const reads = { idempotent: true };
 
 /** The books of another service. */
 export class RemoteAuditSource implements AuditSource {
+  readonly records: WorkingRecords;
+
   constructor(
     private readonly service: ServiceName,
     private readonly clients: ServiceClients,
-  ) {}
+  ) {
+    this.records = remoteRecords(service, clients);
+  }
 
   summarize(request: SummarizeRequest = { withoutBuckets: false }): Promise<SummarizeReply> {
     return this.ask(AuditService.summarize, request);

@@ -1,8 +1,18 @@
-import type { Book, ListEntriesReply, ReadPageReply, ReadPageRequest, SummarizeReply, SummarizeRequest } from '#generated/tristate/audit/v1/audit.js';
+import type {
+  Book,
+  ListEntriesReply,
+  ReadPageReply,
+  ReadPageRequest,
+  SummarizeReply,
+  SummarizeRequest,
+} from '#generated/tristate/audit/v1/audit.js';
 import type { Sql, Statement } from '#database/postgres/database.js';
+import type { WorkingRecords } from '../retention/working-records.js';
 
 /** A service's books, for checking the invariants (see audit.proto). */
 export interface AuditSource {
+  /** The rows that can be deleted when the books of all services agree on their transaction. */
+  readonly records: WorkingRecords;
   summarize(request?: SummarizeRequest): Promise<SummarizeReply>;
   readPage(request: ReadPageRequest): Promise<ReadPageReply>;
   listEntries(book: Book, prefixes: readonly string[]): Promise<ListEntriesReply>;

@@ -1,6 +1,13 @@
-import type { Book, PageEntry, ReadPageReply } from '#generated/tristate/audit/v1/audit.js';
+import type { Book, ReadPageReply } from '#generated/tristate/audit/v1/audit.js';
 import type { AuditSource } from './audit.js';
 import { gidAfter, type GidRange } from '../retention/gid-range.js';
+
+interface PageEntry {
+  readonly gid: string;
+  readonly hash: string;
+  readonly amountMinor: number;
+  readonly pending: boolean;
+}
 
 /** A transaction whose order is PENDING, or on which two services disagree. */
 export interface Difference {
@@ -38,9 +45,10 @@ export class BookComparison {
   /** Compares the checksums of a range. */
   async *compare(range: GidRange): AsyncGenerator<ComparedPage> {
     for await (const { ordered, taken, ...page } of this.read(range, [])) {
-      const slots = [...ordered.checksums.keys()].filter((slot) => ordered.checksums[slot] !== taken.checksums[slot]);
-      const sums = [ordered, taken].map(({ checksums }) => sumOf(slots.map((slot) => checksums[slot] ?? '0')));
-      yield { ...page, slots, fingerprint: sums.join() };
+      const slots = [...ordered.checksums.keys()].filter(
+        (slot) => ordered.checksums[slot] !== taken.checksums[slot],
+      );
+      yield { ...page, slots, fingerprint: fingerprintOf([ordered, taken], slots) };
     }
   }
 
@@ -48,13 +56,17 @@ export class BookComparison {
   async *list({ first, last, slots }: ComparedPage): AsyncGenerator<ListedPage> {
     if (slots.length === 0) return;
     for await (const { ordered, taken, ...page } of this.read({ first, last }, slots)) {
-      const sums = [ordered, taken].map(({ entries }) => sumOf(entries.map(({ hash }) => hash)));
-      yield { ...page, slots, fingerprint: sums.join(), differences: differencesOf(ordered.entries, taken.entries) };
+      yield {
+        ...page,
+        slots,
+        fingerprint: fingerprintOf([ordered, taken], slots),
+        differences: differencesOf(entriesOf(ordered), entriesOf(taken)),
+      };
     }
   }
 
   private async *read(range: GidRange, slots: readonly number[]): AsyncGenerator<PagePair> {
-    for (let { first, last } = range; ; ) {
+    for (let { first, last } = range; ;) {
       const request = { book: this.book, first, slots: [...slots] };
       const ordered = await this.order.readPage({ ...request, last });
       const taken = await this.participant.readPage({ ...request, last: ordered.last });
@@ -68,8 +80,23 @@ export class BookComparison {
   }
 }
 
-function sumOf(hashes: readonly string[]): bigint {
-  return hashes.reduce((sum, hash) => sum + BigInt(hash), 0n);
+function fingerprintOf(pages: readonly ReadPageReply[], slots: readonly number[]): string {
+  return pages
+    .map(({ checksums }) => slots.reduce((sum, slot) => sum + BigInt(checksums[slot] ?? 0), 0n))
+    .join();
+}
+
+function entriesOf({ entries }: ReadPageReply): PageEntry[] {
+  if (entries === '') return [];
+  return entries.split('\n').map((line) => {
+    const fields = line.split(' ');
+    return {
+      gid: fields[0] ?? '',
+      hash: fields[1] ?? '',
+      amountMinor: Number(fields[2]),
+      pending: fields[3] === 't',
+    };
+  });
 }
 
 function differencesOf(orders: readonly PageEntry[], takings: readonly PageEntry[]): Difference[] {

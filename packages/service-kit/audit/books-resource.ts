@@ -26,10 +26,15 @@ export type Entries = z.infer<typeof entriesSchema>;
 
 export const summaryRequestSchema = z.strictObject({ withoutBuckets: z.stringbool().default(false) });
 
-export const pageRequestSchema = z.strictObject({ book, first: z.guid(), last: z.guid(), slots: z.array(z.int32()) });
+export const pageRequestSchema = z.strictObject({
+  book,
+  first: z.guid(),
+  last: z.guid(),
+  slots: z.array(z.int32()),
+});
 
 export const pageSchema = z.object({
   last: text,
   checksums: z.array(text),
-  entries: z.array(z.object({ gid: text, hash: text, amountMinor: z.number(), pending: z.boolean() })),
+  entries: text,
 });

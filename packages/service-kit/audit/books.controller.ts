@@ -1,7 +1,20 @@
 import { Body, Controller, Get, HttpCode, Inject, Param, Post, Query, UseGuards } from '@nestjs/common';
 import type { ReadPageReply, ReadPageRequest, SummarizeRequest } from '#generated/tristate/audit/v1/audit.js';
+import type {
+  ListUnsettledReply,
+  ListUnsettledRequest,
+  ReadProgressReply,
+  ReadProgressRequest,
+  RetireReply,
+  RetireRequest,
+} from '#generated/tristate/retention/v1/retention.js';
 import { Problem } from '#contract/errors/problem.js';
 import { ServiceGuard } from '../http/service-guard.js';
+import {
+  progressRequestSchema,
+  retireRequestSchema,
+  unsettledRequestSchema,
+} from '../retention/retention-resource.js';
 import { Audit, type AuditSource } from './audit.js';
 import {
   entriesRequestSchema,
@@ -21,7 +34,10 @@ export class BooksController {
   constructor(@Inject(Audit) private readonly audit: Audit) {}
 
   @Get(':service')
-  summarize(@Param('service', { schema: serviceSchema }) service: string, @Query({ schema: summaryRequestSchema }) request: SummarizeRequest): Promise<Summary> {
+  summarize(
+    @Param('service', { schema: serviceSchema }) service: string,
+    @Query({ schema: summaryRequestSchema }) request: SummarizeRequest,
+  ): Promise<Summary> {
     return this.sourceOf(service).summarize(request);
   }
 
@@ -42,6 +58,33 @@ export class BooksController {
     @Body({ schema: entriesRequestSchema }) { book, prefixes }: EntriesRequest,
   ): Promise<Entries> {
     return this.sourceOf(service).listEntries(book, prefixes);
+  }
+
+  @Post(':service/progress')
+  @HttpCode(200)
+  readProgress(
+    @Param('service', { schema: serviceSchema }) service: string,
+    @Body({ schema: progressRequestSchema }) request: ReadProgressRequest,
+  ): Promise<ReadProgressReply> {
+    return this.sourceOf(service).records.readProgress(request);
+  }
+
+  @Post(':service/unsettled')
+  @HttpCode(200)
+  listUnsettled(
+    @Param('service', { schema: serviceSchema }) service: string,
+    @Body({ schema: unsettledRequestSchema }) request: ListUnsettledRequest,
+  ): Promise<ListUnsettledReply> {
+    return this.sourceOf(service).records.listUnsettled(request);
+  }
+
+  @Post(':service/retire')
+  @HttpCode(200)
+  retire(
+    @Param('service', { schema: serviceSchema }) service: string,
+    @Body({ schema: retireRequestSchema }) request: RetireRequest,
+  ): Promise<RetireReply> {
+    return this.sourceOf(service).records.retire(request);
   }
 
   private sourceOf(service: string): AuditSource {

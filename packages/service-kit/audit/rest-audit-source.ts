@@ -1,8 +1,15 @@
 import type { z } from 'zod';
-import type { Book, ReadPageReply, ReadPageRequest, SummarizeRequest } from '#generated/tristate/audit/v1/audit.js';
+import type {
+  Book,
+  ReadPageReply,
+  ReadPageRequest,
+  SummarizeRequest,
+} from '#generated/tristate/audit/v1/audit.js';
 import type { ServiceName } from '#contract/service-names.js';
 import { Problem } from '#contract/errors/problem.js';
 import type { RestClients, RestResult } from '../rest/rest-client.js';
+import { progressSchema, retiredSchema, unsettledSchema } from '../retention/retention-resource.js';
+import type { WorkingRecords } from '../retention/working-records.js';
 import type { AuditSource } from './audit.js';
 import { entriesSchema, pageSchema, summarySchema, type Entries, type Summary } from './books-resource.js';
 import { booksPrefix } from '#contract/internal-paths.js';
@@ -12,6 +19,12 @@ const deadlineMs = 10_000;
 
 /** The books of another service, over REST. */
 export class RestAuditSource implements AuditSource {
+  readonly records: WorkingRecords = {
+    readProgress: (request) => this.post('progress', request, progressSchema),
+    listUnsettled: (request) => this.post('unsettled', request, unsettledSchema),
+    retire: (request) => this.post('retire', request, retiredSchema),
+  };
+
   constructor(
     private readonly service: ServiceName,
     private readonly clients: RestClients,

@@ -22,6 +22,7 @@ const mayCall: readonly (readonly [path: string, callers: readonly ServiceName[]
   ['/tristate.inventory.v1.Inventory/', ['order']],
   ['/tristate.failover.v1.Failover/', ['database-failover']],
   ['/tristate.audit.v1.Audit/', ['control-plane', 'order']],
+  ['/tristate.retention.v1.Retention/', ['control-plane', 'order']],
   [`${branchPrefix}/`, ['order']],
   [pricesPath, ['order']],
   [`${booksPrefix}/`, ['order']],

@@ -35,6 +35,7 @@ import { address, consoleUrl, json, members, onOff } from './environment-values.
 import { readStoreAccess, storeVariables } from './store-config.js';
 import { readTracingConfig, type TracingConfig } from './tracing-config.js';
 import { readVersion } from './version.js';
+import { retention } from './retention-value.js';
 
 /**
  * The configuration of one service process. No other code of the services reads the environment. It is parsed
@@ -79,6 +80,8 @@ export interface ProcessConfig {
     /** Transactions that the coordinator has in flight at once. */
     readonly maxInFlight: number;
   };
+  /** Time for which the working records of an ended transaction are kept. Absent or Infinity: for ever. */
+  readonly retentionMs?: number;
   readonly topology: Topology | undefined;
   /** Address of the console for browsers, to which `/` leads. */
   readonly consoleUrl: string | undefined;
@@ -216,6 +219,7 @@ const environmentSchema = z.object({
   TRISTATE_PEERS: peers.default(new Map()),
   TRISTATE_ORDER_PROTOCOL: z.enum(protocolNames).default('saga'),
   TRISTATE_ORDER_DEADLINE_MS: z.coerce.number().int().min(50).max(60_000).default(2000),
+  TRISTATE_ORDER_RETENTION: retention.prefault('7d'),
   TRISTATE_ORDER_MAX_IN_FLIGHT: z.coerce.number().int().min(1).max(100_000).default(4096),
   TRISTATE_TOPOLOGY: json.pipe(topologySchema).optional(),
   TRISTATE_CONSOLE_URL: consoleUrl,
@@ -283,6 +287,7 @@ export function readProcessConfig(
       deadlineMs: env.TRISTATE_ORDER_DEADLINE_MS,
       maxInFlight: env.TRISTATE_ORDER_MAX_IN_FLIGHT,
     },
+    retentionMs: env.TRISTATE_ORDER_RETENTION,
     topology: env.TRISTATE_TOPOLOGY,
     consoleUrl: env.TRISTATE_CONSOLE_URL,
     tracing: readTracingConfig(environment),

@@ -47,8 +47,8 @@ export const bodyLimitBytes = 64 * 1024;
 /** Time beyond the order's deadline after which nginx abandons a request. */
 const answerMarginMs = 4_000;
 
-/** /control/invariants waits for transactions in flight before it answers. */
-const controlTimeoutMs = 60_000;
+/** /control/invariants reads all orders, and waits for transactions in flight before it answers. */
+const controlTimeoutMs = 150_000;
 
 /** Timeout for reading products, which takes one query to the cache or the database. */
 const readTimeoutMs = 3_000;

@@ -30,6 +30,8 @@ const maxAttempts = 3;
 /**
  * The fence table of a schema. A statement that writes the fences together with the data returns the written rows.
  * It returns none for a branch that it did not change. Then the state of the fence is read.
+ *
+ * Old fences are deleted. So every statement that inserts one must call `require_unretired` in its RETURNING clause.
  */
 export class Fence {
   private readonly findRows: Statement<FenceRow & { place: number }>;
@@ -50,7 +52,7 @@ export class Fence {
       text: `
         INSERT INTO ${schema}.fence (gid, branch, state) SELECT gid, branch, 'cancelled'
         FROM unnest($1::uuid[], $2::smallint[]) AS asked (gid, branch)
-        ON CONFLICT DO NOTHING RETURNING 1::bigint AS place, state, code`,
+        ON CONFLICT DO NOTHING RETURNING 1::bigint AS place, state, code, ${schema}.require_unretired(gid)`,
     };
     this.sealRow = {
       name: `${schema}-seal`,

@@ -22,6 +22,7 @@ import type { ActionName, BranchAction, BranchHandler } from './branch-handler.j
 import { BranchExecutor, type Task } from './branch-executor.js';
 import { InDoubtScanner, type Tell } from './in-doubt-scanner.js';
 import { Terms } from './terms.js';
+import { answerIfRetired } from './retired-branch.js';
 
 export interface ParticipantOptions {
   /** Service whose failpoints the participant has; undefined in a process without messages. */
@@ -177,7 +178,12 @@ export class Participant {
     if (accepted !== true && !(await accepted)) return invalid('old-term');
     const before = this.hit(phase, 'before-log', request);
     if (before !== undefined) await before;
-    const answer = await this.executor.perform(task);
+    let answer: Answer;
+    try {
+      answer = await this.executor.perform(task);
+    } catch (error) {
+      answer = answerIfRetired(error, phase);
+    }
     if (answer.type !== 'invalid' && answer.did !== undefined) {
       const { gid, branch, correlationId } = request;
       const { did: state, setSize = 1 } = answer;

@@ -48,7 +48,7 @@ const firstVerdict = (state: 'applied' | 'tried'): string => `
       FROM asked JOIN verdict USING (place) WHERE NOT waits
       ORDER BY gid, branch
       ON CONFLICT DO NOTHING
-      RETURNING gid, branch, state, code
+      RETURNING gid, branch, state, code, account.require_unretired(gid)
     )`;
 
 /** The debits of the branches whose fence was written with this state. */
@@ -155,7 +155,8 @@ const takeBack = (doneStates: string): string => `
       SELECT gid, branch, 'cancelled' FROM asked WHERE ${afterLocks} ORDER BY gid, branch
       ON CONFLICT (gid, branch) DO UPDATE SET state = 'cancelled'
       WHERE (f.state IN (${doneStates}) AND ${isDebited}) OR (f.state = 'tried' AND ${isHeld})
-      RETURNING f.gid, f.branch, f.state, f.code
+      RETURNING f.gid, f.branch, f.state, f.code,
+        CASE WHEN NOT ${isHeld} THEN account.require_unretired(f.gid) END
     ), hold AS (
       DELETE FROM account.holds AS h USING fence
       WHERE h.gid = ANY ($1::uuid[]) AND ${ofBranch('h', 'fence')}

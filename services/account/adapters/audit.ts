@@ -1,4 +1,11 @@
-import { Book, type ListEntriesReply, type ReadPageReply, type ReadPageRequest, type SummarizeReply, type SummarizeRequest } from '#generated/tristate/audit/v1/audit.js';
+import {
+  Book,
+  type ListEntriesReply,
+  type ReadPageReply,
+  type ReadPageRequest,
+  type SummarizeReply,
+  type SummarizeRequest,
+} from '#generated/tristate/audit/v1/audit.js';
 import {
   preparedLaw,
   undecidedAfterSeconds,
@@ -9,6 +16,8 @@ import {
 import { readPage } from '#service-kit/audit/book-pages.js';
 import { readBuckets, readEntries } from '#service-kit/audit/buckets.js';
 import type { Database, Statement } from '#database/postgres/database.js';
+import { fencedTables } from '#service-kit/retention/participant-tables.js';
+import { PostgresRecords } from '#service-kit/retention/postgres-records.js';
 
 /**
  * Amounts that transactions have debited and not refunded. It also shows a second debit of the same
@@ -54,7 +63,11 @@ const holds: Statement<{ accounts: number; wrong: number; forgotten: number }> =
 };
 
 export class AccountAudit implements AuditSource {
-  constructor(private readonly database: Database) {}
+  readonly records: PostgresRecords;
+
+  constructor(private readonly database: Database) {
+    this.records = new PostgresRecords([database], fencedTables('account'));
+  }
 
   async summarize(request?: SummarizeRequest): Promise<SummarizeReply> {
     const [[sums], [held], buckets, prepared] = await Promise.all([
@@ -90,8 +103,8 @@ export class AccountAudit implements AuditSource {
   }
 
   readPage(request: ReadPageRequest): Promise<ReadPageReply> {
- return readPage([this.database], moneyBook, request);
-}
+    return readPage([this.database], moneyBook, request);
+  }
 
   listEntries(_book: Book, prefixes: readonly string[]): Promise<ListEntriesReply> {
     return readEntries(this.database, moneyBook, prefixes);

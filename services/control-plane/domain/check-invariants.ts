@@ -40,7 +40,11 @@ export async function checkInvariants(books: Books, waitMs: number): Promise<Ver
   }
 }
 
-async function judge({ account, inventory, order }: Books, money: Violations, stock: Violations): Promise<Verdict> {
+async function judge(
+  { account, inventory, order }: Books,
+  money: Violations,
+  stock: Violations,
+): Promise<Verdict> {
   // One after the other: each reads a whole table within a deadline, and they share a database server.
   const paid = await account.summarize({ withoutBuckets: true });
   const moved = await inventory.summarize({ withoutBuckets: true });
@@ -49,7 +53,10 @@ async function judge({ account, inventory, order }: Books, money: Violations, st
     laws.map((law) => ({ ...law, name: `${service}: ${law.name}` }));
   const laws = [
     moneyLaw(paid.totals, money),
-    crossLaw('every CONFIRMED order has exactly one debit of its total, and every debit such an order', money),
+    crossLaw(
+      'every CONFIRMED order has exactly one debit of its total, and every debit such an order',
+      money,
+    ),
     crossLaw('every CONFIRMED order took exactly its items, and everything taken has such an order', stock),
     ...named('account', paid.laws),
     ...named('inventory', moved.laws),
@@ -81,7 +88,6 @@ function crossLaw(name: string, { count, examples }: Violations): Law {
     name,
     ok: count === 0,
     expected: '0 exceptions',
-    actual:
-      count === 0 ? '0 exceptions' : `${count} exceptions: ${[...named, ...more].join('; ')}`,
+    actual: count === 0 ? '0 exceptions' : `${count} exceptions: ${[...named, ...more].join('; ')}`,
   };
 }

@@ -1,5 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { BookComparison, ComparedPage, Difference, ListedPage } from '#service-kit/audit/book-comparison.js';
+import type {
+  BookComparison,
+  ComparedPage,
+  Difference,
+  ListedPage,
+} from '#service-kit/audit/book-comparison.js';
 import type { GidRange } from '#service-kit/retention/gid-range.js';
 
 /** The lasting differences between two books. */
@@ -19,7 +24,10 @@ const maxExamples = 5;
  * The books are read one after the other, so they differ for a transaction in flight. A difference counts if it
  * appears in two successive readings, and its order is PENDING in neither.
  */
-export async function findViolations(books: BookComparison, ranges: readonly GidRange[]): Promise<Violations> {
+export async function findViolations(
+  books: BookComparison,
+  ranges: readonly GidRange[],
+): Promise<Violations> {
   const suspects: ComparedPage[] = [];
   for (const range of ranges)
     for await (const page of books.compare(range)) if (page.slots.length > 0) suspects.push(page);
@@ -28,7 +36,8 @@ export async function findViolations(books: BookComparison, ranges: readonly Gid
   for (const suspect of suspects) {
     for await (const page of books.list(suspect)) {
       // If nothing has changed since the checksums were read, they were the first reading.
-      const lasting = page.fingerprint === suspect.fingerprint ? ofEndedOrders(page) : await readAgain(books, page);
+      const lasting =
+        page.fingerprint === suspect.fingerprint ? ofEndedOrders(page) : await readAgain(books, page);
       found.count += lasting.length;
       found.examples.push(...lasting.slice(0, maxExamples - found.examples.length));
       for (const { ordered, taken } of lasting)
@@ -44,7 +53,8 @@ async function readAgain(books: BookComparison, page: ListedPage): Promise<Diffe
   if (before.size === 0) return [];
   await sleep(betweenReadingsMs);
   const lasting: Difference[] = [];
-  for await (const again of books.list(page)) lasting.push(...ofEndedOrders(again).filter(({ gid }) => before.has(gid)));
+  for await (const again of books.list(page))
+    lasting.push(...ofEndedOrders(again).filter(({ gid }) => before.has(gid)));
   return lasting;
 }
 

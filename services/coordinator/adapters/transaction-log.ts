@@ -1,3 +1,4 @@
+import { allGids } from '#service-kit/retention/gid-range.js';
 import { systemClock, type Clock } from '#service-kit/runtime/clock.js';
 import type { Count, Log } from '#service-kit/runtime/observers.js';
 import type { Sql, Statement } from '#database/postgres/sql.js';
@@ -37,7 +38,15 @@ interface Waiting {
   readonly written: () => void;
 }
 
-/** Writes nothing and returns no row if the term has ended. So a replaced coordinator cannot decide. */
+/** A retired transaction has ended in all services, and its records were deleted (docs/retention.md). */
+const isRetired = (gid: string): string => `(
+      ${gid} < (SELECT horizon FROM coordinator.retention)
+      AND (SELECT true FROM coordinator.retained WHERE retained.gid = ${gid}) IS NULL)`;
+
+/**
+ * Writes nothing and returns no row if the term has ended. So a replaced coordinator cannot decide. A retired
+ * transaction gets no new records: a late inquiry would log a presumed abort, whatever its outcome was.
+ */
 const write: Statement<{ term: number }> = {
   name: 'log-write',
   text: `
@@ -46,6 +55,7 @@ const write: Statement<{ term: number }> = {
       INSERT INTO coordinator.log (gid, kind, body, term)
       SELECT gid, kind, body::jsonb, own.term
       FROM own, unnest($1::uuid[], $2::text[], $3::text[]) AS record (gid, kind, body)
+      WHERE NOT ${isRetired('record.gid')}
       ON CONFLICT DO NOTHING
     )
     SELECT term FROM own`,
@@ -75,14 +85,22 @@ const moveMark: Statement<never> = {
     WHERE term = $1`,
 };
 
-const readOne: Statement<LogRow> = {
+/** Reads the records and the horizon in one snapshot, so that a deleted transaction never looks like a new one. */
+const readOne: Statement<LogRow | { kind: 'retired' }> = {
   name: 'log-transaction',
-  text: `SELECT gid::text, kind, body FROM coordinator.log WHERE gid = $1 ORDER BY kind <> 'begin'`,
+  text: `
+    SELECT gid::text, kind, body FROM (
+      SELECT gid, kind, body FROM coordinator.log WHERE gid = $1
+      UNION ALL SELECT $1, 'retired', NULL WHERE ${isRetired('$1')}
+    ) AS record ORDER BY kind <> 'begin'`,
 };
 
-const readMaxGid: Statement<{ gid: string }> = {
+/** The horizon stands for the deleted records. */
+const readMaxGid: Statement<{ gid: string | null }> = {
   name: 'log-max-gid',
-  text: 'SELECT gid FROM coordinator.log ORDER BY gid DESC LIMIT 1',
+  text: `
+    SELECT greatest((SELECT gid FROM coordinator.log ORDER BY gid DESC LIMIT 1), nullif(horizon, '${allGids.first}')) AS gid
+    FROM coordinator.retention`,
 };
 
 interface LogParts {
@@ -203,16 +221,21 @@ export class GroupCommitLog implements CoordinatorLog {
 
   async read(gid: string): Promise<LoggedTransaction | undefined> {
     await this.flushed();
-    return toTransaction(await this.parts.sql.run(readOne, [gid]));
+    const rows = await this.parts.sql.run(readOne, [gid]);
+    return rows.every((row) => row.kind !== 'retired') ? toTransaction(rows) : undefined;
   }
 
   /**
    * Outcome of a transaction; undefined if it is open or unknown. An end record that is not on disk yet
    * counts too. Otherwise an ended transaction could start again, and be aborted.
+   *
+   * @throws Error if the transaction is retired. Only its order still has the outcome.
    */
   async outcomeOf(gid: string): Promise<LoggedOutcome | undefined> {
     await this.flushed();
     const rows = await this.parts.sql.run(readOne, [gid]);
+    if (!rows.every((row) => row.kind !== 'retired'))
+      throw new Error(`The transaction ${gid} has ended, and its records were deleted`);
     const has = (wanted: LogRow['kind']): boolean => rows.some(({ kind }) => kind === wanted);
     const aborted = rows.find(({ kind }) => kind === 'abort');
     if (aborted === undefined) return has('end') ? { outcome: 'committed' } : undefined;

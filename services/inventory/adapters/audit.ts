@@ -1,4 +1,11 @@
-import { Book, type ListEntriesReply, type ReadPageReply, type ReadPageRequest, type SummarizeReply, type SummarizeRequest } from '#generated/tristate/audit/v1/audit.js';
+import {
+  Book,
+  type ListEntriesReply,
+  type ReadPageReply,
+  type ReadPageRequest,
+  type SummarizeReply,
+  type SummarizeRequest,
+} from '#generated/tristate/audit/v1/audit.js';
 import {
   preparedLaw,
   undecidedAfterSeconds,
@@ -9,6 +16,8 @@ import {
 import { readPage } from '#service-kit/audit/book-pages.js';
 import { readBuckets, readEntries } from '#service-kit/audit/buckets.js';
 import type { Database, Statement } from '#database/postgres/database.js';
+import { fencedTables } from '#service-kit/retention/participant-tables.js';
+import { PostgresRecords } from '#service-kit/retention/postgres-records.js';
 
 /** Stock that transactions have taken and not returned. */
 const stockBook: BookQuery = {
@@ -59,7 +68,11 @@ const wrongSkus: Statement<SkuRow> = {
 };
 
 export class InventoryAudit implements AuditSource {
-  constructor(private readonly database: Database) {}
+  readonly records: PostgresRecords;
+
+  constructor(private readonly database: Database) {
+    this.records = new PostgresRecords([database], fencedTables('inventory'));
+  }
 
   async summarize(request?: SummarizeRequest): Promise<SummarizeReply> {
     const [[row], buckets, prepared] = await Promise.all([
@@ -89,8 +102,8 @@ export class InventoryAudit implements AuditSource {
   }
 
   readPage(request: ReadPageRequest): Promise<ReadPageReply> {
- return readPage([this.database], stockBook, request);
-}
+    return readPage([this.database], stockBook, request);
+  }
 
   listEntries(_book: Book, prefixes: readonly string[]): Promise<ListEntriesReply> {
     return readEntries(this.database, stockBook, prefixes);

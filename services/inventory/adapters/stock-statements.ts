@@ -59,7 +59,7 @@ const firstVerdict = (state: 'applied' | 'tried'): string => `
       FROM asked JOIN verdict USING (place) WHERE NOT waits
       ORDER BY gid, branch
       ON CONFLICT DO NOTHING
-      RETURNING gid, branch, state, code
+      RETURNING gid, branch, state, code, inventory.require_unretired(gid)
     )`;
 
 /** The items of the branches whose fence was written with this state. */
@@ -167,7 +167,8 @@ const takeBack = (doneStates: string): string => `
       SELECT gid, branch, 'cancelled' FROM asked WHERE ${afterLocks} ORDER BY gid, branch
       ON CONFLICT (gid, branch) DO UPDATE SET state = 'cancelled'
       WHERE (f.state IN (${doneStates}) AND ${isTaken}) OR (f.state = 'tried' AND ${isReserved})
-      RETURNING f.gid, f.branch, f.state, f.code
+      RETURNING f.gid, f.branch, f.state, f.code,
+        CASE WHEN NOT ${isReserved} THEN inventory.require_unretired(f.gid) END
     ), reservation AS (
       DELETE FROM inventory.reservations AS r USING fence
       WHERE r.gid = ANY ($1::uuid[]) AND ${ofBranch('r', 'fence')}

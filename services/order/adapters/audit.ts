@@ -1,13 +1,16 @@
-import { Book, type ListEntriesReply, type ReadPageReply, type ReadPageRequest, type SummarizeReply, type SummarizeRequest } from '#generated/tristate/audit/v1/audit.js';
 import {
-  pendingContent,
-  preparedLaw,
-  type AuditSource,
-  type BookQuery,
-} from '#service-kit/audit/audit.js';
+  Book,
+  type ListEntriesReply,
+  type ReadPageReply,
+  type ReadPageRequest,
+  type SummarizeReply,
+  type SummarizeRequest,
+} from '#generated/tristate/audit/v1/audit.js';
+import { pendingContent, preparedLaw, type AuditSource, type BookQuery } from '#service-kit/audit/audit.js';
 import { readPage } from '#service-kit/audit/book-pages.js';
 import { mergeBuckets, readBuckets, readEntries } from '#service-kit/audit/buckets.js';
 import type { Sql, Statement } from '#database/postgres/database.js';
+import { OrderRecords } from './order-records.js';
 
 const gids = 'SELECT id AS gid FROM orders.orders';
 
@@ -51,10 +54,12 @@ const confirmed: Statement<{ total: number }> = {
 
 /** The books of all orders, from all shards. */
 export class OrderAudit implements AuditSource {
+  readonly records: OrderRecords;
   private readonly shards: readonly Sql[];
 
   constructor(...shards: readonly Sql[]) {
     this.shards = shards;
+    this.records = new OrderRecords(shards);
   }
 
   async summarize(request?: SummarizeRequest): Promise<SummarizeReply> {
@@ -81,8 +86,8 @@ export class OrderAudit implements AuditSource {
   }
 
   readPage(request: ReadPageRequest): Promise<ReadPageReply> {
- return readPage(this.shards, request.book === Book.STOCK ? stockBook : moneyBook, request);
-}
+    return readPage(this.shards, request.book === Book.STOCK ? stockBook : moneyBook, request);
+  }
 
   async listEntries(book: Book, prefixes: readonly string[]): Promise<ListEntriesReply> {
     const query = book === Book.STOCK ? stockBook : moneyBook;

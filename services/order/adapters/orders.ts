@@ -1,3 +1,5 @@
+import { Problem } from '#contract/errors/problem.js';
+import { hasSqlState, sqlState } from '#database/postgres/sql-state.js';
 import type { Sql, Statement } from '#database/postgres/database.js';
 import type {
   NewOrder,
@@ -30,6 +32,7 @@ const insert: Statement<{ id: string }> = {
     FROM unnest($1::uuid[], $2::uuid[], $3::text[], $4::text[], $5::text[], $6::text[], $7::text[], $8::text[], $9::bigint[],
                 $10::timestamptz[])
       AS asked (id, account_id, key, hash, protocol, status, code, items, total_minor, created_at)
+    WHERE (SELECT orders.require_open_ids($1::uuid[]))
     ORDER BY account_id, key
     ON CONFLICT (account_id, idempotency_key) DO NOTHING
     RETURNING id::text`,
@@ -81,20 +84,30 @@ export async function insertOrders(
   sql: Sql,
   orders: readonly NewOrder[],
 ): Promise<readonly ('added' | 'duplicate')[]> {
-  const rows = await sql.run(insert, [
-    orders.map(({ id }) => id),
-    orders.map(({ accountId }) => accountId),
-    orders.map(({ idempotencyKey }) => idempotencyKey),
-    orders.map(({ requestHash }) => requestHash),
-    orders.map(({ protocol }) => protocol),
-    orders.map(({ status }) => status),
-    orders.map(({ code }) => code ?? null),
-    orders.map(({ items }) => JSON.stringify(items)),
-    orders.map(({ totalMinor }) => totalMinor),
-    orders.map(({ createdAt }) => createdAt),
-  ]);
+  const rows = await sql
+    .run(insert, [
+      orders.map(({ id }) => id),
+      orders.map(({ accountId }) => accountId),
+      orders.map(({ idempotencyKey }) => idempotencyKey),
+      orders.map(({ requestHash }) => requestHash),
+      orders.map(({ protocol }) => protocol),
+      orders.map(({ status }) => status),
+      orders.map(({ code }) => code ?? null),
+      orders.map(({ items }) => JSON.stringify(items)),
+      orders.map(({ totalMinor }) => totalMinor),
+      orders.map(({ createdAt }) => createdAt),
+    ])
+    .catch(explainClosedId);
   const added = new Set(rows.map(({ id }) => id));
   return orders.map(({ id }) => (added.has(id) ? 'added' : 'duplicate'));
+}
+
+function explainClosedId(error: unknown): never {
+  if (!hasSqlState(error, sqlState.retired)) throw error;
+  throw new Problem(
+    'upstream-unavailable',
+    'The order was not stored: this instance was paused, or its clock is behind, for more than orders.retention',
+  );
 }
 
 /** Stores an order in the transaction of `sql`. */

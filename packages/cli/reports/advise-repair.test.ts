@@ -1,0 +1,15 @@
+import { expect, test } from '@jest/globals';
+import { adviseRepair } from './advise-repair.js';
+
+const gid = '019b5512-0000-7000-8000-000000000001';
+const advise = (...found: string[]) =>
+  adviseRepair({ laws: found.map((actual) => ({ name: '', ok: false, expected: '', actual })) });
+
+test('a diverged order gets one command, and a PENDING one gets none', () => {
+  const lines = advise(
+    `1 exceptions: ${gid} was taken without a confirmed order`,
+    `1 exceptions: ${gid} is confirmed but nothing was taken`,
+  );
+  expect(lines.filter((line) => line.includes('npx'))).toEqual([`  npx tristate transaction repair ${gid}`]);
+  expect(advise(`1: ${gid}`)).toEqual([]);
+});

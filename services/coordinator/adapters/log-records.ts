@@ -1,0 +1,15 @@
+import type { Sql } from '#database/postgres/sql.js';
+import { PostgresRecords } from '#service-kit/retention/postgres-records.js';
+import type { WorkingRecords } from '#service-kit/retention/working-records.js';
+
+/** A transaction needs its log while it is open or awaits a repair, and for the retention after its last record. */
+const unsettled = `
+    SELECT gid FROM coordinator.log WHERE gid BETWEEN $1 AND $2 GROUP BY gid
+    HAVING (bool_or(kind = 'begin') AND NOT bool_or(kind = 'end'))
+      OR (bool_or(kind IN ('diverged', 'undoing')) AND NOT bool_or(kind = 'repaired'))
+      OR max(logged_at) > (SELECT ended_before FROM asked)`;
+
+/** The transaction log, as the retention sees it. */
+export function logRecords(sql: Sql): WorkingRecords {
+  return new PostgresRecords([sql], { schema: 'coordinator', deletable: { log: 'true' }, unsettled });
+}

@@ -7,6 +7,8 @@ import { addOrderBench } from './order/order-command.js';
 import { addStoreBench } from './store/store-command.js';
 import { addDocs } from './report/results-page.js';
 import { addTransportBench } from './transport/transport-command.js';
+import { addSoakBench } from './soak/soak-command.js';
+import { addVerifyBench } from './verify/verify-command.js';
 import { runProgram } from '../run-program.js';
 
 /** The benchmarks' command line. The exit code is 1 for a failure, 2 for wrong usage. */
@@ -22,6 +24,8 @@ export async function main(args: readonly string[]): Promise<void> {
   addConsoleBench(program);
   addTransportBench(program);
   addStoreBench(program);
+  addVerifyBench(program);
+  addSoakBench(program);
   addDocs(program);
   await runProgram(program, args);
 }

@@ -26,6 +26,10 @@ import { cpuRows, groupRows, groupServices } from './profile-report.js';
 import { readRecords, readResult } from './results-folder.js';
 import type { TransportBenchResult } from '../transport/transport-result.js';
 import { callHeader, callRows, transportHeader, transportRows } from './transport-report.js';
+import type { SoakResult } from '../soak/soak-result.js';
+import type { VerifyBenchResult } from '../verify/verify-result.js';
+import { describeSoak, soakHeader, soakRows } from './soak-report.js';
+import { describeVerify, verifyHeader, verifyRows } from './verify-report.js';
 
 export const resultsPage = join(repositoryRoot, 'docs/results.md');
 
@@ -44,6 +48,8 @@ export interface Results {
   readonly profile: ProfileResult | undefined;
   readonly console: ConsoleResult | undefined;
   readonly transport: TransportBenchResult | undefined;
+  readonly verify?: VerifyBenchResult | undefined;
+  readonly soak?: SoakResult | undefined;
   readonly records: readonly MeasuredRecord[];
 }
 
@@ -70,6 +76,8 @@ export function readResults(): Results {
     profile: readResult('order-profile'),
     console: readResult('console'),
     transport: readResult('transport'),
+    verify: readResult('verify'),
+    soak: readResult('soak'),
     records: readRecords(),
   };
 }
@@ -92,6 +100,8 @@ export function renderResultsPage({ records, ...results }: Results): string {
     section('CPU time of an order', 'order --profile', profile, renderProfile),
     section('Web console', 'console', results.console, renderConsole),
     section('Transports', 'transport', results.transport, renderTransports),
+    section('Invariants of a month', 'verify', results.verify, renderVerify),
+    section('Soak', 'soak', results.soak, renderSoak),
     ...records.map((record) => `## ${record.title}\n\n${renderRecord(record)}`),
   ];
   return `${[introduction, ...sections].join('\n\n')}\n`;
@@ -174,6 +184,20 @@ function renderTransports(result: TransportBenchResult): string {
     `${describe(machine)} ${describeRounds(orders[0]?.rounds.length ?? 0, result)} 16 clients. The limit is pgbench with the SQL of a saga.`,
     renderMarkdownTable(transportHeader, transportRows(result)),
     renderMarkdownTable(callHeader, callRows(result)),
+  ].join('\n\n');
+}
+
+function renderVerify(result: VerifyBenchResult): string {
+  return [
+    `${describe(result.machine)} ${describeVerify(result)}`,
+    renderMarkdownTable(verifyHeader, verifyRows(result)),
+  ].join('\n\n');
+}
+
+function renderSoak(result: SoakResult): string {
+  return [
+    `${describe(result.machine)} ${describeSoak(result)}`,
+    renderMarkdownTable(soakHeader, soakRows(result)),
   ].join('\n\n');
 }
 

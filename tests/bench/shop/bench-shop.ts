@@ -27,6 +27,8 @@ export interface BenchShopOptions {
   readonly transport?: RemoteTransport;
   /** Number of replicas; replaces that of the stage. */
   readonly replicas?: number;
+  /** The value orders.retention. */
+  readonly retention?: string;
   /** NODE_OPTIONS of the services. */
   readonly nodeOptions?: string;
 }
@@ -41,7 +43,7 @@ export class BenchShop {
 
   constructor(
     readonly port: number,
-    { stage, progress, transport, replicas, nodeOptions }: BenchShopOptions,
+    { stage, progress, transport, replicas, retention, nodeOptions }: BenchShopOptions,
   ) {
     this.watcher = stopWhenOrphaned(this.folder);
     this.shop = new LocalShop({
@@ -53,6 +55,9 @@ export class BenchShop {
       neverSheds: true,
       ...(transport !== undefined && { transport }),
       ...(replicas !== undefined && { replicas }),
+      ...(retention !== undefined && {
+        own: { values: { orders: { retention } }, sources: ['--retention'], notices: [] },
+      }),
       ...(nodeOptions !== undefined && { nodeOptions }),
     });
   }

@@ -3,10 +3,10 @@ import { BenchShop, type BenchShopOptions } from './bench-shop.js';
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /** Lends a shop to `work`, and stops it in whatever way that ends; a signal stops it too. */
-export async function withShop(
+export async function withShop<Result>(
   options: BenchShopOptions,
-  work: (shop: BenchShop) => Promise<void>,
-): Promise<void> {
+  work: (shop: BenchShop) => Promise<Result>,
+): Promise<Result> {
   const shop = new BenchShop(await BenchShop.findPort(), options);
   let interrupted = false;
   const onSignal = (): void => {
@@ -17,7 +17,7 @@ export async function withShop(
   for (const name of signals) process.once(name, onSignal);
   try {
     await shop.start();
-    await work(shop);
+    return await work(shop);
   } catch (error) {
     if (!interrupted) options.progress.line(`! failed; the logs are kept in ${shop.keepLogs()}`);
     throw error;

@@ -12,7 +12,7 @@ const capabilityTexts: Readonly<Record<Capability, string>> = {
   'network-faults': 'proxies between the servers: `npx tristate up --network-faults`',
   store: 'the replicated store on this machine, which stage 10 has',
   redis: 'Redis on this machine, which stages 7 to 10 have',
-  nginx: 'nginx on this machine: `npm start` installs it',
+  nginx: 'nginx on this machine: `npx tristate up` installs it',
   'postgres-18': 'PostgreSQL 18 on this machine, for example from conda-forge',
 };
 

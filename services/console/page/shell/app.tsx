@@ -61,7 +61,7 @@ function Notices() {
       {isChanging && <StageSwitchNotice change={change} />}
       {!isChanging && isConnected.value && shop.value.stage === undefined && (
         <p class="notice" role="status">
-          {t.noShop} <code>npm start</code>
+          {t.noShop} <code>npx tristate up</code>
         </p>
       )}
     </>

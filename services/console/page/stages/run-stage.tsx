@@ -52,7 +52,7 @@ function obstacleTo({ number }: StagePlan): string | undefined {
 }
 
 function commandFor({ number, name }: StagePlan): string {
-  if (shop.value?.where !== 'chart') return `npm start -- --stage ${number}`;
+  if (shop.value?.where !== 'chart') return `npx tristate up --stage ${number}`;
   const file = `charts/tristate/stages/${String(number).padStart(2, '0')}-${name}.yaml`;
   return `helm upgrade shop charts/tristate --reset-values --values ${file}`;
 }

@@ -5,3 +5,4 @@ export interface PostgresInstallation {
 }
 export function listPostgres(): PostgresInstallation[];
 export function explainMissingPostgres(): string;
+export const OWN_POSTGRES: string;

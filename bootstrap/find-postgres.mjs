@@ -32,7 +32,13 @@ export function explainMissingPostgres() {
 }
 
 function listAllPostgres() {
-  const folders = [OWN_POSTGRES, ...searchPath(), ...VERSION_FOLDERS.flatMap(listFolders)];
+  // Versions that the user has added for existing data are beside the shop's own installation.
+  const folders = [
+    OWN_POSTGRES,
+    ...listFolders(dirname(OWN_POSTGRES)),
+    ...searchPath(),
+    ...VERSION_FOLDERS.flatMap(listFolders),
+  ];
   return [...new Set(folders)]
     .filter((folder) => ['postgres', 'initdb'].every((name) => existsSync(join(folder, 'bin', name))))
     .map((folder) => ({ folder, major: majorOf(folder) }))

@@ -15,5 +15,7 @@ test('data of another version of PostgreSQL is refused, with the version that ca
   const server = join(dataFolderOf(state), 'postgres-1');
   mkdirSync(server);
   writeFileSync(join(server, 'PG_VERSION'), '9\n');
-  expect(() => prepareDataFolders(state, undefined)).toThrow('Install PostgreSQL 9, or delete the data');
+  expect(() => prepareDataFolders(state, undefined)).toThrow(
+    /Install PostgreSQL 9 beside it.*postgresql[-@]9.*micromamba create .* postgresql=9/s,
+  );
 });

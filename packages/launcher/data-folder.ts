@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { listPostgres, type PostgresInstallation } from '#bootstrap/find-postgres.mjs';
 import { Failure } from '#client/failure.js';
 
+import { explainOtherMajor } from './other-major.js';
 import { listProcesses, workingFolder } from './process-table.js';
 import {
   dataFolderOf,
@@ -49,12 +50,10 @@ function choosePostgres(dataFolder: string, user: SystemUser | undefined): Postg
   if (!newest)
     throw new Failure('PostgreSQL is missing. `npm start` installs it, or prints the command for it.');
   const major = majorOfData(dataFolder);
-  const chosen = major === undefined ? newest : usable.find((installed) => installed.major === major);
+  if (major === undefined) return newest;
+  const chosen = usable.find((installed) => installed.major === major);
   if (chosen) return chosen;
-  throw new Failure(
-    `The data in ${dataFolder} belongs to PostgreSQL ${major}, and this machine has ${newest.major}. ` +
-      `Install PostgreSQL ${major}, or delete the data with \`npx tristate down --delete-data\`.`,
-  );
+  throw new Failure(explainOtherMajor(dataFolder, major, newest.major));
 }
 
 export function majorOfData(dataFolder: string): number | undefined {

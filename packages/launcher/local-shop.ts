@@ -137,7 +137,12 @@ export class LocalShop {
     const others = await findFreePorts(portsNeeded(this.values), publicPorts(this.values, port));
     const plan = planShop(this.values, { frontDoor: port, others }, this.memberNames());
     const { state, values, supervisor } = this;
-    const storeEnvironment = await prepareExternalStore({ state, ...folders }, values.store.external);
+    const { external, user, prefix } = values.store;
+    const storeEnvironment = await prepareExternalStore({ state, ...folders }, external, {
+      ...process.env,
+      ...(user !== '' && { TRISTATE_STORE_USER: user }),
+      ...(prefix !== '' && { TRISTATE_STORE_PREFIX: prefix }),
+    });
     this.notify(checkDatabases(values, plan.databases, existingRoles(state)));
     this.notify(setAsideResizedStore(folders.dataFolder, values.store.replicas));
     await this.startTcpProxy(plan);

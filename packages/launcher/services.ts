@@ -64,6 +64,7 @@ export function planService(service: PlannedService, context: ServicesContext): 
     // If the primary fails during the start, the service ends. Its next attempt finds the new primary.
     startAttempts: context.members.length > 0 ? 3 : 1,
     isReady: () => answersOk(service.httpPort, '/readyz'),
+    isAlive: () => answersOk(service.httpPort, '/healthz'),
   };
 }
 

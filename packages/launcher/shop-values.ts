@@ -22,16 +22,19 @@ export interface ShopValuesOptions extends ValuesChoice {
 
 /** The values of a shop on this machine. Options such as --transport have precedence over all files. */
 export function shopValues(options: ShopValuesOptions): ChosenValues {
+  return chooseValues(chartFolder, { ...options, adjust: (values) => withOptions(values, options) });
+}
+
+function withOptions(merged: Values, options: ShopValuesOptions): Values {
   const { transport, networkFaults, replicas, neverSheds, otlpEndpoint, store } = options;
-  const chosen = chooseValues(chartFolder, options);
-  let { values } = chosen;
+  let values = merged;
   if (transport !== undefined) values = withTransport(values, transport);
   if (neverSheds === true) values = withPatience(values);
   if (replicas !== undefined) values = withReplicas(values, replicas);
   if (otlpEndpoint !== undefined) values = { ...values, monitoring: { ...values.monitoring, otlpEndpoint } };
   if (store !== undefined) values = withExternalStore(values, store);
   if (networkFaults === true) values = withNetworkFaults(values);
-  return { values, notices: chosen.notices };
+  return values;
 }
 
 /** Starts the database failover only if there are replicas. */

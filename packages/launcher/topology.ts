@@ -25,6 +25,8 @@ export interface ValuesChoice {
   readonly own?: OwnValues | undefined;
   /** True after a change of the stage: its overlay then replaces own values, which describe another stage. */
   readonly stageWins?: boolean;
+  /** Last change of the checked values, for options such as --transport. */
+  readonly adjust?: (values: Values) => Values;
 }
 
 export interface ChosenValues {
@@ -41,7 +43,7 @@ export function readValues(chartFolder: string, stage: number, schema = readSche
 /** Merges values.yaml, the overlay of the stage and the user's own values. @throws Failure with every mistake in them */
 export function chooseValues(
   chartFolder: string,
-  { stage, own = noOwnValues, stageWins = false }: ValuesChoice,
+  { stage, own = noOwnValues, stageWins = false, adjust }: ValuesChoice,
   schema = readSchema(chartFolder),
 ): ChosenValues {
   const notices = [...own.notices];
@@ -71,8 +73,9 @@ export function chooseValues(
     const what = stageWins ? 'your values' : 'changes in values.yaml (pass them with --values or --set)';
     if (replaced.length > 0) notices.push(`Stage ${stage} replaces ${what}: ${replaced.join(', ')}`);
   }
-  notices.push(...noticesWithoutEffect(differences(merged, mergeValues(defaults, ofStage)), values));
-  return { values, notices };
+  const adjusted = adjust?.(values) ?? values;
+  notices.push(...noticesWithoutEffect(differences(merged, mergeValues(defaults, ofStage)), adjusted));
+  return { values: adjusted, notices };
 }
 
 /** Paths of those values that `other` does not have in the same way. */

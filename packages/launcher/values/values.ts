@@ -66,7 +66,12 @@ export interface Values {
     readonly keepShare: number;
     readonly slowStartMs: number;
   };
-  readonly store: { readonly replicas: number; readonly external: string };
+  readonly store: {
+    readonly replicas: number;
+    readonly external: string;
+    readonly user: string;
+    readonly prefix: string;
+  };
   readonly redis: { readonly enabled: boolean; readonly maxMemoryMb: number };
   readonly monitoring: { readonly otlpEndpoint: string };
   readonly console: { readonly enabled: boolean };

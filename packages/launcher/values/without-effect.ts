@@ -56,6 +56,11 @@ const localValues: readonly (readonly [RegExp, Obstacle])[] = [
     needs(({ overload }) => overload.enabled, 'overload.enabled is false'),
   ],
   [/^store\.external$/, (values) => needsReplicas(values) && needsService('control-plane')(values)],
+  [/^store\.(user|prefix)$/, needs(({ store }) => store.external !== '', 'store.external is empty')],
+  [
+    /^(store\.\w+Secret|secrets\.existingStore)$/,
+    () => 'this machine has no Secrets (docs/store.md has variables that name files)',
+  ],
   [/^redis\.maxMemoryMb$/, needs(({ redis }) => redis.enabled, 'redis.enabled is false')],
   [
     /^postgres\.(enabled$|external\.)/,

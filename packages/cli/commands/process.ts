@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import { actOnProcess } from '#client/processes-client.js';
 import { maxSelfPauseMs, type SelfAct } from '#contract/console/pulse.js';
 import { plainName } from '#input/names.js';
+import { currentProcess, formerNameNotice } from '#contract/former-names.js';
 import { withCleanup } from '#labs/host/cleanup.js';
 import type { Release } from '#kube/release.js';
 import { breakServer } from '#labs/host/server-fault.js';
@@ -21,7 +22,7 @@ export function addProcess(program: Command): void {
     addShopOptions(
       process
         .command(name)
-        .argument('<name>', 'process, for example inventory-2', plainName)
+        .argument('<name>', 'process, for example inventory-2', readName)
         .description(description),
     );
   add('kill', 'kill a process at once; the launcher, compose or Kubernetes starts it again').action(
@@ -36,8 +37,15 @@ export function addProcess(program: Command): void {
   add('undrain', 'send requests to a drained process again').action(drain);
 }
 
+function readName(text: string): string {
+  const name = plainName(text);
+  const current = currentProcess(name, []);
+  if (current !== name) process.stderr.write(`! ${formerNameNotice(name, current)}\n`);
+  return name;
+}
+
 async function act(name: string, act: SelfAct, options: ShopOptions): Promise<void> {
-  if (options.release !== undefined) await actOnPod(name, act, options.release);
+  if (options.release !== undefined) await actOnPod(currentProcess(name, []), act, options.release);
   else await actOnShop(name, act, options);
   report({ name, ...act }, options);
 }
@@ -53,8 +61,11 @@ async function actOnPod(name: string, act: SelfAct, { pods }: Release): Promise<
 async function actOnShop(name: string, act: SelfAct, options: ShopOptions): Promise<void> {
   const shop = await findShop(options);
   const { adminToken } = shop;
-  if (isServer(name, shop)) await actOnServer(name, act, shop);
-  else await actOnProcess(await shop.control.topology(), name, { act, adminToken });
+  const server = currentProcess(name, []);
+  if (isServer(server, shop)) return actOnServer(server, act, shop);
+  const topology = await shop.control.topology();
+  const known = topology.processes.map((one) => one.name);
+  await actOnProcess(topology, currentProcess(name, known), { act, adminToken });
 }
 
 /** nginx, Redis and PostgreSQL, which only their launcher can signal. */

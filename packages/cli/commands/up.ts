@@ -7,6 +7,7 @@ import { newProgress } from '#bootstrap/progress.mjs';
 
 import { remoteTransports, type RemoteTransport } from '#contract/choices.js';
 import { parseHttpUrl } from '#input/http-url.js';
+import { formerNameNotice, formerNames } from '#contract/former-names.js';
 import { startDetached, startedDetached, tellStarter, valuesOfStarter } from '#launcher/detach.js';
 import { Launcher, type StartedLauncher } from '#launcher/launcher.js';
 import { runUntilStopped } from '#launcher/run-until-stopped.js';
@@ -93,10 +94,14 @@ export function addUp(program: Command): void {
     .option(
       '--store <urls>',
       'etcd cluster that replaces the replicated store of stage 10, for example http://localhost:2379; separate several ' +
-        'members by commas',
+        'members by commas. docs/store.md has the variables for a login and for TLS',
       readHttpUrls,
     )
     .option('--detach', 'return as soon as the shop is ready, and leave it running')
+    .addOption(new Option('--wires').hideHelp().implies({ networkFaults: true }))
+    .on('option:wires', () =>
+      process.stderr.write(`! ${formerNameNotice('--wires', formerNames.option['--wires'])}\n`),
+    )
     .addOption(jsonOption())
     .action(up);
 }

@@ -1,8 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { z } from 'zod';
 
+import { withCurrentVariables } from '#service-kit/config/former-environment.js';
 import { TcpProxy } from './tcp-proxy.js';
 import { newTcpProxyControl } from './tcp-proxy-control.js';
+
+const text = withCurrentVariables(process.env)['TRISTATE_TCP_PROXIES'] ?? '{}';
+const { wires, ...given } = JSON.parse(text) as Record<string, unknown>;
 
 /** Process `tcp-proxy`: all proxies of a shop, with their HTTP control. */
 const plan = z
@@ -11,7 +15,7 @@ const plan = z
     controlPort: z.int(),
     adminTokenPath: z.string(),
   })
-  .parse(JSON.parse(process.env['TRISTATE_TCP_PROXIES'] ?? '{}'));
+  .parse({ proxies: wires, ...given });
 
 const proxies = plan.proxies.map((options) => new TcpProxy(options));
 await Promise.all(proxies.map((proxy) => proxy.listen()));

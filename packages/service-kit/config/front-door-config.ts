@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { frontDoorStrategies, type FrontDoorStrategy } from '#protocols/balancing/strategy.js';
 import { consoleUrl } from './environment-values.js';
+import { withCurrentVariables } from './former-environment.js';
 import type { OverloadConfig } from './process-config.js';
 
 /**
@@ -69,7 +70,7 @@ const environmentSchema = z.object({
 export function readFrontDoorConfig(
   environment: Record<string, string | undefined> = process.env,
 ): FrontDoorConfig {
-  const parsed = environmentSchema.safeParse(environment);
+  const parsed = environmentSchema.safeParse(withCurrentVariables(environment));
   if (!parsed.success) {
     const bad = parsed.error.issues.map((issue) => `  ${issue.path.join('.')}: ${issue.message}`);
     throw new Error(`The configuration is wrong:\n${bad.join('\n')}`);

@@ -34,6 +34,7 @@ import type { StoreAccess } from '../store/store-client.js';
 import { address, consoleUrl, json, members, onOff } from './environment-values.js';
 import { readStoreAccess, storeVariables } from './store-config.js';
 import { readTracingConfig, type TracingConfig } from './tracing-config.js';
+import { findSecretFile, withCurrentCallers, withCurrentVariables } from './former-environment.js';
 import { readVersion } from './version.js';
 import { retention } from './retention-value.js';
 
@@ -236,7 +237,8 @@ export function readProcessConfig(
   service: ServiceName,
   environment: Record<string, string | undefined> = process.env,
 ): ProcessConfig {
-  const parsed = environmentSchema.safeParse({ TRISTATE_SERVICE: service, ...environment });
+  const current = withCurrentVariables({ TRISTATE_SERVICE: service, ...environment });
+  const parsed = environmentSchema.safeParse(current);
   if (!parsed.success) {
     const bad = parsed.error.issues.map((issue) => `  ${issue.path.join('.')}: ${issue.message}`);
     throw new Error(`The configuration is wrong:\n${bad.join('\n')}`);
@@ -293,7 +295,7 @@ export function readProcessConfig(
     tracing: readTracingConfig(environment),
     secrets: {
       tokenKey: readSecret(env.TRISTATE_SECRETS_DIR, 'token-key'),
-      serviceKey: readSecret(env.TRISTATE_SECRETS_DIR, 'service-key'),
+      serviceKey: readSecret(env.TRISTATE_SECRETS_DIR, 'service-key', `${service}.service-key`),
       callers: readCallers(env.TRISTATE_SECRETS_DIR),
       adminToken: readSecret(env.TRISTATE_SECRETS_DIR, 'admin-token'),
     },
@@ -343,7 +345,7 @@ function readCallers(directory: string): Secrets['callers'] {
   } catch (cause) {
     throw new Error(`${path} cannot be read: it says who may call`, { cause });
   }
-  const parsed = json.pipe(callersSchema).safeParse(text);
+  const parsed = json.transform(withCurrentCallers).pipe(callersSchema).safeParse(text);
   if (!parsed.success) throw new Error(`${path} must be {SERVICE: SHA-256 of its key in hexadecimal}`);
   return parsed.data;
 }
@@ -351,8 +353,8 @@ function readCallers(directory: string): Secrets['callers'] {
 /** Shorter secrets were typed by a person, not generated. */
 const minSecretLength = 32;
 
-function readSecret(directory: string, name: string): string {
-  const path = join(directory, name);
+function readSecret(directory: string, name: string, key = name): string {
+  const path = findSecretFile(join(directory, name), key);
   let secret: string;
   try {
     secret = readFileSync(path, 'utf8').trim();

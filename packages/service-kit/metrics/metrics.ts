@@ -1,16 +1,11 @@
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { Traffic } from '../traffic/traffic.js';
+import { addFormerMetrics, EventLoopLag } from './former-metrics.js';
 
 /** Seconds, from a cache hit to the longest deadline. */
 const durationBuckets = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
-/**
- * The default metrics sample the event loop's delay with a timer of their own, whose interval is part of each
- * value. `eventLoopDelay` replaces them.
- */
-const replacedMetrics = ['min', 'max', 'mean', 'stddev', 'p50', 'p90', 'p99'].map(
-  (value) => `nodejs_eventloop_lag_${value}_seconds`,
-);
+/** Switches off the timer with which the default metrics sample the event loop. `EventLoopLag` replaces it. */
 const neverMs = 2 ** 31 - 1;
 
 /**
@@ -220,6 +215,7 @@ export class Metrics {
     'Delay of a timer, measured 20 times a second during requests',
     [],
   );
+  readonly eventLoopLag: EventLoopLag;
   readonly requestsLimit = this.gauge('requests_limit', 'Current limit of the orders and reads in flight', [
     'kind',
   ]);
@@ -235,7 +231,8 @@ export class Metrics {
   constructor(labels: { service: string; process: string }) {
     this.registry.setDefaultLabels(labels);
     collectDefaultMetrics({ register: this.registry, eventLoopMonitoringPrecision: neverMs });
-    for (const name of replacedMetrics) this.registry.removeSingleMetric(name);
+    this.eventLoopLag = new EventLoopLag(this.registry);
+    addFormerMetrics(this.registry);
   }
 
   private histogram<L extends string>(name: string, help: string, labelNames: L[]): Histogram<L> {

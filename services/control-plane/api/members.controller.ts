@@ -14,6 +14,7 @@ import {
 } from '@nestjs/common';
 import type { z } from 'zod';
 import { Problem } from '#contract/errors/problem.js';
+import { currentProcess } from '#contract/former-names.js';
 import { AdminGuard } from '#service-kit/http/admin-guard.js';
 import type { View } from '#contract/membership/view.js';
 import { ServiceMembers, type MemberReport } from '../domain/service-members.js';
@@ -60,7 +61,8 @@ export class MembersController {
   }
 
   private setDraining(name: string, draining: boolean): { version: number } {
-    const refusal = this.members.drain(name, draining);
+    const known = this.members.view().members.map((member) => member.name);
+    const refusal = this.members.drain(currentProcess(name, known), draining);
     if (refusal !== undefined) throw new Problem(refusal);
     return { version: this.members.view().version };
   }

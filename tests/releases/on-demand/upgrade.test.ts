@@ -1,0 +1,159 @@
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { asSuperuser } from '#launcher/postgres/roles.js';
+import { readRunRecord, type RunRecord } from '#launcher/run-record.js';
+import { findStateFolder, type StateFolder } from '#launcher/state-folder.js';
+import { compareBooks } from '../../crash/kills/compare-books.js';
+import { readBooks } from '../../crash/kills/read-books.js';
+import { OrderStream, type Receipt } from '../../crash/order-stream.js';
+import { expectOpen } from '../../e2e/launched-shops.js';
+import { TestShop, tristate } from '../../e2e/shop.js';
+import { Customer, listProducts, ShopClient } from '../../e2e/shop-client.js';
+import { waitUntil } from '../../e2e/wait-until.js';
+import { buildRelease } from '../build-release.js';
+import { readLiveSurface } from '../read-live-surface.js';
+import { readSurface, recordedSurface, releases } from '../read-surface.js';
+
+jest.setTimeout(900_000);
+const deadlineMs = 120_000;
+
+/** A folder in which the builds of the releases stay for the next run. */
+const kept = process.env['TRISTATE_RELEASES'];
+const builds = kept ?? mkdtempSync(join(tmpdir(), 'tristate-releases-'));
+afterAll(() => {
+  if (kept === undefined) rmSync(builds, { recursive: true });
+});
+
+describe.each(releases)('the release %s', (commit) => {
+  let folder: string;
+  beforeAll(() => {
+    // PostgreSQL's user runs a program through a link in this folder.
+    chmodSync(builds, 0o755);
+    folder = buildRelease(commit, builds);
+  });
+
+  /** Starts a shop of the release, and removes it after `use`. */
+  async function withFormerShop(use: (shop: TestShop, program: string) => Promise<void>): Promise<void> {
+    const shop = await TestShop.create(10);
+    const program = join(folder, 'bootstrap/cli.mjs');
+    try {
+      const { exitCode, stderr } = await tristate(
+        shop.upArguments.filter((one) => one !== '--no-console'),
+        program,
+      );
+      if (exitCode !== 0) throw new Error(stderr);
+      await use(shop, program);
+    } finally {
+      await shop.remove();
+    }
+  }
+
+  it('has the recorded surface', async () => {
+    const surface = await readSurface(folder);
+    if (process.env['UPDATE'] === '1')
+      writeFileSync(`tests/releases/${commit}/surface.txt`, `${surface.join('\n')}\n`);
+    expect(recordedSurface(commit)).toEqual(surface);
+  });
+
+  it('is replaced after a stop, with its data, JSON fields and metrics', () =>
+    withFormerShop(async (shop, program) => {
+      const before = await readLiveSurface(shop, program);
+      expect((await shop.verify()).ok).toBe(true);
+      const books = await readBooks(stateOf(shop), runOf(shop).processes);
+      expect(books.orders.size).toBeGreaterThan(0);
+      await tristate(['down', '--state', shop.stateFolder]);
+      await shop.start();
+      expect(await readBooks(stateOf(shop), runOf(shop).processes)).toEqual(books);
+      const after = new Set(await readLiveSurface(shop));
+      expect(before.filter((name) => !after.has(name))).toEqual([]);
+      for (const name of ['supervisor', 'registry'])
+        expect(await tristate(['process', 'kill', name, '--state', shop.stateFolder])).toMatchObject({
+          exitCode: 0,
+        });
+    }));
+
+  it('is replaced after kill -9 with orders in flight, and each order has one outcome', () =>
+    withFormerShop(async (shop) => {
+      const products = await listProducts(new ShopClient(shop.url));
+      const plentiful = products.filter(({ available }) => available >= 10_000);
+      const streams: OrderStream[] = [];
+      for (const [index, [protocol, clients]] of Object.entries({
+        '2pc': 32,
+        '3pc': 4,
+        tcc: 4,
+        saga: 4,
+      }).entries()) {
+        const plan = {
+          protocols: [protocol],
+          products: plentiful.slice(4 * index, 4 * index + 4),
+          finalDeadlineMs: deadlineMs,
+        };
+        streams.push(new OrderStream(await openCustomers(shop, clients), plan));
+      }
+      // The first release prepared each order by itself.
+      await killAmidOrders(shop, streams, commit === releases[0] ? /./ : /^set:/);
+      await shop.start();
+      const receipts: Receipt[] = [];
+      for (const stream of streams) receipts.push(...(await stream.receipts()));
+      const confirmed = receipts.filter(({ order }) => order.status === 'CONFIRMED');
+      expect(new Set(confirmed.map(({ order }) => order.protocol)).size).toBe(streams.length);
+      const prices = new Map(products.map(({ sku, priceMinor }) => [sku, priceMinor]));
+      let violations: string[] = [];
+      await waitUntil(
+        'books that agree with the receipts',
+        deadlineMs,
+        async () => {
+          violations = compareBooks(receipts, prices, await readBooks(stateOf(shop), runOf(shop).processes));
+          return violations.length === 0 ? true : undefined;
+        },
+        () => violations.join('\n'),
+      );
+      await expectOpen(shop);
+      expect(await shop.verify()).toMatchObject({ ok: true });
+    }));
+});
+
+const stateOf = (shop: TestShop): StateFolder => findStateFolder(shop.stateFolder) as StateFolder;
+const runOf = (shop: TestShop): RunRecord => readRunRecord(stateOf(shop)) as RunRecord;
+
+async function openCustomers(shop: TestShop, count: number): Promise<Map<Customer, number>> {
+  const balanceMinor = 10_000_000;
+  const customers = new Map<Customer, number>();
+  while (customers.size < count) customers.set(await Customer.open(shop.url, balanceMinor), balanceMinor);
+  return customers;
+}
+
+/** Kills every process of the shop at a moment at which PostgreSQL has a prepared transaction with such a name. */
+async function killAmidOrders(
+  shop: TestShop,
+  streams: readonly OrderStream[],
+  prepared: RegExp,
+): Promise<void> {
+  const { launcher, processes } = runOf(shop);
+  const port = processes.find(({ name }) => name === 'postgres-1')?.port ?? 0;
+  const services = processes.filter(({ name }) => /^(order|inventory|account|coordinator)/.test(name));
+  for (const stream of streams) await stream.place(8, () => undefined);
+  const end = new AbortController();
+  // A client ends by the exception of this callback.
+  const placing = Promise.allSettled(
+    streams.map((stream) => stream.place(10_000, () => end.signal.throwIfAborted())),
+  );
+  try {
+    await waitUntil('a prepared transaction', deadlineMs, async () => {
+      // Paused services cannot finish what the query finds.
+      for (const { pid } of services) process.kill(pid, 'SIGSTOP');
+      const { rows } = await asSuperuser(stateOf(shop), port, (client) =>
+        client.query<{ gid: string }>('SELECT gid FROM pg_prepared_xacts'),
+      );
+      if (rows.some(({ gid }) => prepared.test(gid))) return true;
+      for (const { pid } of services) process.kill(pid, 'SIGCONT');
+      return undefined;
+    });
+  } finally {
+    end.abort();
+    for (const { pid } of [launcher, ...processes]) process.kill(-pid, 'SIGKILL');
+    await placing;
+  }
+}

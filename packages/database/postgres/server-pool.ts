@@ -235,8 +235,9 @@ export class ServerPool {
       observe({ outcome: 'success' });
       return result;
     } catch (error) {
-      observe({ outcome: outcomeOf(error) });
-      throw this.translate(error, leaseDeadline);
+      const translated = this.translate(error, leaseDeadline);
+      observe({ outcome: outcomeOf(translated) });
+      throw translated;
     }
   }
 
@@ -324,9 +325,10 @@ function callOutcomeOf(error: unknown): 'success' | 'failure' | 'timeout' {
   return code === 'ECONNREFUSED' ? 'failure' : 'timeout';
 }
 
+/** A statement whose response was lost or discarded may have been executed, so it is no failure. */
 function outcomeOf(error: unknown): 'timeout' | 'failure' {
   const waited = hasSqlState(error, sqlState.lockNotAvailable) || hasSqlState(error, sqlState.queryCanceled);
-  return waited ? 'timeout' : 'failure';
+  return waited || callOutcomeOf(error) === 'timeout' ? 'timeout' : 'failure';
 }
 
 /**

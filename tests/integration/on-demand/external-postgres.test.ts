@@ -15,6 +15,7 @@ import { withProgram } from '../program-for-test.js';
 let postgres: OwnPostgresForTest;
 let config: DatabaseConfig;
 let direct: URL;
+const metrics = newMetricsForTest();
 const opened: Database[] = [];
 
 beforeAll(async () => {
@@ -31,7 +32,7 @@ function open(port: number, change: Partial<DatabaseConfig> = {}): Database {
   const database = new Database(
     { ...config, connectionString: url.href, ...change },
     'test',
-    newMetricsForTest(),
+    metrics,
     silent,
   );
   opened.push(database);
@@ -55,6 +56,8 @@ describe('an external PostgreSQL', () => {
       ]);
       const unknown = { status: 'rejected', reason: { code: 'upstream-unavailable' } };
       expect(lost).toMatchObject([unknown, unknown]);
+      const pings = (await metrics.sql.get()).values.filter(({ labels }) => labels['statement'] === 'ping');
+      expect(new Set(pings.map(({ labels }) => labels['outcome']))).toEqual(new Set(['timeout']));
       await waitUntil('a new connection', 30_000, () => database.run(sleep, [0]).catch(() => undefined));
       expect(await useAll()).toHaveLength(config.poolSize);
     } finally {

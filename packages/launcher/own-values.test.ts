@@ -44,6 +44,8 @@ describe('own values', () => {
     ['a boolean of YAML 1.1', 'redis: {enabled: no}'],
     ['JSON with a BOM', '\ufeff{"redis": {"enabled": false}}'],
     ['several documents', 'redis: {enabled: true}\n---\nredis: {enabled: false}\n---\n'],
+    ['non-breaking spaces', 'redis:\n\u00a0\u00a0enabled:\u00a0false'],
+    ['quoted values and capitals', 'redis: {enabled: "false", maxMemoryMb: "64"}\ntransport: RPC'],
     ['a merge key', 'overload: &off {enabled: false}\nredis:\n  <<: *off'],
   ])('are read from %s', async (_, content) => {
     expect((await choose({ values: [file(content)] })).values.redis).toMatchObject({

@@ -2,9 +2,10 @@ import { existsSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 
 import { withCurrentNames } from './former-values.js';
-import { isMapping, overlay, type Mapping } from './mapping.js';
+import { isMapping, overlay, valueAt, type Mapping } from './mapping.js';
 import type { SchemaNode } from './schema.js';
 import { applySet } from './set-option.js';
+import { withSchemaTypes } from './typed-values.js';
 import { parseValues, readValuesFile } from './values-file.js';
 
 /** Arguments of the options that Helm has under the same names. */
@@ -35,7 +36,7 @@ export async function readOwnValues(options: ValuesOptions, schema: SchemaNode):
     const layer =
       file === '-' ? parseValues(await text(process.stdin), 'standard input') : readValuesFile(file);
     sources.push(layer.source);
-    values = overlay(values, current(layer.values));
+    values = overlay(values, current(withSchemaTypes(layer.values, schema)));
   }
   const sets = [
     ['--set-json', options.setJson],
@@ -48,6 +49,8 @@ export async function readOwnValues(options: ValuesOptions, schema: SchemaNode):
     for (const argument of all)
       values = overlay(values, current(applySet(listsOf(values), option, argument, schema)));
   }
+  if (valueAt(values, 'stage.number') !== undefined && values['services'] === undefined)
+    notices.add('stage.number only labels the shop. --stage chooses the topology of a stage.');
   return { values, sources, notices: [...notices] };
 }
 

@@ -1,11 +1,9 @@
 import { Failure } from '#client/failure.js';
-import { parseDuration } from '#input/duration.js';
-import { findName } from '#input/names.js';
 import { isMapping, overlay, type Mapping } from './mapping.js';
-import { schemaAt, type SchemaNode } from './schema.js';
+import type { SchemaNode } from './schema.js';
+import { typed, type Path } from './typed-values.js';
 
 export type SetOption = '--set' | '--set-string' | '--set-json';
-type Path = readonly (string | number)[];
 
 /**
  * Applies the argument of an option in Helm's syntax: `a.b=1,c={x,y},d[0].e=z`. A backslash escapes the next character.
@@ -72,21 +70,6 @@ function parsePath(key: string): Path {
 
 function unescaped(text: string): string {
   return text.replace(/\\(.)/gs, '$1');
-}
-
-/** Helm's types. Where the schema knows better, it also reads fractions, durations, and choices in any letter case. */
-function typed(text: string, path: Path, schema: SchemaNode): unknown {
-  const node = schemaAt(schema, path);
-  const word = text.trim().toLowerCase();
-  if (word === 'null') return null;
-  const choice = findName(text, node?.enum?.filter((one) => typeof one === 'string') ?? []);
-  if (choice !== undefined) return choice;
-  if (node?.type === 'string') return text;
-  if (word === 'true' || word === 'false') return word === 'true';
-  if (/^(0|-?[1-9]\d*)$/.test(word)) return Number(word);
-  if (node?.type === 'number' && /^\d*\.\d+$/.test(word)) return Number(word);
-  if (node?.type === 'integer' && String(path.at(-1)).endsWith('Ms')) return parseDuration(text) ?? text;
-  return text;
 }
 
 function withValue(target: unknown, [key, ...deeper]: Path, value: unknown): unknown {

@@ -13,7 +13,11 @@ export function readValuesFile(path: string): Layer {
 
 /** Reads YAML or JSON as Helm does: `yes` and `off` are booleans, and later keys and documents replace earlier ones. */
 export function parseValues(text: string, source: string): Layer {
-  const documents = parseAllDocuments(text, {
+  // Text from a web page has non-breaking spaces, which YAML takes for letters. Only those before a value are replaced.
+  const spaced = text.replace(/^[ \u00a0]*(?:[\w-]+:[ \u00a0]+)?/gm, (start) =>
+    start.replaceAll('\u00a0', ' '),
+  );
+  const documents = parseAllDocuments(spaced, {
     version: '1.1',
     uniqueKeys: false,
     logLevel: 'error',

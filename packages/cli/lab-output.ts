@@ -35,8 +35,12 @@ export function newTextOutput(texts: AnyLabTexts): (event: LabEvent) => void {
 export function documentOf(texts: AnyLabTexts, events: readonly LabEvent[]): object {
   const earlyEnd = events.find(isEarlyEnd);
   if (earlyEnd !== undefined) return { error: describeEarlyEnd(texts, earlyEnd) };
-  const [result = {}] = events.filter(({ kind }) => kind === 'result').map(withoutKind);
-  return { ...result, verdicts: events.filter(({ kind }) => kind === 'verdict').map(withoutKind) };
+  const [result] = events.filter(({ kind }) => kind === 'result').map(withoutKind);
+  return {
+    ...result,
+    ...(result && texts.json?.(result)),
+    verdicts: events.filter(({ kind }) => kind === 'verdict').map(withoutKind),
+  };
 }
 
 function withoutKind({ kind, code, ...details }: LabEvent): object {

@@ -30,6 +30,7 @@ export const cacheTexts: LabTexts<(typeof cacheLab)['params'], CacheEvent, Cache
     attack: ({ attack, protection }) => `${attack}, protection ${protection}: ${attacks[attack]}`,
   },
   result: renderActs,
+  json: ({ attack }) => ({ what: attacks[attack] }),
   verdicts: {
     'database-load': ({ protection, perSecond, basePerSecond }) =>
       `With protection ${protection} the database got ${tenth(perSecond)} queries per second, and ${tenth(basePerSecond)} without an attack.`,

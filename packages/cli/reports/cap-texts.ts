@@ -1,4 +1,4 @@
-import type { CapAct, capLab, CapEvent, CapResult } from '#labs/cap/cap-lab.js';
+import { judgeAct, type CapAct, type capLab, type CapEvent, type CapResult } from '#labs/cap/cap-lab.js';
 import { alignColumns } from '../text-table.js';
 import { renderCounts, whole } from './figures.js';
 import type { LabTexts } from './lab-texts.js';
@@ -23,6 +23,7 @@ export const capTexts: LabTexts<(typeof capLab)['params'], CapEvent, CapResult> 
     'check-orders': ({ synchronous }) => `${synchronous}: looking for each accepted order`,
   },
   result: ({ acts }) => renderActs(acts),
+  json: ({ acts }) => ({ acts: acts.map((act) => ({ ...act, verdict: describeVerdict(act) })) }),
   verdicts: {
     consistent: ({ refused, seconds }) =>
       `CP stays consistent: ${whole(refused)} orders were rejected in ${seconds} s without a replica, and no accepted order was lost.`,
@@ -34,6 +35,11 @@ export const capTexts: LabTexts<(typeof capLab)['params'], CapEvent, CapResult> 
         : `${whole(lost)} of them were lost, although each had been answered with 201.`),
   },
 };
+
+function describeVerdict(act: CapAct): string {
+  const verdict = judgeAct(act);
+  return (capTexts.verdicts[verdict.code] as (event: typeof verdict) => string)(verdict);
+}
 
 /** A column for each mode. */
 function renderActs(acts: readonly CapAct[]): string {

@@ -87,6 +87,10 @@ export const commitTexts: LabTexts<(typeof commitLab)['params'], CommitEvent, Co
   heading: ({ scenario }) => `${scenario}\n${indent(scenarios[scenario].weakness)}`,
   act: renderAct,
   result: ({ acts }) => comparisonTable(acts),
+  json: ({ scenario, acts }) => ({
+    weakness: scenarios[scenario].weakness,
+    acts: acts.map((act) => ({ ...act, title: scenarios[scenario].acts[act.number - 1] })),
+  }),
   verdicts: {
     isolation: ({ ok, unexpected }) =>
       ok
@@ -117,6 +121,7 @@ function scenariosAsJson(): object[] {
   return commitScenarios.map(({ name, acts, ...rest }) => ({
     name,
     weakness: scenarios[name].weakness,
+    commands: acts.map((act) => commandOf({ name, ...rest }, act)),
     acts: acts.map((act, index) => ({
       ...act,
       title: scenarios[name].acts[index],

@@ -29,6 +29,8 @@ export interface LabTexts<Params extends z.ZodObject, Event extends LabEvent, Re
   readonly act?: (act: OfKind<Event, 'act'>) => string;
   /** Empty if the acts show everything. */
   readonly result: (result: Result) => string;
+  /** Fields that --json has in addition to those of the result. */
+  readonly json?: (result: Result) => object;
   /** A page with plots: the option --html. */
   readonly page?: (result: Result) => string;
   readonly verdicts: TextOfEach<OfKind<Event, 'verdict'>>;
@@ -44,6 +46,7 @@ export interface AnyLabTexts {
   readonly heading?: (params: object) => string;
   readonly act?: (act: LabEvent) => string;
   readonly result: (result: object) => string;
+  readonly json?: (result: object) => object;
   readonly page?: (result: object) => string;
   readonly verdicts: Readonly<Record<string, (event: LabEvent) => string>>;
 }

@@ -175,7 +175,14 @@ function isRefusal({ reason }: OtherAnswer): boolean {
 }
 
 /** A synchronous mode promises to lose no acknowledged order; an asynchronous one promises nothing. */
-function judgeAct({ synchronous, accepted, refused, lost, lostBefore, seconds }: CapAct) {
+export function judgeAct({
+  synchronous,
+  accepted,
+  refused,
+  lost,
+  lostBefore,
+  seconds,
+}: CapAct): Extract<CapEvent, { kind: 'verdict' }> {
   if (synchronous === 'none')
     return { kind: 'verdict', code: 'available', ok: true, accepted, lost, seconds } as const;
   if (lost + lostBefore > 0)

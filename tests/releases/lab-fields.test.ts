@@ -2,7 +2,6 @@ import { describe, expect, it } from '@jest/globals';
 import { documentOf } from '#cli/lab-output.js';
 import { labs } from '#cli/labs.js';
 import type { AnyLabTexts } from '#cli/reports/lab-texts.js';
-import type { LabEvent } from '#labs/lab.js';
 
 const textsOf = (id: string): AnyLabTexts => labs.find(({ lab }) => lab.id === id)?.texts as AnyLabTexts;
 const containing = (text: string): unknown => expect.stringContaining(text);
@@ -33,9 +32,7 @@ describe('--json has the fields of the first release', () => {
       { weakness: containing('locks'), acts: [{ number: 2, title: containing('3PC') }] },
     ],
   ])('in lab %s', (id, result, expected) => {
-    expect(documentOf(textsOf(id), [{ kind: 'result', code: id, ...result } as LabEvent])).toMatchObject(
-      expected,
-    );
+    expect(documentOf(textsOf(id), [{ kind: 'result', code: id, ...result }])).toMatchObject(expected);
   });
 
   it('in the list of lab commit', () => {

@@ -27,7 +27,9 @@ export const baseTexts: LabTexts<(typeof baseLab)['params'], BaseEvent, BaseResu
       `the shop is still busy after ${afterSeconds} s: this disturbs the next figures`,
   },
   result: renderLoads,
-  json: ({ verdict }) => ({ brokenLaws: verdict.laws.filter(({ ok }) => !ok).map(({ name }) => name) }),
+  json: ({ verdict }) => ({
+    brokenLaws: (verdict?.laws ?? []).filter(({ ok }) => !ok).map(({ name }) => name),
+  }),
   verdicts: {
     goodput: ({ orders, all }) =>
       `Of the orders at capacity, ${percent(orders.without)} were confirmed in time without load shedding, ` +

@@ -2,6 +2,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { newProgress } from '#bootstrap/progress.mjs';
 import { Failure } from '#client/failure.js';
 import { jsonOption, printJson } from '#cli/options.js';
+import { findName } from '#input/names.js';
 import { withShop } from '../bench/shop/with-shop.js';
 import { describeMachine } from '../bench/report/machine.js';
 import { runProgram } from '../run-program.js';
@@ -175,7 +176,7 @@ function readActions(text: string): readonly CrashAction[] {
 
 function readList<Name extends string>(text: string, known: readonly Name[]): Name[] {
   return text.split(',').map((part) => {
-    const found = known.find((name) => name === part);
+    const found = findName(part, known);
     if (found === undefined) throw new InvalidArgumentError(`Each must be one of ${known.join(', ')}.`);
     return found;
   });

@@ -47,8 +47,8 @@ function parseExactly(record: string, line: number): JsonRecord['fields'] {
   try {
     const exact = mayBeInexact.test(record) ? record.replace(stringOrNumber, quoteIfInexact) : record;
     return JSON.parse(exact) as JsonRecord['fields'];
-  } catch {
-    throw new Failure(`Line ${line} of the history is not JSON.`);
+  } catch (error) {
+    throw new Failure(`Line ${line} of the history is not JSON: ${(error as Error).message}.`);
   }
 }
 

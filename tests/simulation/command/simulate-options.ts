@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { acceptAnySpelling } from '#cli/spelling.js';
 import { commitProtocols, type CommitProtocolName } from '#protocols/commit/catalogue.js';
 
 export type SimulatedProtocol = CommitProtocolName | 'raft';
@@ -54,6 +55,7 @@ export function parseOptions(args: readonly string[]): SimulateOptions {
     .addHelpText('after', examples)
     .allowExcessArguments(false)
     .showHelpAfterError('(add --help for the options)');
+  acceptAnySpelling(command);
   command.parse(args, { from: 'user' });
   const options = command.opts<
     Omit<SimulateOptions, 'protocols' | 'without'> & { protocol: string; without: string }

@@ -92,7 +92,7 @@ interface ChartsProps {
 function Charts({ run, figures: { seconds }, other }: ChartsProps) {
   const t = texts();
   const { duration = 10 } = (run?.events[0]?.['params'] ?? {}) as { duration?: number };
-  const length = Math.max(duration, other.seconds.length);
+  const length = Math.max(Math.ceil(duration), other.seconds.length);
   const max = Math.max(...seconds.map((second) => second?.due ?? 0));
   return (
     <section class="load-charts">

@@ -64,6 +64,7 @@ export const commitLab: Lab<typeof params, CommitEvent, CommitResult> = {
     if (scenario === undefined || sku === undefined) throw new Failure('The shop has no products.');
     const parts = {
       control: host.control,
+      shop: host.shop,
       customer: await CustomerSession.open(host.shop, {
         name: 'lab',
         timeoutMs,

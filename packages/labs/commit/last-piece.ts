@@ -43,16 +43,20 @@ export async function countPieces(shop: FrontDoorClient, sku: string): Promise<n
   return (await shop.request(call, productSchema, `The product ${sku} could not be read`)).available;
 }
 
-/** Waits until the fault of an order has acted. The order is then lost, and still holds its piece. */
-export async function untilFaultActs(control: ControlClient, correlationId: string): Promise<void> {
-  for (
-    const endsAtMs = performance.now() + maxFaultWaitMs;
-    performance.now() < endsAtMs;
-    await delay(pollMs)
-  ) {
+/** Waits until an order is bound to be rejected, which is when its fault acts, and holds the piece. */
+export async function untilPieceIsHeld(
+  { control, shop }: { readonly control: ControlClient; readonly shop: FrontDoorClient },
+  { correlationId, protocol, sku }: Readonly<Record<'correlationId' | 'protocol' | 'sku', string>>,
+): Promise<void> {
+  const endsAtMs = performance.now() + maxFaultWaitMs;
+  while (performance.now() < endsAtMs) {
     const { faults, ended } = await control.faults.list();
-    if ([...faults, ...ended].some((fault) => fault.correlationId === correlationId && fault.acted > 0))
-      return;
+    const isDoomed = [...faults, ...ended].some(
+      (fault) => fault.correlationId === correlationId && fault.acted > 0,
+    );
+    // TCC tries its branches in parallel, so the account can refuse before the piece is reserved.
+    if (isDoomed && (protocol !== 'tcc' || (await countPieces(shop, sku)) === 0)) return;
+    await delay(pollMs);
   }
   throw new Failure(
     'The first order never held the last piece. End other faults and loads, and run the lab again.',

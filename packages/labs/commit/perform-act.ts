@@ -2,8 +2,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { invariant } from '#protocols/assert.js';
 
 import type { PlacedOrder, CustomerSession } from '#client/customer-session.js';
+import type { FrontDoorClient } from '#client/front-door-client.js';
 import { parseFault, type WrittenFault } from './fault-syntax.js';
-import { untilFaultActs } from './last-piece.js';
+import { untilPieceIsHeld } from './last-piece.js';
 import { traceOrder, type OrderParts, type TracedOrder } from './trace-order.js';
 import type { Act, Scenario } from './commit-scenarios.js';
 
@@ -15,7 +16,7 @@ export interface PerformedAct extends TracedOrder {
 
 /** Places an order under the faults of an act, and meanwhile an order of another customer for the same product. */
 export async function performAct(
-  parts: OrderParts & { readonly rival: CustomerSession },
+  parts: OrderParts & { readonly rival: CustomerSession; readonly shop: FrontDoorClient },
   { rivalAfterMs, isLastPiece }: Scenario,
   act: Act,
   sku: string,
@@ -24,7 +25,9 @@ export async function performAct(
   let rival: PlacedOrder | undefined;
   const meanwhile = async (correlationId: string): Promise<void> => {
     if (rivalAfterMs === undefined && !isLastPiece) return;
-    await (isLastPiece ? untilFaultActs(parts.control, correlationId) : delay(rivalAfterMs));
+    await (isLastPiece
+      ? untilPieceIsHeld(parts, { correlationId, protocol: act.protocol, sku })
+      : delay(rivalAfterMs));
     rival = await parts.rival.placeOrder(order, { wait: true });
   };
   const { faultTtlMs } = act;

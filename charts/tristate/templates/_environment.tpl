@@ -103,7 +103,7 @@ Environment of a process, in the order of packages/launcher/services.ts; a test 
 {{- with $values.monitoring.otlpEndpoint -}}
 {{- $plain = append $plain (list "TRISTATE_OTLP_ENDPOINT" .) -}}
 {{- end -}}
-{{- if and (or (eq .service "monolith") $values.monitoring.otlpEndpoint) $values.console.publicUrl -}}
+{{- if and (or (eq .service "monolith") (include "tristate.collectorPorts" .root)) $values.console.publicUrl -}}
 {{- $plain = append $plain (list "TRISTATE_CONSOLE_URL" $values.console.publicUrl) -}}
 {{- end -}}
 {{- if $database -}}

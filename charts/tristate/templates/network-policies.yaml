@@ -82,10 +82,10 @@ spec:
     - ports:
         - { protocol: TCP, port: {{ (urlParse .Values.redis.externalUrl).host | splitList ":" | last | int | default 6379 }} }
     {{- end }}
-    {{- with .Values.monitoring.otlpEndpoint }}
+    {{- range include "tristate.collectorPorts" . | splitList "," | compact }}
     # As for Redis.
     - ports:
-        - { protocol: TCP, port: {{ (urlParse .).host | splitList ":" | last | int }} }
+        - { protocol: TCP, port: {{ . }} }
     {{- end }}
 {{- if .Values.frontDoor.enabled }}
 ---

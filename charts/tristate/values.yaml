@@ -216,6 +216,9 @@ fullnameOverride: ''
 # prints both for GitOps tools, which would generate new ones at each sync.
 secrets:
   existingKeys: ''
+  # separate: only the account service holds the key that signs the tokens of users. shared: all services with users
+  # hold it. auto: as the Secret in the cluster has it, and separate for a new one. A change ends all log-ins.
+  keyLayout: auto
   existingDatabase: ''
   # Password of your own Redis, in the key `password`. Empty: it needs none.
   existingRedis: ''

@@ -31,11 +31,12 @@ const deleteTimeoutMs = 90_000;
 const readyTimeoutMs = 300_000;
 const pollMs = 250;
 
-/** Calls a service in its own pod, where it has the admin token. */
+/** Calls a service in its own pod, with the admin token if the pod has it, and otherwise with the service's key. */
 const callSelf = `
-const { readFileSync } = require('node:fs');
+const { existsSync, readFileSync } = require('node:fs');
 const [path, body] = process.argv.slice(1);
-const authorization = 'Bearer ' + readFileSync('/run/tristate/secrets/admin-token', 'utf8').trim();
+const file = ['admin-token', 'service-key'].map((name) => '/run/tristate/secrets/' + name).find(existsSync);
+const authorization = 'Bearer ' + readFileSync(file, 'utf8').trim();
 const post = body && { method: 'POST', body, headers: { authorization, 'content-type': 'application/json' } };
 fetch('http://127.0.0.1:8080' + path, post || {}).then(async (response) => {
   process.stdout.write(await response.text());

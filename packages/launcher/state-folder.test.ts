@@ -38,9 +38,24 @@ describe('state folder', () => {
     for (const key of keys) expect(JSON.stringify(callers)).not.toContain(key);
     expect(modeOf(join(secretsFolder, 'order/service-key'))).toBe(0o600);
     expect(modeOf(join(secretsFolder, 'order'))).toBe(0o700);
-    expect(read('order/token-key')).toBe(read('token-key'));
+    expect(read('account/token-key')).toBe(read('token-key'));
+    expect(() => read('order/token-key')).toThrow('ENOENT');
     openStateFolder(folder);
     expect(read('order/service-key')).toBe(keys[0]);
+  });
+
+  test('keeps sharing the token key of version 0.1, until that key is deleted', () => {
+    const { secretsFolder } = openStateFolder(folder);
+    const keysOf = (service: string): string[] =>
+      ['token-key', 'token-public-key', 'admin-token'].filter((name) =>
+        existsSync(join(secretsFolder, service, name)),
+      );
+    for (const name of ['session-key', 'token-public-key']) rmSync(join(secretsFolder, name));
+    openStateFolder(folder);
+    expect([keysOf('order'), keysOf('coordinator')]).toEqual([['token-key'], []]);
+    rmSync(join(secretsFolder, 'token-key'));
+    openStateFolder(folder);
+    expect(keysOf('order')).toEqual(['token-public-key']);
   });
 
   test('rejects a folder with other files, and deletes only its own files', () => {

@@ -18,6 +18,7 @@ import { stateFolder } from '#bootstrap/user-folders.mjs';
 import { errorCode } from '#client/error-code.js';
 import { Failure } from '#client/failure.js';
 import { findProblemOfNewFolder } from './folder-problem.js';
+import { keyFiles, keyFilesOf, publicKeyOf, signingKeyOf, type KeyLayout } from '#contract/key-files.js';
 import { serviceNames } from './topology.js';
 
 export const defaultStateFolder = stateFolder;
@@ -59,20 +60,43 @@ export function openStateFolder(path: string): StateFolder {
   mkdirSync(folder.logsFolder, { recursive: true });
   mkdirSync(folder.runsFolder, { recursive: true });
   mkdirSync(folder.secretsFolder, { recursive: true, mode: 0o700 });
-  readOrMakeSecret(join(folder.secretsFolder, 'token-key'));
-  readOrMakeSecret(folder.adminTokenPath);
+  const layout = makeUserKeys(folder.secretsFolder);
+  writeDerived(
+    join(folder.secretsFolder, 'admin-token-hash'),
+    sha256(readOrMakeSecret(folder.adminTokenPath)),
+  );
   // Services find all their secrets in one folder, and users find the admin token at the top.
   linkSecret('../admin-token', join(folder.secretsFolder, 'admin-token'));
-  makeServiceSecrets(folder.secretsFolder);
+  makeServiceSecrets(folder.secretsFolder, layout);
   return folder;
 }
 
+/** A folder that has only `token-key` keeps sharing it, so that its tokens and sessions stay valid. */
+function makeUserKeys(secretsFolder: string): KeyLayout {
+  const tokenKeyPath = join(secretsFolder, 'token-key');
+  const sessionKeyPath = join(secretsFolder, 'session-key');
+  const isShared = existsSync(tokenKeyPath) && !existsSync(sessionKeyPath);
+  if (!isShared) readOrMakeSecret(sessionKeyPath);
+  const tokenKey = readOrMakeSecret(tokenKeyPath);
+  if (isShared) return 'shared';
+  writeDerived(join(secretsFolder, 'token-public-key'), publicKeyOf(signingKeyOf(tokenKey)));
+  return 'separate';
+}
+
+/** Leaves an unchanged file alone, since a starting service may be reading it. */
+function writeDerived(path: string, text: string): void {
+  if (!existsSync(path) || readFileSync(path, 'utf8') !== text) writeFileSync(path, text, { mode: 0o600 });
+}
+
 /** Folder of a service with its own key, and the hashes by which it authenticates callers. */
-function makeServiceSecrets(secretsFolder: string): void {
+function makeServiceSecrets(secretsFolder: string, layout: KeyLayout): void {
   const callers = serviceNames.map((service) => {
     const folder = join(secretsFolder, service);
     mkdirSync(folder, { recursive: true, mode: 0o700 });
-    for (const name of ['token-key', 'admin-token']) linkSecret(`../${name}`, join(folder, name));
+    for (const name of keyFiles) {
+      if (keyFilesOf(service, layout).includes(name)) linkSecret(`../${name}`, join(folder, name));
+      else rmSync(join(folder, name), { force: true });
+    }
     return [service, sha256(readOrMakeSecret(join(folder, 'service-key')))];
   });
   for (const service of serviceNames)

@@ -8,8 +8,9 @@
  * empty volume that belongs to the user of the services.
  */
 import { createHash, randomBytes } from 'node:crypto';
-import { chownSync, chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chownSync, chmodSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { keyFiles, keyFilesOf, publicKeyOf, signingKeyOf, type KeyFile } from '#contract/key-files.js';
 
 /** Users of the servers in the official images. */
 const nodeUser = 1000;
@@ -48,6 +49,15 @@ function put(component: string, file: string, text: string): void {
   chownSync(path, user, user);
 }
 
+function keyText(name: KeyFile): string {
+  if (name === 'token-public-key') return publicKeyOf(signingKeyOf(secret('token-key')));
+  if (name === 'admin-token-hash') return createHash('sha256').update(secret('admin-token')).digest('hex');
+  return secret(name);
+}
+
+// Volumes that have only `token-key` keep sharing it, so that their tokens and sessions stay valid.
+if (!existsSync(join(root, 'all', 'token-key'))) secret('session-key');
+const layout = existsSync(join(root, 'all', 'session-key')) ? 'separate' : 'shared';
 const callers = Object.fromEntries(
   services.map((service) => [
     service,
@@ -57,15 +67,19 @@ const callers = Object.fromEntries(
   ]),
 );
 for (const [component, role] of roles) {
-  put(component, 'secrets/admin-token', secret('admin-token'));
+  const isOutsider = outsiders.includes(component);
+  const needed: KeyFile[] = isOutsider ? ['admin-token'] : keyFilesOf(component, layout);
+  for (const name of keyFiles) {
+    if (needed.includes(name)) put(component, `secrets/${name}`, keyText(name));
+    else rmSync(join(root, component, 'secrets', name), { force: true });
+  }
   if (component === 'postgres') {
     const logins = [...roles.values()].filter((name) => name !== '');
     for (const name of new Set(['postgres', 'replicator', ...logins]))
       put(component, `database/${name}.password`, secret(`${name}.password`));
     continue;
   }
-  if (component === 'console' || component === 'store') continue;
-  put(component, 'secrets/token-key', secret('token-key'));
+  if (isOutsider) continue;
   put(component, 'secrets/service-key', secret(`${component}.service-key`));
   put(component, 'secrets/callers.json', JSON.stringify(callers));
   if (role !== '') put(component, 'database/password', secret(`${role}.password`));

@@ -198,7 +198,13 @@ function configOf(database: DatabaseConfig, grpcPort: number): ProcessConfig {
     consoleUrl: undefined,
     tracing: undefined,
     // The service calls itself like order would call it.
-    secrets: { tokenKey: key, serviceKey: key, callers: { order: hashOfKey(key) }, adminToken: key },
+    secrets: {
+      tokenKey: key,
+      serviceKey: key,
+      callers: { order: hashOfKey(key) },
+      sessionKey: key,
+      adminTokenHash: hashOfKey(key),
+    },
     passwordCost: 'low',
     logLevel: 'silent',
   };

@@ -78,7 +78,7 @@ function newControlPlaneForTest(
     [`${transport}Address`]: `127.0.0.1:${port}`,
   }));
   const topology = { stage: 10, url: '', processes };
-  const secrets = { serviceKey, callers: {}, tokenKey: '', adminToken: '' };
+  const secrets = { serviceKey, callers: {}, adminTokenHash: '' };
   const config = { topology, peers: new Map([['control-plane' as const, ['127.0.0.1:1']]]), secrets };
   return new ProcessControl(config, clients, silent);
 }

@@ -13,5 +13,6 @@ redis:
   caSecret: redis-ca
 secrets:
   existingKeys: shop-keys
+  keyLayout: separate
   existingDatabase: shop-database
   existingRedis: shop-redis

@@ -106,10 +106,10 @@ secret:
   secretName: {{ include "tristate.keysSecret" .root }}
   defaultMode: 0440
   items:
-    - key: token-key
-      path: token-key
-    - key: admin-token
-      path: admin-token
+    {{- range include "tristate.keyFiles" . | splitList "," }}
+    - key: {{ . }}
+      path: {{ . }}
+    {{- end }}
     - key: callers.json
       path: callers.json
     - key: {{ .service }}.service-key

@@ -90,7 +90,7 @@ spec:
             - name: scratch
               mountPath: /tmp
       volumes:
-        - {{- include "tristate.keysVolume" (dict "root" . "service" "front-door") | nindent 10 }}
+        - {{- include "tristate.adminTokenVolume" (dict "root" . "isUsed" (index .Values.services "control-plane").replicas) | nindent 10 }}
         - name: configuration
           {{- include "tristate.scratch" . | nindent 10 }}
         - name: scratch

@@ -133,13 +133,12 @@ spec:
           secret:
             secretName: {{ include "tristate.databaseSecret" . }}
             defaultMode: 0440
-        - name: secrets
-          secret:
-            secretName: {{ include "tristate.keysSecret" . }}
-            defaultMode: 0440
-            items:
-              - key: admin-token
-                path: admin-token
+        {{- /*
+        Only servers with replicas send the token. A single one that has it, or may have it under Argo CD, keeps it:
+        a changed pod restarts, and loses its data if it has no volume.
+        */}}
+        {{- $hasToken := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | toJson | contains "admin-token" }}
+        - {{- include "tristate.adminTokenVolume" (dict "root" . "isUsed" (or (include "tristate.isReplicated" .) $hasToken .Values.secrets.existingKeys)) | nindent 10 }}
         - name: scratch
           {{- include "tristate.scratch" . | nindent 10 }}
         - name: memory

@@ -18,9 +18,16 @@ metadata:
     {{- include "tristate.labels" $context | nindent 4 }}
 type: Opaque
 data:
-  {{- range $key := list "token-key" "admin-token" }}
-  {{ $key }}: {{ default (randAlphaNum 64 | b64enc) (get $found $key) | quote }}
+  {{- $tokenKey := default (randAlphaNum 64 | b64enc) (get $found "token-key") }}
+  {{- $adminToken := default (randAlphaNum 64 | b64enc) (get $found "admin-token") }}
+  token-key: {{ $tokenKey | quote }}
+  {{- if eq (include "tristate.keyLayout" .) "separate" }}
+  {{- $publicKey := and (hasKey $found "token-key") (get $found "token-public-key") }}
+  token-public-key: {{ default (include "tristate.tokenPublicKey" (b64dec $tokenKey) | b64enc) $publicKey | quote }}
+  session-key: {{ default (randAlphaNum 64 | b64enc) (get $found "session-key") | quote }}
   {{- end }}
+  admin-token: {{ $adminToken | quote }}
+  admin-token-hash: {{ $adminToken | b64dec | trim | sha256sum | b64enc | quote }}
   {{- $callers := dict }}
   {{- range $service := append (keys .Values.services | sortAlpha) "front-door" }}
   {{- $key := default (randAlphaNum 64 | b64enc) (get $found (printf "%s.service-key" $service)) }}

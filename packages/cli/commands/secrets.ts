@@ -5,6 +5,7 @@ import { planShop, portsNeeded } from '#launcher/plan.js';
 import { chartFolder } from '#launcher/repository.js';
 import { listStages, serviceNames } from '#launcher/topology.js';
 import { jsonOption, printJson } from '../options.js';
+import { publicKeyOf, signingKeyOf } from '#contract/key-files.js';
 
 const kinds = ['keys', 'database'] as const;
 
@@ -26,7 +27,8 @@ export function addSecrets(program: Command): void {
       'after',
       '\nEach call prints new random values. Create the Secrets once, before the release:\n\n' +
         '  npx tristate secrets --release shop | kubectl create --filename -\n\n' +
-        'and set secrets.existingKeys to shop-keys, and secrets.existingDatabase to shop-database.\n' +
+        'and set secrets.existingKeys to shop-keys, secrets.existingDatabase to shop-database,\n' +
+        'and secrets.keyLayout to separate.\n' +
         'New database passwords are used without a restart:\n\n' +
         '  npx tristate secrets --release shop --only database | kubectl apply --filename -\n',
     )
@@ -71,9 +73,13 @@ function newKeys(): Record<string, string> {
       .update(serviceKeys.get(name) ?? '')
       .digest('hex'),
   ]);
+  const [tokenKey, adminToken] = [newSecret(), newSecret()];
   return {
-    'token-key': newSecret(),
-    'admin-token': newSecret(),
+    'token-key': tokenKey,
+    'token-public-key': publicKeyOf(signingKeyOf(tokenKey)),
+    'session-key': newSecret(),
+    'admin-token': adminToken,
+    'admin-token-hash': createHash('sha256').update(adminToken).digest('hex'),
     ...Object.fromEntries([...serviceKeys].map(([name, key]) => [`${name}.service-key`, key])),
     'callers.json': JSON.stringify(Object.fromEntries(callers)),
   };

@@ -1,5 +1,6 @@
 import { createHmac, randomUUID } from 'node:crypto';
 import { describe, expect, it } from '@jest/globals';
+import { publicKeyOf, signingKeyOf } from '#contract/key-files.js';
 import { SessionTokens } from '#database/consistency/session-token.js';
 import { Tokens } from './tokens.js';
 
@@ -20,6 +21,19 @@ describe('bearer tokens', () => {
   it('identify their account', () => {
     expect(tokens.verify(tokens.issue(principal))).toEqual(principal);
     expect(tokens.verify(forge(hs256, claims))).toEqual(principal);
+  });
+
+  it('can be verified with the public key, but not signed', () => {
+    const publicKey = publicKeyOf(signingKeyOf(key));
+    const verifier = new Tokens(undefined, publicKey);
+    expect(verifier.verify(new Tokens(key, publicKey).issue(principal))).toEqual(principal);
+    expect(() => verifier.issue(principal)).toThrow('no key that signs');
+    for (const forged of [
+      forge(hs256, claims, publicKey),
+      `${encode({ alg: 'none' })}.${encode(claims)}.`,
+      new Tokens('f'.repeat(64), publicKey).issue(principal),
+    ])
+      expect(verifier.verify(forged)).toEqual({ rejected: 'invalid' });
   });
 
   it('are rejected after their expiry', () => {

@@ -1,5 +1,6 @@
 import { createSigner, createVerifier } from 'fast-jwt';
 import { z } from 'zod';
+import { signingKeyOf } from '#contract/key-files.js';
 
 /** The owner of a bearer token. */
 export interface Principal {
@@ -12,38 +13,64 @@ const issuer = 'tristate';
 
 const claims = z.object({ sub: z.uuid(), owner: z.string() });
 
-/** Signs and checks users' bearer tokens: JWTs with HMAC-SHA256, valid for 15 minutes. */
-export class Tokens {
-  private readonly sign: (payload: Record<string, unknown>) => string;
-  private readonly check: (token: string) => unknown;
+function newSigner(tokenKey: string, hasPublicKey: boolean): (payload: Record<string, unknown>) => string {
+  const key = hasPublicKey ? signingKeyOf(tokenKey).export({ type: 'pkcs8', format: 'pem' }) : tokenKey;
+  return createSigner({
+    key,
+    algorithm: hasPublicKey ? 'EdDSA' : 'HS256',
+    expiresIn: lifetimeMs,
+    iss: issuer,
+  });
+}
 
-  constructor(key: string) {
-    this.sign = createSigner({ key, algorithm: 'HS256', expiresIn: lifetimeMs, iss: issuer });
-    this.check = createVerifier({
-      key,
-      algorithms: ['HS256'],
-      allowedIss: issuer,
-      requiredClaims: ['sub', 'exp'],
-      // Orders reuse few tokens. A cached result is still checked for expiry.
-      cache: 1000,
-      // The default is a hash, which takes ten times as long. This process has the key, so a token is no secret to it.
-      cacheKeyBuilder: (token) => token,
-    }) as (token: string) => unknown;
+type Check = (token: string) => unknown;
+
+/** Each key has one algorithm, so that the public key is never accepted as the secret of an HMAC. */
+function newCheck(key: string, algorithm: 'EdDSA' | 'HS256'): Check {
+  return createVerifier({
+    key,
+    algorithms: [algorithm],
+    allowedIss: issuer,
+    requiredClaims: ['sub', 'exp'],
+    // Orders reuse few tokens. A cached result is still checked for expiry.
+    cache: 1000,
+    // The default is a hash, which takes ten times as long, and hides nothing: this process receives the tokens.
+    cacheKeyBuilder: (token) => token,
+  }) as Check;
+}
+
+/**
+ * Signs and checks users' bearer tokens: JWTs that are valid for 15 minutes. They are signed with Ed25519 in a shop
+ * that has a public key, and otherwise with HMAC-SHA256.
+ */
+export class Tokens {
+  private readonly sign: ((payload: Record<string, unknown>) => string) | undefined;
+  private readonly checks: Check[] = [];
+
+  /** @param key undefined in a service that may not sign */
+  constructor(key: string | undefined, publicKey?: string) {
+    this.sign = key === undefined ? undefined : newSigner(key, publicKey !== undefined);
+    if (publicKey !== undefined) this.checks.push(newCheck(publicKey, 'EdDSA'));
+    if (key !== undefined) this.checks.push(newCheck(key, 'HS256'));
   }
 
   issue(principal: Principal): string {
+    if (this.sign === undefined) throw new Error('This service has no key that signs tokens');
     return this.sign({ sub: principal.accountId, owner: principal.owner });
   }
 
   /** The principal of a token, or the reason why it is not accepted. */
   verify(token: string): Principal | { rejected: 'expired' | 'invalid' } {
-    try {
-      const { sub, owner } = claims.parse(this.check(token));
-      return { accountId: sub, owner };
-    } catch (error) {
-      const expired = error instanceof Error && 'code' in error && error.code === 'FAST_JWT_EXPIRED';
-      return { rejected: expired ? 'expired' : 'invalid' };
+    for (const check of this.checks) {
+      try {
+        const { sub, owner } = claims.parse(check(token));
+        return { accountId: sub, owner };
+      } catch (error) {
+        if (error instanceof Error && 'code' in error && error.code === 'FAST_JWT_EXPIRED')
+          return { rejected: 'expired' };
+      }
     }
+    return { rejected: 'invalid' };
   }
 
   /** The account of a valid token. */

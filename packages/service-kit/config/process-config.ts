@@ -1,5 +1,3 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { z } from 'zod';
 import {
   clientStrategies,
@@ -33,8 +31,9 @@ import { contextsSchema, readDatabases } from './database-config.js';
 import type { StoreAccess } from '../store/store-client.js';
 import { address, consoleUrl, json, members, onOff } from './environment-values.js';
 import { readStoreAccess, storeVariables } from './store-config.js';
+import { readSecrets, type Secrets } from './read-secrets.js';
 import { readTracingConfig, type TracingConfig } from './tracing-config.js';
-import { findSecretFile, withCurrentCallers, withCurrentVariables } from './former-environment.js';
+import { withCurrentVariables } from './former-environment.js';
 import { readVersion } from './version.js';
 import { retention } from './retention-value.js';
 
@@ -144,16 +143,6 @@ export interface DatabaseFailoverConfig {
   readonly failover: FailoverMode;
   /** Factor from 1 to 3 for the primary's lease of 2.5 s, and for the timeouts derived from it. */
   readonly patience: number;
-}
-
-export interface Secrets {
-  /** Signs users' bearer tokens. */
-  readonly tokenKey: string;
-  /** Identifies this service to the gRPC servers of the others. */
-  readonly serviceKey: string;
-  /** SHA-256 in hexadecimal of every service's key. */
-  readonly callers: Readonly<Partial<Record<ServiceName, string>>>;
-  readonly adminToken: string;
 }
 
 const peers = z.string().transform((text, context) => {
@@ -293,12 +282,7 @@ export function readProcessConfig(
     topology: env.TRISTATE_TOPOLOGY,
     consoleUrl: env.TRISTATE_CONSOLE_URL,
     tracing: readTracingConfig(environment),
-    secrets: {
-      tokenKey: readSecret(env.TRISTATE_SECRETS_DIR, 'token-key'),
-      serviceKey: readSecret(env.TRISTATE_SECRETS_DIR, 'service-key', `${service}.service-key`),
-      callers: readCallers(env.TRISTATE_SECRETS_DIR),
-      adminToken: readSecret(env.TRISTATE_SECRETS_DIR, 'admin-token'),
-    },
+    secrets: readSecrets(env.TRISTATE_SECRETS_DIR, service),
     passwordCost: env.TRISTATE_PASSWORD_COST,
     logLevel: env.TRISTATE_LOG_LEVEL,
   });
@@ -333,38 +317,4 @@ function databaseConfigs(
     readAddress: env.TRISTATE_DATABASE_READ_ADDRESS,
     maxReplicaLagMs: env.TRISTATE_DATABASE_MAX_REPLICA_LAG_MS,
   });
-}
-
-const callersSchema = z.partialRecord(z.enum(serviceNames), z.string().regex(/^[0-9a-f]{64}$/));
-
-function readCallers(directory: string): Secrets['callers'] {
-  const path = join(directory, 'callers.json');
-  let text: string;
-  try {
-    text = readFileSync(path, 'utf8');
-  } catch (cause) {
-    throw new Error(`${path} cannot be read: it says who may call`, { cause });
-  }
-  const parsed = json.transform(withCurrentCallers).pipe(callersSchema).safeParse(text);
-  if (!parsed.success) throw new Error(`${path} must be {SERVICE: SHA-256 of its key in hexadecimal}`);
-  return parsed.data;
-}
-
-/** Shorter secrets were typed by a person, not generated. */
-const minSecretLength = 32;
-
-function readSecret(directory: string, name: string, key = name): string {
-  const path = findSecretFile(join(directory, name), key);
-  let secret: string;
-  try {
-    secret = readFileSync(path, 'utf8').trim();
-  } catch (cause) {
-    throw new Error(`The secret ${path} cannot be read`, { cause });
-  }
-  if (secret.length < minSecretLength) {
-    throw new Error(
-      `The secret ${path} is shorter than ${minSecretLength} characters; generate a random one`,
-    );
-  }
-  return secret;
 }

@@ -10,7 +10,7 @@ export class AdminGuard implements CanActivate {
   constructor(@Inject(PROCESS_CONFIG) private readonly config: ProcessConfig) {}
 
   canActivate(context: ExecutionContext): boolean {
-    requireAdmin(context.switchToHttp().getRequest<FastifyRequest>(), this.config.secrets.adminToken);
+    requireAdmin(context.switchToHttp().getRequest<FastifyRequest>(), this.config.secrets.adminTokenHash);
     return true;
   }
 }

@@ -84,6 +84,8 @@ function observeRequests(
     const correlationId = acceptCorrelationId(offered?.toString(), traceparent?.toString());
     const span = startRequestSpan(request, reply, correlationId);
     void reply.header('X-Served-By', config.name).header('X-Correlation-Id', correlationId);
+    // Only services with users have the key that verifies this header.
+    if (config.secrets.sessionKey === undefined) delete request.headers['x-session'];
     if (begin(request, reply) === 'refused') return;
     const { requestReads } = request;
     runInScope(

@@ -7,7 +7,7 @@ import { ownProcess } from '../faults/own-process.js';
 import { Health } from '../health/health.js';
 import type { Logger } from '../logging/logger.js';
 import { Metrics } from '../metrics/metrics.js';
-import { AdminGuard } from './admin-guard.js';
+import { SelfGuard } from './self-guard.js';
 
 /** Routes of every process about its own state. */
 @Controller()
@@ -47,7 +47,7 @@ export class OperationsController {
   /** Kills or pauses this process, after the response. */
   @Post('self')
   @HttpCode(202)
-  @UseGuards(AdminGuard)
+  @UseGuards(SelfGuard)
   act(
     @Body({ schema: selfActSchema }) body: SelfAct,
     @Res({ passthrough: true }) reply: FastifyReply,

@@ -1,5 +1,6 @@
 import { createParamDecorator, type ExecutionContext } from '@nestjs/common';
 import type { FastifyRequest } from 'fastify';
+import { hashOfKey } from '../auth/callers.js';
 import { bearerToken, secretsEqual } from '../auth/secrets.js';
 import type { Principal, Tokens } from '../auth/tokens.js';
 import { Problem } from '#contract/errors/problem.js';
@@ -33,9 +34,10 @@ export function requireAccount(request: FastifyRequest, tokens: Tokens): string 
 }
 
 /** Requires the admin token. Throws 401 without a token, and 403 with any other one. */
-export function requireAdmin(request: FastifyRequest, adminToken: string): void {
+export function requireAdmin(request: FastifyRequest, adminTokenHash: string): void {
   const token = bearerToken(request.headers.authorization);
   if (token === undefined)
     throw new Problem('unauthenticated', 'Send the header Authorization: Bearer <admin token>');
-  if (!secretsEqual(token, adminToken)) throw new Problem('forbidden', '/control requires the admin token');
+  if (!secretsEqual(hashOfKey(token), adminTokenHash))
+    throw new Problem('forbidden', '/control requires the admin token');
 }

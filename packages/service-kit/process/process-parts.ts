@@ -82,7 +82,7 @@ export function createProcessParts(config: ProcessConfig): ProcessParts {
   const logger = createLogger(config);
   const metrics = newMetrics(config);
   const health = new Health();
-  const { serviceKey } = config.secrets;
+  const { serviceKey, tokenKey, tokenPublicKey, sessionKey } = config.secrets;
   const callers = new Callers(config.secrets.callers);
   const settings = new Settings(config);
   const { trace, recorder } = openTrace(config.name);
@@ -96,12 +96,12 @@ export function createProcessParts(config: ProcessConfig): ProcessParts {
     : openContextDatabases(config, consistency, { metrics, logger, currentReading });
   const { database, reader } = databases?.first ?? {};
   if (database !== undefined) health.register('postgres', () => database.ping());
-  const { tokenKey } = config.secrets;
-  const userTokens = new Tokens(tokenKey);
+  const userTokens = new Tokens(tokenKey, tokenPublicKey);
   const sessions = new Sessions(
     database ?? withoutDatabase,
-    consistency,
-    new SessionTokens(tokenKey),
+    // A service without users has no key for their sessions, and neither reads nor returns X-Session.
+    { ...consistency, replicated: consistency.replicated && sessionKey !== undefined },
+    new SessionTokens(sessionKey ?? serviceKey),
     (bearer) => userTokens.accountOf(bearer),
   );
   const service = participantNames.find((name) => name === config.service);

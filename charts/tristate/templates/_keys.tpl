@@ -1,0 +1,68 @@
+{{/*
+`separate` or `shared`: see secrets.keyLayout. With `auto` an installed release keeps its layout, because a change ends
+all log-ins and sessions. Takes (dict "root" $ "found" DATA), with the data of the Secret in the cluster.
+*/}}
+{{- define "tristate.keyLayoutOf" -}}
+{{- $secrets := .root.Values.secrets -}}
+{{- $isNew := not (or $secrets.existingKeys (hasKey .found "token-key")) -}}
+{{- if has .root.Values.secrets.keyLayout (list "separate" "shared") -}}
+{{- $secrets.keyLayout -}}
+{{- else -}}
+{{- ternary "separate" "shared" (or $isNew (hasKey .found "session-key")) -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "tristate.keyLayout" -}}
+{{- $found := dig "data" dict (lookup "v1" "Secret" .Release.Namespace (include "tristate.keysSecret" .) | default dict) -}}
+{{- $layout := include "tristate.keyLayoutOf" (dict "root" . "found" $found) -}}
+{{- if and .Values.secrets.existingKeys $found (eq $layout "separate") -}}
+{{- range $key := list "token-public-key" "session-key" "admin-token-hash" -}}
+{{- if not (hasKey $found $key) -}}
+{{- fail (printf "the Secret %s has no %s: add it as `tristate secrets` prints it, or set secrets.keyLayout to shared" $.Values.secrets.existingKeys $key) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- $layout -}}
+{{- end -}}
+
+{{/*
+The public key of a token-key, derived as in packages/contract/key-files.ts. A certificate is the only form in which
+Helm can compute one; its name and dates are never checked. Takes the text of the key.
+*/}}
+{{- define "tristate.tokenPublicKey" -}}
+{{- $pkcs8 := print (b64dec "MC4CAQAwBQYDK2VwBCIEIA==") (trim . | sha256sum | trunc 32) | b64enc -}}
+{{- $pem := printf "-----BEGIN %[1]s-----\n%[2]s\n-----END %[1]s-----\n" "PRIVATE KEY" $pkcs8 -}}
+{{- (genSelfSignedCertWithKey "tristate" nil nil 36500 $pem).Cert -}}
+{{- end -}}
+
+{{/*
+The keys that a service uses beside its own, separated by commas, by the rules of packages/contract/key-files.ts. Takes
+(dict "root" $ "service" NAME).
+*/}}
+{{- define "tristate.keyFiles" -}}
+{{- $values := .root.Values -}}
+{{- $isSeparate := eq (include "tristate.keyLayout" .root) "separate" -}}
+{{- $signs := has .service (list "account" "monolith") -}}
+{{- $hasUsers := or $signs (has .service (list "order" "inventory" "search")) -}}
+{{- $usesStore := and (has .service (list "control-plane" "database-failover")) (include "tristate.storeUrls" .root) (not $values.store.external) -}}
+{{- $lacksHash := and $values.secrets.existingKeys (not $isSeparate) -}}
+{{- if or $signs (and $hasUsers (not $isSeparate)) }}token-key,{{ end -}}
+{{- if and $hasUsers $isSeparate }}token-public-key,session-key,{{ end -}}
+{{- if or $usesStore $lacksHash }}admin-token{{ else }}admin-token-hash{{ end -}}
+{{- end -}}
+
+{{/* Volume of a pod that sends the admin token at some stages, and is empty at the others. Takes (dict "root" $ "isUsed" ANY). */}}
+{{- define "tristate.adminTokenVolume" -}}
+name: secrets
+{{- if .isUsed }}
+secret:
+  secretName: {{ include "tristate.keysSecret" .root }}
+  defaultMode: 0440
+  items:
+    - key: admin-token
+      path: admin-token
+{{- else }}
+emptyDir:
+  sizeLimit: 1Mi
+{{- end }}
+{{- end -}}

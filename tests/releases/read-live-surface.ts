@@ -4,7 +4,6 @@ import { tristate, type TestShop } from '../e2e/shop.js';
 /** Commands that every release has. */
 const commands = [
   'status',
-  'stages',
   'members',
   'verify',
   'order',
@@ -13,10 +12,10 @@ const commands = [
   'balance show',
   'settings get',
   'fault list',
-  'fault points',
-  'lab heartbeat',
   'load --rate 5 --duration 1',
 ];
+
+const withoutShop = ['stages', 'fault points', 'lab heartbeat'];
 
 const routes = [
   '/api/products',
@@ -35,9 +34,13 @@ const routes = [
 /** The names that only a running shop shows: fields in the output of commands and routes, and the metrics of all processes. */
 export async function readLiveSurface(shop: TestShop, program?: string): Promise<string[]> {
   const names: string[] = [];
-  for (const command of commands) {
+  for (const command of [...commands, ...withoutShop]) {
     const { stdout, stderr } = await tristate(
-      [...command.split(' '), '--state', shop.stateFolder, '--json'],
+      [
+        ...command.split(' '),
+        ...(withoutShop.includes(command) ? [] : ['--state', shop.stateFolder]),
+        '--json',
+      ],
       program,
     );
     if (stdout === '' || stdout.startsWith('{"error"'))
@@ -58,8 +61,8 @@ export async function readLiveSurface(shop: TestShop, program?: string): Promise
   return [...new Set(names)].sort();
 }
 
-/** Mappings whose keys are data, such as the names of processes. */
-const keyedByData = /^(weights)$/;
+/** Mappings whose keys depend on the run, such as the names of processes and errors. */
+const keyedByData = /^(weights|errors|backEnds|backEndCounts|kinds|schedule)$/;
 
 function fieldsOf(value: unknown): string[] {
   if (Array.isArray(value)) return value.flatMap(fieldsOf).map((field) => `[]${field}`);

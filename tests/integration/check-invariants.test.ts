@@ -84,7 +84,7 @@ describe('the conservation laws', () => {
   });
 
   it('count every damaged order of several pages, in replies of a limited size', async () => {
-    for (const sql of Object.values(pastOrdersSql({ from: 1, to: 5_000, startMs: 1e12, apartMs: 5_000 })))
+    for (const sql of Object.values(pastOrdersSql({ from: 1, to: 11_000, startMs: 1e12, apartMs: 5_000 })))
       await database.command('past', sql);
     expect(await brokenLaws()).toEqual([]);
     const account = new AccountAudit(database);
@@ -92,22 +92,22 @@ describe('the conservation laws', () => {
     const books = { account, inventory: new InventoryAudit(database), order: new OrderAudit(database) };
     // More debits without an order than a page holds, and the last order of a page without its stock.
     await doctor(
-      'DELETE FROM orders.orders WHERE id IN (SELECT id FROM orders.orders ORDER BY id OFFSET 2000 LIMIT 2500)',
+      'DELETE FROM orders.orders WHERE id IN (SELECT id FROM orders.orders ORDER BY id OFFSET 5000 LIMIT 5500)',
     );
     await doctor(
-      'DELETE FROM inventory.movements WHERE gid = (SELECT id FROM orders.orders ORDER BY id OFFSET 1999 LIMIT 1)',
+      'DELETE FROM inventory.movements WHERE gid = (SELECT id FROM orders.orders ORDER BY id OFFSET 4999 LIMIT 1)',
     );
     await doctor(
       `INSERT INTO inventory.movements SELECT repeat(digit, 32)::uuid, 0, 'taken', 'PAST-1', 1 FROM unnest('{0,f}'::text[]) AS digit`,
     );
     const [sum, debits, takings] = (await checkInvariants(books, 0)).laws;
-    expect(Number(sum?.expected) - Number(sum?.actual)).toBe(250_000);
-    expect(debits?.actual).toMatch(/^2500 exceptions: .* and 2495 more$/);
-    expect(takings?.actual).toMatch(/^2503 exceptions/);
+    expect(Number(sum?.expected) - Number(sum?.actual)).toBe(550_000);
+    expect(debits?.actual).toMatch(/^5500 exceptions: .* and 5495 more$/);
+    expect(takings?.actual).toMatch(/^5503 exceptions/);
     const pages = await Promise.all(
       replies.mock.results.map(({ value }) => value as Promise<{ entries: string }>),
     );
-    expect(Math.max(...pages.map(({ entries }) => entries.split('\n').length))).toBe(2_000);
+    expect(Math.max(...pages.map(({ entries }) => entries.split('\n').length))).toBe(5_000);
   });
 
   it('still give the buckets and entries that release 0.1.0 asks for', async () => {

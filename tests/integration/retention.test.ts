@@ -146,7 +146,7 @@ const violations = async () =>
 
 // First, since its orders are older than all others.
 it('retires a backlog of several pages with concurrent rounds, and keeps more exceptions than fit into a request', async () => {
-  const sql = pastOrdersSql({ from: 1, to: 4_500, startMs: Date.now() - 86_400_000, apartMs: 5_000 });
+  const sql = pastOrdersSql({ from: 1, to: 7_000, startMs: Date.now() - 86_400_000, apartMs: 5_000 });
   await shop.order.command(
     'past',
     `${sql.orders}; UPDATE orders.orders SET status = 'REJECTED' WHERE id IN (SELECT id FROM orders.orders ORDER BY id OFFSET 500 LIMIT 1300)`,

@@ -4,7 +4,7 @@ import { pendingContent, type BookQuery } from './audit.js';
 import { gidBefore, lowestGid, type GidRange } from '../retention/gid-range.js';
 
 /** Maximum number of transactions in a page. It limits the time of a statement and the size of a reply. */
-const maxPageSize = 2_000;
+const maxPageSize = 5_000;
 /** Number of checksums of a page, a power of two. */
 const slotCount = 64;
 

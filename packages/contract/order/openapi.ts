@@ -3,12 +3,10 @@ import { problemSchema } from '../errors/problem-schema.js';
 import type { PathItems } from '../openapi/openapi.js';
 import { newOrderSchema, orderPageSchema, orderSchema } from './schemas.js';
 
-const orderProblemSchema = problemSchema
-  .extend({ order: orderSchema.optional() })
-  .meta({
-    id: 'OrderProblem',
-    description: 'Problem details, with the order if it was recorded as REJECTED',
-  });
+const orderProblemSchema = problemSchema.extend({ order: orderSchema.optional() }).meta({
+  id: 'OrderProblem',
+  description: 'Problem details, with the order if it was recorded as REJECTED',
+});
 
 export const orderPaths: PathItems = {
   '/api/orders': {

@@ -1,12 +1,17 @@
 import { describe, expect, it } from '@jest/globals';
 import { newSecrets } from '#cli/commands/secrets.js';
+import { currentName } from '#contract/former-names.js';
 import { workloadsOf } from './pods.js';
 import { ChartCopy, objectsOf, render, template } from './render.js';
 
 const names = ['secrets.existingKeys="shop-keys"', 'secrets.existingDatabase="shop-database"'];
 
 interface SecretVolume {
-  readonly secret?: { readonly secretName: string; readonly items?: readonly { readonly key: string }[] };
+  readonly secret?: {
+    readonly secretName: string;
+    readonly optional?: boolean;
+    readonly items?: readonly { readonly key: string }[];
+  };
 }
 
 /** Argo CD and Flux render the chart at each sync, without access to the Secrets in the cluster. */
@@ -30,7 +35,10 @@ describe('a release with existing Secrets', () => {
       expect(status).toBe(0);
       const mounted = workloadsOf(objectsOf(output)).flatMap(({ pod }) =>
         ((pod.volumes ?? []) as readonly SecretVolume[]).flatMap(({ secret }) =>
-          (secret?.items ?? []).map(({ key }) => `${secret?.secretName}: ${key}`),
+          // An optional volume lists a key under both its names.
+          (secret?.items ?? []).map(
+            ({ key }) => `${secret?.secretName}: ${secret?.optional ? currentName('secret', key) : key}`,
+          ),
         ),
       );
       const printed = [...secrets].flatMap(([name, data]) =>

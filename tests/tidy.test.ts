@@ -34,6 +34,9 @@ describe('the repository is tidy', () => {
     expectNone(loadFindings(sources, 'packages/cli/main.ts', '@grpc/grpc-js')));
   it('starts the command line tool without foreign code', () =>
     expectNone(loadFindings(sources, 'packages/cli/main.ts', 'koffi')));
+  it.each(['core', 'sdk-trace-base'])('starts a service without @opentelemetry/%s', (name) =>
+    expectNone(loadFindings(sources, 'services/monolith/main.ts', `@opentelemetry/${name}`)),
+  );
   it('keeps files short', () => expectNone(fileLengthFindings(sources)));
   it('keeps functions short', () => expectNone(functionLengthFindings(sources)));
   it('makes no forbidden call', () => expectNone(bannedCallFindings(sources)));

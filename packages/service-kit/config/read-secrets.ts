@@ -1,9 +1,9 @@
+import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { publicKeyOf, signingKeyOf, userKeysOf, type KeyFile } from '#contract/key-files.js';
 import { serviceNames, type ServiceName } from '#contract/service-names.js';
-import { hashOfKey } from '../auth/callers.js';
 import { json } from './environment-values.js';
 import { findSecretFile, withCurrentCallers } from './former-environment.js';
 
@@ -56,7 +56,8 @@ function readPublicKey(directory: string, tokenKey: string | undefined): string 
 
 function readAdminTokenHash(directory: string): string {
   const path = join(directory, 'admin-token-hash');
-  if (!existsSync(path)) return hashOfKey(readSecret(directory, 'admin-token'));
+  if (!existsSync(path))
+    return createHash('sha256').update(readSecret(directory, 'admin-token')).digest('hex');
   const hash = /^[0-9a-f]{64}\b/i.exec(readSecret(directory, 'admin-token-hash'))?.[0];
   if (hash === undefined) throw new Error(`${path} must be the SHA-256 of the admin token in hexadecimal`);
   return hash.toLowerCase();

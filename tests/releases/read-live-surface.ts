@@ -12,9 +12,9 @@ const commands = [
   'balance show',
   'settings get',
   'fault list',
-  'load --rate 5 --duration 1',
 ];
 
+const load = 'load --rate 5 --duration 1';
 const withoutShop = ['stages', 'fault points', 'lab heartbeat'];
 
 const routes = [
@@ -32,9 +32,9 @@ const routes = [
 ];
 
 /** The names that only a running shop shows: fields in the output of commands and routes, and the metrics of all processes. */
-export async function readLiveSurface(shop: TestShop, program?: string): Promise<string[]> {
+export async function readLiveSurface(shop: TestShop, program?: string, withLoad = true): Promise<string[]> {
   const names: string[] = [];
-  for (const command of [...commands, ...withoutShop]) {
+  for (const command of [...commands, ...(withLoad ? [load] : []), ...withoutShop]) {
     const { stdout, stderr } = await tristate(
       [
         ...command.split(' '),

@@ -59,7 +59,8 @@ describe.each(releases)('the release %s', (commit) => {
 
   it('is replaced after a stop, with its data, JSON fields and metrics', () =>
     withFormerShop(async (shop, program) => {
-      const before = await readLiveSurface(shop, program);
+      // The load tester of the first release can end without any output.
+      const before = await readLiveSurface(shop, program, commit !== releases[0]);
       expect((await shop.verify()).ok).toBe(true);
       const books = await readBooks(stateOf(shop), runOf(shop).processes);
       expect(books.orders.size).toBeGreaterThan(0);

@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { getPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, test } from '@jest/globals';
@@ -104,9 +104,11 @@ describe('a failed start', () => {
       isReady: () => Promise.resolve(!hasEnded),
     });
     try {
+      const panic = 'console.log("PANIC:  No space left on device"); process.exit(3)';
       await supervisor.start([
-        plan('postgres', 'console.log("PANIC:  No space left on device"); process.exit(3)'),
+        plan('postgres', `setInterval(() => { if (fs.existsSync("full")) { ${panic} } }, 20)`),
       ]);
+      writeFileSync(join(logs, 'full'), '');
       await waitFor(() => hasEnded, { timeoutMs: 30_000 });
       const failure = await supervisor
         .start([plan('account', sleeper), plan('order', 'process.exit(1)')])

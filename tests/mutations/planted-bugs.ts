@@ -201,7 +201,7 @@ export const mutations: readonly Mutation[] = [
     bug: 'copies of a participant overwrite each other’s decision',
     of: '3pc',
     plant: participants.lastMarkerCounts,
-    firstSeed: 6_800,
+    firstSeed: 9_900,
     breaks: [one, told, together, settles, ends],
   },
   {

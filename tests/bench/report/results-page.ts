@@ -7,6 +7,7 @@ import type { CommitBenchResult } from '../commit/commit-result.js';
 import type { ConsoleResult } from '../console/console-result.js';
 import type { DataBenchResult } from '../data/data-result.js';
 import type { LoadTesterResult } from '../load-tester/load-tester-result.js';
+import { warmUpClients } from '../order/order-bench.js';
 import type { OrderBenchResult } from '../order/order-result.js';
 import type { ProfileResult } from '../profile/profile-bench.js';
 import { commitHeader, commitRows } from './commit-report.js';
@@ -88,7 +89,7 @@ const introduction = `# Results
 
 Each table names its date, commit and command. All runs used one machine with 2 cores, which the load generator shared
 with the shop. So compare figures within a table, and not with other machines. [benchmarks.md](benchmarks.md) explains
-the method of the first six sections.`;
+the method of those from \`npm run bench\`.`;
 
 export function renderResultsPage({ records, ...results }: Results): string {
   const { order, commit, data, load, profile } = results;
@@ -181,7 +182,7 @@ function renderConsole(result: ConsoleResult): string {
 function renderTransports(result: TransportBenchResult): string {
   const { machine, orders } = result;
   return [
-    `${describe(machine)} ${describeRounds(orders[0]?.rounds.length ?? 0, result)} 16 clients. The limit is pgbench with the SQL of a saga.`,
+    `${describe(machine)} ${describeRounds(orders[0]?.rounds.length ?? 0, result)} ${warmUpClients} clients. The limit is pgbench with the SQL of a saga.`,
     renderMarkdownTable(transportHeader, transportRows(result)),
     renderMarkdownTable(callHeader, callRows(result)),
   ].join('\n\n');

@@ -37,6 +37,11 @@ describe('a shop with lost, late and repeated messages, crashes, pauses and part
     expect(missed.length).toBeLessThan(reachable / 5);
   });
 
+  it('counts no open transactions at a coordinator that is replaced during a pause', async () => {
+    const { violation } = await inOwnTurn(() => runSchedule({ protocol: '2pc', seed: 244_421, without: [] }));
+    expect(violation).toBeUndefined();
+  });
+
   it('without a protocol money is lost', async () => {
     expect((await run({ protocol: 'none', schedules: 500 })).broken).toBeGreaterThan(0);
   });

@@ -141,7 +141,12 @@ export class CoordinatorProcess {
       trace,
       metrics: {
         transactions: noMetric,
-        transactionsOpen: { set: (count) => life.act(() => (this.openTransactions = count)) },
+        // An observation must not wait for the end of a pause: it would overwrite a later count.
+        transactionsOpen: {
+          set: (count) => {
+            if (!life.isOver) this.openTransactions = count;
+          },
+        },
         transactionsDiverged: noMetric,
         inDoubt: noMetric,
       },

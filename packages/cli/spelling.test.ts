@@ -6,7 +6,7 @@ import { respellArguments } from './spelling.js';
 const commandsOf = (command: Command): Command[] =>
   command.commands.flatMap((one) => [one, ...commandsOf(one)]);
 
-/** What the action of a command line would receive. */
+/** The values that the action of a command line would receive. */
 async function parse(line: string): Promise<object> {
   const program = newProgram();
   let parsed = {};

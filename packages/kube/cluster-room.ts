@@ -7,7 +7,7 @@ export const chartNeeds = { version: '1.30', milliCpus: 900, memoryBytes: 1.6 * 
 export interface ClusterRoom {
   /** The version of each node that accepts ordinary pods. */
   readonly versions: readonly string[];
-  /** What those nodes have together, less the requests of their pods. */
+  /** The total resources of those nodes, less the requests of their pods. */
   readonly free: { readonly milliCpus: number; readonly memoryBytes: number; readonly pods: number };
 }
 

@@ -15,7 +15,7 @@ const retryMs = 200;
 interface StoredSetting {
   readonly path: string;
   readonly running: string | boolean;
-  /** What a shop has that was never given this value. */
+  /** The setting of a shop that was never given this value. */
   readonly initial: string | boolean;
   readonly apply: () => Promise<unknown>;
 }

@@ -26,7 +26,7 @@ beforeEach(async () => {
   [customer, sku] = [await newAccount(shop.account, 200), await newProduct(shop.inventory, 5)];
 });
 
-/** What the customer has paid and received, and the outcome of each order from the oldest. */
+/** The payments and items of the customer, and the outcome of each order from the oldest. */
 async function books() {
   const { items } = await shop.orders.ofAccount(customer, 1, 10);
   return {

@@ -10,7 +10,7 @@ import { findStateFolder, stateArgument, type StateFolder } from '#launcher/stat
 import { failed, gibibyte, gibibytes, passed, warned, type Check } from './check.js';
 import { checkPrograms } from './program-checks.js';
 
-/** What stage 10 needs, with some room to spare. */
+/** The resources that stage 10 needs, with some room to spare. */
 const needs = {
   ports: 50,
   openFiles: 1_024,

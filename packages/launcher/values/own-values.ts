@@ -16,7 +16,7 @@ export interface ValuesOptions {
   readonly setJson?: readonly string[];
 }
 
-/** What a user adds to the values of the chart. */
+/** The additions of a user to the values of the chart. */
 export interface OwnValues {
   readonly values: Mapping;
   /** Files and options, for messages. */

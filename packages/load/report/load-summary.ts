@@ -82,7 +82,7 @@ export function describePlan(plan: LoadPlan): string {
   return `Open loop, ${rate} for ${time}; ${from}; latencies are measured from the scheduled start.`;
 }
 
-/** What a reader must know before believing the latencies. */
+/** Warnings that limit the meaning of the latencies. */
 export function describeWarnings({ total, orders }: LoadResult): string[] {
   if (total.latency.count === 0) return ['Nothing was measured: no request got an expected response.'];
   const { confirmed, pending, rejected, rejectedByReason } = orders;

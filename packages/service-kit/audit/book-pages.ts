@@ -1,7 +1,7 @@
 import type { ReadPageReply, ReadPageRequest } from '#generated/tristate/audit/v1/audit.js';
 import type { Sql, Statement } from '#database/postgres/sql.js';
 import { pendingContent, type BookQuery } from './audit.js';
-import { gidBefore, lowestGid, type GidRange } from '../retention/gid-range.js';
+import { gidBefore, minGid, type GidRange } from '../retention/gid-range.js';
 
 /** Maximum number of transactions in a page. It limits the time of a statement and the size of a reply. */
 const maxPageSize = 5_000;
@@ -24,7 +24,7 @@ export async function readPage(
   request: ReadPageRequest,
 ): Promise<ReadPageReply> {
   const size = Math.floor(maxPageSize / shards.length);
-  const last = lowestGid(await Promise.all(shards.map((sql) => findEnd(sql, book, request, size))));
+  const last = minGid(await Promise.all(shards.map((sql) => findEnd(sql, book, request, size))));
   const read = async <Row>(statement: Statement<Row>, ...more: unknown[]): Promise<Row[]> =>
     (await Promise.all(shards.map((sql) => sql.run(statement, [request.first, last, ...more])))).flat();
   const rows = await (request.slots.length === 0

@@ -22,7 +22,7 @@ export function firstGidAt(epochMs: number): string {
   return toGid(BigInt(Math.max(0, Math.floor(epochMs))) << 80n);
 }
 
-export function lowestGid(gids: readonly string[]): string {
+export function minGid(gids: readonly string[]): string {
   return gids.reduce((lowest, gid) => (gid < lowest ? gid : lowest));
 }
 

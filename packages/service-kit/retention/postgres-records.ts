@@ -8,7 +8,7 @@ import type {
 } from '#generated/tristate/retention/v1/retention.js';
 import { Problem } from '#contract/errors/problem.js';
 import type { Sql, Statement } from '#database/postgres/sql.js';
-import { gidAfter, lowestGid } from './gid-range.js';
+import { gidAfter, minGid } from './gid-range.js';
 import { firstGids, maxListedGids, type WorkingRecords } from './working-records.js';
 
 /** The working tables of a schema. */
@@ -39,7 +39,7 @@ export class PostgresRecords implements WorkingRecords {
   async readProgress({ first }: ReadProgressRequest): Promise<ReadProgressReply> {
     const rows = await this.runOnAll(progressOf(this.tables), [first]);
     return {
-      horizon: lowestGid(rows.map(({ horizon }) => horizon)),
+      horizon: minGid(rows.map(({ horizon }) => horizon)),
       retained: firstGids(rows.flatMap(({ retained }) => retained)),
     };
   }

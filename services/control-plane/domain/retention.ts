@@ -1,6 +1,6 @@
 import { Book } from '#generated/tristate/audit/v1/audit.js';
 import { BookComparison } from '#service-kit/audit/book-comparison.js';
-import { allGids, gidAfter, lowestGid, type GidRange } from '#service-kit/retention/gid-range.js';
+import { allGids, gidAfter, minGid, type GidRange } from '#service-kit/retention/gid-range.js';
 import { firstGids, maxListedGids, type WorkingRecords } from '#service-kit/retention/working-records.js';
 import type { Log } from '#service-kit/runtime/observers.js';
 import type { Books } from './check-invariants.js';
@@ -50,7 +50,7 @@ export class Retention {
     const { last = '' } = (await books.order.records.closeOrders?.({ retentionMs })) ?? {};
     if (last === '') return;
     const progress = await Promise.all(this.services.map((one) => one.readProgress({ first: allGids.last })));
-    let first: string | undefined = lowestGid(progress.map(({ horizon }) => horizon));
+    let first: string | undefined = minGid(progress.map(({ horizon }) => horizon));
     while (first !== undefined && first <= last) first = await this.retirePage({ first, last });
     if (first !== undefined) await this.revisit();
   }

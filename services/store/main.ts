@@ -1,6 +1,6 @@
 import { limitConnectTime } from '#service-kit/connections/limit-connect-time.js';
 import { shareLookUps } from '#service-kit/connections/share-look-ups.js';
-import { openReplicatedLog } from '#service-kit/consensus/open-replicated-log.js';
+import { openReplicatedLog } from './consensus/open-replicated-log.js';
 import { createLogger } from '#service-kit/logging/logger.js';
 import { StoreMetrics } from './adapters/store-metrics.js';
 import { readStoreOptions, type StoreOptions } from './options.js';

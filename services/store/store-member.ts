@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { MemberStatus, ReplicatedLog, StateMachine } from '#service-kit/consensus/replicated-log.js';
+import type { MemberStatus, ReplicatedLog, StateMachine } from './consensus/replicated-log.js';
 import { ClientPort } from './api/client-port.js';
 import { GrpcApi } from './api/grpc-api.js';
 import { JsonApi, sendText } from './api/json-api.js';

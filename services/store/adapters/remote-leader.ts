@@ -1,6 +1,6 @@
 import { credentials, Metadata, type ServiceError } from '@grpc/grpc-js';
 import { directOptions } from '#service-kit/connections/reconnect-options.js';
-import type { ReplicatedLog } from '#service-kit/consensus/replicated-log.js';
+import type { ReplicatedLog } from '../consensus/replicated-log.js';
 import {
   LeaseClient,
   type LeaseKeepAliveRequest,

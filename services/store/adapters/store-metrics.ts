@@ -1,5 +1,5 @@
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
-import type { ReplicatedLog } from '#service-kit/consensus/replicated-log.js';
+import type { ReplicatedLog } from '../consensus/replicated-log.js';
 
 /** Seconds, from a fast SSD to a hung disk. */
 const fsyncBuckets = [0.0002, 0.0005, 0.001, 0.002, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5];

@@ -1,4 +1,4 @@
-import { ChangeRefused, type ReplicatedLog } from '#service-kit/consensus/replicated-log.js';
+import { ChangeRefused, type ReplicatedLog } from '../consensus/replicated-log.js';
 import type { ResponseHeader } from '#generated/store/rpc.js';
 import { Command } from '#generated/store/state.js';
 import { Refusal, type RefusalReason } from './refusals.js';

@@ -1,4 +1,4 @@
-import type { ReplicatedLog } from '#service-kit/consensus/replicated-log.js';
+import type { ReplicatedLog } from '../consensus/replicated-log.js';
 import type {
   Member,
   MemberAddRequest,

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { ReplicatedLog } from '#service-kit/consensus/replicated-log.js';
+import type { ReplicatedLog } from '../consensus/replicated-log.js';
 import {
   AlarmRequest_AlarmAction as AlarmAction,
   type AlarmRequest,

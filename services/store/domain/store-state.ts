@@ -1,4 +1,4 @@
-import type { StateMachine } from '#service-kit/consensus/replicated-log.js';
+import type { StateMachine } from '../consensus/replicated-log.js';
 import {
   AlarmRequest_AlarmAction as AlarmAction,
   AlarmType,

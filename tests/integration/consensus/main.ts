@@ -1,5 +1,5 @@
-import { openReplicatedLog } from '#service-kit/consensus/open-replicated-log.js';
-import type { ReplicatedLog, StateMachine } from '#service-kit/consensus/replicated-log.js';
+import { openReplicatedLog } from '#services/store/consensus/open-replicated-log.js';
+import type { ReplicatedLog, StateMachine } from '#services/store/consensus/replicated-log.js';
 import { createLogger } from '#service-kit/logging/logger.js';
 import type { MemberSettings, Question } from './questions.js';
 

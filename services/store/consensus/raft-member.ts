@@ -13,7 +13,7 @@ import type {
   SnapshotEnd,
 } from '#protocols/consensus/raft/messages.js';
 import { Raft } from '#protocols/consensus/raft/raft.js';
-import type { Logger } from '../logging/logger.js';
+import type { Logger } from '#service-kit/logging/logger.js';
 import { AwaitedEntries } from './awaited-entries.js';
 import { decodeMessage, decodeSnapshotEnd, encodeEntry, encodeMessage, encodeSnapshotEnd } from './codec.js';
 import { DiskQueue } from './disk-queue.js';

@@ -18,7 +18,7 @@ import {
   type SnapshotPart,
 } from '#generated/tristate/consensus/v1/consensus.js';
 import type { MemberId } from '#protocols/consensus/raft/messages.js';
-import type { Logger } from '../logging/logger.js';
+import type { Logger } from '#service-kit/logging/logger.js';
 import { peerKeys } from './peer-clients.js';
 import type { PeerSecret } from './peer-secret.js';
 

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Introduction, IntroductionReply } from '#generated/tristate/consensus/v1/consensus.js';
 import type { MemberId } from '#protocols/consensus/raft/messages.js';
-import type { Logger } from '../logging/logger.js';
+import type { Logger } from '#service-kit/logging/logger.js';
 import { detailsOf } from './codec.js';
 import { writeDurably } from './durable-files.js';
 import { answerBeforeStart, answerNewcomer } from './introductions.js';

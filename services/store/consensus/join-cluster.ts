@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { IntroductionReply } from '#generated/tristate/consensus/v1/consensus.js';
 import type { Member, MemberId } from '#protocols/consensus/raft/messages.js';
-import type { Logger } from '../logging/logger.js';
+import type { Logger } from '#service-kit/logging/logger.js';
 import { decodeMembers } from './codec.js';
 import { introduce } from './peer-clients.js';
 import type { PeerSecret } from './peer-secret.js';

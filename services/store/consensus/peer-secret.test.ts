@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { createLogger } from '../logging/logger.js';
+import { createLogger } from '#service-kit/logging/logger.js';
 import { introduce } from './peer-clients.js';
 import { PeerSecret } from './peer-secret.js';
 import { PeerServer } from './peer-server.js';

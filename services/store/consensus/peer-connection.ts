@@ -1,8 +1,8 @@
 import { credentials, type ChannelOptions, type Metadata } from '@grpc/grpc-js';
 import { PeerClient, type Envelope, type PeerMessage } from '#generated/tristate/consensus/v1/consensus.js';
-import { keepAliveOptions, reconnectOptions } from '../connections/reconnect-options.js';
-import { StreamChannel } from '../grpc/stream-channel.js';
-import type { Logger } from '../logging/logger.js';
+import { keepAliveOptions, reconnectOptions } from '#service-kit/connections/reconnect-options.js';
+import { StreamChannel } from '#service-kit/grpc/stream-channel.js';
+import type { Logger } from '#service-kit/logging/logger.js';
 
 const channelOptions: ChannelOptions = {
   ...reconnectOptions,

@@ -7,7 +7,7 @@ import type {
   SnapshotPart,
 } from '#generated/tristate/consensus/v1/consensus.js';
 import type { Member, MemberId } from '#protocols/consensus/raft/messages.js';
-import type { Logger } from '../logging/logger.js';
+import type { Logger } from '#service-kit/logging/logger.js';
 import { asBuffer, detailsOf } from './codec.js';
 import { newClient, PeerConnection } from './peer-connection.js';
 import type { PeerSecret } from './peer-secret.js';

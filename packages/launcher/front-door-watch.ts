@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 
 import { ViewWatcher } from '#service-kit/membership/view-watcher.js';
-import { FrontDoorFollower } from '#service-kit/nginx/front-door-follower.js';
-import type { FrontDoor } from '#service-kit/nginx/front-door.js';
+import { FrontDoorFollower } from '#nginx/front-door-follower.js';
+import type { FrontDoor } from '#nginx/front-door.js';
 
 import { nginxOf } from './nginx.js';
 import type { StateFolder } from './state-folder.js';

@@ -1,6 +1,6 @@
 import type { Progress } from '#bootstrap/progress.mjs';
-import type { FrontDoor } from '#service-kit/nginx/front-door.js';
-import type { UpstreamServer } from '#service-kit/nginx/upstream.js';
+import type { FrontDoor } from '#nginx/front-door.js';
+import type { UpstreamServer } from '#nginx/upstream.js';
 import { readClusterRecord } from '#database/postgres/cluster-record.js';
 import { fullWeight } from '#protocols/balancing/strategy.js';
 

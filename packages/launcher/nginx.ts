@@ -2,9 +2,9 @@ import { execFile, execFileSync } from 'node:child_process';
 import { chownSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import type { Nginx } from '#service-kit/nginx/front-door-follower.js';
-import { renderFrontDoor, type FrontDoor } from '#service-kit/nginx/front-door.js';
-import { PressureFiles } from '#service-kit/nginx/pressure-files.js';
+import type { Nginx } from '#nginx/front-door-follower.js';
+import { renderFrontDoor, type FrontDoor } from '#nginx/front-door.js';
+import { PressureFiles } from '#nginx/pressure-files.js';
 
 import type { DataFolders } from './data-folder.js';
 import { findServer } from './find-server.js';

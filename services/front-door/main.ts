@@ -3,10 +3,10 @@ import { readFrontDoorConfig, type FrontDoorConfig } from '#service-kit/config/f
 import { createLogger } from '#service-kit/logging/logger.js';
 import { ViewWatcher } from '#service-kit/membership/view-watcher.js';
 import { acceptView, type View } from '#contract/membership/view.js';
-import { renderFrontDoor, type FrontDoor } from '#service-kit/nginx/front-door.js';
-import { servicesUnderPressure } from '#service-kit/nginx/limits.js';
-import { PressureFiles } from '#service-kit/nginx/pressure-files.js';
-import { followView } from '#service-kit/nginx/upstreams-of-view.js';
+import { renderFrontDoor, type FrontDoor } from '#nginx/front-door.js';
+import { servicesUnderPressure } from '#nginx/limits.js';
+import { PressureFiles } from '#nginx/pressure-files.js';
+import { followView } from '#nginx/upstreams-of-view.js';
 import { fullWeight } from '#protocols/balancing/strategy.js';
 import { withAddresses } from './domain/with-addresses.js';
 import { ConfigurationFile } from './adapters/configuration-file.js';

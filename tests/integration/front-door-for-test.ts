@@ -10,9 +10,9 @@ import { errorLogArguments } from '#launcher/nginx.js';
 import { findFreePorts } from '#launcher/ports.js';
 import { listProcesses } from '#launcher/process-table.js';
 import type { OverloadConfig } from '#service-kit/config/process-config.js';
-import { renderFrontDoor } from '#service-kit/nginx/front-door.js';
-import { PressureFiles } from '#service-kit/nginx/pressure-files.js';
-import type { UpstreamServer } from '#service-kit/nginx/upstream.js';
+import { renderFrontDoor } from '#nginx/front-door.js';
+import { PressureFiles } from '#nginx/pressure-files.js';
+import type { UpstreamServer } from '#nginx/upstream.js';
 import type { FrontDoorStrategy } from '#protocols/balancing/strategy.js';
 
 const patienceMs = 20_000;

@@ -9,7 +9,7 @@ import { errorLogArguments } from '#launcher/nginx.js';
 import { findFreePorts } from '#launcher/ports.js';
 import { answersOk } from '#launcher/readiness.js';
 import { frontDoorStrategies } from '#protocols/balancing/strategy.js';
-import { renderFrontDoor } from '#service-kit/nginx/front-door.js';
+import { renderFrontDoor } from '#nginx/front-door.js';
 
 const nginx = findServer('nginx');
 const folder = mkdtempSync(path.join(tmpdir(), 'tristate-nginx-'));

@@ -42,6 +42,7 @@ const MAY_IMPORT: Record<string, readonly string[]> = {
   database: ['protocols', 'contract'],
   'service-kit': ['protocols', 'contract', 'generated', 'database', 'channel', 'rpc'],
   cache: ['contract', 'database', 'service-kit'],
+  nginx: ['protocols', 'contract', 'service-kit'],
   client: ['protocols', 'contract'],
   load: ['protocols', 'client'],
   // Pure, for the console's page and for reports.
@@ -49,7 +50,7 @@ const MAY_IMPORT: Record<string, readonly string[]> = {
   // Java's remote calls, for any program.
   jrmp: [],
   kube: ['contract', 'client'],
-  launcher: ['protocols', 'contract', 'client', 'database', 'service-kit', 'bootstrap'],
+  launcher: ['protocols', 'contract', 'client', 'database', 'service-kit', 'nginx', 'bootstrap'],
   labs: [
     'protocols',
     'simulator',
@@ -60,6 +61,7 @@ const MAY_IMPORT: Record<string, readonly string[]> = {
     'launcher',
     'database',
     'service-kit',
+    'nginx',
     'jrmp',
     'channel',
     'rpc',
@@ -80,7 +82,7 @@ const MAY_IMPORT: Record<string, readonly string[]> = {
     'jrmp',
     'bootstrap',
   ],
-  service: ['protocols', 'contract', 'generated', 'database', 'cache', 'service-kit'],
+  service: ['protocols', 'contract', 'generated', 'database', 'cache', 'service-kit', 'nginx'],
   // An observer of the shop, which calls it as its users do.
   'service:console': ['protocols', 'contract', 'client', 'service-kit', 'launcher/process-table.js'],
   // Identifies processes of this machine, whatever started them.

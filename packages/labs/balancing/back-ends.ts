@@ -1,6 +1,6 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
-import type { UpstreamServer } from '#service-kit/nginx/upstream.js';
+import type { UpstreamServer } from '#nginx/upstream.js';
 import { findFreePorts } from '#launcher/ports.js';
 import type { BackEndSpec } from './compare-scenario.js';
 

@@ -1,4 +1,4 @@
-import type { UpstreamServer } from '#service-kit/nginx/upstream.js';
+import type { UpstreamServer } from '#nginx/upstream.js';
 
 /** Distributes the load to the back ends: nginx, or a client that selects the back end. */
 export interface Balancer {

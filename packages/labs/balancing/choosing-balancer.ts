@@ -1,6 +1,6 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
-import type { UpstreamServer } from '#service-kit/nginx/upstream.js';
+import type { UpstreamServer } from '#nginx/upstream.js';
 import type { ClientStrategy } from '#protocols/balancing/strategy.js';
 import type { Balancer } from './balancer.js';
 import type { ChoosingOrder } from './choosing-process.js';

@@ -3,7 +3,7 @@
 import { Agent, createServer, request as call, type IncomingMessage, type ServerResponse } from 'node:http';
 import { Chooser } from '#protocols/balancing/chooser.js';
 import type { ClientStrategy } from '#protocols/balancing/strategy.js';
-import type { UpstreamServer } from '#service-kit/nginx/upstream.js';
+import type { UpstreamServer } from '#nginx/upstream.js';
 
 export type ChoosingOrder =
   | { readonly kind: 'servers'; readonly servers: readonly UpstreamServer[] }

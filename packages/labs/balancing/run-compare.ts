@@ -5,7 +5,7 @@ import {
   type ClientStrategy,
   type FrontDoorStrategy,
 } from '#protocols/balancing/strategy.js';
-import type { UpstreamServer } from '#service-kit/nginx/upstream.js';
+import type { UpstreamServer } from '#nginx/upstream.js';
 import { clientAddress, type LoadPlan, type RequestKind } from '#load/load-plan.js';
 import type { LoadResult } from '#load/load-result.js';
 import { runLoad } from '#load/run-load.js';

@@ -1,4 +1,4 @@
-import { viewHeader } from '#service-kit/nginx/front-door.js';
+import { viewHeader } from '#nginx/front-door.js';
 
 import { waitFor } from '#client/wait-for.js';
 

@@ -1,4 +1,4 @@
-import type { UpstreamServer } from '#service-kit/nginx/upstream.js';
+import type { UpstreamServer } from '#nginx/upstream.js';
 import { fullWeight } from '#protocols/balancing/strategy.js';
 
 /** Refuses connections at once. So nginx answers 502 for a service without instances, instead of 404. */

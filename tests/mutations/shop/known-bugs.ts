@@ -75,10 +75,10 @@ export const knownBugs: readonly KnownBug[] = [
   },
   {
     bug: 'nginx: an order is sent to a second instance after a missing answer',
-    file: 'packages/service-kit/nginx/front-door.ts',
+    file: 'packages/nginx/front-door.ts',
     search: 'proxy_next_upstream error timeout http_502;',
     replacement: 'proxy_next_upstream error timeout http_502 non_idempotent;',
-    suite: 'packages/service-kit/nginx/front-door.test',
+    suite: 'packages/nginx/front-door.test',
   },
   {
     bug: 'chart: containers may write to their file system',

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 
 import { frontDoorStrategies } from '#protocols/balancing/strategy.js';
-import { Tokens } from '../auth/tokens.js';
+import { Tokens } from '#service-kit/auth/tokens.js';
 import { renderFrontDoor, type FrontDoor } from './front-door.js';
 import { servicesUnderPressure } from './limits.js';
 import { balancingKeyLines, type UpstreamServer } from './upstream.js';
@@ -31,7 +31,7 @@ const services: FrontDoor = {
 
 describe('the front door', () => {
   test('equals the golden file; UPDATE=1 rewrites it', () => {
-    const golden = resolve('packages/service-kit/nginx/golden/services.conf');
+    const golden = resolve('packages/nginx/golden/services.conf');
     const rendered = renderFrontDoor(services);
     if (process.env['UPDATE'] === '1') writeFileSync(golden, rendered);
     expect(rendered).toBe(readFileSync(golden, 'utf8'));
@@ -164,7 +164,7 @@ describe('the front door', () => {
   });
 
   test.each(frontDoorStrategies)('equals the golden file for the strategy %s', (strategy) => {
-    const golden = resolve(`packages/service-kit/nginx/golden/${strategy}.conf`);
+    const golden = resolve(`packages/nginx/golden/${strategy}.conf`);
     const order: UpstreamServer[] = [
       { address: '127.0.0.1:20001', weight: 100 },
       { address: '127.0.0.1:20002', weight: 50 },

@@ -1,4 +1,8 @@
-import { isServiceOverloaded, maxWhileOverloaded, maxWithoutReports } from '../overload/overload-state.js';
+import {
+  isServiceOverloaded,
+  maxWhileOverloaded,
+  maxWithoutReports,
+} from '#service-kit/overload/overload-state.js';
 import type { FrontDoor } from './front-door.js';
 import type { UpstreamServer } from './upstream.js';
 import { zoneSize } from './zone-size.js';

@@ -3,8 +3,8 @@
  * so no system folder is needed.
  */
 import type { FrontDoorStrategy } from '#protocols/balancing/strategy.js';
-import { startPage } from '../http/start-page.js';
-import type { OverloadConfig } from '../config/process-config.js';
+import { startPage } from '#service-kit/http/start-page.js';
+import type { OverloadConfig } from '#service-kit/config/process-config.js';
 import {
   limitLines,
   limitLinesUnderPressure,
@@ -14,7 +14,7 @@ import {
 } from './limits.js';
 import { frontDoorProblems, problemBody } from './problems.js';
 import { balancingKeyLines, upstreamLines, type UpstreamServer } from './upstream.js';
-import { traceIdInParent } from '../logging/correlation.js';
+import { traceIdInParent } from '#service-kit/logging/correlation.js';
 
 export interface FrontDoor {
   /** HOST:PORT, or a port alone. */

@@ -1,13 +1,13 @@
 import { Inject, Module, type DynamicModule, type OnModuleInit } from '@nestjs/common';
-import { Audit } from '#service-kit/audit/audit.js';
-import { serveAudit } from '#service-kit/audit/audit-grpc.js';
-import { BooksController } from '#service-kit/audit/books.controller.js';
+import { Audit } from '#transactions/audit/audit.js';
+import { serveAudit } from '#transactions/audit/audit-grpc.js';
+import { BooksController } from '#transactions/audit/books.controller.js';
 import type { ProcessConfig } from '#service-kit/config/process-config.js';
 import { SERVICE_SERVER } from '#service-kit/config/tokens.js';
 import { ContextDatabases, requireDatabases } from '#database/contexts/context-databases.js';
 import type { ServiceServer } from '#service-kit/calls/service-server.js';
-import { BranchesController } from '#service-kit/participant/branches.controller.js';
-import { Participant } from '#service-kit/participant/participant.js';
+import { BranchesController } from '#transactions/participant/branches.controller.js';
+import { Participant } from '#transactions/participant/participant.js';
 import type { ServiceDefinition } from '#service-kit/process/run-process.js';
 import { AccountsController } from './api/accounts.controller.js';
 import { accountPaths } from '#contract/account/openapi.js';

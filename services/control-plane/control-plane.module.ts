@@ -6,9 +6,9 @@ import {
   type OnApplicationBootstrap,
   type OnModuleInit,
 } from '@nestjs/common';
-import { Audit, type AuditSource } from '#service-kit/audit/audit.js';
-import { RemoteAuditSource } from '#service-kit/audit/audit-grpc.js';
-import { RestAuditSource } from '#service-kit/audit/rest-audit-source.js';
+import { Audit, type AuditSource } from '#transactions/audit/audit.js';
+import { RemoteAuditSource } from '#transactions/audit/audit-grpc.js';
+import { RestAuditSource } from '#transactions/audit/rest-audit-source.js';
 import type { ProcessConfig } from '#service-kit/config/process-config.js';
 import type { ServiceClients } from '#service-kit/calls/service-clients.js';
 import type { ServiceServer } from '#service-kit/calls/service-server.js';
@@ -17,7 +17,7 @@ import { MembershipView } from '#service-kit/membership/members-view.js';
 import type { ServiceDefinition } from '#service-kit/process/run-process.js';
 import { LOGGER, PROCESS_CONFIG, SERVICE_CLIENTS, SERVICE_SERVER } from '#service-kit/config/tokens.js';
 import { RestClients } from '#service-kit/rest/rest-client.js';
-import { remoteRecords } from '#service-kit/retention/retention-grpc.js';
+import { remoteRecords } from '#transactions/retention/retention-grpc.js';
 import { probeTimeoutMs } from '#protocols/failure-detector/defaults.js';
 import { BalancingController } from './api/balancing.controller.js';
 import { BOOKS, ControlController } from './api/control.controller.js';

@@ -15,7 +15,7 @@ import { runInScope } from '#service-kit/logging/correlation.js';
 import type { Logger } from '#service-kit/logging/logger.js';
 import { Metrics } from '#service-kit/metrics/metrics.js';
 import { ParticipantChannels } from './adapters/participant-channels.js';
-import { firstTermOf } from '#service-kit/participant/terms.js';
+import { firstTermOf } from '#transactions/participant/terms.js';
 import { Database, requireDatabase } from '#database/postgres/database.js';
 import type { ServiceDefinition } from '#service-kit/process/run-process.js';
 import {
@@ -25,8 +25,8 @@ import {
   SERVICE_CLIENTS,
   SERVICE_SERVER,
 } from '#service-kit/config/tokens.js';
-import { serveRetention } from '#service-kit/retention/retention-grpc.js';
-import { systemClock } from '#service-kit/runtime/clock.js';
+import { serveRetention } from '#transactions/retention/retention-grpc.js';
+import { systemClock } from '#transactions/runtime/clock.js';
 import { Trace } from '#service-kit/trace/trace.js';
 import { serveCoordinator } from './api/coordinator.grpc.js';
 import { ActiveCoordinator, type Term } from './domain/active-coordinator.js';

@@ -1,9 +1,9 @@
 import { contradictionCode } from '#protocols/commit/messages.js';
-import { isRepairPhase } from '#service-kit/participant/branch-message.js';
+import { isRepairPhase } from '#transactions/participant/branch-message.js';
 import type { Failpoints } from '#service-kit/faults/failpoints.js';
-import type { Clock } from '#service-kit/runtime/clock.js';
-import type { Count, Durations, Level, Log } from '#service-kit/runtime/observers.js';
-import { TransactionRuntime, type BranchSender } from '#service-kit/runtime/transaction-runtime.js';
+import type { Clock } from '#transactions/runtime/clock.js';
+import type { Count, Durations, Level, Log } from '#transactions/runtime/observers.js';
+import { TransactionRuntime, type BranchSender } from '#transactions/runtime/transaction-runtime.js';
 import type { Trace } from '#service-kit/trace/trace.js';
 import type { BranchInbox } from './adapters/participant-channels.js';
 import type { CoordinatorLog, Term } from './domain/active-coordinator.js';

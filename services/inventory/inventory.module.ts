@@ -6,19 +6,19 @@ import {
   type OnModuleDestroy,
   type OnModuleInit,
 } from '@nestjs/common';
-import { Audit } from '#service-kit/audit/audit.js';
-import { serveAudit } from '#service-kit/audit/audit-grpc.js';
-import { BooksController } from '#service-kit/audit/books.controller.js';
+import { Audit } from '#transactions/audit/audit.js';
+import { serveAudit } from '#transactions/audit/audit-grpc.js';
+import { BooksController } from '#transactions/audit/books.controller.js';
 import { Cache } from '#cache/cache.js';
 import { CacheStore } from '#cache/cache-store.js';
-import { LocalPrices } from '#service-kit/catalogue/price-source.js';
+import { LocalPrices } from '#contract/inventory/price-source.js';
 import type { ProcessConfig } from '#service-kit/config/process-config.js';
 import { ContextDatabases, requireDatabases } from '#database/contexts/context-databases.js';
 import type { ServiceServer } from '#service-kit/calls/service-server.js';
 import type { Logger } from '#service-kit/logging/logger.js';
 import { Metrics } from '#service-kit/metrics/metrics.js';
-import { BranchesController } from '#service-kit/participant/branches.controller.js';
-import { Participant } from '#service-kit/participant/participant.js';
+import { BranchesController } from '#transactions/participant/branches.controller.js';
+import { Participant } from '#transactions/participant/participant.js';
 import type { ServiceDefinition } from '#service-kit/process/run-process.js';
 import { LOGGER, PROCESS_CONFIG, SERVICE_SERVER } from '#service-kit/config/tokens.js';
 import { Settings } from '#service-kit/settings/settings.js';

@@ -6,9 +6,9 @@ import {
   type OnApplicationBootstrap,
   type OnModuleInit,
 } from '@nestjs/common';
-import { Audit } from '#service-kit/audit/audit.js';
-import { serveAudit } from '#service-kit/audit/audit-grpc.js';
-import { LocalPrices, type PriceSource } from '#service-kit/catalogue/price-source.js';
+import { Audit } from '#transactions/audit/audit.js';
+import { serveAudit } from '#transactions/audit/audit-grpc.js';
+import { LocalPrices, type PriceSource } from '#contract/inventory/price-source.js';
 import type { ProcessConfig } from '#service-kit/config/process-config.js';
 import { ContextDatabases, requireDatabases } from '#database/contexts/context-databases.js';
 import type { ServiceClients } from '#service-kit/calls/service-clients.js';
@@ -16,7 +16,7 @@ import type { ServiceServer } from '#service-kit/calls/service-server.js';
 import { DocsModule } from '#service-kit/http/docs.module.js';
 import type { Logger } from '#service-kit/logging/logger.js';
 import { Metrics } from '#service-kit/metrics/metrics.js';
-import { Participant } from '#service-kit/participant/participant.js';
+import { Participant } from '#transactions/participant/participant.js';
 import type { Database } from '#database/postgres/database.js';
 import type { ServiceDefinition } from '#service-kit/process/run-process.js';
 import { LOGGER, SERVICE_CLIENTS, SERVICE_SERVER } from '#service-kit/config/tokens.js';

@@ -1,7 +1,7 @@
 import type { Database } from '#database/postgres/database.js';
-import type { BranchDatabase } from '#service-kit/participant/branch-database.js';
-import type { ActionName } from '#service-kit/participant/branch-handler.js';
-import type { Participant } from '#service-kit/participant/participant.js';
+import type { BranchDatabase } from '#transactions/participant/branch-database.js';
+import type { ActionName } from '#transactions/participant/branch-handler.js';
+import type { Participant } from '#transactions/participant/participant.js';
 import { Coverage } from '#simulator/kernel/coverage.js';
 import { ProcessLife } from '#simulator/kernel/process-life.js';
 import { inOwnTurn } from '#simulator/kernel/promise-callbacks.js';

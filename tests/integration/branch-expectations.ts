@@ -1,4 +1,4 @@
-import type { ParticipantPhase } from '#service-kit/participant/branch-message.js';
+import type { ParticipantPhase } from '#transactions/participant/branch-message.js';
 import { assertNever } from '#protocols/assert.js';
 import { decide, type ParticipantState } from '#protocols/commit/three-phase-commit/participant.js';
 

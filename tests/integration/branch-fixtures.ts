@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { BranchAction } from '#service-kit/participant/branch-handler.js';
+import type { BranchAction } from '#transactions/participant/branch-handler.js';
 import type { Database, Sql, Statement } from '#database/postgres/database.js';
 import type { PricedItem } from '#services/order/domain/orders.js';
 import { PostgresOrders } from '#services/order/adapters/orders.js';

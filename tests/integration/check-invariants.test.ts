@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { Book } from '#generated/tristate/audit/v1/audit.js';
-import { PreparedTransactions } from '#service-kit/participant/prepared-transactions.js';
-import { ThreePhaseBranches } from '#service-kit/participant/three-phase-branches.js';
+import { PreparedTransactions } from '#transactions/participant/prepared-transactions.js';
+import { ThreePhaseBranches } from '#transactions/participant/three-phase-branches.js';
 import type { Database } from '#database/postgres/database.js';
 import { AccountAudit } from '#services/account/adapters/audit.js';
 import { InventoryAudit } from '#services/inventory/adapters/audit.js';

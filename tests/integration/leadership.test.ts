@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { InjectedFault, noFailpoints, type Failpoints } from '#service-kit/faults/failpoints.js';
 import type { Database, Sql, Statement } from '#database/postgres/database.js';
-import type { Transaction } from '#service-kit/runtime/transaction-runtime.js';
+import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
 import { Leadership, leaseMs } from '#services/coordinator/adapters/leadership.js';
 import { GroupCommitLog } from '#services/coordinator/adapters/transaction-log.js';
 import { waitUntil } from '../e2e/wait-until.js';

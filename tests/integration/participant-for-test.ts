@@ -1,9 +1,9 @@
 import { BranchReply_Result, type BranchRequest } from '#generated/tristate/participant/v1/participant.js';
 import { noFailpoints } from '#service-kit/faults/failpoints.js';
-import type { BranchAction } from '#service-kit/participant/branch-handler.js';
-import { Participant, type ParticipantOptions } from '#service-kit/participant/participant.js';
-import { wirePhase, type ParticipantPhase } from '#service-kit/participant/branch-message.js';
-import type { BranchDatabase } from '#service-kit/participant/branch-database.js';
+import type { BranchAction } from '#transactions/participant/branch-handler.js';
+import { Participant, type ParticipantOptions } from '#transactions/participant/participant.js';
+import { wirePhase, type ParticipantPhase } from '#transactions/participant/branch-message.js';
+import type { BranchDatabase } from '#transactions/participant/branch-database.js';
 import { OrderTrace } from '#services/order/domain/order-trace.js';
 import { Trace } from '#service-kit/trace/trace.js';
 import { debitAccount } from '#services/account/adapters/debit-account.js';

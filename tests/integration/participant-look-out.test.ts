@@ -4,10 +4,10 @@ import {
   BranchReply_Result as Result,
   type BranchReply,
 } from '#generated/tristate/participant/v1/participant.js';
-import type { BranchAction } from '#service-kit/participant/branch-handler.js';
-import type { Participant } from '#service-kit/participant/participant.js';
-import { PreparedTransactions } from '#service-kit/participant/prepared-transactions.js';
-import { ThreePhaseBranches } from '#service-kit/participant/three-phase-branches.js';
+import type { BranchAction } from '#transactions/participant/branch-handler.js';
+import type { Participant } from '#transactions/participant/participant.js';
+import { PreparedTransactions } from '#transactions/participant/prepared-transactions.js';
+import { ThreePhaseBranches } from '#transactions/participant/three-phase-branches.js';
 import type { Database } from '#database/postgres/database.js';
 import { debitAccount } from '#services/account/adapters/debit-account.js';
 import { waitUntil } from '../e2e/wait-until.js';

@@ -7,8 +7,8 @@ import {
 } from '#generated/tristate/participant/v1/participant.js';
 import { InjectedFault, type Failpoints } from '#service-kit/faults/failpoints.js';
 import type { Metrics } from '#service-kit/metrics/metrics.js';
-import type { BranchAction } from '#service-kit/participant/branch-handler.js';
-import type { Participant } from '#service-kit/participant/participant.js';
+import type { BranchAction } from '#transactions/participant/branch-handler.js';
+import type { Participant } from '#transactions/participant/participant.js';
 import type { Database } from '#database/postgres/database.js';
 import type { What } from '#protocols/trace/protocol-event.js';
 import { Trace } from '#service-kit/trace/trace.js';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import type { Database } from '#database/postgres/database.js';
-import { PreparedTransactions } from '#service-kit/participant/prepared-transactions.js';
-import { ThreePhaseBranches } from '#service-kit/participant/three-phase-branches.js';
+import { PreparedTransactions } from '#transactions/participant/prepared-transactions.js';
+import { ThreePhaseBranches } from '#transactions/participant/three-phase-branches.js';
 import { confirmOrder } from '#services/order/adapters/confirm-order.js';
 import { PostgresOrders } from '#services/order/adapters/orders.js';
 import { gidOf } from '../simulation/shop/orders-to-place.js';

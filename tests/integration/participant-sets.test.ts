@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import type { Database, Statement } from '#database/postgres/database.js';
-import type { BranchAction } from '#service-kit/participant/branch-handler.js';
-import type { Participant } from '#service-kit/participant/participant.js';
+import type { BranchAction } from '#transactions/participant/branch-handler.js';
+import type { Participant } from '#transactions/participant/participant.js';
 import type { Phase } from '#protocols/commit/messages.js';
 import { Trace } from '#service-kit/trace/trace.js';
 import { balanceOf, debit, newAccount, newProduct, reserve, stockOf } from './branch-fixtures.js';

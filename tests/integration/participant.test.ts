@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import type { BranchAction } from '#service-kit/participant/branch-handler.js';
-import type { Participant } from '#service-kit/participant/participant.js';
-import { requirePreparedTransactions } from '#service-kit/participant/prepared-transactions.js';
+import type { BranchAction } from '#transactions/participant/branch-handler.js';
+import type { Participant } from '#transactions/participant/participant.js';
+import { requirePreparedTransactions } from '#transactions/participant/prepared-transactions.js';
 import type { Database } from '#database/postgres/database.js';
 import type { Phase } from '#protocols/commit/messages.js';
 import { confirmOrder } from '#services/order/adapters/confirm-order.js';

@@ -2,8 +2,8 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/glo
 import { v7 as uuidv7 } from 'uuid';
 import type { Database } from '#database/postgres/database.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
-import { wirePhase, type ParticipantPhase } from '#service-kit/participant/branch-message.js';
-import { allGids, gidAfter } from '#service-kit/retention/gid-range.js';
+import { wirePhase, type ParticipantPhase } from '#transactions/participant/branch-message.js';
+import { allGids, gidAfter } from '#transactions/retention/gid-range.js';
 import { AccountAudit } from '#services/account/adapters/audit.js';
 import { debitAccount } from '#services/account/adapters/debit-account.js';
 import { checkInvariants, type Books } from '#services/control-plane/domain/check-invariants.js';

@@ -5,7 +5,7 @@ import { PostgresOrders } from '#services/order/adapters/orders.js';
 import { PlaceOrder, type PlaceOrderResult } from '#services/order/domain/place-order.js';
 import { PriceList } from '#services/order/domain/price-list.js';
 import { PostgresProducts } from '#services/inventory/adapters/products.js';
-import type { PriceSource } from '#service-kit/catalogue/price-source.js';
+import type { PriceSource } from '#contract/inventory/price-source.js';
 import { newOrderTraceForTest, newParticipantForTest } from './participant-for-test.js';
 
 export interface ShopForTest {

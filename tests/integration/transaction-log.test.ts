@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import type { Metrics } from '#service-kit/metrics/metrics.js';
 import type { Database, Statement } from '#database/postgres/database.js';
-import type { Transaction } from '#service-kit/runtime/transaction-runtime.js';
+import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
 import { GroupCommitLog, readLogOnDisk } from '#services/coordinator/adapters/transaction-log.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import {

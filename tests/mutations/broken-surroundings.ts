@@ -1,5 +1,5 @@
 import { overloadedCode } from '#protocols/commit/messages.js';
-import { TransactionRuntime } from '#service-kit/runtime/transaction-runtime.js';
+import { TransactionRuntime } from '#transactions/runtime/transaction-runtime.js';
 import { InDoubt } from '#services/coordinator/domain/in-doubt.js';
 import { CoordinatorDatabase } from '../simulation/shop/coordinator-database.js';
 import { OrderDatabase } from '../simulation/shop/order-database.js';

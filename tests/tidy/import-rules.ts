@@ -41,6 +41,7 @@ const MAY_IMPORT: Record<string, readonly string[]> = {
   contract: ['protocols', 'generated'],
   database: ['protocols', 'contract'],
   'service-kit': ['protocols', 'contract', 'generated', 'database', 'channel', 'rpc'],
+  transactions: ['protocols', 'contract', 'generated', 'database', 'rpc', 'service-kit'],
   cache: ['contract', 'database', 'service-kit'],
   nginx: ['protocols', 'contract', 'service-kit'],
   client: ['protocols', 'contract'],
@@ -82,7 +83,7 @@ const MAY_IMPORT: Record<string, readonly string[]> = {
     'jrmp',
     'bootstrap',
   ],
-  service: ['protocols', 'contract', 'generated', 'database', 'cache', 'service-kit', 'nginx'],
+  service: ['protocols', 'contract', 'generated', 'database', 'cache', 'service-kit', 'transactions', 'nginx'],
   // An observer of the shop, which calls it as its users do.
   'service:console': ['protocols', 'contract', 'client', 'service-kit', 'launcher/process-table.js'],
   // Identifies processes of this machine, whatever started them.

@@ -1,6 +1,6 @@
 import type { DynamicModule, Provider } from '@nestjs/common';
 import { participantNames } from '#protocols/commit/failpoints.js';
-import { Audit } from '../audit/audit.js';
+import { Audit } from '#transactions/audit/audit.js';
 import { Callers } from '../auth/callers.js';
 import { Tokens } from '../auth/tokens.js';
 import { LocalPrices } from '../catalogue/price-source.js';
@@ -28,7 +28,7 @@ import { HeartbeatSender } from '../membership/heartbeat-sender.js';
 import { MembershipView } from '../membership/members-view.js';
 import { Metrics } from '../metrics/metrics.js';
 import { Admission } from '../overload/admission.js';
-import { Participant } from '../participant/participant.js';
+import { Participant } from '#transactions/participant/participant.js';
 import { Database } from '#database/postgres/database.js';
 import { standAlone } from '#database/postgres/members.js';
 import { startPosition } from '#database/postgres/position.js';

@@ -8,7 +8,7 @@ import type { TracingConfig } from '../config/tracing-config.js';
 import { runInScope } from '../logging/correlation.js';
 import type { Span, TraceHeaders } from '../logging/span.js';
 import { Metrics } from '../metrics/metrics.js';
-import { SetQueue } from '../runtime/set-queue.js';
+import { SetQueue } from '#transactions/runtime/set-queue.js';
 import { CollectorForTest } from './collector-for-test.js';
 import { startSdkTracer, traceIdOf } from './sdk-tracer.js';
 import { traceStatements } from './statement-spans.js';

@@ -1,4 +1,4 @@
-import type { SetRow } from '#service-kit/participant/fence.js';
+import type { SetRow } from '#transactions/participant/fence.js';
 import type { Statement } from '#database/postgres/database.js';
 
 /**

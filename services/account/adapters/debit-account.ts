@@ -1,5 +1,5 @@
-import { only, type BranchAction, type BranchHandler } from '#service-kit/participant/branch-handler.js';
-import { Fence } from '#service-kit/participant/fence.js';
+import { only, type BranchAction, type BranchHandler } from '#transactions/participant/branch-handler.js';
+import { Fence } from '#transactions/participant/fence.js';
 import { cancel, confirm, debit, hold, redo, undo } from './account-statements.js';
 
 type DebitAccount = Extract<BranchAction, { $case: 'debitAccount' }>;

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Book, type Total } from '#generated/tristate/audit/v1/audit.js';
-import type { AuditSource } from '#service-kit/audit/audit.js';
-import { BookComparison } from '#service-kit/audit/book-comparison.js';
-import { allGids, type GidRange } from '#service-kit/retention/gid-range.js';
+import type { AuditSource } from '#transactions/audit/audit.js';
+import { BookComparison } from '#transactions/audit/book-comparison.js';
+import { allGids, type GidRange } from '#transactions/retention/gid-range.js';
 import { betweenReadingsMs, findViolations, type Violations } from './find-violations.js';
 
 export interface Law {

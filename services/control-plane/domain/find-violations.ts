@@ -4,8 +4,8 @@ import type {
   ComparedPage,
   Difference,
   ListedPage,
-} from '#service-kit/audit/book-comparison.js';
-import type { GidRange } from '#service-kit/retention/gid-range.js';
+} from '#transactions/audit/book-comparison.js';
+import type { GidRange } from '#transactions/retention/gid-range.js';
 
 /** The lasting differences between two books. */
 export interface Violations {

@@ -1,8 +1,8 @@
 import { Book } from '#generated/tristate/audit/v1/audit.js';
-import { BookComparison } from '#service-kit/audit/book-comparison.js';
-import { allGids, gidAfter, minGid, type GidRange } from '#service-kit/retention/gid-range.js';
-import { firstGids, maxListedGids, type WorkingRecords } from '#service-kit/retention/working-records.js';
-import type { Log } from '#service-kit/runtime/observers.js';
+import { BookComparison } from '#transactions/audit/book-comparison.js';
+import { allGids, gidAfter, minGid, type GidRange } from '#transactions/retention/gid-range.js';
+import { firstGids, maxListedGids, type WorkingRecords } from '#transactions/retention/working-records.js';
+import type { Log } from '#transactions/runtime/observers.js';
 import type { Books } from './check-invariants.js';
 
 interface RetentionParts {

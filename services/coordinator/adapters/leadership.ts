@@ -1,6 +1,6 @@
 import { InjectedFault, type Failpoints } from '#service-kit/faults/failpoints.js';
-import { systemClock, type Clock } from '#service-kit/runtime/clock.js';
-import type { Level, Log } from '#service-kit/runtime/observers.js';
+import { systemClock, type Clock } from '#transactions/runtime/clock.js';
+import type { Level, Log } from '#transactions/runtime/observers.js';
 import type { Sql, Statement } from '#database/postgres/sql.js';
 
 /** Delay after a failed query. After a failover of the database, all orders wait for this. */

@@ -1,6 +1,6 @@
 import type { Sql } from '#database/postgres/sql.js';
-import { PostgresRecords } from '#service-kit/retention/postgres-records.js';
-import type { WorkingRecords } from '#service-kit/retention/working-records.js';
+import { PostgresRecords } from '#transactions/retention/postgres-records.js';
+import type { WorkingRecords } from '#transactions/retention/working-records.js';
 
 /** A transaction needs its log while it is open or awaits a repair, and for the retention after its last record. */
 const unsettled = `

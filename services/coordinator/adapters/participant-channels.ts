@@ -19,9 +19,9 @@ import {
   type BranchMessage,
   type BranchSender,
   type Transaction,
-} from '#service-kit/runtime/transaction-runtime.js';
+} from '#transactions/runtime/transaction-runtime.js';
 import type { Trace } from '#service-kit/trace/trace.js';
-import { actionOwner } from '#service-kit/participant/branch-handler.js';
+import { actionOwner } from '#transactions/participant/branch-handler.js';
 import {
   isRepairPhase,
   toParticipantPhase,
@@ -29,7 +29,7 @@ import {
   wirePhase,
   type ParticipantPhase,
   type RepairPhase,
-} from '#service-kit/participant/branch-message.js';
+} from '#transactions/participant/branch-message.js';
 import type { BranchInquiry } from '../domain/in-doubt.js';
 import { tracer } from '#service-kit/spans/tracer.js';
 

@@ -1,8 +1,8 @@
-import { allGids } from '#service-kit/retention/gid-range.js';
-import { systemClock, type Clock } from '#service-kit/runtime/clock.js';
-import type { Count, Log } from '#service-kit/runtime/observers.js';
+import { allGids } from '#transactions/retention/gid-range.js';
+import { systemClock, type Clock } from '#transactions/runtime/clock.js';
+import type { Count, Log } from '#transactions/runtime/observers.js';
 import type { Sql, Statement } from '#database/postgres/sql.js';
-import type { Transaction } from '#service-kit/runtime/transaction-runtime.js';
+import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
 import type { LogRecord } from '#protocols/commit/messages.js';
 import type {
   CoordinatorLog,

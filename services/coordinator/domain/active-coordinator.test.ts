@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { noFailpoints } from '#service-kit/faults/failpoints.js';
 import { createLogger } from '#service-kit/logging/logger.js';
 import { Metrics } from '#service-kit/metrics/metrics.js';
-import { TransactionRuntime, type Transaction } from '#service-kit/runtime/transaction-runtime.js';
+import { TransactionRuntime, type Transaction } from '#transactions/runtime/transaction-runtime.js';
 import { Trace } from '#service-kit/trace/trace.js';
 import { ActiveCoordinator, type CoordinatorLog, type Term } from './active-coordinator.js';
 import { InDoubt } from './in-doubt.js';

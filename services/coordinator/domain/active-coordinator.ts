@@ -1,12 +1,12 @@
-import { systemClock, type Clock } from '#service-kit/runtime/clock.js';
-import { GroupStart } from '#service-kit/runtime/group-start.js';
-import type { Log } from '#service-kit/runtime/observers.js';
+import { systemClock, type Clock } from '#transactions/runtime/clock.js';
+import { GroupStart } from '#transactions/runtime/group-start.js';
+import type { Log } from '#transactions/runtime/observers.js';
 import type {
   Ending,
   Transaction,
   TransactionLog,
   TransactionRuntime,
-} from '#service-kit/runtime/transaction-runtime.js';
+} from '#transactions/runtime/transaction-runtime.js';
 import type { InDoubt } from './in-doubt.js';
 import type { RepairResult, Repairs } from './repair.js';
 import { overloadedCode, type LogRecord } from '#protocols/commit/messages.js';

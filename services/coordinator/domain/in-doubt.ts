@@ -1,7 +1,7 @@
-import { systemClock, type Clock } from '#service-kit/runtime/clock.js';
-import type { Count, Log } from '#service-kit/runtime/observers.js';
-import { RecentTransactions } from '#service-kit/runtime/recent-transactions.js';
-import type { Transaction } from '#service-kit/runtime/transaction-runtime.js';
+import { systemClock, type Clock } from '#transactions/runtime/clock.js';
+import type { Count, Log } from '#transactions/runtime/observers.js';
+import { RecentTransactions } from '#transactions/runtime/recent-transactions.js';
+import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
 import type { Trace } from '#service-kit/trace/trace.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import { overloadedCode, type LogRecord, type Outcome, type Phase } from '#protocols/commit/messages.js';

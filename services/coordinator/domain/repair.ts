@@ -1,7 +1,7 @@
-import { undoneCode, type RepairPhase } from '#service-kit/participant/branch-message.js';
-import { systemClock, type Clock } from '#service-kit/runtime/clock.js';
-import type { Log } from '#service-kit/runtime/observers.js';
-import type { Transaction } from '#service-kit/runtime/transaction-runtime.js';
+import { undoneCode, type RepairPhase } from '#transactions/participant/branch-message.js';
+import { systemClock, type Clock } from '#transactions/runtime/clock.js';
+import type { Log } from '#transactions/runtime/observers.js';
+import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
 import type { Trace } from '#service-kit/trace/trace.js';
 import type { CoordinatorLog } from './active-coordinator.js';
 import { decisionOf } from './in-doubt.js';

@@ -12,12 +12,12 @@ import {
   undecidedLaw,
   type AuditSource,
   type BookQuery,
-} from '#service-kit/audit/audit.js';
-import { readPage } from '#service-kit/audit/book-pages.js';
-import { readBuckets, readEntries } from '#service-kit/audit/buckets.js';
+} from '#transactions/audit/audit.js';
+import { readPage } from '#transactions/audit/book-pages.js';
+import { readBuckets, readEntries } from '#transactions/audit/buckets.js';
 import type { Database, Statement } from '#database/postgres/database.js';
-import { fencedTables } from '#service-kit/retention/participant-tables.js';
-import { PostgresRecords } from '#service-kit/retention/postgres-records.js';
+import { fencedTables } from '#transactions/retention/participant-tables.js';
+import { PostgresRecords } from '#transactions/retention/postgres-records.js';
 
 /** Stock that transactions have taken and not returned. */
 const stockBook: BookQuery = {

@@ -4,7 +4,7 @@ import {
   searchWords,
   translationFor,
 } from '#contract/inventory/search-text.js';
-import type { PriceSource } from '#service-kit/catalogue/price-source.js';
+import type { PriceSource } from '#contract/inventory/price-source.js';
 import { hasSqlState, sqlState, type Sql, type Statement } from '#database/postgres/database.js';
 import type { Product, ProductPage, ProductQuery, Products } from '../domain/products.js';
 

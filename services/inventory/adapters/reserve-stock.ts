@@ -1,5 +1,5 @@
-import { only, type BranchAction, type BranchHandler } from '#service-kit/participant/branch-handler.js';
-import { Fence } from '#service-kit/participant/fence.js';
+import { only, type BranchAction, type BranchHandler } from '#transactions/participant/branch-handler.js';
+import { Fence } from '#transactions/participant/fence.js';
 import { cancel, confirm, putAside, redo, take, undo } from './stock-statements.js';
 
 export type ReserveStock = Extract<BranchAction, { $case: 'reserveStock' }>;

@@ -4,7 +4,7 @@ import {
   type QuoteReply,
   type QuoteRequest,
 } from '#generated/tristate/inventory/v1/inventory.js';
-import type { PriceSource } from '#service-kit/catalogue/price-source.js';
+import type { PriceSource } from '#contract/inventory/price-source.js';
 import { Problem } from '#contract/errors/problem.js';
 import type { ServiceServer } from '#service-kit/calls/service-server.js';
 import { unary } from '#service-kit/grpc/unary-handler.js';

@@ -1,5 +1,5 @@
 import { Controller, Get, Inject, Query, UseGuards } from '@nestjs/common';
-import { pricesQuerySchema, type Prices } from '#service-kit/catalogue/prices-resource.js';
+import { pricesQuerySchema, type Prices } from '#contract/inventory/prices-resource.js';
 import { pricesPath } from '#contract/internal-paths.js';
 import { ServiceGuard } from '#service-kit/http/service-guard.js';
 import { PostgresProducts } from '../adapters/products.js';

@@ -6,9 +6,9 @@ import {
   type SummarizeReply,
   type SummarizeRequest,
 } from '#generated/tristate/audit/v1/audit.js';
-import { pendingContent, preparedLaw, type AuditSource, type BookQuery } from '#service-kit/audit/audit.js';
-import { readPage } from '#service-kit/audit/book-pages.js';
-import { mergeBuckets, readBuckets, readEntries } from '#service-kit/audit/buckets.js';
+import { pendingContent, preparedLaw, type AuditSource, type BookQuery } from '#transactions/audit/audit.js';
+import { readPage } from '#transactions/audit/book-pages.js';
+import { mergeBuckets, readBuckets, readEntries } from '#transactions/audit/buckets.js';
 import type { Sql, Statement } from '#database/postgres/database.js';
 import { OrderRecords } from './order-records.js';
 

@@ -8,9 +8,9 @@ import {
   type Cancellation,
   type Change,
   type FenceState,
-} from '#service-kit/participant/branch-handler.js';
+} from '#transactions/participant/branch-handler.js';
 import { overloadedCode } from '#protocols/commit/messages.js';
-import { undoneCode } from '#service-kit/participant/branch-message.js';
+import { undoneCode } from '#transactions/participant/branch-message.js';
 import type { Sql, Statement } from '#database/postgres/database.js';
 
 type ConfirmOrder = Extract<BranchAction, { $case: 'confirmOrder' }>;

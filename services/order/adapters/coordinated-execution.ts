@@ -4,9 +4,9 @@ import {
 } from '#generated/tristate/coordinator/v1/coordinator.js';
 import { Protocol } from '#generated/tristate/transaction/v1/transaction.js';
 import { overloadedCode } from '#protocols/commit/messages.js';
-import type { BranchDatabase } from '#service-kit/participant/branch-database.js';
-import { wallClock, type Clock } from '#service-kit/runtime/clock.js';
-import { GroupStart } from '#service-kit/runtime/group-start.js';
+import type { BranchDatabase } from '#transactions/participant/branch-database.js';
+import { wallClock, type Clock } from '#transactions/runtime/clock.js';
+import { GroupStart } from '#transactions/runtime/group-start.js';
 import type { CoordinatorChannels } from './coordinator-channels.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import { branchesOf } from '../domain/branches.js';

@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ContextDatabases } from '#database/contexts/context-databases.js';
 import type { Logger } from '#service-kit/logging/logger.js';
-import type { BranchAction, BranchKey } from '#service-kit/participant/branch-handler.js';
-import { applyBranch, cancelBranch, type LocalBranch } from '#service-kit/participant/local-branch.js';
-import type { Participant } from '#service-kit/participant/participant.js';
+import type { BranchAction, BranchKey } from '#transactions/participant/branch-handler.js';
+import { applyBranch, cancelBranch, type LocalBranch } from '#transactions/participant/local-branch.js';
+import type { Participant } from '#transactions/participant/participant.js';
 import type { Database } from '#database/postgres/database.js';
 import type { BranchCalls, BranchOutcome } from '../domain/branch-calls.js';
 import type { OrderTrace } from '../domain/order-trace.js';

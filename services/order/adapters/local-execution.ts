@@ -3,8 +3,8 @@ import {
   type ApplyResult,
   type BranchAction,
   type BranchKey,
-} from '#service-kit/participant/branch-handler.js';
-import type { Participant } from '#service-kit/participant/participant.js';
+} from '#transactions/participant/branch-handler.js';
+import type { Participant } from '#transactions/participant/participant.js';
 import type { Database, Session } from '#database/postgres/database.js';
 import { branchesOf } from '../domain/branches.js';
 import type { OrderTrace } from '../domain/order-trace.js';

@@ -1,7 +1,7 @@
 import { Problem } from '#contract/errors/problem.js';
 import type { Database, Sql } from '#database/postgres/database.js';
-import type { Clock } from '#service-kit/runtime/clock.js';
-import { inHalves, SetQueue } from '#service-kit/runtime/set-queue.js';
+import type { Clock } from '#transactions/runtime/clock.js';
+import { inHalves, SetQueue } from '#transactions/runtime/set-queue.js';
 import type { NewOrder } from '../domain/orders.js';
 import { insertOrders } from './orders.js';
 

@@ -1,8 +1,8 @@
 import type { CloseOrdersReply, CloseOrdersRequest } from '#generated/tristate/retention/v1/retention.js';
 import type { Sql, Statement } from '#database/postgres/sql.js';
-import { firstGidAt } from '#service-kit/retention/gid-range.js';
-import { participantTables } from '#service-kit/retention/participant-tables.js';
-import { PostgresRecords } from '#service-kit/retention/postgres-records.js';
+import { firstGidAt } from '#transactions/retention/gid-range.js';
+import { participantTables } from '#transactions/retention/participant-tables.js';
+import { PostgresRecords } from '#transactions/retention/postgres-records.js';
 
 const unsettled = `
     SELECT id AS gid FROM orders.orders, asked

@@ -1,6 +1,6 @@
 import { currentScope } from '#service-kit/logging/correlation.js';
-import { actionOwner, type BranchAction, type BranchKey } from '#service-kit/participant/branch-handler.js';
-import { replyText, type BranchPhase, type BranchReply } from '#service-kit/participant/branch-resource.js';
+import { actionOwner, type BranchAction, type BranchKey } from '#transactions/participant/branch-handler.js';
+import { replyText, type BranchPhase, type BranchReply } from '#transactions/participant/branch-resource.js';
 import type { Trace } from '#service-kit/trace/trace.js';
 import type { BranchCalls, BranchOutcome } from '../domain/branch-calls.js';
 

@@ -1,7 +1,7 @@
 import { InventoryService } from '#generated/tristate/inventory/v1/inventory.js';
 import { Problem } from '#contract/errors/problem.js';
 import type { ServiceClients } from '#service-kit/calls/service-clients.js';
-import type { PriceSource } from '#service-kit/catalogue/price-source.js';
+import type { PriceSource } from '#contract/inventory/price-source.js';
 
 /** A silent instance leaves half of the time for another one. */
 const firstTryShare = 0.5;

@@ -1,6 +1,6 @@
-import { pricesSchema } from '#service-kit/catalogue/prices-resource.js';
+import { pricesSchema } from '#contract/inventory/prices-resource.js';
 import { pricesPath } from '#contract/internal-paths.js';
-import type { PriceSource } from '#service-kit/catalogue/price-source.js';
+import type { PriceSource } from '#contract/inventory/price-source.js';
 import { Problem } from '#contract/errors/problem.js';
 import type { RestClients } from '#service-kit/rest/rest-client.js';
 

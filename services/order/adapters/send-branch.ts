@@ -3,8 +3,8 @@ import {
   ParticipantService,
 } from '#generated/tristate/participant/v1/participant.js';
 import type { ServiceClients } from '#service-kit/calls/service-clients.js';
-import { wirePhase } from '#service-kit/participant/branch-message.js';
-import { branchPath, branchReplySchema } from '#service-kit/participant/branch-resource.js';
+import { wirePhase } from '#transactions/participant/branch-message.js';
+import { branchPath, branchReplySchema } from '#transactions/participant/branch-resource.js';
 import type { RestClients } from '#service-kit/rest/rest-client.js';
 import type { SendBranch } from './remote-branch-calls.js';
 

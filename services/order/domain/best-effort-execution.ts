@@ -1,5 +1,5 @@
 import type { Logger } from '#service-kit/logging/logger.js';
-import type { BranchAction, BranchKey } from '#service-kit/participant/branch-handler.js';
+import type { BranchAction, BranchKey } from '#transactions/participant/branch-handler.js';
 import type { BranchCalls } from './branch-calls.js';
 import { branchesOf } from './branches.js';
 import type { OrderTrace } from './order-trace.js';

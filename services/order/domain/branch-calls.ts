@@ -1,4 +1,4 @@
-import type { BranchAction, BranchKey } from '#service-kit/participant/branch-handler.js';
+import type { BranchAction, BranchKey } from '#transactions/participant/branch-handler.js';
 
 export type BranchOutcome =
   | { outcome: 'done' }

@@ -1,6 +1,6 @@
-import { actionOwner, type BranchAction, type BranchKey } from '#service-kit/participant/branch-handler.js';
+import { actionOwner, type BranchAction, type BranchKey } from '#transactions/participant/branch-handler.js';
 import { currentScope } from '#service-kit/logging/correlation.js';
-import { stateAfter, type BranchPhase } from '#service-kit/participant/branch-resource.js';
+import { stateAfter, type BranchPhase } from '#transactions/participant/branch-resource.js';
 import type { Trace } from '#service-kit/trace/trace.js';
 import type { What } from '#protocols/trace/protocol-event.js';
 import type { BranchOutcome } from './branch-calls.js';

@@ -1,4 +1,4 @@
-import type { PriceSource } from '#service-kit/catalogue/price-source.js';
+import type { PriceSource } from '#contract/inventory/price-source.js';
 import { Problem } from '#contract/errors/problem.js';
 
 interface KnownPrice {

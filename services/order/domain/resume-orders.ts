@@ -1,5 +1,5 @@
-import { wallClock, type Clock } from '#service-kit/runtime/clock.js';
-import type { Log } from '#service-kit/runtime/observers.js';
+import { wallClock, type Clock } from '#transactions/runtime/clock.js';
+import type { Log } from '#transactions/runtime/observers.js';
 import type { OrderExecution } from './order-execution.js';
 import type { Order, Orders } from './orders.js';
 import { priced, totalOf } from './place-order.js';

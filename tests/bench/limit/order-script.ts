@@ -1,5 +1,5 @@
 import type { PricedOrder } from '#services/order/domain/order-execution.js';
-import { threePhaseName } from '#service-kit/participant/three-phase-branches.js';
+import { threePhaseName } from '#transactions/participant/three-phase-branches.js';
 import { recordOrder, type OrderStatements } from './order-statements.js';
 import { renderExecute, renderScript } from './pgbench-script.js';
 import type { RecordedStatement } from './recording-sql.js';

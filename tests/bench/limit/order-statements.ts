@@ -1,9 +1,9 @@
 import type { Logger } from '#service-kit/logging/logger.js';
 import type { Metrics } from '#service-kit/metrics/metrics.js';
-import type { BranchAction, BranchHandler, BranchKey } from '#service-kit/participant/branch-handler.js';
-import { threePhaseName } from '#service-kit/participant/three-phase-branches.js';
-import { ThreePhaseMarkers } from '#service-kit/participant/three-phase-markers.js';
-import type { Transaction } from '#service-kit/runtime/transaction-runtime.js';
+import type { BranchAction, BranchHandler, BranchKey } from '#transactions/participant/branch-handler.js';
+import { threePhaseName } from '#transactions/participant/three-phase-branches.js';
+import { ThreePhaseMarkers } from '#transactions/participant/three-phase-markers.js';
+import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
 import type { LogRecord } from '#protocols/commit/messages.js';
 import { debitAccount } from '#services/account/adapters/debit-account.js';
 import { GroupCommitLog } from '#services/coordinator/adapters/transaction-log.js';

@@ -40,7 +40,7 @@ export const knownBugs: readonly KnownBug[] = [
   },
   {
     bug: '2PC: a prepared set of an earlier release ends before all of its decisions',
-    file: 'packages/service-kit/participant/legacy-sets.ts',
+    file: 'packages/transactions/participant/legacy-sets.ts',
     search: 'decisions.length < set.branches.length',
     replacement: 'decisions.length === 0',
     suite: 'tests/integration/participant-two-phase.test',

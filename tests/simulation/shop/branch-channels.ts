@@ -11,14 +11,14 @@ import {
   toPhase,
   wirePhase,
   type ParticipantPhase,
-} from '#service-kit/participant/branch-message.js';
+} from '#transactions/participant/branch-message.js';
 import {
   describe,
   type BranchEvent,
   type BranchMessage,
   type BranchSender,
   type Transaction,
-} from '#service-kit/runtime/transaction-runtime.js';
+} from '#transactions/runtime/transaction-runtime.js';
 import type { Trace } from '#service-kit/trace/trace.js';
 import type { BranchInbox } from '#services/coordinator/adapters/participant-channels.js';
 import type { Term } from '#services/coordinator/domain/active-coordinator.js';

@@ -1,6 +1,6 @@
 import { describeEvent } from '#protocols/trace/diagram/describe-event.js';
 import type { ProtocolEvent } from '#protocols/trace/protocol-event.js';
-import type { Count, Durations, Level, Log } from '#service-kit/runtime/observers.js';
+import type { Count, Durations, Level, Log } from '#transactions/runtime/observers.js';
 import { HybridClock } from '#service-kit/trace/hybrid-clock.js';
 import { Trace } from '#service-kit/trace/trace.js';
 import type { ProcessLife } from '#simulator/kernel/process-life.js';

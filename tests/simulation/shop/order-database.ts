@@ -1,5 +1,5 @@
 import { overloadedCode } from '#protocols/commit/messages.js';
-import { undoneCode } from '#service-kit/participant/branch-message.js';
+import { undoneCode } from '#transactions/participant/branch-message.js';
 import type { OrderStatus } from '#services/order/domain/orders.js';
 import { gidOf, indexOfGid } from './orders-to-place.js';
 import { gidsOf, ParticipantDatabase } from './participant-database.js';

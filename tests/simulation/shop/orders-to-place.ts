@@ -1,5 +1,5 @@
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
-import type { ActionName } from '#service-kit/participant/branch-handler.js';
+import type { ActionName } from '#transactions/participant/branch-handler.js';
 
 /**
  * Amount that an order takes from one row of a participant: a quantity of a product, or money of an account.

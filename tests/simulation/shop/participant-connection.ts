@@ -1,5 +1,5 @@
 import type { Session, Statement } from '#database/postgres/sql.js';
-import type { BranchDatabase } from '#service-kit/participant/branch-database.js';
+import type { BranchDatabase } from '#transactions/participant/branch-database.js';
 import type { ProcessLife } from '#simulator/kernel/process-life.js';
 import { DatabaseConnection, deadlock, lockTimeout, maxSlowMs } from './database-connection.js';
 import type { LockOwner } from './lock-table.js';

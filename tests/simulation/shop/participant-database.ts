@@ -1,6 +1,6 @@
-import { undoneCode } from '#service-kit/participant/branch-message.js';
-import type { SetRow } from '#service-kit/participant/fence.js';
-import type { Marker } from '#service-kit/participant/three-phase-markers.js';
+import { undoneCode } from '#transactions/participant/branch-message.js';
+import type { SetRow } from '#transactions/participant/fence.js';
+import type { Marker } from '#transactions/participant/three-phase-markers.js';
 import type { World } from '#simulator/kernel/world.js';
 import { sqlState } from '#database/postgres/sql-state.js';
 import type { BranchState, Watch } from './branch-state.js';

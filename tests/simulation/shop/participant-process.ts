@@ -3,9 +3,9 @@ import {
   type BranchReply,
   type BranchRequest,
 } from '#generated/tristate/participant/v1/participant.js';
-import { toPhase } from '#service-kit/participant/branch-message.js';
-import { Participant } from '#service-kit/participant/participant.js';
-import type { BranchHandler } from '#service-kit/participant/branch-handler.js';
+import { toPhase } from '#transactions/participant/branch-message.js';
+import { Participant } from '#transactions/participant/participant.js';
+import type { BranchHandler } from '#transactions/participant/branch-handler.js';
 import { debitAccount } from '#services/account/adapters/debit-account.js';
 import { reserveStock } from '#services/inventory/adapters/reserve-stock.js';
 import { confirmOrder } from '#services/order/adapters/confirm-order.js';

@@ -1,5 +1,5 @@
 import type { BranchReply, BranchRequest } from '#generated/tristate/participant/v1/participant.js';
-import { toPhase } from '#service-kit/participant/branch-message.js';
+import { toPhase } from '#transactions/participant/branch-message.js';
 import type { Random } from '#simulator/kernel/random.js';
 import type { World } from '#simulator/kernel/world.js';
 import { Laws } from '../laws/laws.js';

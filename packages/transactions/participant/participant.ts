@@ -4,11 +4,11 @@ import {
   type BranchRequest,
 } from '#generated/tristate/participant/v1/participant.js';
 import type { ParticipantName } from '#protocols/commit/failpoints.js';
-import type { Failpoints, Hit } from '../faults/failpoints.js';
-import { messageCopies } from '../faults/message-copies.js';
+import type { Failpoints, Hit } from '#service-kit/faults/failpoints.js';
+import { messageCopies } from '#service-kit/faults/message-copies.js';
 import { systemClock, type Clock } from '../runtime/clock.js';
 import type { Count, Durations, Log } from '../runtime/observers.js';
-import type { Trace } from '../trace/trace.js';
+import type { Trace } from '#service-kit/trace/trace.js';
 import type { BranchDatabase } from './branch-database.js';
 import {
   invalid,

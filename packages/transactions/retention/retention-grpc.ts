@@ -9,9 +9,9 @@ import {
 import { Problem } from '#contract/errors/problem.js';
 import type { ServiceName } from '#contract/service-names.js';
 import type { UnaryMethod } from '#rpc/method.js';
-import type { ServiceClients } from '../calls/service-clients.js';
-import type { ServiceServer } from '../calls/service-server.js';
-import { unary } from '../grpc/unary-handler.js';
+import type { ServiceClients } from '#service-kit/calls/service-clients.js';
+import type { ServiceServer } from '#service-kit/calls/service-server.js';
+import { unary } from '#service-kit/grpc/unary-handler.js';
 import type { WorkingRecords } from './working-records.js';
 
 const deadlineMs = 10_000;

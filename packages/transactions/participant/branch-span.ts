@@ -4,7 +4,7 @@ import {
   type BranchReply,
   type BranchRequest,
 } from '#generated/tristate/participant/v1/participant.js';
-import { runInSpan, tracer } from '../spans/tracer.js';
+import { runInSpan, tracer } from '#service-kit/spans/tracer.js';
 import type { Participant } from './participant.js';
 
 /** Handles a coordinator's message, in a span if it is traced. Without a reply, its outcome is unknown. */

@@ -1,8 +1,8 @@
 import { Body, Controller, Inject, Param, Put, UseGuards } from '@nestjs/common';
-import { ServiceGuard } from '../http/service-guard.js';
+import { ServiceGuard } from '#service-kit/http/service-guard.js';
 import { Database, requireDatabase } from '#database/postgres/database.js';
 import { branchPrefix } from '#contract/internal-paths.js';
-import { Trace } from '../trace/trace.js';
+import { Trace } from '#service-kit/trace/trace.js';
 import {
   branchChangeSchema,
   branchIndexSchema,

@@ -9,7 +9,7 @@ import type {
   RetireRequest,
 } from '#generated/tristate/retention/v1/retention.js';
 import { Problem } from '#contract/errors/problem.js';
-import { ServiceGuard } from '../http/service-guard.js';
+import { ServiceGuard } from '#service-kit/http/service-guard.js';
 import {
   progressRequestSchema,
   retireRequestSchema,

@@ -1,7 +1,7 @@
 import { Problem } from '#contract/errors/problem.js';
 import type { Database } from '#database/postgres/database.js';
-import { currentScope } from '../logging/correlation.js';
-import type { Trace } from '../trace/trace.js';
+import { currentScope } from '#service-kit/logging/correlation.js';
+import type { Trace } from '#service-kit/trace/trace.js';
 import type { BranchAction, BranchKey } from './branch-handler.js';
 import { replyText, stateAfter, type BranchPhase, type BranchReply } from './branch-resource.js';
 import { applyBranch, cancelBranch } from './local-branch.js';

@@ -1,6 +1,6 @@
 import { Problem } from '#contract/errors/problem.js';
 import { hasSqlState, sqlState } from '#database/postgres/sql-state.js';
-import { Semaphore } from '../overload/semaphore.js';
+import { Semaphore } from '#service-kit/overload/semaphore.js';
 import type { Clock } from '../runtime/clock.js';
 import { allAlone, inHalves, SetQueue } from '../runtime/set-queue.js';
 import type { BranchDatabase } from './branch-database.js';

@@ -1,4 +1,4 @@
-import type { Semaphore } from '../overload/semaphore.js';
+import type { Semaphore } from '#service-kit/overload/semaphore.js';
 import type { BranchDatabase } from './branch-database.js';
 import type { BranchHandler, BranchKey, BranchWork } from './branch-handler.js';
 import { contradicted, done, doneBefore, type Answer } from './branch-message.js';

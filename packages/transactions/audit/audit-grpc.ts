@@ -12,9 +12,9 @@ import {
 import type { ServiceName } from '#contract/service-names.js';
 import { Problem } from '#contract/errors/problem.js';
 import type { UnaryMethod } from '#rpc/method.js';
-import { unary } from '../grpc/unary-handler.js';
-import type { ServiceClients } from '../calls/service-clients.js';
-import type { ServiceServer } from '../calls/service-server.js';
+import { unary } from '#service-kit/grpc/unary-handler.js';
+import type { ServiceClients } from '#service-kit/calls/service-clients.js';
+import type { ServiceServer } from '#service-kit/calls/service-server.js';
 import { remoteRecords, serveRetention } from '../retention/retention-grpc.js';
 import type { WorkingRecords } from '../retention/working-records.js';
 import type { AuditSource } from './audit.js';

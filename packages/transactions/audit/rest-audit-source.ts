@@ -7,7 +7,7 @@ import type {
 } from '#generated/tristate/audit/v1/audit.js';
 import type { ServiceName } from '#contract/service-names.js';
 import { Problem } from '#contract/errors/problem.js';
-import type { RestClients, RestResult } from '../rest/rest-client.js';
+import type { RestClients, RestResult } from '#service-kit/rest/rest-client.js';
 import { progressSchema, retiredSchema, unsettledSchema } from '../retention/retention-resource.js';
 import type { WorkingRecords } from '../retention/working-records.js';
 import type { AuditSource } from './audit.js';

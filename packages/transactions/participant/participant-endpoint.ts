@@ -8,11 +8,11 @@ import {
 import { Problem } from '#contract/errors/problem.js';
 import type { Database } from '#database/postgres/database.js';
 import { untilReachable } from '#database/postgres/wait-for-start.js';
-import type { ServiceServer } from '../calls/service-server.js';
-import { StreamEndpoint } from '../grpc/stream-endpoint.js';
-import { unary } from '../grpc/unary-handler.js';
-import type { Logger } from '../logging/logger.js';
-import type { Trace } from '../trace/trace.js';
+import type { ServiceServer } from '#service-kit/calls/service-server.js';
+import { StreamEndpoint } from '#service-kit/grpc/stream-endpoint.js';
+import { unary } from '#service-kit/grpc/unary-handler.js';
+import type { Logger } from '#service-kit/logging/logger.js';
+import type { Trace } from '#service-kit/trace/trace.js';
 import { validMessage } from './branch-message.js';
 import type { Participant } from './participant.js';
 import { executeBranch } from './single-branches.js';

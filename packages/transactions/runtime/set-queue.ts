@@ -1,5 +1,5 @@
-import type { Span } from '../logging/span.js';
-import { currentSpan, runForSpans } from '../spans/tracer.js';
+import type { Span } from '#service-kit/logging/span.js';
+import { currentSpan, runForSpans } from '#service-kit/spans/tracer.js';
 import { systemClock, type Clock } from './clock.js';
 
 /** A set that takes longer no longer delays the next one. */

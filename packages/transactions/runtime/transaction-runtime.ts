@@ -3,9 +3,9 @@ import { commitProtocols, type CommitProtocolName } from '#protocols/commit/cata
 import { assertNever, invariant } from '#protocols/assert.js';
 import type { CommitProtocol, Effect, Event, LogRecord, Outcome, Phase } from '#protocols/commit/messages.js';
 import type { Failpoint, LoggedStep } from '#protocols/commit/failpoints.js';
-import { InjectedFault, type Failpoints, type Hit } from '../faults/failpoints.js';
+import { InjectedFault, type Failpoints, type Hit } from '#service-kit/faults/failpoints.js';
 import type { What } from '#protocols/trace/protocol-event.js';
-import type { Trace } from '../trace/trace.js';
+import type { Trace } from '#service-kit/trace/trace.js';
 import { systemClock, type Clock } from './clock.js';
 import type { Count, Durations, Level, Log } from './observers.js';
 import { RecentTransactions } from './recent-transactions.js';

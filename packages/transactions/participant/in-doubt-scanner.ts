@@ -7,7 +7,7 @@ import { preCommittedTimeoutMs, waitingTimeoutMs } from '#protocols/commit/three
 import type { Statement } from '#database/postgres/sql.js';
 import type { Clock } from '../runtime/clock.js';
 import type { Log } from '../runtime/observers.js';
-import type { Trace } from '../trace/trace.js';
+import type { Trace } from '#service-kit/trace/trace.js';
 import type { BranchDatabase } from './branch-database.js';
 import type { BranchHandler, BranchKey } from './branch-handler.js';
 import type { DecidedAlone, ThreePhaseBranches } from './three-phase-branches.js';

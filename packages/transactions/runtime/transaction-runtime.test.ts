@@ -2,11 +2,11 @@ import { describe, expect, it, jest } from '@jest/globals';
 import type { Failpoint } from '#protocols/commit/failpoints.js';
 import type { LogRecord } from '#protocols/commit/messages.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
-import { InjectedFault, noFailpoints, type Hit } from '../faults/failpoints.js';
-import { createLogger } from '../logging/logger.js';
-import { Metrics } from '../metrics/metrics.js';
+import { InjectedFault, noFailpoints, type Hit } from '#service-kit/faults/failpoints.js';
+import { createLogger } from '#service-kit/logging/logger.js';
+import { Metrics } from '#service-kit/metrics/metrics.js';
 import type { ProtocolEvent } from '#protocols/trace/protocol-event.js';
-import { Trace } from '../trace/trace.js';
+import { Trace } from '#service-kit/trace/trace.js';
 import { TransactionRuntime, type Transaction } from './transaction-runtime.js';
 
 /** Fault that acts once, at one failpoint. */

@@ -9,6 +9,7 @@ import type { ServiceServer } from '#service-kit/calls/service-server.js';
 import { BranchesController } from '#transactions/participant/branches.controller.js';
 import { Participant } from '#transactions/participant/participant.js';
 import type { ServiceDefinition } from '#service-kit/process/run-process.js';
+import { participation } from '#transactions/participation.js';
 import { AccountsController } from './api/accounts.controller.js';
 import { accountPaths } from '#contract/account/openapi.js';
 import { PostgresAccounts } from './adapters/accounts.js';
@@ -58,6 +59,6 @@ export class AccountModule implements OnModuleInit {
 export const accountService: ServiceDefinition = {
   name: 'account',
   migrations: [{ schema: 'account', directory: 'services/account/adapters/migrations' }],
-  participates: true,
+  extension: participation,
   modules: (config) => [AccountModule.register(config)],
 };

@@ -103,9 +103,9 @@ export class ControlPlaneModule implements OnModuleInit, OnApplicationBootstrap,
         },
         {
           provide: BOOKS,
-          inject: [Audit, SERVICE_CLIENTS, RestClients],
-          useFactory: (audit: Audit, clients: ServiceClients, rest: RestClients): (() => Books) =>
-            newBooks(config, { audit, clients, rest }),
+          inject: [{ token: Audit, optional: true }, SERVICE_CLIENTS, RestClients],
+          useFactory: (audit: Audit | undefined, clients: ServiceClients, rest: RestClients): (() => Books) =>
+            newBooks(config, { audit: audit ?? new Audit(), clients, rest }),
         },
       ],
     };
@@ -215,6 +215,5 @@ function localBook(audit: Audit, service: string): AuditSource {
 export const controlPlaneService: ServiceDefinition = {
   name: 'control-plane',
   migrations: [],
-  participates: false,
   modules: (config) => [ControlPlaneModule.register(config)],
 };

@@ -149,6 +149,5 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
 export const coordinatorService: ServiceDefinition = {
   name: 'coordinator',
   migrations: [{ schema: 'coordinator', directory: 'services/coordinator/adapters/migrations' }],
-  participates: false,
   modules: () => [CoordinatorModule.register()],
 };

@@ -104,6 +104,5 @@ export class DatabaseFailoverModule implements OnModuleInit, BeforeApplicationSh
 export const databaseFailoverService: ServiceDefinition = {
   name: 'database-failover',
   migrations: [],
-  participates: false,
   modules: (config) => [DatabaseFailoverModule.register(config)],
 };

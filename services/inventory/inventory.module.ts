@@ -11,7 +11,7 @@ import { serveAudit } from '#transactions/audit/audit-grpc.js';
 import { BooksController } from '#transactions/audit/books.controller.js';
 import { Cache } from '#cache/cache.js';
 import { CacheStore } from '#cache/cache-store.js';
-import { LocalPrices } from '#contract/inventory/price-source.js';
+import { LOCAL_PRICES } from '#contract/inventory/price-source.js';
 import type { ProcessConfig } from '#service-kit/config/process-config.js';
 import { ContextDatabases, requireDatabases } from '#database/contexts/context-databases.js';
 import type { ServiceServer } from '#service-kit/calls/service-server.js';
@@ -20,6 +20,7 @@ import { Metrics } from '#service-kit/metrics/metrics.js';
 import { BranchesController } from '#transactions/participant/branches.controller.js';
 import { Participant } from '#transactions/participant/participant.js';
 import type { ServiceDefinition } from '#service-kit/process/run-process.js';
+import { participation } from '#transactions/participation.js';
 import { LOGGER, PROCESS_CONFIG, SERVICE_SERVER } from '#service-kit/config/tokens.js';
 import { Settings } from '#service-kit/settings/settings.js';
 import { serveInventory } from './api/inventory.grpc.js';
@@ -46,19 +47,21 @@ export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplica
     @Inject(CacheStore) private readonly cacheStore: CacheStore | undefined,
     @Inject(Participant) private readonly participant: Participant,
     @Inject(Audit) private readonly audit: Audit,
-    @Inject(LocalPrices) private readonly localPrices: LocalPrices,
     @Inject(SERVICE_SERVER) private readonly serviceServer: ServiceServer | undefined,
   ) {}
 
   static register({ transport }: Pick<ProcessConfig, 'transport'>): DynamicModule {
     return {
       module: InventoryModule,
+      global: true,
+      exports: [LOCAL_PRICES],
       controllers: [
         ProductsController,
         ProductAdminController,
         ...(transport === 'rest' ? [PricesController, BranchesController, BooksController] : []),
       ],
       providers: [
+        { provide: LOCAL_PRICES, useExisting: PostgresProducts },
         {
           provide: PostgresProducts,
           inject: [ContextDatabases],
@@ -102,7 +105,6 @@ export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplica
       'reserveStock',
       reserveStock((skus) => void this.cache?.invalidate(skus)),
     );
-    this.localPrices.offer(this.products);
     const books = new InventoryAudit(requireDatabases(this.databases).inventory.database);
     this.audit.register('inventory', books);
     if (this.serviceServer !== undefined) {
@@ -125,6 +127,6 @@ export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplica
 export const inventoryService: ServiceDefinition = {
   name: 'inventory',
   migrations: [{ schema: 'inventory', directory: 'services/inventory/adapters/migrations' }],
-  participates: true,
+  extension: participation,
   modules: (config) => [InventoryModule.register(config)],
 };

@@ -2,6 +2,7 @@ import { withConsistency } from '#contract/openapi/consistency.js';
 import type { PathItems } from '#contract/openapi/openapi.js';
 import { StartPageModule } from '#service-kit/http/start-page.module.js';
 import type { ServiceDefinition } from '#service-kit/process/run-process.js';
+import { participation } from '#transactions/participation.js';
 import { AccountModule, accountService } from '#services/account/account.module.js';
 import { InventoryModule, inventoryService } from '#services/inventory/inventory.module.js';
 import { OrderModule, orderService } from '#services/order/order.module.js';
@@ -15,7 +16,7 @@ import { DatabaseFailoverModule } from '#services/database-failover/database-fai
 export const monolithService: ServiceDefinition = {
   name: 'monolith',
   migrations: [accountService, inventoryService, orderService].flatMap(({ migrations }) => migrations),
-  participates: false,
+  extension: participation,
   modules: (config) => [
     { module: StartPageModule },
     AccountModule.register(config),

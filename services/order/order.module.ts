@@ -8,7 +8,7 @@ import {
 } from '@nestjs/common';
 import { Audit } from '#transactions/audit/audit.js';
 import { serveAudit } from '#transactions/audit/audit-grpc.js';
-import { LocalPrices, type PriceSource } from '#contract/inventory/price-source.js';
+import { LOCAL_PRICES, type PriceSource } from '#contract/inventory/price-source.js';
 import type { ProcessConfig } from '#service-kit/config/process-config.js';
 import { ContextDatabases, requireDatabases } from '#database/contexts/context-databases.js';
 import type { ServiceClients } from '#service-kit/calls/service-clients.js';
@@ -19,6 +19,7 @@ import { Metrics } from '#service-kit/metrics/metrics.js';
 import { Participant } from '#transactions/participant/participant.js';
 import type { Database } from '#database/postgres/database.js';
 import type { ServiceDefinition } from '#service-kit/process/run-process.js';
+import { participation } from '#transactions/participation.js';
 import { LOGGER, SERVICE_CLIENTS, SERVICE_SERVER } from '#service-kit/config/tokens.js';
 import { RestClients } from '#service-kit/rest/rest-client.js';
 import { CoordinatorChannels } from './adapters/coordinator-channels.js';
@@ -96,8 +97,8 @@ export class OrderModule implements OnModuleInit, OnApplicationBootstrap, Before
         },
         {
           provide: PriceList,
-          inject: [LocalPrices, SERVICE_CLIENTS, RestClients],
-          useFactory: (local: LocalPrices, clients: ServiceClients, rest: RestClients) =>
+          inject: [{ token: LOCAL_PRICES, optional: true }, SERVICE_CLIENTS, RestClients],
+          useFactory: (local: PriceSource | undefined, clients: ServiceClients, rest: RestClients) =>
             new PriceList(newPrices(config, { local, clients, rest })),
         },
         {
@@ -171,7 +172,7 @@ function onlyShard({ orders: [shard, ...others] }: ContextDatabases): Database {
 }
 
 interface PriceSources {
-  readonly local: LocalPrices;
+  readonly local: PriceSource | undefined;
   readonly clients: ServiceClients;
   readonly rest: RestClients;
 }
@@ -179,8 +180,8 @@ interface PriceSources {
 function newPrices({ transport }: ProcessConfig, { local, clients, rest }: PriceSources): PriceSource {
   switch (transport) {
     case 'in-process':
-      // Evaluated at the first call, when the inventory module has registered its prices.
-      return { quote: (skus, deadlineAtMs) => local.get().quote(skus, deadlineAtMs) };
+      if (local === undefined) throw new Error('This process has no inventory inside');
+      return local;
     case 'rest':
       return new RestPrices(rest);
     case 'grpc':
@@ -192,6 +193,6 @@ function newPrices({ transport }: ProcessConfig, { local, clients, rest }: Price
 export const orderService: ServiceDefinition = {
   name: 'order',
   migrations: [{ schema: 'orders', directory: 'services/order/adapters/migrations' }],
-  participates: true,
+  extension: participation,
   modules: (config) => [OrderModule.register(config)],
 };

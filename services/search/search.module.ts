@@ -63,6 +63,5 @@ function requireReads(reader: ConsistentReader | undefined): ConsistentReader {
 export const searchService: ServiceDefinition = {
   name: 'search',
   migrations: [],
-  participates: false,
   modules: () => [SearchModule.register()],
 };

@@ -83,7 +83,16 @@ const MAY_IMPORT: Record<string, readonly string[]> = {
     'jrmp',
     'bootstrap',
   ],
-  service: ['protocols', 'contract', 'generated', 'database', 'cache', 'service-kit', 'transactions', 'nginx'],
+  service: [
+    'protocols',
+    'contract',
+    'generated',
+    'database',
+    'cache',
+    'service-kit',
+    'transactions',
+    'nginx',
+  ],
   // An observer of the shop, which calls it as its users do.
   'service:console': ['protocols', 'contract', 'client', 'service-kit', 'launcher/process-table.js'],
   // Identifies processes of this machine, whatever started them.

@@ -8,16 +8,5 @@ export interface PriceSource {
   quote(skus: readonly string[], deadlineAtMs: number): Promise<ReadonlyMap<string, number>>;
 }
 
-/** The price source of a process that contains the inventory service. */
-export class LocalPrices {
-  private source: PriceSource | undefined;
-
-  offer(source: PriceSource): void {
-    this.source = source;
-  }
-
-  get(): PriceSource {
-    if (this.source === undefined) throw new Error('This process has no inventory inside');
-    return this.source;
-  }
-}
+/** Injection token of the price source, in a process that contains the inventory service. */
+export const LOCAL_PRICES = Symbol('LOCAL_PRICES');

@@ -1,9 +1,6 @@
 import type { DynamicModule, Provider } from '@nestjs/common';
-import { participantNames } from '#protocols/commit/failpoints.js';
-import { Audit } from '#transactions/audit/audit.js';
 import { Callers } from '../auth/callers.js';
 import { Tokens } from '../auth/tokens.js';
-import { LocalPrices } from '../catalogue/price-source.js';
 import { ConsistentReader } from '#database/consistency/consistent-reader.js';
 import { SessionTokens } from '#database/consistency/session-token.js';
 import { Sessions } from '#database/consistency/sessions.js';
@@ -28,7 +25,6 @@ import { HeartbeatSender } from '../membership/heartbeat-sender.js';
 import { MembershipView } from '../membership/members-view.js';
 import { Metrics } from '../metrics/metrics.js';
 import { Admission } from '../overload/admission.js';
-import { Participant } from '#transactions/participant/participant.js';
 import { Database } from '#database/postgres/database.js';
 import { standAlone } from '#database/postgres/members.js';
 import { startPosition } from '#database/postgres/position.js';
@@ -75,7 +71,6 @@ export interface ProcessParts {
   readonly sessions: Sessions;
   readonly reader: ConsistentReader | undefined;
   readonly userTokens: Tokens;
-  readonly participant: Participant | undefined;
 }
 
 export function createProcessParts(config: ProcessConfig): ProcessParts {
@@ -104,11 +99,6 @@ export function createProcessParts(config: ProcessConfig): ProcessParts {
     new SessionTokens(sessionKey ?? serviceKey),
     (bearer) => userTokens.accountOf(bearer),
   );
-  const service = participantNames.find((name) => name === config.service);
-  const participant =
-    database === undefined
-      ? undefined
-      : new Participant({ service, database, metrics, logger, failpoints, trace });
   const membershipView = new MembershipView(config.heartbeat.keepShare);
   const admission = new Admission({
     config: config.overload,
@@ -135,7 +125,6 @@ export function createProcessParts(config: ProcessConfig): ProcessParts {
     admission,
     databases,
     database,
-    participant,
     callers,
     serviceClients,
     restClients: new RestClients(serviceKey, metrics, callees, config.name),
@@ -196,7 +185,7 @@ const withoutDatabase = { members: standAlone, position: () => Promise.resolve(s
 class ProcessPartsModule {}
 
 /** Provides the parts for injection, by their classes, in every module of the process. */
-export function processPartsModule(parts: ProcessParts): DynamicModule {
+export function processPartsModule(parts: ProcessParts, more: readonly Provider[] = []): DynamicModule {
   const provided: [unknown, unknown][] = [
     [PROCESS_CONFIG, parts.config],
     [LOGGER, parts.logger],
@@ -216,11 +205,8 @@ export function processPartsModule(parts: ProcessParts): DynamicModule {
     [SERVICE_SERVER, parts.serviceServer],
     [ContextDatabases, parts.databases],
     [Database, parts.database],
-    [Participant, parts.participant],
-    [Audit, new Audit()],
-    [LocalPrices, new LocalPrices()],
   ];
-  const providers = provided.map(([provide, useValue]) => ({ provide, useValue }) as Provider);
+  const providers = [...provided.map(([provide, useValue]) => ({ provide, useValue }) as Provider), ...more];
   return {
     module: ProcessPartsModule,
     global: true,

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import 'reflect-metadata';
-import type { DynamicModule } from '@nestjs/common';
+import type { DynamicModule, Provider } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { readProcessConfig, type ProcessConfig } from '../config/process-config.js';
 import type { ServiceName } from '#contract/service-names.js';
@@ -12,8 +12,6 @@ import { serveControl } from '../faults/control-endpoint.js';
 import { isControlled } from '#contract/faults/fault.js';
 import { createHttpApp } from '../http/http-app.js';
 import type { Logger } from '../logging/logger.js';
-import { serveParticipant, serveSingleBranches } from '#transactions/participant/participant-endpoint.js';
-import { requirePreparedTransactions } from '#transactions/participant/prepared-transactions.js';
 import { untilReachable } from '#database/postgres/wait-for-start.js';
 import { createProcessParts, processPartsModule, type ProcessParts } from './process-parts.js';
 import { Schemas, schemasByDatabase, type SchemaMigrations } from './schemas.js';
@@ -24,9 +22,24 @@ import { tracer } from '../spans/tracer.js';
 export interface ServiceDefinition {
   readonly name: ServiceName;
   readonly migrations: readonly SchemaMigrations[];
-  /** Whether the process has branches of other services' transactions. */
-  readonly participates: boolean;
+  /** Called when the schemas are up to date. */
+  readonly extension?: (parts: ProcessParts) => Promise<Extension>;
   modules(config: ProcessConfig): DynamicModule[];
+}
+
+/** What a library adds to a process, such as the participant of transactions. */
+export interface Extension {
+  /** Available in every module. */
+  readonly providers: readonly Provider[];
+  /** Called after the modules are initialized, and before the process listens. */
+  start(): Promise<void>;
+  /** Called before the servers close. */
+  stop(): Promise<void>;
+}
+
+interface Running {
+  readonly app: NestFastifyApplication;
+  readonly extension: Extension | undefined;
 }
 
 const stopSignals = ['SIGTERM', 'SIGINT'] as const;
@@ -53,11 +66,11 @@ export async function runProcess(service: ServiceDefinition): Promise<void> {
   const goesOn = endOnSignal(parts.logger);
   try {
     await startTracing(config, parts.metrics, parts.logger);
-    const app = await start(service, parts);
+    const running = await start(service, parts);
     goesOn();
     // The launcher starts services with the optimizing compiler off (--no-opt), which saves a fifth of the start.
     setFlagsFromString('--opt');
-    stopOnSignal(app, parts);
+    stopOnSignal(running, parts);
     returnMemory();
     parts.logger.info({ http: config.http, grpc: config.grpc, rpc: config.rpc }, 'ready');
   } catch (error) {
@@ -72,8 +85,8 @@ function returnMemory(): void {
   (runInNewContext('gc') as () => void)();
 }
 
-async function start(service: ServiceDefinition, parts: ProcessParts): Promise<NestFastifyApplication> {
-  const { config, logger, databases, database, serviceServer, health, participant } = parts;
+async function start(service: ServiceDefinition, parts: ProcessParts): Promise<Running> {
+  const { config, logger, databases, serviceServer, health } = parts;
   if (databases !== undefined) {
     const all = [...schemasByDatabase(service.migrations, databases)].map(
       ([one, migrations]) => new Schemas(one, migrations, logger),
@@ -83,28 +96,23 @@ async function start(service: ServiceDefinition, parts: ProcessParts): Promise<N
       await Promise.all(all.map((schemas) => schemas.check()));
     });
   }
-  if (database !== undefined && service.participates)
-    await untilReachable(() => requirePreparedTransactions(database, config.order.protocol), logger);
+  const extension = await service.extension?.(parts);
   const root: DynamicModule = {
     module: class ProcessModule {},
-    imports: [processPartsModule(parts), ...service.modules(config)],
+    imports: [processPartsModule(parts, extension?.providers), ...service.modules(config)],
   };
   const app = await createHttpApp(root, parts);
   parts.admission.start();
   await app.init();
+  await extension?.start();
   const callAddress = config.rpc ?? config.grpc;
   if (serviceServer !== undefined && callAddress !== undefined) {
     if (isControlled(service.name)) serveControl(serviceServer, parts.control);
-    if (service.participates && participant !== undefined) {
-      if (config.peers.has('coordinator')) await serveParticipant(serviceServer, participant, logger);
-      else if (database !== undefined)
-        serveSingleBranches(serviceServer, { database, participant, trace: parts.trace });
-    }
     await serviceServer.listen(callAddress);
   }
   await app.listen(config.http.port, config.http.host);
   parts.heartbeats?.start();
-  return app;
+  return { app, extension };
 }
 
 /**
@@ -124,13 +132,13 @@ function endOnSignal(logger: Logger): () => void {
   };
 }
 
-function stopOnSignal(app: NestFastifyApplication, parts: ProcessParts): void {
+function stopOnSignal(running: Running, parts: ProcessParts): void {
   let stopping = false;
   for (const signal of stopSignals) {
     process.on(signal, () => {
       if (stopping) return;
       stopping = true;
-      void stop(app, parts, signal);
+      void stop(running, parts, signal);
     });
   }
 }
@@ -145,7 +153,7 @@ const lameDuckMs = 1_500;
  * Stops in this order: readiness fails, the other processes stop sending requests, the requests in flight
  * finish, and the connections close. With SIGINT the whole shop stops, so there is no wait for the others.
  */
-async function stop(app: NestFastifyApplication, parts: ProcessParts, signal: string): Promise<void> {
+async function stop({ app, extension }: Running, parts: ProcessParts, signal: string): Promise<void> {
   const { logger } = parts;
   logger.info({ signal }, 'stopping');
   parts.health.drain();
@@ -159,7 +167,7 @@ async function stop(app: NestFastifyApplication, parts: ProcessParts, signal: st
     part = name;
     return settle(logger, work);
   };
-  await end('participant', parts.participant?.stop());
+  await end('extension', extension?.stop());
   await end('calls', parts.serviceServer?.close());
   await end('HTTP', app.close());
   await end('database', parts.databases?.close());

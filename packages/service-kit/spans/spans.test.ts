@@ -8,9 +8,8 @@ import type { TracingConfig } from '../config/tracing-config.js';
 import { runInScope } from '../logging/correlation.js';
 import type { Span, TraceHeaders } from '../logging/span.js';
 import { Metrics } from '../metrics/metrics.js';
-import { SetQueue } from '#transactions/runtime/set-queue.js';
 import { CollectorForTest } from './collector-for-test.js';
-import { startSdkTracer, traceIdOf } from './sdk-tracer.js';
+import { startSdkTracer } from './sdk-tracer.js';
 import { traceStatements } from './statement-spans.js';
 import { setTracer, type Tracer } from './tracer.js';
 
@@ -70,26 +69,6 @@ test('only a failure has the status ERROR', async () => {
     status.code,
   ]);
   expect(Object.fromEntries(statuses)).toEqual({ success: 0, failure: 2, timeout: 0 });
-});
-
-test('the statement of a set is in the traces of its items, and in no other', async () => {
-  const work = (ids: readonly string[]): Promise<readonly string[]> => {
-    metrics.sql.startTimer({ statement: ids.join('+') })({ outcome: 'success' });
-    return Promise.resolve(ids);
-  };
-  const queue = new SetQueue(work, { maxItems: 2, maxConcurrent: 1, divide: () => undefined });
-  await Promise.all(
-    ['a', 'b', 'c'].map((id) =>
-      runInScope({ correlationId: id, span: request({}, id) }, () => queue.add(id)),
-    ),
-  );
-  await work(['without a request']);
-  await tracer.close();
-  expect(collector.spans).toMatchObject([
-    { name: 'a+b', traceId: traceIdOf('a') },
-    { name: 'a+b', traceId: traceIdOf('b') },
-    { name: 'c', traceId: traceIdOf('c') },
-  ]);
 });
 
 test('the spans of an order link to its diagram', async () => {

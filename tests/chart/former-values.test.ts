@@ -24,7 +24,7 @@ describe('values of earlier releases', () => {
       };
       expect(serviceNames.map(rendered)).toEqual(serviceNames.map((name) => services[name].replicas));
       expect(rendered('store')).toBe(store.replicas);
-      if (file.includes('stages/0')) expect(store.replicas).toBe(0);
+      expect(file.includes('stages/0') ? store.replicas : 0).toBe(0);
     },
   );
 

@@ -116,7 +116,7 @@ describe('a Secret of version 0.1', () => {
   ])('from %s keeps its tokens and sessions valid', (_, sets) => {
     const rendered = upgrade(former, ...sets);
     const data = { ...former, ...dataOf(rendered) };
-    for (const key of added) if (!(key in data)) expect(holdersOf(rendered, key)).toEqual([]);
+    expect(added.filter((key) => !(key in data)).flatMap((key) => holdersOf(rendered, key))).toEqual([]);
     for (const service of services)
       expect(secretsOf(rendered, service, data).adminTokenHash).toBe(hashOfKey(text('admin-token')));
     const order = secretsOf(rendered, 'order', data);

@@ -2,7 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { expect, it } from '@jest/globals';
+import { expect } from '@jest/globals';
+import { itIf } from '../../run/it-if.js';
 
 /** A resolver in which dead.test answers only once a file exists, and all other names lead to loopback. */
 const resolver = `
@@ -34,7 +35,7 @@ const program = (attempt: string): string => `
   console.log((await Promise.all(attempts)).length);
   process.exit(0);`;
 
-(process.platform === 'linux' ? it : it.skip).each([
+itIf(process.platform === 'linux').each([
   ['sockets', `once(connect(port, 'dead.test'), 'connect')`],
   ['gRPC', `dns.promises.lookup('dead.test', { all: true })`],
 ])('a living server is reached while the look-ups of %s for a dead one hang', (_, attempt) => {

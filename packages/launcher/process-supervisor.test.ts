@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { getPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, describe, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, afterEach, describe, expect, test } from '@jest/globals';
 
 import { waitFor } from '#client/wait-for.js';
 import { listProcesses } from './process-table.js';
@@ -54,6 +54,7 @@ describe('a process in the background', () => {
   const logs = mkdtempSync(join(tmpdir(), 'tristate-supervisor-'));
   const supervisor = new ProcessSupervisor(logs, { onChange: () => undefined, onLine: () => undefined });
   afterAll(() => {
+    if (started !== 0) process.kill(started, 'SIGKILL');
     supervisor.killAll();
     rmSync(logs, { recursive: true, force: true });
   });
@@ -66,21 +67,32 @@ describe('a process in the background', () => {
   const sessionNiceness = (pid: number): string | undefined =>
     /nice (-?\d+)/.exec(readFileSync(`/proc/${pid}/autogroup`, 'utf8'))?.[1];
 
-  test('has a lower priority than others, with all its child processes and their sessions', async () => {
+  /** The pids of a process in the foreground, of one in the background, and of its child. */
+  let pids: number[] = [];
+  let started = 0;
+
+  beforeAll(async () => {
     const plan = { ...newPlanForTest(sleeper), workingFolder: tmpdir() };
     const worker = { ...newPlanForTest(parent), workingFolder: tmpdir(), name: 'worker', inBackground: true };
     await supervisor.start([plan, worker]);
     const [front = 0, back = 0] = supervisor.running().map(({ pid }) => pid);
-    const started = (await waitFor(() => childOf(back), { timeoutMs: 20_000 })) ?? 0;
-    try {
-      expect([front, back, started].map((pid) => getPriority(pid) - getPriority())).toEqual([0, 5, 5]);
-      if (!existsSync('/proc/self/autogroup')) return;
-      await waitFor(() => sessionNiceness(started) === '5', { timeoutMs: 20_000 });
-      expect([front, back, started].map(sessionNiceness)).toEqual(['0', '5', '5']);
-    } finally {
-      process.kill(started, 'SIGKILL');
-    }
+    started = (await waitFor(() => childOf(back), { timeoutMs: 20_000 })) ?? 0;
+    pids = [front, back, started];
   });
+
+  test('has a lower priority than others, with all its child processes', () => {
+    expect(pids.map((pid) => getPriority(pid) - getPriority())).toEqual([0, 5, 5]);
+  });
+
+  (existsSync('/proc/self/autogroup') ? describe : describe.skip)(
+    'where the kernel groups by session',
+    () => {
+      test('its sessions have a lower priority too', async () => {
+        await waitFor(() => sessionNiceness(started) === '5', { timeoutMs: 20_000 });
+        expect(pids.map(sessionNiceness)).toEqual(['0', '5', '5']);
+      });
+    },
+  );
 });
 
 describe('restartDelayMs', () => {

@@ -4,6 +4,7 @@ import type { Shop } from './contract.js';
 import { expectProblem } from './expect-problem.js';
 import { placeOrder } from './place-order.js';
 import { Customer, plentifulProducts, type Product, ShopClient } from './shop-client.js';
+import { itIf } from '../run/it-if.js';
 
 const LEVELS = [
   'strong',
@@ -17,11 +18,9 @@ const LEVELS = [
 ];
 
 /** Consistency as visible at the front door. tests/integration covers lagging replicas. */
-export function describeConsistency(shop: () => Shop): void {
+export function describeConsistency(shop: () => Shop, replicated: boolean): void {
   let customer: Customer;
   let product: Product;
-  /** Whether there are replicas, and with them sessions. */
-  let replicated: boolean;
 
   beforeAll(async () => {
     [product] = await plentifulProducts(new ShopClient(shop().url));
@@ -29,7 +28,7 @@ export function describeConsistency(shop: () => Shop): void {
     await placeOrder(customer, { items: [{ sku: product.sku, quantity: 1 }] });
     const read = await customer.get('/api/orders', { headers: { 'x-consistency': 'strong' } });
     // A server that stands alone has no number.
-    replicated = read.headers.get('x-read-from') !== 'postgres';
+    expect(read.headers.get('x-read-from') !== 'postgres').toBe(replicated);
   });
 
   const paths = (): string[] => [
@@ -101,8 +100,7 @@ export function describeConsistency(shop: () => Shop): void {
       },
     );
 
-    it('X-Session of another account is rejected', async () => {
-      if (!replicated) return;
+    itIf(replicated)('X-Session of another account is rejected', async () => {
       const body = { items: [{ sku: product.sku, quantity: 1 }] };
       const stranger = await Customer.open(shop().url);
       const answer = await placeOrder(stranger, body);

@@ -6,6 +6,7 @@ import { expectProblem } from './expect-problem.js';
 import { finalOrder, placeOrder } from './place-order.js';
 import { Customer, orderSchema, plentifulProducts, type Product, ShopClient } from './shop-client.js';
 import { waitUntil } from './wait-until.js';
+import { itIf } from '../run/it-if.js';
 
 /** Time within which cached reads must show the current state. */
 const STOCK_DEADLINE_MS = 5_000;
@@ -82,27 +83,27 @@ export function describeOrders(shop: () => Shop, protocols: readonly (string | u
     });
 
     // Without a transaction a rejection leaves partial effects, which a separate test covers.
-    const isRepaired = (): boolean => protocol !== 'none' || shop().reportedProtocol(protocol) !== 'none';
+    itIf(protocol !== 'none')(
+      'rejects an order that the account cannot pay, and returns the stock',
+      async () => {
+        const customer = await Customer.open(shop().url, one.priceMinor - 1);
+        const stock = await stockOf(one.sku, other.sku);
+        const items = [
+          { sku: one.sku, quantity: 1 },
+          { sku: other.sku, quantity: 1 },
+        ];
+        const answer = await placeOrder(customer, { items, ...(protocol === undefined ? {} : { protocol }) });
 
-    it('rejects an order that the account cannot pay, and returns the stock', async () => {
-      if (!isRepaired()) return;
-      const customer = await Customer.open(shop().url, one.priceMinor - 1);
-      const stock = await stockOf(one.sku, other.sku);
-      const items = [
-        { sku: one.sku, quantity: 1 },
-        { sku: other.sku, quantity: 1 },
-      ];
-      const answer = await placeOrder(customer, { items, ...(protocol === undefined ? {} : { protocol }) });
-
-      expect([answer.status, answer.text]).toEqual([409, answer.text]);
-      expect(answer.body).toMatchObject({ code: 'insufficient-funds' });
-      expect(await finalOrder(customer, answer)).toMatchObject({
-        status: 'REJECTED',
-        code: 'insufficient-funds',
-      });
-      expect(await customer.balanceMinor()).toBe(one.priceMinor - 1);
-      await expectStock([one.sku, other.sku], stock);
-    });
+        expect([answer.status, answer.text]).toEqual([409, answer.text]);
+        expect(answer.body).toMatchObject({ code: 'insufficient-funds' });
+        expect(await finalOrder(customer, answer)).toMatchObject({
+          status: 'REJECTED',
+          code: 'insufficient-funds',
+        });
+        expect(await customer.balanceMinor()).toBe(one.priceMinor - 1);
+        await expectStock([one.sku, other.sku], stock);
+      },
+    );
 
     it('rejects the whole order if one item is unknown', async () => {
       const customer = await Customer.open(shop().url);

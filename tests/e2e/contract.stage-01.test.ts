@@ -13,7 +13,7 @@ describe('stage 1, one process', () => {
   const shop = useShop(1);
   describe('bad input', () => describeBadInput(shop));
   describe('bad requests', () => describeBadRequests(shop));
-  describeContract(() => localShop(shop()));
+  describeContract(() => localShop(shop()), { replicated: false });
   describe('the API document', () => describeApiDocument(shop));
   describeConsole(shop, { theme: 'light', language: 'en', stopped: 'monolith' });
 

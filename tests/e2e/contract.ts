@@ -35,14 +35,19 @@ export const everyProtocol = ['saga', 'tcc', '2pc', '3pc', 'none'] as const;
 interface ContractOptions {
   /** The orders' part is repeated for each of them. The default is the shop's own. */
   readonly protocols?: readonly (string | undefined)[];
+  /** Whether the database has replicas, and the API therefore has sessions. The default is true. */
+  readonly replicated?: boolean;
 }
 
 /** Public contract of the API, which all stages must pass without changes. */
-export function describeContract(shop: () => Shop, { protocols = [undefined] }: ContractOptions = {}): void {
+export function describeContract(
+  shop: () => Shop,
+  { protocols = [undefined], replicated = true }: ContractOptions = {},
+): void {
   describe('accounts and tokens', () => describeAccounts(shop));
   describe('products', () => describeProducts(shop));
   describe('orders', () => describeOrders(shop, protocols));
-  describe('consistency', () => describeConsistency(shop));
+  describe('consistency', () => describeConsistency(shop, replicated));
   // Last, because it checks the invariants over all earlier tests.
   describe('operations', () => describeOperations(shop));
 }

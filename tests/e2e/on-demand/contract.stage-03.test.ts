@@ -8,7 +8,7 @@ const RESTART_DEADLINE_MS = 30_000;
 
 describe('stage 3, three instances without a load balancer', () => {
   const shop = useShop(3);
-  describeContract(() => localShop(shop()));
+  describeContract(() => localShop(shop()), { replicated: false });
 
   const copies = async (): Promise<ShopClient[]> => {
     const { processes } = await shop().status();

@@ -5,6 +5,6 @@ import { useShop } from '../shop.js';
 
 describe('stage 4, three instances behind nginx', () => {
   const shop = useShop(4);
-  describeContract(() => localShop(shop()));
+  describeContract(() => localShop(shop()), { replicated: false });
   describeConsole(shop, { theme: 'dark', language: 'zh', cause: 'pause' });
 });

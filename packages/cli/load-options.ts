@@ -5,6 +5,7 @@ import { maxRate, type LoadParams } from '#labs/load/load-params.js';
 import { hasClientAddresses } from '#load/client-addresses.js';
 import type { LoadPlan, RequestKind } from '#load/load-plan.js';
 import { reachTarget, requireTarget, toRequestTarget } from '#load/load-target.js';
+import { parseHeaders, toHeaderLines } from '#load/request-headers.js';
 import { toMix } from '#load/scenarios.js';
 import { maxRateOf, type RateShape } from '#load/schedule/rate-shape.js';
 import { prepareVisitors } from '#load/shop-visitors.js';
@@ -16,6 +17,9 @@ export interface LoadOptions extends ShopOptions, LoadParams {
   readonly iOwnThisTarget?: true;
   readonly closed?: true;
   readonly get?: readonly string[];
+  readonly protocol?: string;
+  readonly consistency?: string;
+  readonly header?: readonly string[];
   readonly clients?: number;
   readonly hotClient?: number;
   readonly connections?: number;
@@ -40,8 +44,15 @@ export async function planLoad({ url, frontDoor }: FoundShop, options: LoadOptio
   const target = await reachTarget(requireTarget(url, isOwned));
   const clients = await requireClients(options, target.host);
   const plan = { ...target, ...planFrom(options, clients) };
-  if (options.get !== undefined) return { ...plan, kinds: [readPaths(options.get)] };
-  return { ...plan, ...(await prepareVisitors(frontDoor, toMix(options.scenario), clients)) };
+  const { get, scenario, protocol, consistency } = options;
+  const headers = parseHeaders(options.header ?? []);
+  if (protocol !== undefined && (get !== undefined || scenario.order === undefined))
+    throw new Failure('--protocol is for orders, and this load has none: add the scenario `order`.');
+  if (get !== undefined)
+    return { ...plan, kinds: [{ ...readPaths(get), headers: toHeaderLines(headers, consistency) }] };
+  const visitorOptions = { protocol, consistency, headers };
+  const { kinds, clientHeaders } = await prepareVisitors(frontDoor, toMix(scenario), clients, visitorOptions);
+  return { ...plan, kinds, clientHeaders };
 }
 
 async function requireClients(

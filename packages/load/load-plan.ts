@@ -9,6 +9,8 @@ export interface RequestKind {
   readonly paths: readonly string[];
   /** Bodies of a POST: one is chosen for each request. Each request has its own idempotency key. */
   readonly bodies?: readonly string[];
+  /** Further header lines, from `toHeaderLines()`. */
+  readonly headers?: readonly string[];
   /** Expected statuses, including rejections. Any other status counts as an error. */
   readonly expected: readonly number[];
 }
@@ -54,7 +56,7 @@ export interface LoadPlan {
   /** One header line for each client, for example its token. Clients share them if there are fewer. */
   readonly clientHeaders?: readonly string[];
   readonly workers: number;
-  /** Records the scheduled time, sending time and response time of each request. */
+  /** Records each request, in `log` and `requests` of the result. */
   readonly keepLog?: boolean;
 }
 

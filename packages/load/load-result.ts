@@ -1,6 +1,7 @@
 import { Histogram } from '#protocols/histogram.js';
 import type { LoadPlan, LoggedRequest } from './load-plan.js';
 import type { ClientCounts } from './recorder.js';
+import type { MeasuredRequest } from './request-log.js';
 import { newOutcomes, type OutcomeCounts } from './request-outcome.js';
 import { judgeSchedule, type ScheduleVerdict } from './schedule-verdict.js';
 
@@ -35,8 +36,10 @@ export interface LoadResult {
   readonly orders: OrderCounts;
   readonly rates: LoadRates;
   readonly schedule: ScheduleVerdict;
-  /** In the order of their schedule; empty if they were not requested. */
+  /** The answered requests, in the order of their schedule; empty without `keepLog`. */
   readonly log: readonly LoggedRequest[];
+  /** All measured requests, also those without a response, in the same order; empty without `keepLog`. */
+  readonly requests: readonly MeasuredRequest[];
 }
 
 /** The expected responses to orders. None of them is an error, but only a confirmed order has done all its work. */
@@ -89,6 +92,7 @@ export interface TalliedLoad {
   readonly kinds: ReadonlyMap<string, KindResult>;
   readonly clients: ClientCounts;
   readonly log: readonly LoggedRequest[];
+  readonly requests: readonly MeasuredRequest[];
 }
 
 export function toResult(
@@ -105,10 +109,11 @@ export function toResult(
   const overLimitShare = overLimit / Math.max(1, total.due);
   const schedule = judgeSchedule(plan, rates, { sendDelay, takeUpDelay, overLimitShare });
   const log = [...tallied.log].sort((left, right) => left.number - right.number);
+  const requests = [...tallied.requests].sort((left, right) => left.number - right.number);
   const { 201: confirmed = 0, 202: pending = 0 } = tallied.kinds.get('order')?.statuses ?? {};
   const rejected = Object.values(rejections).reduce((sum, count) => sum + count, 0);
   const orders = { confirmed, pending, rejected, rejectedByReason: rejections };
-  return { plan, ...tallied, orders, log, rates, schedule };
+  return { plan, ...tallied, orders, log, requests, rates, schedule };
 }
 
 /** By name, with order-2 before order-10. */

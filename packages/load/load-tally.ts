@@ -2,6 +2,7 @@ import { Histogram } from '#protocols/histogram.js';
 import { newCounts, type LoadCounts, type TalliedLoad } from './load-result.js';
 import type { LoggedRequest } from './load-plan.js';
 import type { ClientCounts, SecondReport } from './recorder.js';
+import type { MeasuredRequest } from './request-log.js';
 import type { WorkerMessage } from './worker-message.js';
 
 /** Sums up the reports of the processes that send load. */
@@ -14,11 +15,13 @@ export class LoadTally {
   private readonly kinds = new Map<string, { latency: Histogram; statuses: Record<string, number> }>();
   private readonly clients: Record<string, Record<string, number>> = {};
   private readonly log: LoggedRequest[] = [];
+  private readonly requests: MeasuredRequest[] = [];
   private readonly rejections: Record<string, number> = {};
   private overLimit = 0;
 
   add(message: WorkerMessage): void {
     if (message.kind === 'seconds') for (const report of message.seconds) this.addSecond(report);
+    else if (message.kind === 'requests') for (const one of message.requests) this.requests.push(one);
     else {
       this.addClients(message.clients);
       for (const one of message.log) this.log.push(one);
@@ -50,6 +53,7 @@ export class LoadTally {
       kinds,
       clients,
       log,
+      requests: this.requests,
       rejections,
       overLimit,
     };

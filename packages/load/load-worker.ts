@@ -1,11 +1,12 @@
 // Process that sends a part of the load. It receives one plan, reports every second, and ends with its
 // remaining results.
 import { setTimeout as delay } from 'node:timers/promises';
-import type { LoggedRequest, WorkerPlan } from './load-plan.js';
+import type { WorkerPlan } from './load-plan.js';
 import { ClosedLoopRun } from './loop/closed-loop.js';
 import { OpenLoopRun } from './loop/open-loop.js';
 import { Pacer } from './loop/pacer.js';
 import { Recorder } from './recorder.js';
+import { RequestLog } from './request-log.js';
 import { shareOut } from './schedule/request-mix.js';
 import { ConnectionPool, type PoolEvents } from './wire/connection-pool.js';
 import { RequestWriter } from './wire/request-writer.js';
@@ -19,15 +20,24 @@ class LoadWorker {
   private readonly recorder: Recorder;
   private readonly pool: ConnectionPool;
   private readonly run: OpenLoopRun | ClosedLoopRun;
-  private readonly log: LoggedRequest[] = [];
+  private readonly log: RequestLog | undefined;
 
   constructor(private readonly plan: WorkerPlan) {
     this.pacer = new Pacer(plan.beginsAtEpochMs - performance.timeOrigin);
     this.recorder = new Recorder(plan.kinds, plan.durationMs);
+    const readsDetails = plan.keepLog === true;
+    this.log = readsDetails ? new RequestLog() : undefined;
     const writer = new RequestWriter(plan);
     const { host, port, otherPorts = [], loop, timeoutMs, sharesAddress = false } = plan;
     this.pool = new ConnectionPool(
-      { host, ports: [port, ...otherPorts], limits: connectionLimits(plan), timeoutMs, sharesAddress },
+      {
+        host,
+        ports: [port, ...otherPorts],
+        limits: connectionLimits(plan),
+        timeoutMs,
+        sharesAddress,
+        readsDetails,
+      },
       (request) => writer.render(request),
       this.newEvents(),
       () => this.pacer.now(),
@@ -50,7 +60,7 @@ class LoadWorker {
     this.pacer.stop();
     this.pool.close();
     this.report();
-    await send({ kind: 'end', clients: this.recorder.clients, log: this.log });
+    await send({ kind: 'end', clients: this.recorder.clients, log: this.log?.answers ?? [] });
   }
 
   private newEvents(): PoolEvents {
@@ -60,14 +70,13 @@ class LoadWorker {
       onOverLimit: (request) => this.recorder.overLimit(request),
       onAnswer: (request, head, doneMs) => {
         this.recorder.answered(request, head, doneMs);
-        const { number, kind, dueMs, sentMs } = request;
-        if (this.plan.keepLog === true && dueMs >= 0)
-          this.log.push({ number, kind, status: head.status, dueMs, sentMs, doneMs });
+        this.log?.answered(request, head, this.recorder.outcomeOf(request, head.status), doneMs);
         if (this.run instanceof OpenLoopRun) this.run.pump(doneMs);
         else this.run.answered(request, head);
       },
       onLoss: (request, kind) => {
         this.recorder.lost(request, kind);
+        this.log?.lost(request, kind, this.pacer.now());
         if (this.run instanceof ClosedLoopRun) this.run.lost(request);
       },
     };
@@ -75,6 +84,7 @@ class LoadWorker {
 
   private report(): void {
     void send({ kind: 'seconds', seconds: this.recorder.takeReports() });
+    if (this.log !== undefined) void send({ kind: 'requests', requests: this.log.takeRequests() });
   }
 }
 

@@ -1,6 +1,12 @@
 import { Histogram, type HistogramCounts } from '#protocols/histogram.js';
 import type { RequestKind } from './load-plan.js';
-import { newOutcomes, outcomeOfLoss, outcomeOfStatus, type OutcomeCounts } from './request-outcome.js';
+import {
+  newOutcomes,
+  outcomeOfLoss,
+  outcomeOfStatus,
+  type Outcome,
+  type OutcomeCounts,
+} from './request-outcome.js';
 import { isRejection, type ResponseHead } from './wire/response-reader.js';
 import type { LossKind, TimedRequest } from './wire/timed-request.js';
 
@@ -103,8 +109,7 @@ export class Recorder {
     const statuses = (second.statuses[name] ??= {});
     statuses[status] = (statuses[status] ?? 0) + 1;
     const isExpected = this.expected[request.kind]?.has(status) === true;
-    const isRead = this.kinds[request.kind]?.method === 'GET';
-    second.outcomes[isRead && isExpected ? 'success' : outcomeOfStatus(status, isExpected)] += 1;
+    second.outcomes[this.outcomeOf(request, status)] += 1;
     if (!isExpected) {
       addTo(second.errors, `status ${status}`);
       return;
@@ -123,6 +128,12 @@ export class Recorder {
     const second = this.secondOf(request);
     second.outcomes[outcomeOfLoss(kind)] += 1;
     addTo(second.errors, kind);
+  }
+
+  outcomeOf({ kind }: TimedRequest, status: number): Outcome {
+    const isExpected = this.expected[kind]?.has(status) === true;
+    const isRead = this.kinds[kind]?.method === 'GET';
+    return isRead && isExpected ? 'success' : outcomeOfStatus(status, isExpected);
   }
 
   /** Results since the previous call. */

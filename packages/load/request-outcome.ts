@@ -2,7 +2,8 @@ import { isRejection } from './wire/response-reader.js';
 import type { LossKind } from './wire/timed-request.js';
 
 /** success: the expected effect; failure: certainly without an effect; timeout: the effect is unknown. */
-export type OutcomeCounts = Record<'success' | 'failure' | 'timeout', number>;
+export type Outcome = 'success' | 'failure' | 'timeout';
+export type OutcomeCounts = Record<Outcome, number>;
 
 export function newOutcomes(): OutcomeCounts {
   return { success: 0, failure: 0, timeout: 0 };

@@ -23,6 +23,8 @@ export interface LoadProgress {
 }
 
 export interface RunOptions {
+  /** Called once, before the warm-up, with the wall-clock time at which the measurement begins. */
+  readonly onStart?: (beginsAtEpochMs: number) => void;
   /** Called about every second. */
   readonly onProgress?: (progress: LoadProgress) => void;
   /** Stops the load early. The measurements are discarded, and an error is thrown. */
@@ -33,14 +35,16 @@ export interface RunOptions {
 
 /** Sends a load from separate processes. Resolves after the last response or timeout. */
 export async function runLoad(
-  asked: LoadPlan,
-  { onProgress, signal, during }: RunOptions = {},
+  // A caller may spread its `Visitors` into the plan. Their passwords must reach no report.
+  { customers: _sessions, ...asked }: LoadPlan & { readonly customers?: unknown },
+  { onStart, onProgress, signal, during }: RunOptions = {},
 ): Promise<LoadResult> {
   const sharesAddress = asked.clients > 1 && !(await hasClientAddresses(asked.host, asked.clients));
   const plan = sharesAddress ? { ...asked, sharesAddress } : asked;
   signal?.throwIfAborted();
   const tally = new LoadTally();
   const beginsAtEpochMs = performance.timeOrigin + performance.now() + startMs + plan.warmUpMs;
+  onStart?.(beginsAtEpochMs);
   const keyPrefix = `load-${randomBytes(6).toString('hex')}`;
   const workers = Array.from({ length: plan.workers }, (_, worker) =>
     startWorker({ ...plan, worker, keyPrefix, beginsAtEpochMs }, tally),

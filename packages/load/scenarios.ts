@@ -48,7 +48,12 @@ const pageSize = 20;
 const absentSkus = 1_000;
 const bodies = 200;
 
-export function kindOf({ scenario, weight }: WeightedScenario, { skus, words }: ShopWindow): RequestKind {
+/** @param protocol commit protocol of the orders; by default the one of the shop */
+export function kindOf(
+  { scenario, weight }: WeightedScenario,
+  { skus, words }: ShopWindow,
+  protocol?: string,
+): RequestKind {
   const read = { name: scenario, weight, method: 'GET', expected: [200] } as const;
   switch (scenario) {
     case 'browse':
@@ -72,7 +77,9 @@ export function kindOf({ scenario, weight }: WeightedScenario, { skus, words }: 
         weight,
         method: 'POST',
         paths: ['/api/orders'],
-        bodies: skus.slice(0, bodies).map((sku) => JSON.stringify({ items: [{ sku, quantity: 1 }] })),
+        bodies: skus
+          .slice(0, bodies)
+          .map((sku) => JSON.stringify({ items: [{ sku, quantity: 1 }], protocol })),
         // Expected rejections are sold-out products and insufficient funds. A pending order is also an
         // expected response.
         expected: [201, 202, 409, 422],

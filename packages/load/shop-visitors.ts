@@ -2,6 +2,7 @@ import { CustomerSession } from '#client/customer-session.js';
 import type { FrontDoorClient } from '#client/front-door-client.js';
 import { listProducts, preferAvailable } from '#client/products.js';
 import type { RequestKind } from './load-plan.js';
+import { toHeaderLines, type RequestHeaders } from './request-headers.js';
 import { kindOf, type WeightedScenario } from './scenarios.js';
 
 const wordsOfNames = 50;
@@ -9,29 +10,45 @@ const wordsOfNames = 50;
 export interface Visitors {
   readonly kinds: readonly RequestKind[];
   readonly clientHeaders: readonly string[];
+  /** Client N orders as customer N modulo their number. Empty if the mix has no orders. */
+  readonly customers: readonly CustomerSession[];
+}
+
+export interface VisitorOptions {
+  /** Commit protocol of the orders; by default the one of the shop. */
+  readonly protocol?: string | undefined;
+  /** Consistency level of the reads; by default the one of the shop. */
+  readonly consistency?: string | undefined;
+  /** Sent with every request of the load. */
+  readonly headers?: RequestHeaders | undefined;
 }
 
 /**
- * Reads the products, and opens an account for each client address that places orders. Orders then compete
+ * Reads the products, and opens an account for each client that places orders. Orders then compete
  * for stock, and not for one account.
+ *
+ * @throws Failure if a header is invalid
  */
 export async function prepareVisitors(
   client: FrontDoorClient,
   mix: readonly WeightedScenario[],
   customers: number,
+  { protocol, consistency, headers }: VisitorOptions = {},
 ): Promise<Visitors> {
+  const headerLines = toHeaderLines(headers, consistency);
   const products = await listProducts(client, 1);
   const words = [
     ...new Set(products.flatMap(({ name }) => name.split(/\s+/).filter((word) => word.length > 2))),
   ];
   const shop = { skus: preferAvailable(products).map(({ sku }) => sku), words: words.slice(0, wordsOfNames) };
-  const kinds = mix.map((one) => kindOf(one, shop));
+  const kinds = mix.map((one) => ({ ...kindOf(one, shop, protocol), headers: headerLines }));
   const orders = mix.some(({ scenario }) => scenario === 'order');
-  return { kinds, clientHeaders: orders ? await logInCustomers(client, customers) : [] };
+  const sessions = await CustomerSession.openMany(client, orders ? customers : 0, { name: 'load' });
+  return { kinds, clientHeaders: await authorizationLines(sessions), customers: sessions };
 }
 
-async function logInCustomers(client: FrontDoorClient, count: number): Promise<string[]> {
-  const customers = await CustomerSession.openMany(client, count, { name: 'load' });
+/** The `clientHeaders` of a plan. Their tokens are valid for some more minutes. */
+export function authorizationLines(customers: readonly CustomerSession[]): Promise<string[]> {
   return Promise.all(
     customers.map(async (customer) => `Authorization: Bearer ${await customer.bearerToken()}`),
   );

@@ -1,7 +1,9 @@
 import type { LoggedRequest } from './load-plan.js';
 import type { ClientCounts, SecondReport } from './recorder.js';
+import type { MeasuredRequest } from './request-log.js';
 
 /** Messages from a process that sends load to the process that started it. */
 export type WorkerMessage =
   | { readonly kind: 'seconds'; readonly seconds: readonly SecondReport[] }
+  | { readonly kind: 'requests'; readonly requests: readonly MeasuredRequest[] }
   | { readonly kind: 'end'; readonly clients: ClientCounts; readonly log: readonly LoggedRequest[] };

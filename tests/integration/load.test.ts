@@ -1,7 +1,9 @@
 // The load tester with servers of known behaviour: its requests, counts and messages must match.
 import { execFile } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { createServer, type Server, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
+import { json } from 'node:stream/consumers';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { describeLoad } from '#cli/reports/load-text.js';
 import { judgeLoad } from '#labs/load/load-events.js';
@@ -13,6 +15,7 @@ import { kindOf } from '#load/scenarios.js';
 
 jest.setTimeout(60_000);
 
+const mug = { sku: 'MUG', name: 'Blue mug', priceMinor: 100, available: 1_000 };
 const servers: Server[] = [];
 afterEach(() => {
   for (const server of servers.splice(0)) {
@@ -199,6 +202,62 @@ test('rejected orders are reported with their reason', async () => {
   const text = describeLoad(await runLoad(planFor(port, { kinds, warmUpMs: 0, durationMs: 200 })));
   expect(text).toContain('20 of 20 answered orders were rejected: 20 × out-of-stock');
   expect(text).not.toMatch(/No errors|correct responses/);
+});
+
+test('the log has every measured request, with what its response says', async () => {
+  const port = await serve(({ url, socket }, response) => {
+    const headers = { 'X-Served-By': 'order-2', Location: '/api/orders/an-id' };
+    if (url === '/lost') socket.end('HTTP/1.1 200');
+    else response.writeHead(Number(url?.slice(1)), headers).end('{"code":"some-reason"}');
+  });
+  const ends = {
+    201: { outcome: 'success', status: 201, servedBy: 'order-2', orderId: 'an-id' },
+    202: { outcome: 'timeout', status: 202, servedBy: 'order-2', orderId: 'an-id' },
+    409: { outcome: 'failure', status: 409, servedBy: 'order-2', code: 'some-reason' },
+    503: { outcome: 'failure', status: 503, servedBy: 'order-2', code: 'some-reason' },
+    lost: { outcome: 'timeout', loss: 'lost' },
+  };
+  const order = kindOf({ scenario: 'order', weight: 1 }, { skus: ['MUG'], words: [] });
+  const kinds = Object.keys(ends).map((name) => ({ ...order, name, paths: [`/${name}`] }));
+  const calledAtMs = Date.now();
+  const starts: number[] = [];
+  const { requests, log, total } = await runLoad(
+    planFor(port, { kinds, clients: 3, workers: 2, keepLog: true }),
+    { onStart: (atMs) => starts.push(atMs) },
+  );
+  expect(requests.map(({ number }) => number)).toEqual(Array.from({ length: 100 }, (_, at) => 20 + at));
+  for (const { number: _, kind, client, dueMs, doneMs, ...end } of requests) {
+    expect(end).toEqual(Object.values(ends)[kind]);
+    expect([0, 1, 2]).toContain(client);
+    expect(doneMs).toBeGreaterThan(dueMs);
+  }
+  expect(new Set(requests.map(({ kind }) => kind)).size).toBe(5);
+  expect(log).toHaveLength(100 - (total.errors['lost'] ?? 0));
+  expect(starts).toHaveLength(1);
+  expect(starts[0]).toBeGreaterThan(calledAtMs + 200);
+});
+
+test('`load` sends the protocol, the consistency level and the headers, and reports no header', async () => {
+  const orders = new Set<string>();
+  const port = await serve((request, response) => {
+    void json(request).then(
+      (body) => {
+        const { 'x-consistency': level, 'x-key': key, 'user-agent': agent } = request.headers;
+        if (request.url === '/api/orders') orders.add(JSON.stringify([body, level, key, agent]));
+        const account = { id: randomUUID(), owner: 'ada', balanceMinor: 0, token: 'a-token' };
+        response.writeHead(201).end(JSON.stringify(account));
+      },
+      () => response.end(JSON.stringify({ items: [mug], page: 1, pageSize: 100, total: 1 })),
+    );
+  });
+  const result = await runWithOneAddress(
+    `load --url localhost:${port} --scenario order --duration 100ms --warm-up 0 --protocol 2PC ` +
+      '--consistency strong --header X-Key:secret --header User-Agent:mine',
+  );
+  const order = { items: [{ sku: 'MUG', quantity: 1 }], protocol: '2pc' };
+  expect([...orders]).toEqual([JSON.stringify([order, 'strong', 'secret', 'mine'])]);
+  expect(result).toMatchObject({ orders: { confirmed: 20 } });
+  expect(JSON.stringify(result)).not.toMatch(/secret|a-token|password/);
 });
 
 test('a closed loop whose clients all hang since the warm-up fails', async () => {

@@ -1,7 +1,8 @@
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
 import { z } from 'zod';
 
 import { Failure } from '#client/failure.js';
+import { consistencyLevels, protocolNames } from '#contract/choices.js';
 import { withCleanup, type Cleanup } from '#labs/host/cleanup.js';
 import { lockShop } from '#launcher/shop-lock.js';
 import { judgeLoad, SecondsReport, type LoadEvent } from '#labs/load/load-events.js';
@@ -42,7 +43,23 @@ export function defineLoad(command: Command): Command {
   for (const option of labOptions(loadParams, loadTexts.params)) command.addOption(option);
   command
     .option('--closed', 'closed loop: each of --connections clients sends its next request after a response')
-    .option('--get <path...>', 'paths to request instead of a scenario');
+    .option('--get <path...>', 'paths to request instead of a scenario')
+    .addOption(
+      new Option('--protocol <name>', 'commit protocol of the orders (default: the one of the shop)').choices(
+        protocolNames,
+      ),
+    )
+    .addOption(
+      new Option(
+        '--consistency <level>',
+        'consistency level of the reads (default: the one of the shop)',
+      ).choices(consistencyLevels),
+    )
+    .option(
+      '--header <line>',
+      "header of every request, as in 'X-Tenant: blue'; can be repeated",
+      (line: string, earlier: readonly string[] = []) => [...earlier, line],
+    );
   return addShopOptions(
     addSendingOptions(command)
       .option('--csv <file>', 'file for the figures of each second')

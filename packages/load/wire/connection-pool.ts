@@ -1,5 +1,5 @@
 import { clientAddress } from '../load-plan.js';
-import { LoadConnection, type ConnectionEnd } from './load-connection.js';
+import { LoadConnection, type ConnectionEnd, type ConnectionEvents } from './load-connection.js';
 import type { ResponseHead } from './response-reader.js';
 import type { LossKind, TimedRequest } from './timed-request.js';
 import { WaitingLine } from './waiting-line.js';
@@ -12,6 +12,8 @@ export interface PoolPlan {
   readonly limits: readonly number[];
   readonly timeoutMs: number;
   readonly sharesAddress?: boolean;
+  /** Also reads the code of every error, and the id of an order. */
+  readonly readsDetails?: boolean;
 }
 
 export interface PoolEvents {
@@ -119,13 +121,13 @@ export class ConnectionPool {
   }
 
   private open(number: number, client: Client): LoadConnection {
-    const { host, ports, sharesAddress, timeoutMs } = this.plan;
+    const { host, ports, sharesAddress, timeoutMs, readsDetails } = this.plan;
     const port = ports[number % ports.length] ?? 0;
     const localAddress =
       this.clients.length > 1 && !sharesAddress ? { localAddress: clientAddress(number) } : {};
     client.opening += 1;
     client.open += 1;
-    const connection: LoadConnection = new LoadConnection({ host, port, ...localAddress }, number, {
+    const events: ConnectionEvents = {
       onOpen: () => {
         client.opening -= 1;
         this.free(connection);
@@ -139,7 +141,8 @@ export class ConnectionPool {
         else this.events.onAnswer(request, head, doneMs);
       },
       onEnd: (_, end) => this.onEnd(connection, end),
-    });
+    };
+    const connection = new LoadConnection({ host, port, ...localAddress }, number, events, readsDetails);
     this.connections.add(connection);
     return connection;
   }

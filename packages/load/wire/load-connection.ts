@@ -31,7 +31,7 @@ export class LoadConnection {
   request: TimedRequest | undefined;
   isOpen = false;
   private readonly socket: Socket;
-  private readonly reader = new ResponseReader();
+  private readonly reader: ResponseReader;
   private answers = 0;
   private kind: LossKind | undefined;
 
@@ -40,7 +40,9 @@ export class LoadConnection {
     /** Local address of the connection. */
     readonly client: number,
     private readonly events: ConnectionEvents,
+    readsDetails = false,
   ) {
+    this.reader = new ResponseReader(readsDetails);
     const onread = {
       buffer: sharedBuffer,
       callback: (length: number, buffer: Uint8Array): boolean => {

@@ -19,11 +19,13 @@ export class RequestWriter {
   private readonly clientLines: readonly string[];
 
   constructor(private readonly target: Target) {
-    this.heads = target.kinds.map(({ method, paths }) =>
-      paths.map((path) => `${method} ${path} HTTP/1.1\r\n`),
-    );
+    this.heads = target.kinds.map(({ method, paths, headers = [] }) => {
+      const hasAgent = headers.some((line) => /^user-agent:/i.test(line));
+      const lines = [...(hasAgent ? [] : ['User-Agent: tristate']), ...headers];
+      return paths.map((path) => [`${method} ${path} HTTP/1.1`, ...lines, ''].join('\r\n'));
+    });
     this.hostLines = [target.port, ...(target.otherPorts ?? [])].map(
-      (port) => `Host: ${authorityOf({ ...target, port })}\r\nUser-Agent: tristate\r\n`,
+      (port) => `Host: ${authorityOf({ ...target, port })}\r\n`,
     );
     this.payloads = target.kinds.map(({ bodies = [] }) =>
       // Decoded as latin1, the bytes of UTF-8 stay unchanged.

@@ -18,8 +18,10 @@ export interface ResponseHead {
   readonly servedBy: string;
   /** How long a rejected client should wait; 0 for all others. */
   readonly retryAfterMs: number;
-  /** Why an order was rejected, from the body. */
+  /** The shop's error code, from the body. */
   readonly code?: string;
+  /** The order that was confirmed or is pending, from Location. */
+  readonly orderId?: string;
 }
 
 /** How the end of a body is found: by its length in bytes, by its last chunk, or by the end of the connection. */

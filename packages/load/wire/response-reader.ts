@@ -10,6 +10,7 @@ const usualHeadBytes = 768;
 const headEnd = /\n\r?\n/;
 const maxRejectionBytes = 4_096;
 const problemCode = /"code": ?"([a-z]+(?:-[a-z]+)*)"/;
+const orderLocation = /\nlocation: *\/api\/orders\/([\w-]+)/i;
 
 /** The statuses with which the shop rejects an order. */
 export function isRejection(status: number): boolean {
@@ -30,6 +31,9 @@ export class ResponseReader {
   private partial: Buffer | undefined;
   private rejection = '';
 
+  /** @param readsDetails also reads the code of every error, and the id of an order */
+  constructor(private readonly readsDetails = false) {}
+
   /** Processes a packet without keeping it. Returns the response when it is complete. */
   push(chunk: Buffer): ResponseHead | undefined {
     this.hasBegun = true;
@@ -47,7 +51,7 @@ export class ResponseReader {
       this.takeHead(text);
       at += text.length;
     }
-    if (isRejection(this.head.status))
+    if (this.readsDetails ? this.head.status >= 400 : isRejection(this.head.status))
       this.rejection += bytes.toString('latin1', at, at + maxRejectionBytes - this.rejection.length);
     return this.takeBody(bytes, at);
   }
@@ -61,7 +65,9 @@ export class ResponseReader {
     const { head, framing } = parseHead(text);
     // Any number of interim responses may precede the final one (RFC 9110, section 15.2).
     if (head.status < 200) return;
-    this.head = head;
+    const namesOrder = this.readsDetails && (head.status === 201 || head.status === 202);
+    const orderId = namesOrder ? orderLocation.exec(text)?.[1] : undefined;
+    this.head = orderId === undefined ? head : { ...head, orderId };
     if (framing === 'chunked') this.chunks = new ChunkedBody();
     else this.bodyLeft = framing === 'until-close' ? Infinity : framing;
   }

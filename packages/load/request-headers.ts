@@ -1,0 +1,78 @@
+import { Failure } from '#client/failure.js';
+
+/** Values by the name of their header. */
+export type RequestHeaders = Readonly<Record<string, string>>;
+
+export const maxHeaders = 32;
+/** nginx rejects a longer line. */
+const maxLineLength = 8_000;
+/** RFC 9110, sections 5.6.2 and 5.5, without the obsolete bytes above ASCII. */
+const validName = /^[\w!#$%&'*+.^`|~-]+$/;
+const validValue = /^[\t\x20-\x7e]*$/;
+
+const framing = 'the load tester controls its connections and the framing of its messages';
+/** Why a user cannot set a header, by its name in lower case. */
+const reservedHeaders = new Map([
+  ['host', 'it is the address of the target'],
+  ['authorization', 'each client sends the token of its own customer'],
+  ['idempotency-key', 'each order has a key of its own'],
+  ['x-forwarded-for', 'each client has an address of its own'],
+  ['content-type', 'the load tester writes the bodies'],
+  ['connection', framing],
+  ['content-length', framing],
+  ['expect', framing],
+  ['keep-alive', framing],
+  ['te', framing],
+  ['trailer', framing],
+  ['transfer-encoding', framing],
+  ['upgrade', framing],
+]);
+
+/** Why the load tester cannot send a header, as a sentence; undefined if it can. */
+export function findHeaderProblem(name: string, value: string): string | undefined {
+  if (!validName.test(name))
+    return `${JSON.stringify(name)} is not the name of a header. Use letters, digits and hyphens.`;
+  const reason = reservedHeaders.get(name.toLowerCase());
+  if (reason !== undefined) return `The header ${name} cannot be set: ${reason}.`;
+  if (!validValue.test(value))
+    return `The value of the header ${name} must be one line of printable ASCII characters.`;
+  if (name.length + value.length > maxLineLength)
+    return `The header ${name} is longer than ${maxLineLength} characters.`;
+  return undefined;
+}
+
+/** Reads lines such as `X-Tenant: blue`. @throws Failure if a header is invalid, reserved or given twice */
+export function parseHeaders(lines: readonly string[]): RequestHeaders {
+  const entries = lines.map((line): [string, string] => {
+    const colon = line.indexOf(':');
+    if (colon === -1)
+      throw new Failure(`${JSON.stringify(line)} is not a header. Write it as in 'X-Tenant: blue'.`);
+    return [line.slice(0, colon).trim(), line.slice(colon + 1).trim()];
+  });
+  requireValid(entries);
+  return Object.fromEntries(entries);
+}
+
+/**
+ * The lines for `RequestKind.headers`.
+ *
+ * @param consistency value of X-Consistency
+ * @throws Failure if a header is invalid, reserved or given twice
+ */
+export function toHeaderLines(headers: RequestHeaders = {}, consistency?: string): string[] {
+  const entries = Object.entries(headers);
+  if (consistency !== undefined) entries.push(['X-Consistency', consistency]);
+  requireValid(entries);
+  return entries.map(([name, value]) => `${name}: ${value}`);
+}
+
+function requireValid(entries: readonly (readonly [string, string])[]): void {
+  if (entries.length > maxHeaders) throw new Failure(`A load can have at most ${maxHeaders} headers.`);
+  const seen = new Set<string>();
+  for (const [name, value] of entries) {
+    const problem = findHeaderProblem(name, value);
+    if (problem !== undefined) throw new Failure(problem);
+    if (seen.has(name.toLowerCase())) throw new Failure(`The header ${name} is set twice.`);
+    seen.add(name.toLowerCase());
+  }
+}

@@ -18,14 +18,16 @@ export class Kubectl {
     return [verb, ...(this.namespace === undefined ? [] : ['--namespace', this.namespace]), ...rest];
   }
 
-  /** @throws Failure with the message of kubectl */
-  run(args: readonly string[], limitMs = timeoutMs): Promise<string> {
+  /** @param input for `--filename -` @throws Failure with the message of kubectl */
+  run(args: readonly string[], limitMs = timeoutMs, input?: string): Promise<string> {
     return new Promise((resolve, reject) => {
       const options = { timeout: limitMs, maxBuffer: maxOutputBytes };
-      execFile('kubectl', this.arguments(args), options, (error, stdout, stderr) => {
+      const { stdin } = execFile('kubectl', this.arguments(args), options, (error, stdout, stderr) => {
         if (error === null) resolve(stdout);
         else reject(failureOf(error, args[0] ?? '', stderr, limitMs));
       });
+      // The callback reports a kubectl that has ended early.
+      stdin?.on('error', () => undefined).end(input);
     });
   }
 

@@ -3,6 +3,8 @@ import { Failure } from './failure.js';
 import { describeAnswer, type FrontDoorClient } from './front-door-client.js';
 import { callUntilAnswered } from './retry.js';
 
+export type { Product };
+
 /** The largest page that the shop returns. */
 const pageSize = 100;
 const pageTimeoutMs = 15_000;
@@ -37,13 +39,17 @@ export async function listSkus(frontDoor: FrontDoorClient): Promise<string[]> {
   return preferAvailable(await listProducts(frontDoor, 1)).map(({ sku }) => sku);
 }
 
+export function isPlentiful({ available }: Product): boolean {
+  return available > plentyAvailable;
+}
+
 /** Products that do not sell out during a run. */
 export async function listPlentifulProducts(
   frontDoor: FrontDoorClient,
   maxPages = Infinity,
 ): Promise<Product[]> {
   const products = await listProducts(frontDoor, maxPages);
-  const plentiful = products.filter(({ available }) => available > plentyAvailable);
+  const plentiful = products.filter(isPlentiful);
   if (plentiful.length === 0)
     throw new Failure(`The shop has no product with more than ${plentyAvailable} pieces in stock.`);
   return plentiful;

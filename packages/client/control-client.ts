@@ -9,6 +9,7 @@ import { DatabaseClient } from './database-client.js';
 import { FaultsClient } from './faults-client.js';
 import type { Call, FrontDoorClient } from './front-door-client.js';
 import { MembersClient } from './members-client.js';
+import { ProcessesClient } from './processes-client.js';
 import { SettingsClient } from './settings-client.js';
 
 export type RecordedTransaction = z.infer<typeof transactionSchema>;
@@ -24,6 +25,7 @@ export class ControlClient {
   readonly balancing: BalancingClient;
   readonly faults: FaultsClient;
   readonly settings: SettingsClient;
+  readonly processes: ProcessesClient;
   private readonly admin: AdminCalls;
 
   constructor(frontDoor: FrontDoorClient, adminToken: string) {
@@ -33,6 +35,7 @@ export class ControlClient {
     this.balancing = new BalancingClient(this.admin);
     this.faults = new FaultsClient(this.admin);
     this.settings = new SettingsClient(this.admin);
+    this.processes = new ProcessesClient(this.admin);
   }
 
   topology(): Promise<Topology> {

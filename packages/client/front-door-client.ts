@@ -36,8 +36,12 @@ const defaultTimeoutMs = 15_000;
 /** Status codes of nginx that do not show whether the service executed the request. */
 const openStatuses = new Set([502, 503, 504]);
 
-/** Codes of requests that were rejected because of overload, without an effect. */
-const notTaken: ReadonlySet<string> = new Set<ErrorCode>(['too-many-orders', 'overloaded']);
+/** Codes of requests that were rejected because of overload or the fault `fail`, without an effect. */
+const notTaken: ReadonlySet<string> = new Set<ErrorCode>([
+  'too-many-orders',
+  'overloaded',
+  'injected-failure',
+]);
 
 /** Response as received. */
 export interface ShopResponse {

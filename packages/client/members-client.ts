@@ -1,11 +1,11 @@
 import { z } from 'zod';
 import { listedMembersSchema, type ListedMembers } from '#contract/membership/listed-members.js';
+import { drainedSchema } from '#contract/control/member-schemas.js';
 import type { DetectorName } from '#protocols/failure-detector/detector.js';
 
 import type { AdminCalls } from './admin-calls.js';
 
 const noMembersSchema = z.object({ code: z.literal('no-members-here') });
-const versionSchema = z.object({ version: z.number() });
 
 /** Members of a running shop, as the control plane knows them from heartbeats. */
 export class MembersClient {
@@ -31,13 +31,23 @@ export class MembersClient {
 
   /** @returns the version of the view from which on the member gets no requests */
   async drain(name: string): Promise<number> {
-    const call = { method: 'POST', path: `/control/members/${name}/drain` } as const;
-    const { version } = await this.admin.request(call, versionSchema, `${name} could not be drained`);
-    return version;
+    return (await this.beginDrain(name, '')).version;
   }
 
-  async undrain(name: string): Promise<void> {
-    const call = { method: 'DELETE', path: `/control/members/${name}/drain` } as const;
+  /** The control plane ends this drain after its time. */
+  drainFor(name: string, forMs: number): Promise<z.infer<typeof drainedSchema>> {
+    return this.beginDrain(name, `?forMs=${forMs}`);
+  }
+
+  /** @param id of the one drain that ends; all end without it */
+  async undrain(name: string, id?: string): Promise<void> {
+    const path = `/control/members/${name}/drain${id === undefined ? '' : `?id=${id}`}`;
+    const call = { method: 'DELETE', path } as const;
     await this.admin.request(call, z.unknown(), `${name} could not be taken back into traffic`, [422]);
+  }
+
+  private beginDrain(name: string, query: string): Promise<z.infer<typeof drainedSchema>> {
+    const call = { method: 'POST', path: `/control/members/${name}/drain${query}` } as const;
+    return this.admin.request(call, drainedSchema, `${name} could not be drained`);
   }
 }

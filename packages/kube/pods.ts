@@ -1,8 +1,12 @@
+import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
-import type { SelfAct } from '#contract/console/pulse.js';
+import type { NodeKind } from '#contract/console/live.js';
+import { selfReplySchema, type SelfAct, type SelfReply } from '#contract/console/pulse.js';
+import { serviceNames } from '#contract/service-names.js';
 import type { Kubectl } from './kubectl.js';
+import { pauseScript } from './pause-script.js';
 
 const podsSchema = z.object({
   items: z.array(
@@ -22,11 +26,28 @@ const podsSchema = z.object({
 
 type Pod = z.infer<typeof podsSchema>['items'][number];
 
+export interface PodProcess {
+  /** As on one machine: without a number if it is the only one of its service. */
+  readonly name: string;
+  readonly kind: NodeKind | 'console';
+  /** For a server its kind. */
+  readonly service: string;
+  readonly canPause: boolean;
+}
+
 const component = 'app.kubernetes.io/component';
 /** Processes whose pods have another name. */
 const components: Readonly<Record<string, string>> = { nginx: 'front-door' };
-/** Components that are no services of the shop, so that only a signal pauses them. */
-const servers = ['postgres', 'front-door'];
+const kinds: Readonly<Record<string, PodProcess['kind']>> = {
+  ...Object.fromEntries(serviceNames.map((service) => [service, 'service'])),
+  'front-door': 'nginx',
+  postgres: 'postgres',
+  redis: 'redis',
+  store: 'store',
+  console: 'console',
+};
+/** The others are the first process of their container, which no signal pauses. A service pauses itself. */
+const pausable: readonly PodProcess['kind'][] = ['service', 'postgres', 'nginx'];
 const deleteTimeoutMs = 90_000;
 const readyTimeoutMs = 300_000;
 const pollMs = 250;
@@ -52,6 +73,17 @@ export class Pods {
     private readonly fullname: string,
   ) {}
 
+  async listProcesses(): Promise<PodProcess[]> {
+    const pods = await this.listAll();
+    return pods.flatMap((pod) => this.describe(pod, pods) ?? []);
+  }
+
+  /** The name under which `listProcesses` has a process. */
+  async nameOf(process: string): Promise<string> {
+    const pods = await this.listAll();
+    return this.describe(await this.find(process), pods)?.name ?? process;
+  }
+
   /** Deletes the pod at once, as if its node were lost. Its controller creates another one. */
   async kill(process: string): Promise<void> {
     const { metadata } = await this.find(process);
@@ -66,39 +98,60 @@ export class Pods {
     ]);
   }
 
-  /** Stops a process without closing its connections. @returns the function that continues it earlier */
-  async pause(process: string, forMs: number): Promise<() => Promise<void>> {
-    const { metadata } = await this.find(process);
-    const { name } = metadata;
-    if (servers.includes(metadata.labels[component] ?? '')) {
-      await this.signal(name, 'STOP');
-      return () => this.signal(name, 'CONT');
-    }
-    if (metadata.labels[component] === 'redis')
-      throw new Failure(
-        'Redis is the first process of its container, which no signal pauses. Kill it instead.',
-      );
-    const act: SelfAct = { act: 'pause', forMs };
-    await this.kubectl.run(['exec', name, '--', 'node', '--eval', callSelf, '/self', JSON.stringify(act)]);
-    return () => Promise.resolve();
+  /** Makes the process of a service act on itself. */
+  async act(process: string, act: SelfAct): Promise<SelfReply> {
+    const { name } = (await this.find(process)).metadata;
+    const reply = await this.kubectl.run([
+      'exec',
+      name,
+      '--',
+      'node',
+      '--eval',
+      callSelf,
+      '/self',
+      JSON.stringify(act),
+    ]);
+    return selfReplySchema.parse(JSON.parse(reply));
   }
 
-  /** Deletes the pod with its usual time to end, and waits until its successor is ready. */
-  async restart(process: string): Promise<{ stoppedMs: number; readyMs: number }> {
-    const { metadata } = await this.find(process);
-    const startedAtMs = performance.now();
-    await this.kubectl.run(['delete', 'pod', metadata.name], deleteTimeoutMs);
-    const stoppedAtMs = performance.now();
-    const isReady = async (): Promise<boolean> => {
-      const successor = (await this.list()).find((pod) => pod.metadata.name === metadata.name);
-      const ready = successor?.status.conditions.find(({ type }) => type === 'Ready');
-      return successor?.metadata.uid !== metadata.uid && ready?.status === 'True';
+  /** Stops PostgreSQL or nginx without closing its connections. @returns the function that continues it earlier */
+  async pauseServer(process: string, forMs: number): Promise<() => Promise<void>> {
+    const { name } = (await this.find(process)).metadata;
+    const script = ['exec', name, '--', 'sh', '-c', pauseScript, 'pause', randomUUID()];
+    await this.kubectl.run([...script, String(forMs / 1_000)]);
+    return async () => {
+      await this.kubectl.run(script);
     };
-    if ((await waitFor(isReady, { timeoutMs: readyTimeoutMs, intervalMs: pollMs })) === undefined)
+  }
+
+  /** Deletes the pod with its usual time to end. @returns the wait until its successor is ready */
+  async restart(process: string): Promise<() => Promise<{ stoppedMs: number; readyMs: number }>> {
+    const before = await this.list();
+    const { metadata } = await this.find(process, before);
+    const startedAtMs = performance.now();
+    await this.kubectl.run(['delete', 'pod', metadata.name, '--wait=false']);
+    // A pod of a Deployment gets another name.
+    const isSuccessor = ({ metadata: { name, uid, labels } }: Pod): boolean =>
+      labels[component] === metadata.labels[component] &&
+      uid !== metadata.uid &&
+      (name === metadata.name || !before.some((pod) => pod.metadata.name === name));
+    const isReady = ({ status }: Pod): boolean =>
+      status.conditions.some(({ type, status: value }) => type === 'Ready' && value === 'True');
+    const wait = async (isMet: (pods: readonly Pod[]) => boolean, timeoutMs: number): Promise<number> => {
+      const met = await waitFor(async () => isMet(await this.listAll()), { timeoutMs, intervalMs: pollMs });
+      if (met === true) return performance.now();
       throw new Failure(
         `The pod ${metadata.name} is not ready again: see \`kubectl describe pod ${metadata.name}\`.`,
       );
-    return { stoppedMs: stoppedAtMs - startedAtMs, readyMs: performance.now() - stoppedAtMs };
+    };
+    return async () => {
+      const stoppedAtMs = await wait(
+        (pods) => pods.every((pod) => pod.metadata.uid !== metadata.uid),
+        deleteTimeoutMs,
+      );
+      const readyAtMs = await wait((pods) => pods.filter(isSuccessor).some(isReady), readyTimeoutMs);
+      return { stoppedMs: stoppedAtMs - startedAtMs, readyMs: readyAtMs - stoppedAtMs };
+    };
   }
 
   /** The metrics of each instance of a service, in the format of Prometheus. */
@@ -110,13 +163,24 @@ export class Pods {
     return Promise.all(pods.map(read));
   }
 
-  /** The first process of a container cannot be stopped from inside. All others can, which include the server. */
-  private async signal(pod: string, name: 'STOP' | 'CONT'): Promise<void> {
-    await this.kubectl.run(['exec', pod, '--', 'sh', '-c', `kill -${name} -1`]);
+  /** Undefined for a pod that is no part of the shop, such as a job. */
+  private describe(pod: Pod, pods: readonly Pod[]): PodProcess | undefined {
+    const own = pod.metadata.labels[component] ?? '';
+    const kind = kinds[own];
+    if (kind === undefined) return undefined;
+    const service = kind === 'service' ? own : kind;
+    const name = this.processOf(pod);
+    const isAlone = pods.filter(({ metadata }) => metadata.labels[component] === own).length === 1;
+    return {
+      name: isAlone && !/-([2-9]|\d\d)$/.test(name) ? service : name,
+      kind,
+      service,
+      canPause: pausable.includes(kind),
+    };
   }
 
-  private async find(process: string): Promise<Pod> {
-    const pods = await this.list();
+  private async find(process: string, listed?: readonly Pod[]): Promise<Pod> {
+    const pods = listed ?? (await this.list());
     const names = [process, `${process}-1`];
     const found =
       pods.find((pod) => names.includes(this.processOf(pod))) ??
@@ -133,8 +197,13 @@ export class Pods {
   }
 
   private async list(): Promise<readonly Pod[]> {
+    return (await this.listAll()).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+  }
+
+  /** Also the pods that are ending. */
+  private async listAll(): Promise<readonly Pod[]> {
     const selector = `app.kubernetes.io/instance=${this.release},app.kubernetes.io/part-of=tristate`;
     const { items } = await this.kubectl.read(podsSchema, 'pods', '--selector', selector);
-    return items.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+    return items;
   }
 }

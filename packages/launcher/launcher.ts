@@ -1,9 +1,7 @@
 import type { SharedProgress } from '#bootstrap/progress.mjs';
-import type { MessageToLauncher } from '#contract/console/launcher-messages.js';
 import { LocalConsole, type ConsoleOptions } from './local-console.js';
 import type { LocalShopOptions, StartedShop } from './local-shop.js';
 import { OwnRun } from './own-run.js';
-import { ServerActs } from './server-acts.js';
 import { endShopUser } from './shop-lock.js';
 import { shopValues } from './shop-values.js';
 import { StageChange } from './stage-change.js';
@@ -27,7 +25,6 @@ export class Launcher {
   private readonly run: OwnRun;
   private readonly shop: SwitchableShop;
   private readonly console: LocalConsole | undefined;
-  private readonly acts = new ServerActs();
   /** The change of the stage in progress. */
   private change: StageChange | undefined;
   private ending: Promise<void> | undefined;
@@ -45,9 +42,12 @@ export class Launcher {
       run: this.run,
       progress,
       shopPort: port,
-      onMessage: (message) => this.receive(message),
+      onMessage: ({ stage }) => void this.switchStage(stage),
       // After a restart, the console has no record of the change.
-      onStart: () => this.change?.publish(),
+      onStart: () => {
+        this.change?.publish();
+        this.publishActs();
+      },
     });
   }
 
@@ -57,6 +57,7 @@ export class Launcher {
       await this.run.claim((text) => this.options.progress.line(text));
       const consoleUrl = await this.console?.choosePort();
       const [started] = await Promise.all([this.shop.start(consoleUrl), this.console?.start()]);
+      this.publishActs();
       return { ...started, consoleAddress: await this.console?.newAddress() };
     } catch (error) {
       await this.stop();
@@ -77,7 +78,6 @@ export class Launcher {
   }
 
   private async stopParts(): Promise<void> {
-    this.acts.resumeAll();
     // Without its claim, the state folder belongs to the shop of another launcher.
     if (this.run.isClaimed) await endShopUser(this.state);
     await this.shop.stop();
@@ -85,13 +85,8 @@ export class Launcher {
     this.run.release();
   }
 
-  private receive(message: MessageToLauncher): void {
-    if (message.kind === 'switch-stage') {
-      void this.switchStage(message.stage);
-      return;
-    }
-    const server = this.run.find(message.name);
-    if (server !== undefined) this.acts.perform(server, message);
+  private publishActs(): void {
+    this.console?.send({ kind: 'acts', acts: this.run.acts });
   }
 
   private async switchStage(to: number): Promise<void> {
@@ -103,12 +98,9 @@ export class Launcher {
       publish: (state) => this.console?.send({ kind: 'stage-switch', change: state }),
     });
     this.change = change;
-    const isReady = await this.shop.switchTo(to, (state) => {
-      // Not before: a change that the shop refuses must leave the pauses.
-      if (state === 'stopping') this.acts.resumeAll();
-      change.enter(state);
-    });
+    const isReady = await this.shop.switchTo(to, (state) => change.enter(state));
     this.change = undefined;
+    this.publishActs();
     change.enter(isReady ? 'ready' : 'failed');
   }
 }

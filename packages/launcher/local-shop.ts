@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+
 import type { Progress } from '#bootstrap/progress.mjs';
 import type { FrontDoor } from '#nginx/front-door.js';
 import type { UpstreamServer } from '#nginx/upstream.js';
@@ -9,7 +11,7 @@ import { FrontDoorClient } from '#client/front-door-client.js';
 import { seedUsers, type SeededUser } from './users.js';
 import { prepareDataFolders, type DataFolders } from './data-folder.js';
 import { prepareExternalStore } from './external-store.js';
-import { watchFrontDoor } from './front-door-watch.js';
+import { watchFrontDoor, type FrontDoorWatch } from './front-door-watch.js';
 import { planNginx } from './nginx.js';
 import {
   memberNames,
@@ -24,10 +26,12 @@ import type { Servers } from './postgres/servers.js';
 import { startDatabase } from './postgres/start-database.js';
 import { planRedis } from './redis.js';
 import { OwnRun } from './own-run.js';
+import { serveActs, type ServedActs } from './serve-acts.js';
+import { ServerActs } from './server-acts.js';
 import { planService } from './services.js';
 import { planStoreMember, storeUrls } from './store.js';
 import { openStateFolder, type StateFolder } from './state-folder.js';
-import { ProcessSupervisor, type ProcessPlan } from './process-supervisor.js';
+import { ProcessSupervisor } from './process-supervisor.js';
 import { findSystemUser } from './system-user.js';
 import type { Values } from './topology.js';
 import { checkDatabases, setAsideResizedStore } from './existing-data.js';
@@ -35,6 +39,8 @@ import { existingRoles } from './postgres/roles.js';
 import { shopValues, type ShopValuesOptions } from './shop-values.js';
 import { applyStoredSettings } from './stored-settings.js';
 import { planTcpProxy } from './tcp-proxy/plan-tcp-proxy.js';
+import { ProxiedNetwork } from './tcp-proxy/proxied-network.js';
+import { TcpProxyClient } from './tcp-proxy/tcp-proxy-client.js';
 
 export interface LocalShopOptions extends ShopValuesOptions {
   readonly port: number;
@@ -78,7 +84,10 @@ export class LocalShop {
   private consoleUrl: string | undefined;
   /** Only for a database cluster, after its start. */
   private servers: Servers | undefined;
-  private frontDoorWatch: { close(): void } | undefined;
+  private frontDoorWatch: FrontDoorWatch | undefined;
+  /** Only with network faults. */
+  private network: ProxiedNetwork | undefined;
+  private acts: ServedActs | undefined;
   private ending: Promise<void> | undefined;
 
   constructor(private readonly options: LocalShopOptions) {
@@ -134,8 +143,7 @@ export class LocalShop {
   private async startParts(): Promise<StartedShop> {
     const { progress, port } = this.options;
     const folders = prepareDataFolders(this.state, findSystemUser());
-    const others = await findFreePorts(portsNeeded(this.values), publicPorts(this.values, port));
-    const plan = planShop(this.values, { frontDoor: port, others }, this.memberNames());
+    const plan = await this.plan();
     const { state, values, supervisor } = this;
     const { external, user, prefix } = values.store;
     const storeEnvironment = await prepareExternalStore({ state, ...folders }, external, {
@@ -166,10 +174,34 @@ export class LocalShop {
     const users = await progress.step('users', () => seedUsers(this.state, client));
     const own = this.options.own?.values ?? {};
     await applyStoredSettings(client, { state, values, own, onLine: (text) => progress.line(text) });
+    await this.acceptDisturbances(plan);
     this.run.update({ phase: 'ready' });
     const [, ...otherPorts] = publicPorts(this.values, port);
     const otherUrls = otherPorts.map((other) => `http://localhost:${other}`);
     return { url: this.url, otherUrls, stageName: this.values.stage.name, users };
+  }
+
+  private async plan(): Promise<ShopPlan> {
+    const { values, options } = this;
+    const doors = publicPorts(values, options.port);
+    const others = await findFreePorts(portsNeeded(values), doors);
+    const plan = planShop(values, { frontDoor: options.port, others }, this.memberNames());
+    if (!values.postgres.networkFaults) return plan;
+    this.network = await ProxiedNetwork.open(plan, values.frontDoor.enabled, [...doors, ...others]);
+    return this.network.plan;
+  }
+
+  private async acceptDisturbances({ services }: ShopPlan): Promise<void> {
+    const { supervisor, network } = this;
+    const adminToken = readFileSync(this.state.adminTokenPath, 'utf8').trim();
+    const proxy = network && new TcpProxyClient(network.controlPort, adminToken);
+    const acts = new ServerActs({ supervisor, proxy, drains: this.frontDoorWatch?.drains });
+    this.acts = await serveActs(acts, adminToken);
+    const targets = supervisor.planned().flatMap(({ name, kind, port }) => {
+      const service = services.find((one) => one.name === name)?.service ?? kind;
+      return kind === 'tcp-proxy' ? [] : [{ name, kind, port, service }];
+    });
+    this.run.update({ acts: { port: this.acts.port, targets } });
   }
 
   private notify(notices: readonly string[]): void {
@@ -183,9 +215,10 @@ export class LocalShop {
     );
   }
 
-  private async startTcpProxy({ members, store, proxyControlPort }: ShopPlan): Promise<void> {
-    if (proxyControlPort === undefined) return;
-    const plan = planTcpProxy({ state: this.state, members, store, controlPort: proxyControlPort });
+  private async startTcpProxy({ members, store }: ShopPlan): Promise<void> {
+    if (this.network === undefined) return;
+    const { controlPort, proxies: others } = this.network;
+    const plan = planTcpProxy({ state: this.state, members, store, controlPort, others });
     await this.options.progress.step('tcp-proxy', () => this.supervisor.start([plan]));
   }
 
@@ -219,7 +252,9 @@ export class LocalShop {
       consoleUrl: this.consoleUrl,
     };
     const start = async (chosen: readonly PlannedService[], title: string): Promise<void> => {
-      const plans = chosen.map((service) => planService(service, context));
+      const plans = chosen
+        .map((service) => planService(service, context))
+        .map((one) => this.network?.redirect(one) ?? one);
       await this.options.progress.step(title, (report) => this.supervisor.start(plans, report));
     };
     // The database failover starts first. In parallel with all other services it would get too little CPU
@@ -233,9 +268,10 @@ export class LocalShop {
   private async startNginx(folders: DataFolders, { services }: ShopPlan): Promise<void> {
     const { port, progress } = this.options;
     if (!this.values.frontDoor.enabled) return;
+    const entranceOf = (address: string): string => this.network?.entranceOf(address) ?? address;
     const upstreams = new Map<string, UpstreamServer[]>();
     for (const { service, httpPort } of services) {
-      const server = { address: `127.0.0.1:${httpPort}`, weight: fullWeight };
+      const server = { address: entranceOf(`127.0.0.1:${httpPort}`), weight: fullWeight };
       upstreams.set(service, [...(upstreams.get(service) ?? []), server]);
     }
     const door = {
@@ -246,22 +282,12 @@ export class LocalShop {
     };
     const nginx = planNginx(folders, port, door);
     await progress.step('nginx', () => this.supervisor.start([nginx]));
-    this.followControlPlane(nginx, door, services);
-  }
-
-  /** Updates the upstreams of nginx from the view of the control plane. */
-  private followControlPlane(
-    nginx: ProcessPlan,
-    planned: FrontDoor,
-    services: readonly PlannedService[],
-  ): void {
-    const controlPlane = services.find(({ service }) => service === 'control-plane');
-    if (controlPlane === undefined) return;
     this.frontDoorWatch = watchFrontDoor({
       nginx,
-      planned,
+      planned: door,
       keepShare: this.values.heartbeat.keepShare,
-      controlPlanePort: controlPlane.httpPort,
+      services,
+      entranceOf,
       state: this.state,
       reload: () => this.supervisor.signal(nginx.name, 'SIGHUP'),
       onLine: (text) => this.options.progress.line(text),
@@ -269,10 +295,11 @@ export class LocalShop {
   }
 
   private async stopParts(): Promise<void> {
-    this.run.update({ phase: 'stopping' });
+    this.run.update({ phase: 'stopping', acts: undefined });
     this.supervisor.close();
     this.servers?.close();
     this.frontDoorWatch?.close();
+    await this.acts?.close();
     const timer = setTimeout(() => this.kill(), wholeStopMs);
     for (const kind of stopOrder) {
       const names = this.supervisor.names(kind);

@@ -1,4 +1,5 @@
 import { Failure } from '#client/failure.js';
+import type { LauncherActs } from '#contract/console/launcher-messages.js';
 import { endLeftOvers } from './left-overs.js';
 import {
   claimRun,
@@ -7,7 +8,6 @@ import {
   readRunRecord,
   removeRunRecord,
   writeRunRecord,
-  type RunningProcess,
   type RunRecord,
 } from './run-record.js';
 import { stateArgument, type StateFolder } from './state-folder.js';
@@ -24,9 +24,10 @@ export class OwnRun {
     this.record = { launcher: ownProcessId(), phase: 'starting', ...shop, processes: [] };
   }
 
-  /** The running process or server of this name. */
-  find(name: string): RunningProcess | undefined {
-    return this.record.processes.find((process) => process.name === name);
+  /** Undefined while no shop is ready. */
+  get acts(): LauncherActs | undefined {
+    const { acts, processes } = this.record;
+    return acts && { port: acts.port, hasNetworkFaults: processes.some(({ kind }) => kind === 'tcp-proxy') };
   }
 
   /** Ends the processes of a crashed launcher first. @throws Failure if another launcher runs */

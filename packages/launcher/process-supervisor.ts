@@ -7,6 +7,7 @@ import { errorCode } from '#client/error-code.js';
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
 import { Background } from './background.js';
+import { killTree } from './freeze-tree.js';
 import { logOffset, openLog } from './process-log.js';
 import { findProcess, isGone } from './process-table.js';
 import type { ProcessKind, RunningProcess } from './run-record.js';
@@ -52,6 +53,10 @@ interface Supervised extends Pick<UnreadyProcess, 'step' | 'logPath' | 'logOffse
   failedStarts: number;
   quickDeaths: number;
   isReplaced: boolean;
+  /** An operator has killed it, which is no sign of a process that cannot run. */
+  isKilled: boolean;
+  /** It does not start before all of them have resolved. */
+  readonly holds: Set<Promise<void>>;
   startedAtMs: number;
   ended: Promise<void>;
   /** Reason why the process could not be started. */
@@ -146,6 +151,36 @@ export class ProcessSupervisor {
     killGroup(pid);
   }
 
+  /** Also those that are down. */
+  planned(): ProcessPlan[] {
+    return Array.from(this.supervised.values(), ({ plan }) => plan);
+  }
+
+  has(name: string): boolean {
+    return this.supervised.has(name);
+  }
+
+  /** Kills a process with its descendants, as a crash of their machine would. @returns its end, unless it is down */
+  kill(name: string): Promise<void> | undefined {
+    const entry = this.supervised.get(name);
+    if (entry?.running === undefined) return undefined;
+    entry.isKilled = true;
+    killTree(entry.running);
+    return entry.ended;
+  }
+
+  /** Defers the next start of a process. @returns the function that allows it */
+  keepDown(name: string): () => void {
+    const holds = this.supervised.get(name)?.holds;
+    let release = (): void => undefined;
+    const hold = new Promise<void>((resolve) => (release = resolve));
+    holds?.add(hold);
+    return () => {
+      holds?.delete(hold);
+      release();
+    };
+  }
+
   /** Signals the process if it is running. */
   signal(name: string, signal: NodeJS.Signals): void {
     this.supervised.get(name)?.child?.kill(signal);
@@ -192,6 +227,8 @@ export class ProcessSupervisor {
       failedStarts: 0,
       quickDeaths: 0,
       isReplaced: false,
+      isKilled: false,
+      holds: new Set(),
       startedAtMs: 0,
       ended: Promise.resolve(),
       fault: undefined,
@@ -228,7 +265,12 @@ export class ProcessSupervisor {
 
   private async spawn(entry: Supervised, reason: StartReason): Promise<void> {
     const { plan } = entry;
-    await plan.beforeStart?.(reason);
+    // A hold can begin during the preparation, which is outdated after it.
+    do {
+      while (entry.holds.size > 0) await Promise.all(entry.holds);
+      await plan.beforeStart?.(reason);
+    } while (entry.holds.size > 0);
+    entry.isKilled = false;
     if (this.closed || this.stopping.has(plan.name)) return;
     const log = openLog(entry.logPath);
     const child = spawn(plan.command, plan.args, {
@@ -280,10 +322,11 @@ export class ProcessSupervisor {
     if (!entry.wasReady && ++entry.failedStarts >= plan.startAttempts) return;
     const livedMs = performance.now() - entry.startedAtMs;
     // The process was asked to end, for example by `npm run dev` after a change. This is not a failure.
-    entry.quickDeaths = orderly || livedMs > longLifeMs ? 1 : entry.quickDeaths + 1;
+    entry.quickDeaths = orderly || entry.isKilled || livedMs > longLifeMs ? 1 : entry.quickDeaths + 1;
     const delayMs = restartDelayMs(entry.quickDeaths);
     const when = delayMs === 0 ? 'now' : `in ${(delayMs / 1000).toFixed(1)} s`;
-    if (entry.wasReady) this.events.onLine(`! ${plan.name} ended (${how}), and restarts ${when}`);
+    const next = entry.holds.size > 0 ? 'is kept down' : `restarts ${when}`;
+    if (entry.wasReady) this.events.onLine(`! ${plan.name} ended (${how}), and ${next}`);
     this.restart(entry, 'died', delayMs);
   }
 

@@ -20,6 +20,11 @@ export interface RunningConsole extends RunningProcess {
   readonly url: string;
 }
 
+export interface RecordedTarget extends Pick<RunningProcess, 'name' | 'kind' | 'port'> {
+  /** For a server its kind. */
+  readonly service: string;
+}
+
 /** Running processes, as written to run.json by the launcher. */
 export interface RunRecord {
   readonly launcher: ProcessId;
@@ -28,6 +33,8 @@ export interface RunRecord {
   readonly stage: number;
   readonly url: string;
   readonly processes: readonly RunningProcess[];
+  /** Port on which the launcher accepts disturbances, and their possible targets, also those that are down. */
+  readonly acts?: { readonly port: number; readonly targets: readonly RecordedTarget[] } | undefined;
   readonly console?: RunningConsole | undefined;
 }
 

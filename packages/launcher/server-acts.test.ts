@@ -1,53 +1,104 @@
-import { spawn, type ChildProcessByStdio } from 'node:child_process';
-import { once } from 'node:events';
-import type { Readable, Writable } from 'node:stream';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 
-import { findProcess, type ProcessId } from './process-table.js';
+import { LauncherClient } from '#client/launcher-client.js';
+import { waitFor } from '#client/wait-for.js';
+import { ProcessSupervisor } from './process-supervisor.js';
+import { isAlive, listProcesses, processTree } from './process-table.js';
+import { serveActs, type ServedActs } from './serve-acts.js';
 import { ServerActs } from './server-acts.js';
 
-let server: ChildProcessByStdio<Writable, Readable, null>;
-let id: ProcessId;
-const acts = new ServerActs();
+jest.setTimeout(60_000);
+const forMs = 50_000;
 
-/** The child process of the server answers, as a worker of nginx does. */
+let folder: string;
+let supervisor: ProcessSupervisor;
+let served: ServedActs;
+let launcher: LauncherClient;
+
+/** The server has a child process, as nginx has a worker. */
 beforeEach(async () => {
-  server = spawn('/bin/sh', ['-c', 'cat; :'], { stdio: ['pipe', 'pipe', 'inherit'] });
-  await ask();
-  id = { pid: server.pid ?? 0, startTime: findProcess(server.pid ?? 0)?.startTime ?? '' };
+  folder = mkdtempSync(join(tmpdir(), 'tristate-acts-'));
+  supervisor = new ProcessSupervisor(folder, { onChange: () => undefined, onLine: () => undefined });
+  await supervisor.start([
+    {
+      name: 'nginx',
+      kind: 'nginx',
+      port: 0,
+      command: '/bin/sh',
+      args: ['-c', 'sleep 100 & echo ready; wait'],
+      environment: { PATH: process.env['PATH'] ?? '' },
+      workingFolder: folder,
+      stopSignal: 'SIGTERM',
+      startAttempts: 1,
+      isReady: async () => readFileSync(join(folder, 'nginx.log'), 'utf8').includes('ready'),
+    },
+  ]);
+  served = await serveActs(new ServerActs({ supervisor }), 'token');
+  launcher = new LauncherClient(served.port, 'token');
 });
-afterEach(() => void server.stdin.end());
 
-/** Resolves with the response. */
-async function ask(): Promise<void> {
-  server.stdin.write('?');
-  await once(server.stdout, 'data');
-}
+afterEach(async () => {
+  supervisor.killAll();
+  await served.close();
+  rmSync(folder, { recursive: true, force: true });
+});
 
-/** Pauses the server once for each time, and returns the time until it responds. */
-async function pause(...timesMs: readonly number[]): Promise<number> {
-  const startedAtMs = performance.now();
-  for (const forMs of timesMs) acts.perform(id, { kind: 'act', name: 'nginx', act: 'pause', forMs });
-  await ask();
-  return performance.now() - startedAtMs;
-}
+const tree = () => processTree(supervisor.running()[0]?.pid ?? -1, listProcesses());
+const stopped = () =>
+  tree().filter(({ pid }) => execFileSync('ps', ['-o', 'state=', '-p', String(pid)]).includes('T')).length;
+const until = async (check: () => boolean) => expect(await waitFor(check, { timeoutMs: 30_000 })).toBe(true);
 
 test('a pause stops a server with its child processes, and ends after its time', async () => {
-  expect(await pause(300)).toBeGreaterThan(290);
+  const long = await launcher.begin('nginx', { verb: 'pause', forMs });
+  await until(() => stopped() === 2);
+  const short = await launcher.begin('nginx', { verb: 'pause', forMs: 300 });
+  expect(await launcher.end(long.id)).toEqual({ acted: true });
+  await until(() => stopped() === 0);
+  expect(await launcher.end(short.id)).toEqual({ acted: true });
 });
 
-test('a second pause replaces the first', async () => {
-  expect(await pause(1, 300)).toBeGreaterThan(290);
+test('the end of a pause leaves another one', async () => {
+  const first = await launcher.begin('nginx', { verb: 'pause', forMs });
+  const second = await launcher.begin('nginx', { verb: 'pause', forMs });
+  await until(() => stopped() === 2);
+  await launcher.end(first.id);
+  expect(stopped()).toBe(2);
+  expect(await launcher.list()).toMatchObject([{ id: second.id, name: 'nginx', verb: 'pause' }]);
 });
 
 test('all pauses end before a stop', async () => {
-  acts.perform(id, { kind: 'act', name: 'nginx', act: 'pause', forMs: 60_000 });
-  acts.resumeAll();
-  await ask();
+  await launcher.begin('nginx', { verb: 'pause', forMs });
+  await served.close();
+  expect(stopped()).toBe(0);
 });
 
-test('a kill ends the child processes too', async () => {
-  acts.perform(id, { kind: 'act', name: 'nginx', act: 'kill' });
-  // The pipe closes with the last process that has it.
-  expect(await once(server, 'close')).toEqual([null, 'SIGKILL']);
+test('a kill ends the child processes too, and the server starts again', async () => {
+  const before = tree();
+  await launcher.begin('nginx', { verb: 'kill' });
+  await until(() => !before.some(isAlive) && tree().length === 2);
+});
+
+test('a server stays down until the last of its kills has ended, and nothing else acts on it', async () => {
+  const first = await launcher.begin('nginx', { verb: 'kill', forMs });
+  const second = await launcher.begin('nginx', { verb: 'kill', forMs });
+  await launcher.end(first.id);
+  for (const disturbance of [{ verb: 'pause', forMs }, { verb: 'kill' }] as const)
+    expect(await launcher.end((await launcher.begin('nginx', disturbance)).id)).toEqual({ acted: false });
+  expect(supervisor.running()).toEqual([]);
+  await launcher.begin('nginx', { verb: 'kill', forMs: 100 });
+  await launcher.end(second.id);
+  await until(() => tree().length === 2);
+});
+
+test('the launcher rejects a wrong token, an unknown process, a long time, and what it cannot do', async () => {
+  const pause = { verb: 'pause', forMs } as const;
+  await expect(new LauncherClient(served.port, 'other').begin('nginx', pause)).rejects.toThrow('401');
+  await expect(launcher.begin('redis', pause)).rejects.toThrow('no process redis');
+  await expect(launcher.begin('nginx', { ...pause, forMs: 86_400_000 })).rejects.toThrow('validation-failed');
+  await expect(launcher.begin('nginx', { verb: 'cut', forMs })).rejects.toThrow('cannot cut nginx');
+  expect([stopped(), await launcher.list()]).toEqual([0, []]);
 });

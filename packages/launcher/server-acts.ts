@@ -1,38 +1,123 @@
-import type { MessageToLauncher } from '#contract/console/launcher-messages.js';
-import { freezeTree, killTree, thaw } from './freeze-tree.js';
-import type { ProcessId } from './process-table.js';
+import { Problem } from '#contract/errors/problem.js';
+import type {
+  BegunDisturbance,
+  Disturbance,
+  DisturbanceEnd,
+  ListedDisturbance,
+} from '#contract/faults/disturbance.js';
+import { TimedFaults } from '#service-kit/disturbances/timed-faults.js';
+import { freezeTree, thaw } from './freeze-tree.js';
+import type { FrontDoorDrains } from './front-door-drains.js';
+import type { ProcessSupervisor } from './process-supervisor.js';
+import type { TcpProxyClient } from './tcp-proxy/tcp-proxy-client.js';
 
-export type ServerAct = Extract<MessageToLauncher, { readonly kind: 'act' }>;
-
-interface Pause {
-  readonly timer: NodeJS.Timeout;
-  readonly frozen: readonly ProcessId[];
+interface Act {
+  readonly name: string;
+  readonly disturbance: Disturbance;
+  /** The process that a pause has stopped. */
+  pausedPid?: number;
+  /** Ends the effect. @returns whether there was one */
+  undo: () => boolean | Promise<boolean>;
+  acted?: Promise<boolean>;
 }
 
-/** Kills and pauses servers for the console. A pause ends after its time, also if the console has ended. */
+export interface ActParts {
+  readonly supervisor: ProcessSupervisor;
+  /** Absent without network faults. */
+  readonly proxy?: TcpProxyClient | undefined;
+  /** Absent without nginx, and where a control plane drains. */
+  readonly drains?: FrontDoorDrains | undefined;
+}
+
+/**
+ * Disturbances that only the launcher can make: signals, a process that stays down, the network, and drains without a
+ * control plane. Each ends after its time, also if whoever asked for it has ended.
+ */
 export class ServerActs {
-  /** By the pid of the server. */
-  private readonly pauses = new Map<number, Pause>();
+  private readonly acts = new TimedFaults<Act>((act) => {
+    act.acted = Promise.resolve(act.undo()).catch(() => false);
+  });
 
-  perform(server: ProcessId, act: ServerAct): void {
-    if (act.act === 'kill') {
-      killTree(server);
-      return;
+  constructor(private readonly parts: ActParts) {}
+
+  /** @throws Problem if the process does not exist, or if this shop cannot do that to it */
+  async begin(name: string, disturbance: Disturbance): Promise<BegunDisturbance> {
+    if (!this.parts.supervisor.has(name)) throw new Problem('not-found', `The shop has no process ${name}`);
+    const act: Act = { name, disturbance, undo: () => false };
+    const forMs = ('forMs' in disturbance ? disturbance.forMs : undefined) ?? 0;
+    const id = this.acts.add(act, forMs);
+    try {
+      const view = await this.perform(act);
+      return { id, ...(view !== undefined && { view }) };
+    } catch (error) {
+      this.acts.end(id);
+      throw error;
     }
-    clearTimeout(this.pauses.get(server.pid)?.timer);
-    const timer = setTimeout(() => this.resume(server.pid), act.forMs);
-    this.pauses.set(server.pid, { timer, frozen: freezeTree(server) });
   }
 
-  /** A paused server could not stop in order. */
-  resumeAll(): void {
-    for (const pid of this.pauses.keys()) this.resume(pid);
+  async end(id: string): Promise<DisturbanceEnd> {
+    return { acted: (await this.acts.end(id)?.acted) ?? false };
   }
 
-  private resume(pid: number): void {
-    const pause = this.pauses.get(pid);
-    clearTimeout(pause?.timer);
-    thaw(pause?.frozen ?? []);
-    this.pauses.delete(pid);
+  /** Ends the disturbances of one process, or of all. @returns their number */
+  async endAll(name?: string): Promise<number> {
+    const ended = this.acts.endAll((act) => name === undefined || act.name === name);
+    await Promise.all(ended.flatMap(({ acted }) => acted ?? []));
+    return ended.length;
+  }
+
+  list(): ListedDisturbance[] {
+    return this.acts.list().map(({ id, fault: { name, disturbance }, leftMs }) => ({
+      id,
+      name,
+      verb: disturbance.verb,
+      ...('byMs' in disturbance && { byMs: disturbance.byMs }),
+      leftMs,
+    }));
+  }
+
+  /** Sets `undo` before it waits for anything, since the time of the act may end meanwhile. */
+  private async perform(act: Act): Promise<BegunDisturbance['view']> {
+    const { name, disturbance } = act;
+    const { proxy, drains } = this.parts;
+    const { verb } = disturbance;
+    if (verb === 'kill') await this.kill(act, disturbance.forMs !== undefined);
+    else if (verb === 'pause') this.pause(act);
+    else if (verb === 'drain' && drains !== undefined) {
+      const { view, undrain } = drains.drain(name);
+      act.undo = () => {
+        undrain();
+        return true;
+      };
+      return view;
+    } else if ((verb === 'cut' || verb === 'delay') && proxy !== undefined) {
+      const added = proxy.addFault(name, disturbance.forMs, verb === 'delay' ? disturbance.byMs : undefined);
+      act.undo = async () => proxy.endFault(await added);
+      await added;
+    } else throw new Problem('action-not-possible-here', `The launcher of this shop cannot ${verb} ${name}`);
+    return undefined;
+  }
+
+  private async kill(act: Act, staysDown: boolean): Promise<void> {
+    const { supervisor } = this.parts;
+    const release = staysDown ? supervisor.keepDown(act.name) : undefined;
+    const ended = supervisor.kill(act.name);
+    act.undo = () => {
+      release?.();
+      return staysDown || ended !== undefined;
+    };
+    this.acts.endAll(({ name, disturbance }) => name === act.name && disturbance.verb === 'pause');
+    await ended;
+  }
+
+  private pause(act: Act): void {
+    const process = this.parts.supervisor.running().find(({ name }) => name === act.name);
+    if (process === undefined) return;
+    const frozen = freezeTree(process);
+    act.pausedPid = process.pid;
+    act.undo = () => {
+      if (!this.acts.active.some(({ pausedPid }) => pausedPid === process.pid)) thaw(frozen);
+      return frozen.length > 0;
+    };
   }
 }

@@ -1,4 +1,3 @@
-import { Failure } from '#client/failure.js';
 import type { RemoteTransport } from '#contract/choices.js';
 import { chartFolder } from './repository.js';
 import { withExternalStore } from './store.js';
@@ -6,7 +5,7 @@ import { chooseValues, type ChosenValues, type Values, type ValuesChoice } from 
 import { withTransport } from './with-transport.js';
 
 export interface ShopValuesOptions extends ValuesChoice {
-  /** Adds TCP proxies before the PostgreSQL servers, independent of the values. */
+  /** Leads all connections through TCP proxies, independent of the values. */
   readonly networkFaults?: boolean;
   /** Number of replicas; replaces the one in the values. */
   readonly replicas?: number;
@@ -49,10 +48,6 @@ function withReplicas(values: Values, replicas: number): Values {
 }
 
 function withNetworkFaults(values: Values): Values {
-  if (values.postgres.replicas === 0)
-    throw new Failure(
-      `Stage ${values.stage.number} has one PostgreSQL server: --network-faults needs replicas.`,
-    );
   return { ...values, postgres: { ...values.postgres, networkFaults: true } };
 }
 

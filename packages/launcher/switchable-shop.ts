@@ -93,13 +93,11 @@ export class SwitchableShop {
     if (stage === this.firstStage) return new LocalShop(this.options);
     const { transport, ...options } = this.options;
     const values = readValues(chartFolder, stage);
-    const networkFaults = values.postgres.replicas > 0 && options.networkFaults === true;
     const keepsTransport = transport !== undefined && transportObjection(values, transport) === undefined;
     return new LocalShop({
       ...options,
       stage,
       stageWins: true,
-      networkFaults,
       ...(keepsTransport && { transport }),
     });
   }

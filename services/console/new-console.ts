@@ -46,6 +46,7 @@ export function newConsole(config: ConsoleConfig, logger: Logger, parent: Parent
   const can = (): ConsoleCapability[] => [
     ...(commandLine.isInstalled ? (['run-labs'] as const) : []),
     ...(parent.connected === true ? (['switch-stage', 'signal-servers'] as const) : []),
+    ...(launcher.acts?.hasNetworkFaults === true ? (['network-faults'] as const) : []),
   ];
   const pauses = new OrderedPauses();
   const observer = new ShopObserver({
@@ -54,6 +55,7 @@ export function newConsole(config: ConsoleConfig, logger: Logger, parent: Parent
     hub,
     plans,
     pauses,
+    listDisturbances: () => acts.listDisturbances(),
     where: config.where,
     can,
     onOtherStage: () => {
@@ -74,7 +76,14 @@ export function newConsole(config: ConsoleConfig, logger: Logger, parent: Parent
   const runs = new Runs({ folder: config.runsFolder, commandLine, kinds, hub, shop, launcher, logger });
   serveRuns(app, runs, kinds);
   serveStages(app, { plans, shop, launcher, runs });
-  const acts = new ProcessActs({ shop, pauses, servers: () => observer.plannedServers, launcher });
+  const { adminToken } = config;
+  const acts: ProcessActs = new ProcessActs({
+    shop,
+    pauses,
+    servers: () => observer.plannedServers,
+    launcher,
+    adminToken,
+  });
   serveProcesses(app, acts);
   serveShop(app, { shop, customers, placed, pause: (name, forMs) => acts.pause(name, forMs) });
   serveTheatre(app, new OrderEvents(shop), placed);

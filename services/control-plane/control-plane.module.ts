@@ -28,6 +28,7 @@ import { balancingChangeSchema } from '#contract/control/balancing-openapi.js';
 import { settingsSchema } from '#contract/control/settings.js';
 import { StoreClient } from '#service-kit/store/store-client.js';
 import { controlPaths } from '#contract/control/openapi.js';
+import { ProcessesController } from './api/processes.controller.js';
 import { SettingsController } from './api/settings.controller.js';
 import { TransactionsController } from './api/transactions.controller.js';
 import { ProcessControl } from './process-control.js';
@@ -66,6 +67,7 @@ export class ControlPlaneModule implements OnModuleInit, OnApplicationBootstrap,
         BalancingController,
         FaultsController,
         MembersController,
+        ProcessesController,
         SettingsController,
         TransactionsController,
       ],

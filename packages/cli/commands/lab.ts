@@ -1,16 +1,14 @@
 import type { Command } from 'commander';
-import { withCleanup, type Cleanup } from '#labs/host/cleanup.js';
-import type { LabHost } from '#labs/host/lab-host.js';
-import { openKubeHost, openLocalHost, openRemoteHost } from '#labs/host/open-host.js';
+import { withCleanup } from '#labs/host/cleanup.js';
 import type { LabEvent } from '#labs/lab.js';
 import { loadParams } from '#labs/load/load-params.js';
 import { runLab } from '#labs/run-lab.js';
 import { stateArgument } from '#launcher/state-folder.js';
 import { invariant } from '#protocols/assert.js';
-import { findShop } from '../find-shop.js';
 import { describeIssue, labOptions } from '../lab-options.js';
 import { documentOf, eventsOption, newEventOutput, newTextOutput } from '../lab-output.js';
 import { labs } from '../labs.js';
+import { openHost } from '../open-host.js';
 import { addShopOptions, printJson, type ShopOptions } from '../options.js';
 import { prepareOutputFiles, writeOutputFile } from '../output-files.js';
 import { describeLabs, listLabs } from '../reports/lab-list.js';
@@ -104,11 +102,4 @@ async function run(command: Command, { lab, texts }: LabEntry, options: LabOptio
 /** The third state is no failure: a lab can end without a conclusion. */
 function isUndecided({ kind, code }: LabEvent): boolean {
   return kind === 'verdict' && code === 'unknown';
-}
-
-async function openHost(options: ShopOptions, cleanup: Cleanup): Promise<LabHost> {
-  const { release, url } = options;
-  if (release !== undefined && url !== undefined) return openKubeHost(release, url, cleanup);
-  if (options.url === undefined) return openLocalHost(options.state, cleanup);
-  return openRemoteHost(await findShop(options), cleanup);
 }

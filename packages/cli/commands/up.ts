@@ -84,7 +84,7 @@ export function addUp(program: Command): void {
     .addOption(noUrlOption())
     .option(
       '--network-faults',
-      'start TCP proxies for the PostgreSQL servers and the store, so that `lab failover --fault cut` can cut the network',
+      'lead all connections through a TCP proxy, so that `process cut`, `process delay` and labs can disturb them',
     )
     .option(
       '--otlp-endpoint <url>',

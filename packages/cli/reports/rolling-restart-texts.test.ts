@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { parseStamp } from '#labs/observe/front-door-view.js';
+import { parseStamp } from '#labs/host/front-door-view.js';
 import { rollingRestartLab, type RollingResult } from '#labs/rolling-restart/rolling-restart-lab.js';
 import { addUp, type LoadSeen } from '#labs/rolling-restart/under-load.js';
 import { rollingRestartTexts } from './rolling-restart-texts.js';

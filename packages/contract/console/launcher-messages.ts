@@ -1,14 +1,18 @@
 import type { StageSwitch } from './live.js';
 
-/** Messages of the console to the launcher that has started it. */
-export type MessageToLauncher =
-  | { readonly kind: 'switch-stage'; readonly stage: number }
-  /** nginx, Redis and PostgreSQL have no route with which they end or pause themselves. */
-  | { readonly kind: 'act'; readonly name: string; readonly act: 'kill' }
-  | { readonly kind: 'act'; readonly name: string; readonly act: 'pause'; readonly forMs: number };
+/** Message of the console to the launcher that has started it. */
+export interface MessageToLauncher {
+  readonly kind: 'switch-stage';
+  readonly stage: number;
+}
+
+/** Where the launcher accepts disturbances of the running shop. */
+export interface LauncherActs {
+  readonly port: number;
+  readonly hasNetworkFaults: boolean;
+}
 
 /** Messages of the launcher to the console. */
-export interface MessageToConsole {
-  readonly kind: 'stage-switch';
-  readonly change: StageSwitch;
-}
+export type MessageToConsole =
+  | { readonly kind: 'stage-switch'; readonly change: StageSwitch }
+  | { readonly kind: 'acts'; readonly acts?: LauncherActs | undefined };

@@ -53,7 +53,7 @@ export interface Frame {
   readonly links: ReadonlyArray<readonly [from: string, to: string]>;
 }
 
-/** An active fault. `Heal all` ends each of them, except a pause. */
+/** An active fault. `Heal all` ends each of them, except the pause of a process in a container. */
 export interface ActiveFault {
   readonly id: string;
   /** For example `crash at coordinator.decision.after-log`. */
@@ -61,12 +61,14 @@ export interface ActiveFault {
   readonly where: string;
   /** Absent for a drain, which has no end. */
   readonly leftMs?: number;
+  /** Nothing ends it before its time. */
+  readonly cannotHeal?: true;
 }
 
 export type Surroundings = 'local' | 'compose' | 'chart';
 
 /** Possible acts at this console. The page disables the buttons of all others, and shows the reason. */
-export const consoleCapabilities = ['switch-stage', 'signal-servers', 'run-labs'] as const;
+export const consoleCapabilities = ['switch-stage', 'signal-servers', 'network-faults', 'run-labs'] as const;
 export type ConsoleCapability = (typeof consoleCapabilities)[number];
 
 /** The shop that the console observes. */

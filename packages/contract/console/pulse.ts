@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { failFields, listedDisturbanceSchema, slowFields } from '../faults/disturbance.js';
 
 /** Numbers of calls by outcome. A rejection is a failure: it shows that nothing was done. */
 export interface Counts {
@@ -44,6 +45,8 @@ export const pulseSchema = z.object({
   term: z.int().optional(),
   /** Leader of the store, if this process observes it. */
   storeLeader: z.string().optional(),
+  /** Active faults `slow` and `fail`; absent without one. */
+  disturbances: z.array(listedDisturbanceSchema).optional(),
 });
 export type Pulse = z.infer<typeof pulseSchema>;
 
@@ -52,9 +55,31 @@ export const observerCorrelationId = 'console';
 
 export const maxSelfPauseMs = 60_000;
 
-/** Body of `POST /self`: the process kills or pauses itself. */
+/** Body of `POST /self`: the process acts on itself. */
 export const selfActSchema = z.discriminatedUnion('act', [
   z.strictObject({ act: z.literal('kill') }),
+  z.strictObject({ act: z.literal('restart') }),
   z.strictObject({ act: z.literal('pause'), forMs: z.int().min(1).max(maxSelfPauseMs) }),
+  z.strictObject({ act: z.literal('slow'), ...slowFields }),
+  z.strictObject({ act: z.literal('fail'), ...failFields }),
+  /** Ends one `slow` or `fail`, or without an id all. */
+  z.strictObject({ act: z.literal('heal'), id: z.uuid().optional() }),
 ]);
 export type SelfAct = Readonly<z.infer<typeof selfActSchema>>;
+export type RequestAct = Extract<SelfAct, { readonly act: 'slow' | 'fail' }>;
+
+/** The response repeats the act. */
+export const selfReplySchema = z.object({
+  act: z.string(),
+  id: z.string().optional().meta({ description: 'slow and fail: names the fault for `heal`' }),
+  requests: z
+    .int()
+    .optional()
+    .meta({ description: 'heal: requests that were hit; absent for an unknown id' }),
+});
+export type SelfReply = z.infer<typeof selfReplySchema>;
+
+/** Time for the response to an act. The number of requests that a fault has hit is worth waiting for the end of a pause. */
+export function selfTimeoutMs(act: SelfAct): number {
+  return 3_000 + (act.act === 'heal' && act.id !== undefined ? maxSelfPauseMs : 0);
+}

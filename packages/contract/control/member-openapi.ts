@@ -1,13 +1,13 @@
 import { z } from 'zod';
 import type { PathItems } from '../openapi/openapi.js';
-import { detectorSchema, membersSchema } from './member-schemas.js';
+import { detectorSchema, drainedSchema, drainTimeSchema, membersSchema } from './member-schemas.js';
 
 const admin = ['unauthenticated', 'forbidden', 'no-members-here'] as const;
 const nameParameter = { name: 'name', in: 'path', description: 'For example order-1' } as const;
 const versionAnswer = {
   200: {
     description: 'Version of the view that contains the change',
-    schema: z.object({ version: z.number() }),
+    schema: drainedSchema,
   },
 };
 
@@ -46,16 +46,27 @@ export const memberPaths: PathItems = {
     post: {
       summary: 'Drain a member: it gets no new requests, and completes those in flight',
       admin: true,
-      parameters: [nameParameter],
+      parameters: [
+        nameParameter,
+        {
+          name: 'forMs',
+          in: 'query',
+          description: 'Time after which the drain ends; none by default',
+          schema: drainTimeSchema,
+        },
+      ],
       answers: versionAnswer,
-      problems: [...admin, 'unknown-member', 'last-member'],
+      problems: [...admin, 'validation-failed', 'unknown-member', 'last-member', 'limit-reached'],
     },
     delete: {
       summary: 'Put a drained member back into traffic',
       admin: true,
-      parameters: [nameParameter],
+      parameters: [
+        nameParameter,
+        { name: 'id', in: 'query', description: 'Ends only this drain; all by default', schema: z.uuid() },
+      ],
       answers: versionAnswer,
-      problems: [...admin, 'unknown-member'],
+      problems: [...admin, 'validation-failed', 'unknown-member'],
     },
   },
 };

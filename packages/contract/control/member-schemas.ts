@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { disturbanceLimits } from '../faults/disturbance.js';
 import { listedMembersSchema } from '../membership/listed-members.js';
 import { detectorNames } from '#protocols/failure-detector/detector.js';
 
@@ -17,6 +18,24 @@ export const membersQuerySchema = z.strictObject({
     .transform(Number)
     .pipe(z.int().max(maxWaitMs))
     .default(maxWaitMs),
+});
+
+export const drainTimeSchema = z.int().min(1).max(disturbanceLimits.maxForMs);
+
+export const drainQuerySchema = z.object({
+  forMs: z
+    .string()
+    .regex(/^\d{1,6}$/, 'must be a whole number of milliseconds')
+    .transform(Number)
+    .pipe(drainTimeSchema)
+    .optional(),
+});
+
+export const undrainQuerySchema = z.object({ id: z.uuid().optional() });
+
+export const drainedSchema = z.object({
+  version: z.number(),
+  id: z.string().optional().meta({ description: 'Of a drain with a time limit' }),
 });
 
 export const detectorSchema = z.strictObject({ detector: z.enum(detectorNames) });

@@ -4,12 +4,14 @@ import { settingsSchema, settingsViewSchema } from './settings.js';
 import { balancingPaths } from './balancing-openapi.js';
 import { faultControlPaths } from './fault-openapi.js';
 import { memberPaths } from './member-openapi.js';
+import { processPaths } from './process-openapi.js';
 import { topologySchema, verdictSchema } from './schemas.js';
 
 export const controlPaths: PathItems = {
   ...faultControlPaths,
   ...balancingPaths,
   ...memberPaths,
+  ...processPaths,
   '/control/invariants': {
     get: {
       summary: 'Check the invariants of the running shop',

@@ -217,6 +217,11 @@ export const errorCodes = {
     grpc: 'DEADLINE_EXCEEDED',
     title: 'No replica has confirmed the write: its outcome is unknown',
   },
+  'injected-failure': {
+    http: 503,
+    grpc: 'UNAVAILABLE',
+    title: 'An operator makes this instance fail. Nothing was done: retry.',
+  },
   overloaded: {
     http: 503,
     grpc: 'RESOURCE_EXHAUSTED',

@@ -6,7 +6,7 @@ import type { MembersClient } from '#client/members-client.js';
 import { waitFor } from '#client/wait-for.js';
 import type { LabHost } from '../host/lab-host.js';
 import type { Act, Count, Lab, Step, Verdict } from '../lab.js';
-import { waitForView } from '../observe/front-door-view.js';
+import { waitForView } from '../host/front-door-view.js';
 import { checkInvariants, judgeInvariants, type InvariantsVerdict } from '../observe/invariants.js';
 import { requireResponses } from '../observe/require-responses.js';
 import { closedLoop, openLoop } from './loads.js';

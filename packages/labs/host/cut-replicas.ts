@@ -1,12 +1,12 @@
-import { breakServer, type Heal } from './server-fault.js';
 import { asSuperuser } from '#launcher/postgres/roles.js';
 import { findLiveRun } from '#launcher/run-record.js';
 import type { StateFolder } from '#launcher/state-folder.js';
 import type { ProxyState } from '#launcher/tcp-proxy/tcp-proxy.js';
 import type { TcpProxyClient } from '#launcher/tcp-proxy/tcp-proxy-client.js';
+import type { Undo } from './cleanup.js';
 
 /** Cuts the replicas off from the primary. @returns the undo */
-export type CutReplicas = (primary: string, replicas: readonly string[]) => Promise<Heal>;
+export type CutReplicas = (primary: string, replicas: readonly string[]) => Promise<Undo>;
 
 /** The TCP proxy ends a cut after this time, also without a heal. */
 const maxCutMs = 300_000;
@@ -33,14 +33,14 @@ export function cutNetwork(proxy: TcpProxyClient): CutReplicas {
  * Stops the replicas, for a shop without a TCP proxy. It also ends the sessions of the primary with them:
  * otherwise the buffers of the system would keep the sent log for them, which a cut network would not.
  */
-export function stopReplicas(state: StateFolder): CutReplicas {
+export function stopReplicas(state: StateFolder, pause: (name: string) => Promise<Undo>): CutReplicas {
   return async (primary, replicas) => {
-    const heals: Heal[] = [];
+    const heals: Undo[] = [];
     const reconnect = async (): Promise<void> => {
       for (const heal of heals) await heal();
     };
     try {
-      for (const name of replicas) heals.push(await breakServer(state, name, 'pause'));
+      for (const name of replicas) heals.push(await pause(name));
       const port = findLiveRun(state)?.processes.find(({ name }) => name === primary)?.port ?? 0;
       await asSuperuser(state, port, (client) =>
         client.query('SELECT pg_terminate_backend(pid) FROM pg_stat_replication'),

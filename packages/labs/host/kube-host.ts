@@ -1,9 +1,22 @@
+import type { Processes } from '#client/processes-client.js';
+import type { PodProcess } from '#kube/pods.js';
 import type { Release } from '#kube/release.js';
 import type { Cleanup, Undo } from './cleanup.js';
-import { ControlHost } from './control-host.js';
+import { ControlHost, hasActed, type End } from './control-host.js';
+import {
+  needsProxy,
+  suits,
+  verbs,
+  type ActiveDisturbance,
+  undoOf,
+  type Disturbance,
+  type Role,
+  type Target,
+  type Verb,
+} from './disturbance.js';
 import type { Capability, RestartTimes, StoreFault } from './lab-host.js';
 
-/** A paused service continues by itself after this time. */
+/** A paused process continues by itself after this time. */
 const maxPauseMs = 60_000;
 
 /** A shop in a Kubernetes cluster. Its pods are deleted, paused and restarted by kubectl. */
@@ -15,29 +28,74 @@ export class KubeHost extends ControlHost {
     this.pods = release.pods;
   }
 
-  override breakServer(name: string, fault: StoreFault): Promise<Undo> {
-    return this.makeFault(async () => {
-      if (fault === 'pause') return this.pods.pause(name, maxPauseMs);
-      // A cut needs the capability `network-faults`.
-      await this.pods.kill(name);
-      return () => undefined;
-    });
+  override async listTargets(): Promise<readonly Target[]> {
+    const all = await this.pods.listProcesses();
+    const isPossible = (verb: Verb, process: PodProcess): boolean => {
+      if (verb === 'pause') return process.canPause;
+      return (
+        !needsProxy(verb) && (verb !== 'drain' || this.can.has('control-plane')) && suits(verb, process, all)
+      );
+    };
+    return all.map((process) => ({
+      name: process.name,
+      kind: process.kind,
+      service: process.service,
+      verbs: verbs.filter((verb) => isPossible(verb, process)),
+      canStayDown: false,
+    }));
   }
 
-  override cutReplicas(_primary: string, replicas: readonly string[]): Promise<Undo> {
-    return this.makeFault(async () => {
-      const undos = await Promise.all(replicas.map((name) => this.pods.pause(name, maxPauseMs)));
-      return async () => {
-        await Promise.all(undos.map((undo) => undo()));
-      };
-    });
+  override async findRole(role: Role): Promise<string | undefined> {
+    const servers = (await this.pods.listProcesses()).filter(({ kind }) => kind === 'postgres');
+    return role === 'primary' && servers.length === 1 ? servers[0]?.name : super.findRole(role);
+  }
+
+  /** Also accepts the name of a pod without that of the release, and the name of a service for its first pod. */
+  override async disturb(name: string, disturbance: Disturbance): Promise<ActiveDisturbance> {
+    return super.disturb(await this.pods.nameOf(name), disturbance);
+  }
+
+  override async breakServer(name: string, fault: StoreFault): Promise<Undo> {
+    // A cut needs the capability `network-faults`.
+    const active = await this.disturb(
+      name,
+      fault === 'pause' ? { verb: fault, forMs: maxPauseMs } : { verb: 'kill' },
+    );
+    return undoOf(active);
+  }
+
+  override async cutReplicas(_primary: string, replicas: readonly string[]): Promise<Undo> {
+    const undos = await Promise.all(replicas.map((name) => this.breakServer(name, 'pause')));
+    return async () => {
+      await Promise.all(undos.map(async (undo) => undo()));
+    };
   }
 
   override restart(name: string): Promise<RestartTimes> {
-    return this.cleanup.change(() => this.pods.restart(name));
+    return this.cleanup.change(async () => (await this.pods.restart(name))());
   }
 
   override readMetrics(service: string): Promise<readonly string[]> {
     return this.pods.readMetrics(service);
+  }
+
+  /** Acts go through kubectl, which no NetworkPolicy hinders. */
+  protected override get processes(): Processes {
+    return { list: () => this.control.processes.list(), act: (name, act) => this.pods.act(name, act) };
+  }
+
+  protected override async begin(target: Target, disturbance: Disturbance): Promise<End> {
+    const { name, kind } = target;
+    if (disturbance.verb === 'kill') {
+      await this.pods.kill(name);
+      return hasActed;
+    }
+    if (disturbance.verb === 'restart') {
+      const successor = await this.pods.restart(name);
+      return () => successor().then(hasActed);
+    }
+    if (disturbance.verb !== 'pause' || kind === 'service') return super.begin(target, disturbance);
+    const resume = await this.pods.pauseServer(name, disturbance.forMs);
+    return () => resume().then(hasActed);
   }
 }

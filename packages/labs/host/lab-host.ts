@@ -1,6 +1,8 @@
 import type { ControlClient } from '#client/control-client.js';
 import type { FrontDoorClient } from '#client/front-door-client.js';
+import type { ListedDisturbance } from '#contract/faults/disturbance.js';
 import type { Undo } from './cleanup.js';
+import type { ActiveDisturbance, Disturbance, Role, Target } from './disturbance.js';
 
 export const capabilities = [
   'shop',
@@ -16,8 +18,8 @@ export const capabilities = [
 
 /**
  * Needs of a lab. shop: a running shop; control-plane: its settings, members and failpoints; replicas: a primary to
- * fail over from; signals: processes that can be killed and paused; network-faults: proxies before the database servers
- * and between the members of the store; store: its members; redis: a Redis that can be broken; nginx and
+ * fail over from; signals: processes that can be killed and paused; network-faults: proxies between
+ * all processes; store: its members; redis: a Redis that can be broken; nginx and
  * postgres-18: programs of this machine, for a lab that starts them.
  */
 export type Capability = (typeof capabilities)[number];
@@ -61,6 +63,19 @@ export interface LabHost {
   readonly can: ReadonlySet<Capability>;
   /** Rejects other labs and load tests until the end of this one. @throws ShopInUse if one runs already */
   reserve(run: string): void;
+  /** What this host can do to each process. */
+  listTargets(): Promise<readonly Target[]>;
+  /** The process that has a role now. Undefined if none has it, for example during a failover. */
+  findRole(role: Role): Promise<string | undefined>;
+  /**
+   * Resolves once the disturbance is in effect. It ends after its time, also if this process is killed.
+   * @throws Failure if the target does not exist, or does not have the verb
+   */
+  disturb(name: string, disturbance: Disturbance): Promise<ActiveDisturbance>;
+  /** The disturbances in effect, whoever has made them. */
+  listDisturbances(): Promise<readonly ListedDisturbance[]>;
+  /** Ends the disturbances of one process or of all, whoever has made them. */
+  heal(name?: string): Promise<void>;
   /**
    * Breaks a database server or a member of the store. kill: all its processes end at once, and the launcher restarts
    * them. pause: they stop. cut: data between the server and all others arrives only after the fault. disk: it can write

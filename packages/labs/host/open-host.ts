@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { findLiveRun, type RunRecord } from '#launcher/run-record.js';
-import { findStateFolder } from '#launcher/state-folder.js';
+import { findStateFolder, type StateFolder } from '#launcher/state-folder.js';
 import type { Release } from '#kube/release.js';
 import type { Cleanup } from './cleanup.js';
 import { ControlHost, type ShopAccess } from './control-host.js';
@@ -27,13 +27,33 @@ export async function openKubeHost(release: Release, url: string, cleanup: Clean
 
 /** The shop that the launcher runs in a state folder, if there is one. */
 export async function openLocalHost(statePath: string, cleanup: Cleanup): Promise<LabHost> {
-  const state = findStateFolder(statePath);
-  const run = state && findLiveRun(state);
-  if (state === undefined || run === undefined)
-    return new ControlHost(noShop, new Set(findPrograms()), cleanup);
-  const access = { url: run.url, adminToken: readFileSync(state.adminTokenPath, 'utf8').trim() };
+  const shop = findLocalShop(statePath);
+  if (shop === undefined) return new ControlHost(noShop, new Set(findPrograms()), cleanup);
+  const { state, run, access } = shop;
   const can = [...findPrograms(), ...findProcesses(run), ...(await findShopCapabilities(access))];
   return new LocalHost(state, access, new Set(can), cleanup);
+}
+
+/** For disturbances only. It asks the shop nothing, since that may be paused. Undefined without a launcher. */
+export function openLocalProcesses(statePath: string, cleanup: Cleanup): LabHost | undefined {
+  const shop = findLocalShop(statePath);
+  if (shop === undefined) return undefined;
+  const can = new Set(findProcesses(shop.run));
+  if (shop.run.processes.some(({ name }) => name === 'control-plane')) can.add('control-plane');
+  return new LocalHost(shop.state, shop.access, can, cleanup);
+}
+
+function findLocalShop(
+  statePath: string,
+): { state: StateFolder; run: RunRecord; access: ShopAccess } | undefined {
+  const state = findStateFolder(statePath);
+  const run = state && findLiveRun(state);
+  if (state === undefined || run === undefined) return undefined;
+  return {
+    state,
+    run,
+    access: { url: run.url, adminToken: readFileSync(state.adminTokenPath, 'utf8').trim() },
+  };
 }
 
 function findProcesses({ processes }: RunRecord): Capability[] {

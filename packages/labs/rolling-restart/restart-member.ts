@@ -4,7 +4,7 @@ import type { ListedMember, ListedMembers } from '#contract/membership/listed-me
 import type { LabHost } from '../host/lab-host.js';
 import { awaitStep } from '../lab-timeout.js';
 import type { Step } from '../lab.js';
-import { waitForView } from '../observe/front-door-view.js';
+import { waitForView } from '../host/front-door-view.js';
 
 interface Server {
   readonly server: string;

@@ -11,7 +11,14 @@ const { wires, ...given } = JSON.parse(text) as Record<string, unknown>;
 /** Process `tcp-proxy`: all proxies of a shop, with their HTTP control. */
 const plan = z
   .strictObject({
-    proxies: z.array(z.strictObject({ name: z.string(), listenPort: z.int(), targetPort: z.int() })),
+    proxies: z.array(
+      z.strictObject({
+        name: z.string(),
+        listenPort: z.int(),
+        targetPort: z.int(),
+        mirrorsRefusal: z.boolean().optional(),
+      }),
+    ),
     controlPort: z.int(),
     adminTokenPath: z.string(),
   })

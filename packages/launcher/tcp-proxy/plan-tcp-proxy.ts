@@ -20,10 +20,18 @@ export interface PlannedTcpProxy {
   readonly members: readonly PlannedMember[];
   readonly store: readonly PlannedStoreMember[];
   readonly controlPort: number;
+  /** The proxies of the services. */
+  readonly others?: readonly TcpProxyOptions[];
 }
 
 /** One small process has all proxies. It runs only with `--network-faults`, since a proxy delays every statement. */
-export function planTcpProxy({ state, members, store, controlPort }: PlannedTcpProxy): ProcessPlan {
+export function planTcpProxy({
+  state,
+  members,
+  store,
+  controlPort,
+  others = [],
+}: PlannedTcpProxy): ProcessPlan {
   const betweenMembers = store.flatMap(({ name: to, peerPort: targetPort, proxyPorts }): TcpProxyOptions[] =>
     Array.from(proxyPorts, ([from, listenPort]) => ({ name: `${from}->${to}`, listenPort, targetPort })),
   );
@@ -46,7 +54,7 @@ export function planTcpProxy({ state, members, store, controlPort }: PlannedTcpP
       PATH: process.env['PATH'] ?? '',
       [stateMarker]: state.id,
       TRISTATE_TCP_PROXIES: JSON.stringify({
-        proxies: [...proxies, ...betweenMembers],
+        proxies: [...proxies, ...betweenMembers, ...others],
         controlPort,
         adminTokenPath: state.adminTokenPath,
       }),

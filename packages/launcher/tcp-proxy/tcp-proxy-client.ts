@@ -14,7 +14,7 @@ const statusSchema = z.object({
 
 const timeoutMs = 5_000;
 
-/** Disturbs the network of the PostgreSQL servers and of the store in a shop that runs with `up --network-faults`. */
+/** Disturbs the network of a shop that runs with `up --network-faults`. */
 export class TcpProxyClient {
   constructor(
     private readonly port: number,
@@ -46,6 +46,16 @@ export class TcpProxyClient {
   async isolate(member: string, state: ProxyState, ttlMs: number): Promise<void> {
     const proxies = (await this.list()).filter(({ name }) => name.split('->').includes(member));
     await Promise.all(proxies.map(({ name }) => this.change(name, state, ttlMs)));
+  }
+
+  /** Delays all that a process sends, or without `delayMs` cuts it off. @returns the id of the fault */
+  async addFault(process: string, forMs: number, delayMs: number | undefined): Promise<string> {
+    return (await this.call('POST', '/faults', z.object({ id: z.string() }), { process, forMs, delayMs })).id;
+  }
+
+  /** @returns whether the fault has hit a connection */
+  async endFault(id: string): Promise<boolean> {
+    return (await this.call('DELETE', `/faults/${id}`, z.object({ acted: z.boolean() }))).acted;
   }
 
   async openAll(): Promise<void> {

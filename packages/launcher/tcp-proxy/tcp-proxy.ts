@@ -1,4 +1,6 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
+import { ProxiedConnection, type NetworkFault } from './proxied-connection.js';
 
 /**
  * State of a proxy. `cut`: connections stay open and hold all bytes, like an unplugged cable; the bytes
@@ -13,6 +15,8 @@ export interface TcpProxyOptions {
   readonly name: string;
   readonly listenPort: number;
   readonly targetPort: number;
+  /** Refuses connections while the server does. Otherwise a caller could not tell that its request was never sent. */
+  readonly mirrorsRefusal?: boolean | undefined;
 }
 
 export interface TcpProxyStatus {
@@ -23,11 +27,15 @@ export interface TcpProxyStatus {
 }
 
 const host = '127.0.0.1';
+const probeEveryMs = 50;
 
 /** A TCP proxy that can disturb the network between two processes for a limited time. */
 export class TcpProxy {
   private state: ProxyState = 'open';
-  private readonly pairs = new Set<Pair>();
+  private readonly connections = new Set<ProxiedConnection>();
+  private faults: readonly NetworkFault[] = [];
+  private isProbing = false;
+  private isServerDown = false;
   private server: Server | undefined;
   private endsAtMs = 0;
   private timer: NodeJS.Timeout | undefined;
@@ -65,92 +73,63 @@ export class TcpProxy {
     await this.become('refused');
   }
 
+  /** Applies those of the faults that belong to a process at one end of a connection. */
+  disturb(faults: readonly NetworkFault[]): void {
+    this.faults = faults;
+    for (const connection of this.connections) connection.disturb(this.state === 'cut', faults);
+  }
+
   status(): TcpProxyStatus {
     const leftMs = this.state === 'open' ? null : Math.max(0, Math.round(this.endsAtMs - performance.now()));
     return { name: this.name, state: this.state, leftMs };
   }
 
   private async become(state: ProxyState): Promise<void> {
-    const before = this.state;
     this.state = state;
-    if (before === 'refused' && state !== 'refused') await this.listen();
-    for (const pair of this.pairs) {
-      if (state === 'refused') pair.reset();
-      else pair.hold(state === 'cut');
-    }
-    if (state === 'refused' && before !== 'refused') {
-      await new Promise<void>((resolve) => void this.server?.close(() => resolve()));
-    }
+    if (state === 'refused') for (const connection of this.connections) connection.reset();
+    else this.disturb(this.faults);
+    await this.listenOrRefuse();
   }
 
-  private accept(client: Socket): void {
-    const pair = new Pair(client, this.options.targetPort, () => this.pairs.delete(pair));
-    this.pairs.add(pair);
-    pair.hold(this.state === 'cut');
+  private async listenOrRefuse(): Promise<void> {
+    if (this.state === 'refused' || this.isServerDown) {
+      this.server?.close();
+      this.server = undefined;
+    } else if (this.server === undefined) await this.listen();
+  }
+
+  private accept(socket: Socket): void {
+    const { name, targetPort } = this.options;
+    const [client = '', server = ''] = name.split('->');
+    const connection = new ProxiedConnection(socket, {
+      client,
+      server,
+      targetPort,
+      onServerLeft: () => void this.mirrorRefusal(),
+      onGone: () => this.connections.delete(connection),
+    });
+    this.connections.add(connection);
+    connection.disturb(this.state === 'cut', this.faults);
+  }
+
+  private async mirrorRefusal(): Promise<void> {
+    if (this.options.mirrorsRefusal !== true || this.isProbing) return;
+    this.isProbing = true;
+    do {
+      this.isServerDown = !(await accepts(this.options.targetPort));
+      await this.listenOrRefuse();
+      if (this.isServerDown) await delay(probeEveryMs, undefined, { ref: false });
+    } while (this.isServerDown);
+    this.isProbing = false;
   }
 }
 
-/** One connection through a proxy. It connects to the server once the proxy is open. */
-class Pair {
-  private far: Socket | undefined;
-  private isHeld = false;
-  /** One end has closed during a cut. The other end must not notice before the proxy opens. */
-  private isBroken = false;
-
-  constructor(
-    private readonly near: Socket,
-    private readonly targetPort: number,
-    private readonly onGone: () => void,
-  ) {
-    near.pause();
-    near.on('error', () => undefined);
-    near.once('close', () => this.close());
-  }
-
-  hold(held: boolean): void {
-    this.isHeld = held;
-    if (held) {
-      this.near.pause();
-      this.far?.pause();
-      return;
-    }
-    if (this.isBroken) return this.close();
-    this.far ??= this.reach();
-    this.near.resume();
-    this.far.resume();
-  }
-
-  reset(): void {
-    this.isHeld = false;
-    this.near.resetAndDestroy();
-    this.far?.resetAndDestroy();
-    this.onGone();
-  }
-
-  private reach(): Socket {
-    const far = connect({ host, port: this.targetPort, allowHalfOpen: true, noDelay: true });
-    far.on('error', () => undefined);
-    far.once('close', () => this.close());
-    this.pass(this.near, far);
-    this.pass(far, this.near);
-    return far;
-  }
-
-  private pass(from: Socket, to: Socket): void {
-    from.on('data', (chunk) => {
-      if (!to.write(chunk)) from.pause();
+function accepts(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect({ host, port }, () => {
+      socket.destroy();
+      resolve(true);
     });
-    to.on('drain', () => {
-      if (!this.isHeld) from.resume();
-    });
-    from.once('end', () => to.end());
-  }
-
-  private close(): void {
-    this.isBroken = true;
-    if (this.isHeld) return;
-    this.near.destroy();
-    this.far?.destroy();
-    this.onGone();
-  }
+    socket.once('error', () => resolve(false));
+  });
 }

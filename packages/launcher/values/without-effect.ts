@@ -46,9 +46,9 @@ const localValues: readonly (readonly [RegExp, Obstacle])[] = [
     /^(balancing\.adaptive|heartbeat\.(intervalMs|detector|keepShare|slowStartMs))$/,
     needsService('control-plane'),
   ],
-  [/^postgres\.(orderShards|maxPreparedTransactions|sharedBuffersMb)$/, none],
+  [/^postgres\.(orderShards|maxPreparedTransactions|sharedBuffersMb|networkFaults)$/, none],
   [/^postgres\.split$/, needsService('monolith')],
-  [/^postgres\.(synchronous|failover|maxReplicaLagMs|networkFaults)$/, needsReplicas],
+  [/^postgres\.(synchronous|failover|maxReplicaLagMs)$/, needsReplicas],
   [/^postgres\.patience$/, (values) => (values.store.replicas > 0 ? undefined : needsReplicas(values))],
   [/^consistency\.(default|readYourWrites|windowMs|waitMs)$/, none],
   [

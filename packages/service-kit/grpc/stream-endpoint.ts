@@ -1,5 +1,6 @@
 import { Metadata, status as GrpcStatus } from '@grpc/grpc-js';
 import type { ServedStream } from '../calls/service-server.js';
+import { requestFaults } from '../disturbances/request-faults.js';
 import { serveInBatches, type Batch } from './batches.js';
 import { acceptCorrelationId, runInScope } from '../logging/correlation.js';
 import type { Logger } from '../logging/logger.js';
@@ -65,6 +66,8 @@ export class StreamEndpoint<Request extends { correlationId: string }, Reply ext
   private async answer(stream: ServedStream<Request, Reply>, request: Request): Promise<void> {
     this.inFlight += 1;
     try {
+      // `fail` drops a message. So does the end of its stream during a delay, which may be the end of a term.
+      if (requestFaults.isActive && !((await requestFaults.admit()) && this.streams.has(stream))) return;
       const scope = { correlationId: acceptCorrelationId(request.correlationId) };
       const reply = await runInScope(scope, () => this.handle(request));
       if (reply === undefined || !this.streams.has(stream)) return;

@@ -6,6 +6,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Sessions } from '#database/consistency/sessions.js';
 import type { ProcessConfig } from '../config/process-config.js';
 import { Problem } from '#contract/errors/problem.js';
+import { requestFaults } from '../disturbances/request-faults.js';
 import { acceptCorrelationId, runInScope } from '../logging/correlation.js';
 import { NestLogger, type Logger } from '../logging/logger.js';
 import type { Metrics } from '../metrics/metrics.js';
@@ -13,6 +14,7 @@ import type { Admission } from '../overload/admission.js';
 import type { Database } from '#database/postgres/database.js';
 import { admitRequests } from './admission-hooks.js';
 import { countRequests } from './count-requests.js';
+import { disturbRequest } from './disturb-request.js';
 import { acceptJsonBodies, bodyLimitBytes } from './json-body.js';
 import { ProblemFilter, sendProblem } from './problem-filter.js';
 import { beginRequestReads, followRequestReads } from './reading-hooks.js';
@@ -55,7 +57,7 @@ export async function createHttpApp(
   });
   const fastify: FastifyInstance = adapter.getInstance<FastifyInstance>();
   countRequests(fastify, metrics.traffic);
-  observeRequests(fastify, config, metrics, (request, reply) =>
+  observeRequests(fastify, config, metrics, problems, (request, reply) =>
     beginRequestReads(request, reply, sessions, problems),
   );
   admitRequests(fastify, admission, metrics);
@@ -77,6 +79,7 @@ function observeRequests(
   fastify: FastifyInstance,
   config: ProcessConfig,
   metrics: Metrics,
+  problems: ProblemFilter,
   begin: (request: FastifyRequest, reply: FastifyReply) => 'refused' | undefined,
 ): void {
   fastify.addHook('onRequest', (request, reply, next) => {
@@ -90,7 +93,7 @@ function observeRequests(
     const { requestReads } = request;
     runInScope(
       requestReads === undefined ? { correlationId, span } : { correlationId, span, requestReads },
-      next,
+      requestFaults.isActive ? () => void disturbRequest(request, reply, problems, next) : next,
     );
   });
   fastify.addHook('onResponse', (request, reply, next) => {

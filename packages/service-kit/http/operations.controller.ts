@@ -1,9 +1,10 @@
 import { Body, Controller, Get, HttpCode, Inject, Post, Res, UseGuards } from '@nestjs/common';
 import type { FastifyReply } from 'fastify';
-import { selfActSchema, type Pulse, type SelfAct } from '#contract/console/pulse.js';
+import { selfActSchema, type Pulse, type SelfAct, type SelfReply } from '#contract/console/pulse.js';
 import type { ProcessConfig } from '../config/process-config.js';
 import { LOGGER, PROCESS_CONFIG } from '../config/tokens.js';
-import { ownProcess } from '../faults/own-process.js';
+import { requestFaults } from '../disturbances/request-faults.js';
+import { actOnSelf } from '../faults/self-acts.js';
 import { Health } from '../health/health.js';
 import type { Logger } from '../logging/logger.js';
 import { Metrics } from '../metrics/metrics.js';
@@ -41,22 +42,18 @@ export class OperationsController {
   /** Counters for the console, which reads them twice a second. */
   @Get('pulse')
   pulse(): Pulse {
-    return this.metrics.traffic.pulse(this.config.name);
+    const { name } = this.config;
+    const pulse = this.metrics.traffic.pulse(name);
+    return requestFaults.isActive ? { ...pulse, disturbances: requestFaults.list(name) } : pulse;
   }
 
-  /** Kills or pauses this process, after the response. */
   @Post('self')
   @HttpCode(202)
   @UseGuards(SelfGuard)
   act(
     @Body({ schema: selfActSchema }) body: SelfAct,
     @Res({ passthrough: true }) reply: FastifyReply,
-  ): SelfAct {
-    this.logger.warn(body, 'an operator acts on this process');
-    reply.raw.once('close', () => {
-      if (body.act === 'kill') ownProcess.kill();
-      else ownProcess.pause(body.forMs);
-    });
-    return body;
+  ): SelfReply {
+    return actOnSelf(body, reply.raw, this.logger);
   }
 }

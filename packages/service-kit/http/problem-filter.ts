@@ -14,8 +14,8 @@ const codeOfStatus: Record<number, ErrorCode> = {
   415: 'unsupported-media-type',
 };
 
-/** Not logged, since an overload causes thousands a second. The metrics count them. */
-const counted: ReadonlySet<ErrorCode> = new Set(['overloaded']);
+/** Not logged, since an overload or a fault causes thousands a second. The metrics count them. */
+const counted: ReadonlySet<ErrorCode> = new Set(['overloaded', 'injected-failure']);
 
 /**
  * Converts errors to problem details. Unexpected ones become `internal`, and only the log contains the cause.

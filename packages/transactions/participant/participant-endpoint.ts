@@ -9,6 +9,7 @@ import { Problem } from '#contract/errors/problem.js';
 import type { Database } from '#database/postgres/database.js';
 import { untilReachable } from '#database/postgres/wait-for-start.js';
 import type { ServiceServer } from '#service-kit/calls/service-server.js';
+import { withRequestFaults } from '#service-kit/disturbances/request-faults.js';
 import { StreamEndpoint } from '#service-kit/grpc/stream-endpoint.js';
 import { unary } from '#service-kit/grpc/unary-handler.js';
 import type { Logger } from '#service-kit/logging/logger.js';
@@ -45,17 +46,19 @@ interface BranchesParts {
 /** Serves the branches of a participant one by one, in stages without a coordinator. */
 export function serveSingleBranches(server: ServiceServer, parts: BranchesParts): void {
   const implementation: Omit<ParticipantServer, 'exchange'> = {
-    execute: unary<BranchRequest, BranchReply>(async (request) => {
-      const { gid, branch, code, sender, sentAtUs } = request;
-      const { phase, action } = validMessage({ ...request, term: 1 }) ?? {};
-      if ((phase !== 'apply' && phase !== 'cancel') || action === undefined)
-        throw new Problem('validation-failed', 'This is no branch without a coordinator');
-      const asked = { key: { gid, branch }, phase, action, code, sender, sentAtUs };
-      const { answer, ...reply } = await executeBranch(parts, asked);
-      const isDone = answer.outcome === 'done';
-      const result = isDone ? Result.DONE : Result.REFUSED;
-      return { gid, branch, phase: request.phase, result, code: isDone ? '' : answer.code, ...reply };
-    }),
+    execute: unary<BranchRequest, BranchReply>(
+      withRequestFaults(async (request) => {
+        const { gid, branch, code, sender, sentAtUs } = request;
+        const { phase, action } = validMessage({ ...request, term: 1 }) ?? {};
+        if ((phase !== 'apply' && phase !== 'cancel') || action === undefined)
+          throw new Problem('validation-failed', 'This is no branch without a coordinator');
+        const asked = { key: { gid, branch }, phase, action, code, sender, sentAtUs };
+        const { answer, ...reply } = await executeBranch(parts, asked);
+        const isDone = answer.outcome === 'done';
+        const result = isDone ? Result.DONE : Result.REFUSED;
+        return { gid, branch, phase: request.phase, result, code: isDone ? '' : answer.code, ...reply };
+      }),
+    ),
   };
   server.add(ParticipantService, implementation);
 }

@@ -7,7 +7,7 @@ test('a change of the stage has failed if the launcher ends', () => {
   const states: string[] = [];
   const channel = new LauncherChannel(launcher, ({ state }) => states.push(state));
   channel.switchStage(4, 5);
-  expect(() => channel.act('nginx', { act: 'kill' })).toThrow('The stage already changes');
+  expect(() => channel.switchStage(4, 6)).toThrow('The stage already changes');
   launcher.emit('disconnect');
   expect(states).toEqual(['stopping', 'failed']);
 });

@@ -1,6 +1,9 @@
-import type { MessageToConsole, MessageToLauncher } from '#contract/console/launcher-messages.js';
+import type {
+  LauncherActs,
+  MessageToConsole,
+  MessageToLauncher,
+} from '#contract/console/launcher-messages.js';
 import type { StageSwitch } from '#contract/console/live.js';
-import type { SelfAct } from '#contract/console/pulse.js';
 import { ConsoleProblem } from '../http/console-problem.js';
 
 /** The part of `process` that a parent process connects. */
@@ -13,14 +16,20 @@ export interface ParentChannel {
 
 /** Channel to the launcher of a local shop. In containers there is none, and it closes if the launcher ends. */
 export class LauncherChannel {
+  /** Undefined without a launcher, and while no shop is ready. */
+  acts: LauncherActs | undefined;
   private change: StageSwitch | undefined;
 
   constructor(
     private readonly parent: ParentChannel,
     private readonly onChange: (change: StageSwitch) => void,
   ) {
-    parent.on('message', ({ change }) => this.update(change));
+    parent.on('message', (message) => {
+      if (message.kind === 'acts') this.acts = message.acts;
+      else this.update(message.change);
+    });
     parent.on('disconnect', () => {
+      this.acts = undefined;
       if (this.change !== undefined && this.isChanging) this.update({ ...this.change, state: 'failed' });
     });
   }
@@ -32,24 +41,17 @@ export class LauncherChannel {
 
   /** @throws ConsoleProblem without a launcher, and while the stage changes */
   switchStage(from: number | undefined, to: number): StageSwitch {
-    this.send({ kind: 'switch-stage', stage: to }, 'change the stage');
+    if (this.parent.connected !== true)
+      throw new ConsoleProblem(
+        'not-here',
+        'Only the launcher of a shop on this machine can change the stage',
+      );
+    if (this.isChanging) throw new ConsoleProblem('switch-in-progress');
+    this.parent.send?.({ kind: 'switch-stage', stage: to });
     const change = { from, to, state: 'stopping', lines: [] } as const;
     // At once, so that a second request is rejected.
     this.update(change);
     return change;
-  }
-
-  /** Kills or pauses nginx, Redis or PostgreSQL. @throws ConsoleProblem as `switchStage` does */
-  act(name: string, act: SelfAct): void {
-    this.send({ kind: 'act', name, ...act }, `${act.act} ${name}`);
-  }
-
-  private send(message: MessageToLauncher, what: string): void {
-    if (this.parent.connected !== true)
-      throw new ConsoleProblem('not-here', `Only the launcher of a shop on this machine can ${what}`);
-    // A server that is paused now could not stop in order.
-    if (this.isChanging) throw new ConsoleProblem('switch-in-progress');
-    this.parent.send?.(message);
   }
 
   private update(change: StageSwitch): void {

@@ -1,6 +1,7 @@
 import type { Cluster } from '#client/database-client.js';
 import type { Fault } from '#client/faults-client.js';
 import type { ActiveFault } from '#contract/console/live.js';
+import { describeDisturbance, type ListedDisturbance } from '#contract/faults/disturbance.js';
 import type { ListedMembers } from '#contract/membership/listed-members.js';
 
 interface KnownFaults {
@@ -9,10 +10,11 @@ interface KnownFaults {
   readonly members: ListedMembers | undefined;
   readonly cluster: Cluster | undefined;
   readonly pauses: readonly ActiveFault[];
+  readonly disturbances: readonly ListedDisturbance[];
 }
 
 /** All injected faults. */
-export function listFaults({ faults, members, cluster, pauses }: KnownFaults): ActiveFault[] {
+export function listFaults({ faults, members, cluster, pauses, disturbances }: KnownFaults): ActiveFault[] {
   const drained = members?.members.filter(({ draining }) => draining) ?? [];
   return [
     ...faults.map(({ id, point, action, processes, leftMs }) => ({
@@ -28,6 +30,12 @@ export function listFaults({ faults, members, cluster, pauses }: KnownFaults): A
       leftMs,
     })),
     ...pauses,
+    ...disturbances.map((one) => ({
+      id: one.id,
+      what: describeDisturbance(one),
+      where: one.name,
+      leftMs: one.leftMs,
+    })),
     ...drained.map(({ name }) => ({ id: `drain ${name}`, what: 'drain', where: name })),
   ];
 }

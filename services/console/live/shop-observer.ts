@@ -4,6 +4,7 @@ import type { FaultList } from '#client/faults-client.js';
 import type { ConsoleCapability, ShopDescription, Surroundings } from '#contract/console/live.js';
 import type { PlannedNode, StagePlan } from '#contract/console/stage-plans.js';
 import type { Topology } from '#contract/control/schemas.js';
+import type { ListedDisturbance } from '#contract/faults/disturbance.js';
 import type { OrderedPauses } from '../processes/ordered-pauses.js';
 import type { RunningShop } from '../shop/running-shop.js';
 import { listFaults } from './active-faults.js';
@@ -29,6 +30,8 @@ interface ObserverParts {
   readonly hub: LiveHub;
   readonly plans: readonly StagePlan[];
   readonly pauses: OrderedPauses;
+  /** Those that the launcher makes. */
+  readonly listDisturbances: () => Promise<readonly ListedDisturbance[]>;
   readonly where: Surroundings;
   /** Without its launcher, the console can do less. */
   readonly can: () => readonly ConsoleCapability[];
@@ -46,6 +49,7 @@ export class ShopObserver {
   private readonly topology: RepeatedRead<Topology>;
   private readonly cluster: RepeatedRead<Cluster | undefined>;
   private readonly faults: RepeatedRead<FaultList>;
+  private readonly disturbances: RepeatedRead<readonly ListedDisturbance[]>;
   private processes: ShopProcesses | undefined;
   private hits = new RecentHits();
   /** Time at which any process last responded, or was silent. */
@@ -59,6 +63,7 @@ export class ShopObserver {
     this.topology = new RepeatedRead(() => control.topology(), topologyEveryMs);
     this.cluster = new RepeatedRead(() => control.database.poll(), clusterEveryMs);
     this.faults = new RepeatedRead(() => control.faults.list(), faultsEveryMs);
+    this.disturbances = new RepeatedRead(parts.listDisturbances, 0);
   }
 
   /** An unexpected error ends the console, which then starts again. Without frames it would be useless. */
@@ -108,7 +113,7 @@ export class ShopObserver {
     this.followTopology();
     const { processes } = this;
     if (processes === undefined) return;
-    await Promise.race([processes.ask(), delay(maxWaitMs)]);
+    await Promise.race([Promise.all([processes.ask(), this.disturbances.refresh()]), delay(maxWaitMs)]);
     this.publish(processes);
   }
 
@@ -145,8 +150,9 @@ export class ShopObserver {
     const { topology } = processes;
     const { processes: observed, nginx, members } = processes.observe();
     const nowMs = performance.now();
-    // A silent process still exists, so that its shop has not ended.
-    if (observed.some(({ state }) => state !== 'down')) this.existedAtMs = nowMs;
+    const ofLauncher = this.disturbances.value ?? [];
+    // A process that is silent or kept down still exists, so that its shop has not ended.
+    if (ofLauncher.length > 0 || observed.some(({ state }) => state !== 'down')) this.existedAtMs = nowMs;
     // Another stage may have had them.
     const cluster = shop.has('database-failover') ? this.cluster.latest() : undefined;
     const faults = shop.has('coordinator') ? this.faults.latest()?.faults : undefined;
@@ -165,7 +171,11 @@ export class ShopObserver {
     });
     // A page that connects later must not show old calls as new ones.
     hub.publish({ kind: 'frame', frame }, () => ({ kind: 'frame', frame: { ...frame, calls: [] } }));
-    const known = { faults: faults ?? [], members, cluster, pauses: pauses.list() };
+    const ofProcesses = observed.flatMap(({ state, now }) =>
+      state === 'down' ? [] : (now?.pulse.disturbances ?? []),
+    );
+    const disturbances = [...ofLauncher, ...ofProcesses];
+    const known = { faults: faults ?? [], members, cluster, pauses: pauses.list(), disturbances };
     this.publishFaults(listFaults(known));
   }
 

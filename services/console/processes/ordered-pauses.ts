@@ -1,6 +1,6 @@
 import type { ActiveFault } from '#contract/console/live.js';
 
-/** Pauses that this console has ordered. Nothing can end one earlier. */
+/** Pauses that this console has ordered from the processes themselves. Nothing can end one earlier. */
 export class OrderedPauses {
   private readonly endsAtMs = new Map<string, number>();
 
@@ -32,6 +32,7 @@ export class OrderedPauses {
       id: `pause ${process}`,
       what: 'pause',
       where: process,
+      cannotHeal: true,
       leftMs: Math.round(endsAtMs - nowMs),
     }));
   }

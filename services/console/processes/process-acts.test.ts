@@ -20,27 +20,30 @@ class ShopForTest extends RunningShop {
 
 const pause = { act: 'pause', forMs: 5_000 } as const;
 
-let parent: LauncherForTest;
 let shop: ShopForTest;
 let pauses: OrderedPauses;
 let acts: ProcessActs;
+/** No launcher accepts acts, as in containers. */
 beforeEach(() => {
-  parent = new LauncherForTest();
   shop = new ShopForTest('http://127.0.0.1:1', '');
   pauses = new OrderedPauses();
-  const launcher = new LauncherChannel(parent, () => undefined);
-  acts = new ProcessActs({ shop, pauses, servers: () => [], launcher });
+  const launcher = new LauncherChannel(new LauncherForTest(), () => undefined);
+  acts = new ProcessActs({ shop, pauses, servers: () => [], launcher, adminToken: '' });
 });
 
-test('a paused process gets no second pause, and the launcher kills it', async () => {
+test('a process that has paused itself gets no second pause, and no kill', async () => {
   await Promise.all([acts.act('order-1', pause), acts.act('order-1', pause)]);
-  await acts.act('order-1', { act: 'kill' });
-  expect(shop.received).toEqual(['pause order-1']);
-  expect(parent.received).toEqual([{ kind: 'act', name: 'order-1', act: 'kill' }]);
-  expect(pauses.list()).toEqual([]);
+  await expect(acts.act('order-1', { act: 'kill' })).rejects.toMatchObject({ code: 'not-here' });
+  await acts.act('order-2', { act: 'kill' });
+  expect(shop.received).toEqual(['pause order-1', 'kill order-2']);
+});
 
-  await acts.act('order-1', { act: 'kill' });
-  expect(shop.received).toEqual(['pause order-1', 'kill order-1']);
+test('without a launcher, a process can be slow, but cannot be kept down', async () => {
+  await acts.act('order-1', { act: 'slow', forMs: 1_000, byMs: 200, share: 1 });
+  await expect(acts.act('order-1', { act: 'kill', forMs: 1_000 })).rejects.toMatchObject({
+    code: 'not-here',
+  });
+  expect(shop.received).toEqual(['slow order-1']);
 });
 
 test('a pause that fails is not listed', async () => {

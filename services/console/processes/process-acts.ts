@@ -1,8 +1,16 @@
 import { z } from 'zod';
 import { Failure } from '#client/failure.js';
 import { describeError } from '#client/front-door-client.js';
-import { selfActSchema } from '#contract/console/pulse.js';
+import { LauncherClient } from '#client/launcher-client.js';
+import { maxSelfPauseMs } from '#contract/console/pulse.js';
 import type { PlannedNode } from '#contract/console/stage-plans.js';
+import {
+  delayFields,
+  failFields,
+  slowFields,
+  type Disturbance,
+  type ListedDisturbance,
+} from '#contract/faults/disturbance.js';
 import { ConsoleProblem } from '../http/console-problem.js';
 import type { LauncherChannel } from '../launcher/launcher-channel.js';
 import type { RunningShop } from '../shop/running-shop.js';
@@ -10,7 +18,12 @@ import type { OrderedPauses } from './ordered-pauses.js';
 
 /** Body of `POST /api/processes/:name`. */
 export const processActSchema = z.discriminatedUnion('act', [
-  ...selfActSchema.options,
+  z.strictObject({ act: z.literal('kill'), forMs: slowFields.forMs.optional() }),
+  z.strictObject({ act: z.literal('pause'), forMs: z.int().min(1).max(maxSelfPauseMs) }),
+  z.strictObject({ act: z.literal('slow'), ...slowFields }),
+  z.strictObject({ act: z.literal('fail'), ...failFields }),
+  z.strictObject({ act: z.literal('delay'), ...delayFields }),
+  z.strictObject({ act: z.literal('cut'), forMs: delayFields.forMs }),
   z.strictObject({ act: z.literal('drain') }),
   z.strictObject({ act: z.literal('undrain') }),
 ]);
@@ -22,6 +35,7 @@ interface ActParts {
   /** PostgreSQL, Redis and nginx at the present stage. */
   readonly servers: () => readonly PlannedNode[];
   readonly launcher: LauncherChannel;
+  readonly adminToken: string;
 }
 
 /** Acts of an operator on single processes, and their end. */
@@ -30,42 +44,76 @@ export class ProcessActs {
 
   /** @throws ConsoleProblem */
   async act(name: string, act: ProcessAct): Promise<void> {
+    const { shop, pauses } = this.parts;
     if (act.act === 'drain' || act.act === 'undrain') return this.drain(name, act.act);
+    if (act.act === 'slow' || act.act === 'fail') return shop.act(name, act);
     if (act.act === 'pause') return this.pause(name, act.forMs);
-    const { shop, pauses, launcher } = this.parts;
-    // A paused process would obey only after its pause.
-    if (this.isServer(name) || pauses.has(name)) launcher.act(name, act);
-    else await shop.act(name, act);
-    pauses.remove(name);
+    const { act: verb, ...fields } = act;
+    // Without a launcher, a service can still end itself. A paused one would obey only after its pause.
+    const endsItself =
+      verb === 'kill' && act.forMs === undefined && !this.isServer(name) && !pauses.has(name);
+    if (endsItself && this.launcher === undefined) return shop.act(name, { act: 'kill' });
+    await this.askLauncher(name, { verb, ...fields } as Disturbance);
   }
 
-  /** Has no effect on a process that is paused: it would begin another pause after this one. @throws ConsoleProblem */
+  /** @throws ConsoleProblem */
   async pause(name: string, forMs: number): Promise<void> {
-    const { shop, pauses, launcher } = this.parts;
+    const { shop, pauses } = this.parts;
+    if (this.launcher !== undefined || this.isServer(name))
+      return this.askLauncher(name, { verb: 'pause', forMs });
+    // A process that pauses itself would begin another pause after this one.
     if (pauses.has(name)) return;
     // At once, so that a second request has no effect.
     pauses.add(name, forMs);
     try {
-      if (this.isServer(name)) launcher.act(name, { act: 'pause', forMs });
-      else await shop.act(name, { act: 'pause', forMs });
+      await shop.act(name, { act: 'pause', forMs });
     } catch (error) {
       pauses.remove(name);
       throw error;
     }
   }
 
-  /** Ends all faults, lags and drains. A pause ends by itself. @throws ConsoleProblem */
+  /** Those of the launcher, also if a command has asked for them. */
+  async listDisturbances(): Promise<readonly ListedDisturbance[]> {
+    return (await this.launcher?.list()) ?? [];
+  }
+
+  /** Ends all faults, lags and drains. A process that has paused itself continues after its time. @throws ConsoleProblem */
   async heal(): Promise<void> {
     const { shop } = this.parts;
     const { control } = shop;
-    if (shop.topology === undefined) throw new ConsoleProblem('shop-unavailable');
+    const [ended = 0] = await Promise.all([this.launcher?.endAll().catch(() => 0), shop.healRequests()]);
     try {
       await Promise.all([
         ...(shop.has('control-plane') ? [control.faults.clearAll(), this.undrainAll()] : []),
         ...(shop.has('database-failover') ? [control.database.clearLags()] : []),
       ]);
     } catch (error) {
-      throw new ConsoleProblem('shop-unavailable', describeError(error));
+      // A process that was kept down is only starting now. Faults that remain stay in the list.
+      if (ended === 0) throw new ConsoleProblem('shop-unavailable', describeError(error));
+    }
+    if (shop.topology === undefined && ended === 0) throw new ConsoleProblem('shop-unavailable');
+  }
+
+  private get launcher(): LauncherClient | undefined {
+    const { launcher, adminToken } = this.parts;
+    return launcher.acts && new LauncherClient(launcher.acts.port, adminToken);
+  }
+
+  private async askLauncher(name: string, disturbance: Disturbance): Promise<void> {
+    const { launcher } = this;
+    if (this.parts.launcher.isChanging) throw new ConsoleProblem('switch-in-progress');
+    if (launcher === undefined)
+      throw new ConsoleProblem(
+        'not-here',
+        `Only the launcher of a shop on this machine can ${disturbance.verb} ${name}`,
+      );
+    try {
+      await launcher.begin(name, disturbance);
+    } catch (error) {
+      const code = error instanceof Failure ? error.code : undefined;
+      if (code === 'not-found') throw new ConsoleProblem('unknown-process');
+      throw new ConsoleProblem(code === undefined ? 'shop-unavailable' : 'not-here', describeError(error));
     }
   }
 

@@ -1,7 +1,7 @@
 import { ControlClient } from '#client/control-client.js';
 import { Failure } from '#client/failure.js';
 import { describeError, FrontDoorClient } from '#client/front-door-client.js';
-import { actOnProcess } from '#client/processes-client.js';
+import { DirectProcesses } from '#client/processes-client.js';
 import { observerCorrelationId, type SelfAct } from '#contract/console/pulse.js';
 import type { Topology } from '#contract/control/schemas.js';
 import { ConsoleProblem } from '../http/console-problem.js';
@@ -27,12 +27,19 @@ export class RunningShop {
     return this.topology?.processes.some((one) => one.service === service) ?? false;
   }
 
-  /** Makes a process kill or pause itself. */
+  /** Ends `slow` and `fail` in all processes that respond. */
+  async healRequests(): Promise<void> {
+    const processes = new DirectProcesses(this.topology?.processes ?? [], this.adminToken);
+    const disturbed = (await processes.list()).filter(({ pulse }) => pulse?.disturbances !== undefined);
+    await Promise.all(disturbed.map(({ name }) => this.act(name, { act: 'heal' })));
+  }
+
+  /** Makes a process act on itself. */
   async act(name: string, act: SelfAct): Promise<void> {
     const { topology, adminToken } = this;
     if (topology === undefined) throw new ConsoleProblem('shop-unavailable');
     try {
-      await actOnProcess(topology, name, { act, adminToken });
+      await new DirectProcesses(topology.processes, adminToken).act(name, act);
     } catch (error) {
       const isUnknown = error instanceof Failure && error.code === 'unknown-process';
       throw new ConsoleProblem(isUnknown ? 'unknown-process' : 'shop-unavailable', describeError(error));

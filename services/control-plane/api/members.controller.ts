@@ -18,7 +18,14 @@ import { currentProcess } from '#contract/former-names.js';
 import { AdminGuard } from '#service-kit/http/admin-guard.js';
 import type { View } from '#contract/membership/view.js';
 import { ServiceMembers, type MemberReport } from '../domain/service-members.js';
-import { detectorSchema, membersQuerySchema } from '#contract/control/member-schemas.js';
+import { Drains } from '../domain/drains.js';
+import {
+  drainQuerySchema,
+  undrainQuerySchema,
+  type drainedSchema,
+  detectorSchema,
+  membersQuerySchema,
+} from '#contract/control/member-schemas.js';
 
 interface Members extends Omit<View, 'members'> {
   readonly members: readonly MemberReport[];
@@ -28,6 +35,8 @@ interface Members extends Omit<View, 'members'> {
 @Controller('control/members')
 @UseGuards(AdminGuard)
 export class MembersController {
+  private readonly drains = new Drains({ drain: (name, draining) => this.members.drain(name, draining) });
+
   constructor(@Inject(ServiceMembers) private readonly held: ServiceMembers | undefined) {}
 
   /** If the caller names a known view, waits for a different one. */
@@ -51,20 +60,28 @@ export class MembersController {
   /** Responds when the members are being informed. Processes that follow the view need a moment longer. */
   @Post(':name/drain')
   @HttpCode(200)
-  drain(@Param('name') name: string): { version: number } {
-    return this.setDraining(name, true);
+  drain(
+    @Param('name') name: string,
+    @Query({ schema: drainQuerySchema }) { forMs }: z.infer<typeof drainQuerySchema>,
+  ): z.infer<typeof drainedSchema> {
+    const begun = this.drains.begin(this.currentName(name), forMs);
+    if (typeof begun === 'string') throw new Problem(begun);
+    return { version: this.members.view().version, ...begun };
   }
 
   @Delete(':name/drain')
-  undrain(@Param('name') name: string): { version: number } {
-    return this.setDraining(name, false);
-  }
-
-  private setDraining(name: string, draining: boolean): { version: number } {
-    const known = this.members.view().members.map((member) => member.name);
-    const refusal = this.members.drain(currentProcess(name, known), draining);
+  undrain(
+    @Param('name') name: string,
+    @Query({ schema: undrainQuerySchema }) { id }: z.infer<typeof undrainQuerySchema>,
+  ): { version: number } {
+    const refusal = this.drains.end(this.currentName(name), id);
     if (refusal !== undefined) throw new Problem(refusal);
     return { version: this.members.view().version };
+  }
+
+  private currentName(name: string): string {
+    const known = this.members.view().members.map((member) => member.name);
+    return currentProcess(name, known);
   }
 
   private get members(): ServiceMembers {

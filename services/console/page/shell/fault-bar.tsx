@@ -12,8 +12,7 @@ const texts = translations(
 export function FaultBar() {
   if (faults.value.length === 0) return null;
   const t = texts();
-  // A pause ends by itself.
-  const canHeal = faults.value.some(({ what }) => what !== 'pause');
+  const canHeal = faults.value.some(({ cannotHeal }) => cannotHeal !== true);
   return (
     <aside class="fault-bar" aria-label={t.title}>
       <strong>{t.title}</strong>

@@ -1,0 +1,93 @@
+import { servesRequests, verbs, type DisturbanceEnd, type Verb } from '#contract/faults/disturbance.js';
+import { planStage } from '#launcher/plan-stage.js';
+import type { ProcessKind } from '#launcher/run-record.js';
+import type { Values } from '#launcher/topology.js';
+import type { Undo } from './cleanup.js';
+
+export { disturbanceLimits, disturbanceSchema, verbs } from '#contract/faults/disturbance.js';
+export type { Disturbance, DisturbanceEnd, Verb } from '#contract/faults/disturbance.js';
+
+/** A process, and what a host can do to it. */
+export interface Target {
+  readonly name: string;
+  readonly kind: ProcessKind;
+  /** For a server its kind. */
+  readonly service: string;
+  readonly verbs: readonly Verb[];
+  /** Whether `kill` accepts `forMs`. Docker and Kubernetes start a process again at once. */
+  readonly canStayDown: boolean;
+}
+
+export type TargetProcess = Pick<Target, 'name' | 'kind' | 'service'>;
+
+export interface ActiveDisturbance {
+  /** Ends this disturbance and no other. After `restart` it waits for the successor. Further calls give the same result. */
+  end(): Promise<DisturbanceEnd>;
+}
+
+export function undoOf(active: ActiveDisturbance): Undo {
+  return async () => {
+    await active.end();
+  };
+}
+
+export const roles = [
+  'primary',
+  'replica',
+  'active-coordinator',
+  'standby-coordinator',
+  'store-leader',
+] as const;
+export type Role = (typeof roles)[number];
+
+export function isRole(name: string): name is Role {
+  return roles.some((role) => role === name);
+}
+
+/** Whether a local shop can do this only with `proxyValues`. */
+export function needsProxy(verb: Verb): boolean {
+  return verb === 'cut' || verb === 'delay';
+}
+
+/** Values that lead all connections of a local shop through the TCP proxy, as `up --network-faults` does. */
+export const proxyValues = { postgres: { networkFaults: true } } as const;
+
+/** The targets of a local shop before its start. `cut` and `delay` count as available. */
+export function plannedTargets(values: Values): Target[] {
+  return localTargets(planStage(values).nodes, true);
+}
+
+/** The roles that a shop with these targets has while it is healthy. */
+export function plannedRoles(targets: readonly TargetProcess[]): Role[] {
+  const count = (service: string): number => targets.filter((target) => target.service === service).length;
+  const isPresent: Record<Role, boolean> = {
+    primary: count('postgres') > 0,
+    replica: count('postgres') > 1,
+    'active-coordinator': count('coordinator') > 0,
+    'standby-coordinator': count('coordinator') > 1,
+    'store-leader': count('store') > 0,
+  };
+  return roles.filter((role) => isPresent[role]);
+}
+
+export function localTargets(processes: readonly TargetProcess[], hasProxy: boolean): Target[] {
+  const hasNginx = processes.some(({ kind }) => kind === 'nginx');
+  return processes.map((process) => {
+    const isPossible = (verb: Verb): boolean => {
+      // Customers reach nginx without a proxy.
+      if (needsProxy(verb)) return hasProxy && process.kind !== 'nginx';
+      return (verb !== 'drain' || hasNginx) && suits(verb, process, processes);
+    };
+    const { name, kind, service } = process;
+    return { name, kind, service, verbs: verbs.filter(isPossible), canStayDown: true };
+  });
+}
+
+/** Whether a verb has a meaning for this process, on any host. */
+export function suits(verb: Verb, { kind, service }: TargetProcess, all: readonly TargetProcess[]): boolean {
+  const hasRequests = kind === 'service' && servesRequests(service);
+  if (verb === 'slow' || verb === 'fail') return hasRequests;
+  if (verb !== 'drain') return true;
+  // Nothing balances between coordinators.
+  return hasRequests && service !== 'coordinator' && all.filter((one) => one.service === service).length > 1;
+}

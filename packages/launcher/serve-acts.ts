@@ -1,0 +1,37 @@
+import { once } from 'node:events';
+import type { AddressInfo } from 'node:net';
+
+import { disturbanceSchema } from '#contract/faults/disturbance.js';
+import { newAdminServer } from './admin-server.js';
+import type { ServerActs } from './server-acts.js';
+
+export interface ServedActs {
+  readonly port: number;
+  /** Ends all disturbances: a paused process could not stop in order. */
+  close(): Promise<void>;
+}
+
+/** Offers the acts of the launcher to commands and to the console, on the loopback interface. `LauncherClient` calls them. */
+export async function serveActs(acts: ServerActs, adminToken: string): Promise<ServedActs> {
+  const server = newAdminServer(adminToken, async (call, body) => {
+    if (call === 'GET /disturbances') return acts.list();
+    if (call === 'DELETE /disturbances') return { removed: await acts.endAll() };
+    const [, id] = /^DELETE \/disturbances\/([\w-]+)$/.exec(call) ?? [];
+    if (id !== undefined) return acts.end(id);
+    const [, method, name] = /^(POST|DELETE) \/processes\/([\w-]+)\/disturbances$/.exec(call) ?? [];
+    if (name === undefined) return undefined;
+    return method === 'POST'
+      ? acts.begin(name, disturbanceSchema.parse(body))
+      : { removed: await acts.endAll(name) };
+  });
+  // A shop that was stopped during its start does not close this server.
+  server.unref();
+  await once(server.listen({ host: '127.0.0.1', port: 0 }), 'listening');
+  return {
+    port: (server.address() as AddressInfo).port,
+    close: async () => {
+      server.close().closeAllConnections();
+      await acts.endAll();
+    },
+  };
+}

@@ -1,0 +1,22 @@
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { branchPrefix, pricesPath } from '#contract/internal-paths.js';
+import { injectedFailure, requestFaults } from '../disturbances/request-faults.js';
+import { sendProblem, type ProblemFilter } from './problem-filter.js';
+
+/** The work for customers. Probes, metrics, audits and /control stay healthy. */
+const disturbedPrefixes = ['/api/', branchPrefix, pricesPath];
+
+/** Delays or rejects a request if `slow` or `fail` hits it, and otherwise continues with `next`. */
+export async function disturbRequest(
+  request: FastifyRequest,
+  reply: FastifyReply,
+  problems: ProblemFilter,
+  next: () => void,
+): Promise<void> {
+  if (!disturbedPrefixes.some((prefix) => request.url.startsWith(prefix))) return next();
+  const isAdmitted = await requestFaults.admit();
+  // The caller has left. Later hooks would wait for the end of the connection, and never release their place.
+  if (request.raw.socket.destroyed) return;
+  if (isAdmitted) next();
+  else sendProblem(reply, problems.toProblem(injectedFailure));
+}

@@ -1,0 +1,61 @@
+import {
+  Body,
+  Controller,
+  Get,
+  Headers,
+  HttpCode,
+  Inject,
+  Param,
+  Post,
+  Res,
+  UseGuards,
+} from '@nestjs/common';
+import type { FastifyReply } from 'fastify';
+import { selfActSchema, type SelfAct, type SelfReply } from '#contract/console/pulse.js';
+import type { ProcessPulse } from '#contract/control/process-openapi.js';
+import type { Topology } from '#contract/control/schemas.js';
+import { Problem } from '#contract/errors/problem.js';
+import type { ProcessConfig } from '#service-kit/config/process-config.js';
+import { LOGGER, PROCESS_CONFIG } from '#service-kit/config/tokens.js';
+import { actOnSelf } from '#service-kit/faults/self-acts.js';
+import { AdminGuard } from '#service-kit/http/admin-guard.js';
+import type { Logger } from '#service-kit/logging/logger.js';
+import { readPulse, relayAct } from '../adapters/call-process.js';
+
+/** Reaches single processes for an operator who reaches only the front door, as with containers. */
+@Controller('control/processes')
+@UseGuards(AdminGuard)
+export class ProcessesController {
+  constructor(
+    @Inject(PROCESS_CONFIG) private readonly config: ProcessConfig,
+    @Inject(LOGGER) private readonly logger: Logger,
+  ) {}
+
+  @Get()
+  async list(): Promise<{ processes: ProcessPulse[] }> {
+    const read = this.processes.map(async ({ name, service, httpAddress }) => ({
+      name,
+      service,
+      pulse: await readPulse(httpAddress),
+    }));
+    return { processes: await Promise.all(read) };
+  }
+
+  @Post(':name')
+  @HttpCode(202)
+  async act(
+    @Param('name') name: string,
+    @Body({ schema: selfActSchema }) act: SelfAct,
+    @Headers('authorization') authorization: string,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<SelfReply> {
+    const process = this.processes.find((one) => one.name === name);
+    if (process === undefined) throw new Problem('not-found', 'The shop has no process of this name');
+    if (name === this.config.name) return actOnSelf(act, reply.raw, this.logger);
+    return relayAct(process.httpAddress, act, authorization);
+  }
+
+  private get processes(): Topology['processes'] {
+    return this.config.topology?.processes ?? [];
+  }
+}

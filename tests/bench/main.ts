@@ -2,6 +2,8 @@ import { Command } from 'commander';
 import { addCommitBench } from './commit/commit-command.js';
 import { addConsoleBench } from './console/console-command.js';
 import { addDataBench } from './data/data-command.js';
+import { addDbosBench } from './dbos/dbos-command.js';
+import { addIdleBench } from './idle/idle-command.js';
 import { addLoadTesterBench } from './load-tester/load-tester-command.js';
 import { addOrderBench } from './order/order-command.js';
 import { addStoreBench } from './store/store-command.js';
@@ -18,6 +20,7 @@ export async function main(args: readonly string[]): Promise<void> {
     .showHelpAfterError('(add --help for what there is)')
     .exitOverride();
   addOrderBench(program);
+  addDbosBench(program);
   addCommitBench(program);
   addDataBench(program);
   addLoadTesterBench(program);
@@ -26,6 +29,7 @@ export async function main(args: readonly string[]): Promise<void> {
   addStoreBench(program);
   addVerifyBench(program);
   addSoakBench(program);
+  addIdleBench(program);
   addDocs(program);
   await runProgram(program, args);
 }

@@ -34,7 +34,7 @@ export const accountIds = Array.from({ length: customerCount }, (_, index) =>
 export const skuOf = (index: number): string => `BEN-CHM-${firstNumber + index}`;
 
 /** Order that every client of pgbench repeats, with variables of pgbench. */
-function newOrder(protocol: OrderCase): PricedOrder {
+export function newOrder(protocol: OrderCase): PricedOrder {
   return {
     id: gid,
     accountId: accountPattern,

@@ -41,7 +41,7 @@ export class OrderMeasure {
     private readonly pgbench: string,
     private readonly customers: readonly CustomerSession[],
     private readonly skus: readonly string[],
-    private readonly database: LimitDatabase,
+    readonly database: LimitDatabase,
   ) {}
 
   /** @param customerCount each takes half a second of CPU time, since passwords are hashed slowly */

@@ -1,7 +1,8 @@
 import { minCosts, type CommitBenchResult } from '../commit/commit-result.js';
 import { renderTable } from '#cli/text-table.js';
+import { describeRounds, type Table } from './section.js';
 
-export const commitHeader = [
+const commitHeader = [
   'case',
   'clients',
   'orders/s',
@@ -16,7 +17,7 @@ export const commitHeader = [
 ] as const;
 
 /** The last three columns are for each order. Concurrent orders share flushes. */
-export function commitRows({ cases }: CommitBenchResult): string[][] {
+function commitRows({ cases }: CommitBenchResult): string[][] {
   return cases.map((figures) => {
     const alike = cases.filter(({ case: name, skew }) => name === figures.case && skew === figures.skew);
     const { messages, flushes } = minCosts[figures.case];
@@ -55,4 +56,27 @@ export function renderCommitReport(result: CommitBenchResult): string {
     '',
     ...others,
   ].join('\n');
+}
+
+export function commitTable(result: CommitBenchResult): Table {
+  const { cases } = result;
+  const rows = commitRows(result);
+  return {
+    method:
+      'Orders for random products, and all for one product. Rate and latency are relative to the saga with random ' +
+      'products and as many clients. The last three columns count for each order, with the minimum of the published ' +
+      'protocol for a single order in brackets. Concurrent orders share writes and flushes. ' +
+      describeRounds(cases[0]?.rounds.length ?? 0, result),
+    columns: ['case', 'clients', 'rate ÷ saga', 'p50 ÷ saga', 'messages', 'log writes', 'WAL flushes'],
+    rows: cases.map(({ clients, ordersPerSecond, p50Ms }, index) => {
+      const saga = cases.find(
+        (one) => one.case === 'saga' && one.skew === 'spread' && one.clients === clients,
+      );
+      const row = rows[index] ?? [];
+      const ratios = saga
+        ? [(ordersPerSecond / saga.ordersPerSecond).toFixed(2), (p50Ms / saga.p50Ms).toFixed(2)]
+        : ['', ''];
+      return [...row.slice(0, 2), ...ratios, ...row.slice(-3)];
+    }),
+  };
 }

@@ -1,5 +1,6 @@
 import { renderTable } from '#cli/text-table.js';
 import { isWithinBound, type ConsoleFigure, type ConsoleResult } from '../console/console-result.js';
+import type { Table } from './section.js';
 
 export const consoleHeader = ['web console', 'measured', 'bound', ''];
 
@@ -25,4 +26,12 @@ function describeBound(figure: ConsoleFigure): string {
 
 function withUnit({ unit }: ConsoleFigure, value: number): string {
   return `${Number(value.toPrecision(3))} ${unit}`.trim();
+}
+
+export function consoleTable(result: ConsoleResult): Table {
+  return {
+    method: `Stage 10 in Chromium at 1280 × 720. Times are medians of ${result.rounds} rounds. Frames and CPU time are those of ${result.seconds} s.`,
+    columns: consoleHeader,
+    rows: consoleRows(result),
+  };
 }

@@ -1,5 +1,6 @@
 import { renderTable } from '#cli/text-table.js';
 import type { LoadTesterResult } from '../load-tester/load-tester-result.js';
+import type { Table } from './section.js';
 
 export function renderLoadTesterReport(result: LoadTesterResult): string {
   return [
@@ -10,11 +11,11 @@ export function renderLoadTesterReport(result: LoadTesterResult): string {
   ].join('\n');
 }
 
-export function closedLoopHeader({ connections }: Pick<LoadTesterResult, 'connections'>): string[] {
+function closedLoopHeader({ connections }: Pick<LoadTesterResult, 'connections'>): string[] {
   return [`closed loop, ${connections} connections`, 'wrk/s', 'tristate load/s', 'ratio (aim: 0.9)'];
 }
 
-export function closedLoopRows({ highest }: Pick<LoadTesterResult, 'highest'>): string[][] {
+function closedLoopRows({ highest }: Pick<LoadTesterResult, 'highest'>): string[][] {
   return highest.rounds.map(({ wrkPerSecond, loadPerSecond }, round) => [
     `round ${round + 1}`,
     wrkPerSecond.toFixed(0),
@@ -23,7 +24,7 @@ export function closedLoopRows({ highest }: Pick<LoadTesterResult, 'highest'>): 
   ]);
 }
 
-export const openLoopHeader = [
+const openLoopHeader = [
   'open loop',
   'round',
   'sent (aim: 99 %)',
@@ -33,7 +34,7 @@ export const openLoopHeader = [
   'errors',
 ];
 
-export function openLoopRows({ rates }: Pick<LoadTesterResult, 'rates'>): string[][] {
+function openLoopRows({ rates }: Pick<LoadTesterResult, 'rates'>): string[][] {
   return rates.flatMap(({ rate, rounds }) =>
     rounds.map(({ sentShare, sendDelayP99Ms, p99Ms, reckonedP99Ms, errors }, round) => [
       `${rate}/s`,
@@ -45,4 +46,22 @@ export function openLoopRows({ rates }: Pick<LoadTesterResult, 'rates'>): string
       String(errors),
     ]),
   );
+}
+
+export function closedLoopTable(result: LoadTesterResult): Table {
+  return {
+    method: `The highest rate of \`tristate load\` and of wrk against the same bare HTTP server, in turn. Each round takes ${result.seconds} s.`,
+    columns: closedLoopHeader(result),
+    rows: closedLoopRows(result),
+  };
+}
+
+export function openLoopTable(result: LoadTesterResult): Table {
+  return {
+    method:
+      'Requests at a fixed rate against a bare HTTP server. *Sent* is the share that left within the run, and *delay* how ' +
+      `late they left. The p99 is computed a second time from the log of all requests. Each round takes ${result.seconds} s.`,
+    columns: openLoopHeader,
+    rows: openLoopRows(result),
+  };
 }

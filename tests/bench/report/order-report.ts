@@ -1,7 +1,8 @@
 import type { OrderBenchResult, OrderFigures } from '../order/order-result.js';
 import { renderTable } from '#cli/text-table.js';
+import { describeRounds, type Table } from './section.js';
 
-export const orderHeader = [
+const orderHeader = [
   'case',
   'clients',
   'orders/s',
@@ -13,7 +14,7 @@ export const orderHeader = [
 ] as const;
 const cpuHeader = ['CPU ms for an order', 'clients'] as const;
 
-export function orderRows({ orders, reads }: OrderBenchResult): string[][] {
+function orderRows({ orders, reads }: OrderBenchResult): string[][] {
   const rows = orders.map((figures) => [
     `${figures.case} (stage ${figures.stage})`,
     String(figures.clients),
@@ -67,4 +68,21 @@ function unexpectedAnswers({ case: name, clients, otherAnswers }: OrderFigures):
   return others.length === 0
     ? []
     : ['', `! ${name}, ${clients} clients: not only 201, but also ${others.join(', ')}`];
+}
+
+export function orderTable(result: OrderBenchResult): Table {
+  const { orders, reads } = result;
+  const share = Math.max(
+    0,
+    ...orders.flatMap(({ rounds }) => rounds.map(({ loadCpuShare }) => loadCpuShare)),
+  );
+  return {
+    method:
+      'Each client sends its next request after the response. The *limit* is pgbench with the SQL of the same order, or ' +
+      'for reads a bare HTTP server. The *best limit* is its highest rate with any number of clients. ' +
+      `${describeRounds((orders[0] ?? reads)?.rounds.length ?? 0, result)} ` +
+      `The load generator used at most ${(share * 100).toFixed(0)} % of a core.`,
+    columns: orderHeader,
+    rows: orderRows(result),
+  };
 }

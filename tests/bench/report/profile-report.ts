@@ -1,6 +1,7 @@
 import { groups, type Group } from '../profile/group.js';
 import type { ProfileResult } from '../profile/profile-bench.js';
 import { renderTable } from '#cli/text-table.js';
+import type { Table } from './section.js';
 
 /** Groups that do not belong to the time of an order. */
 const notWork: readonly Group[] = ['idle', 'profiler'];
@@ -21,7 +22,7 @@ export function renderProfileReport(result: ProfileResult): string {
 }
 
 /** Part, seconds, and milliseconds for an order. */
-export function cpuRows({ cpuSeconds, orders }: ProfileResult): string[][] {
+function cpuRows({ cpuSeconds, orders }: ProfileResult): string[][] {
   const total = Object.values(cpuSeconds).reduce((sum, seconds) => sum + seconds, 0);
   return [...Object.entries(cpuSeconds), ['all', total] as const].map(([part, seconds]) => [
     part,
@@ -31,11 +32,11 @@ export function cpuRows({ cpuSeconds, orders }: ProfileResult): string[][] {
 }
 
 /** The control plane does not take part in orders. */
-export function groupServices({ services }: ProfileResult): string[] {
+function groupServices({ services }: ProfileResult): string[] {
   return Object.keys(services).filter((name) => name !== 'control-plane');
 }
 
-export function groupRows(result: ProfileResult): string[][] {
+function groupRows(result: ProfileResult): string[][] {
   const { services, orders } = result;
   return groups
     .filter((group) => !notWork.includes(group))
@@ -55,4 +56,14 @@ function renderTop(name: string, { services, orders }: ProfileResult): string {
 
 function perOrder(ms: number | undefined, orders: number): string {
   return ((ms ?? 0) / orders).toFixed(3);
+}
+
+export function profileTable(result: ProfileResult): Table {
+  return {
+    method:
+      `CPU time for each saga with ${result.clients} clients, as the kernel counts it while the services are profiled. ` +
+      'Instances of a service count together. The command also prints the time by library and by function.',
+    columns: ['processes', 'ms for an order'],
+    rows: cpuRows(result).map(([part = '', , ms = '']) => [part, ms]),
+  };
 }

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryRoot } from '#launcher/repository.js';
-import type { MeasuredRecord } from './results-page.js';
+import type { Section } from './section.js';
 
 const resultsFolder = join(repositoryRoot, 'bench/results');
 
@@ -19,10 +19,10 @@ export function readResult<Result>(name: string): Result | undefined {
   return existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as Result) : undefined;
 }
 
-/** Sorted by title. */
-export function readRecords(): MeasuredRecord[] {
+/** Tables that were copied from the output of a command which keeps no result file, such as a lab. Sorted by title. */
+export function readRecords(): Section[] {
   const folder = join(resultsFolder, 'measured');
   return readdirSync(folder)
-    .map((name) => JSON.parse(readFileSync(join(folder, name), 'utf8')) as MeasuredRecord)
+    .map((name) => JSON.parse(readFileSync(join(folder, name), 'utf8')) as Section)
     .sort((one, other) => (one.title < other.title ? -1 : 1));
 }

@@ -1,9 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { summarizeOrders, type OrderBenchResult, type OrderRound } from '../order/order-result.js';
-import { readResults, renderResultsPage, resultsPage } from './results-page.js';
+import { summarizeOrders } from '../order/order-result.js';
+import { orderTable } from './order-report.js';
+import { readSections, renderResultsPage, resultsPage } from './results-page.js';
+import { originOf } from './section.js';
 
-const round = (ordersPerSecond: number, limitPerSecond: number): OrderRound => ({
+const round = (ordersPerSecond: number, limitPerSecond: number) => ({
   limitPerSecond,
   ordersPerSecond,
   p50Ms: 3.21,
@@ -13,38 +15,42 @@ const round = (ordersPerSecond: number, limitPerSecond: number): OrderRound => (
   cpuMsPerOrder: { order: 1 },
 });
 
-const order: OrderBenchResult = {
-  machine: {
-    date: '2026-01-02T03:04:05.000Z',
-    commit: 'abc1234',
-    cpu: 'a CPU',
-    cores: 2,
-    memoryGiB: 4,
-    kernel: 'linux 6 x64',
-    versions: { node: '20.19.0' },
-    loadAverage: 0.1,
-  },
-  seconds: 5,
-  warmUpSeconds: 5,
-  orders: [summarizeOrders('saga', 10, 16, [round(300, 1000), round(500, 1000), round(450, 1800)])],
+const machine = {
+  date: '2026-01-02T03:04:05.000Z',
+  commit: 'abc1234',
+  cpu: 'a CPU',
+  cores: 2,
+  memoryGiB: 4,
+  kernel: 'linux 6 x64',
+  versions: { node: '20.19.0' },
+  loadAverage: 0.1,
 };
 
 test('the page has the medians of a benchmark, its machine, and the command for a missing one', () => {
-  const none = {
-    commit: undefined,
-    data: undefined,
-    load: undefined,
-    profile: undefined,
-    console: undefined,
-    transport: undefined,
-    records: [],
-  };
-  const page = renderResultsPage({ order, ...none });
+  const orders = [summarizeOrders('saga', 10, 16, [round(300, 1000), round(500, 1000), round(450, 1800)])];
+  const table = orderTable({ machine, seconds: 5, warmUpSeconds: 5, orders });
+  const page = renderResultsPage([
+    { title: 'Orders', command: 'npm run bench -- order', measured: { ...table, ...originOf(machine) } },
+    { title: 'Soak', command: 'npm run bench -- soak' },
+  ]);
   expect(page).toContain('| saga (stage 10) | 16 | 450 | 3.2 | 9.9 | 1000 | 0.30 | 0.45 |');
-  expect(page).toContain('`npm run bench -- order`, 2026-01-02, commit abc1234. a CPU, 2 cores');
-  expect(page).toContain('Not measured yet: `npm run bench -- order --profile`.');
+  expect(page).toContain('- Command: `npm run bench -- order`\n- Machine, on 2026-01-02: a CPU, 2 cores');
+  expect(page).toContain('Not measured yet: `npm run bench -- soak`.');
+});
+
+test('each subject has one table, whose rows fill its columns', () => {
+  const sections = readSections();
+  expect(new Set(sections.map(({ title }) => title)).size).toBe(sections.length);
+  const uneven = sections.filter(({ measured }) =>
+    measured?.rows.some((row) => row.length !== measured.columns.length),
+  );
+  expect(uneven.map(({ title }) => title)).toEqual([]);
+});
+
+test('the page names no commit', () => {
+  expect(renderResultsPage(readSections()).match(/\b(?=\d*[a-f])(?=[a-f]*\d)[\da-f]{7,8}\b/g)).toBeNull();
 });
 
 test('docs/results.md shows what bench/results contains; `npm run bench -- docs` rewrites it', () => {
-  expect(readFileSync(resultsPage, 'utf8')).toBe(renderResultsPage(readResults()));
+  expect(readFileSync(resultsPage, 'utf8')).toBe(renderResultsPage(readSections()));
 });

@@ -1,6 +1,7 @@
 import { formatDuration } from '#input/duration.js';
 import type { SoakResult, SoakSample } from '../soak/soak-result.js';
 import { median } from './median.js';
+import type { Table } from './section.js';
 
 /** Deletions and garbage collections make single samples jump. */
 const samplesPerRow = 4;
@@ -51,4 +52,9 @@ function megabytes<Key extends string>(
   key: Key,
 ): number {
   return Object.values(parts).reduce((sum, part) => sum + part[key], 0) / 1e6;
+}
+
+export function soakTable(result: SoakResult): Table {
+  const method = `Steady orders with all five protocols, to see whether tables or memory grow. ${describeSoak(result)}`;
+  return { method, columns: soakHeader, rows: soakRows(result) };
 }

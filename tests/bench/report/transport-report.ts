@@ -1,7 +1,9 @@
 import { renderTable } from '#cli/text-table.js';
 import type { TransportBenchResult, TransportFigures } from '../transport/transport-result.js';
+import { warmUpClients } from '../order/order-bench.js';
+import { describeRounds, type Table } from './section.js';
 
-export const transportHeader = [
+const transportHeader = [
   'stage',
   'transport',
   'orders/s',
@@ -10,12 +12,12 @@ export const transportHeader = [
   'p50 ms',
   'CPU ms an order',
 ] as const;
-export const callHeader = ['single call', 'µs', 'to gRPC'] as const;
+const callHeader = ['single call', 'µs', 'to gRPC'] as const;
 
 /** Services, without the database and nginx: the transport changes nothing there. */
 const services = ['order', 'inventory', 'account', 'coordinator'];
 
-export function transportRows({ orders }: TransportBenchResult): string[][] {
+function transportRows({ orders }: TransportBenchResult): string[][] {
   return orders.map((figures) => [
     String(figures.stage),
     figures.transport,
@@ -35,7 +37,7 @@ function serviceCpuMs({ cpuMsPerOrder }: TransportFigures): number {
   return services.reduce((sum, service) => sum + (cpuMsPerOrder[service] ?? 0), 0);
 }
 
-export function callRows({ calls }: TransportBenchResult): string[][] {
+function callRows({ calls }: TransportBenchResult): string[][] {
   const grpcUs = calls.find(({ transport }) => transport === 'grpc')?.totalUs ?? NaN;
   return calls.map(({ transport, totalUs }) => [
     transport === 'http' ? 'HTTP with JSON' : transport,
@@ -60,4 +62,29 @@ export function renderTransportReport(result: TransportBenchResult): string {
     ...others,
     '',
   ].join('\n');
+}
+
+export function transportTable(result: TransportBenchResult): Table {
+  const { orders } = result;
+  return {
+    method:
+      `Orders of ${warmUpClients} clients over each transport, relative to gRPC at the same stage. The CPU time is that of ` +
+      `the services that call each other. ${describeRounds(orders[0]?.rounds.length ?? 0, result)}`,
+    columns: ['stage', 'transport', 'rate ÷ gRPC', 'CPU time ÷ gRPC'],
+    rows: orders.map((figures) => {
+      const grpc = orders.find(({ stage, transport }) => stage === figures.stage && transport === 'grpc');
+      const ratios = grpc
+        ? [figures.ratio / grpc.ratio, serviceCpuMs(figures) / serviceCpuMs(grpc)]
+        : [NaN, NaN];
+      return [String(figures.stage), figures.transport, ...ratios.map((ratio) => ratio.toFixed(2))];
+    }),
+  };
+}
+
+export function callTable(result: TransportBenchResult): Table {
+  return {
+    method: 'Time of a call between two processes without a database, one call after the other.',
+    columns: callHeader,
+    rows: callRows(result),
+  };
 }

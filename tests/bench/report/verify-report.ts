@@ -1,8 +1,9 @@
 import type { VerifyBenchResult } from '../verify/verify-result.js';
+import type { Table } from './section.js';
 
-export const verifyHeader = ['damaged orders, all found', 'seconds', 'largest service afterwards, MB'];
+const verifyHeader = ['damaged orders, all found', 'seconds', 'largest service afterwards, MB'];
 
-export function verifyRows({ cases }: VerifyBenchResult): string[][] {
+function verifyRows({ cases }: VerifyBenchResult): string[][] {
   return cases.map(({ damaged, seconds, maxResidentBytes }) => [
     damaged.toLocaleString('en-US'),
     seconds.toFixed(1),
@@ -10,6 +11,11 @@ export function verifyRows({ cases }: VerifyBenchResult): string[][] {
   ]);
 }
 
-export function describeVerify({ stage, orders, days }: VerifyBenchResult): string {
+function describeVerify({ stage, orders, days }: VerifyBenchResult): string {
   return `Stage ${stage}, with ${orders.toLocaleString('en-US')} orders over ${days} days.`;
+}
+
+export function verifyTable(result: VerifyBenchResult): Table {
+  const method = `Time and memory of the check behind \`tristate verify\`. ${describeVerify(result)}`;
+  return { method, columns: verifyHeader, rows: verifyRows(result) };
 }

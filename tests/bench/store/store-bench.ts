@@ -1,6 +1,7 @@
 import type { Progress } from '#bootstrap/progress.mjs';
 import { StoreClient, type StoreResult } from '#service-kit/store/store-client.js';
 import { percentile } from '#labs/observe/write-gap.js';
+import { describeMachine, type Machine } from '../report/machine.js';
 import { median } from '../report/median.js';
 import { StoreServers, type StoreKind } from './store-servers.js';
 
@@ -16,6 +17,7 @@ export interface StoreFigures {
 }
 
 export interface StoreBenchResult {
+  readonly machine: Machine;
   readonly rows: readonly {
     readonly name: string;
     readonly store: StoreFigures;
@@ -57,6 +59,7 @@ const loads: readonly Load[] = [
 
 /** Loads the store and etcd in turn. While one is measured, the other is idle. */
 export async function benchStore(options: StoreBenchOptions, progress: Progress): Promise<StoreBenchResult> {
+  const machine = describeMachine({});
   const servers = { store: new StoreServers('store'), etcd: new StoreServers('etcd') };
   try {
     for (const kind of kinds) await progress.step(`3 members of ${kind}`, () => servers[kind].start());
@@ -75,7 +78,7 @@ export async function benchStore(options: StoreBenchOptions, progress: Progress)
       for (let round = 0; round < options.rounds; round++)
         for (const kind of kinds) gaps[kind].push(await measureGap(servers[kind]));
     });
-    return { rows, writeGapMs: { store: median(gaps.store), etcd: median(gaps.etcd) } };
+    return { machine, rows, writeGapMs: { store: median(gaps.store), etcd: median(gaps.etcd) } };
   } finally {
     for (const kind of kinds) servers[kind].stop();
   }

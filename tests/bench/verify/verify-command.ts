@@ -1,10 +1,8 @@
-import { relative } from 'node:path';
 import type { Command } from 'commander';
 import { newProgress } from '#bootstrap/progress.mjs';
-import { jsonOption, printJson, wholeNumber } from '#cli/options.js';
-import { renderTable } from '#cli/text-table.js';
-import { saveResult } from '../report/results-folder.js';
-import { describeVerify, verifyHeader, verifyRows } from '../report/verify-report.js';
+import { jsonOption, wholeNumber } from '#cli/options.js';
+import { saveAndPrint } from '../report/print-table.js';
+import { verifyTable } from '../report/verify-report.js';
 import { benchVerify, type VerifyPlan } from './verify-bench.js';
 
 export function addVerifyBench(program: Command): void {
@@ -20,10 +18,5 @@ export function addVerifyBench(program: Command): void {
 
 async function run(options: VerifyPlan & { readonly json?: boolean }): Promise<void> {
   const result = await benchVerify(options, newProgress({ stream: process.stderr }));
-  const path = relative(process.cwd(), saveResult('verify', result));
-  if (options.json) printJson(result);
-  else
-    process.stdout.write(
-      `\n${describeVerify(result)}\n\n${renderTable(verifyHeader, verifyRows(result))}\n\nWritten to ${path}\n`,
-    );
+  saveAndPrint('verify', result, verifyTable(result), options.json);
 }

@@ -1,0 +1,92 @@
+import type { Progress } from '#bootstrap/progress.mjs';
+import { Failure } from '#client/failure.js';
+import { requirePgbench } from '../find-tools.js';
+import type { LoadResult } from '../load/load-plan.js';
+import { coordinatedStage } from '../order/order-bench.js';
+import { OrderMeasure } from '../order/order-measure.js';
+import type { RoundOptions } from '../order/order-options.js';
+import { describeMachine, type Machine } from '../report/machine.js';
+import { BenchShop } from '../shop/bench-shop.js';
+import { withShop } from '../shop/with-shop.js';
+import { installDbos } from './dbos-sdk.js';
+import { DbosShop } from './dbos-shop.js';
+
+export interface DbosBenchOptions extends RoundOptions {
+  readonly processes: number;
+  readonly poolSize: number;
+}
+
+export interface Rate {
+  readonly ordersPerSecond: number;
+  readonly p50Ms: number;
+  readonly p99Ms: number;
+}
+
+type Side = 'saga' | 'dbos';
+type Sides = Record<Side, (clients: number, seconds: number) => Promise<LoadResult>>;
+
+interface DbosCase {
+  readonly clients: number;
+  readonly rounds: Record<Side, Rate>[];
+}
+
+export interface DbosBenchResult {
+  readonly machine: Machine;
+  readonly seconds: number;
+  readonly warmUpSeconds: number;
+  readonly processes: number;
+  readonly poolSize: number;
+  readonly cases: readonly DbosCase[];
+}
+
+/** Runs DBOS on the PostgreSQL cluster of a shop, and gives both the same load in turn. */
+export async function benchDbos(options: DbosBenchOptions, progress: Progress): Promise<DbosBenchResult> {
+  const { seconds, warmUp, processes, poolSize, clients } = options;
+  const version = await progress.step('install DBOS', installDbos);
+  const found = describeMachine({});
+  const machine = { ...found, versions: { ...found.versions, DBOS: version } };
+  const cases = await withShop({ stage: coordinatedStage, progress }, async (shop) => {
+    const saga = await OrderMeasure.prepare(shop, requirePgbench(), Math.max(...clients));
+    const dbos = new DbosShop(await BenchShop.findPort(), saga.database);
+    try {
+      await progress.step('start DBOS', () => dbos.start(processes, poolSize));
+      const sides: Sides = {
+        saga: (count, length) => saga.placeOrders('saga', count, length),
+        dbos: (count, length) => dbos.placeOrders(count, length),
+      };
+      return await measureInTurn(sides, options, progress);
+    } finally {
+      dbos.stop();
+      saga.close();
+    }
+  });
+  return { machine, seconds, warmUpSeconds: warmUp, processes, poolSize, cases };
+}
+
+async function measureInTurn(sides: Sides, options: RoundOptions, progress: Progress): Promise<DbosCase[]> {
+  for (const [side, placeOrders] of Object.entries(sides))
+    await progress.step(`${side}: warm-up`, () => placeOrders(Math.max(...options.clients), options.warmUp));
+  const cases = options.clients.map((clients): DbosCase => ({ clients, rounds: [] }));
+  for (let round = 1; round <= options.rounds; round++) {
+    for (const { clients, rounds } of cases) {
+      const measure = (side: Side): Promise<Rate> =>
+        progress.step(`${side}, clients: ${clients}, round ${round} of ${options.rounds}`, async () =>
+          rateOf(side, await sides[side](clients, options.seconds)),
+        );
+      // The second side meets the log and the vacuum that the first has caused, so they take turns at being first.
+      rounds.push(
+        round % 2 === 1
+          ? { saga: await measure('saga'), dbos: await measure('dbos') }
+          : { dbos: await measure('dbos'), saga: await measure('saga') },
+      );
+    }
+  }
+  return cases;
+}
+
+/** Only confirmed orders count. A pending order (202) is a late one, and any other response spoils the comparison. */
+function rateOf(side: Side, { placed, measuredMs, p50Us, p99Us, statuses }: LoadResult): Rate {
+  if (Object.keys(statuses).some((status) => status !== '201' && status !== '202'))
+    throw new Failure(`Orders of ${side} failed. Responses by status: ${JSON.stringify(statuses)}`);
+  return { ordersPerSecond: (placed / measuredMs) * 1000, p50Ms: p50Us / 1000, p99Ms: p99Us / 1000 };
+}

@@ -1,0 +1,50 @@
+import { commitTable } from './commit-report.js';
+import { consoleTable } from './console-report.js';
+import { cacheTable, replicaTable, synchronousTable } from './data-report.js';
+import { dbosTable } from './dbos-report.js';
+import { closedLoopTable, openLoopTable } from './load-tester-report.js';
+import type { Machine } from './machine.js';
+import { orderTable } from './order-report.js';
+import { profileTable } from './profile-report.js';
+import { readResult } from './results-folder.js';
+import { originOf, type Section, type Table } from './section.js';
+import { soakTable } from './soak-report.js';
+import { storeTable } from './store-report.js';
+import { callTable, transportTable } from './transport-report.js';
+import { verifyTable } from './verify-report.js';
+
+/**
+ * The subjects of `npm run bench`. Several benchmarks measure the rate of a saga. Only *Orders* shows it, and the other
+ * tables have ratios, so that each figure is on the page once.
+ */
+export function benchSections(): Section[] {
+  return [
+    section('Orders', 'order', orderTable),
+    section('Saga beside DBOS', 'dbos', dbosTable),
+    section('Commit protocols', 'commit', commitTable),
+    section('CPU time of an order', 'order --profile', profileTable),
+    section('Transports', 'transport', transportTable),
+    section('Single calls', 'transport', callTable),
+    section('Reads from replicas', 'data', replicaTable),
+    section('Cache hit', 'data', cacheTable),
+    section('Synchronous replication', 'data', synchronousTable),
+    section('Store beside etcd', 'store', storeTable),
+    section('Load tester', 'load', closedLoopTable),
+    section('Schedule of the load tester', 'load', openLoopTable),
+    section('Web console', 'console', consoleTable),
+    section('Invariants of a month', 'verify', verifyTable),
+    section('Soak', 'soak', soakTable),
+  ];
+}
+
+/** @param tableOf returns undefined if the run has left this part out */
+function section<Result extends { readonly machine: Machine }>(
+  title: string,
+  bench: string,
+  tableOf: (result: Result) => Table | undefined,
+): Section {
+  const command = `npm run bench -- ${bench}`;
+  const result = readResult<Result>(bench.replace(' --', '-'));
+  const table = result && tableOf(result);
+  return { title, command, ...(table && { measured: { ...table, ...originOf(result.machine) } }) };
+}

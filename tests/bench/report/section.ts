@@ -1,0 +1,41 @@
+import type { Machine } from './machine.js';
+
+/** One subject of docs/results.md. */
+export interface Section {
+  readonly title: string;
+  /** Absent if the repository has no command for the measurement. */
+  readonly command?: string;
+  /** Absent if it was never measured. */
+  readonly measured?: Table & Origin;
+}
+
+export interface Table {
+  /** What was done, and what the columns mean. */
+  readonly method: string;
+  readonly columns: readonly string[];
+  readonly rows: readonly (readonly string[])[];
+}
+
+export interface Origin {
+  readonly date: string;
+  /** Kept in the result file, and not shown. */
+  readonly commit: string;
+  readonly machine: string;
+}
+
+export function originOf({ cpu, cores, memoryGiB, versions, commit, date, loadAverage }: Machine): Origin {
+  const programs = Object.entries(versions).map(([name, version]) => `${name} ${version}`);
+  return {
+    date: date.slice(0, 10),
+    commit,
+    machine: `${cpu}, ${cores} cores, ${memoryGiB} GiB, load average ${loadAverage} before the run; ${programs.join(', ')}`,
+  };
+}
+
+export function describeRounds(
+  rounds: number,
+  { seconds, warmUpSeconds }: { readonly seconds: number; readonly warmUpSeconds: number },
+): string {
+  const measured = rounds === 1 ? 'One round' : `Medians of ${rounds} rounds`;
+  return `${measured} of ${seconds} s after ${warmUpSeconds} s of warm-up.`;
+}

@@ -1,4 +1,4 @@
-// A process of the DBOS application: it receives one plan, and then takes orders until its parent ends.
+// A process of the DBOS application: it takes orders until its parent ends.
 import { createServer, type IncomingMessage } from 'node:http';
 import { json } from 'node:stream/consumers';
 import pg from 'pg';
@@ -78,5 +78,5 @@ async function readOrder(request: IncomingMessage): Promise<OrderInput> {
   };
 }
 
-process.once('message', (plan: DbosPlan) => void serve(plan));
 process.once('disconnect', () => process.exit(1));
+await serve(JSON.parse(process.env['BENCH_PLAN'] ?? '') as DbosPlan);

@@ -38,11 +38,11 @@ export class DbosShop {
     });
     // One after the other, since the first creates the tables of DBOS.
     for (let index = 1; index <= processes; index++) {
-      const worker = cluster.fork();
+      const plan: DbosPlan = { port, databaseUrl, poolSize, name: `dbos-${index}`, steps };
+      const worker = cluster.fork({ BENCH_PLAN: JSON.stringify(plan) });
       this.workers.push(worker);
       await new Promise((resolve, reject) => {
         worker.once('message', resolve).once('exit', () => reject(new Failure('DBOS did not start.')));
-        worker.send({ port, databaseUrl, poolSize, name: `dbos-${index}`, steps } satisfies DbosPlan);
       });
     }
   }

@@ -47,7 +47,7 @@ export class ClusterMetrics {
     };
     gauge('cluster_failover_active', 'Whether this instance decides: 1 or 0', () => Number(isActive()));
     gauge('cluster_epoch', 'Number of promotions, from 1', ({ epoch }) => epoch);
-    gauge('cluster_lease_left_seconds', 'Time since the promotion of the primary', ({ leaseLeftMs }) => {
+    gauge('cluster_lease_left_seconds', 'Time until the lease of the primary ends', ({ leaseLeftMs }) => {
       return leaseLeftMs / 1_000;
     });
     gauge('cluster_synchronous_replicas', 'Replicas that can confirm a write', (cluster) => {

@@ -3,6 +3,7 @@ import { join, posix, relative } from 'node:path';
 import { build } from 'esbuild';
 
 import { listFiles, root } from './folders.mjs';
+import { Failure } from './run-command.mjs';
 
 /** Where the launcher finds the services. As deep as dist/packages/service-kit/*, which look for files from there. */
 export const BUNDLES = 'dist/bundle/services';
@@ -29,8 +30,16 @@ const EXTERNAL = [
 
 /** The main module of each service in dist/, by the name of its bundle. */
 export function listServiceEntries() {
-  const paths = listFiles('dist/services', 'main.js');
-  return Object.fromEntries(paths.map((path) => [`${path.split(/[/\\]/)[2]}/main`, path]));
+  const entries = {};
+  for (const path of ['dist/services', 'dist/examples'].flatMap((folder) => listFiles(folder, 'main.js'))) {
+    const name = path.split(/[/\\]/)[2];
+    if (entries[`${name}/main`] !== undefined)
+      throw new Failure(
+        `Two programs have the name ${name}: ${entries[`${name}/main`]} and ${path}. Rename one.`,
+      );
+    entries[`${name}/main`] = path;
+  }
+  return entries;
 }
 
 /**

@@ -5,7 +5,7 @@ import { build } from 'esbuild';
 import { hashFiles, listFiles, readStamp, root } from './folders.mjs';
 
 /** Folders with TypeScript sources, as in tsconfig.json. */
-export const SOURCE_FOLDERS = ['generated', 'packages', 'services', 'tests'];
+export const SOURCE_FOLDERS = ['generated', 'packages', 'services', 'examples', 'tests'];
 
 const MANIFEST = 'dist/.sources.json';
 

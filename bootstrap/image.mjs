@@ -14,6 +14,7 @@ const files = [
   ...listFiles('dist/console', ''),
   ...listFiles('dist/bundle/services', ''),
   ...listFiles('services', '.sql'),
+  ...listFiles('examples', '.sql'),
   // The command line, which the console starts for its labs and load tests, and the processes that they start: 5 MB.
   ...listFiles('bootstrap', '.mjs'),
   ...['dist/bundle/cli', 'dist/packages', 'dist/generated']

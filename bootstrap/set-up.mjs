@@ -9,6 +9,8 @@ import { Failure, runCommand } from './run-command.mjs';
 const PACKAGES_STAMP = 'node_modules/.tristate-packages';
 const TYPES_STAMP = 'generated/.stamp';
 const BUILD_STAMP = 'dist/.stamp';
+const VALUES = 'charts/tristate/values.yaml';
+const DECLARATIONS = 'generated/declarations.ts';
 
 /** The options from `--include` on override what NODE_ENV or an outer npm passes down, as in `npm install --global .`. */
 const INSTALL_OPTIONS = [
@@ -81,7 +83,7 @@ function installedMatches(lock) {
 
 function findTypesWork() {
   const generator = JSON.parse(readFileSync(join(root, 'node_modules/ts-proto/package.json'), 'utf8'));
-  const wanted = hashFiles([...listFiles('proto', '.proto'), ...TYPES_TEMPLATES], generator.version);
+  const wanted = hashFiles([...listFiles('proto', '.proto'), ...TYPES_TEMPLATES, VALUES], generator.version);
   if (readStamp(TYPES_STAMP) === wanted) return undefined;
   return async () => {
     // What is removed from proto/ goes from generated/ too; the rest is overwritten in place, for tsc --watch.
@@ -93,6 +95,7 @@ function findTypesWork() {
     }
     for (const template of TYPES_TEMPLATES)
       await runCommand(findBuf(), ['generate', '--template', template], { cwd: root });
+    (await import('./declarations.mjs')).writeDeclarations(VALUES, DECLARATIONS);
     writeFileSync(join(root, TYPES_STAMP), wanted);
   };
 }
@@ -107,7 +110,7 @@ function findBuf() {
 }
 
 function findBuildWork() {
-  const sources = ['generated', 'packages', 'services', 'tests'].flatMap((folder) =>
+  const sources = ['generated', 'packages', 'services', 'examples', 'tests'].flatMap((folder) =>
     listFiles(folder, '.ts'),
   );
   const wanted = hashFiles([
@@ -136,7 +139,7 @@ const pageFiles = () =>
 
 const chartFiles = () => [
   ...listFiles('charts/tristate/stages', '.yaml'),
-  'charts/tristate/values.yaml',
+  VALUES,
   'charts/tristate/values.schema.json',
 ];
 

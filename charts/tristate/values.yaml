@@ -17,21 +17,37 @@ stage:
     Each remote call has three possible outcomes: success, failure and timeout. After a timeout, the caller
     does not know whether the work was done.
 
-# Processes of the shop. `replicas` is the number of instances. `database` names the database and its role.
-# `databasePoolSize` is the number of connections of each instance.
+# Processes of the shop. Each entry is the only declaration of its service: docs/add-a-service.md adds one.
+#   replicas          number of instances
+#   database          name of its database and of its role
+#   databasePoolSize  connections of each instance
+#   routes            paths that nginx passes to it, each with all paths below it. With $ at the end: only that path
+#   calls             services whose API it may call; `coordinator` lets it start transactions
+#   participant       true: it executes branches of transactions, has failpoints, and `verify` checks it
+# A service of your own also has:
+#   program           folder with its main.ts, in services/ or examples/; or the path of a JavaScript file
+#   image             its image in a cluster, if that of the shop does not contain the program
+#   orderBranch       its action that becomes a branch of every order
 services:
   order:
     replicas: 2
     database: orders
     databasePoolSize: 8
+    routes: [/api/orders, /api/docs, /api/openapi.json]
+    calls: [inventory, account, coordinator]
+    participant: true
   inventory:
     replicas: 2
     database: inventory
     databasePoolSize: 8
+    routes: [/api/products, /control/products]
+    participant: true
   account:
     replicas: 2
     database: account
     databasePoolSize: 8
+    routes: [/api/accounts, /api/tokens]
+    participant: true
   # One instance is active. The others are standbys: one takes over within 2 s.
   coordinator:
     replicas: 2
@@ -42,11 +58,14 @@ services:
     replicas: 1
     database: inventory
     databasePoolSize: 4
+    routes: [/api/products$]
   control-plane:
     replicas: 1
+    routes: [/control]
   # Promotes a replica when the primary fails.
   database-failover:
     replicas: 2
+    routes: [/control/database]
   # All services in one process, for stages 1 to 8.
   monolith:
     replicas: 0
@@ -290,7 +309,7 @@ resources:
     requests: { cpu: 15m, memory: 64Mi }
     limits: { memory: 512Mi }
 
-# Adds instances of order, inventory, account and the monolith under load. `replicas` is the minimum.
+# Adds instances of order, inventory, account, the monolith and your own services under load. `replicas` is the minimum.
 autoscaling:
   enabled: false
   maxReplicas: 6

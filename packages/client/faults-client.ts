@@ -3,6 +3,7 @@ import { z } from 'zod';
 import {
   addedFaultSchema,
   faultListSchema,
+  pointListSchema,
   removedSchema,
   type faultSchema,
   type newFaultSchema,
@@ -27,6 +28,13 @@ export class FaultsClient {
   list(): Promise<FaultList> {
     const call = { method: 'GET', path: '/control/faults' } as const;
     return this.admin.request(call, faultListSchema, 'The faults could not be listed');
+  }
+
+  /** Names of the failpoints, with those of added services. */
+  async points(): Promise<string[]> {
+    const call = { method: 'GET', path: '/control/faults/points' } as const;
+    const { points } = await this.admin.request(call, pointListSchema, 'The failpoints could not be listed');
+    return points.map(({ point }) => point);
   }
 
   /** False if the fault has ended before. */

@@ -1,4 +1,5 @@
 import { createHash, createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto';
+import { isApplication } from './service-names.js';
 
 /** The files that more than one service may get. The chart has the same rules in _keys.tpl; a test compares them. */
 export const keyFiles = [
@@ -17,12 +18,11 @@ export type KeyFile = (typeof keyFiles)[number];
 export type KeyLayout = 'separate' | 'shared';
 
 const signers = ['account', 'monolith'];
-const verifiers = ['order', 'inventory', 'search'];
 
 /** The keys that a service needs for bearer tokens and X-Session; none if it serves no users. */
 export function userKeysOf(service: string, layout: KeyLayout): KeyFile[] {
+  if (!isApplication(service)) return [];
   const signs = signers.includes(service);
-  if (!signs && !verifiers.includes(service)) return [];
   if (layout === 'shared') return ['token-key'];
   return signs ? ['token-key', 'token-public-key', 'session-key'] : ['token-public-key', 'session-key'];
 }

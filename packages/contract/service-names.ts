@@ -1,4 +1,4 @@
-/** All services, in the order in which their databases are created. */
+/** The built-in services, in the order in which their databases are created. The values may add others. */
 export const serviceNames = [
   'account',
   'inventory',
@@ -9,4 +9,16 @@ export const serviceNames = [
   'monolith',
   'search',
 ] as const;
-export type ServiceName = (typeof serviceNames)[number];
+export type BuiltInService = (typeof serviceNames)[number];
+
+/** A key of `services` in the values. */
+export type ServiceName = string;
+
+export function isBuiltIn(service: ServiceName): service is BuiltInService {
+  return serviceNames.some((name) => name === service);
+}
+
+/** Whether a service serves customers, in contrast to those that run the shop. */
+export function isApplication(service: ServiceName): boolean {
+  return !['coordinator', 'control-plane', 'database-failover'].includes(service);
+}

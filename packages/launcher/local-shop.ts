@@ -34,6 +34,7 @@ import { openStateFolder, type StateFolder } from './state-folder.js';
 import { ProcessSupervisor } from './process-supervisor.js';
 import { findSystemUser } from './system-user.js';
 import type { Values } from './topology.js';
+import { addedServices, declarationsOf } from './values/declared-services.js';
 import { checkDatabases, setAsideResizedStore } from './existing-data.js';
 import { existingRoles } from './postgres/roles.js';
 import { shopValues, type ShopValuesOptions } from './shop-values.js';
@@ -96,7 +97,10 @@ export class LocalShop {
     this.values = values;
     this.notices = notices;
     this.stage = values.stage.number;
-    this.state = openStateFolder(stateFolder);
+    this.state = openStateFolder(
+      stateFolder,
+      addedServices(values).map(([name]) => name),
+    );
     this.url = `http://localhost:${port}`;
     this.run = options.run ?? new OwnRun(this.state, { stage: this.stage, url: this.url });
     this.supervisor = new ProcessSupervisor(this.state.logsFolder, {
@@ -319,7 +323,11 @@ export function frontDoorOf({
   frontDoor,
   orders,
   overload,
-}: Values): Pick<FrontDoor, 'workers' | 'upstreamKeepAlive' | 'orderDeadlineMs' | 'strategy' | 'limits'> {
+  services,
+}: Values): Pick<
+  FrontDoor,
+  'services' | 'workers' | 'upstreamKeepAlive' | 'orderDeadlineMs' | 'strategy' | 'limits'
+> {
   const { workers, upstreamKeepAlive } = frontDoor;
   return {
     workers,
@@ -327,6 +335,7 @@ export function frontDoorOf({
     orderDeadlineMs: orders.deadlineMs,
     strategy: balancing.frontDoor,
     limits: overload,
+    services: declarationsOf({ services }),
   };
 }
 

@@ -1,10 +1,14 @@
 import type { ContextName } from '#database/config.js';
 import { clusterDatabase, failoverRole } from '#database/postgres/replication-names.js';
 
-import { serviceNames, type ServiceName, type Values } from './topology.js';
+import type { ServiceName, Values } from './topology.js';
+import { servicesOf } from './values/declared-services.js';
+import type { ServiceValues } from './values/values.js';
 
 /** Connections of the database failover, besides one to each member. It sends few queries. */
 const failoverPoolSize = 2;
+/** Connections of an added service whose declaration names no number. */
+const defaultPoolSize = 8;
 
 /** Databases of a process with several of them, by context. Each one has a role of the same name. */
 export type ContextDatabaseNames = Readonly<Partial<Record<ContextName, readonly string[]>>>;
@@ -72,7 +76,10 @@ export interface ShopPlan {
 export function portsNeeded({ services, store, postgres }: Values): number {
   const servers = 1 + postgres.replicas;
   const proxies = postgres.networkFaults ? 2 * servers + store.replicas * (store.replicas - 1) : 0;
-  const instances = serviceNames.reduce((sum, name) => sum + services[name].replicas, store.replicas);
+  const instances = servicesOf({ services }).reduce(
+    (sum, [, { replicas }]) => sum + replicas,
+    store.replicas,
+  );
   return servers + proxies + 2 + 2 * instances;
 }
 
@@ -124,8 +131,7 @@ export function planShop(
         : [],
     ),
   }));
-  const services = serviceNames.flatMap((service) => {
-    const { replicas } = values.services[service];
+  const services = servicesOf(values).flatMap(([service, { replicas }]) => {
     return Array.from({ length: replicas }, (_, index) => ({
       name: replicas === 1 ? service : `${service}-${index + 1}`,
       service,
@@ -158,7 +164,8 @@ function databaseOf(service: ServiceName, values: Values): ServiceDatabase {
       databasePoolSize: failoverPoolSize,
     };
   }
-  const { database, databasePoolSize = 0 } = values.services[service];
+  const { database, databasePoolSize = database === undefined ? 0 : defaultPoolSize } =
+    values.services[service] ?? {};
   const contexts = contextsOf(service, values);
   const only = contexts === undefined ? database : undefined;
   return { database: only, databaseRole: only, contexts, databasePoolSize };
@@ -181,7 +188,7 @@ function orderDatabases({ services, postgres: { orderShards } }: Values): string
   return Array.from({ length: orderShards }, (_, index) => `${database}_${index + 1}`);
 }
 
-function databaseName({ database }: Values['services'][ServiceName]): string {
+function databaseName({ database }: ServiceValues): string {
   if (database === undefined) throw new Error('a service that stores something has no database');
   return database;
 }

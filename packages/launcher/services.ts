@@ -4,13 +4,13 @@ import type { RemoteTransport } from '#contract/choices.js';
 
 import { leanAllocator } from './memory.js';
 import { otelEnvironment } from './otel-environment.js';
-import { repositoryRoot } from './repository.js';
 import type { PlannedMember, PlannedService } from './plan.js';
 import { contextsEnvironment, databaseEnvironment } from './postgres/roles.js';
 import { answersOk } from './readiness.js';
 import type { StateFolder } from './state-folder.js';
 import type { ProcessPlan } from './process-supervisor.js';
 import type { ServiceName, Values } from './topology.js';
+import { declarationsOf, programOf } from './values/declared-services.js';
 
 /** Settings for all services of a shop. */
 export interface ServicesContext {
@@ -54,7 +54,7 @@ export function planService(service: PlannedService, context: ServicesContext): 
       // Options until the service is ready, and removes them: most code of a start runs once, and is not
       // worth optimizing.
       '--no-opt',
-      join(repositoryRoot, 'dist/bundle/services', service.service, 'main.js'),
+      programOf(service.service, context.values),
     ],
     environment: serviceEnvironment(service, context),
     workingFolder: context.state.path,
@@ -85,6 +85,7 @@ function serviceEnvironment(service: PlannedService, context: ServicesContext): 
     ...(context.nodeOptions !== undefined && { NODE_OPTIONS: context.nodeOptions }),
     [stateMarker]: state.id,
     TRISTATE_SERVICE: service.service,
+    TRISTATE_SERVICES: JSON.stringify(declarationsOf(values)),
     TRISTATE_NAME: service.name,
     TRISTATE_STAGE: String(values.stage.number),
     TRISTATE_HTTP_ADDRESS: `127.0.0.1:${service.httpPort}`,

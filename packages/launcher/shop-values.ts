@@ -2,6 +2,7 @@ import type { RemoteTransport } from '#contract/choices.js';
 import { chartFolder } from './repository.js';
 import { withExternalStore } from './store.js';
 import { chooseValues, type ChosenValues, type Values, type ValuesChoice } from './topology.js';
+import { missingPrograms } from './values/declared-services.js';
 import { withTransport } from './with-transport.js';
 
 export interface ShopValuesOptions extends ValuesChoice {
@@ -21,7 +22,10 @@ export interface ShopValuesOptions extends ValuesChoice {
 
 /** The values of a shop on this machine. Options such as --transport have precedence over all files. */
 export function shopValues(options: ShopValuesOptions): ChosenValues {
-  return chooseValues(chartFolder, { ...options, adjust: (values) => withOptions(values, options) });
+  const chosen = chooseValues(chartFolder, { ...options, adjust: (values) => withOptions(values, options) });
+  const missing = missingPrograms(chosen.values);
+  if (missing.length > 0) throw new Failure(missing.join('\n'));
+  return chosen;
 }
 
 function withOptions(merged: Values, options: ShopValuesOptions): Values {

@@ -18,6 +18,7 @@ import { stateFolder } from '#bootstrap/user-folders.mjs';
 import { errorCode } from '#client/error-code.js';
 import { Failure } from '#client/failure.js';
 import { findProblemOfNewFolder } from './folder-problem.js';
+import { currentName } from '#contract/former-names.js';
 import { keyFiles, keyFilesOf, publicKeyOf, signingKeyOf, type KeyLayout } from '#contract/key-files.js';
 import { serviceNames } from './topology.js';
 
@@ -54,8 +55,11 @@ const ownEntries = [
   'identity.json',
 ];
 
-/** Creates the folder with its secrets at the first start, and reads it afterwards. */
-export function openStateFolder(path: string): StateFolder {
+/**
+ * Creates the folder with its secrets at the first start, and reads it afterwards.
+ * @param added services that need keys besides the built-in ones. They keep them in later runs.
+ */
+export function openStateFolder(path: string, added: readonly string[] = []): StateFolder {
   const folder = describeFolder(path, findStateFolder(path)?.id ?? createIdentity(path));
   mkdirSync(folder.logsFolder, { recursive: true });
   mkdirSync(folder.runsFolder, { recursive: true });
@@ -67,7 +71,7 @@ export function openStateFolder(path: string): StateFolder {
   );
   // Services find all their secrets in one folder, and users find the admin token at the top.
   linkSecret('../admin-token', join(folder.secretsFolder, 'admin-token'));
-  makeServiceSecrets(folder.secretsFolder, layout);
+  makeServiceSecrets(folder.secretsFolder, layout, added);
   return folder;
 }
 
@@ -89,8 +93,16 @@ function writeDerived(path: string, text: string): void {
 }
 
 /** Folder of a service with its own key, and the hashes by which it authenticates callers. */
-function makeServiceSecrets(secretsFolder: string, layout: KeyLayout): void {
-  const callers = serviceNames.map((service) => {
+function makeServiceSecrets(secretsFolder: string, layout: KeyLayout, added: readonly string[]): void {
+  const earlier = readdirSync(secretsFolder).filter((name) =>
+    existsSync(join(secretsFolder, name, 'service-key')),
+  );
+  const services = new Set([
+    ...serviceNames,
+    ...added,
+    ...earlier.filter((name) => currentName('process', name) === name),
+  ]);
+  const callers = [...services].map((service) => {
     const folder = join(secretsFolder, service);
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     for (const name of keyFiles) {
@@ -99,7 +111,7 @@ function makeServiceSecrets(secretsFolder: string, layout: KeyLayout): void {
     }
     return [service, sha256(readOrMakeSecret(join(folder, 'service-key')))];
   });
-  for (const service of serviceNames)
+  for (const service of services)
     writeJson(join(secretsFolder, service, 'callers.json'), Object.fromEntries(callers), 0o600);
   // File of earlier versions, in which all services had the same key.
   rmSync(join(secretsFolder, 'service-key'), { force: true });

@@ -3,8 +3,17 @@ import { join } from 'node:path';
 
 import { Failure } from '#client/failure.js';
 import { contradictions } from './values/contradictions.js';
+import { servicesWithoutPlace } from './values/declared-services.js';
 import { withCurrentNames } from './values/former-values.js';
-import { leavesOf, mergeValues, overlay, type Layer, type Mapping } from './values/mapping.js';
+import {
+  leavesOf,
+  mappingOf,
+  mergeValues,
+  overlay,
+  valueAt,
+  type Layer,
+  type Mapping,
+} from './values/mapping.js';
 import { noOwnValues, type OwnValues } from './values/own-values.js';
 import { checkValues, readSchema } from './values/schema.js';
 import { readValuesFile } from './values/values-file.js';
@@ -57,8 +66,16 @@ export function chooseValues(
     defaults,
     stageWins ? overlay(own.values, ofStage) : overlay(ofStage, own.values),
   );
-  const values = merged as unknown as Values;
   const unknown = checkValues(merged, schema);
+  // A service that the user has asked for together with this stage is a contradiction instead.
+  const leftOut = (unknown.length > 0 ? [] : servicesWithoutPlace(merged as unknown as Values)).filter(
+    (name) => stageWins || valueAt(own.values, `services.${name}`) === undefined,
+  );
+  const values = leftOut.reduce(
+    (all, name) => overlay(all, mappingOf(`services.${name}.replicas`, 0)),
+    merged,
+  ) as unknown as Values;
+  if (leftOut.length > 0) notices.push(`Stage ${values.stage.number} runs without ${leftOut.join(', ')}.`);
   const complaints = unknown.length > 0 ? unknown : contradictions(values);
   if (complaints.length > 0) {
     const sources = [chart.source, ...(staged ? [staged.source] : []), ...own.sources];

@@ -113,7 +113,7 @@ describe('the front door', () => {
       const [, lines = ''] = rendered.split(`location ${location} {`);
       return lines.slice(0, lines.indexOf('\n    }')).match(/limit_conn .*;/g) ?? [];
     };
-    expect(limitsOf('~ "^/api/(orders|docs|openapi\\.json)(/|$)"')).toEqual([
+    expect(limitsOf('~ "^/api/orders(/|$)"')).toEqual([
       'limit_conn order_reads 256;',
       'limit_conn orders 128;',
     ]);

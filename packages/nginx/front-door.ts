@@ -3,6 +3,7 @@
  * so no system folder is needed.
  */
 import type { FrontDoorStrategy } from '#protocols/balancing/strategy.js';
+import type { Declarations } from '#contract/declarations.js';
 import { startPage } from '#service-kit/http/start-page.js';
 import type { OverloadConfig } from '#service-kit/config/process-config.js';
 import {
@@ -13,6 +14,7 @@ import {
   pressureLines,
 } from './limits.js';
 import { frontDoorProblems, problemBody } from './problems.js';
+import { isInMonolith, isLimited, limitedServices, routesOf, type Route } from './routes.js';
 import { balancingKeyLines, upstreamLines, type UpstreamServer } from './upstream.js';
 import { traceIdInParent } from '#service-kit/logging/correlation.js';
 
@@ -27,6 +29,8 @@ export interface FrontDoor {
   readonly strategy: FrontDoorStrategy;
   /** Limits for each instance. nginx rejects the excess, which is the cheapest place. Absent: no limits. */
   readonly limits?: OverloadConfig;
+  /** Source of the routes. Absent: the built-in services. */
+  readonly services?: Declarations;
   /** All instances, by service. The monolith serves all routes except those of the database failover and the search. */
   readonly upstreams: ReadonlyMap<string, readonly UpstreamServer[]>;
   /**
@@ -55,27 +59,6 @@ const readTimeoutMs = 3_000;
 
 /** Time after which a read is not passed to another instance, since that one may be silent too. */
 const nextCopyTimeoutMs = 4_000;
-
-interface Route {
-  readonly pattern: string;
-  readonly service: string;
-}
-
-const routes: readonly Route[] = [
-  { pattern: '^/api/(accounts|tokens)(/|$)', service: 'account' },
-  { pattern: '^/api/products$', service: 'search' },
-  { pattern: '^/api/products(/|$)', service: 'inventory' },
-  { pattern: '^/api/(orders|docs|openapi\\.json)(/|$)', service: 'order' },
-  { pattern: '^/control/database(/|$)', service: 'database-failover' },
-  { pattern: '^/control/products(/|$)', service: 'inventory' },
-  { pattern: '^/control(/|$)', service: 'control-plane' },
-];
-
-/**
- * Services in processes of their own beside the monolith. Without a search process, inventory answers
- * searches.
- */
-const besideMonolith = ['database-failover', 'search'];
 
 /** Services whose reads take one query to the cache, the database or an index. */
 const readServices = ['inventory', 'search'];
@@ -189,7 +172,8 @@ function serverLines(door: FrontDoor): string[] {
         'add_header X-Served-By front-door always;',
         door.consoleUrl === undefined ? `return 200 '${startPage}';` : `return 302 ${door.consoleUrl};`,
       ]),
-      ...routes.flatMap((route) => locationLines(door, route)),
+      ...routesOf(door.services).flatMap((route) => locationLines(door, route)),
+      ...limitedServices(door.services).flatMap((service) => overloadedLocationLines(door, service)),
       'location / {',
       '  return 404;',
       '}',
@@ -209,23 +193,23 @@ function serverLines(door: FrontDoor): string[] {
   ];
 }
 
-function locationLines(door: FrontDoor, { pattern, service }: Route): string[] {
+function locationLines(door: FrontDoor, route: Route): string[] {
+  const { pattern, service } = route;
   const upstream = upstreamOf(service, door.upstreams);
   if (!door.upstreams.has(upstream)) return [];
-  const proxied = proxiedLines(door, service, upstream);
-  const isLimited = pattern.startsWith('^/api/');
-  return [
-    ...block(`location ~ "${pattern}"`, [
-      ...proxied,
-      ...(isLimited ? limitLines(door, service, upstream) : []),
-    ]),
-    ...(isLimited && looksForPressure(door)
-      ? block(`location @${service}_overloaded`, [
-          ...proxied,
-          ...limitLinesUnderPressure(door, service, upstream),
-        ])
-      : []),
-  ];
+  return block(`location ~ "${pattern}"`, [
+    ...proxiedLines(door, service, upstream),
+    ...(isLimited(route) ? limitLines(door, service, upstream) : []),
+  ]);
+}
+
+function overloadedLocationLines(door: FrontDoor, service: string): string[] {
+  const upstream = upstreamOf(service, door.upstreams);
+  if (!door.upstreams.has(upstream) || !looksForPressure(door)) return [];
+  return block(`location @${service}_overloaded`, [
+    ...proxiedLines(door, service, upstream),
+    ...limitLinesUnderPressure(door, service, upstream),
+  ]);
 }
 
 function proxiedLines({ orderDeadlineMs }: FrontDoor, service: string, upstream: string): string[] {
@@ -246,7 +230,7 @@ function block(head: string, lines: string[]): string[] {
 
 /** In stages without a control-plane process, the order service serves its routes. */
 function upstreamOf(service: string, upstreams: FrontDoor['upstreams']): string {
-  if (upstreams.has('monolith') && !besideMonolith.includes(service)) return 'monolith';
+  if (upstreams.has('monolith') && isInMonolith(service)) return 'monolith';
   return service === 'control-plane' && !upstreams.has('control-plane') ? 'order' : service;
 }
 

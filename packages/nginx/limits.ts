@@ -3,14 +3,18 @@ import {
   maxWhileOverloaded,
   maxWithoutReports,
 } from '#service-kit/overload/overload-state.js';
-import type { FrontDoor } from './front-door.js';
+import type { Declarations } from '#contract/declarations.js';
+import type { OverloadConfig } from '#service-kit/config/process-config.js';
+import { isInMonolith, limitedServices } from './routes.js';
 import type { UpstreamServer } from './upstream.js';
 import { zoneSize } from './zone-size.js';
 
-type Limited = Pick<FrontDoor, 'limits' | 'upstreams'>;
-
-/** Services with limits. The control plane has none, since it must work during an overload. */
-const limitedServices = ['account', 'inventory', 'order', 'search'];
+/** The fields of a front door on which its limits depend. */
+interface Limited {
+  readonly limits?: OverloadConfig;
+  readonly services?: Declarations;
+  readonly upstreams: ReadonlyMap<string, readonly UpstreamServer[]>;
+}
 
 /**
  * Folder, relative to nginx's prefix, with one file for each overloaded service. nginx checks it at each
@@ -22,15 +26,15 @@ export const pressureFolder = 'pressure';
 const handedOn = 418;
 
 /** Services with reduced limits. */
-export function servicesUnderPressure({ limits, upstreams }: Limited): string[] {
+export function servicesUnderPressure({ limits, services, upstreams }: Limited): string[] {
   if (limits?.enabled !== true) return [];
-  return limitedServices.filter((service) => isServiceOverloaded(usable(upstreams.get(service))));
+  return limitedServices(services).filter((service) => isServiceOverloaded(usable(upstreams.get(service))));
 }
 
 /** Defines the keys of the limits. nginx does not count requests with an empty key. */
-export function limitZoneLines({ limits, upstreams }: Limited): string[] {
-  if (limits?.enabled !== true) return [];
-  const services = limitedOf(upstreams);
+export function limitZoneLines(door: Limited): string[] {
+  if (door.limits?.enabled !== true) return [];
+  const services = limitedOf(door);
   return [
     'map $request_method $counted_read {',
     '  GET read;',
@@ -104,9 +108,9 @@ function usable(copies: readonly UpstreamServer[] = []): UpstreamServer[] {
 }
 
 /** Running services with limits, including those in the monolith, which has no search. */
-function limitedOf(upstreams: FrontDoor['upstreams']): string[] {
-  const withinMonolith = (service: string): boolean => upstreams.has('monolith') && service !== 'search';
-  return limitedServices.filter((service) => upstreams.has(service) || withinMonolith(service));
+function limitedOf({ services, upstreams }: Limited): string[] {
+  const withinMonolith = (service: string): boolean => upstreams.has('monolith') && isInMonolith(service);
+  return limitedServices(services).filter((service) => upstreams.has(service) || withinMonolith(service));
 }
 
 function zoneLine(zone: string, key: string): string {

@@ -12,7 +12,7 @@ import { ControlChannels, type ControlSource } from './adapters/control-channels
 import { Coordinators } from './adapters/coordinators.js';
 import { readEventsOverHttp, type RememberedEvents } from './adapters/remembered-events.js';
 
-type Parts = Pick<ProcessConfig, 'topology' | 'peers' | 'secrets'>;
+type Parts = Pick<ProcessConfig, 'topology' | 'peers' | 'secrets' | 'services'>;
 
 /** Faults, traces and events of transactions, with the control streams to the processes. */
 export class ProcessControl {
@@ -35,7 +35,7 @@ export class ProcessControl {
     const targets = config.peers.has('control-plane') ? targetsOf(config.topology) : [];
     const changed = (): void => this.channels.push();
     this.audit = new AuditLog(logger);
-    this.faults = new InjectedFaults({ targets, audit: this.audit, changed });
+    this.faults = new InjectedFaults({ targets, services: config.services, audit: this.audit, changed });
     this.traces = new TracedRequests(this.audit, changed);
     this.settings = new ProcessSettings(this.audit);
     this.settings.onChange(changed);

@@ -1,11 +1,13 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from '@jest/globals';
+import type { Declarations } from '#contract/declarations.js';
 import { planShop, portsNeeded, type ShopPlan } from '#launcher/plan.js';
 import { planServer } from '#launcher/postgres/server.js';
 import { planService } from '#launcher/services.js';
 import { storeUrls } from '#launcher/store.js';
 import { defaultStage, readValues, type Values } from '#launcher/topology.js';
+import { declarations } from '#service-kit/config/environment-values.js';
 import { parse } from 'yaml';
 import { workloadsOf } from './pods.js';
 import { objectsOf, render, type KubernetesObject } from './render.js';
@@ -14,6 +16,7 @@ import { chartFolder, root } from './tools.js';
 /** Process in a common format for machine, pods and containers. */
 interface Process {
   readonly service: string;
+  readonly declared: Declarations;
   readonly environment: Readonly<Record<string, string>>;
 }
 
@@ -74,13 +77,14 @@ const places = ['TRISTATE_SECRETS_DIR', 'TRISTATE_DATABASE_PASSWORD_FILE', 'TRIS
 
 function comparable(service: string, environment: Readonly<Record<string, string>>): Process {
   const entries = Object.entries(environment)
-    .filter(([name]) => ![...localOnly, ...podOnly].includes(name))
+    .filter(([name]) => ![...localOnly, ...podOnly, 'TRISTATE_SERVICES'].includes(name))
     .map(([name, value]): [string, string] => [
       name,
       places.includes(name) ? 'PLACE' : withoutAddresses(value),
     ])
     .sort(([left], [right]) => left.localeCompare(right));
-  return { service, environment: { ...Object.fromEntries(entries), TRISTATE_NAME: service } };
+  const declared = declarations.parse(environment['TRISTATE_SERVICES']);
+  return { service, declared, environment: { ...Object.fromEntries(entries), TRISTATE_NAME: service } };
 }
 
 /**

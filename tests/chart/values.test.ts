@@ -32,7 +32,9 @@ describe('the values', () => {
     const open: string[] = [];
     const look = (node: SchemaNode, at: string): void => {
       const { properties, additionalProperties, type } = resolved(node);
-      if (type === 'object' && properties !== undefined && additionalProperties !== false) open.push(at);
+      if (typeof additionalProperties === 'object' && at === 'values.services')
+        look(additionalProperties, `${at}.*`);
+      else if (type === 'object' && properties !== undefined && additionalProperties !== false) open.push(at);
       for (const [key, child] of Object.entries(properties ?? {})) look(child, `${at}.${key}`);
     };
     look(schema, 'values');
@@ -52,7 +54,7 @@ describe('the values', () => {
 
   it('all have an effect on a template', () => {
     const unread = leaves()
-      .filter(({ path: leaf }) => !readElsewhere.test(leaf))
+      .filter(({ path: leaf, node }) => !readElsewhere.test(leaf) && !('const' in node))
       .filter(({ path: leaf }) => !isNamed(leaf))
       .filter((leaf) => !changesSomething(leaf))
       .map(({ path: leaf }) => leaf);
@@ -65,7 +67,7 @@ describe('the values', () => {
       .filter(([at], index, all) => at !== '' && all.findIndex(([other]) => other === at) === index),
   )('reject a misspelt key in %s', (at) => {
     const complaint = schemaRefusal(at);
-    expect(complaint).toMatch(/additional properties|not allowed/i);
+    expect(complaint).toMatch(/additional properties|not allowed|property ?name/i);
   });
 
   // UPDATE=1 rewrites the table; review the difference.
@@ -113,7 +115,7 @@ function anotherValue(leaf: string, node: SchemaNode, value: unknown): unknown {
     case 'integer':
       return Number(value) + (Number(value) === node.maximum ? -1 : 2);
     case 'array':
-      return [];
+      return leaf.endsWith('.calls') ? ['search'] : [];
     case 'object':
       return { other: 'value' };
     default:

@@ -103,7 +103,12 @@ const MAY_IMPORT: Record<string, readonly string[]> = {
 };
 
 /** Loaded on demand, once packages are there. */
-const AFTER_INSTALLATION = ['bootstrap/bundle.mjs', 'bootstrap/compile.mjs', 'bootstrap/page.mjs'];
+const AFTER_INSTALLATION = [
+  'bootstrap/bundle.mjs',
+  'bootstrap/compile.mjs',
+  'bootstrap/declarations.mjs',
+  'bootstrap/page.mjs',
+];
 
 export function importsOf(source: SourceFile): Import[] {
   const imports: Import[] = [];
@@ -155,6 +160,7 @@ const PAGE = 'services/console/page/';
 function unitOf(file: string): string {
   const [top = '', second = '', third = ''] = file.split('/');
   if (top === 'services') return file.startsWith(PAGE) ? 'service:console/page' : `service:${second}`;
+  if (top === 'examples') return `service:${second}`;
   if (top !== 'packages') return top;
   const folder = `${second}/${third}`;
   return Object.hasOwn(MAY_IMPORT, folder) ? folder : second;

@@ -21,7 +21,7 @@ export interface Finding {
 }
 
 const SOURCE_NAME = /\.(?:ts|tsx|mts|js|mjs)$/;
-const SOURCE_FOLDERS = ['bootstrap/', 'packages/', 'services/', 'tests/'];
+const SOURCE_FOLDERS = ['bootstrap/', 'packages/', 'services/', 'examples/', 'tests/'];
 const BINARY_NAME = /\.(?:png|jpe?g|gif|ico|zip|gz|woff2?)$/;
 
 /** All files that are tracked, or would be by `git add`. Pictures and archives count as empty texts. */

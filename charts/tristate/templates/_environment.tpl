@@ -7,7 +7,7 @@ Environment of a process, in the order of packages/launcher/services.ts; a test 
 {{- $service := get $values.services .service -}}
 {{- $database := $service.database -}}
 {{- $role := $service.database -}}
-{{- $poolSize := $service.databasePoolSize -}}
+{{- $poolSize := $service.databasePoolSize | default 8 -}}
 {{- if and (eq .service "database-failover") (include "tristate.isReplicated" .root) -}}
 {{- $database = "cluster" -}}
 {{- $role = "failover" -}}
@@ -36,6 +36,7 @@ Environment of a process, in the order of packages/launcher/services.ts; a test 
 {{- $plain := list
   (list "NODE_ENV" "production")
   (list "TRISTATE_SERVICE" .service)
+  (list "TRISTATE_SERVICES" (include "tristate.declarations" .root))
   (list "TRISTATE_NAME" (include "tristate.processName" .))
   (list "TRISTATE_STAGE" ($values.stage.number | int | toString))
   (list "TRISTATE_HTTP_ADDRESS" "0.0.0.0:8080")

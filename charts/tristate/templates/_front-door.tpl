@@ -24,6 +24,8 @@ env:
     value: {{ $values.balancing.frontDoor }}
   - name: TRISTATE_FRONT_DOOR_UPSTREAMS
     value: {{ include "tristate.upstreams" .root | quote }}
+  - name: TRISTATE_SERVICES
+    value: {{ include "tristate.declarations" .root | quote }}
   - name: TRISTATE_HEARTBEAT_KEEP_SHARE
     value: {{ $values.heartbeat.keepShare | quote }}
   - name: TRISTATE_ORDER_DEADLINE_MS

@@ -43,7 +43,7 @@ The keys that a service uses beside its own, separated by commas, by the rules o
 {{- $values := .root.Values -}}
 {{- $isSeparate := eq (include "tristate.keyLayout" .root) "separate" -}}
 {{- $signs := has .service (list "account" "monolith") -}}
-{{- $hasUsers := or $signs (has .service (list "order" "inventory" "search")) -}}
+{{- $hasUsers := include "tristate.isApplication" .service -}}
 {{- $usesStore := and (has .service (list "control-plane" "database-failover")) (include "tristate.storeUrls" .root) (not $values.store.external) -}}
 {{- $lacksHash := and $values.secrets.existingKeys (not $isSeparate) -}}
 {{- if or $signs (and $hasUsers (not $isSeparate)) }}token-key,{{ end -}}

@@ -6,7 +6,7 @@ numbered from 1.
 
 {{/* Whether a HorizontalPodAutoscaler sets the number of instances. Takes (dict "root" $ "service" NAME). */}}
 {{- define "tristate.isScaled" -}}
-{{- if and .root.Values.autoscaling.enabled (has .service (list "order" "inventory" "account" "monolith")) -}}yes{{- end -}}
+{{- if and .root.Values.autoscaling.enabled (include "tristate.isApplication" .service) (ne .service "search") -}}yes{{- end -}}
 {{- end -}}
 
 {{- define "tristate.processName" -}}
@@ -91,7 +91,7 @@ http://{{ include "tristate.fullname" . }}:{{ .Values.exposure.port }}
 
 {{/* Whether the control plane reports the instances of a service. Takes (dict "root" $ "service" NAME). */}}
 {{- define "tristate.isReported" -}}
-{{- if and (has .service (list "order" "inventory" "account" "search")) (gt (int (index .root.Values.services "control-plane").replicas) 0) -}}
+{{- if and (include "tristate.isApplication" .service) (ne .service "monolith") (gt (int (index .root.Values.services "control-plane").replicas) 0) -}}
 yes
 {{- end -}}
 {{- end -}}

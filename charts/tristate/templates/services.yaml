@@ -71,12 +71,12 @@ spec:
         {{- include "tristate.podSecurity" 1000 | nindent 8 }}
       containers:
         - name: {{ $service }}
-          image: {{ include "tristate.image" $root }}
+          image: {{ $values.image | default (include "tristate.image" $root) }}
           imagePullPolicy: {{ $root.Values.image.pullPolicy }}
           args:
             - --max-old-space-size={{ $root.Values.node.maxOldSpaceMb }}
             - --max-semi-space-size={{ $root.Values.node.maxSemiSpaceMb }}
-            - dist/bundle/services/{{ $service }}/main.js
+            - {{ include "tristate.program" $context }}
           env:
             {{- include "tristate.environment" $context | nindent 12 }}
             {{- with $root.Values.extraEnv }}

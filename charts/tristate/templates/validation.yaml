@@ -1,5 +1,6 @@
 {{- include "tristate.adoptFormerValues" . -}}
 {{/* Combinations of values that values.schema.json cannot check. Each message contains the fix. */}}
+{{- include "tristate.checkDeclarations" . -}}
 {{- $services := .Values.services -}}
 {{- $serving := 0 -}}
 {{- range $service, $values := $services -}}
@@ -87,9 +88,9 @@
 {{- fail (printf "orders.protocol is %s, but postgres.maxPreparedTransactions is 0: set it to three for each order in flight, for example 256" .Values.orders.protocol) -}}
 {{- end -}}
 {{- if .Values.autoscaling.enabled -}}
-{{- range $service := list "order" "inventory" "account" "monolith" -}}
-{{- $replicas := int (get $services $service).replicas -}}
-{{- if gt $replicas (int $.Values.autoscaling.maxReplicas) -}}
+{{- range $service, $values := $services -}}
+{{- $replicas := int $values.replicas -}}
+{{- if and (include "tristate.isScaled" (dict "root" $ "service" $service)) (gt $replicas (int $.Values.autoscaling.maxReplicas)) -}}
 {{- fail (printf "services.%s.replicas is %d, above autoscaling.maxReplicas (%d): raise the maximum, or lower the replicas" $service $replicas (int $.Values.autoscaling.maxReplicas)) -}}
 {{- end -}}
 {{- end -}}

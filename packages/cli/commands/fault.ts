@@ -2,22 +2,21 @@ import type { Command } from 'commander';
 
 import { faultLimits } from '#contract/faults/fault.js';
 import { plainName } from '#input/names.js';
-import { actionsAt, failpoints, faultActions, isFailpoint } from '#protocols/commit/failpoints.js';
+import {
+  actionsAt,
+  failpoints,
+  faultActions,
+  hasFormOfFailpoint,
+  isFailpoint,
+  type Failpoint,
+} from '#protocols/commit/failpoints.js';
 import type { ControlClient } from '#client/control-client.js';
 import { findShop } from '../find-shop.js';
 import type { Fault } from '#client/faults-client.js';
 import { lagLine, refuseOptionsOfFailpoints, replicaLagFault } from '../reports/replica-lag.js';
 import { Failure } from '#client/failure.js';
 import { closest } from '#launcher/topology.js';
-import {
-  addShopOptions,
-  duration,
-  jsonOption,
-  percent,
-  printJson,
-  wholeNumber,
-  type ShopOptions,
-} from '../options.js';
+import { addShopOptions, duration, percent, printJson, wholeNumber, type ShopOptions } from '../options.js';
 
 /** A replica lag is harmless, so its time to live is optional. */
 const lagTtlSeconds = 60;
@@ -41,12 +40,12 @@ export function addFault(program: Command): void {
   const fault = program
     .command('fault')
     .description('inject faults into the running shop; each fault ends after its time to live');
-  fault
-    .command('points')
-    .argument('[filter]', 'part of the name, for example prepare', plainName)
-    .description('list the failpoints, and the actions that each supports')
-    .addOption(jsonOption())
-    .action(listPoints);
+  addShopOptions(
+    fault
+      .command('points')
+      .argument('[filter]', 'part of the name, for example prepare', plainName)
+      .description('list the failpoints, and the actions that each supports'),
+  ).action(listPoints);
   addAdd(fault);
   addShopOptions(
     fault.command('list').description('list the faults that are in force, and the latest that have ended'),
@@ -89,12 +88,24 @@ function addAdd(fault: Command): void {
     .action(add);
 }
 
-function listPoints(filter: string | undefined, { json }: Pick<ShopOptions, 'json'>): void {
-  const points = failpoints
+/** The failpoints of the built-in services, and those that a running shop has added. */
+async function knownPoints(options: ShopOptions): Promise<Failpoint[]> {
+  const ofShop: string[] = await findShop(options).then(
+    ({ control }) => control.faults.points(),
+    (error: unknown) => {
+      if (options.url !== undefined) throw error;
+      return [];
+    },
+  );
+  return [...new Set([...failpoints, ...ofShop.filter(hasFormOfFailpoint)])];
+}
+
+async function listPoints(filter: string | undefined, options: ShopOptions): Promise<void> {
+  const points = (await knownPoints(options))
     .filter((point) => point.includes(filter ?? ''))
     .map((point) => ({ point, actions: actionsAt(point) }));
   if (points.length === 0) throw new Failure(`No failpoint contains ${filter} in its name.`);
-  if (json) return printJson({ points });
+  if (options.json) return printJson({ points });
   const width = Math.max(...points.map(({ point }) => point.length));
   const lines = points.map(({ point, actions }) => `${point.padEnd(width)}  ${actions.join(', ')}`);
   process.stdout.write(`${lines.join('\n')}\n`);
@@ -110,7 +121,7 @@ async function add(
   if (options.ttl === undefined) command.error('error: say with --ttl when the fault ends by itself');
   if (options.ms !== undefined) throw new Failure(`--ms applies to ${replicaLagFault} only.`);
   if (action === undefined) throw new Failure(`Name the action: ${faultActions.join(', ')}.`);
-  refuseMistyped(point, action);
+  refuseMistyped(point, action, isFailpoint(point) ? failpoints : await knownPoints(options));
   const fault = {
     point,
     action,
@@ -144,9 +155,9 @@ async function addLag(action: string | undefined, options: AddOptions): Promise<
 }
 
 /** The shop checks this, too. The command also suggests a correct name. */
-function refuseMistyped(point: string, action: string): void {
-  if (!isFailpoint(point)) {
-    const near = closest(point, failpoints);
+function refuseMistyped(point: string, action: string, known: readonly Failpoint[]): void {
+  if (!hasFormOfFailpoint(point) || !known.includes(point)) {
+    const near = closest(point, known);
     const meant = near === undefined ? '`npx tristate fault points` lists them.' : `Did you mean ${near}?`;
     throw new Failure(`The failpoint ${point} does not exist. ${meant}`);
   }

@@ -3,7 +3,10 @@ import { InvalidArgumentError, Option, type Command } from 'commander';
 import { stringify } from 'yaml';
 import { planShop, portsNeeded } from '#launcher/plan.js';
 import { chartFolder } from '#launcher/repository.js';
-import { listStages, serviceNames } from '#launcher/topology.js';
+import { chooseValues, listStages, type Values } from '#launcher/topology.js';
+import { servicesOf } from '#launcher/values/declared-services.js';
+import { readOwnValues } from '#launcher/values/own-values.js';
+import { readSchema } from '#launcher/values/schema.js';
 import { jsonOption, printJson } from '../options.js';
 import { publicKeyOf, signingKeyOf } from '#contract/key-files.js';
 
@@ -22,6 +25,11 @@ export function addSecrets(program: Command): void {
     .option('--release <name>', 'release, which begins the names of the Secrets', kubernetesName, 'shop')
     .option('--namespace <name>', 'namespace of the Secrets (default: the one of kubectl)', kubernetesName)
     .addOption(new Option('--only <kind>', 'one of the two Secrets').choices(kinds))
+    .option(
+      '-f, --values <file>',
+      'values of the release, if they add services or databases; repeatable',
+      (file: string, earlier?: string[]) => [...(earlier ?? []), file],
+    )
     .addOption(jsonOption())
     .addHelpText(
       'after',
@@ -40,14 +48,23 @@ function kubernetesName(text: string): string {
   throw new InvalidArgumentError('Enter lower-case letters, digits and hyphens.');
 }
 
-function printSecrets({ json, ...choice }: SecretsChoice & { readonly json?: true }): void {
-  const secrets = newSecrets(choice);
+interface SecretsOptions extends SecretsChoice {
+  readonly values?: readonly string[];
+  readonly json?: true;
+}
+
+async function printSecrets({ json, values = [], ...choice }: SecretsOptions): Promise<void> {
+  const own = await readOwnValues({ values }, readSchema(chartFolder));
+  const secrets = newSecrets(choice, chooseValues(chartFolder, { own }).values);
   if (json) printJson({ apiVersion: 'v1', kind: 'List', items: secrets });
   else process.stdout.write(secrets.map((secret) => stringify(secret)).join('---\n'));
 }
 
 /** The Secrets as objects of Kubernetes, with new random values. */
-export function newSecrets({ release, namespace, only }: SecretsChoice) {
+export function newSecrets(
+  { release, namespace, only }: SecretsChoice,
+  values: Values = chooseValues(chartFolder, {}).values,
+) {
   const contents = { keys: newKeys, database: newPasswords };
   return kinds
     .filter((kind) => only === undefined || only === kind)
@@ -56,7 +73,7 @@ export function newSecrets({ release, namespace, only }: SecretsChoice) {
       kind: 'Secret',
       metadata: { name: `${release}-${kind}`, ...(namespace !== undefined && { namespace }) },
       type: 'Opaque',
-      stringData: contents[kind](),
+      stringData: contents[kind](values),
     }));
 }
 
@@ -65,7 +82,8 @@ function newSecret(): string {
 }
 
 /** The keys by which processes, operators and customers identify themselves. */
-function newKeys(): Record<string, string> {
+function newKeys(values: Values): Record<string, string> {
+  const serviceNames = servicesOf(values).map(([name]) => name);
   const serviceKeys = new Map([...serviceNames, 'front-door'].map((name) => [name, newSecret()]));
   const callers = serviceNames.map((name) => [
     name,
@@ -86,8 +104,8 @@ function newKeys(): Record<string, string> {
 }
 
 /** The passwords of all stages, so that a change of the stage needs no new Secret. */
-function newPasswords(): Record<string, string> {
-  const databases = listStages(chartFolder).flatMap((values) => {
+function newPasswords(ofRelease: Values): Record<string, string> {
+  const databases = [...listStages(chartFolder), ofRelease].flatMap((values) => {
     const others = Array.from({ length: portsNeeded(values) }, (_, index) => index);
     return planShop(values, { frontDoor: 0, others }).databases;
   });

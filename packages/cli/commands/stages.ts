@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 
-import { listStages, serviceNames, type Values } from '#launcher/topology.js';
+import { listStages, type Values } from '#launcher/topology.js';
+import { servicesOf } from '#launcher/values/declared-services.js';
 import { jsonOption, printJson, wholeNumber } from '../options.js';
 import { chartFolder } from '#launcher/repository.js';
 import { wrap } from '#protocols/trace/diagram/wrap.js';
@@ -62,7 +63,7 @@ function processesOf({ services, frontDoor, redis, postgres }: Values): string[]
     count === 0 ? [] : [count === 1 ? name : `${name} ${count} times`];
   return [
     ...times('nginx', frontDoor.enabled ? 1 : 0),
-    ...serviceNames.flatMap((name) => times(name, services[name].replicas)),
+    ...servicesOf({ services }).flatMap(([name, { replicas }]) => times(name, replicas)),
     ...times('Redis', redis.enabled ? 1 : 0),
     postgres.replicas === 0
       ? 'PostgreSQL'

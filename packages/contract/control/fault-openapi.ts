@@ -5,6 +5,7 @@ import {
   auditEntrySchema,
   faultListSchema,
   newFaultSchema,
+  pointListSchema,
   newTraceSchema,
   removedSchema,
   repairSchema,
@@ -70,9 +71,7 @@ const faultPaths: PathItems = {
       answers: {
         200: {
           description: 'Empty if all services share one process',
-          schema: z.object({
-            points: z.array(z.object({ point: z.string(), actions: z.array(z.string()) })),
-          }),
+          schema: pointListSchema,
         },
       },
       problems: admin,

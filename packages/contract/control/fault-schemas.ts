@@ -58,6 +58,10 @@ export const newFaultSchema = z
     });
   });
 
+export const pointListSchema = z.object({
+  points: z.array(z.object({ point: z.string(), actions: z.array(z.string()) })),
+});
+
 export const newTraceSchema = z.strictObject({ correlationId: correlationIdSchema, ttlMs: ttlMsSchema });
 
 export const gidSchema = z.uuid().toLowerCase();

@@ -1,12 +1,13 @@
 import type { Fault as WireFault } from '#generated/tristate/control/v1/control.js';
 import {
   actionsAt,
-  failpoints,
   faultActions,
-  isFailpoint,
+  hasFormOfFailpoint,
   type Failpoint,
   type FaultAction,
 } from '#protocols/commit/failpoints.js';
+import { builtInDeclarations, type Declarations } from '../declarations.js';
+import { isApplication } from '../service-names.js';
 
 /** Fault at a failpoint, as sent to one process. */
 export interface Fault {
@@ -49,19 +50,19 @@ export function serviceOf(point: Failpoint): string {
 }
 
 /** Whether the processes of a service have failpoints. */
-export function hasFailpoints(service: string): boolean {
-  return failpoints.some((point) => serviceOf(point) === service);
+export function hasFailpoints(service: string, declarations: Declarations = builtInDeclarations): boolean {
+  return service === 'coordinator' || declarations[service]?.participant === true;
 }
 
 /** Whether the control plane has a stream to the processes of a service, for faults and settings. */
 export function isControlled(service: string): boolean {
-  return service === 'search' || hasFailpoints(service);
+  return service === 'coordinator' || (isApplication(service) && service !== 'monolith');
 }
 
 /** Validates a fault from the network, since it can crash the process. Returns the fault, or its error. */
 export function checkFault(wire: WireFault): Fault | string {
   const { point, action, percent, nth, durationMs, leftMs, times } = wire;
-  if (!isFailpoint(point)) return `there is no failpoint ${point}`;
+  if (!hasFormOfFailpoint(point)) return `there is no failpoint ${point}`;
   if (!isFaultAction(action)) return `there is no action ${action}`;
   if (!actionsAt(point).includes(action)) return `${action} cannot happen at ${point}`;
   if (percent < 1 || percent > 100) return 'percent is not from 1 to 100';

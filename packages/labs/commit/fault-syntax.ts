@@ -4,7 +4,7 @@ import {
   actionsAt,
   failpoints,
   faultActions,
-  isFailpoint,
+  hasFormOfFailpoint,
   type Failpoint,
   type FaultAction,
 } from '#protocols/commit/failpoints.js';
@@ -34,7 +34,8 @@ export function parseFault(text: string): ParsedFault {
   const match = form.exec(plainName(text));
   if (match === null) return refuse(`A fault is written ${faultForm}, for example ${example}`);
   const [, point = '', action = '', duration, process, nthText = '1'] = match;
-  if (!isFailpoint(point)) {
+  // The shop checks the name of the service.
+  if (!hasFormOfFailpoint(point)) {
     const near = nearest(point, failpoints).join(', ');
     return refuse(`There is no failpoint ${point || '(empty)'}. Did you mean ${near}?`);
   }
@@ -52,7 +53,7 @@ export function parseFault(text: string): ParsedFault {
         : `Only a pause and a delay have a duration, not ${known}`,
     );
   }
-  if (process !== undefined && !/^[a-z]+(-[a-z]+)*(-\d+)?$/.test(process)) {
+  if (process !== undefined && !/^[a-z][a-z0-9]*(-[a-z][a-z0-9]*)*(-\d+)?$/.test(process)) {
     return refuse(
       `A process is named like coordinator-1, and all of a service like coordinator, not ${process || '(empty)'}`,
     );

@@ -1,17 +1,22 @@
-import { serviceNames, type ServiceName } from '#contract/service-names.js';
+import type { BuiltInService } from '#contract/service-names.js';
+import { ofDeclarations, servicesOf } from './declared-services.js';
 import type { Values } from './values.js';
 
 /** Combinations of values with which no shop can run, each with its fix. validation.yaml has those of the chart. */
 export function contradictions(values: Values): string[] {
-  return [ofServices, ofPostgres, ofDatabaseNames, ofStoreAndShards].flatMap((find) => find(values));
+  return [ofServices, ofDeclarations, ofPostgres, ofDatabaseNames, ofStoreAndShards].flatMap((find) =>
+    find(values),
+  );
 }
 
 function ofServices({ services, frontDoor, transport }: Values): string[] {
   const found: string[] = [];
-  const runs = (service: ServiceName): boolean => services[service].replicas > 0;
-  const applications: ServiceName[] = ['order', 'inventory', 'account'];
-  const controlling: ServiceName[] = ['coordinator', 'control-plane'];
-  const separate = serviceNames.filter((service) => service !== 'monolith' && runs(service));
+  const runs = (service: BuiltInService): boolean => services[service].replicas > 0;
+  const applications: BuiltInService[] = ['order', 'inventory', 'account'];
+  const controlling: BuiltInService[] = ['coordinator', 'control-plane'];
+  const separate = servicesOf({ services })
+    .filter(([service, { replicas }]) => service !== 'monolith' && replicas > 0)
+    .map(([service]) => service);
   if (!frontDoor.enabled && separate.length > 0)
     found.push(
       'frontDoor.enabled is false, and without nginx only the monolith can serve: ' +
@@ -61,11 +66,11 @@ function ofPostgres({ services, postgres, orders }: Values): string[] {
 const reservedName = /^(postgres|template[01]|public|none|pg_.*|cluster|failover|replicator)$/;
 
 function ofDatabaseNames({ services, postgres }: Values): string[] {
-  const found = serviceNames
-    .filter((service) => reservedName.test(services[service].database ?? ''))
+  const found = servicesOf({ services })
+    .filter(([, { database = '' }]) => reservedName.test(database))
     .map(
-      (service) =>
-        `services.${service}.database is ${services[service].database}, which is reserved: choose another name`,
+      ([service, { database }]) =>
+        `services.${service}.database is ${database}, which is reserved: choose another name`,
     );
   const { database } =
     services.monolith.replicas > 0 && !postgres.split ? services.monolith : services.inventory;

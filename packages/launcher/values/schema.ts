@@ -9,6 +9,7 @@ export interface SchemaNode {
   readonly type?: string;
   readonly enum?: readonly unknown[];
   readonly properties?: Readonly<Record<string, SchemaNode>>;
+  readonly additionalProperties?: boolean | SchemaNode;
   readonly definitions?: Readonly<Record<string, SchemaNode>>;
 }
 
@@ -29,7 +30,31 @@ export function checkValues(values: Mapping, schema: SchemaNode): string[] {
   const validate = validators.get(schema) ?? new Ajv({ allErrors: true, strict: true }).compile(schema);
   validators.set(schema, validate);
   if (validate(values)) return [];
-  return (validate.errors ?? []).map((error) => describe(error, schema));
+  const errors = validate.errors ?? [];
+  // An entry of `services` with a wrong name gets one sentence, instead of one for each key that it lacks.
+  const ofNames = new Map(errors.flatMap((error) => describeServiceName(error, schema)));
+  const others = errors.filter(
+    (error) =>
+      error.propertyName === undefined &&
+      error.keyword !== 'propertyNames' &&
+      !ofNames.has(error.instancePath),
+  );
+  return [...ofNames.values(), ...others.map((error) => describe(error, schema))];
+}
+
+/** @returns the path of the entry with its error, or nothing if the error is not about the name of a service */
+function describeServiceName(error: ErrorObject, schema: SchemaNode): [string, string][] {
+  const { keyword, instancePath, propertyName } = error;
+  const lacksProgram = keyword === 'required' && error.params['missingProperty'] === 'program';
+  const path = lacksProgram ? instancePath : `${instancePath}/${propertyName}`;
+  const [, parent, name = ''] = path.split('/');
+  if (parent !== 'services' || (!lacksProgram && propertyName === undefined)) return [];
+  const near = closest(name, Object.keys(schemaAt(schema, [parent])?.properties ?? {}));
+  const suggestion = near === undefined ? '' : ` (did you mean services.${near}?)`;
+  const rule = lacksProgram
+    ? `a new service needs services.${name}.program`
+    : 'the name of a new service has at most 20 lower-case letters, digits and hyphens, ends in no -NUMBER, and is not that of a server or a tool of the shop';
+  return [[path, `unknown key services.${name}${suggestion}: ${rule}`]];
 }
 
 function describe(error: ErrorObject, schema: SchemaNode): string {
@@ -55,7 +80,8 @@ function describe(error: ErrorObject, schema: SchemaNode): string {
 export function schemaAt(schema: SchemaNode, path: readonly (string | number)[]): SchemaNode | undefined {
   let node: SchemaNode | undefined = schema;
   for (const key of path) {
-    node = node?.properties?.[key];
+    const others: SchemaNode['additionalProperties'] = node?.additionalProperties;
+    node = node?.properties?.[key] ?? (typeof others === 'object' ? others : undefined);
     const reference: string | undefined = node?.$ref?.split('/').at(-1);
     if (reference !== undefined) node = schema.definitions?.[reference];
   }

@@ -1,5 +1,6 @@
 import type { FailoverMode, RemoteTransport, SynchronousMode } from '#contract/choices.js';
-import type { ServiceName } from '#contract/service-names.js';
+import type { Declaration } from '#contract/declarations.js';
+import type { BuiltInService, ServiceName } from '#contract/service-names.js';
 import type { ClientStrategy, FrontDoorStrategy } from '#protocols/balancing/strategy.js';
 import type { DetectorName } from '#protocols/failure-detector/detector.js';
 
@@ -18,7 +19,7 @@ export interface Values {
   readonly stage: Stage;
   /** Protocol of calls between separate services. */
   readonly transport: RemoteTransport;
-  readonly services: Readonly<Record<ServiceName, ServiceValues>>;
+  readonly services: Readonly<Record<BuiltInService, ServiceValues> & Record<ServiceName, ServiceValues>>;
   readonly orders: {
     readonly protocol: string;
     readonly deadlineMs: number;
@@ -79,7 +80,9 @@ export interface Values {
   readonly node: { readonly maxOldSpaceMb: number; readonly maxSemiSpaceMb: number };
 }
 
-interface ServiceValues {
+export interface ServiceValues extends Declaration {
+  /** Only of an added service: the folder with its main.ts, or a JavaScript file. */
+  readonly program?: string;
   readonly replicas: number;
   /** Absent for a service without a database. */
   readonly database?: string;

@@ -10,7 +10,7 @@ const needs =
   (values) =>
     isMet(values) ? undefined : reason;
 const needsService = (service: ServiceName): Obstacle =>
-  needs(({ services }) => services[service].replicas > 0, `services.${service}.replicas is 0`);
+  needs(({ services }) => (services[service]?.replicas ?? 0) > 0, `services.${service}.replicas is 0`);
 const needsReplicas = needs(({ postgres }) => postgres.replicas > 0, 'postgres.replicas is 0');
 const needsNginx = needs(({ frontDoor }) => frontDoor.enabled, 'frontDoor.enabled is false');
 const needsCalls = needs(
@@ -38,6 +38,8 @@ const localValues: readonly (readonly [RegExp, Obstacle])[] = [
     [new RegExp(`^services\\.${service}\\.database$`), needsDatabase(service)],
     [new RegExp(`^services\\.${service}\\.databasePoolSize$`), needsService(service)],
   ]),
+  [/^services\.[\w-]+\.(program|database|databasePoolSize|calls|participant|orderBranch)$/, none],
+  [/^services\.[\w-]+\.routes$/, needsNginx],
   [/^(transport|balancing\.grpc)$/, needsCalls],
   [/^orders\.(deadlineMs|retention)$/, none],
   [/^orders\.(protocol|maxInFlight)$/, needsService('coordinator')],

@@ -3,8 +3,8 @@ import { shape, type Shape } from '../shape.js';
 import { connect } from './connect.js';
 import {
   arrange,
-  serviceLevel,
   services,
+  servicesAmong,
   visitors,
   type Architecture,
   type Link,
@@ -70,7 +70,7 @@ const keyOf = ({ from, to }: Link): string => `${from} ${to}`;
 
 /** A frame around several instances, and around each machine. */
 function drawFrames({ machines }: Architecture, placement: Placement, machine: string): Shape[] {
-  const frames = [serviceLevel, ['postgres']].flatMap((names) => {
+  const frames = [servicesIn(placement), ['postgres']].flatMap((names) => {
     const boxes = boxesOf(placement, names);
     return boxes.length > 1 ? [enlarge(around(boxes), framePadding)] : [];
   });
@@ -86,6 +86,10 @@ function drawFrames({ machines }: Architecture, placement: Placement, machine: s
       ];
     }),
   ];
+}
+
+function servicesIn({ parts }: Placement): string[] {
+  return servicesAmong(parts.map(({ service }) => service));
 }
 
 function boxesOf({ parts }: Placement, names: readonly string[]): Box[] {
@@ -112,11 +116,11 @@ function drawPart({ part, box, service }: PlacedPart, former: Former | undefined
 
 function drawLink({ from, to, kind }: Link, placement: Placement, isNew: boolean): Shape[] {
   const endOf = (name: string): Box => {
-    const boxes = boxesOf(placement, name === services ? serviceLevel : [name]);
+    const boxes = boxesOf(placement, name === services ? servicesIn(placement) : [name]);
     const isFramed = boxes.length > 1 && (name === services || name === 'postgres');
     return isFramed ? enlarge(around(boxes), framePadding) : around(boxes);
   };
-  const targets = kind === 'choice' ? boxesOf(placement, serviceLevel) : [endOf(to)];
+  const targets = kind === 'choice' ? boxesOf(placement, servicesIn(placement)) : [endOf(to)];
   return targets.map((target) =>
     shape('path', {
       d: connect(endOf(from), target, kind, placement),

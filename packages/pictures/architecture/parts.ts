@@ -37,16 +37,21 @@ export const visitors = 'visitors';
 /** Name of the level of services in links. */
 export const services = 'services';
 
+/** Added services follow these. */
 export const serviceLevel = ['monolith', 'order', 'inventory', 'account', 'search'] as const;
 
-/** From the first to the last level, and within a level. */
-const order = [
-  [visitors],
-  ['nginx'],
-  serviceLevel,
+/** The levels before and after that of the services, each from its first to its last group. */
+const levelsBefore = [[visitors], ['nginx']];
+const levelsAfter = [
   ['coordinator', 'control-plane', 'store'],
   ['postgres', 'database-failover', 'redis'],
-] as const;
+];
+
+/** The groups in the level of the services: all that have no place in another. */
+export function servicesAmong(groups: readonly string[]): string[] {
+  const elsewhere = [...levelsBefore, ...levelsAfter].flat();
+  return [...new Set([...serviceLevel, ...groups])].filter((name) => !elsewhere.includes(name));
+}
 
 /** In the process of the monolith. */
 const monolithContents = ['order', 'inventory', 'account'] as const;
@@ -78,7 +83,7 @@ export function arrange(plan: StagePlan, visitorsTitle: string, before?: StagePl
     }
     groups.set(node.service, [...parts, partOf(node, parts.length, plan)]);
   }
-  const levels = order
+  const levels = [...levelsBefore, servicesAmong([...groups.keys()]), ...levelsAfter]
     .map((names) =>
       names.flatMap((service) => {
         const parts = groups.get(service);

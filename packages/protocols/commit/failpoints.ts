@@ -1,11 +1,8 @@
 import { phases, type Phase } from './messages.js';
 
-/**
- * Failpoints: one at each log write and each message of coordinator and participants. The name is
- * `PROCESS.STEP.MOMENT`, for example `coordinator.decision.after-log` or `inventory.prepare.before-reply`.
- */
+/** Participants of an order in the simulations. A running shop takes its participants from their declarations. */
 export const participantNames = ['inventory', 'account', 'order'] as const;
-export type ParticipantName = (typeof participantNames)[number];
+export type ParticipantName = string;
 
 /** Record in the log of the coordinator; `decision` is commit or abort. */
 export const loggedSteps = ['begin', 'pre-commit', 'decision', 'diverged', 'end'] as const;
@@ -20,6 +17,10 @@ export type CoordinatorPoint =
 export type ParticipantPoint =
   `${ParticipantName}.${Phase}.${'after-receive' | 'before-log' | 'after-log' | 'before-reply'}`;
 
+/**
+ * Failpoints: one at each log write and each message of coordinator and participants. The name is
+ * `PROCESS.STEP.MOMENT`, for example `coordinator.decision.after-log` or `inventory.prepare.before-reply`.
+ */
 export type Failpoint = CoordinatorPoint | ParticipantPoint;
 
 export const faultActions = [
@@ -33,8 +34,7 @@ export const faultActions = [
 ] as const;
 export type FaultAction = (typeof faultActions)[number];
 
-/** All failpoints, beginning with those of the coordinator. */
-export const failpoints: readonly Failpoint[] = [
+const coordinatorPoints: readonly CoordinatorPoint[] = [
   'coordinator.execute.after-receive',
   'coordinator.execute.before-reply',
   ...([...loggedSteps, 'takeover'] as const).flatMap(
@@ -43,23 +43,35 @@ export const failpoints: readonly Failpoint[] = [
   ...phases.flatMap(
     (phase) => [`coordinator.${phase}.before-send`, `coordinator.${phase}.after-receive`] as const,
   ),
-  ...participantNames.flatMap((name) =>
-    phases.flatMap(
-      (phase) =>
-        [
-          `${name}.${phase}.after-receive`,
-          `${name}.${phase}.before-log`,
-          `${name}.${phase}.after-log`,
-          `${name}.${phase}.before-reply`,
-        ] as const,
-    ),
-  ),
 ];
+
+/** The failpoints of the coordinator, or those of a participant with this name. */
+export function failpointsOf(service: string): readonly Failpoint[] {
+  if (service === 'coordinator') return coordinatorPoints;
+  return phases.flatMap(
+    (phase) =>
+      [
+        `${service}.${phase}.after-receive`,
+        `${service}.${phase}.before-log`,
+        `${service}.${phase}.after-log`,
+        `${service}.${phase}.before-reply`,
+      ] as const,
+  );
+}
+
+/** All failpoints of an order with its three branches, beginning with those of the coordinator. */
+export const failpoints: readonly Failpoint[] = ['coordinator', ...participantNames].flatMap(failpointsOf);
 
 const known = new Set<string>(failpoints);
 
 export function isFailpoint(name: string): name is Failpoint {
   return known.has(name);
+}
+
+/** Whether a shop has this failpoint if the name begins with one of its participants, which only that shop knows. */
+export function hasFormOfFailpoint(name: string): name is Failpoint {
+  const [service = ''] = name.split('.');
+  return /^[a-z][a-z0-9-]*$/.test(service) && failpointsOf(service).some((point) => point === name);
 }
 
 /**

@@ -1,8 +1,5 @@
 import type { ProtocolEvent } from './protocol-event.js';
 
-/** Services in the order in which a transaction reaches them; all others follow. */
-const serviceOrder = ['coordinator', 'inventory', 'account', 'order'];
-
 /**
  * Participating processes from left to right: the caller of the transaction, the coordinators, and the
  * participants in the order of their branches.
@@ -17,10 +14,12 @@ export function lanesOf(events: readonly ProtocolEvent[]): string[] {
   const named = events
     .flatMap(({ what }) => namedIn(what))
     .filter((name) => name !== '' && laneOf(name, [...recorded]) === undefined);
+  const branches = firstBranches(events);
   const rank = (name: string): number => {
-    if (askers.has(name)) return 0;
-    const place = serviceOrder.indexOf(serviceOf(name));
-    return place === -1 ? serviceOrder.length + 1 : place + 1;
+    if (askers.has(name)) return -2;
+    return serviceOf(name) === 'coordinator'
+      ? -1
+      : (branches.get(serviceOf(name)) ?? Number.MAX_SAFE_INTEGER);
   };
   return [...new Set([...recorded, ...named])].sort(
     (a, b) => rank(a) - rank(b) || a.localeCompare(b, 'en', { numeric: true }),
@@ -36,6 +35,19 @@ export function laneOf(name: string, lanes: readonly string[]): number | undefin
   if (exact !== -1) return exact;
   const copy = lanes.findIndex((lane) => serviceOf(lane) === name);
   return copy === -1 ? undefined : copy;
+}
+
+/** The lowest number among the branches that each service was sent, or has executed. */
+function firstBranches(events: readonly ProtocolEvent[]): Map<string, number> {
+  const first = new Map<string, number>();
+  for (const { process, what } of events) {
+    const branch = 'branch' in what ? what.branch : undefined;
+    if (branch === undefined) continue;
+    const name = what.kind === 'sent' ? what.to : what.kind === 'did' ? process : undefined;
+    if (name !== undefined)
+      first.set(serviceOf(name), Math.min(branch, first.get(serviceOf(name)) ?? branch));
+  }
+  return first;
 }
 
 function namedIn(what: ProtocolEvent['what']): string[] {

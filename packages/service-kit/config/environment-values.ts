@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { builtInDeclarations, declarationsSchema } from '#contract/declarations.js';
 import type { DatabaseMember } from '#database/config.js';
 
 /** HOST:PORT */
@@ -51,3 +52,5 @@ export const json = z.string().transform((text, context): unknown => {
     return z.NEVER;
   }
 });
+
+export const declarations = json.pipe(declarationsSchema).default(builtInDeclarations);

@@ -2,7 +2,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { frontDoorStrategies, type FrontDoorStrategy } from '#protocols/balancing/strategy.js';
-import { consoleUrl } from './environment-values.js';
+import type { Declarations } from '#contract/declarations.js';
+import { consoleUrl, declarations } from './environment-values.js';
 import { withCurrentVariables } from './former-environment.js';
 import type { OverloadConfig } from './process-config.js';
 
@@ -27,6 +28,7 @@ export interface FrontDoorConfig {
   readonly keepShare: number;
   /** Address of the console for browsers, to which `/` leads. */
   readonly consoleUrl: string | undefined;
+  readonly services: Declarations;
   /** HOST:PORT of every planned instance, by service. */
   readonly upstreams: ReadonlyMap<string, readonly string[]>;
   /** Source of the list of instances; absent in stages without a control plane. */
@@ -36,7 +38,7 @@ export interface FrontDoorConfig {
 const addresses = z.string().transform((text, context) => {
   const map = new Map<string, string[]>();
   for (const part of text.split(';').filter((part) => part !== '')) {
-    const match = /^([a-z][a-z-]*)=([^\s=]+)$/.exec(part);
+    const match = /^([a-z][a-z0-9-]*)=([^\s=]+)$/.exec(part);
     const copies = match?.[2]?.split(',') ?? [];
     if (match?.[1] === undefined || !copies.every((copy) => /^[^:\s]+:\d{1,5}$/.test(copy))) {
       context.addIssue({ code: 'custom', message: `"${part}" is not SERVICE=HOST:PORT,HOST:PORT` });
@@ -56,6 +58,7 @@ const environmentSchema = z.object({
   TRISTATE_FRONT_DOOR_UPSTREAM_KEEP_ALIVE: z.coerce.number().int().min(1).max(1024).default(128),
   TRISTATE_FRONT_DOOR_STRATEGY: z.enum(frontDoorStrategies).default('round-robin'),
   TRISTATE_FRONT_DOOR_UPSTREAMS: addresses,
+  TRISTATE_SERVICES: declarations,
   TRISTATE_HEARTBEAT_KEEP_SHARE: z.coerce.number().min(0).max(1).default(0.5),
   TRISTATE_ORDER_DEADLINE_MS: z.coerce.number().int().min(50).max(60_000).default(2000),
   TRISTATE_OVERLOAD: z.enum(['on', 'off']).default('on'),
@@ -93,6 +96,7 @@ export function readFrontDoorConfig(
     },
     keepShare: env.TRISTATE_HEARTBEAT_KEEP_SHARE,
     consoleUrl: env.TRISTATE_CONSOLE_URL,
+    services: env.TRISTATE_SERVICES,
     upstreams: env.TRISTATE_FRONT_DOOR_UPSTREAMS,
     controlPlane:
       url === undefined

@@ -136,7 +136,7 @@ describe('the configuration of a process', () => {
     expect(() => readProcessConfig('order', { ...complete, TRISTATE_DATABASE_URL: url })).toThrow(complaint);
   });
 
-  it.each(['{', '{"coordinator":"secret"}', '{"nobody":"' + 'a'.repeat(64) + '"}'])(
+  it.each(['{', '{"coordinator":"secret"}', '{"no body":"' + 'a'.repeat(64) + '"}'])(
     'is rejected if the callers have no valid hashes of their keys: %s',
     (content) => {
       expect(readProcessConfig('order', complete).secrets.callers).toEqual({ coordinator: 'a'.repeat(64) });

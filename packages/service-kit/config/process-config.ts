@@ -19,7 +19,8 @@ import {
   type SynchronousMode,
 } from '#contract/choices.js';
 import { topologySchema, type Topology } from '#contract/control/schemas.js';
-import { serviceNames, type ServiceName } from '#contract/service-names.js';
+import type { Declarations } from '#contract/declarations.js';
+import type { ServiceName } from '#contract/service-names.js';
 import type {
   Address,
   ConsistencyConfig,
@@ -29,7 +30,7 @@ import type {
 } from '#database/config.js';
 import { contextsSchema, readDatabases } from './database-config.js';
 import type { StoreAccess } from '../store/store-client.js';
-import { address, consoleUrl, json, members, onOff } from './environment-values.js';
+import { address, consoleUrl, declarations, json, members, onOff } from './environment-values.js';
 import { readStoreAccess, storeVariables } from './store-config.js';
 import { readSecrets, type Secrets } from './read-secrets.js';
 import { readTracingConfig, type TracingConfig } from './tracing-config.js';
@@ -43,6 +44,8 @@ import { retention } from './retention-value.js';
  */
 export interface ProcessConfig {
   readonly service: ServiceName;
+  /** All services of the shop, as the values declare them. */
+  readonly services: Declarations;
   /** Name of this process, for example `order-1`. Responses contain it in X-Served-By. */
   readonly name: string;
   /** 1 to 10. */
@@ -148,9 +151,8 @@ export interface DatabaseFailoverConfig {
 const peers = z.string().transform((text, context) => {
   const map = new Map<ServiceName, string[]>();
   for (const part of text.split(';').filter((part) => part !== '')) {
-    const [name, addresses = ''] = part.split('=', 2);
-    const service = serviceNames.find((known) => known === name);
-    if (service === undefined || addresses === '') {
+    const [service = '', addresses = ''] = part.split('=', 2);
+    if (service === '' || addresses === '') {
       context.addIssue({ code: 'custom', message: `"${part}" is not SERVICE=HOST:PORT,HOST:PORT` });
       return z.NEVER;
     }
@@ -160,7 +162,8 @@ const peers = z.string().transform((text, context) => {
 });
 
 const environmentSchema = z.object({
-  TRISTATE_SERVICE: z.enum(serviceNames),
+  TRISTATE_SERVICE: z.string(),
+  TRISTATE_SERVICES: declarations,
   TRISTATE_NAME: z.string().regex(/^[a-z0-9.-]{1,63}$/),
   TRISTATE_STAGE: z.coerce.number().int().min(1).max(10),
   TRISTATE_HTTP_ADDRESS: address,
@@ -217,6 +220,23 @@ const environmentSchema = z.object({
   TRISTATE_LOG_LEVEL: z.enum(['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent']).default('info'),
 });
 
+/** Also rejects the names of services that are not declared. */
+function schemaFor({ TRISTATE_SERVICES }: Record<string, string | undefined>): typeof environmentSchema {
+  const declared = declarations.safeParse(TRISTATE_SERVICES).data;
+  const requireDeclared = (names: readonly string[], context: z.RefinementCtx): void => {
+    for (const name of names.filter((one) => declared !== undefined && !Object.hasOwn(declared, one)))
+      context.addIssue(
+        `${name} is not declared: add it to \`services\` in the values, which set TRISTATE_SERVICES`,
+      );
+  };
+  return environmentSchema.extend({
+    TRISTATE_SERVICE: z.string().superRefine((name, context) => requireDeclared([name], context)),
+    TRISTATE_PEERS: peers
+      .superRefine((map, context) => requireDeclared([...map.keys()], context))
+      .default(new Map()),
+  });
+}
+
 /**
  * Reads and checks the configuration of a process of `service`.
  *
@@ -227,7 +247,7 @@ export function readProcessConfig(
   environment: Record<string, string | undefined> = process.env,
 ): ProcessConfig {
   const current = withCurrentVariables({ TRISTATE_SERVICE: service, ...environment });
-  const parsed = environmentSchema.safeParse(current);
+  const parsed = schemaFor(current).safeParse(current);
   if (!parsed.success) {
     const bad = parsed.error.issues.map((issue) => `  ${issue.path.join('.')}: ${issue.message}`);
     throw new Error(`The configuration is wrong:\n${bad.join('\n')}`);
@@ -238,6 +258,7 @@ export function readProcessConfig(
   }
   return Object.freeze({
     service,
+    services: env.TRISTATE_SERVICES,
     name: env.TRISTATE_NAME,
     stage: env.TRISTATE_STAGE,
     http: env.TRISTATE_HTTP_ADDRESS,

@@ -3,7 +3,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { publicKeyOf, signingKeyOf, userKeysOf, type KeyFile } from '#contract/key-files.js';
-import { serviceNames, type ServiceName } from '#contract/service-names.js';
+import { serviceNamePattern } from '#contract/declarations.js';
+import type { ServiceName } from '#contract/service-names.js';
 import { json } from './environment-values.js';
 import { findSecretFile, withCurrentCallers } from './former-environment.js';
 
@@ -18,7 +19,7 @@ export interface Secrets {
   /** Identifies this service to the gRPC servers of the others. */
   readonly serviceKey: string;
   /** SHA-256 in hexadecimal of every service's key. */
-  readonly callers: Readonly<Partial<Record<ServiceName, string>>>;
+  readonly callers: Readonly<Record<ServiceName, string>>;
   /** SHA-256 in hexadecimal. */
   readonly adminTokenHash: string;
 }
@@ -63,7 +64,7 @@ function readAdminTokenHash(directory: string): string {
   return hash.toLowerCase();
 }
 
-const callersSchema = z.partialRecord(z.enum(serviceNames), z.string().regex(/^[0-9a-f]{64}$/));
+const callersSchema = z.record(z.string().regex(serviceNamePattern), z.string().regex(/^[0-9a-f]{64}$/));
 
 function readCallers(directory: string): Secrets['callers'] {
   const path = join(directory, 'callers.json');

@@ -78,7 +78,7 @@ export function createProcessParts(config: ProcessConfig): ProcessParts {
   const metrics = newMetrics(config);
   const health = new Health();
   const { serviceKey, tokenKey, tokenPublicKey, sessionKey } = config.secrets;
-  const callers = new Callers(config.secrets.callers);
+  const callers = new Callers(config.secrets.callers, config.services);
   const settings = new Settings(config);
   const { trace, recorder } = openTrace(config.name);
   const failpoints = new ActiveFaults({ trace, metrics, logger });

@@ -1,3 +1,4 @@
+import { participantsOf } from '#contract/declarations.js';
 import type { Topology } from '#contract/control/schemas.js';
 import type { ProcessConfig } from '#service-kit/config/process-config.js';
 import { send } from '#service-kit/rest/send.js';
@@ -12,16 +13,15 @@ export interface RememberedEvents {
   readonly unreachable: string[];
 }
 
-/** Services that take part in orders. */
-const recordingServices = new Set(['monolith', 'order', 'inventory', 'account']);
 const readEventsMs = 1_500;
 
 /** Calls every process of the topology over HTTP, including this one, if there are no control streams. */
 export async function readEventsOverHttp(
   gid: string,
-  { topology, secrets }: Pick<ProcessConfig, 'topology' | 'secrets'>,
+  { topology, secrets, services }: Pick<ProcessConfig, 'topology' | 'secrets' | 'services'>,
 ): Promise<RememberedEvents> {
-  const processes = topology?.processes.filter(({ service }) => recordingServices.has(service)) ?? [];
+  const recording = ['monolith', ...participantsOf(services)];
+  const processes = topology?.processes.filter(({ service }) => recording.includes(service)) ?? [];
   const replies = await Promise.all(
     processes.map(async (process) => ({ process, events: await readFrom(process, gid, secrets.serviceKey) })),
   );

@@ -1,11 +1,12 @@
 import { v7 as uuidv7 } from 'uuid';
 import type { Fault as WireFault } from '#generated/tristate/control/v1/control.js';
+import { builtInDeclarations, participantsOf, type Declarations } from '#contract/declarations.js';
 import { defaultDurationMs, faultLimits, isFaultAction, serviceOf } from '#contract/faults/fault.js';
 import {
   actionsAt,
-  failpoints,
+  failpointsOf,
   faultActions,
-  isFailpoint,
+  hasFormOfFailpoint,
   type Failpoint,
   type FaultAction,
 } from '#protocols/commit/failpoints.js';
@@ -87,6 +88,8 @@ const everyAct = { percent: 100, nth: 1, times: 0 } as const;
 
 interface InjectedFaultsOptions {
   readonly targets: readonly Target[];
+  /** Absent: the built-in services. */
+  readonly services?: Declarations;
   readonly audit: AuditLog;
   /** Called after each change, to inform the processes. */
   readonly changed: () => void;
@@ -107,10 +110,15 @@ export class InjectedFaults {
 
   /** The failpoints of this shop, with their actions. */
   points(): { point: Failpoint; actions: readonly FaultAction[] }[] {
-    const services = new Set(this.options.targets.map(({ service }) => service));
-    return failpoints
-      .filter((point) => services.has(serviceOf(point)))
+    return this.servicesWithFailpoints()
+      .filter((service) => this.options.targets.some((target) => target.service === service))
+      .flatMap(failpointsOf)
       .map((point) => ({ point, actions: actionsAt(point) }));
+  }
+
+  private servicesWithFailpoints(): string[] {
+    const { services = builtInDeclarations } = this.options;
+    return ['coordinator', ...participantsOf(services)];
   }
 
   add(request: FaultRequest): Added {
@@ -218,7 +226,13 @@ export class InjectedFaults {
     const { point, action, process } = request;
     if (targets.length === 0)
       return { code: 'no-failpoints-here', detail: 'Start stage 10, where services send messages' };
-    if (!isFailpoint(point)) return { code: 'unknown-failpoint', detail: `There is no failpoint ${point}` };
+    if (!hasFormOfFailpoint(point))
+      return { code: 'unknown-failpoint', detail: `There is no failpoint ${point}` };
+    const services = this.servicesWithFailpoints();
+    if (!services.includes(serviceOf(point))) {
+      const detail = `There is no failpoint ${point}: only ${services.join(', ')} have failpoints`;
+      return { code: 'unknown-failpoint', detail };
+    }
     if (!isFaultAction(action))
       return { code: 'unknown-action', detail: `${action} is none of ${faultActions.join(', ')}` };
     if (!actionsAt(point).includes(action)) {

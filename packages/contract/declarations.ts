@@ -1,0 +1,70 @@
+import { z } from 'zod';
+import { declared } from '#generated/declarations.js';
+import type { ServiceName } from './service-names.js';
+
+/** What all processes know about a service: a part of its entry in `services` of the values. */
+export interface Declaration {
+  /** Paths that nginx passes to it, each with all paths below it. With `$` at the end: only that path. */
+  readonly routes?: readonly string[] | undefined;
+  /** Services whose API it may call. */
+  readonly calls?: readonly ServiceName[] | undefined;
+  /** Whether it executes branches of transactions. */
+  readonly participant?: boolean | undefined;
+  /** Its action that becomes a branch of every order. The branches of the built-in services are in the order's code. */
+  readonly orderBranch?: string | undefined;
+}
+
+export type Declarations = Readonly<Record<ServiceName, Declaration>>;
+
+/** Those of values.yaml, which the build copies. */
+export const builtInDeclarations: Declarations = declared;
+
+export const serviceNamePattern = /^[a-z][a-z0-9]*(-[a-z][a-z0-9]*)*$/;
+
+/** TRISTATE_SERVICES. What it omits of a built-in service stays as in values.yaml. */
+export const declarationsSchema = z
+  .record(
+    z.string().regex(serviceNamePattern),
+    z.strictObject({
+      // They become a part of nginx's configuration.
+      routes: z.array(z.string().regex(/^(\/[\w.-]+)+\$?$/)).optional(),
+      calls: z.array(z.string()).optional(),
+      participant: z.boolean().optional(),
+      orderBranch: z.string().min(1).optional(),
+    }),
+  )
+  .transform((given): Declarations =>
+    Object.fromEntries(
+      Object.keys({ ...builtInDeclarations, ...given }).map((service) => [
+        service,
+        { ...builtInDeclarations[service], ...given[service] },
+      ]),
+    ),
+  );
+
+/** The services whose declarations meet a condition, in alphabetical order. */
+export function servicesWhere(
+  declarations: Declarations,
+  isMet: (declaration: Declaration, service: ServiceName) => boolean,
+): ServiceName[] {
+  return Object.entries(declarations)
+    .filter(([service, declaration]) => isMet(declaration, service))
+    .map(([service]) => service)
+    .sort();
+}
+
+export function participantsOf(declarations: Declarations): ServiceName[] {
+  return servicesWhere(declarations, ({ participant }) => participant === true);
+}
+
+/** Actions by service. */
+export type AddedBranches = Readonly<Record<ServiceName, string>>;
+
+/** The branches that an order gets besides its own three. */
+export function addedBranchesOf(declarations: Declarations): AddedBranches {
+  return Object.fromEntries(
+    Object.entries(declarations).flatMap(([service, { orderBranch }]) =>
+      orderBranch === undefined ? [] : [[service, orderBranch] as const],
+    ),
+  );
+}

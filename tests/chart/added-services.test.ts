@@ -1,0 +1,150 @@
+import { describe, expect, it } from '@jest/globals';
+import { declarationsSchema } from '#contract/declarations.js';
+import { frontDoorOf } from '#launcher/local-shop.js';
+import { planStage } from '#launcher/plan-stage.js';
+import { shopValues } from '#launcher/shop-values.js';
+import { chooseValues } from '#launcher/topology.js';
+import { declarationsOf } from '#launcher/values/declared-services.js';
+import type { Mapping } from '#launcher/values/mapping.js';
+import { renderFrontDoor } from '#nginx/front-door.js';
+import { arrange } from '#pictures/architecture/parts.js';
+import { callersOf } from '#service-kit/auth/callers.js';
+import { workloadsOf } from './pods.js';
+import { objectsOf, template } from './render.js';
+import { chartFolder } from './tools.js';
+
+const giftCards = {
+  program: 'examples/gift-cards',
+  replicas: 2,
+  database: 'gifts',
+  routes: ['/api/gift-cards', '/api/orders/gifts'],
+  calls: ['inventory'],
+  participant: true,
+  orderBranch: 'redeem',
+};
+
+const own = (services: Mapping) => ({ values: { services }, sources: ['own.yaml'], notices: [] });
+const locally = (services: Mapping, stage = 10) => chooseValues(chartFolder, { stage, own: own(services) });
+const byHelm = (services: Mapping, file?: string) =>
+  template(
+    file,
+    ...Object.entries(services).map(([name, entry]) => `services.${name}=${JSON.stringify(entry)}`),
+  );
+
+describe('one entry of services', () => {
+  const { values, notices } = locally({ 'gift-cards': giftCards });
+  const declared = declarationsOf(values);
+
+  it('gives a shop on one machine processes, a database and a place in the picture', () => {
+    const plan = planStage(values);
+    expect(notices).toEqual([]);
+    expect(plan.nodes.filter(({ service }) => service === 'gift-cards')).toMatchObject([
+      { name: 'gift-cards-1', databases: ['gifts'] },
+      { name: 'gift-cards-2', databases: ['gifts'] },
+    ]);
+    const level = arrange(plan, 'visitors').levels[2]?.map(({ service }) => service);
+    expect(level).toEqual(['order', 'inventory', 'account', 'search', 'gift-cards']);
+  });
+
+  it('gives nginx its routes, each before those that contain it', () => {
+    const server = [{ address: '127.0.0.1:5001', weight: 100 }];
+    const upstreams = new Map(['order', 'gift-cards'].map((service) => [service, server]));
+    const text = renderFrontDoor({ listen: '8080', upstreams, ...frontDoorOf(values) });
+    const locations = [...text.matchAll(/location ~ "(.+)" \{\s+proxy_pass http:\/\/(.+);/g)];
+    const upstreamOf = (path: string) =>
+      locations.find(([, pattern = '']) => new RegExp(pattern).test(path))?.[2];
+    const paths = ['/api/gift-cards/1', '/api/gift-cardsx', '/api/orders/gifts', '/api/orders/1'];
+    expect(paths.map(upstreamOf)).toEqual(['gift-cards', undefined, 'gift-cards', 'order']);
+  });
+
+  it('may call what it declares, and nothing else', () => {
+    expect(callersOf('/tristate.inventory.v1.Inventory/Quote', declared)).toEqual(['gift-cards', 'order']);
+    expect(callersOf('/tristate.membership.v1.Membership/Heartbeat', declared)).toContain('gift-cards');
+    expect(callersOf('/tristate.coordinator.v1.Coordinator/Execute', declared)).toEqual(['order']);
+    expect(callersOf('/tristate.participant.v1.Participant/Exchange', declared)).toEqual(['coordinator']);
+    expect(callersOf('/tristate.membership.v1.Membership/Heartbeat')).not.toContain('gift-cards');
+    expect(callersOf('/tristate.gift_cards.v1.Cards/Read', declared)).toEqual([]);
+  });
+
+  it('gives a cluster its pods, keys, database and network policies', () => {
+    const { output, errors } = byHelm({ 'gift-cards': { ...giftCards, image: 'gifts:1' } });
+    expect(errors).toBe('');
+    const objects = objectsOf(output);
+    const named = (kind: string, name: string) =>
+      objects.find((one) => one.kind === kind && one.metadata.name === `tristate-${name}`);
+    const workloads = workloadsOf(objects);
+    expect(workloads.find(({ component }) => component === 'gift-cards')).toMatchObject({
+      replicas: 2,
+      pod: {
+        containers: [
+          { image: 'gifts:1', args: expect.arrayContaining(['dist/bundle/services/gift-cards/main.js']) },
+        ],
+      },
+    });
+    expect(named('Secret', 'keys')?.data).toHaveProperty(['gift-cards.service-key']);
+    expect(named('Secret', 'database')?.data).toHaveProperty(['gifts.password']);
+    expect(named('ConfigMap', 'postgres')?.data?.['databases']).toContain('gifts');
+    for (const policy of ['services', 'front-door'])
+      expect(JSON.stringify(named('NetworkPolicy', policy))).toContain('gift-cards');
+    for (const name of ['order', 'coordinator', 'control-plane', 'front-door']) {
+      const variables = workloads
+        .find(({ component }) => component === name)
+        ?.pod.containers.flatMap(({ env = [] }) => env);
+      const text = variables?.find((variable) => variable.name === 'TRISTATE_SERVICES')?.value ?? '';
+      expect(declarationsSchema.parse(JSON.parse(text))).toEqual(declared);
+    }
+  });
+
+  it('is left out with a notice when the running shop changes to a stage without a coordinator', () => {
+    const changed = chooseValues(chartFolder, {
+      stage: 5,
+      own: own({ 'gift-cards': giftCards }),
+      stageWins: true,
+    });
+    expect(changed.notices).toContain('Stage 5 runs without gift-cards.');
+    expect(declarationsOf(changed.values)).not.toHaveProperty('gift-cards');
+  });
+});
+
+describe('a mistake in a declaration', () => {
+  it.each([
+    [{ calls: ['inventroy'] }, 'calls names inventroy, which is not a service'],
+    [{ routes: ['/api/orders'] }, 'both have the route /api/orders'],
+    [{ participant: false }, 'has an orderBranch: set services.gift-cards.participant to true'],
+    [{ database: undefined }, 'set services.gift-cards.database'],
+    [{ database: 'orders' }, 'a participant needs a database of its own'],
+    [{ database: 'postgres' }, 'which is reserved'],
+    [{ rotues: [] }, 'rotues'],
+    [{ routes: ['/api/a; return 200'] }, 'routes'],
+    [{ program: undefined }, 'program'],
+  ])('%j is named by the launcher and by Helm', (change, complaint) => {
+    const services = JSON.parse(JSON.stringify({ 'gift-cards': { ...giftCards, ...change } }));
+    expect(() => locally(services)).toThrow(complaint);
+    expect(byHelm(services).errors).toContain(complaint);
+  });
+
+  it.each(['redis', 'front-door', 'cards-2', 'Cards'])('rejects the name %s', (name) => {
+    expect(() => locally({ [name]: giftCards })).toThrow(`unknown key services.${name}`);
+    expect(byHelm({ [name]: giftCards }).errors).toContain(name);
+  });
+
+  it('does not take a misspelt service for a new one', () => {
+    expect(() => locally({ ordr: { replicas: 3 } })).toThrow('services.ordr (did you mean services.order?)');
+    expect(byHelm({ ordr: { replicas: 3 } }).errors).toContain("missing property 'program'");
+    expect(template(undefined, 'pods.overrides.ordr={}').errors).toContain(
+      'pods.overrides.ordr names no workload',
+    );
+  });
+
+  it('names a participant at a stage without a coordinator', () => {
+    const services = { 'gift-cards': giftCards };
+    expect(() => locally(services, 9)).toThrow('needs the coordinator');
+    expect(byHelm(services, 'stages/09-application-split.yaml').errors).toContain('needs the coordinator');
+  });
+
+  it('names a program that does not exist', () => {
+    expect(() => shopValues({ own: own({ 'gift-cards': giftCards }) })).toThrow(
+      /services.gift-cards.program is examples\/gift-cards, but .* does not exist/,
+    );
+  });
+});

@@ -4,11 +4,17 @@ import type { AnyLabTexts } from './lab-texts.js';
 
 const texts = translations({ all: 'All labs' }, { all: '全部实验' });
 
-export function LabHeader({ question, explanation }: Pick<AnyLabTexts, 'question' | 'explanation'>) {
+export function LabHeader({
+  topic,
+  question,
+  explanation,
+}: Pick<AnyLabTexts, 'topic' | 'question' | 'explanation'>) {
   return (
     <header>
       <Link to="/labs">◂ {texts().all}</Link>
-      <h1>{question}</h1>
+      <h1>
+        {topic} <span>{question}</span>
+      </h1>
       <p class="muted">{explanation}</p>
     </header>
   );

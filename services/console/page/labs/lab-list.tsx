@@ -19,17 +19,19 @@ export function LabList({ kinds }: { readonly kinds: readonly RunKind[] }) {
       <ul>
         {inOrder(kinds).map((kind) => {
           const { icon, texts: names } = viewOf(kind);
-          const { question, explanation } = names();
+          const { topic, question, explanation } = names();
           // Without a shop, the notice above the page is enough.
           const need = kind.missing.includes('shop') ? undefined : describeNeed(kind);
           return (
             <li key={kind.id} class={kind.missing.length === 0 ? undefined : 'missing'}>
               <Link to={`/labs/${kind.id}`}>
-                <h2>{question}</h2>
+                <h2>{topic}</h2>
                 <svg viewBox="0 0 48 48" aria-hidden="true">
                   <path d={icon} />
                 </svg>
-                <p>{explanation}</p>
+                <p>
+                  <b>{question}</b> {explanation}
+                </p>
                 <p class="note">{activeRun.value?.kind === kind.id ? t.running : need}</p>
               </Link>
             </li>

@@ -10,6 +10,8 @@ type OfKind<Event extends LabEvent, Kind extends LabEvent['kind']> = Extract<Eve
  * verdict without a text does not compile.
  */
 export interface LabTexts<Params extends z.ZodObject, Event extends LabEvent> {
+  /** The word that people look for, such as CAP. */
+  readonly topic: string;
   readonly question: string;
   readonly explanation: string;
   readonly params: { readonly [Name in keyof z.output<Params>]-?: string };
@@ -34,6 +36,7 @@ export interface LabTexts<Params extends z.ZodObject, Event extends LabEvent> {
 
 /** The texts of any lab. */
 export interface AnyLabTexts {
+  readonly topic: string;
   readonly question: string;
   readonly explanation: string;
   readonly params: Readonly<Record<string, string>>;

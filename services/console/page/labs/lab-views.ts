@@ -124,7 +124,14 @@ const flask = 'M19 6h10M21 6v12L10 38a3 3 0 0 0 3 4h22a3 3 0 0 0 3-4L27 18V6';
 /** A new lab needs no code here: its description and the codes of its events are its texts. */
 export function viewOf({ id, summary }: Pick<RunKind, 'id' | 'summary'>): LabView {
   if (Object.hasOwn(views, id)) return views[id] as LabView;
-  const texts = { question: wordsOf(id), explanation: summary, params: {}, steps: {}, verdicts: {} };
+  const texts = {
+    topic: wordsOf(id),
+    question: summary,
+    explanation: '',
+    params: {},
+    steps: {},
+    verdicts: {},
+  };
   return { icon: flask, texts: () => texts, Picture: GeneralPicture };
 }
 

@@ -14,6 +14,7 @@ import { describeProblem } from '../shell/problem-texts.js';
 import { LatencyChart } from './latency-chart.js';
 import { readLoad, type LoadFigures } from './load-figures.js';
 import { loadTexts } from './load-texts.js';
+import { describeReason } from './reason-texts.js';
 import { SecondsTable } from './seconds-table.js';
 
 const texts = translations(
@@ -121,6 +122,7 @@ function Charts({ run, figures: { seconds }, other }: ChartsProps) {
 }
 
 const shownInstances = 8;
+const shownReasons = 4;
 
 interface TotalsProps {
   readonly figures: LoadFigures;
@@ -143,6 +145,11 @@ function Totals({ figures, isRunning }: TotalsProps) {
           <li key={outcome} data-outcome={outcome}>
             <OutcomeMark outcome={outcome} /> <b>{count(figures.outcomes[outcome])}</b> {t.outcomes[outcome]}
           </li>
+        ))}
+      </ul>
+      <ul class="reasons muted">
+        {figures.reasons.slice(0, shownReasons).map((reason) => (
+          <li key={reason[0]}>{describeReason(reason)}</li>
         ))}
       </ul>
       {/* A finished run has a verdict about it. */}

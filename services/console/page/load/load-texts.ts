@@ -1,9 +1,11 @@
 import type { LoadEvent } from '#labs/load/load-events.js';
 import type { loadParams } from '#labs/load/load-params.js';
 import { labTexts, whole } from '../labs/lab-texts.js';
+import { describeReason } from './reason-texts.js';
 
 export const loadTexts = labTexts<typeof loadParams, LoadEvent>(
   {
+    topic: 'Load test',
     question: 'How long do visitors wait?',
     explanation: 'Requests leave on a fixed schedule, and their latency counts from the scheduled time.',
     params: {
@@ -36,14 +38,15 @@ export const loadTexts = labTexts<typeof loadParams, LoadEvent>(
             ? 'The load was late: new connections opened slowly or not at all.'
             : 'The load was late: all connections were in use.',
       'no-response': () => 'Nothing was measured: no request got a response.',
-      'orders-rejected': ({ rejected, confirmed }) =>
-        `The shop rejected ${whole(rejected)} orders and confirmed ${whole(confirmed)}. The latencies include both.`,
+      'orders-rejected': ({ rejected, confirmed, rejectedByReason }) =>
+        `The shop rejected ${whole(rejected)} orders (${Object.entries(rejectedByReason).map(describeReason).join(', ')}) and confirmed ${whole(confirmed)}. The latencies include both.`,
       'no-errors': ({ requests }) => `All ${whole(requests)} requests got the expected response.`,
       errors: ({ requests, errors }) =>
         `${whole(errors)} of ${whole(requests)} requests got an error, or no response.`,
     },
   },
   {
+    topic: '压测',
     question: '访客要等多久？',
     explanation: '请求按固定时间表发出，延迟从计划的发送时间算起。',
     params: {
@@ -74,8 +77,8 @@ export const loadTexts = labTexts<typeof loadParams, LoadEvent>(
             ? '负载滞后：新连接建立缓慢或失败。'
             : '负载滞后：所有连接都在使用中。',
       'no-response': () => '没有测量结果：所有请求都没有得到响应。',
-      'orders-rejected': ({ rejected, confirmed }) =>
-        `商店拒绝了 ${whole(rejected)} 个订单，确认了 ${whole(confirmed)} 个。延迟包含两者。`,
+      'orders-rejected': ({ rejected, confirmed, rejectedByReason }) =>
+        `商店拒绝了 ${whole(rejected)} 个订单（${Object.entries(rejectedByReason).map(describeReason).join('，')}），确认了 ${whole(confirmed)} 个。延迟包含两者。`,
       'no-errors': ({ requests }) => `${whole(requests)} 个请求全部得到预期的响应。`,
       errors: ({ requests, errors }) => `${whole(requests)} 个请求中有 ${whole(errors)} 个出错或没有响应。`,
     },

@@ -1,5 +1,6 @@
 import { translations } from '../shell/language.js';
 import type { LoadFigures } from './load-figures.js';
+import { describeReason } from './reason-texts.js';
 
 const texts = translations(
   {
@@ -53,11 +54,7 @@ export function SecondsTable({ seconds }: Pick<LoadFigures, 'seconds'>) {
                     <td>{one.outcomes.success}</td>
                     <td>{one.outcomes.failure}</td>
                     <td>{one.outcomes.timeout}</td>
-                    <td>
-                      {Object.entries(one.errors)
-                        .map(([kind, count]) => `${count} × ${kind}`)
-                        .join(', ')}
-                    </td>
+                    <td>{Object.entries(one.errors).map(describeReason).join(', ')}</td>
                   </tr>
                 ),
             )}

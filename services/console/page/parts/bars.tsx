@@ -8,7 +8,7 @@ export interface Bar {
   readonly tone?: 'plain' | 'strong' | 'hollow';
 }
 
-/** Horizontal bars on a common scale, with their values. */
+/** Horizontal bars on a common scale, with their values. Bars that are compared must have the same `max`. */
 export function Bars({ bars, max }: { readonly bars: readonly Bar[]; readonly max?: number }) {
   const full = max ?? Math.max(...bars.map(({ value }) => value), 1e-9);
   return (

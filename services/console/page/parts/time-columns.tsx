@@ -4,7 +4,7 @@ export type Tone = 'success' | 'failure' | 'timeout' | 'ink' | 'shade';
 /** Segments of one interval of time, from the bottom to the top. */
 export type Column = ReadonlyArray<readonly [Tone, number]>;
 
-interface ColumnsProps {
+export interface ColumnsProps {
   readonly columns: readonly Column[];
   /** The value at full height. */
   readonly max: number;

@@ -3,6 +3,7 @@ import { labTexts, whole } from '../lab-texts.js';
 
 export const activeActiveTexts = labTexts<(typeof activeActiveLab)['params'], ActiveActiveEvent>(
   {
+    topic: 'Active-active',
     question: 'Two regions sell the same stock. Which sales survive a cut?',
     explanation: 'Two PostgreSQL primaries replicate to each other, under four merge rules.',
     params: {
@@ -24,6 +25,7 @@ export const activeActiveTexts = labTexts<(typeof activeActiveLab)['params'], Ac
     },
   },
   {
+    topic: '异地多活',
     question: '两个地区销售同一批库存。断网后哪些销售会保留？',
     explanation: '两个 PostgreSQL 主库互相复制，比较四种合并规则。',
     params: { rules: '合并规则', orders: '订单数', products: '商品数', pieces: '每种件数', seed: '随机种子' },

@@ -3,6 +3,7 @@ import { labTexts } from '../lab-texts.js';
 
 export const balancingTexts = labTexts<(typeof balancingLab)['params'], BalancingEvent>(
   {
+    topic: 'Load balancing',
     question: 'Which instance gets the request?',
     explanation:
       'Each strategy gets the same requests and the same four back ends, which the lab starts itself.',
@@ -35,6 +36,7 @@ export const balancingTexts = labTexts<(typeof balancingLab)['params'], Balancin
     },
   },
   {
+    topic: '负载均衡',
     question: '请求分给哪个实例？',
     explanation: '每种策略都收到相同的请求，后面是实验自己启动的四个相同后端。',
     params: {

@@ -1,5 +1,6 @@
 import type { BaseEvent } from '#labs/base/base-lab.js';
-import { TimeColumns, type Column } from '../../parts/time-columns.js';
+import { TimeChart } from '../../parts/time-chart.js';
+import type { Column } from '../../parts/time-columns.js';
 import { OutcomeMark } from '../../parts/outcome-mark.js';
 import { translations } from '../../shell/language.js';
 import { whole } from '../lab-texts.js';
@@ -60,7 +61,7 @@ export function BasePicture(props: PictureProps) {
             {columns.length === 0 ? (
               <p class="muted">{t.ahead}</p>
             ) : (
-              <TimeColumns columns={columns} max={max} width={width} label={t.chart} />
+              <TimeChart columnMs={250} columns={columns} max={max} width={width} label={t.chart} />
             )}
             <p>
               <b>{act?.kind === 'act' && t.goodput(whole(act.order.goodputPerSecond))}</b>
@@ -69,6 +70,7 @@ export function BasePicture(props: PictureProps) {
         );
       })}
       <p class="legend">
+        <span>{t.chart}</span>
         {(['success', 'failure', 'timeout'] as const).map((outcome) => (
           <span key={outcome}>
             <OutcomeMark outcome={outcome} /> {t[outcome]}

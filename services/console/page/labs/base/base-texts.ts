@@ -7,6 +7,7 @@ function percent(share: number): string {
 
 export const baseTexts = labTexts<(typeof baseLab)['params'], BaseEvent>(
   {
+    topic: 'BASE and overload',
     question: 'How does an overloaded shop behave?',
     explanation:
       'The shop gets several times more requests than it can serve, without and with load shedding.',
@@ -31,6 +32,7 @@ export const baseTexts = labTexts<(typeof baseLab)['params'], BaseEvent>(
     },
   },
   {
+    topic: 'BASE 与过载',
     question: '商店过载时会怎样？',
     explanation: '请求数是商店容量的数倍：先全部接受，再丢弃一部分。',
     params: { seconds: '每次负载', factor: '容量倍数', deadline: '超时上限', pages: '每单页面数' },

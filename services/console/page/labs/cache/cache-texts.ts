@@ -8,6 +8,7 @@ function rate(value: number): string {
 
 export const cacheTexts = labTexts<(typeof cacheLab)['params'], CacheEvent>(
   {
+    topic: 'Cache',
     question: 'Which reads reach the database under attack?',
     explanation: 'An attack bypasses the cache, first without its protections, then with them.',
     params: {
@@ -38,6 +39,7 @@ export const cacheTexts = labTexts<(typeof cacheLab)['params'], CacheEvent>(
     },
   },
   {
+    topic: '缓存',
     question: '缓存受到攻击时，哪些读取会到达数据库？',
     explanation: '攻击绕过缓存：先关闭保护，再打开保护。',
     params: { attack: '攻击', protection: '保护', seconds: '时长', readers: '读者数', rate: '读取速率' },

@@ -6,12 +6,17 @@ import { eventsOf, type PictureProps, type Timed } from '../lab-view.js';
 const texts = translations(
   {
     modes: { flush: 'A write waits for a replica', none: 'A write does not wait' },
-    kinds: { success: 'confirmed', failure: 'rejected', timeout: 'unknown', lost: 'lost later' },
+    kinds: {
+      success: 'confirmed and kept',
+      failure: 'rejected',
+      timeout: 'unknown',
+      lost: 'confirmed, then lost',
+    },
     empty: 'Orders appear here while the replicas are cut off.',
   },
   {
     modes: { flush: '写入等待副本', none: '写入不等待' },
-    kinds: { success: '已确认', failure: '已拒绝', timeout: '未知', lost: '后来丢失' },
+    kinds: { success: '已确认且保留', failure: '已拒绝', timeout: '未知', lost: '已确认但丢失' },
     empty: '副本被隔离期间的订单会显示在这里。',
   },
 );

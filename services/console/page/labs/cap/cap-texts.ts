@@ -3,6 +3,7 @@ import { labTexts, whole } from '../lab-texts.js';
 
 export const capTexts = labTexts<(typeof capLab)['params'], CapEvent>(
   {
+    topic: 'CAP',
     question: 'Consistent or available?',
     explanation:
       'The network separates the primary from its replicas. Then the primary crashes, and a replica takes over.',
@@ -23,10 +24,11 @@ export const capTexts = labTexts<(typeof capLab)['params'], CapEvent>(
       available: ({ accepted, lost }) =>
         lost === 0
           ? `Available: ${whole(accepted)} orders were confirmed, and none was lost this time.`
-          : `Available: ${whole(accepted)} orders were confirmed, and ${whole(lost)} of them are lost.`,
+          : `Available: ${whole(accepted)} orders were confirmed. ${whole(accepted - lost)} of them are kept, and ${whole(lost)} are lost.`,
     },
   },
   {
+    topic: 'CAP',
     question: '要一致性，还是要可用性？',
     explanation: '网络将主库与副本隔开。随后主库崩溃，一个副本提升为主库。',
     params: { seconds: '隔离时长', clients: '顾客数' },
@@ -45,7 +47,7 @@ export const capTexts = labTexts<(typeof capLab)['params'], CapEvent>(
       available: ({ accepted, lost }) =>
         lost === 0
           ? `保持可用：确认了 ${whole(accepted)} 个订单，这次没有丢失。`
-          : `保持可用：确认了 ${whole(accepted)} 个订单，其中 ${whole(lost)} 个已丢失。`,
+          : `保持可用：确认了 ${whole(accepted)} 个订单，其中 ${whole(accepted - lost)} 个保留，${whole(lost)} 个丢失。`,
     },
   },
 );

@@ -3,6 +3,7 @@ import { labTexts } from '../lab-texts.js';
 
 export const commitTexts = labTexts<(typeof commitLab)['params'], CommitEvent>(
   {
+    topic: '2PC and 3PC',
     question: 'Which services wait when the coordinator is silent?',
     explanation: 'The same order runs under several protocols, each time with the same fault.',
     params: { scenario: 'Weakness' },
@@ -32,6 +33,7 @@ export const commitTexts = labTexts<(typeof commitLab)['params'], CommitEvent>(
     },
   },
   {
+    topic: '2PC 与 3PC',
     question: '协调者无响应时，哪些服务在等待？',
     explanation: '同一个订单在多种协议下执行，每次都遇到相同的故障。',
     params: { scenario: '弱点' },

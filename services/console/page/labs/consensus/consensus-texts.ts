@@ -19,6 +19,7 @@ const chineseLesson = ({ ok }: { readonly ok: boolean }): string =>
 
 export const paxosTexts = labTexts<(typeof paxosLab)['params'], PaxosEvent>(
   {
+    topic: 'Paxos',
     question: 'Which value is chosen?',
     explanation: 'Each scenario adds a rule of Paxos, or leaves one out.',
     params: {
@@ -29,6 +30,7 @@ export const paxosTexts = labTexts<(typeof paxosLab)['params'], PaxosEvent>(
     verdicts: { lesson },
   },
   {
+    topic: 'Paxos',
     question: '哪个值会被选定？',
     explanation: '每个场景增加或省去 Paxos 的一条规则。',
     params: {
@@ -42,6 +44,7 @@ export const paxosTexts = labTexts<(typeof paxosLab)['params'], PaxosEvent>(
 
 export const raftTexts = labTexts<(typeof raftLab)['params'], RaftEvent>(
   {
+    topic: 'Raft',
     question: 'Which server leads?',
     explanation: 'Servers elect a leader, which replicates its log to the others.',
     params: { ...params, compacted: 'Compact the log', dieAt: 'Crash at step' },
@@ -49,6 +52,7 @@ export const raftTexts = labTexts<(typeof raftLab)['params'], RaftEvent>(
     verdicts: { lesson },
   },
   {
+    topic: 'Raft',
     question: '哪台服务器是领导者？',
     explanation: '服务器选出领导者，由它把日志复制到其他服务器。',
     params: { ...chineseParams, compacted: '压缩日志', dieAt: '在哪一步崩溃' },

@@ -1,7 +1,8 @@
 import type { ConsistencyEvent } from '#labs/consistency/consistency-lab.js';
 import type { ConsistencyReport, ReadsReport } from '#labs/consistency/consistency-report.js';
 import { Bars } from '../../parts/bars.js';
-import { TimeColumns, type Column } from '../../parts/time-columns.js';
+import { TimeChart } from '../../parts/time-chart.js';
+import type { Column } from '../../parts/time-columns.js';
 import { duration, translations } from '../../shell/language.js';
 import { whole } from '../lab-texts.js';
 import { eventsOf, type PictureProps } from '../lab-view.js';
@@ -60,7 +61,12 @@ export function ConsistencyPicture(props: PictureProps) {
   if (result?.kind !== 'result') {
     const max = Math.max(...columns.map((column) => column.reduce((sum, [, value]) => sum + value, 0)));
     if (columns.length === 0) return <p class="muted">{t.empty}</p>;
-    return <TimeColumns columns={columns} max={max} width={20} label={t.chart} />;
+    return (
+      <>
+        <TimeChart columnMs={1_000} columns={columns} max={max} width={20} label={t.chart} />
+        <p class="legend">{t.chart}</p>
+      </>
+    );
   }
   const level = consistencyTexts().choices?.['level']?.[result.level] ?? result.level;
   return (

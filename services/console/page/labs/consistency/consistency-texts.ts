@@ -19,6 +19,7 @@ const chineseLevels = {
 
 export const consistencyTexts = labTexts<(typeof consistencyLab)['params'], ConsistencyEvent>(
   {
+    topic: 'Consistency levels',
     question: 'How old is the data of a read?',
     explanation:
       'Customers write and read at the same time. Each read is checked against the promise of its level.',
@@ -48,6 +49,7 @@ export const consistencyTexts = labTexts<(typeof consistencyLab)['params'], Cons
     },
   },
   {
+    topic: '一致性级别',
     question: '读到的数据有多旧？',
     explanation: '顾客同时写入和读取。每次读取都按其一致性级别的承诺来检查。',
     params: {

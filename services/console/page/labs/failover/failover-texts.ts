@@ -3,6 +3,7 @@ import { labTexts, whole } from '../lab-texts.js';
 
 export const failoverTexts = labTexts<(typeof failoverLab)['params'], FailoverEvent>(
   {
+    topic: 'Database failover',
     question: 'How long are orders impossible?',
     explanation: 'The primary database fails repeatedly while customers order.',
     params: { fault: 'Fault', rounds: 'Rounds', synchronous: 'A write waits for', clients: 'Customers' },
@@ -28,6 +29,7 @@ export const failoverTexts = labTexts<(typeof failoverLab)['params'], FailoverEv
     },
   },
   {
+    topic: '数据库故障转移',
     question: '多长时间无法下单？',
     explanation: '顾客下单时，主库反复发生故障。',
     params: { fault: '故障', rounds: '轮数', synchronous: '写入等待', clients: '顾客数' },

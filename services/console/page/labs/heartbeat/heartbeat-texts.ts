@@ -6,6 +6,7 @@ const chineseDetectors = { periodic: '固定超时', 'phi-accrual': 'φ 累积' 
 
 export const heartbeatTexts = labTexts<(typeof heartbeatLab)['params'], HeartbeatEvent>(
   {
+    topic: 'Heartbeats',
     question: 'Crashed, or slow?',
     explanation:
       'A process sends a heartbeat every 200 ms and pauses once. Then its machine becomes silent. Two detectors judge the same heartbeats.',
@@ -24,6 +25,7 @@ export const heartbeatTexts = labTexts<(typeof heartbeatLab)['params'], Heartbea
     },
   },
   {
+    topic: '心跳',
     question: '是崩溃了，还是变慢了？',
     explanation: '进程每 200 ms 发送一次心跳，中途暂停一次，最后机器无响应。两个检测器判断同样的心跳。',
     params: {

@@ -24,6 +24,7 @@ const percent = (share: number): string => `${whole(100 * share)} %`;
 
 export const ioTexts = labTexts<(typeof ioLab)['params'], IoEvent>(
   {
+    topic: 'I/O models',
     question: 'How does a server wait for 10,000 connections?',
     explanation:
       'Echo servers with the real system calls, each in a process of its own. One client checks every byte.',
@@ -44,6 +45,7 @@ export const ioTexts = labTexts<(typeof ioLab)['params'], IoEvent>(
     },
   },
   {
+    topic: 'I/O 模型',
     question: '服务器怎样等待一万个连接？',
     explanation: '每个回显服务器都使用真实的系统调用，并在自己的进程中运行。同一个客户端检查每个字节。',
     params: { connections: '连接数', models: 'I/O 模型', seconds: '每次测量' },

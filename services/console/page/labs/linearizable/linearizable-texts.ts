@@ -3,6 +3,7 @@ import { labTexts, whole } from '../lab-texts.js';
 
 export const linearizableTexts = labTexts<(typeof linearizableLab)['params'], LinearizableEvent>(
   {
+    topic: 'Linearizability',
     question: 'Did this database lie?',
     explanation:
       'A checker searches for an order of all recorded reads and writes that explains each result.',
@@ -19,6 +20,7 @@ export const linearizableTexts = labTexts<(typeof linearizableLab)['params'], Li
     },
   },
   {
+    topic: '线性一致性',
     question: '这个数据库说谎了吗？',
     explanation: '检查器为所有记录的读写寻找一个顺序，使每个结果都说得通。',
     params: { history: '历史记录文件' },

@@ -16,6 +16,7 @@ const chineseModels: typeof models = {
 
 export const nettyTexts = labTexts<(typeof nettyLab)['params'], NettyEvent>(
   {
+    topic: 'Netty',
     question: 'Which connections does one slow message delay?',
     explanation:
       "Netty's thread models: one event loop, a loop with a pool for the work, and a boss with two worker loops.",
@@ -39,6 +40,7 @@ export const nettyTexts = labTexts<(typeof nettyLab)['params'], NettyEvent>(
     },
   },
   {
+    topic: 'Netty',
     question: '一条慢消息会延迟哪些连接？',
     explanation: 'Netty 的三种线程模型：单个事件循环；事件循环加线程池；一个 Boss 加两个 Worker 循环。',
     params: {

@@ -1,5 +1,5 @@
 import type { EndedClient, RmiEvent } from '#labs/rmi/rmi-lab.js';
-import { TimeColumns } from '../../parts/time-columns.js';
+import { TimeChart } from '../../parts/time-chart.js';
 import { duration, translations } from '../../shell/language.js';
 import { eventsOf, type PictureProps, type Timed } from '../lab-view.js';
 
@@ -33,6 +33,7 @@ export function RmiPicture(props: PictureProps) {
   const t = texts();
   const events = eventsOf<RmiEvent>(props);
   const samples = events.filter((event): event is Leases => event.code === 'leases');
+  const leaseMs = samples.at(-1)?.leaseMs ?? 0;
   const connect = events.find((event) => event.code === 'connect');
   if (connect === undefined) return <p class="muted">{t.empty}</p>;
   return (
@@ -46,9 +47,11 @@ export function RmiPicture(props: PictureProps) {
         return (
           <section key={client} class="act">
             <h2>{t.client(client)}</h2>
-            <TimeColumns
+            <TimeChart
+              columnMs={250}
+              maxText={duration(leaseMs)}
               columns={remaining.map((ms) => [['ink', ms]])}
-              max={samples.at(-1)?.leaseMs ?? 1}
+              max={leaseMs}
               width={minWidth}
               label={t.chart}
             />
@@ -56,6 +59,7 @@ export function RmiPicture(props: PictureProps) {
           </section>
         );
       })}
+      <p class="legend">{t.chart}</p>
     </div>
   );
 }

@@ -4,6 +4,7 @@ import { labTexts } from '../lab-texts.js';
 
 export const rmiTexts = labTexts<(typeof rmiLab)['params'], RmiEvent>(
   {
+    topic: 'Java RMI',
     question: 'When does a server release the objects of a crashed client?',
     explanation:
       "Clients of Java's RMI lease their references. Half of them end regularly, the others are killed.",
@@ -27,6 +28,7 @@ export const rmiTexts = labTexts<(typeof rmiLab)['params'], RmiEvent>(
     },
   },
   {
+    topic: 'Java RMI',
     question: '客户端崩溃后，服务器何时释放它引用的对象？',
     explanation: 'Java RMI 的客户端通过租约持有引用。一半客户端正常结束，其余被杀死。',
     params: { clients: '客户端数', lease: '租约' },

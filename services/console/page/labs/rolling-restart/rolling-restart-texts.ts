@@ -3,6 +3,7 @@ import { labTexts, whole } from '../lab-texts.js';
 
 export const rollingRestartTexts = labTexts<(typeof rollingRestartLab)['params'], RollingEvent>(
   {
+    topic: 'Rolling restart',
     question: 'Does a restart lose requests?',
     explanation: 'The processes restart one after the other while visitors browse and order.',
     params: { rounds: 'Restarts', rate: 'Requests', services: 'Services', scenario: 'Mix' },
@@ -22,6 +23,7 @@ export const rollingRestartTexts = labTexts<(typeof rollingRestartLab)['params']
     },
   },
   {
+    topic: '滚动重启',
     question: '重启会丢失请求吗？',
     explanation: '访客浏览和下单时，进程逐个重启。',
     params: { rounds: '重启次数', rate: '请求速率', services: '服务', scenario: '请求比例' },

@@ -31,6 +31,7 @@ export const transportNames: Readonly<Record<TransportName, string>> = {
 
 export const rpcTexts = labTexts<(typeof rpcLab)['params'], RpcEvent>(
   {
+    topic: 'RPC',
     question: 'Was the work done?',
     explanation:
       'Two callers break a simple protocol. Each layer repairs one of its faults. With the last one, the server reports calls that never began.',
@@ -65,6 +66,7 @@ export const rpcTexts = labTexts<(typeof rpcLab)['params'], RpcEvent>(
     },
   },
   {
+    topic: 'RPC',
     question: '工作完成了吗？',
     explanation:
       '两个调用方就能让简单协议出错。每一层修复一个错误，加上最后一层，服务器会报告从未开始的调用。',

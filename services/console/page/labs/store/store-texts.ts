@@ -3,6 +3,7 @@ import { labTexts, whole } from '../lab-texts.js';
 
 export const storeTexts = labTexts<(typeof storeLab)['params'], StoreLabEvent>(
   {
+    topic: 'Replicated store',
     question: 'Does the store forget a write when its leader fails?',
     explanation: 'The leader of the replicated store fails repeatedly while clients write and read.',
     params: { fault: 'Fault', rounds: 'Rounds', clients: 'Clients' },
@@ -27,6 +28,7 @@ export const storeTexts = labTexts<(typeof storeLab)['params'], StoreLabEvent>(
     },
   },
   {
+    topic: '复制存储',
     question: '领导者故障时，存储会丢失写入吗？',
     explanation: '客户端读写时，复制存储的领导者反复发生故障。',
     params: { fault: '故障', rounds: '轮数', clients: '客户端数' },

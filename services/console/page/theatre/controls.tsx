@@ -40,14 +40,26 @@ export function Controls({ count }: { readonly count: number }) {
   const isTrueTime = parameter('scale') === 'time';
   return (
     <div class="controls">
+      <button
+        type="button"
+        class="play primary"
+        title={t.playKey}
+        onClick={() => (isPlaying.value = !isPlaying.value)}
+      >
+        <Icon path={isPlaying.value ? 'M7 5h4v14H7zM13 5h4v14h-4z' : 'M8 4.5 19 12 8 19.5z'} />
+        {isPlaying.value ? t.pause : t.play}
+      </button>
       <span class="player">
-        <IconButton title={t.back} path="M15 5 7 12l8 7z" act={() => move(-1, count)} />
         <IconButton
-          title={isPlaying.value ? t.pause : t.play}
-          path={isPlaying.value ? 'M7 5h4v14H7zM13 5h4v14h-4z' : 'M8 4.5 19 12 8 19.5z'}
-          act={() => (isPlaying.value = !isPlaying.value)}
+          title={t.back}
+          path="M20 11H8l5-5-1.5-1.5L4 12l7.5 7.5L13 18l-5-5h12z"
+          act={() => move(-1, count)}
         />
-        <IconButton title={t.next} path="m9 5 8 7-8 7z" act={() => move(1, count)} />
+        <IconButton
+          title={t.next}
+          path="M4 11h12l-5-5 1.5-1.5L20 12l-7.5 7.5L11 18l5-5H4z"
+          act={() => move(1, count)}
+        />
       </span>
       <button
         type="button"
@@ -70,10 +82,16 @@ interface IconButtonProps {
 function IconButton({ title, path, act }: IconButtonProps) {
   return (
     <button type="button" title={title} aria-label={title} onClick={act}>
-      <svg width="1.3em" height="1.3em" viewBox="0 0 24 24" aria-hidden="true">
-        <path d={path} fill="currentColor" />
-      </svg>
+      <Icon path={path} />
     </button>
+  );
+}
+
+function Icon({ path }: Pick<IconButtonProps, 'path'>) {
+  return (
+    <svg width="1.3em" height="1.3em" viewBox="0 0 24 24" aria-hidden="true">
+      <path d={path} fill="currentColor" />
+    </svg>
   );
 }
 

@@ -24,6 +24,9 @@ interface LaneNamesProps extends Pick<DiagramProps, 'picture' | 'layout' | 'widt
 export function LaneNames({ picture, layout, width, height, font }: LaneNamesProps) {
   return (
     <svg class="lane-names" width={width} height={round(height)} aria-hidden="true">
+      <text class="unit" x={round(layout.timesX)} y={round(height * 0.62)} font-size={font}>
+        ms
+      </text>
       {picture.lanes.map(({ title }, lane) => (
         <text key={title} x={round(layout.lanesX[lane] ?? 0)} y={round(height * 0.62)} font-size={font}>
           {title}

@@ -1,6 +1,8 @@
 import { useEffect } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
+import type { PlacedOrder } from '#contract/console/theatre.js';
 import { fragment, parameter, path } from '../shell/address.js';
+import { call } from '../shell/api.js';
 import { translations } from '../shell/language.js';
 import { Link } from '../shell/link.js';
 import { describeProblem } from '../shell/problem-texts.js';
@@ -23,12 +25,36 @@ const texts = translations(
   },
 );
 
-/** `/orders`, `/orders/{id}?beside={id}`, and `/orders#events=…` with the events in the address. */
+/** `/orders`, `/orders/{id}?beside={id}`, `/orders/latest?fault=…`, and `/orders#events=…` with the events in the address. */
 export function Screen() {
   const written = /^events=(.*)$/s.exec(fragment.value)?.[1];
   if (written !== undefined) return <SharedOrder written={written} />;
   const gid = path.value.split('/')[2];
+  if (gid === 'latest') return <LatestOrder fault={parameter('fault')} />;
   return gid ? <ShopOrders gid={gid} beside={parameter('beside')} /> : <StartPage />;
+}
+
+const lookEveryMs = 1_000;
+
+/** The latest order of this console, or the latest one with this fault. Until there is one, the page offers to place it. */
+function LatestOrder({ fault }: { readonly fault: string | undefined }) {
+  const found = useSignal<PlacedOrder | 'loading' | undefined>('loading');
+  useEffect(() => {
+    const look = async (): Promise<void> => {
+      const placed = await call<PlacedOrder[]>('GET', '/api/orders').catch(() => []);
+      found.value = placed.find(({ cause }) => fault === undefined || cause === fault);
+      if (found.value !== undefined) clearInterval(timer);
+    };
+    const timer = setInterval(() => void look(), lookEveryMs);
+    void look();
+    return () => clearInterval(timer);
+  }, [fault]);
+  if (found.value === 'loading') return <States states={[{ kind: 'loading' }]} />;
+  return found.value === undefined ? (
+    <StartPage />
+  ) : (
+    <ShopOrders gid={found.value.gid} beside={parameter('beside')} />
+  );
 }
 
 function ShopOrders({ gid, beside }: { readonly gid: string; readonly beside: string | undefined }) {

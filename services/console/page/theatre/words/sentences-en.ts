@@ -1,4 +1,4 @@
-import type { Sentences } from './words.js';
+import { hasJumped, type Sentences } from './words.js';
 
 const numbers = ['No', 'One', 'Two', 'Three', 'Four', 'Five', 'Six', 'Seven', 'Eight', 'Nine'];
 
@@ -88,7 +88,8 @@ export const english: Sentences = {
     `The decision is on disk: ${decision}. ${process} crashes before it sends the decision.`,
   crashed: (process) => `${process} has crashed.`,
   restarted: (process) => `${process} runs again.`,
-  tookOver: (process, term) => `${process} takes over in term ${term}.`,
+  tookOver: (process, term) =>
+    `${process} takes over in term ${term}${hasJumped(term) ? ' (terms jump by a million with each new primary)' : ''}.`,
   foundDecision: (decision) => `The log has the decision: ${decision}.`,
   foundNone: 'The log has no decision.',
   decidedAlone: (process, decision) =>

@@ -1,5 +1,5 @@
 import { inChinese } from './in-chinese.js';
-import type { Sentences } from './words.js';
+import { hasJumped, type Sentences } from './words.js';
 
 const vote = (from: string, to: string): string => `${from} 请求 ${to} 投票：它的分支能否提交？`;
 const commit = (from: string, to: string): string => `${from} 把决定发给 ${to}：提交。`;
@@ -86,7 +86,8 @@ export const chinese: Sentences = {
     `决定已写入磁盘：${nameOf(decision)}。${process} 在发送决定之前崩溃。`,
   crashed: (process) => `${process} 已崩溃。`,
   restarted: (process) => `${process} 重新运行。`,
-  tookOver: (process, term) => `${process} 接管，任期为 ${term}。`,
+  tookOver: (process, term) =>
+    `${process} 接管，任期为 ${term}${hasJumped(term) ? '（每换一次主库，任期跳增一百万）' : ''}。`,
   foundDecision: (decision) => `日志中有决定：${nameOf(decision)}。`,
   foundNone: '日志中没有决定。',
   decidedAlone: (process, decision) =>

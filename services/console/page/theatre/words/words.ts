@@ -55,3 +55,6 @@ export interface Sentences {
   /** Joins two sentences. */
   readonly space: string;
 }
+
+/** Whether a term is from after a failover of the database. */
+export const hasJumped = (term: number): boolean => term > 1_000_000;

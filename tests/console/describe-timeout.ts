@@ -5,7 +5,7 @@ import type { ConsoleUnderTest } from './describe-console.js';
 
 /** The third outcome, caused on the page by an operator. */
 export function describeTimeout(console: () => ConsoleUnderTest, cause: OrderCause): void {
-  it(`shows a timeout, and the final outcome on the same card: ${cause}`, async () => {
+  it(`shows a timeout, and keeps it beside the final outcome: ${cause}`, async () => {
     const watched = await console().openPage(await console().console.operatorUrl());
     const { page } = watched;
     const keys = collectKeys(page);
@@ -17,7 +17,8 @@ export function describeTimeout(console: () => ConsoleUnderTest, cause: OrderCau
     const shown = await page.evaluate<string[]>('shownOutcomes');
     expect(shown).toEqual(['sending', 'timeout', 'success'].map((outcome) => `${key} ${outcome}`));
     expect(new Set(keys)).toEqual(new Set([key]));
-    expect(await page.locator('[data-count=timeout]').innerText()).toBe('0');
+    expect(await page.locator('[data-count=timeout]').innerText()).toBe('1');
+    expect(await page.locator('[data-outcome=timeout]').getAttribute('data-key')).toBe(key);
     expect(watched.problems).toEqual([]);
     await expectNoSecret(page, console().shop.adminToken);
     await watched.close();

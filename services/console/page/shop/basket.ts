@@ -1,23 +1,33 @@
 import { computed, signal } from '@preact/signals';
 import type { Product } from '#contract/inventory/products.js';
+import { parameter, setParameters } from '../shell/address.js';
 import { call } from '../shell/api.js';
+import { readBasket, writeBasket } from './basket-text.js';
+
+const mugs = { sku: 'MUG-BLU-1', quantity: 2 };
+/** The order of other screens, and the basket of an address that names none. */
+export const defaultItems = [mugs];
 
 export const products = signal<readonly Product[]>([]);
-export const basket = signal<Readonly<Record<string, number>>>({ 'MUG-BLU-1': 2 });
+/** The basket is part of the address, so that each step of a talk has its own. */
+export const basket = computed(() =>
+  readBasket(parameter('basket') ?? writeBasket({ [mugs.sku]: mugs.quantity })),
+);
 
 export const totalMinor = computed(() =>
   products.value.reduce((sum, { sku, priceMinor }) => sum + priceMinor * (basket.value[sku] ?? 0), 0),
 );
 
+/** Only products that the page shows are ordered. */
 export const items = computed(() =>
-  Object.entries(basket.value).flatMap(([sku, quantity]) => (quantity > 0 ? [{ sku, quantity }] : [])),
+  products.value.flatMap(({ sku }) => {
+    const quantity = basket.value[sku];
+    return quantity === undefined ? [] : [{ sku, quantity }];
+  }),
 );
 
-const maxQuantity = 9;
-
 export function changeQuantity(sku: string, by: number): void {
-  const quantity = Math.min(maxQuantity, Math.max(0, (basket.value[sku] ?? 0) + by));
-  basket.value = { ...basket.value, [sku]: quantity };
+  setParameters({ basket: writeBasket({ ...basket.value, [sku]: (basket.value[sku] ?? 0) + by }) });
 }
 
 export async function loadProducts(): Promise<void> {

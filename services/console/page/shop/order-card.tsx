@@ -1,3 +1,4 @@
+import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import type { Outcome } from '#contract/console/attempt-outcome.js';
@@ -10,6 +11,8 @@ import type { PageOrder } from './orders.js';
 import { productName, rejections, texts } from './texts.js';
 
 const tickMs = 100;
+/** Enough to see which cards belong to one order. */
+const shownKeyLength = 4;
 
 /** Explains the three outcomes before the first order. */
 export function ExplanationCard({ outcome }: { readonly outcome: Outcome }) {
@@ -24,32 +27,55 @@ export function ExplanationCard({ outcome }: { readonly outcome: Outcome }) {
   );
 }
 
-export function OrderCard({ order }: { readonly order: PageOrder }) {
+/** The cards of an order, the newest first. A timeout stays beside the outcome that a retry has found. */
+export function cardsOf(order: PageOrder): JSX.Element[] {
+  const { key, timeout, outcome } = order;
+  const current = <OrderCard key={`${key} ${outcome === 'timeout' ? 1 : 0}`} order={order} />;
+  if (timeout === undefined || outcome === 'timeout') return [current];
+  const earlier = { ...order, outcome: 'timeout', last: timeout, settledAfterMs: timeout.afterMs } as const;
+  return [current, <OrderCard key={`${key} 1`} order={earlier} />];
+}
+
+function OrderCard({ order }: { readonly order: PageOrder }) {
   const t = texts();
-  const { outcome, last, orderId, wasUnknown, attempts } = order;
+  const { key, outcome, last, orderId, timeout, attempts, retry } = order;
   return (
-    <article class={`card ${outcome ?? 'sending'}`} data-outcome={outcome ?? 'sending'} data-key={order.key}>
+    <article class={`card ${outcome ?? 'sending'}`} data-outcome={outcome ?? 'sending'} data-key={key}>
       <h2>
         {outcome === undefined ? t.sending : t[outcome]}{' '}
         {outcome !== undefined && <OutcomeMark outcome={outcome} />}
       </h2>
-      <p class="status">{last?.status ?? (outcome === undefined ? '…' : '—')}</p>
-      <p>{describe(order)}</p>
-      {wasUnknown && outcome !== 'timeout' && <p class="muted">{t.resolved(attempts)}</p>}
+      <p class="status">
+        {last?.status ?? (outcome === undefined ? '…' : '—')}{' '}
+        <small>{t.key(key.slice(0, shownKeyLength))}</small>
+      </p>
+      <p>
+        {describe(order)}
+        {timeout !== undefined && outcome !== 'timeout' && <b> {t.resolved(attempts)}</b>}
+      </p>
       <footer>
-        <Elapsed order={order} />
-        {last?.servedBy !== undefined && <span class="muted">{last.servedBy}</span>}
-        {orderId !== undefined && <Link to={`/orders/${orderId}`}>{t.showTransaction} ▸</Link>}
+        {retry === undefined ? (
+          <>
+            <Elapsed order={order} />
+            {last?.servedBy !== undefined && <span class="muted">{last.servedBy}</span>}
+            {orderId !== undefined && <Link to={`/orders/${orderId}`}>{t.showTransaction} ▸</Link>}
+          </>
+        ) : (
+          <button type="button" class="primary" onClick={retry}>
+            {t.retry}
+          </button>
+        )}
       </footer>
     </article>
   );
 }
 
-function describe({ outcome, last, items, problem }: PageOrder): string {
+function describe({ outcome, last, items, problem, retry, settledAfterMs }: PageOrder): string {
   const t = texts();
   if (problem !== undefined) return describeProblem(problem);
   if (outcome === undefined) return t.waiting;
-  if (outcome === 'timeout') return t.unknown;
+  if (outcome === 'timeout')
+    return settledAfterMs !== undefined ? t.wasUnknown : retry === undefined ? t.retrying : t.unknown;
   if (outcome === 'success') return t.confirmed(describeItems(items), money(last?.totalMinor ?? 0));
   if (last?.ended === 'unreachable') return t.unreachable;
   const code = last?.code ?? '';

@@ -5,7 +5,7 @@ import type { Attempt, PlaceOrder } from '#contract/console/shop.js';
 import { ApiError, call } from '../shell/api.js';
 import { newKey } from './new-key.js';
 
-/** An order of this page. The card of an order stays the same from the first attempt to the final outcome. */
+/** An order of this page. An order with a timeout keeps that card, and gets another one for its final outcome. */
 export interface PageOrder {
   readonly key: string;
   readonly items: PlaceOrder['items'];
@@ -18,8 +18,10 @@ export interface PageOrder {
   readonly orderId: string | undefined;
   /** Time from the click to the final outcome. */
   readonly settledAfterMs: number | undefined;
-  /** Whether the outcome was unknown for some time. */
-  readonly wasUnknown: boolean;
+  /** The first attempt whose outcome was unknown. */
+  readonly timeout: Attempt | undefined;
+  /** Defined while the page waits for a click before its next attempt. */
+  readonly retry: (() => void) | undefined;
   readonly problem: string | undefined;
 }
 
@@ -27,6 +29,8 @@ export interface OrderOptions {
   readonly items: PlaceOrder['items'];
   readonly protocol?: string | undefined;
   readonly cause?: OrderCause | undefined;
+  /** A speaker needs time to explain a timeout. */
+  readonly isRetriedByHand?: boolean;
 }
 
 const retryMs = 400;
@@ -34,11 +38,11 @@ const maxOpenMs = 60_000;
 const maxOrders = 200;
 
 export const orders = signal<readonly PageOrder[]>([]);
-/** Also of the orders that the list has dropped. */
+/** Also of the orders that the list has dropped. An order with a timeout counts again with its final outcome. */
 export const counts = signal<Readonly<Record<Outcome, number>>>({ success: 0, failure: 0, timeout: 0 });
 
 /** Places an order, and repeats it under the same key until its outcome is known. @returns the key */
-export function placeOrder({ items, protocol, cause }: OrderOptions): string {
+export function placeOrder({ items, protocol, ...options }: OrderOptions): string {
   const order: PageOrder = {
     key: newKey(),
     items,
@@ -48,22 +52,32 @@ export function placeOrder({ items, protocol, cause }: OrderOptions): string {
     last: undefined,
     orderId: undefined,
     settledAfterMs: undefined,
-    wasUnknown: false,
+    timeout: undefined,
+    retry: undefined,
     problem: undefined,
   };
   orders.value = [order, ...orders.value].slice(0, maxOrders);
   const body = { key: order.key, items, ...(protocol !== undefined && { protocol }) };
-  void settle(order, body, cause);
+  void settle(order, body, options);
   return order.key;
 }
 
-async function settle(placed: PageOrder, body: PlaceOrder, cause: OrderCause | undefined): Promise<void> {
+async function settle(
+  placed: PageOrder,
+  body: PlaceOrder,
+  { cause, isRetriedByHand = false }: Pick<OrderOptions, 'cause' | 'isRetriedByHand'>,
+): Promise<void> {
   let order = placed;
   try {
     // The fault is for the first attempt.
     order = await send(order, { ...body, ...(cause !== undefined && { cause }) });
-    while (order.outcome === 'timeout' && performance.now() - order.startedAtMs < maxOpenMs) {
-      await new Promise((resolve) => setTimeout(resolve, retryMs));
+    let retriesEndAtMs = isRetriedByHand ? 0 : order.startedAtMs + maxOpenMs;
+    while (order.outcome === 'timeout') {
+      if (performance.now() < retriesEndAtMs) await new Promise((resolve) => setTimeout(resolve, retryMs));
+      else {
+        await waitForClick(order);
+        retriesEndAtMs = performance.now() + maxOpenMs;
+      }
       // Where no coordinator finishes the order, only a retry does.
       order = await send(order, body);
     }
@@ -74,6 +88,11 @@ async function settle(placed: PageOrder, body: PlaceOrder, cause: OrderCause | u
   }
 }
 
+async function waitForClick(order: PageOrder): Promise<void> {
+  await new Promise<void>((resolve) => update(order, { retry: () => resolve() }));
+  update(order, { retry: undefined });
+}
+
 async function send(order: PageOrder, body: PlaceOrder): Promise<PageOrder> {
   const attempt = await call<Attempt>('POST', '/api/shop/orders', body);
   const outcome = outcomeOf(attempt, order.outcome);
@@ -82,7 +101,7 @@ async function send(order: PageOrder, body: PlaceOrder): Promise<PageOrder> {
     last: attempt,
     attempts: order.attempts + 1,
     orderId: attempt.orderId ?? order.orderId,
-    wasUnknown: order.wasUnknown || outcome === 'timeout',
+    timeout: order.timeout ?? (outcome === 'timeout' ? attempt : undefined),
     settledAfterMs: outcome === 'timeout' ? undefined : performance.now() - order.startedAtMs,
   });
 }
@@ -90,13 +109,8 @@ async function send(order: PageOrder, body: PlaceOrder): Promise<PageOrder> {
 function update(order: PageOrder, change: Partial<PageOrder>): PageOrder {
   const next = { ...order, ...change };
   orders.value = orders.value.map((one) => (one.key === order.key ? next : one));
-  if (next.outcome !== order.outcome) count(order.outcome, next.outcome);
+  const { outcome } = next;
+  if (outcome !== undefined && outcome !== order.outcome)
+    counts.value = { ...counts.value, [outcome]: counts.value[outcome] + 1 };
   return next;
-}
-
-function count(before: Outcome | undefined, now: Outcome | undefined): void {
-  const next = { ...counts.value };
-  if (before !== undefined) next[before] -= 1;
-  if (now !== undefined) next[now] += 1;
-  counts.value = next;
 }

@@ -29,7 +29,7 @@ export function ProductTile({ product }: { readonly product: Product }) {
       <div>
         <h2>{name}</h2>
         <p>
-          {money(priceMinor)} <span class="muted">{stock}</span>
+          <span class="price">{money(priceMinor)}</span> <span class="muted">{stock}</span>
         </p>
       </div>
       <div class="stepper">

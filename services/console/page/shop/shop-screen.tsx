@@ -1,20 +1,21 @@
 import { useEffect } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
-import { orderCauses, type OrderCause } from '#contract/console/order-causes.js';
+import { orderCauses } from '#contract/console/order-causes.js';
 import { protocolNames } from '#contract/choices.js';
 import { OutcomeMark } from '../parts/outcome-mark.js';
+import { parameter, setParameters } from '../shell/address.js';
 import { brokenOf, checkInvariants, type CheckedInvariants } from '../shell/invariants.js';
 import { money } from '../shell/language.js';
 import { shop } from '../shell/live.js';
 import { describeProblem } from '../shell/problem-texts.js';
 import { isOperator } from '../shell/session.js';
 import { items, loadProducts, products, totalMinor } from './basket.js';
-import { ExplanationCard, OrderCard } from './order-card.js';
+import { cardsOf, ExplanationCard } from './order-card.js';
 import { counts, orders, placeOrder } from './orders.js';
 import { ProductTile } from './product-tile.js';
 import { causes, texts } from './texts.js';
 
-const shownOrders = 3;
+const shownCards = 3;
 const manyOrders = 20;
 /** Many orders can settle at once. Their products are then loaded together. */
 const restMs = 300;
@@ -29,7 +30,7 @@ export function Screen() {
     const timer = setTimeout(load, settled === 0 ? 0 : restMs);
     return () => clearTimeout(timer);
   }, [running, settled]);
-  const latest = orders.value.slice(0, shownOrders);
+  const latest = orders.value.slice(0, shownCards).flatMap(cardsOf).slice(0, shownCards);
   return (
     <div class="shop">
       <h1>{texts().heading}</h1>
@@ -42,7 +43,7 @@ export function Screen() {
       <section class="cards" aria-live="polite">
         {latest.length === 0
           ? outcomes.map((outcome) => <ExplanationCard key={outcome} outcome={outcome} />)
-          : latest.map((order) => <OrderCard key={order.key} order={order} />)}
+          : latest}
       </section>
       <Summary />
     </div>
@@ -51,24 +52,27 @@ export function Screen() {
 
 function Checkout() {
   const t = texts();
-  const protocol = useSignal('');
-  const cause = useSignal<OrderCause | ''>('');
   const hasCoordinator = shop.value?.stage === 10;
+  const possible = orderCauses.filter((one) => one === 'pause' || hasCoordinator);
+  const protocol = protocolNames.find((name) => hasCoordinator && name === parameter('protocol'));
+  const cause = possible.find((one) => isOperator.value && one === parameter('fault'));
   const buy = (count: number): void => {
-    const options = { items: items.value, protocol: protocol.value || undefined };
-    placeOrder({ ...options, cause: cause.value || undefined });
+    const options = { items: items.value, protocol };
+    placeOrder({ ...options, cause, isRetriedByHand: parameter('retry') === 'manual' });
     for (let index = 1; index < count; index += 1) placeOrder(options);
     // The fault was for this order only.
-    cause.value = '';
+    setParameters({ fault: undefined });
   };
   const isEmpty = items.value.length === 0 || shop.value?.stage === undefined;
-  const possible = orderCauses.filter((one) => one === 'pause' || hasCoordinator);
   return (
     <section class="checkout">
       {hasCoordinator && (
         <label>
           {t.protocol}
-          <select value={protocol.value} onChange={(event) => (protocol.value = event.currentTarget.value)}>
+          <select
+            value={protocol ?? ''}
+            onChange={(event) => setParameters({ protocol: event.currentTarget.value || undefined })}
+          >
             <option value="">{t.standardProtocol}</option>
             {protocolNames.map((name) => (
               <option key={name}>{name}</option>
@@ -79,9 +83,9 @@ function Checkout() {
       <label title={isOperator.value ? undefined : t.operatorOnly}>
         {t.next}
         <select
-          value={cause.value}
+          value={cause ?? ''}
           disabled={!isOperator.value}
-          onChange={(event) => (cause.value = event.currentTarget.value as OrderCause | '')}
+          onChange={(event) => setParameters({ fault: event.currentTarget.value || undefined })}
         >
           {(['', ...possible] as const).map((one) => (
             <option key={one} value={one}>
@@ -93,7 +97,7 @@ function Checkout() {
       <button type="button" class="primary" disabled={isEmpty} onClick={() => buy(1)}>
         {t.buy(money(totalMinor.value))}
       </button>
-      <button type="button" disabled={isEmpty} onClick={() => buy(manyOrders)}>
+      <button type="button" class="many" disabled={isEmpty} onClick={() => buy(manyOrders)}>
         {t.buyMany}
       </button>
     </section>

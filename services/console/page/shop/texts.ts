@@ -19,11 +19,12 @@ export const texts = translations(
     confirmed: (what: string, total: string) => `Order confirmed: ${what}. ${total} paid.`,
     rejected: (code: string) => `Rejected: ${code}. Nothing was charged.`,
     unreachable: 'No connection. Nothing was ordered.',
-    unknown: 'Outcome unknown: paid or not? The page retries with the same key.',
-    resolved: (attempts: number) =>
-      attempts === 1
-        ? 'The outcome was unknown for a while.'
-        : `Known after ${attempts} attempts with the same key.`,
+    unknown: 'Outcome unknown: paid or not?',
+    retrying: 'Outcome unknown: paid or not? The page retries with the same key.',
+    wasUnknown: 'The outcome was unknown. A retry with the same key has found it.',
+    retry: 'Retry with the same key',
+    key: (start: string) => `key ${start}`,
+    resolved: (attempts: number) => `${attempts} attempts, one order.`,
     showTransaction: 'Messages',
     protocol: 'Protocol',
     standardProtocol: 'as configured',
@@ -56,9 +57,12 @@ export const texts = translations(
     confirmed: (what: string, total: string) => `订单已确认：${what}，已支付 ${total}。`,
     rejected: (code: string) => `已拒绝：${code}。没有扣款。`,
     unreachable: '无法建立连接。没有下单。',
-    unknown: '结果未知：付款了吗？页面用同一个幂等键重试。',
-    resolved: (attempts: number) =>
-      attempts === 1 ? '结果曾有一段时间未知。' : `用同一个幂等键尝试 ${attempts} 次后得知结果。`,
+    unknown: '结果未知：付款了吗？',
+    retrying: '结果未知：付款了吗？页面用同一个幂等键重试。',
+    wasUnknown: '当时结果未知。用同一个幂等键重试后，才得知结果。',
+    retry: '用同一个幂等键重试',
+    key: (start: string) => `幂等键 ${start}`,
+    resolved: (attempts: number) => `${attempts} 次尝试，一个订单。`,
     showTransaction: '查看消息',
     protocol: '协议',
     standardProtocol: '按配置',

@@ -10,7 +10,7 @@ import { duration, language, translations } from '../shell/language.js';
 import { Link } from '../shell/link.js';
 import { shop } from '../shell/live.js';
 import { isOperator } from '../shell/session.js';
-import { items } from '../shop/basket.js';
+import { defaultItems } from '../shop/basket.js';
 import { causes, texts as shopTexts } from '../shop/texts.js';
 import { DiagramMark } from './diagram-marks.js';
 import type { MarkName } from './picture.js';
@@ -118,7 +118,7 @@ function OrderForm() {
   const place = async (): Promise<void> => {
     state.value = t.placing;
     const options = {
-      items: items.value.length > 0 ? items.value : [{ sku: 'MUG-BLU-1', quantity: 1 }],
+      items: defaultItems,
       protocol: protocol.value || undefined,
       cause: cause.value || undefined,
     };

@@ -6,7 +6,7 @@ import { duration } from '../shell/language.js';
 import { Link } from '../shell/link.js';
 import { shop } from '../shell/live.js';
 import { describeProblem } from '../shell/problem-texts.js';
-import { items } from '../shop/basket.js';
+import { defaultItems } from '../shop/basket.js';
 import { useOrder } from '../theatre/follow-order.js';
 import { openNewOrder } from '../theatre/place-order.js';
 import { tellStep } from '../theatre/tell.js';
@@ -24,9 +24,7 @@ export function FollowButton() {
   const isPlacing = progress.value === t.ordering;
   const follow = async (): Promise<void> => {
     progress.value = t.ordering;
-    const [first] = items.value;
-    const options = { items: first === undefined ? [{ sku: 'MUG-BLU-1', quantity: 1 }] : items.value };
-    progress.value = await openNewOrder(options, (gid) => setParameters({ follow: gid }));
+    progress.value = await openNewOrder({ items: defaultItems }, (gid) => setParameters({ follow: gid }));
   };
   return (
     <div class="follow">

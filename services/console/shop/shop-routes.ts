@@ -11,6 +11,7 @@ import type { Customers } from './customers.js';
 import { causeFault, type FaultParts } from './order-faults.js';
 import { placeAttempt } from './place-attempt.js';
 import type { RunningShop } from './running-shop.js';
+import { SimulatedVisitors } from './simulated-visitors.js';
 
 /** One product of each kind, one that is scarce, and one that is sold out. */
 const shownSkus = ['MUG-BLU-1', 'LAM-COR-2', 'TEA-IVO-1', 'RUC-GRE-3', 'RARE-3', 'SOLD-OUT'];
@@ -26,7 +27,7 @@ export interface ShopParts extends FaultParts {
   readonly placed: PlacedOrders;
 }
 
-/** Routes with which a visitor shops. */
+/** Routes with which a visitor shops, and with which an operator adds simulated visitors. */
 export function serveShop(app: FastifyInstance, parts: ShopParts): void {
   const { shop, customers, placed } = parts;
   const config = { access: 'visitor' } as const;
@@ -56,6 +57,13 @@ export function serveShop(app: FastifyInstance, parts: ShopParts): void {
     const attempt = await orUnavailable(placeAttempt(customer, order, correlationId));
     placed.attemptEnded(order.key, attempt);
     return attempt;
+  });
+
+  const visitors = new SimulatedVisitors(shop.frontDoor, customers);
+  app.addHook('onClose', () => visitors.stop());
+  app.post('/api/shop/traffic', (_request, reply) => {
+    visitors.renew();
+    return reply.status(204).send();
   });
 
   app.get('/api/shop/invariants', { config }, (): Promise<Invariants> =>

@@ -84,13 +84,14 @@ export function ChosenNode({ node }: { readonly node: ShopNode }) {
 }
 
 /** The console and the control plane can disagree: the page shows both states. */
-function describeObservations({ member, phi = 0, state, silentMs, inFlight, cpuPercent }: ShopNode): string {
+function describeObservations({ member, term, state, silentMs, inFlight, cpuPercent }: ShopNode): string {
   const t = texts();
   const own = state === 'responding' ? t.responding : t[state](duration(silentMs));
   return [
+    ...(term === undefined ? [] : [t.term(term)]),
     t.console(own),
-    ...(member === undefined ? [] : [t.controlPlane(`${memberStates()[member] ?? member}, ${t.phi(phi)}`)]),
-    ...(inFlight === undefined ? [] : [t.inFlight(inFlight)]),
+    ...(member === undefined ? [] : [t.controlPlane(memberStates()[member] ?? member)]),
+    ...(inFlight === undefined || inFlight === 0 ? [] : [t.inFlight(inFlight)]),
     ...(cpuPercent === undefined ? [] : [t.cpu(cpuPercent)]),
   ].join(' · ');
 }

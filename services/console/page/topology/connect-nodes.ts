@@ -1,57 +1,55 @@
-import type { Frame } from '#contract/console/live.js';
-import { bentCurve, curveThrough, pointAt, type Curve, type Point } from './curve.js';
+import { visitors } from '#contract/console/live.js';
+import type { ServiceLink } from './architecture.js';
+import { curveThrough, pointAt, type Curve, type Point } from './curve.js';
+import { groupNodes, middleOf, rightOf } from './groups.js';
 import type { Box, PlacedNode, Placement } from './place-nodes.js';
+import { routeLinks, type Route } from './route-links.js';
 
 /** All lines between the instances of two services. They share their middle part, and look like one ribbon. */
 export interface Ribbon {
   readonly services: readonly [from: string, to: string];
+  readonly kind: ServiceLink['kind'];
+  /** Ribbons of one trunk join, and those of different trunks only cross. */
+  readonly trunk: string;
+  /** The line that is drawn. */
+  readonly path: string;
   /** Place for the number of calls, away from other numbers. Undefined if there is no room between the processes. */
   readonly label: Point | undefined;
-  /** By the names of both instances, in the order of `services`. */
+  /** The ways of the calls, by the names of both instances, in the order of `services`. */
   readonly curves: ReadonlyMap<string, Curve>;
 }
 
 /** Sizes in rem. */
-const fanWidth = 0.9;
-const bendWidth = 1.1;
-const clearance = 0.55;
-const laneDistance = 0.5;
+const cornerRadius = 0.55;
 const labelSize = { width: 3.4, height: 1.1 };
 /** Places for a label along its line, the best one first. */
 const labelShares = [0.5, 0.4, 0.6, 0.3, 0.7, 0.22, 0.78];
 
-interface Link {
-  readonly from: readonly PlacedNode[];
-  readonly to: readonly PlacedNode[];
-  /** Height at which the ribbon passes each column between both services. */
-  readonly lanes: Point[];
-}
+/** These choose an instance for each request. Their lines end at the instances, and all others at the frames. */
+const doors: ReadonlySet<string> = new Set([visitors, 'nginx']);
 
-/** One ribbon for each pair of services that have called each other, in either direction. */
+/** One ribbon for each pair of linked services, whichever of them calls. */
 export function connectNodes(
   { nodes, height }: Pick<Placement, 'nodes' | 'height'>,
-  links: Frame['links'],
+  links: readonly ServiceLink[],
   rem: number,
 ): Ribbon[] {
-  const groups = new Map<string, PlacedNode[]>();
-  for (const node of nodes) groups.set(node.service, [...(groups.get(node.service) ?? []), node]);
-  const pairs = new Map<string, Link>();
-  for (const [one, other] of links) {
-    const ends = [groups.get(one), groups.get(other)].flatMap((group) =>
-      group === undefined ? [] : [group],
-    );
-    const [from, to] = ends.toSorted((left, right) => columnOf(left) - columnOf(right));
-    if (from === undefined || to === undefined || one === other) continue;
-    const key = [one, other].toSorted().join(' ');
-    if (!pairs.has(key)) pairs.set(key, { from, to, lanes: [] });
-  }
-  findLanes([...pairs.values()], { nodes, height }, rem);
   const taken = nodes.map(({ box }) => box);
-  return [...pairs.values()].map((link) => {
-    const curves = curvesOf(link, rem);
-    const label = findLabelPlace([...curves.values()][0], taken, rem);
+  const radius = cornerRadius * rem;
+  return routeLinks(groupNodes(nodes, rem), links, { height, rem }).map((route) => {
+    const { from, to, kind, trunk, corners } = route;
+    const curves = new Map(
+      from.nodes.flatMap((start) =>
+        to.nodes.map(
+          (end) => [`${start.name} ${end.name}`, curveThrough(wayOf(start, end, route), radius)] as const,
+        ),
+      ),
+    );
+    const lines = isChoice(route) ? [...curves.values()] : [curveThrough(corners, radius)];
+    const label = kind === 'call' ? findLabelPlace(lines[0], taken, rem) : undefined;
     if (label !== undefined) taken.push(labelBox(label, rem));
-    return { services: [serviceOf(link.from), serviceOf(link.to)], label, curves };
+    const path = lines.map((line) => line.path).join('');
+    return { services: [from.service, to.service], kind, trunk, path, label, curves };
   });
 }
 
@@ -70,86 +68,18 @@ export function findCurve(
   return undefined;
 }
 
-const columnOf = ([first]: readonly PlacedNode[]): number => first?.column ?? 0;
-const serviceOf = ([first]: readonly PlacedNode[]): string => first?.service ?? '';
-const middleOf = ({ y, height }: Box): number => y + height / 2;
+const isChoice = ({ from, kind }: Route): boolean => kind === 'call' && doors.has(from.service);
 
-function anchorOf(group: readonly PlacedNode[]): number {
-  return group.reduce((sum, { box }) => sum + middleOf(box), 0) / group.length;
-}
-
-/** Leads each ribbon around the boxes of the columns between its ends, through the nearest gap. */
-function findLanes(
-  links: readonly Link[],
-  { nodes, height }: Pick<Placement, 'nodes' | 'height'>,
-  rem: number,
-): void {
-  const last = Math.max(...nodes.map(({ column }) => column));
-  for (let column = 1; column < last; column += 1) {
-    const boxes = nodes.filter((node) => node.column === column).map(({ box }) => box);
-    const [first] = boxes;
-    if (first === undefined) continue;
-    const gaps = gapsBetween(boxes, height, clearance * rem);
-    const passing = links
-      .filter(({ from, to }) => columnOf(from) < column && columnOf(to) > column)
-      .map((link) => ({ link, wanted: wantedHeight(link, first.x + first.width / 2) }))
-      .toSorted((one, other) => one.wanted - other.wanted);
-    const inGap = new Map<Gap, Array<(typeof passing)[number]>>();
-    for (const one of passing) {
-      const gap = nearest(gaps, one.wanted);
-      inGap.set(gap, [...(inGap.get(gap) ?? []), one]);
-    }
-    for (const [gap, some] of inGap) {
-      const step = Math.min(laneDistance * rem, (gap.bottom - gap.top) / some.length);
-      const middle = some.reduce((sum, { wanted }) => sum + clamp(wanted, gap), 0) / some.length;
-      const half = ((some.length - 1) * step) / 2;
-      const centre = clamp(middle, { top: gap.top + half, bottom: gap.bottom - half });
-      some.forEach(({ link }, index) => {
-        const y = centre - half + index * step;
-        link.lanes.push({ x: first.x, y }, { x: first.x + first.width, y });
-      });
-    }
-  }
-}
-
-interface Gap {
-  readonly top: number;
-  readonly bottom: number;
-}
-
-function gapsBetween(boxes: readonly Box[], height: number, margin: number): Gap[] {
-  const sorted = boxes.toSorted((one, other) => one.y - other.y);
-  const tops = [0, ...sorted.map((box) => box.y + box.height + margin)];
-  const bottoms = [...sorted.map((box) => box.y - margin), height];
-  return tops.flatMap((top, index) => {
-    const bottom = bottoms[index] ?? height;
-    return bottom >= top ? [{ top, bottom }] : [];
-  });
-}
-
-/** Height of the straight line at `x`. */
-function wantedHeight({ from, to }: Link, x: number): number {
-  const [start, end] = [from[0]?.box, to[0]?.box];
-  if (start === undefined || end === undefined) return 0;
-  const share = (x - start.x - start.width) / (end.x - start.x - start.width);
-  return anchorOf(from) + (anchorOf(to) - anchorOf(from)) * share;
-}
-
-function clamp(value: number, { top, bottom }: Gap): number {
-  return Math.max(top, Math.min(bottom, value));
-}
-
-function nearest(gaps: readonly Gap[], wanted: number): Gap {
-  const distance = (gap: Gap): number => Math.abs(clamp(wanted, gap) - wanted);
-  return gaps.reduce((best, gap) => (distance(gap) < distance(best) ? gap : best));
-}
-
-function curvesOf(link: Link, rem: number): Ribbon['curves'] {
-  return new Map(
-    link.from.flatMap((start) =>
-      link.to.map((end) => [`${start.name} ${end.name}`, connect(start, end, link, rem)] as const),
-    ),
-  );
+/** A call leaves its instance, follows the frame to the route, and the other frame to its callee. */
+function wayOf(start: PlacedNode, end: PlacedNode, route: Route): readonly Point[] {
+  const { corners } = route;
+  const [first, second, last] = [corners[0], corners[1], corners.at(-1)];
+  if (first === undefined || last === undefined || first.x === second?.x) return corners;
+  const [startY, endY] = [middleOf(start.box), middleOf(end.box)];
+  const arrival = { x: start.column === end.column ? rightOf(end.box) : end.box.x, y: endY };
+  const departure = { x: rightOf(start.box), y: startY };
+  if (isChoice(route)) return [...corners.slice(0, -2), { x: corners.at(-2)?.x ?? last.x, y: endY }, arrival];
+  return [departure, { x: first.x, y: startY }, ...corners, { x: last.x, y: endY }, arrival];
 }
 
 function findLabelPlace(curve: Curve | undefined, taken: readonly Box[], rem: number): Point | undefined {
@@ -171,23 +101,4 @@ function intersect(one: Box, other: Box): boolean {
     one.y < other.y + other.height &&
     other.y < one.y + one.height
   );
-}
-
-function connect(start: PlacedNode, end: PlacedNode, { from, to, lanes }: Link, rem: number): Curve {
-  const right = { x: start.box.x + start.box.width, y: middleOf(start.box) };
-  const room = end.column - start.column === 1 ? end.box.x - right.x : Infinity;
-  const fan = Math.min(fanWidth * rem, room / 4);
-  if (start.column === end.column) {
-    const [turn, back] = [anchorOf(from), anchorOf(to)].map((y) => ({ x: right.x + fan, y }));
-    const target = { x: right.x, y: middleOf(end.box) };
-    return bentCurve([right, turn ?? right, back ?? target, target], bendWidth * rem);
-  }
-  const left = { x: end.box.x, y: middleOf(end.box) };
-  return curveThrough([
-    right,
-    { x: right.x + fan, y: anchorOf(from) },
-    ...lanes,
-    { x: left.x - fan, y: anchorOf(to) },
-    left,
-  ]);
 }

@@ -13,45 +13,43 @@ export interface Curve {
 
 type Cubic = readonly [start: Point, control: Point, otherControl: Point, end: Point];
 
-const pointsOfCubic = 16;
+const pointsOfCubic = 4;
 
-/** A smooth line through all points. It is horizontal at each of them. */
-export function curveThrough(points: readonly Point[]): Curve {
-  return newCurve(points.slice(1).map((end, index) => straighten(points[index] ?? end, end)));
+/** Straight lines through all points, with round corners. */
+export function curveThrough(all: readonly Point[], radius = 0): Curve {
+  const points = all.filter((point, index) => index === 0 || distance(point, all[index - 1] ?? point) > 0.01);
+  const cubics: Cubic[] = [];
+  let position = points[0] ?? { x: 0, y: 0 };
+  for (const [index, corner] of points.entries()) {
+    const [before, after] = [points[index - 1], points[index + 1] ?? corner];
+    if (before === undefined) continue;
+    const cut = Math.min(radius, distance(before, corner) / 2, distance(corner, after) / 2);
+    const [start, end] = [towards(corner, before, cut), towards(corner, after, cut)];
+    cubics.push([position, position, start, start], [start, corner, corner, end]);
+    position = end;
+  }
+  return newCurve(cubics);
 }
 
-/** A line that leaves a column to the right, and returns to it. The bend is between the second and the third point. */
-export function bentCurve(
-  [start, turn, back, end]: readonly [Point, Point, Point, Point],
-  width: number,
-): Curve {
-  // The curve reaches three quarters of the distance of its control points.
-  const by = (width * 4) / 3;
-  return newCurve([
-    straighten(start, turn),
-    [turn, { x: turn.x + by, y: turn.y }, { x: back.x + by, y: back.y }, back],
-    straighten(back, end),
-  ]);
-}
+const distance = (one: Point, other: Point): number => Math.hypot(one.x - other.x, one.y - other.y);
 
-/** Horizontal at both ends. */
-function straighten(start: Point, end: Point): Cubic {
-  const third = (end.x - start.x) / 3;
-  return [start, { x: start.x + third, y: start.y }, { x: end.x - third, y: end.y }, end];
+function towards(from: Point, to: Point, by: number): Point {
+  const share = by === 0 ? 0 : by / distance(from, to);
+  return { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share };
 }
 
 /** @param share of the length, from 0 to 1 */
 export function pointAt({ points, distances }: Curve, share: number): Point {
   const length = distances.at(-1) ?? 0;
-  const distance = Math.min(1, Math.max(0, share)) * length;
+  const reached = Math.min(1, Math.max(0, share)) * length;
   const index = Math.max(
     1,
-    distances.findIndex((one) => one >= distance),
+    distances.findIndex((one) => one >= reached),
   );
   const [before, after] = [points[index - 1], points[index]];
   if (before === undefined || after === undefined) return before ?? { x: 0, y: 0 };
   const [from = 0, to = 0] = [distances[index - 1], distances[index]];
-  const part = to === from ? 0 : (distance - from) / (to - from);
+  const part = to === from ? 0 : (reached - from) / (to - from);
   return { x: before.x + (after.x - before.x) * part, y: before.y + (after.y - before.y) * part };
 }
 
@@ -61,7 +59,7 @@ function newCurve(cubics: readonly Cubic[]): Curve {
   let length = 0;
   const distances = points.map((point, index) => {
     const before = points[index - 1] ?? point;
-    length += Math.hypot(point.x - before.x, point.y - before.y);
+    length += distance(point, before);
     return length;
   });
   const path = cubics.map(([, ...rest]) => `C${rest.map(write).join(' ')}`).join('');

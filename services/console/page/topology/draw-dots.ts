@@ -25,7 +25,7 @@ export function drawDot(
   { x, y }: Point,
   size = 1,
 ): void {
-  const radius = 0.23 * rem * size;
+  const radius = 0.26 * rem * size;
   context.beginPath();
   if (outcome === 'failure') {
     const half = radius * 1.55;

@@ -1,9 +1,11 @@
 import type { ShopNode } from '#contract/console/live.js';
 import type { Outcome } from '#contract/console/attempt-outcome.js';
 import type { NodeState } from '#contract/console/pulse.js';
+import { setParameters } from '../shell/address.js';
 import type { Box } from './place-nodes.js';
-import { describeNode } from './texts.js';
-import { selectedName, traffic } from './traffic.js';
+import { leadingRoleOf } from './takeovers.js';
+import { describeNode, texts } from './texts.js';
+import { selectedName, takeovers, traffic } from './traffic.js';
 import { recentMean } from './traffic-counts.js';
 
 /** The states have the marks of the outcomes. */
@@ -30,6 +32,8 @@ export function NodeButton({ node, box, isActive }: NodeButtonProps) {
     ...(latencyMs !== undefined && { latencyMs }),
     ...(cpuPercent !== undefined && { cpuPercent }),
   };
+  const role = leadingRoleOf(node);
+  const isNew = role !== undefined && takeovers.value.some((one) => one.name === name);
   const style = box && {
     left: `${box.x}px`,
     top: `${box.y}px`,
@@ -43,11 +47,12 @@ export function NodeButton({ node, box, isActive }: NodeButtonProps) {
       aria-pressed={isSelected}
       data-node={name}
       data-state={state}
-      onClick={() => (selectedName.value = isSelected ? undefined : name)}
+      data-leader={role && (isNew ? 'new' : 'known')}
+      onClick={() => setParameters({ select: isSelected ? undefined : name })}
       {...(style !== undefined && { style })}
     >
       <b>{name}</b>
-      <span>{describeNode(node, figures)}</span>
+      <span>{isNew ? texts().newRoles[role] : describeNode(node, figures)}</span>
     </button>
   );
 }

@@ -2,7 +2,8 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { visitors } from '#contract/console/live.js';
 import type { StagePlan } from '#contract/console/stage-plans.js';
-import { connectNodes, findCurve } from './connect-nodes.js';
+import { linksOf } from './architecture.js';
+import { connectNodes, findCurve, type Ribbon } from './connect-nodes.js';
 import { pointAt } from './curve.js';
 import { placeNodes, type Box, type Placement } from './place-nodes.js';
 
@@ -34,6 +35,22 @@ function overlaps({ nodes }: Placement): string[] {
   );
 }
 
+function crossedBoxes(ribbons: readonly Ribbon[], { nodes }: Placement): string[] {
+  const shares = Array.from({ length: 101 }, (_, percent) => percent / 100);
+  return ribbons.flatMap(({ curves }) =>
+    [...curves].flatMap(([names, curve]) => {
+      const points = shares.map((share) => pointAt(curve, share));
+      return nodes.flatMap(({ name, box }) => {
+        const isInside = points.some(
+          ({ x, y }) =>
+            x > box.x + 1 && x < box.x + box.width - 1 && y > box.y + 1 && y < box.y + box.height - 1,
+        );
+        return isInside ? [`${names} crosses ${name}`] : [];
+      });
+    }),
+  );
+}
+
 describe.each(sizes)('the picture at $name', (size) => {
   test.each(plans)('has all processes of stage $number side by side', (plan) => {
     const placement = placeNodes(nodesOf(plan), size);
@@ -51,6 +68,14 @@ describe.each(sizes)('the picture at $name', (size) => {
       // Two lines of text.
       expect(box.height).toBeGreaterThanOrEqual(2.3 * size.rem);
     }
+  });
+
+  test.each(plans)('connects every service of the idle stage $number, around all boxes', (plan) => {
+    const placement = placeNodes(nodesOf(plan), size);
+    const services = plan.nodes.map(({ service }) => service);
+    const ribbons = connectNodes(placement, linksOf(services, []), size.rem);
+    expect(new Set(ribbons.flatMap((ribbon) => ribbon.services))).toEqual(new Set([visitors, ...services]));
+    expect(crossedBoxes(ribbons, placement)).toEqual([]);
   });
 });
 
@@ -78,7 +103,11 @@ describe('the lines', () => {
   ] as const;
   const plan = plans.find(({ number }) => number === 10);
   const placement = placeNodes(plan === undefined ? [] : nodesOf(plan), size);
-  const ribbons = connectNodes(placement, links, size.rem);
+  const ribbons = connectNodes(
+    placement,
+    links.map(([from, to]) => ({ from, to, kind: 'call' })),
+    size.rem,
+  );
 
   test('connect each pair of services once, in both directions', () => {
     expect(ribbons).toHaveLength(links.length - 1);
@@ -98,18 +127,5 @@ describe('the lines', () => {
     expect(pointAt(curve, 1).y).toBeCloseTo(to.y + to.height / 2);
   });
 
-  test('lead around all boxes', () => {
-    const covered = ribbons.flatMap(({ curves }) =>
-      [...curves].flatMap(([names, { points }]) =>
-        placement.nodes.flatMap(({ name, box }) => {
-          const isInside = points.some(
-            ({ x, y }) =>
-              x > box.x + 1 && x < box.x + box.width - 1 && y > box.y + 1 && y < box.y + box.height - 1,
-          );
-          return isInside ? [`${names} crosses ${name}`] : [];
-        }),
-      ),
-    );
-    expect(covered).toEqual([]);
-  });
+  test('lead around all boxes', () => expect(crossedBoxes(ribbons, placement)).toEqual([]));
 });

@@ -44,11 +44,14 @@ const observers: Readonly<Record<string, number>> = { 'control-plane': 1, 'datab
 const publicColumn = 2;
 
 /** Sizes in rem. A presentation has large text, and thus less room for each box. */
-const boxWidth = { min: 8.3, max: 11.5 };
+const minBoxWidth = { visitors: 4.8, process: 7.2 };
+const nameWidth = { letter: 0.44, padding: 1.2 };
+/** On a wide page, boxes grow to this multiple of their minimum. */
+const maxBoxGrowth = 1.4;
 const boxHeight = { min: 2.3, max: 2.95 };
-const columnGap = { min: 1.5, max: 13 };
-const groupGap = { min: 0.6, max: 2.2 };
-const instanceGap = 0.35;
+const maxColumnGap = 13;
+const groupGap = { min: 0.8, max: 2.2 };
+const instanceGap = 0.25;
 
 interface Column {
   /** Groups of instances of one service. */
@@ -62,14 +65,14 @@ export function placeNodes(nodes: readonly NamedNode[], { width, height, rem }: 
   const minHeight = rem * Math.max(...filled.map((column) => heightOf(allOf(column), boxHeight.min)));
   const room = Math.max(height, minHeight) / rem;
   const tallest = Math.min(...filled.map((column) => boxHeightIn(allOf(column), room)));
-  const horizontal = divide(width / rem, filled.length);
+  const horizontal = divide(width / rem, filled);
   const placed = filled.flatMap((column, index) => {
-    const x = horizontal.left + index * (horizontal.width + horizontal.gap);
+    const { x, width: boxWidth } = horizontal[index] ?? { x: 0, width: 0 };
     return stackColumn(column, tallest, room).map(({ node, y }) => ({
       name: node.name,
       service: node.service,
       column: index,
-      box: { x: x * rem, y: y * rem, width: horizontal.width * rem, height: tallest * rem },
+      box: { x: x * rem, y: y * rem, width: boxWidth * rem, height: tallest * rem },
     }));
   });
   return { nodes: placed, height: room * rem, minHeight };
@@ -95,14 +98,27 @@ function arrange(nodes: readonly NamedNode[]): Column[] {
 
 const allOf = ({ centred, atBottom }: Column): Column['centred'] => [...centred, ...atBottom];
 
-/** Width, distance and place of the columns. */
-function divide(width: number, count: number): { left: number; width: number; gap: number } {
-  const gaps = Math.max(1, count - 1);
-  const widest = (width - gaps * columnGap.min) / count;
-  const column = clamp(Math.min(widest, width / (1.42 * count)), boxWidth);
-  const gap = clamp((width - count * column) / gaps, columnGap);
-  return { left: Math.max(0, (width - count * column - (count - 1) * gap) / 2), width: column, gap };
+/** Place and width of each column. The more services a column has, the more room their lines get behind it. */
+function divide(width: number, filled: readonly Column[]): Array<Pick<Box, 'x' | 'width'>> {
+  const needed = filled.map((column) => Math.max(...allOf(column).flat().map(minWidthOf)));
+  const growth = clamp((0.64 * width) / sum(needed), { min: 1, max: maxBoxGrowth });
+  const free = width - growth * sum(needed);
+  const weights = filled.slice(0, -1).map((column) => allOf(column).length ** 1.3 + 1);
+  const gaps = weights.map((weight) => Math.min(maxColumnGap, (free * weight) / sum(weights)));
+  let x = Math.max(0, (free - sum(gaps)) / 2);
+  return needed.map((minWidth, index) => {
+    const place = { x, width: minWidth * growth };
+    x += place.width + (gaps[index] ?? 0);
+    return place;
+  });
 }
+
+function minWidthOf({ name }: NamedNode): number {
+  if (name === visitors) return minBoxWidth.visitors;
+  return Math.max(minBoxWidth.process, name.length * nameWidth.letter + nameWidth.padding);
+}
+
+const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 
 /** The largest boxes with which the groups of a column fit into its height. */
 function boxHeightIn(groups: Column['centred'], height: number): number {

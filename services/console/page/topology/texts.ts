@@ -1,5 +1,7 @@
 import type { NodeRole, ShopNode } from '#contract/console/live.js';
-import { duration, translations } from '../shell/language.js';
+import { count, duration, translations } from '../shell/language.js';
+import { hasJumped } from '../theatre/words/words.js';
+import type { LeadingRole } from './takeovers.js';
 
 export const texts = translations(
   {
@@ -13,7 +15,9 @@ export const texts = translations(
     drained: 'drained',
     cpu: (percent: number) => `CPU ${percent} %`,
     hits: (percent: number) => `${percent} % hits`,
-    term: (term: number) => `active, term ${term}`,
+    term: (term: number) =>
+      `term ${count(term)}: +1 with each takeover${hasJumped(term) ? ', a million with each new primary' : ''}`,
+    latency: (time: string) => `latency ${time}`,
     roles: {
       primary: 'primary',
       replica: 'replica',
@@ -23,7 +27,19 @@ export const texts = translations(
       leader: 'leader',
       follower: 'follower',
     } satisfies Record<NodeRole, string>,
-    lag: (time: string) => `+ ${time}`,
+    newRoles: { primary: 'new primary', active: 'took over', leader: 'new leader' } satisfies Record<
+      LeadingRole,
+      string
+    >,
+    takeovers: {
+      primary: (name: string, former: string) => `${name} is the new primary, in place of ${former}`,
+      active: (name: string, former: string) => `${name} took over from ${former}`,
+      leader: (name: string, former: string) => `${name} is the new leader, in place of ${former}`,
+    },
+    lag: (time: string) => `replica, lag ${time}`,
+    traffic: 'Simulated visitors',
+    trafficNeedsOperator: 'Simulated visitors need an operator session',
+    lines: { call: 'calls', watch: 'monitoring' },
     answered: 'answered',
     refused: 'refused',
     unanswered: 'no response',
@@ -38,8 +54,7 @@ export const texts = translations(
     controlPlane: (state: string) => `control plane: ${state}`,
     console: (state: string) => `console: ${state}`,
     responding: 'responding',
-    phi: (phi: number) => `φ ${phi}`,
-    inFlight: (count: number) => `${count} in flight`,
+    inFlight: (requests: number) => `${requests} requests in flight`,
     operatorNeeded: 'Only operators can break processes',
     launcherNeeded: 'Only the launcher of a shop on this machine can do this',
     drainNeedsStage10: 'Only stage 10 has a control plane, which drains processes',
@@ -66,7 +81,9 @@ export const texts = translations(
     drained: '已摘除流量',
     cpu: (percent: number) => `CPU ${percent} %`,
     hits: (percent: number) => `命中率 ${percent} %`,
-    term: (term: number) => `活动，任期 ${term}`,
+    term: (term: number) =>
+      `任期 ${count(term)}：每次接管加一${hasJumped(term) ? '，每换一次主库跳增一百万' : ''}`,
+    latency: (time: string) => `耗时 ${time}`,
     roles: {
       primary: '主库',
       replica: '副本',
@@ -76,7 +93,16 @@ export const texts = translations(
       leader: '领导者',
       follower: '跟随者',
     },
-    lag: (time: string) => `延迟 ${time}`,
+    newRoles: { primary: '新主库', active: '已接管', leader: '新领导者' },
+    takeovers: {
+      primary: (name: string, former: string) => `${name} 取代 ${former}，成为新主库`,
+      active: (name: string, former: string) => `${name} 已接管 ${former} 的工作`,
+      leader: (name: string, former: string) => `${name} 取代 ${former}，成为新领导者`,
+    },
+    lag: (time: string) => `副本，落后 ${time}`,
+    traffic: '模拟访客',
+    trafficNeedsOperator: '模拟访客需要操作员会话',
+    lines: { call: '调用', watch: '监控' },
     answered: '已响应',
     refused: '已拒绝',
     unanswered: '无响应',
@@ -91,8 +117,7 @@ export const texts = translations(
     controlPlane: (state: string) => `控制平面：${state}`,
     console: (state: string) => `控制台：${state}`,
     responding: '正常响应',
-    phi: (phi: number) => `φ ${phi}`,
-    inFlight: (count: number) => `处理中 ${count} 个`,
+    inFlight: (requests: number) => `${requests} 个请求处理中`,
     operatorNeeded: '只有操作员可以破坏进程',
     launcherNeeded: '只有本机商店的启动器可以执行此操作',
     drainNeedsStage10: '只有阶段 10 有控制平面，可以摘除进程的流量',
@@ -120,20 +145,19 @@ export function describeNode(
   { latencyMs, cpuPercent }: Pick<ShopNode, 'latencyMs' | 'cpuPercent'>,
 ): string {
   const t = texts();
-  const { state, silentMs, role, term, lagMs, hitPercent } = node;
+  const { state, silentMs, role, lagMs, hitPercent } = node;
   if (state === 'down') return t.down(duration(silentMs));
   if (state === 'silent') return t.silent(duration(silentMs));
   if (node.draining === true) return t.drained;
-  if (term !== undefined) return t.term(term);
   if (role === 'replica' && lagMs !== undefined) return t.lag(duration(lagMs));
   if (role !== undefined) return t.roles[role];
   if (hitPercent !== undefined) return t.hits(hitPercent);
-  if (latencyMs !== undefined) return duration(latencyMs);
+  if (latencyMs !== undefined) return t.latency(duration(latencyMs));
   return cpuPercent === undefined ? '' : t.cpu(Math.round(cpuPercent));
 }
 
 /** States of a process in the control plane. */
 export const memberStates = translations<Readonly<Record<string, string>>>(
-  { alive: 'alive', suspect: 'suspect', dead: 'dead', leaving: 'leaving' },
-  { alive: '存活', suspect: '可疑', dead: '失效', leaving: '正在离开' },
+  { alive: 'alive', suspect: 'heartbeats are late', dead: 'declared dead', leaving: 'leaving' },
+  { alive: '存活', suspect: '心跳迟到', dead: '已判定失效', leaving: '正在离开' },
 );

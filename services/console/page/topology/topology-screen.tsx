@@ -6,21 +6,25 @@ import { OutcomeMark } from '../parts/outcome-mark.js';
 import { count } from '../shell/language.js';
 import { frame, shop } from '../shell/live.js';
 import { useSize, type Size } from '../theatre/use-size.js';
+import { linksOf } from './architecture.js';
 import { ChosenNode } from './chosen-node.js';
 import { connectNodes, type Ribbon } from './connect-nodes.js';
 import { shownStep } from './follow.js';
 import { FollowButton, FollowedOrder, followedGid } from './follow-panel.js';
+import { Lines } from './lines.js';
 import { NodeButton } from './node-button.js';
 import { placeNodes, type Box } from './place-nodes.js';
 import { isStill } from './still.js';
 import { texts } from './texts.js';
-import { callsOfDot, selectedName, traffic } from './traffic.js';
+import { callsOfDot, selectedName, takeovers, traffic } from './traffic.js';
 import { TrafficCanvas } from './traffic-canvas.js';
 import { isFromVisitors, rateOf } from './traffic-counts.js';
+import { TrafficSwitch } from './traffic-switch.js';
 import { TrafficTable } from './traffic-table.js';
 
 /** Below this width in rem, the processes are a list. */
 const minPictureWidth = 42;
+const maxAnnounced = 2;
 
 export function Screen() {
   const t = texts();
@@ -63,7 +67,18 @@ function ShopPicture({ frame: { nodes, links }, size, minHeight }: ShopPicturePr
     () => placeNodes([{ name: visitors, service: visitors }, ...nodes], size),
     [names, width, height, rem],
   );
-  const ribbons = useMemo(() => connectNodes(placement, links, rem), [placement, pairs]);
+  const ribbons = useMemo(
+    () =>
+      connectNodes(
+        placement,
+        linksOf(
+          nodes.map(({ service }) => service),
+          links,
+        ),
+        rem,
+      ),
+    [placement, pairs],
+  );
   useLayoutEffect(() => {
     minHeight.value = `${placement.minHeight}px`;
     return () => (minHeight.value = '0');
@@ -71,10 +86,12 @@ function ShopPicture({ frame: { nodes, links }, size, minHeight }: ShopPicturePr
   const boxOf = (name: string): Box | undefined => placement.nodes.find((node) => node.name === name)?.box;
   return (
     <div class="picture" style={{ height: `${placement.height}px` }}>
-      <Ribbons ribbons={ribbons} width={width} height={placement.height} />
+      <Lines {...{ placement, ribbons, width, rem }} />
       {!isStill.value && (
         <TrafficCanvas ribbons={ribbons} width={width} height={placement.height} rem={rem} />
       )}
+      <Corner />
+      <Legend ribbons={ribbons} />
       <Visitors box={boxOf(visitors)} />
       {nodes.map((node) => (
         <NodeButton key={node.name} node={node} box={boxOf(node.name)} isActive={isInStep(node)} />
@@ -88,40 +105,34 @@ function isInStep({ name }: ShopNode): boolean {
   return step !== undefined && (step.from === name || step.to === name);
 }
 
-interface RibbonsProps {
-  readonly ribbons: readonly Ribbon[];
-  readonly width: number;
-  readonly height: number;
-}
-
-function Ribbons({ ribbons, width, height }: RibbonsProps) {
+/** The free corner above the visitors has their switch, and announces takeovers. */
+function Corner() {
+  const t = texts();
   return (
-    <svg width={width} height={height} aria-hidden="true">
-      {ribbons.map(({ services, curves }) => (
-        <path key={services.join()} d={[...curves.values()].map(({ path }) => path).join('')} />
-      ))}
-      {isStill.value &&
-        ribbons.map(
-          ({ services, label }) =>
-            label !== undefined && (
-              <text key={services.join()} x={label.x} y={label.y}>
-                <RibbonRate services={services} />
-              </text>
-            ),
-        )}
-    </svg>
+    <div class="corner">
+      <TrafficSwitch />
+      <div role="status">
+        {takeovers.value.slice(0, maxAnnounced).map(({ name, role, former }) => (
+          <p key={name} class="takeover">
+            {t.takeovers[role](name, former)}
+          </p>
+        ))}
+      </div>
+    </div>
   );
 }
 
-/** Replaces the dots where motion is unwanted. */
-function RibbonRate({ services: [one, other] }: { readonly services: Ribbon['services'] }) {
-  const services = new Map(frame.value?.nodes.map(({ name, service }) => [name, service]));
-  services.set(visitors, visitors);
-  const rate = rateOf(traffic.value, ({ from, to }) => {
-    const pair = [services.get(from), services.get(to)];
-    return pair.includes(one) && pair.includes(other);
-  });
-  return <>{rate === 0 ? '' : texts().perSecond(count(Math.ceil(rate)))}</>;
+function Legend({ ribbons }: { readonly ribbons: readonly Ribbon[] }) {
+  if (ribbons.every(({ kind }) => kind === 'call')) return null;
+  return (
+    <ul class="line-legend">
+      {Object.entries(texts().lines).map(([kind, name]) => (
+        <li key={kind} class={kind}>
+          {name}
+        </li>
+      ))}
+    </ul>
+  );
 }
 
 function Visitors({ box }: { readonly box?: Box | undefined }) {
@@ -143,6 +154,7 @@ function Visitors({ box }: { readonly box?: Box | undefined }) {
 function ProcessList({ frame: { nodes } }: { readonly frame: Frame }) {
   return (
     <>
+      <Corner />
       <Visitors />
       {nodes.map((node) => (
         <NodeButton key={node.name} node={node} isActive={isInStep(node)} />

@@ -1,24 +1,31 @@
 import { computed, effect, signal } from '@preact/signals';
+import { parameter } from '../shell/address.js';
 import { frame, shop } from '../shell/live.js';
+import { followLeaders, recentTakeovers, type Leaders } from './takeovers.js';
 import { addFrame, noTraffic, type TrafficCounts } from './traffic-counts.js';
 
 /** Name of the process that an operator has chosen. It stays chosen while frames arrive. */
-export const selectedName = signal<string | undefined>(undefined);
+export const selectedName = computed(() => parameter('select'));
 
 /** Traffic of the running stage since this screen was first opened. */
 export const traffic = signal<TrafficCounts>(noTraffic);
+
+const leaders = signal<Leaders>(new Map());
+export const takeovers = computed(() => recentTakeovers(leaders.value, frame.value?.atMs ?? 0));
 
 const stage = computed(() => shop.value?.stage);
 
 effect(() => {
   void stage.value;
   traffic.value = noTraffic;
+  leaders.value = new Map();
 });
 
 effect(() => {
   const latest = frame.value;
-  if (latest !== undefined && latest !== traffic.peek().recent.at(-1))
-    traffic.value = addFrame(traffic.peek(), latest);
+  if (latest === undefined || latest === traffic.peek().recent.at(-1)) return;
+  traffic.value = addFrame(traffic.peek(), latest);
+  leaders.value = followLeaders(leaders.peek(), latest);
 });
 
 /** Number of calls that one dot stands for. */

@@ -13,6 +13,12 @@ describe('a talk in a text file', () => {
     });
   });
 
+  it('marks the steps that begin without faults', () => {
+    expect(parseTalk('/topology\n! heal\nAll is well.')?.steps).toEqual([
+      { address: '/topology', notes: 'All is well.', heals: true },
+    ]);
+  });
+
   it('is rejected without an address, for example if it is another file', () => {
     expect(parseTalk('<html>nothing</html>')).toBeUndefined();
   });

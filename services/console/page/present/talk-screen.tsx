@@ -3,9 +3,10 @@ import { useSignal } from '@preact/signals';
 import { addressOf, setParameters } from '../shell/address.js';
 import { translations } from '../shell/language.js';
 import { shop } from '../shell/live.js';
+import { isOperator } from '../shell/session.js';
 import { blacken, isBlack, shownAddress } from './projector.js';
 import { ProcessActs } from './process-acts.js';
-import { current, goTo, openTalk, startedAtMs, talk } from './talk.js';
+import { current, goTo, isBuiltIn, openTalk, startedAtMs, talk } from './talk.js';
 
 const texts = translations(
   {
@@ -22,6 +23,8 @@ const texts = translations(
     own: 'Open a talk from a text file',
     unreadable: 'This file has no line with the address of a screen, such as /stages/4.',
     shows: 'The projector shows',
+    needsStage: 'This talk needs stage 10:',
+    needsOperator: 'This talk injects faults. Open the address that this command prints:',
   },
   {
     explanation: '此窗口供演讲者使用。请在投影仪上打开另一个窗口，它与讲稿同步。',
@@ -37,6 +40,8 @@ const texts = translations(
     own: '从文本文件打开讲稿',
     unreadable: '文件中没有页面地址，例如 /stages/4。',
     shows: '投影仪显示',
+    needsStage: '此讲稿需要阶段 10：',
+    needsOperator: '此讲稿会注入故障。请打开以下命令输出的地址：',
   },
 );
 
@@ -50,6 +55,7 @@ export function Screen() {
   const open = (): void => {
     const address = new URL(addressOf(steps[index]?.address ?? '/'), location.href);
     address.searchParams.set('present', '');
+    goTo(index);
     window.open(address, 'tristate-projector', 'popup,width=1280,height=720');
   };
   const following = steps[index + 1];
@@ -62,6 +68,7 @@ export function Screen() {
           {t.open}
         </button>
       </p>
+      <Needs />
       <section class="now">
         <p class="muted">
           <Clock /> · {t.step(index + 1, steps.length)}
@@ -94,6 +101,26 @@ export function Screen() {
   );
 }
 
+/** What the built-in talk lacks here. The speaker should learn it before the audience does. */
+function Needs() {
+  const t = texts();
+  if (!isBuiltIn.value || shop.value === undefined) return null;
+  return (
+    <>
+      {shop.value.stage !== 10 && (
+        <p class="need" role="status">
+          {t.needsStage} <code>npx tristate up --stage 10</code>
+        </p>
+      )}
+      {!isOperator.value && (
+        <p class="need" role="status">
+          {t.needsOperator} <code>npx tristate console</code>
+        </p>
+      )}
+    </>
+  );
+}
+
 function Outline() {
   return (
     <ol class="outline">
@@ -105,7 +132,7 @@ function Outline() {
             aria-current={place === current.value ? 'step' : undefined}
             onClick={() => goTo(place)}
           >
-            <code>{address}</code> {notes}
+            <code>{address.replace(/\?.*/, '')}</code> {notes}
           </button>
         </li>
       ))}

@@ -1,5 +1,8 @@
 import { computed, signal } from '@preact/signals';
 import { parameter } from '../shell/address.js';
+import { healAll } from '../shell/api.js';
+import { activeRun } from '../shell/live.js';
+import { isOperator } from '../shell/session.js';
 import { parseTalk, type Talk } from './parse-talk.js';
 import { onTurn, showOnProjector } from './projector.js';
 import { tenMinutes } from './ten-minutes.js';
@@ -11,6 +14,8 @@ export const startedAtMs = performance.now();
 
 export const talk = computed((): Talk => own.value ?? parseTalk(tenMinutes()) ?? { title: '', steps: [] });
 
+export const isBuiltIn = computed(() => own.value === undefined);
+
 /** Index of the present step. */
 export const current = computed(() => Math.min(Math.max(step.value, 1), talk.value.steps.length) - 1);
 
@@ -18,6 +23,8 @@ export function goTo(index: number): void {
   const next = talk.value.steps[index];
   if (next === undefined) return;
   step.value = index + 1;
+  // A lab that still runs needs its faults, and ends them itself.
+  if (next.heals === true && isOperator.value && activeRun.value === undefined) healAll();
   showOnProjector(next.address);
 }
 

@@ -156,6 +156,11 @@ export class Cache<Value> {
     else await this.entries.dropBlindly(ids);
   }
 
+  /** Deletes an entry from Redis, or all of them, as an eviction would. False if Redis is unavailable. */
+  evict(id?: string): Promise<boolean> {
+    return id === undefined ? this.entries.dropAll() : this.entries.dropBlindly([id]);
+  }
+
   close(): void {
     this.invalidations.close();
   }

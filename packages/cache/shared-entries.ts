@@ -120,6 +120,16 @@ export class SharedEntries {
     return dropped !== undefined;
   }
 
+  /** Deletes all keys of this cache, and no others: Redis may be shared. False if Redis is unavailable. */
+  async dropAll(): Promise<boolean> {
+    const dropped = await this.store.run('scan', async (redis) => {
+      const batches = redis.scanStream({ match: `${this.name}[:@]*`, count: maxBatchSize });
+      for await (const keys of batches as AsyncIterable<string[]>) if (keys.length > 0) await redis.del(keys);
+      return true;
+    });
+    return dropped === true;
+  }
+
   /** False if Redis has not received all of them. `returning`: Redis has just become available again. */
   async invalidate(ids: readonly string[], floor: PositionKey, returning: boolean): Promise<boolean> {
     for (let from = 0; from < ids.length; from += maxBatchSize) {

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { repairSchema, transactionSchema } from '#contract/control/fault-schemas.js';
 import { topologySchema, verdictSchema, type Topology } from '#contract/control/schemas.js';
 import type { Product } from '#contract/inventory/products.js';
+import { cacheStateSchema } from '#contract/inventory/schemas.js';
 import { AdminCalls } from './admin-calls.js';
 import { BalancingClient } from './balancing-client.js';
 import { DatabaseClient } from './database-client.js';
@@ -60,6 +61,17 @@ export class ControlClient {
   async addProduct(body: Product): Promise<void> {
     const call = { method: 'POST', path: '/control/products', body } as const;
     await this.admin.request(call, z.unknown(), `The product ${body.sku} could not be added`);
+  }
+
+  async hasCache(): Promise<boolean> {
+    const call = { method: 'GET', path: '/control/products/cache' } as const;
+    return (await this.admin.request(call, cacheStateSchema, 'The cache could not be found')).enabled;
+  }
+
+  /** Deletes a cached product from Redis, or all of them. */
+  async evictCached(sku?: string): Promise<void> {
+    const path = `/control/products/cache${sku === undefined ? '' : `/${encodeURIComponent(sku)}`}`;
+    await this.admin.request({ method: 'DELETE', path }, cacheStateSchema, 'The cache could not be emptied');
   }
 
   transaction(gid: string): Promise<RecordedTransaction> {

@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { drainedSchema, serviceMetricsSchema, type ServiceMetrics } from '#contract/control/member-schemas.js';
 import { listedMembersSchema, type ListedMembers } from '#contract/membership/listed-members.js';
-import { drainedSchema } from '#contract/control/member-schemas.js';
 import type { DetectorName } from '#protocols/failure-detector/detector.js';
 
 import type { AdminCalls } from './admin-calls.js';
@@ -22,6 +22,11 @@ export class MembersClient {
     const schema = z.union([listedMembersSchema, noMembersSchema]);
     const found = await this.admin.request(call, schema, 'The members could not be listed', [409]);
     return 'code' in found ? undefined : found;
+  }
+
+  readMetrics(service: string): Promise<ServiceMetrics> {
+    const call = { method: 'GET', path: `/control/metrics/${encodeURIComponent(service)}` } as const;
+    return this.admin.request(call, serviceMetricsSchema, `The metrics of ${service} could not be read`);
   }
 
   switchDetector(detector: DetectorName): Promise<ListedMembers> {

@@ -124,6 +124,12 @@ export class Pods {
     };
   }
 
+  /** Makes Redis hold back all commands, also one that would end the pause. No signal pauses it in its container. */
+  async pauseRedis(forMs: number): Promise<void> {
+    const { name } = (await this.find('redis')).metadata;
+    await this.kubectl.run(['exec', name, '--', 'redis-cli', 'client', 'pause', String(forMs), 'all']);
+  }
+
   /** Deletes the pod with its usual time to end. @returns the wait until its successor is ready */
   async restart(process: string): Promise<() => Promise<{ stoppedMs: number; readyMs: number }>> {
     const before = await this.list();

@@ -23,6 +23,7 @@ import { BalancingController } from './api/balancing.controller.js';
 import { BOOKS, ControlController } from './api/control.controller.js';
 import { FaultsController } from './api/faults.controller.js';
 import { MembersController } from './api/members.controller.js';
+import { MetricsController } from './api/metrics.controller.js';
 import { MembershipEndpoint, serveMembership } from './api/membership.grpc.js';
 import { balancingChangeSchema } from '#contract/control/balancing-openapi.js';
 import { settingsSchema } from '#contract/control/settings.js';
@@ -67,6 +68,7 @@ export class ControlPlaneModule implements OnModuleInit, OnApplicationBootstrap,
         BalancingController,
         FaultsController,
         MembersController,
+        MetricsController,
         ProcessesController,
         SettingsController,
         TransactionsController,

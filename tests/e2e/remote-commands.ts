@@ -53,6 +53,14 @@ export function describeRemoteCommands(shop: () => TestShop): void {
       expect(await read('settings', 'reset')).toMatchObject({ settings: {} });
     });
 
+    it('can run the cache lab, but cannot kill Redis', async () => {
+      expect(await read('lab', '--list')).toContainEqual(
+        expect.objectContaining({ id: 'cache', missing: [] }),
+      );
+      const { exitCode, stdout } = await run('lab', 'cache', '--attack', 'redis-down');
+      expect([exitCode, stdout]).toEqual([1, expect.stringMatching(/on this machine/)]);
+    });
+
     it('explain which commands need a shop on this machine', async () => {
       const { exitCode, stdout } = await run('lab', 'cap');
       expect(exitCode).toBe(1);

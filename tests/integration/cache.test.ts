@@ -30,6 +30,19 @@ describe('a cache', () => {
     expect(await shop.results()).toEqual({ miss: 1, hit: 1 });
   });
 
+  it('evicts one entry or all its keys, and leaves the other keys of a shared Redis', async () => {
+    const others = ['product-images:MUG', 'session:1'];
+    for (const key of others) await direct.set(key, 'of another program');
+    for (let number = 0; number < 250; number++) await direct.set(`product:old-${number}`, '');
+    await priceOf('MUG');
+    expect(await shop.cache.evict('MUG')).toBe(true);
+    expect(await direct.exists('product:MUG', 'product:old-1')).toBe(1);
+    expect(await shop.cache.evict()).toBe(true);
+    expect(await direct.keys('product:*')).toEqual([]);
+    expect(await direct.exists(others)).toBe(2);
+    expect(await priceOf('MUG')).toBe(990);
+  });
+
   it('caches the absence of a value, for a shorter time', async () => {
     expect(await priceOf('NONE')).toBeUndefined();
     expect(await priceOf('NONE')).toBeUndefined();

@@ -11,7 +11,7 @@ const capabilityTexts: Readonly<Record<Capability, string>> = {
   signals: 'the processes of the shop on this machine',
   'network-faults': 'proxies between the servers: `npx tristate up --network-faults`',
   store: 'the replicated store on this machine, which stage 10 has',
-  redis: 'Redis on this machine, which stages 7 to 10 have',
+  redis: 'Redis, which stages 7 to 10 have',
   nginx: 'nginx on this machine: `npx tristate up` installs it',
   'postgres-18': 'PostgreSQL 18 on this machine, for example from conda-forge',
 };

@@ -1,6 +1,12 @@
 import { z } from 'zod';
 import type { PathItems } from '../openapi/openapi.js';
-import { detectorSchema, drainedSchema, drainTimeSchema, membersSchema } from './member-schemas.js';
+import {
+  detectorSchema,
+  drainedSchema,
+  drainTimeSchema,
+  membersSchema,
+  serviceMetricsSchema,
+} from './member-schemas.js';
 
 const admin = ['unauthenticated', 'forbidden', 'no-members-here'] as const;
 const nameParameter = { name: 'name', in: 'path', description: 'For example order-1' } as const;
@@ -31,6 +37,15 @@ export const memberPaths: PathItems = {
       ],
       answers: { 200: { description: 'Processes in the order of their arrival', schema: membersSchema } },
       problems: [...admin, 'validation-failed'],
+    },
+  },
+  '/control/metrics/{service}': {
+    get: {
+      summary: 'Read the metrics of each running instance of a service',
+      admin: true,
+      parameters: [{ name: 'service', in: 'path', description: 'For example inventory' }],
+      answers: { 200: { description: 'Empty if no instance runs', schema: serviceMetricsSchema } },
+      problems: [...admin, 'upstream-unavailable'],
     },
   },
   '/control/members/detector': {

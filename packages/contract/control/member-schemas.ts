@@ -41,3 +41,15 @@ export const drainedSchema = z.object({
 export const detectorSchema = z.strictObject({ detector: z.enum(detectorNames) });
 
 export const membersSchema = listedMembersSchema.meta({ id: 'Members' });
+
+export const serviceMetricsSchema = z
+  .object({
+    instances: z.array(
+      z.object({
+        name: z.string(),
+        metrics: z.string().meta({ description: 'In the format of Prometheus' }),
+      }),
+    ),
+  })
+  .meta({ id: 'ServiceMetrics' });
+export type ServiceMetrics = z.infer<typeof serviceMetricsSchema>;

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { productPageSchema, productSchema } from './products.js';
 import type { PathItems } from '../openapi/openapi.js';
-import { newProductSchema } from './schemas.js';
+import { cacheStateSchema, newProductSchema } from './schemas.js';
 
 export const inventoryPaths: PathItems = {
   '/api/products': {
@@ -48,6 +48,29 @@ export const inventoryPaths: PathItems = {
       body: newProductSchema,
       answers: { 201: { description: 'Added', schema: productSchema } },
       problems: ['unauthenticated', 'forbidden', 'validation-failed', 'sku-taken'],
+    },
+  },
+  '/control/products/cache': {
+    get: {
+      summary: 'Show whether the shop caches products',
+      admin: true,
+      answers: { 200: { description: 'The cache', schema: cacheStateSchema } },
+      problems: ['unauthenticated', 'forbidden'],
+    },
+    delete: {
+      summary: 'Delete all cached products from Redis. Other keys stay.',
+      admin: true,
+      answers: { 200: { description: 'Deleted', schema: cacheStateSchema } },
+      problems: ['unauthenticated', 'forbidden', 'upstream-unavailable'],
+    },
+  },
+  '/control/products/cache/{sku}': {
+    delete: {
+      summary: 'Delete one cached product from Redis',
+      admin: true,
+      parameters: [{ name: 'sku', in: 'path', description: 'For example MUG-BLU-1' }],
+      answers: { 200: { description: 'Deleted', schema: cacheStateSchema } },
+      problems: ['unauthenticated', 'forbidden', 'validation-failed', 'upstream-unavailable'],
     },
   },
 };

@@ -23,3 +23,8 @@ export const newProductSchema = z
     available: z.int().min(0).max(maxAvailable),
   })
   .meta({ id: 'NewProduct' });
+
+export const cacheStateSchema = z
+  .object({ enabled: z.boolean().meta({ description: 'false: this shop has no cache' }) })
+  .meta({ id: 'CacheState' });
+export type CacheState = z.infer<typeof cacheStateSchema>;

@@ -1,4 +1,4 @@
-import type { Undo } from '../host/cleanup.js';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { LabHost, RedisControl } from '../host/lab-host.js';
 import type { Readers, ReadsSummary } from './readers.js';
 
@@ -57,22 +57,20 @@ export const attacks: Readonly<Record<AttackName, Attack>> = {
   'redis-down': {
     minSeconds: 6,
     perform: async (parts) => {
-      const { redis, seconds } = parts;
-      const thirdMs = (seconds * msPerSecond) / 3;
-      let resume: Undo = () => undefined;
-      const timers = [
-        setTimeout(() => void redis.pause().then((undo) => (resume = undo)), thirdMs),
-        setTimeout(() => void redis.kill(), 2 * thirdMs),
-      ];
-      try {
-        return await readFor(parts, () => oneOf(parts.skus));
-      } finally {
-        timers.forEach(clearTimeout);
-        await resume();
-      }
+      const [summary] = await Promise.all([readFor(parts, () => oneOf(parts.skus)), breakRedis(parts)]);
+      return summary;
     },
   },
 };
+
+/** Pauses Redis after a third of the attack, and kills it after two. */
+async function breakRedis({ redis, seconds }: AttackParts): Promise<void> {
+  const thirdMs = (seconds * msPerSecond) / 3;
+  await delay(thirdMs);
+  const [resume] = await Promise.all([redis.pause(), delay(thirdMs)]);
+  await redis.kill();
+  await resume();
+}
 
 /** Reads without an attack, for comparison. */
 export function visit(parts: AttackParts): Promise<ReadsSummary> {

@@ -2,6 +2,7 @@ import { z } from 'zod';
 
 import { listSkus } from '#client/products.js';
 import type { Act, Lab, Step, Verdict } from '../lab.js';
+import { Unavailable } from '../run-lab.js';
 import { attackNames, attacks, type AttackName } from './attacks.js';
 import {
   measureBase,
@@ -44,6 +45,7 @@ export const cacheLab: Lab<typeof params, CacheEvent, CacheResult> = {
   needs: ['shop', 'control-plane', 'redis'],
 
   async run(host, { attack, protection: chosen, seconds, rate: perSecond, ...options }, emit) {
+    if (attack === 'redis-down' && !host.can.has('signals')) throw new Unavailable(['signals']);
     const { settings } = host.control;
     const { settings: former } = await settings.read();
     host.defer(async () => void (await settings.replace(former)));

@@ -28,6 +28,7 @@ import type {
   StoreAddress,
   StoreFault,
 } from './lab-host.js';
+import { RemoteRedis } from './remote-redis.js';
 
 /** Where a shop is, and the token of its operator. */
 export interface ShopAccess {
@@ -123,11 +124,13 @@ export class ControlHost implements LabHost {
   }
 
   redis(): RedisControl {
-    throw outOfReach();
+    return new RemoteRedis(this.control, this.cleanup);
   }
 
-  readMetrics(_service: string): Promise<readonly string[]> {
-    return refuse();
+  async readMetrics(service: string): Promise<readonly string[]> {
+    const { instances } = await this.control.members.readMetrics(service);
+    if (instances.length === 0) throw new Failure(`No instance of ${service} runs.`);
+    return instances.map(({ metrics }) => metrics);
   }
 
   defer(undo: Undo): void {

@@ -10,15 +10,17 @@ import type { Capability } from './lab-host.js';
 export async function findShopCapabilities({ url, adminToken }: ShopAccess): Promise<Capability[]> {
   const shop = new FrontDoorClient(url);
   const control = new ControlClient(shop, adminToken);
-  const [products, members, cluster] = await Promise.all([
+  const [products, members, cluster, hasCache] = await Promise.all([
     shop.call({ method: 'GET', path: '/api/products?pageSize=1' }),
     control.members.list().catch(() => undefined),
     control.database.poll(),
+    control.hasCache().catch(() => false),
   ]);
   return [
     ...(products.kind === 'answer' && products.status === 200 ? (['shop'] as const) : []),
     ...(members === undefined ? [] : (['control-plane'] as const)),
     ...(cluster !== undefined && cluster.members.length > 1 ? (['replicas'] as const) : []),
+    ...(hasCache ? (['redis'] as const) : []),
   ];
 }
 

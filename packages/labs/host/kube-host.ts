@@ -14,7 +14,8 @@ import {
   type Target,
   type Verb,
 } from './disturbance.js';
-import type { Capability, RestartTimes, StoreFault } from './lab-host.js';
+import type { Capability, RedisControl, RestartTimes, StoreFault } from './lab-host.js';
+import { RemoteRedis } from './remote-redis.js';
 
 /** A paused process continues by itself after this time. */
 const maxPauseMs = 60_000;
@@ -75,8 +76,13 @@ export class KubeHost extends ControlHost {
     return this.cleanup.change(async () => (await this.pods.restart(name))());
   }
 
+  override redis(): RedisControl {
+    return new RemoteRedis(this.control, this.cleanup, this.pods);
+  }
+
   override readMetrics(service: string): Promise<readonly string[]> {
-    return this.pods.readMetrics(service);
+    // `kubectl exec` starts a process in each pod, which is too slow for samples during a load.
+    return this.can.has('control-plane') ? super.readMetrics(service) : this.pods.readMetrics(service);
   }
 
   /** Acts go through kubectl, which no NetworkPolicy hinders. */

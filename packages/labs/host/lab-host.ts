@@ -19,7 +19,7 @@ export const capabilities = [
 /**
  * Needs of a lab. shop: a running shop; control-plane: its settings, members and failpoints; replicas: a primary to
  * fail over from; signals: processes that can be killed and paused; network-faults: proxies between
- * all processes; store: its members; redis: a Redis that can be broken; nginx and
+ * all processes; store: its members; redis: a cache that can be emptied; nginx and
  * postgres-18: programs of this machine, for a lab that starts them.
  */
 export type Capability = (typeof capabilities)[number];

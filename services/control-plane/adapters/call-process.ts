@@ -9,6 +9,7 @@ import {
 } from '#contract/console/pulse.js';
 
 const pulseTimeoutMs = 2_000;
+const metricsTimeoutMs = 5_000;
 
 /** @returns undefined if the process does not respond */
 export async function readPulse(httpAddress: string): Promise<Pulse | undefined> {
@@ -20,6 +21,13 @@ export async function readPulse(httpAddress: string): Promise<Pulse | undefined>
   } catch {
     return undefined;
   }
+}
+
+/** @returns undefined if the process does not respond */
+export function readMetrics(httpAddress: string): Promise<string | undefined> {
+  return fetch(`http://${httpAddress}/metrics`, { signal: AbortSignal.timeout(metricsTimeoutMs) })
+    .then((response) => (response.ok ? response.text() : undefined))
+    .catch(() => undefined);
 }
 
 /** Passes an operator's act to a process, with the operator's own token. @throws Problem */

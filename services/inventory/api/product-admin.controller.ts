@@ -1,4 +1,4 @@
-import { Body, Controller, Inject, Post, UseGuards } from '@nestjs/common';
+import { Body, Controller, Delete, Get, Inject, Param, Post, UseGuards } from '@nestjs/common';
 import type { z } from 'zod';
 import { Cache } from '#cache/cache.js';
 import { Problem } from '#contract/errors/problem.js';
@@ -6,7 +6,7 @@ import { AdminGuard } from '#service-kit/http/admin-guard.js';
 import { addProduct } from '../domain/add-product.js';
 import type { Product } from '../domain/products.js';
 import { PostgresProducts } from '../adapters/products.js';
-import { newProductSchema } from '#contract/inventory/schemas.js';
+import { newProductSchema, skuSchema, type CacheState } from '#contract/inventory/schemas.js';
 
 /** Products of the shop, for its operator. */
 @Controller('control/products')
@@ -22,5 +22,26 @@ export class ProductAdminController {
     const added = await addProduct(this.products, this.cache, product);
     if (added === 'sku-taken') throw new Problem('sku-taken', `A product with the SKU ${product.sku} exists`);
     return product;
+  }
+
+  @Get('cache')
+  showCache(): CacheState {
+    return { enabled: this.cache !== undefined };
+  }
+
+  @Delete('cache')
+  evictAll(): Promise<CacheState> {
+    return this.evict(undefined);
+  }
+
+  @Delete('cache/:sku')
+  evictOne(@Param('sku', { schema: skuSchema }) sku: string): Promise<CacheState> {
+    return this.evict(sku);
+  }
+
+  private async evict(sku: string | undefined): Promise<CacheState> {
+    if ((await this.cache?.evict(sku)) === false)
+      throw new Problem('upstream-unavailable', 'Redis cannot be reached');
+    return this.showCache();
   }
 }

@@ -120,7 +120,12 @@ export class LocalShop {
       await this.run.claim((text) => progress.line(text));
       this.run.update({ phase: 'starting', stage: this.stage });
       this.notify(this.notices);
-      for (const one of publicPorts(this.values, port)) await refuseTakenPort(one, port);
+      const doors = publicPorts(this.values, port);
+      if (doors.some((one) => this.consolePorts.includes(one)))
+        throw new Failure(
+          `The instances need the ports ${port} to ${doors.at(-1)}. Choose a --console-port outside of them.`,
+        );
+      for (const one of doors) await refuseTakenPort(one, port);
       return await this.startParts();
     } catch (error) {
       const cause = await this.supervisor.findFirstCause(error);
@@ -142,6 +147,11 @@ export class LocalShop {
   /** Kills all processes at once. */
   kill(): void {
     this.supervisor.killAll();
+  }
+
+  /** The console starts beside the shop, so its port may still look free. */
+  private get consolePorts(): number[] {
+    return this.consoleUrl === undefined ? [] : [Number(new URL(this.consoleUrl).port)];
   }
 
   private async startParts(): Promise<StartedShop> {
@@ -187,11 +197,11 @@ export class LocalShop {
 
   private async plan(): Promise<ShopPlan> {
     const { values, options } = this;
-    const doors = publicPorts(values, options.port);
-    const others = await findFreePorts(portsNeeded(values), doors);
+    const taken = [...publicPorts(values, options.port), ...this.consolePorts];
+    const others = await findFreePorts(portsNeeded(values), taken);
     const plan = planShop(values, { frontDoor: options.port, others }, this.memberNames());
     if (!values.postgres.networkFaults) return plan;
-    this.network = await ProxiedNetwork.open(plan, values.frontDoor.enabled, [...doors, ...others]);
+    this.network = await ProxiedNetwork.open(plan, values.frontDoor.enabled, [...taken, ...others]);
     return this.network.plan;
   }
 

@@ -1,0 +1,40 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { LocalShop, type LocalShopOptions } from './local-shop.js';
+import { portsNeeded } from './plan.js';
+import { findFreePorts } from './ports.js';
+import { shopValues } from './shop-values.js';
+
+describe('the port of a console that does not listen yet', () => {
+  let folder: string;
+  afterEach(() => {
+    jest.restoreAllMocks();
+    rmSync(folder, { recursive: true });
+  });
+
+  /** The first step fails, so no server starts. */
+  function start(stage: number, port: number, consolePort: number): Promise<unknown> {
+    folder = mkdtempSync(join(tmpdir(), 'tristate-ports-'));
+    const progress: LocalShopOptions['progress'] = {
+      step: () => Promise.reject(new Error('the ports were accepted')),
+      line: () => undefined,
+      elapsed: () => '',
+    };
+    const shop = new LocalShop({ stage, port, stateFolder: join(folder, 'state'), progress });
+    return shop.start(`http://localhost:${consolePort}`);
+  }
+
+  it('is given to no other process', async () => {
+    const [port = 0] = await findFreePorts(1);
+    const needed = portsNeeded(shopValues({ stage: 1 }).values);
+    // This range suffices only with the port of the console.
+    jest.replaceProperty(process, 'env', { ...process.env, TRISTATE_PORTS: `${port + 1}-${port + needed}` });
+    await expect(start(1, port, port + 1)).rejects.toThrow(`there are not ${needed} free ports`);
+  });
+
+  it('is refused among the ports of the instances', async () => {
+    await expect(start(3, 20_000, 20_002)).rejects.toThrow('20000 to 20002. Choose a --console-port');
+  });
+});

@@ -5,7 +5,8 @@
  * `kill -1` spares its caller and the first process of the container, which is not the server.
  */
 export const pauseScript = `
-folder=/dev/shm/tristate-pauses
+# The folder outlives a container, but not its name, which has the container's time of start.
+folder=/dev/shm/tristate-pauses-$(cut -d ' ' -f 22 /proc/1/stat)
 end() { rm "$folder/$1" && rmdir $folder && kill -CONT -1; }
 if [ $# -eq 1 ]; then end "$1" 2>/dev/null; exit 0; fi
 # Only the first pause sends the signal, which would stop the timers of the others too.

@@ -131,7 +131,7 @@ postgres:
   # Node of the PostgreSQL servers in a cluster. beside: the node of the monolith. apart: another node, if
   # there is one.
   placement: apart
-  # true: a TCP proxy in front of each server can cut the network. It adds latency to every statement.
+  # true: all connections pass a TCP proxy, which can cut or delay them. It adds latency to every call.
   networkFaults: false
   # PostgreSQL's max_prepared_transactions: three for each order in flight with 2pc or 3pc. 0 disables both
   # protocols.

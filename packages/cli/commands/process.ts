@@ -18,7 +18,7 @@ import { openLocalProcesses, openRemoteHost } from '#labs/host/open-host.js';
 import { findShop } from '../find-shop.js';
 import { openHost } from '../open-host.js';
 import { addShopOptions, duration, percent, printJson, type ShopOptions } from '../options.js';
-import { renderTable } from '../text-table.js';
+import { alignColumns } from '../text-table.js';
 
 interface ActOptions extends ShopOptions {
   /** Seconds. */
@@ -192,7 +192,7 @@ async function list(options: ShopOptions): Promise<void> {
     verbs.join(' '),
     faults.map((one) => `${describeDisturbance(one)} (${Math.ceil(one.leftMs / 1_000)} s left)`).join(', '),
   ]);
-  process.stdout.write(`${renderTable(['process', 'verbs', 'active faults'], rows)}\n`);
+  process.stdout.write(`${alignColumns([['process', 'verbs', 'active faults'], ...rows]).join('\n')}\n`);
 }
 
 async function heal(given: string | undefined, options: ShopOptions): Promise<void> {

@@ -32,11 +32,6 @@ export type Verb = Disturbance['verb'];
 
 export const verbs = ['kill', 'restart', 'pause', 'drain', 'cut', 'slow', 'fail', 'delay'] as const;
 
-/** Services that serve customers or their orders. The others only watch the shop, so `slow` and `fail` would hit nothing. */
-export function servesRequests(service: string): boolean {
-  return service !== 'control-plane' && service !== 'database-failover';
-}
-
 export const disturbanceEndSchema = z.object({
   /** False if it had no effect: the process was down, or no request or connection was hit. */
   acted: z.boolean(),

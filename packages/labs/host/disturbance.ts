@@ -1,4 +1,5 @@
-import { servesRequests, verbs, type DisturbanceEnd, type Verb } from '#contract/faults/disturbance.js';
+import { verbs, type DisturbanceEnd, type Verb } from '#contract/faults/disturbance.js';
+import { servesRequests } from '#contract/faults/serves-requests.js';
 import { planStage } from '#launcher/plan-stage.js';
 import type { ProcessKind } from '#launcher/run-record.js';
 import type { Values } from '#launcher/topology.js';

@@ -4,11 +4,12 @@ import { expect, it } from '@jest/globals';
 import { plannedTargets, type Target } from '#labs/host/disturbance.js';
 import { chartFolder } from '#launcher/repository.js';
 import { readValues } from '#launcher/topology.js';
+import { describeActs } from '../../console/describe-acts.js';
 import { cliPath, tristate, useShop } from '../shop.js';
 import { waitUntil } from '../wait-until.js';
 import { deadlineMs, forMs, useHosts } from './disturbed-shop.js';
 
-const shop = useShop(4, { hasNetworkFaults: true });
+const shop = useShop(4, { hasNetworkFaults: true, hasConsole: true });
 const { local, remote, read, readUntil } = useHosts(shop);
 
 const servedBy = (name: string) => readUntil(`a response of ${name}`, (one) => one.servedBy === name);
@@ -141,6 +142,8 @@ it('a pause ends after its time although its command was killed', async () => {
   await once(child, 'exit');
   await readUntil('a product', ({ status }) => status === 200);
 });
+
+describeActs(shop, local, 'monolith-2');
 
 it('the command leaves its fault, lists it, and heals it', async () => {
   expect((await command('slow', 'monolith-1', '--by', '1s', '--percent', '50', '--for', '5m')).stdout).toBe(

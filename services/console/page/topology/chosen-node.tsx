@@ -8,10 +8,20 @@ import { duration } from '../shell/language.js';
 import { frame, shop } from '../shell/live.js';
 import { describeProblem } from '../shell/problem-texts.js';
 import { isOperator } from '../shell/session.js';
+import { actTexts } from './act-texts.js';
 import { actsOn, type NodeAct } from './node-acts.js';
 import { memberStates, texts } from './texts.js';
 
-const keys: Readonly<Record<NodeAct['act'], string>> = { kill: 'k', pause: 'p', drain: 'd', undrain: 'd' };
+const keys: Readonly<Record<NodeAct['act'], string>> = {
+  kill: 'k',
+  keepDown: 'o',
+  pause: 'p',
+  slow: 's',
+  fail: 'f',
+  delay: 'n',
+  drain: 'd',
+  undrain: 'd',
+};
 
 /** State of the chosen process, and what an operator can do to it. */
 export function ChosenNode({ node }: { readonly node: ShopNode }) {
@@ -21,6 +31,7 @@ export function ChosenNode({ node }: { readonly node: ShopNode }) {
   const acts = actsOn(node, {
     isOperator: isOperator.value,
     canSignalServers: shop.value?.can.includes('signal-servers') === true,
+    hasNetworkFaults: shop.value?.can.includes('network-faults') === true,
     instances: frame.value?.nodes.filter(({ service }) => service === node.service) ?? [],
   });
   const shown = acts.find(({ act }) => act === pointed.value) ?? acts[0];
@@ -30,8 +41,8 @@ export function ChosenNode({ node }: { readonly node: ShopNode }) {
       await call('POST', `/api/processes/${node.name}`, body);
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
-      // The process itself ends or pauses, and the control plane drains it.
-      const isOwn = error.code === 'shop-unavailable' && (act === 'kill' || act === 'pause');
+      // The control plane drains a process. All other acts reach the process itself.
+      const isOwn = error.code === 'shop-unavailable' && act !== 'drain' && act !== 'undrain';
       problem.value = isOwn ? t.noResponse : describeProblem(error.code);
     }
   };
@@ -60,13 +71,13 @@ export function ChosenNode({ node }: { readonly node: ShopNode }) {
             key={one.act}
             type="button"
             disabled={one.obstacle !== undefined}
-            title={one.obstacle && t[one.obstacle]}
+            title={one.obstacle === undefined ? actTexts()[one.act][1] : t[one.obstacle]}
             aria-keyshortcuts={keys[one.act]}
             onMouseEnter={() => (pointed.value = one.act)}
             onFocus={() => (pointed.value = one.act)}
             onClick={() => void run(one)}
           >
-            {t[one.act]}
+            {actTexts()[one.act][0]}
           </button>
         ))}
         {shown !== undefined &&

@@ -12,23 +12,41 @@ const order: ShopNode = {
 const member = { ...order, member: 'alive' };
 const other = { ...member, name: 'order-2' };
 const redis: ShopNode = { ...order, name: 'redis', service: 'redis', kind: 'redis' };
-const operator = { isOperator: true, canSignalServers: false, instances: [member, other] };
+const operator = {
+  isOperator: true,
+  canSignalServers: false,
+  hasNetworkFaults: false,
+  instances: [member, other],
+};
 
 const obstacles = (node: ShopNode, circumstances = operator) =>
   Object.fromEntries(actsOn(node, circumstances).map(({ act, obstacle }) => [act, obstacle]));
 
 test('acts that are impossible have a reason', () => {
-  expect(obstacles(member)).toEqual({ kill: undefined, pause: undefined, drain: undefined });
+  expect(obstacles(member)).toEqual({ keepDown: 'launcherNeeded' });
   expect(obstacles(member, { ...operator, isOperator: false })['kill']).toBe('operatorNeeded');
   expect(obstacles(order)['drain']).toBe('drainNeedsStage10');
   expect(obstacles(member, { ...operator, instances: [member] })['drain']).toBe('lastInstance');
   expect(obstacles({ ...member, draining: true })).toHaveProperty('undrain', undefined);
-  expect(obstacles(redis)).toEqual({ kill: 'launcherNeeded', pause: 'launcherNeeded' });
+  expect(obstacles(redis)).toEqual({
+    kill: 'launcherNeeded',
+    keepDown: 'launcherNeeded',
+    pause: 'launcherNeeded',
+  });
   expect(obstacles(redis, { ...operator, canSignalServers: true })['kill']).toBeUndefined();
 });
 
+test('a process has only the acts that can hit it', () => {
+  const acts = (node: ShopNode) =>
+    Object.keys(obstacles(node, { ...operator, hasNetworkFaults: true })).join(' ');
+  expect(acts(member)).toBe('kill keepDown pause slow fail delay drain');
+  expect(acts({ ...member, service: 'control-plane' })).toBe('kill keepDown pause delay drain');
+  expect(acts({ ...redis, kind: 'nginx' })).toBe('kill keepDown pause');
+  expect(obstacles(member)).not.toHaveProperty('delay');
+});
+
 test('each act has its command and its request', () => {
-  expect(actsOn(member, operator)[1]).toMatchObject({
+  expect(actsOn(member, operator)[2]).toMatchObject({
     command: 'npx tristate process pause order-1 --seconds 5',
     request: 'POST /api/processes/order-1 {"act":"pause","forMs":5000}',
   });

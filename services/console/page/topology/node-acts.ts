@@ -1,10 +1,11 @@
 import type { ShopNode } from '#contract/console/live.js';
+import { servesRequests } from '#contract/faults/serves-requests.js';
 
 /** Reason for which an act is impossible, as the name of its text. */
 export type Obstacle = 'operatorNeeded' | 'launcherNeeded' | 'drainNeedsStage10' | 'lastInstance';
 
 export interface NodeAct {
-  readonly act: 'kill' | 'pause' | 'drain' | 'undrain';
+  readonly act: 'kill' | 'keepDown' | 'pause' | 'slow' | 'fail' | 'delay' | 'drain' | 'undrain';
   /** Of `POST /api/processes/:name`. */
   readonly body: Readonly<Record<string, unknown>>;
   /** Does the same in a terminal. */
@@ -16,30 +17,42 @@ export interface NodeAct {
 interface Circumstances {
   readonly isOperator: boolean;
   readonly canSignalServers: boolean;
+  readonly hasNetworkFaults: boolean;
   /** All processes of the same service. */
   readonly instances: readonly ShopNode[];
 }
 
-const pauseMs = 5_000;
+const forMs = 30_000;
 
-/** The acts for a process or server. Only services can be drained. */
+/** The body of each act, and its options in a terminal. Without options, a command has the same values. */
+const settings = {
+  kill: [{ act: 'kill' }, ''],
+  keepDown: [{ act: 'kill', forMs }, ' --for 30s'],
+  pause: [{ act: 'pause', forMs: 5_000 }, ' --seconds 5'],
+  slow: [{ act: 'slow', forMs, byMs: 200, share: 1 }, ' --by 200ms'],
+  fail: [{ act: 'fail', forMs, share: 0.5 }, ' --percent 50'],
+  delay: [{ act: 'delay', forMs, byMs: 200 }, ' --by 200ms'],
+  drain: [{ act: 'drain' }, ''],
+  undrain: [{ act: 'undrain' }, ''],
+} as const satisfies Record<NodeAct['act'], unknown>;
+
+/** The acts for a process or server. Only services can be slow, fail, or be drained. */
 export function actsOn(node: ShopNode, circumstances: Circumstances): NodeAct[] {
-  const { name, kind, draining = false } = node;
-  const newAct = (act: NodeAct['act'], options = '', more: object = {}): NodeAct => {
-    const body = { act, ...more };
+  const { name, kind, service, draining = false } = node;
+  const acts: NodeAct['act'][] = ['kill', 'keepDown', 'pause'];
+  if (kind === 'service' && servesRequests(service)) acts.push('slow', 'fail');
+  if (kind !== 'nginx' && circumstances.hasNetworkFaults) acts.push('delay');
+  if (kind === 'service') acts.push(draining ? 'undrain' : 'drain');
+  return acts.map((act) => {
+    const [body, options] = settings[act];
     return {
       act,
       body,
-      command: `npx tristate process ${act} ${name}${options}`,
+      command: `npx tristate process ${body.act} ${name}${options}`,
       request: `POST /api/processes/${name} ${JSON.stringify(body)}`,
       obstacle: findObstacle(act, node, circumstances),
     };
-  };
-  return [
-    newAct('kill'),
-    newAct('pause', ` --seconds ${pauseMs / 1_000}`, { forMs: pauseMs }),
-    ...(kind === 'service' ? [newAct(draining ? 'undrain' : 'drain')] : []),
-  ];
+  });
 }
 
 function findObstacle(
@@ -48,7 +61,7 @@ function findObstacle(
   { isOperator, canSignalServers, instances }: Circumstances,
 ): Obstacle | undefined {
   if (!isOperator) return 'operatorNeeded';
-  if (kind !== 'service' && !canSignalServers) return 'launcherNeeded';
+  if ((kind !== 'service' || act === 'keepDown') && !canSignalServers) return 'launcherNeeded';
   if (act !== 'drain') return undefined;
   if (member === undefined) return 'drainNeedsStage10';
   const others = instances.filter(

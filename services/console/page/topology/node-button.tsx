@@ -2,6 +2,7 @@ import type { ShopNode } from '#contract/console/live.js';
 import type { Outcome } from '#contract/console/attempt-outcome.js';
 import type { NodeState } from '#contract/console/pulse.js';
 import { setParameters } from '../shell/address.js';
+import { faults } from '../shell/live.js';
 import type { Box } from './place-nodes.js';
 import { leadingRoleOf } from './takeovers.js';
 import { describeNode, texts } from './texts.js';
@@ -34,6 +35,11 @@ export function NodeButton({ node, box, isActive }: NodeButtonProps) {
   };
   const role = leadingRoleOf(node);
   const isNew = role !== undefined && takeovers.value.some((one) => one.name === name);
+  // Nothing else shows these faults, since the process responds.
+  const fault = faults.value.find(
+    ({ what, where }) => where === name && /^(slow|fail|delay|cut)\b/.test(what),
+  );
+  const text = state === 'responding' && fault !== undefined ? fault.what : describeNode(node, figures);
   const style = box && {
     left: `${box.x}px`,
     top: `${box.y}px`,
@@ -47,12 +53,13 @@ export function NodeButton({ node, box, isActive }: NodeButtonProps) {
       aria-pressed={isSelected}
       data-node={name}
       data-state={state}
+      data-disturbed={fault && ''}
       data-leader={role && (isNew ? 'new' : 'known')}
       onClick={() => setParameters({ select: isSelected ? undefined : name })}
       {...(style !== undefined && { style })}
     >
       <b>{name}</b>
-      <span>{isNew ? texts().newRoles[role] : describeNode(node, figures)}</span>
+      <span>{isNew ? texts().newRoles[role] : text}</span>
     </button>
   );
 }

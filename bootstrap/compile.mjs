@@ -1,4 +1,4 @@
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 
@@ -8,6 +8,31 @@ import { hashFiles, listFiles, readStamp, root } from './folders.mjs';
 export const SOURCE_FOLDERS = ['generated', 'packages', 'services', 'examples', 'tests'];
 
 const MANIFEST = 'dist/.sources.json';
+
+/**
+ * Nest finds the arguments of a constructor by the types of its parameters. esbuild does not record them, so TypeScript
+ * translates the few files that need them.
+ */
+const decoratorMetadata = {
+  name: 'decorator-metadata',
+  setup({ onLoad }) {
+    onLoad({ filter: /\.ts$/ }, async ({ path }) => {
+      const text = readFileSync(path, 'utf8');
+      if (!/^\s*@[A-Z]\w*\(/m.test(text) || !text.includes('constructor(')) return undefined;
+      const { default: ts } = await import('typescript');
+      const compilerOptions = {
+        target: ts.ScriptTarget.ES2023,
+        module: ts.ModuleKind.ESNext,
+        experimentalDecorators: true,
+        emitDecoratorMetadata: true,
+        inlineSourceMap: true,
+      };
+      const result = ts.transpileModule(text, { fileName: path, compilerOptions, reportDiagnostics: true });
+      // esbuild reports an error of syntax with its place.
+      return result.diagnostics.length > 0 ? undefined : { contents: result.outputText, loader: 'js' };
+    });
+  },
+};
 
 /**
  * Translates every changed source file by itself into dist/. esbuild does not check types, and needs a twentieth of the
@@ -33,6 +58,7 @@ export async function compileSources() {
     sourcemap: true,
     sourcesContent: false,
     logLevel: 'silent',
+    plugins: [decoratorMetadata],
   });
   writeFileSync(join(root, MANIFEST), JSON.stringify(hashes));
 }

@@ -22,7 +22,7 @@ import type { ServiceDefinition } from '#service-kit/process/run-process.js';
 import { participation } from '#transactions/participation.js';
 import { LOGGER, SERVICE_CLIENTS, SERVICE_SERVER } from '#service-kit/config/tokens.js';
 import { RestClients } from '#service-kit/rest/rest-client.js';
-import { CoordinatorChannels } from './adapters/coordinator-channels.js';
+import { CoordinatorChannels } from '#transactions/client/coordinator-channels.js';
 import { Trace } from '#service-kit/trace/trace.js';
 import { orderPaths } from '#contract/order/openapi.js';
 import { ORDERS, OrdersController } from './api/orders.controller.js';

@@ -18,7 +18,7 @@ import { openTerm } from '#services/coordinator/open-term.js';
 import { reserveStock } from '#services/inventory/adapters/reserve-stock.js';
 import { confirmOrder } from '#services/order/adapters/confirm-order.js';
 import { CoordinatedExecution } from '#services/order/adapters/coordinated-execution.js';
-import { CoordinatorChannels } from '#services/order/adapters/coordinator-channels.js';
+import { CoordinatorChannels } from '#transactions/client/coordinator-channels.js';
 import { PostgresOrders } from '#services/order/adapters/orders.js';
 import { PlaceOrder } from '#services/order/domain/place-order.js';
 import { PriceList } from '#services/order/domain/price-list.js';

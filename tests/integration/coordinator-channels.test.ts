@@ -11,7 +11,7 @@ import { findFreePorts } from '#launcher/ports.js';
 import { Callers, hashOfKey } from '#service-kit/auth/callers.js';
 import type { ServiceServer } from '#service-kit/calls/service-server.js';
 import { StreamEndpoint } from '#service-kit/grpc/stream-endpoint.js';
-import { CoordinatorChannels } from '#services/order/adapters/coordinator-channels.js';
+import { CoordinatorChannels } from '#transactions/client/coordinator-channels.js';
 import { Trace } from '#service-kit/trace/trace.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { newMetricsForTest, silent } from './postgres-for-test.js';

@@ -7,7 +7,7 @@ import { overloadedCode } from '#protocols/commit/messages.js';
 import type { BranchDatabase } from '#transactions/participant/branch-database.js';
 import { wallClock, type Clock } from '#transactions/runtime/clock.js';
 import { GroupStart } from '#transactions/runtime/group-start.js';
-import type { CoordinatorChannels } from './coordinator-channels.js';
+import type { CoordinatorChannels } from '#transactions/client/coordinator-channels.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import { branchesOf } from '../domain/branches.js';
 import {

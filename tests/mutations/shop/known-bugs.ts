@@ -33,7 +33,7 @@ export const knownBugs: readonly KnownBug[] = [
   },
   {
     bug: 'gRPC: an order that is sent again counts as a new one',
-    file: 'services/order/adapters/coordinator-channels.ts',
+    file: 'packages/transactions/client/coordinator-channels.ts',
     search: 'ask.resumed || sentBefore',
     replacement: 'ask.resumed',
     suite: 'tests/integration/coordinator-channels.test',

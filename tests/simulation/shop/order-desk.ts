@@ -1,7 +1,7 @@
 import { Problem } from '#contract/errors/problem.js';
 import type { ExecuteReply, ExecuteRequest } from '#generated/tristate/coordinator/v1/coordinator.js';
 import { CoordinatedExecution } from '#services/order/adapters/coordinated-execution.js';
-import type { Ask, ExecuteResult } from '#services/order/adapters/coordinator-channels.js';
+import type { Ask, ExecuteResult } from '#transactions/client/coordinator-channels.js';
 import { PostgresOrders } from '#services/order/adapters/orders.js';
 import {
   PlaceOrder,

@@ -15,7 +15,7 @@ type After = (step: Step<unknown>, event: Event) => Step<unknown>;
 
 function changed(core: Core, after: After, before: Before = (event) => event): Core {
   return {
-    initial: (branchCount) => core.initial(branchCount),
+    ...core,
     step: (state, event) => {
       const given = before(event, state);
       return after(core.step(state, given), given);
@@ -62,7 +62,7 @@ export const forwardCompensation = changed(saga, (step) => {
 
 /** Treats the abort record as the end, so that a crash interrupts the compensation for good. */
 export const compensationLost: Core = {
-  initial: (branchCount) => saga.initial(branchCount),
+  ...saga,
   step: (state, event) => {
     const abort = event.type === 'recover' ? event.records.find(({ kind }) => kind === 'abort') : undefined;
     if (abort?.kind !== 'abort') return saga.step(state, event);
@@ -79,7 +79,7 @@ export const compensationLost: Core = {
 
 /** Counts a missing vote as a yes. */
 export const silenceIsConsent = (core: Core, vote: 'prepare' | 'try' | 'can-commit'): Core => ({
-  initial: (branchCount) => core.initial(branchCount),
+  ...core,
   step: (state, event) => {
     const { phase, answered } = state as VotingState | ThreePhaseCommitState;
     if (event.type !== 'timer' || event.timer !== 'timeout' || phase !== 'voting')
@@ -104,7 +104,7 @@ export const alwaysPresumedAbort = changed(
 
 /** Treats an unknown transaction at one branch as an abort of all branches. */
 export const unknownIsAborted: Core = {
-  initial: (branchCount) => twoPhase.initial(branchCount),
+  ...twoPhase,
   step: (state, event) => {
     if (event.type !== 'refused' || event.phase !== 'commit') return twoPhase.step(state, event);
     return {

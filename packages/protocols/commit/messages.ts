@@ -82,8 +82,27 @@ export interface Step<State> {
   readonly effects: readonly Effect[];
 }
 
+/** The message that asks for a vote, and those that deliver the decision. */
+export interface VotingPhases {
+  readonly vote: Phase;
+  readonly commit: Phase;
+  readonly abort: Phase;
+}
+
 /** Commit protocol for a transaction with `branchCount` branches. */
 export interface CommitProtocol<State> {
+  /** False if an interrupted transaction is left as it is. Its request must then never be repeated. */
+  readonly recovers: boolean;
+  /** Whether the begin record is on disk before the first message. Otherwise the log may lack a begun transaction. */
+  readonly forcesBegin: boolean;
+  /** Whether a transaction without a decision in the log is aborted when one of its branches asks. */
+  readonly presumesAbort: boolean;
+  /** Whether a yes vote is a prepared transaction of the database, which holds its locks until the decision. */
+  readonly prepares: boolean;
+  /** Whether a participant may decide during a silence of the coordinator. */
+  readonly decidesAlone: boolean;
+  /** Undefined if branches do not vote, and so never wait for a decision. */
+  readonly voting: VotingPhases | undefined;
   initial(branchCount: number): State;
   step(state: State, event: Event): Step<State>;
 }

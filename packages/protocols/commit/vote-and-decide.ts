@@ -10,18 +10,16 @@ import {
   type Phase,
   type Step,
   type Timer,
+  type VotingPhases,
 } from './messages.js';
 
 /**
  * Common part of two-phase commit and TCC: all branches vote, the decision is logged, and it is sent to all
  * branches until they have responded. The protocols define the messages, and cite the sources of the rules.
  */
-export interface VotingRules {
-  readonly vote: Phase;
-  readonly commit: Phase;
-  readonly abort: Phase;
-  /** One after another if a yes vote holds locks, otherwise in parallel. */
-  readonly votes: 'in-order' | 'all-at-once';
+export interface VotingRules extends VotingPhases {
+  /** A prepared vote holds locks, so such votes are requested one after another, and others in parallel. */
+  readonly prepares: boolean;
 }
 
 export interface VotingState {
@@ -52,6 +50,12 @@ export const missingVoteCode = 'participant-unavailable';
 
 export function voteAndDecide(rules: VotingRules): CommitProtocol<VotingState> {
   return {
+    recovers: true,
+    forcesBegin: false,
+    presumesAbort: true,
+    prepares: rules.prepares,
+    decidesAlone: false,
+    voting: rules,
     initial: (branchCount) => {
       invariant(branchCount > 0, 'a transaction has at least one branch');
       return {
@@ -110,7 +114,7 @@ class Voting {
     const next = { ...state, answered: state.answered.with(branch, true) };
     if (next.answered.includes(false)) {
       const isNextVote = branch === state.answered.indexOf(false);
-      if (state.phase !== 'voting' || this.rules.votes === 'all-at-once') return { state: next, effects: [] };
+      if (state.phase !== 'voting' || !this.rules.prepares) return { state: next, effects: [] };
       return isNextVote ? this.ask({ ...next, attempt: state.recovered ? 2 : 1 }) : this.nothing();
     }
     return state.phase === 'voting' ? this.commit() : end(next);
@@ -176,7 +180,7 @@ class Voting {
   private messages({ phase, answered, code, round, attempt }: VotingState): Effect[] {
     if (phase === 'new' || phase === 'ended') return [];
     const unanswered = answered.flatMap((isAnswered, branch) => (isAnswered ? [] : [branch]));
-    const oneByOne = phase === 'voting' && this.rules.votes === 'in-order';
+    const oneByOne = phase === 'voting' && this.rules.prepares;
     const sends = (oneByOne ? unanswered.slice(0, 1) : unanswered).map((branch): Effect => ({
       type: 'send',
       branch,

@@ -1,4 +1,5 @@
 import type { ProtocolName } from '#contract/choices.js';
+import { commitProtocols } from '#protocols/commit/catalogue.js';
 import type { Session, Statement } from '#database/postgres/sql.js';
 import { hasSqlState, sqlState } from '#database/postgres/sql-state.js';
 import { systemClock, type Clock } from '../runtime/clock.js';
@@ -41,9 +42,6 @@ const switchedOff: Answer = {
   did: 'refused prepared-transactions-off',
 };
 
-/** The protocols whose votes are prepared transactions. */
-const preparing: ReadonlySet<ProtocolName> = new Set(['2pc', '3pc']);
-
 /**
  * @param protocol the default protocol of orders
  * @throws Error with the required change, if the database does not support the protocol
@@ -52,7 +50,7 @@ export async function requirePreparedTransactions(
   database: Pick<BranchDatabase, 'run'>,
   protocol: ProtocolName,
 ): Promise<void> {
-  if (!preparing.has(protocol)) return;
+  if (!commitProtocols[protocol].prepares) return;
   const [row] = await database.run(maxPrepared, []);
   if (row?.max !== '0') return;
   throw new Error(

@@ -82,9 +82,6 @@ interface RuntimeParts {
   readonly clock?: Clock;
 }
 
-/** Protocols that do not force their begin record, so that the log may lack it. */
-const begunUnforced: ReadonlySet<CommitProtocolName> = new Set(['2pc', 'tcc']);
-
 /** Maximum number of stored messages for each transaction. */
 const maxMessages = 32;
 
@@ -189,7 +186,8 @@ export class TransactionRuntime {
    * asked as after a restart.
    */
   private begin(running: Running, resumed: boolean): void {
-    if (!resumed || !begunUnforced.has(running.transaction.protocol)) {
+    const { recovers, forcesBegin } = running.protocol;
+    if (!resumed || !recovers || forcesBegin) {
       this.deliver(running, { type: 'begin' });
       return;
     }
@@ -314,7 +312,7 @@ export class TransactionRuntime {
     metrics.transactions.observe({ protocol, outcome: outcome.outcome }, seconds);
     logger.debug({ gid, correlationId, protocol, ...outcome }, 'transaction ended');
     this.recordEvent(running, { kind: 'ended', outcome: textOf(outcome) });
-    if (protocol !== 'none') this.remember(gid, outcome);
+    if (running.protocol.recovers) this.remember(gid, outcome);
     for (const resolve of running.waiters) resolve(outcome);
   }
 
@@ -345,10 +343,10 @@ function stepOf({ kind }: LogRecord): LoggedStep {
   return kind === 'commit' || kind === 'abort' ? 'decision' : kind;
 }
 
-/** Only 3PC diverges because of its messages. */
+/** Only branches that decide alone diverge because of the messages. */
 function remember(running: Running, message: string): void {
-  const { transaction, messages } = running;
-  if (transaction.protocol !== '3pc') return;
+  const { protocol, messages } = running;
+  if (!protocol.decidesAlone) return;
   messages.push(message);
   if (messages.length > maxMessages) messages.shift();
 }

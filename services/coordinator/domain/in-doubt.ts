@@ -3,8 +3,14 @@ import type { Count, Log } from '#transactions/runtime/observers.js';
 import { RecentTransactions } from '#transactions/runtime/recent-transactions.js';
 import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
 import type { Trace } from '#service-kit/trace/trace.js';
-import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
-import { overloadedCode, type LogRecord, type Outcome, type Phase } from '#protocols/commit/messages.js';
+import { commitProtocols, type CommitProtocolName } from '#protocols/commit/catalogue.js';
+import {
+  overloadedCode,
+  type CommitProtocol,
+  type LogRecord,
+  type Outcome,
+  type Phase,
+} from '#protocols/commit/messages.js';
 import type { CoordinatorLog, LoggedTransaction } from './active-coordinator.js';
 
 /** Code of an abort without a decision in the log. */
@@ -17,8 +23,6 @@ const maxRemembered = 1_024;
 const maxDeciding = 4_096;
 
 const readAgainMs = 500;
-
-const presumesAbort: ReadonlySet<CommitProtocolName> = new Set(['2pc', 'tcc']);
 
 /** A participant's inquiry about one of its branches. */
 export interface BranchInquiry {
@@ -171,7 +175,8 @@ export class InDoubt {
     const hasBegin = found?.records.some(({ kind }) => kind === 'begin') === true;
     const protocol = hasBegin ? found.transaction.protocol : undefined;
     // Branches of the other protocols do not wait for an abort that is not in the log.
-    if (outcome === undefined && protocol !== undefined && !presumesAbort.has(protocol)) return undefined;
+    if (outcome === undefined && protocol !== undefined && !commitProtocols[protocol].presumesAbort)
+      return undefined;
     if (outcome === undefined) await this.presumeAbort(gid, found);
     const decision: Decision = {
       outcome: outcome ?? { outcome: 'aborted', code: presumedAbortCode },
@@ -214,17 +219,13 @@ export function decisionOf(records: readonly LogRecord[]): Outcome | undefined {
  * Phase that delivers the decision to a waiting branch; undefined if the protocol has no waiting branches.
  */
 function phaseOf({ outcome, protocol }: Decision, asked: Phase | undefined): Phase | undefined {
-  const isCommitted = outcome.outcome === 'committed';
-  const name = protocol ?? (asked === 'try' ? 'tcc' : '2pc');
-  switch (name) {
-    case 'tcc':
-      return isCommitted ? 'confirm' : 'cancel';
-    case '2pc':
-      return isCommitted ? 'commit' : 'abort';
-    case '3pc':
-      return isCommitted ? 'do-commit' : 'abort';
-    case 'saga':
-    case 'none':
-      return undefined;
-  }
+  const { voting } = protocol === undefined ? presumedProtocol(asked) : commitProtocols[protocol];
+  return outcome.outcome === 'committed' ? voting?.commit : voting?.abort;
+}
+
+/** The protocol of a transaction without a begin record, by the vote of its branch. */
+function presumedProtocol(vote: Phase | undefined): CommitProtocol<unknown> {
+  const fits = ({ presumesAbort, voting }: CommitProtocol<unknown>): boolean =>
+    presumesAbort && voting?.vote === vote;
+  return Object.values(commitProtocols).find(fits) ?? commitProtocols['2pc'];
 }

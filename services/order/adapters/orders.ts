@@ -1,3 +1,4 @@
+import { commitProtocols } from '#protocols/commit/catalogue.js';
 import { Problem } from '#contract/errors/problem.js';
 import { hasSqlState, sqlState } from '#database/postgres/sql-state.js';
 import type { Sql, Statement } from '#database/postgres/database.js';
@@ -69,12 +70,15 @@ const rejectUnpriced: Statement<never> = {
   name: 'order-reject-unpriced',
   text: `${reject.text} AND total_minor IS NULL`,
 };
-/** Orders without a protocol are never finished later. Orders without prices have not started. */
+const neverResumed = Object.entries(commitProtocols).flatMap(([name, { recovers }]) =>
+  recovers ? [] : `'${name}'`,
+);
+/** Orders whose protocol does not recover are never finished later. Orders without prices have not started. */
 const unfinished: Statement<OrderRow> = {
   name: 'orders-unfinished',
   text: `
     SELECT ${columns} FROM orders.orders
-    WHERE status = 'PENDING' AND (protocol NOT IN ('none', 'best-effort') OR total_minor IS NULL)
+    WHERE status = 'PENDING' AND (protocol NOT IN (${neverResumed.join(', ')}, 'best-effort') OR total_minor IS NULL)
       AND created_at < now() - $1 * interval '1 millisecond'
     ORDER BY id LIMIT $2`,
 };

@@ -17,6 +17,12 @@ export interface NoneState {
 export const answerTimeoutMs = 1_000;
 
 export const none: CommitProtocol<NoneState> = {
+  recovers: false,
+  forcesBegin: false,
+  presumesAbort: false,
+  prepares: false,
+  decidesAlone: false,
+  voting: undefined,
   initial: (branchCount) => ({ branchCount, branch: -1 }),
   step,
 };

@@ -38,6 +38,12 @@ type Progress =
   | { at: 'ended' };
 
 export const saga: CommitProtocol<SagaState> = {
+  recovers: true,
+  forcesBegin: true,
+  presumesAbort: false,
+  prepares: false,
+  decidesAlone: false,
+  voting: undefined,
   initial: (branchCount) => {
     invariant(branchCount > 0, 'a saga has at least one step');
     return { branchCount, progress: { at: 'new' }, round: 0, attempt: 0 };

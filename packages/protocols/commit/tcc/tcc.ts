@@ -25,5 +25,5 @@ export const tcc: CommitProtocol<VotingState> = voteAndDecide({
   vote: 'try',
   commit: 'confirm',
   abort: 'cancel',
-  votes: 'all-at-once',
+  prepares: false,
 });

@@ -67,6 +67,12 @@ export const doCommitRetryMs = 500;
 export const restartedCode = 'coordinator-restarted';
 
 export const threePhaseCommit: CommitProtocol<ThreePhaseCommitState> = {
+  recovers: true,
+  forcesBegin: true,
+  presumesAbort: false,
+  prepares: true,
+  decidesAlone: true,
+  voting: { vote: 'can-commit', commit: 'do-commit', abort: 'abort' },
   initial: (branchCount) => {
     invariant(branchCount > 0, 'a transaction has at least one branch');
     return {

@@ -26,5 +26,5 @@ export const twoPhaseCommit: CommitProtocol<TwoPhaseCommitState> = voteAndDecide
   vote: 'prepare',
   commit: 'commit',
   abort: 'abort',
-  votes: 'in-order',
+  prepares: true,
 });

@@ -14,6 +14,7 @@ const databaseSuites = [
   'membership',
   'migrations',
   'participant',
+  'participant-actions',
   'participant-look-out',
   'participant-messages',
   'participant-plans',

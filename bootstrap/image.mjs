@@ -13,6 +13,7 @@ const files = [
   'dist/stage-plans.json',
   ...listFiles('dist/console', ''),
   ...listFiles('dist/bundle/services', ''),
+  ...listFiles('packages', '.sql'),
   ...listFiles('services', '.sql'),
   ...listFiles('examples', '.sql'),
   // The command line, which the console starts for its labs and load tests, and the processes that they start: 5 MB.

@@ -1,14 +1,12 @@
 import { Inject, Module, type DynamicModule, type OnModuleInit } from '@nestjs/common';
 import { Audit } from '#transactions/audit/audit.js';
-import { serveAudit } from '#transactions/audit/audit-grpc.js';
 import { BooksController } from '#transactions/audit/books.controller.js';
 import type { ProcessConfig } from '#service-kit/config/process-config.js';
-import { SERVICE_SERVER } from '#service-kit/config/tokens.js';
 import { ContextDatabases, requireDatabases } from '#database/contexts/context-databases.js';
-import type { ServiceServer } from '#service-kit/calls/service-server.js';
 import { BranchesController } from '#transactions/participant/branches.controller.js';
 import { Participant } from '#transactions/participant/participant.js';
 import type { ServiceDefinition } from '#service-kit/process/run-process.js';
+import { participantMigrations } from '#transactions/participant-migrations.js';
 import { participation } from '#transactions/participation.js';
 import { AccountsController } from './api/accounts.controller.js';
 import { accountPaths } from '#contract/account/openapi.js';
@@ -25,7 +23,6 @@ export class AccountModule implements OnModuleInit {
     @Inject(ContextDatabases) private readonly databases: ContextDatabases | undefined,
     @Inject(Participant) private readonly participant: Participant,
     @Inject(Audit) private readonly audit: Audit,
-    @Inject(SERVICE_SERVER) private readonly serviceServer: ServiceServer | undefined,
   ) {}
 
   static register({ transport }: Pick<ProcessConfig, 'transport'>): DynamicModule {
@@ -49,16 +46,15 @@ export class AccountModule implements OnModuleInit {
   }
 
   onModuleInit(): void {
-    this.participant.register('debitAccount', debitAccount);
+    this.participant.register(debitAccount);
     const books = new AccountAudit(requireDatabases(this.databases).account.database);
     this.audit.register('account', books);
-    if (this.serviceServer !== undefined) serveAudit(this.serviceServer, books);
   }
 }
 
 export const accountService: ServiceDefinition = {
   name: 'account',
-  migrations: [{ schema: 'account', directory: 'services/account/adapters/migrations' }],
+  migrations: participantMigrations('account', 'services/account/adapters/migrations'),
   extension: participation,
   modules: (config) => [AccountModule.register(config)],
 };

@@ -6,6 +6,7 @@ import {
   type OnModuleInit,
 } from '@nestjs/common';
 import type { ExecuteReply, ExecuteRequest } from '#generated/tristate/coordinator/v1/coordinator.js';
+import { participantsOf } from '#contract/declarations.js';
 import type { ProcessConfig } from '#service-kit/config/process-config.js';
 import type { Failpoints } from '#service-kit/faults/failpoints.js';
 import type { ServiceClients } from '#service-kit/calls/service-clients.js';
@@ -35,8 +36,6 @@ import { logRecords } from './adapters/log-records.js';
 import { GroupCommitLog, readLogOnDisk } from './adapters/transaction-log.js';
 import { openTerm } from './open-term.js';
 import { tracer } from '#service-kit/spans/tracer.js';
-
-const participants = ['inventory', 'account', 'order'] as const;
 
 /**
  * The coordinator of distributed transactions, active or standby. Each term has its own log, runtime and
@@ -127,7 +126,7 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
       connect: (inbox) =>
         new ParticipantChannels({
           clients,
-          services: participants,
+          services: participantsOf(this.config.services),
           term,
           inbox,
           failpoints,

@@ -7,7 +7,6 @@ import {
   type OnModuleInit,
 } from '@nestjs/common';
 import { Audit } from '#transactions/audit/audit.js';
-import { serveAudit } from '#transactions/audit/audit-grpc.js';
 import { BooksController } from '#transactions/audit/books.controller.js';
 import { Cache } from '#cache/cache.js';
 import { CacheStore } from '#cache/cache-store.js';
@@ -20,6 +19,7 @@ import { Metrics } from '#service-kit/metrics/metrics.js';
 import { BranchesController } from '#transactions/participant/branches.controller.js';
 import { Participant } from '#transactions/participant/participant.js';
 import type { ServiceDefinition } from '#service-kit/process/run-process.js';
+import { participantMigrations } from '#transactions/participant-migrations.js';
 import { participation } from '#transactions/participation.js';
 import { LOGGER, PROCESS_CONFIG, SERVICE_SERVER } from '#service-kit/config/tokens.js';
 import { Settings } from '#service-kit/settings/settings.js';
@@ -101,16 +101,10 @@ export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplica
   }
 
   async onModuleInit(): Promise<void> {
-    this.participant.register(
-      'reserveStock',
-      reserveStock((skus) => void this.cache?.invalidate(skus)),
-    );
+    this.participant.register(reserveStock((skus) => void this.cache?.invalidate(skus)));
     const books = new InventoryAudit(requireDatabases(this.databases).inventory.database);
     this.audit.register('inventory', books);
-    if (this.serviceServer !== undefined) {
-      serveAudit(this.serviceServer, books);
-      serveInventory(this.serviceServer, this.products);
-    }
+    if (this.serviceServer !== undefined) serveInventory(this.serviceServer, this.products);
     await this.cacheStore?.requireSupported();
   }
 
@@ -126,7 +120,7 @@ export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplica
 
 export const inventoryService: ServiceDefinition = {
   name: 'inventory',
-  migrations: [{ schema: 'inventory', directory: 'services/inventory/adapters/migrations' }],
+  migrations: participantMigrations('inventory', 'services/inventory/adapters/migrations'),
   extension: participation,
   modules: (config) => [InventoryModule.register(config)],
 };

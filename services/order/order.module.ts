@@ -7,28 +7,27 @@ import {
   type OnModuleInit,
 } from '@nestjs/common';
 import { Audit } from '#transactions/audit/audit.js';
-import { serveAudit } from '#transactions/audit/audit-grpc.js';
 import { LOCAL_PRICES, type PriceSource } from '#contract/inventory/price-source.js';
 import type { ProcessConfig } from '#service-kit/config/process-config.js';
 import { ContextDatabases, requireDatabases } from '#database/contexts/context-databases.js';
 import type { ServiceClients } from '#service-kit/calls/service-clients.js';
-import type { ServiceServer } from '#service-kit/calls/service-server.js';
 import { DocsModule } from '#service-kit/http/docs.module.js';
 import type { Logger } from '#service-kit/logging/logger.js';
-import { Metrics } from '#service-kit/metrics/metrics.js';
 import { Participant } from '#transactions/participant/participant.js';
 import type { Database } from '#database/postgres/database.js';
 import type { ServiceDefinition } from '#service-kit/process/run-process.js';
+import { participantMigrations } from '#transactions/participant-migrations.js';
 import { participation } from '#transactions/participation.js';
-import { LOGGER, SERVICE_CLIENTS, SERVICE_SERVER } from '#service-kit/config/tokens.js';
+import { LOGGER, SERVICE_CLIENTS } from '#service-kit/config/tokens.js';
 import { RestClients } from '#service-kit/rest/rest-client.js';
-import { CoordinatorChannels } from '#transactions/client/coordinator-channels.js';
+import { CoordinatorClient, coordinatorClientProvider } from '#transactions/client/coordinator-client.js';
+import { ResumeLoop } from '#transactions/client/resume-loop.js';
 import { Trace } from '#service-kit/trace/trace.js';
 import { orderPaths } from '#contract/order/openapi.js';
 import { ORDERS, OrdersController } from './api/orders.controller.js';
 import { BestEffortExecution } from './domain/best-effort-execution.js';
 import type { OrderExecution } from './domain/order-execution.js';
-import type { Orders } from './domain/orders.js';
+import type { Order, Orders } from './domain/orders.js';
 import { OrderTrace } from './domain/order-trace.js';
 import { PlaceOrder } from './domain/place-order.js';
 import { PriceList } from './domain/price-list.js';
@@ -55,9 +54,7 @@ export class OrderModule implements OnModuleInit, OnApplicationBootstrap, Before
     @Inject(ContextDatabases) private readonly databases: ContextDatabases | undefined,
     @Inject(Participant) private readonly participant: Participant,
     @Inject(Audit) private readonly audit: Audit,
-    @Inject(SERVICE_SERVER) private readonly serviceServer: ServiceServer | undefined,
-    @Inject(ResumeOrders) private readonly resumeOrders: ResumeOrders,
-    @Inject(CoordinatorChannels) private readonly coordinator: CoordinatorChannels | undefined,
+    @Inject(ResumeLoop) private readonly resumeOrders: ResumeLoop<Order>,
   ) {}
 
   static register(config: ProcessConfig): DynamicModule {
@@ -72,22 +69,14 @@ export class OrderModule implements OnModuleInit, OnApplicationBootstrap, Before
           useFactory: (databases: ContextDatabases | undefined) =>
             openOrders(requireDatabases(databases).orders),
         },
-        {
-          provide: CoordinatorChannels,
-          inject: [SERVICE_CLIENTS, Trace, Metrics, LOGGER],
-          useFactory: (clients: ServiceClients, trace: Trace, metrics: Metrics, logger: Logger) => {
-            const addresses = config.peers.get('coordinator');
-            if (addresses === undefined) return undefined;
-            return new CoordinatorChannels({ clients, addresses, trace, metrics, logger });
-          },
-        },
+        coordinatorClientProvider,
         {
           provide: ORDER_EXECUTION,
           inject: [
             ContextDatabases,
             ORDERS,
             Participant,
-            CoordinatorChannels,
+            CoordinatorClient,
             SERVICE_CLIENTS,
             RestClients,
             Trace,
@@ -108,20 +97,19 @@ export class OrderModule implements OnModuleInit, OnApplicationBootstrap, Before
             new PlaceOrder(orders, prices, execution),
         },
         {
-          provide: ResumeOrders,
+          provide: ResumeLoop,
           inject: [ORDERS, PriceList, ORDER_EXECUTION, LOGGER],
           useFactory: (orders: Orders, prices: PriceList, execution: OrderExecution, logger: Logger) =>
-            new ResumeOrders(orders, prices, execution, logger),
+            new ResumeLoop(new ResumeOrders(orders, prices, execution, logger), logger),
         },
       ],
     };
   }
 
   onModuleInit(): void {
-    this.participant.register('confirmOrder', confirmOrder);
+    this.participant.register(confirmOrder);
     const books = new OrderAudit(...requireDatabases(this.databases).orders.map(({ database }) => database));
     this.audit.register('order', books);
-    if (this.serviceServer !== undefined) serveAudit(this.serviceServer, books);
   }
 
   onApplicationBootstrap(): void {
@@ -130,7 +118,6 @@ export class OrderModule implements OnModuleInit, OnApplicationBootstrap, Before
 
   beforeApplicationShutdown(): void {
     this.resumeOrders.stop();
-    this.coordinator?.close();
   }
 }
 
@@ -138,7 +125,7 @@ type ExecutionParts = [
   databases: ContextDatabases,
   orders: Orders,
   participant: Participant,
-  coordinator: CoordinatorChannels | undefined,
+  coordinator: CoordinatorClient | undefined,
   clients: ServiceClients,
   rest: RestClients,
   trace: Trace,
@@ -192,7 +179,7 @@ function newPrices({ transport }: ProcessConfig, { local, clients, rest }: Price
 
 export const orderService: ServiceDefinition = {
   name: 'order',
-  migrations: [{ schema: 'orders', directory: 'services/order/adapters/migrations' }],
+  migrations: participantMigrations('orders', 'services/order/adapters/migrations'),
   extension: participation,
   modules: (config) => [OrderModule.register(config)],
 };

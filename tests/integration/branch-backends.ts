@@ -1,6 +1,5 @@
 import type { Database } from '#database/postgres/database.js';
 import type { BranchDatabase } from '#transactions/participant/branch-database.js';
-import type { ActionName } from '#transactions/participant/branch-handler.js';
 import type { Participant } from '#transactions/participant/participant.js';
 import { Coverage } from '#simulator/kernel/coverage.js';
 import { ProcessLife } from '#simulator/kernel/process-life.js';
@@ -18,9 +17,11 @@ import {
   newBranch,
   newPendingOrder,
   reserve,
+  type ActionName,
   type BranchFixture,
 } from './branch-fixtures.js';
 import { newParticipantForTest } from './participant-for-test.js';
+import { withdraw } from './plain-handlers.js';
 import { newMetricsForTest } from './postgres-for-test.js';
 
 /** A new branch at the shop's participant. */
@@ -45,10 +46,19 @@ export function onPostgres(open: () => Database): Backend {
     const database = open();
     const participant = newParticipantForTest(database, { metrics });
     const branch = await newBranch[action](database, refuses);
-    const { schema } = participant.handler(branch.action);
+    const { schema } = participant.handler(branch.action.action);
     const mark = `INSERT INTO ${schema}.three_phase (gid, branch, state) VALUES ('${branch.gid}', 0, 'aborted')`;
     return test({ ...branch, database, participant, markAborted: () => database.command('mark', mark) });
   };
+}
+
+/** The debit is a handler of business SQL, beside the set-based one. */
+export function onPlainHandler(open: () => Database): Backend {
+  return (action, refuses, test) =>
+    onPostgres(open)(action, refuses, (branch) => {
+      branch.participant.register(withdraw);
+      return test({ ...branch, action: { ...branch.action, action: withdraw.action.name } });
+    });
 }
 
 export const onSimulatedTables: Backend = async (action, refuses, test) => {

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import type { BranchAction } from '#transactions/participant/branch-handler.js';
+import { confirmOrderAction, debitAccountAction, reserveStockAction } from '#contract/order/actions.js';
+import type { Action, Branch } from '#transactions/branches/branch.js';
 import type { Database, Sql, Statement } from '#database/postgres/database.js';
 import type { PricedItem } from '#services/order/domain/orders.js';
 import { PostgresOrders } from '#services/order/adapters/orders.js';
@@ -83,67 +84,73 @@ export async function newPendingOrder(database: Sql, id: string = randomUUID()):
   return id;
 }
 
-export const debit = (accountId: string, amountMinor: number): BranchAction => ({
-  $case: 'debitAccount',
-  debitAccount: { accountId, amountMinor },
+/** Unlike `branchOf`, it also builds branches with an invalid payload. */
+export const uncheckedBranch = (
+  { participant, name }: Pick<Action, 'participant' | 'name'>,
+  payload: unknown,
+): Branch => ({
+  participant,
+  action: name,
+  payload,
+  routingKey: '',
 });
 
-export const reserve = (...items: PricedItem[]): BranchAction => ({
-  $case: 'reserveStock',
-  reserveStock: { items },
-});
+export const debit = (accountId: string, amountMinor: number): Branch =>
+  uncheckedBranch(debitAccountAction, { accountId, amountMinor });
 
-export const confirm: BranchAction = { $case: 'confirmOrder', confirmOrder: {} };
+export const reserve = (...items: PricedItem[]): Branch => uncheckedBranch(reserveStockAction, { items });
+
+export const confirm = uncheckedBranch(confirmOrderAction, {});
+
+export type ActionName = 'reserveStock' | 'debitAccount' | 'confirmOrder';
 
 /** New branch, with a function that counts its effects. */
 export interface BranchFixture {
   readonly gid: string;
-  readonly action: BranchAction;
+  readonly action: Branch;
   effects(): Promise<number>;
   /** Number of effects of its TCC reservation. */
   reserved(): Promise<number>;
 }
 
 /** `refuses`: the work of the branch is impossible. */
-export const newBranch: Record<
-  BranchAction['$case'],
-  (database: Database, refuses: boolean) => Promise<BranchFixture>
-> = {
-  debitAccount: async (database, refuses) => {
-    const accountId = await newAccount(database, 1_000);
-    return {
-      gid: randomUUID(),
-      action: debit(accountId, refuses ? 1_001 : 300),
-      effects: async () => (1_000 - (await balanceOf(database, accountId))) / 300,
-      reserved: async () => (await heldOf(database, accountId)) / 300,
-    };
-  },
-  reserveStock: async (database, refuses) => {
-    const [plenty, scarce] = [await newProduct(database, 10), await newProduct(database, 3)];
-    const item = (sku: string, quantity: number): PricedItem => ({ sku, quantity, priceMinor: 100 });
-    return {
-      gid: randomUUID(),
-      action: reserve(item(plenty, 2), item(scarce, refuses ? 4 : 1)),
-      effects: async () => {
-        const [two, one] = [await stockOf(database, plenty), await stockOf(database, scarce)];
-        if (two.sold !== 2 * one.sold) throw new Error('one item was taken without the other');
-        const [twice, once] = [await reservedOf(database, plenty), await reservedOf(database, scarce)];
-        if (twice !== 2 * once) throw new Error('one item was put aside without the other');
-        if (two.available + two.sold + twice !== 10 || one.available + one.sold + once !== 3)
-          throw new Error('stock got lost');
-        return one.sold;
-      },
-      reserved: () => reservedOf(database, scarce),
-    };
-  },
-  confirmOrder: async (database) => {
-    const gid = await newPendingOrder(database);
-    const orders = new PostgresOrders(database);
-    return {
-      gid,
-      action: confirm,
-      effects: async () => ((await orders.byId(gid))?.status === 'CONFIRMED' ? 1 : 0),
-      reserved: () => Promise.resolve(0),
-    };
-  },
-};
+export const newBranch: Record<ActionName, (database: Database, refuses: boolean) => Promise<BranchFixture>> =
+  {
+    debitAccount: async (database, refuses) => {
+      const accountId = await newAccount(database, 1_000);
+      return {
+        gid: randomUUID(),
+        action: debit(accountId, refuses ? 1_001 : 300),
+        effects: async () => (1_000 - (await balanceOf(database, accountId))) / 300,
+        reserved: async () => (await heldOf(database, accountId)) / 300,
+      };
+    },
+    reserveStock: async (database, refuses) => {
+      const [plenty, scarce] = [await newProduct(database, 10), await newProduct(database, 3)];
+      const item = (sku: string, quantity: number): PricedItem => ({ sku, quantity, priceMinor: 100 });
+      return {
+        gid: randomUUID(),
+        action: reserve(item(plenty, 2), item(scarce, refuses ? 4 : 1)),
+        effects: async () => {
+          const [two, one] = [await stockOf(database, plenty), await stockOf(database, scarce)];
+          if (two.sold !== 2 * one.sold) throw new Error('one item was taken without the other');
+          const [twice, once] = [await reservedOf(database, plenty), await reservedOf(database, scarce)];
+          if (twice !== 2 * once) throw new Error('one item was put aside without the other');
+          if (two.available + two.sold + twice !== 10 || one.available + one.sold + once !== 3)
+            throw new Error('stock got lost');
+          return one.sold;
+        },
+        reserved: () => reservedOf(database, scarce),
+      };
+    },
+    confirmOrder: async (database) => {
+      const gid = await newPendingOrder(database);
+      const orders = new PostgresOrders(database);
+      return {
+        gid,
+        action: confirm,
+        effects: async () => ((await orders.byId(gid))?.status === 'CONFIRMED' ? 1 : 0),
+        reserved: () => Promise.resolve(0),
+      };
+    },
+  };

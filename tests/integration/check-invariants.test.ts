@@ -241,7 +241,7 @@ describe('the conservation laws', () => {
     const branch = { gid: key.gid, action: confirm };
     expect(await ask(participant, { ...branch, phase: 'can-commit' })).toBe('done');
     const alone = new ThreePhaseBranches(database, new PreparedTransactions(database));
-    expect(await alone.decideAlone(key, participant.handler(confirm))).toBe('aborted');
+    expect(await alone.decideAlone(key, participant.handler(confirm.action))).toBe('aborted');
     const [account, sku] = [await newAccount(database, 100), await newProduct(database, 5)];
     const others = [debit(account, 100), reserve({ sku, quantity: 1, priceMinor: 100 })];
     for (const [index, action] of others.entries()) {

@@ -6,6 +6,7 @@ import { Callers, hashOfKey } from '#service-kit/auth/callers.js';
 import { KnownCallees } from '#service-kit/balancing/known-callees.js';
 import type { Failpoints, Hit } from '#service-kit/faults/failpoints.js';
 import { GrpcClients } from '#service-kit/grpc/grpc-client.js';
+import type { BranchHandler } from '#transactions/participant/branch-handler.js';
 import { serveParticipant } from '#transactions/participant/participant-endpoint.js';
 import { systemClock } from '#transactions/runtime/clock.js';
 import { Trace } from '#service-kit/trace/trace.js';
@@ -19,6 +20,7 @@ import { reserveStock } from '#services/inventory/adapters/reserve-stock.js';
 import { confirmOrder } from '#services/order/adapters/confirm-order.js';
 import { CoordinatedExecution } from '#services/order/adapters/coordinated-execution.js';
 import { CoordinatorChannels } from '#transactions/client/coordinator-channels.js';
+import { CoordinatorClient } from '#transactions/client/coordinator-client.js';
 import { PostgresOrders } from '#services/order/adapters/orders.js';
 import { PlaceOrder } from '#services/order/domain/place-order.js';
 import { PriceList } from '#services/order/domain/price-list.js';
@@ -60,7 +62,11 @@ export class CoordinatedShopForTest {
   private readonly addresses = new Map<string, string[]>();
   private readonly closing: (() => unknown)[] = [];
 
-  constructor(private readonly postgres: PostgresForTest) {}
+  /** @param moreOfAccount further handlers of the account service */
+  constructor(
+    private readonly postgres: PostgresForTest,
+    private readonly moreOfAccount: readonly BranchHandler[] = [],
+  ) {}
 
   async start() {
     const [inventory, account, order] = [
@@ -72,12 +78,7 @@ export class CoordinatedShopForTest {
     const prices = new PriceList({ quote: async (skus) => new Map(skus.map((sku) => [sku, 100])) });
     /** Orders one piece for 100. Each request reaches another instance of the order service. */
     const place = (accountId: string, sku: string, protocol: CommitProtocolName, more: object = {}) => {
-      const addresses = this.addresses.get('coordinator') ?? [];
-      const channels = new CoordinatorChannels({
-        ...this.parts,
-        clients: this.clientsOf('order'),
-        addresses,
-      });
+      const channels = this.connect();
       const request = {
         accountId,
         idempotencyKey: randomUUID(),
@@ -85,12 +86,22 @@ export class CoordinatedShopForTest {
         items: [{ sku, quantity: 1 }],
         ...more,
       };
-      return new PlaceOrder(orders, prices, new CoordinatedExecution(order, channels))
+      return new PlaceOrder(
+        orders,
+        prices,
+        new CoordinatedExecution(order, new CoordinatorClient(channels, logger)),
+      )
         .place(request, Date.now() + 30_000)
         .then((placed) => (placed.result === 'placed' ? placed.order.status : placed.result))
         .finally(() => channels.close());
     };
     return { inventory, account, order, orders, place, ...(await this.startCoordinator()) };
+  }
+
+  /** Streams to the coordinator, which the caller closes. */
+  connect(): CoordinatorChannels {
+    const addresses = this.addresses.get('coordinator') ?? [];
+    return new CoordinatorChannels({ ...this.parts, clients: this.clientsOf('order'), addresses });
   }
 
   async stop(): Promise<void> {
@@ -101,13 +112,10 @@ export class CoordinatedShopForTest {
     const schema = service === 'order' ? 'orders' : service;
     const database = await this.postgres.open(schema, [schema]);
     const participant = newBareParticipantForTest(database, { service, failpoints: this.gates });
-    if (service === 'inventory')
-      participant.register(
-        'reserveStock',
-        reserveStock(() => undefined),
-      );
-    if (service === 'account') participant.register('debitAccount', debitAccount);
-    if (service === 'order') participant.register('confirmOrder', confirmOrder);
+    if (service === 'inventory') participant.register(reserveStock(() => undefined));
+    if (service === 'account')
+      for (const handler of [debitAccount, ...this.moreOfAccount]) participant.register<unknown>(handler);
+    if (service === 'order') participant.register(confirmOrder);
     const server = newServerForTest('grpc', service, callers);
     await serveParticipant(server, participant, logger);
     await this.listen(service, server);

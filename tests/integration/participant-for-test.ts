@@ -1,6 +1,7 @@
 import { BranchReply_Result, type BranchRequest } from '#generated/tristate/participant/v1/participant.js';
 import { noFailpoints } from '#service-kit/faults/failpoints.js';
-import type { BranchAction } from '#transactions/participant/branch-handler.js';
+import type { Branch } from '#transactions/branches/branch.js';
+import { toWire } from '#transactions/branches/formats.js';
 import { Participant, type ParticipantOptions } from '#transactions/participant/participant.js';
 import { wirePhase, type ParticipantPhase } from '#transactions/participant/branch-message.js';
 import type { BranchDatabase } from '#transactions/participant/branch-database.js';
@@ -33,18 +34,15 @@ export function newParticipantForTest(
   options: Partial<ParticipantOptions> = {},
 ): Participant {
   const participant = newBareParticipantForTest(database, options);
-  participant.register('debitAccount', debitAccount);
-  participant.register(
-    'reserveStock',
-    reserveStock(() => undefined),
-  );
-  participant.register('confirmOrder', confirmOrder);
+  participant.register(debitAccount);
+  participant.register(reserveStock(() => undefined));
+  participant.register(confirmOrder);
   return participant;
 }
 
 export interface Message {
   readonly gid: string;
-  readonly action: BranchAction | undefined;
+  readonly action: Branch | undefined;
   readonly phase: ParticipantPhase;
   readonly attempt?: number;
   readonly term?: number;
@@ -56,7 +54,7 @@ export function requestOf({ gid, action, phase, attempt = 1, term = 1, branch = 
     gid,
     branch,
     phase: wirePhase[phase],
-    action: action === undefined ? undefined : { action },
+    action: action === undefined ? undefined : toWire(action),
     attempt,
     code: 'aborted-by-test',
     correlationId: '',

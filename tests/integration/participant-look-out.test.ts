@@ -4,7 +4,7 @@ import {
   BranchReply_Result as Result,
   type BranchReply,
 } from '#generated/tristate/participant/v1/participant.js';
-import type { BranchAction } from '#transactions/participant/branch-handler.js';
+import type { Branch } from '#transactions/branches/branch.js';
 import type { Participant } from '#transactions/participant/participant.js';
 import { PreparedTransactions } from '#transactions/participant/prepared-transactions.js';
 import { ThreePhaseBranches } from '#transactions/participant/three-phase-branches.js';
@@ -27,7 +27,7 @@ describe('a participant in doubt', () => {
   let told: BranchReply[];
   let account: string;
   let gid: string;
-  let action: BranchAction;
+  let action: Branch;
 
   beforeAll(async () => {
     postgres = newPostgresForTest();
@@ -48,7 +48,7 @@ describe('a participant in doubt', () => {
 
   const newCopy = (): Participant => {
     const copy = newBareParticipantForTest(database);
-    copy.register('debitAccount', debitAccount);
+    copy.register(debitAccount);
     return copy;
   };
   const tell = (phase: Parameters<typeof ask>[1]['phase'], attempt = 1): Promise<string> =>

@@ -7,7 +7,9 @@ import {
 } from '#generated/tristate/participant/v1/participant.js';
 import { InjectedFault, type Failpoints } from '#service-kit/faults/failpoints.js';
 import type { Metrics } from '#service-kit/metrics/metrics.js';
-import type { BranchAction } from '#transactions/participant/branch-handler.js';
+import type { Branch } from '#transactions/branches/branch.js';
+import { toWire } from '#transactions/branches/formats.js';
+import { Branch as WireBranch } from '#generated/tristate/transaction/v1/transaction.js';
 import type { Participant } from '#transactions/participant/participant.js';
 import type { Database } from '#database/postgres/database.js';
 import type { What } from '#protocols/trace/protocol-event.js';
@@ -34,7 +36,7 @@ describe('a participant', () => {
   });
   afterAll(() => postgres.remove());
 
-  const newDebit = async (): Promise<{ gid: string; action: BranchAction; account: string }> => {
+  const newDebit = async (): Promise<{ gid: string; action: Branch; account: string }> => {
     const account = await newAccount(database, 1_000);
     return { gid: randomUUID(), action: debit(account, 300), account };
   };
@@ -57,18 +59,16 @@ describe('a participant', () => {
       ['no phase', { phase: WirePhase.UNSPECIFIED }],
       ['an unknown phase', { phase: 99 as WirePhase }],
       ['no action where there is work to do', { action: undefined }],
-      ['an empty action', { action: { action: undefined } }],
-      [
-        'an action that nobody registered',
-        { action: { action: { $case: 'other' } as unknown as BranchAction } },
-      ],
-      ['an amount below nothing', { action: { action: debit(randomUUID(), -1) } }],
-      ['an amount that is no number', { action: { action: debit(randomUUID(), Number.NaN) } }],
-      ['an account that is no UUID', { action: { action: debit('mine', 1) } }],
-      ['no items', { action: { action: reserve() } }],
-      ['a quantity of nothing', { action: { action: reserve({ ...item, quantity: 0 }) } }],
-      ['a negative price', { action: { action: reserve({ ...item, priceMinor: -1 }) } }],
-      ['one product twice', { action: { action: reserve(item, item) } }],
+      ['an empty action', { action: WireBranch.create() }],
+      ['an action that nobody registered', { action: toWire({ ...debited, action: 'other' }) }],
+      ['an amount below nothing', { action: toWire(debit(randomUUID(), -1)) }],
+      ['an amount that is no number', { action: toWire(debit(randomUUID(), Number.NaN)) }],
+      ['an account that is no UUID', { action: toWire(debit('mine', 1)) }],
+      ['no items', { action: toWire(reserve()) }],
+      ['a quantity of nothing', { action: toWire(reserve({ ...item, quantity: 0 })) }],
+      ['a negative price', { action: toWire(reserve({ ...item, priceMinor: -1 })) }],
+      ['one product twice', { action: toWire(reserve(item, item)) }],
+      ['a payload that is not JSON', { action: { ...toWire(debited), payload: Buffer.from('{') } }],
       ['no term', { term: 0 }],
     ];
 
@@ -110,6 +110,13 @@ describe('a participant', () => {
     });
   });
 
+  it.each(['cancel', 'abort'] as const)(
+    'accepts %s with a payload that it has turned away',
+    async (phase) => {
+      expect(await ask(participant, { gid: randomUUID(), action: debit('mine', 1), phase })).toBe('done');
+    },
+  );
+
   it('records a cancel before its try, and rejects the late try', async () => {
     const { gid, action, account } = await newDebit();
     expect(await ask(participant, { gid, action, phase: 'cancel' })).toBe('done');
@@ -147,7 +154,7 @@ describe('a participant', () => {
     }
   });
 
-  it('accepts a decision without an action only for one kind of branch', async () => {
+  it('accepts a decision without an action only if all handlers have one schema', async () => {
     const gid = await newPendingOrder(database);
     expect(await ask(participant, { gid, action: undefined, phase: 'cancel' })).toBe('invalid-message');
   });

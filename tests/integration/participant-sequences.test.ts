@@ -6,7 +6,7 @@ import { confirmOrder } from '#services/order/adapters/confirm-order.js';
 import { PostgresOrders } from '#services/order/adapters/orders.js';
 import { gidOf } from '../simulation/shop/orders-to-place.js';
 import { FencedBranch, ThreePhaseBranch, type ExpectedBranch, type Step } from './branch-expectations.js';
-import { onPostgres, onSimulatedTables, type BranchUnderTest } from './branch-backends.js';
+import { onPlainHandler, onPostgres, onSimulatedTables, type BranchUnderTest } from './branch-backends.js';
 import { ask } from './participant-for-test.js';
 import { newPostgresForTest, type PostgresForTest } from './postgres-for-test.js';
 
@@ -55,7 +55,7 @@ function sequencesOf(steps: readonly Step[], length: number): Step[][] {
 /** Maximum of concurrent sequences, since each one may leave a prepared transaction until its end. */
 const batch = 32;
 
-const cases = [
+const allCases = [
   { action: 'debitAccount', refusal: undefined },
   { action: 'debitAccount', refusal: 'insufficient-funds' },
   { action: 'reserveStock', refusal: undefined },
@@ -78,15 +78,19 @@ async function play({ database, participant, gid, action }: BranchUnderTest, seq
   const answers = [];
   for (const { phase, attempt } of sequence) {
     if (phase !== 'silence') answers.push(await ask(participant, { gid, action, phase, attempt }));
-    else answers.push((await alone.decideAlone({ gid, branch: 0 }, participant.handler(action))) ?? 'silent');
+    else
+      answers.push(
+        (await alone.decideAlone({ gid, branch: 0 }, participant.handler(action.action))) ?? 'silent',
+      );
   }
   return answers;
 }
 
 describe.each([
-  ['PostgreSQL', onPostgres(() => server)],
-  ['the simulated tables', onSimulatedTables],
-])('a participant’s branch on %s', (_, withBranch) => {
+  ['PostgreSQL', onPostgres(() => server), allCases],
+  ['the simulated tables', onSimulatedTables, allCases],
+  ['business SQL', onPlainHandler(() => server), allCases.filter(({ action }) => action === 'debitAccount')],
+])('a participant’s branch on %s', (_, withBranch, cases) => {
   const everyCase = Object.keys(protocols).flatMap((protocol) => cases.map((one) => ({ protocol, ...one })));
   it.each(everyCase)(
     'of $protocol: $action, where it refuses with $refusal',

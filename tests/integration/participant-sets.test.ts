@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import type { Database, Statement } from '#database/postgres/database.js';
-import type { BranchAction } from '#transactions/participant/branch-handler.js';
+import type { Branch } from '#transactions/branches/branch.js';
 import type { Participant } from '#transactions/participant/participant.js';
 import type { Phase } from '#protocols/commit/messages.js';
 import { Trace } from '#service-kit/trace/trace.js';
@@ -61,10 +61,10 @@ describe('a set of branches', () => {
   /** Sends messages for all branches at once. */
   const askAll = (
     phase: Phase,
-    actions: readonly BranchAction[],
+    actions: readonly Branch[],
     gids: string[] = actions.map(() => randomUUID()),
   ) => Promise.all(actions.map((action, i) => ask(participant, { phase, action, gid: gids[i] ?? '' })));
-  const order = (sku: string, quantity: number): BranchAction => reserve({ sku, quantity, priceMinor: 100 });
+  const order = (sku: string, quantity: number): Branch => reserve({ sku, quantity, priceMinor: 100 });
 
   it.each(['apply', 'try'] as const)('competes for one row in the order of arrival (%s)', async (phase) => {
     const [scarce, account] = [await newProduct(database, 5), await newAccount(database, 500)];
@@ -189,7 +189,9 @@ describe('a set of branches', () => {
     await database.transaction(async (sql) => {
       const before = await sql.run(countFenceScans, []);
       const action = order(sku, 1);
-      await participant.handler(action).apply(sql, [{ gid: randomUUID(), branch: 0, action }]);
+      await participant
+        .handler(action.action)
+        .apply(sql, [{ gid: randomUUID(), branch: 0, payload: action.payload }]);
       expect(await sql.run(countFenceScans, [])).toEqual(before);
     });
   });

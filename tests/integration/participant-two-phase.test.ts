@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Database } from '#database/postgres/database.js';
 import type { Phase } from '#protocols/commit/messages.js';
-import type { BranchAction } from '#transactions/participant/branch-handler.js';
+import type { Branch } from '#transactions/branches/branch.js';
 import { branchesOfSet } from '#transactions/participant/legacy-sets.js';
 import { reserveStock } from '#services/inventory/adapters/reserve-stock.js';
 import { confirmOrder } from '#services/order/adapters/confirm-order.js';
@@ -23,7 +23,7 @@ const onePiece = (sku: string) => reserve({ sku, quantity: 1, priceMinor: 100 })
 const query = (text: string, ...values: unknown[]) => database.run({ name: randomUUID(), text }, values);
 const movementsOf = (gid: string) => query('SELECT kind FROM inventory.movements WHERE gid = $1', gid);
 /** Each message reaches another instance, as after a restart. */
-const send = (phase: Phase, gid: string, action: BranchAction) =>
+const send = (phase: Phase, gid: string, action: Branch) =>
   ask(newParticipantForTest(database), { phase, gid, action, attempt: 2 });
 
 describe('two-phase commit', () => {
@@ -46,8 +46,8 @@ describe('a prepared set of data format 2', () => {
   const newGids = (length: number) => Array.from({ length }, () => randomUUID());
 
   /** Leaves the database as a killed participant of that format does. Returns the name on the server. */
-  async function prepareSet(gids: readonly string[], action: BranchAction): Promise<string> {
-    const handler = newParticipantForTest(database).handler(action);
+  async function prepareSet(gids: readonly string[], action: Branch): Promise<string> {
+    const handler = newParticipantForTest(database).handler(action.action);
     const digitsOf = (gid: string) =>
       Buffer.from(`0000${gid.replaceAll('-', '')}`, 'hex')
         .toString('base64url')
@@ -59,7 +59,7 @@ describe('a prepared set of data format 2', () => {
       await session.command('BEGIN');
       await handler.apply(
         session,
-        gids.map((gid) => ({ gid, branch: 0, action })),
+        gids.map((gid) => ({ gid, branch: 0, payload: action.payload })),
       );
       await session.command(`DELETE FROM ${handler.schema}.set_aliases WHERE alias = '${id}'`);
       await session.command(`PREPARE TRANSACTION '${id}'`);
@@ -123,10 +123,7 @@ describe('a prepared set of data format 2', () => {
     const ids = [];
     for (const gids of sets) ids.push(await prepareSet(gids, onePiece(await newProduct(database, 20))));
     const participant = newBareParticipantForTest(database);
-    participant.register(
-      'reserveStock',
-      reserveStock(() => undefined),
-    );
+    participant.register(reserveStock(() => undefined));
     const reported = new Set<string>();
     await participant.start(({ gid }) => reported.add(gid).size);
     try {

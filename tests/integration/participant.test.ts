@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import type { BranchAction } from '#transactions/participant/branch-handler.js';
+import type { Branch } from '#transactions/branches/branch.js';
 import type { Participant } from '#transactions/participant/participant.js';
 import { requirePreparedTransactions } from '#transactions/participant/prepared-transactions.js';
 import type { Database } from '#database/postgres/database.js';
@@ -26,7 +26,7 @@ describe('a participant', () => {
   });
   afterAll(() => postgres.remove());
 
-  const tell = (phase: Phase, action: BranchAction, gid: string = randomUUID()): Promise<string> =>
+  const tell = (phase: Phase, action: Branch, gid: string = randomUUID()): Promise<string> =>
     ask(participant, { gid, action, phase });
 
   it('finds its prepared branch when a request is repeated as a first attempt', async () => {
@@ -41,7 +41,7 @@ describe('a participant', () => {
 
   it('does not vote yes after a failed transaction', async () => {
     const broken = newBareParticipantForTest(database);
-    broken.register('confirmOrder', {
+    broken.register({
       ...confirmOrder,
       // The statement fails unnoticed, and PREPARE TRANSACTION then rolls back without an error.
       apply: async (sql) => {

@@ -15,6 +15,7 @@ import { createLogger } from '#service-kit/logging/logger.js';
 import { Metrics } from '#service-kit/metrics/metrics.js';
 import { Database } from '#database/postgres/database.js';
 import { migrate } from '#database/postgres/migrations.js';
+import { participantMigrations } from '#transactions/participant-migrations.js';
 import { timedStart } from '../jest/start-times.js';
 import { ServerForTest } from './server-for-test.js';
 
@@ -67,6 +68,11 @@ export class PostgresForTest {
     const config = this.config(copy, template);
     const others = allSchemas.filter((schema) => !schemas.includes(schema));
     if (others.length > 0) await runOnce(config, `DROP SCHEMA ${others.join(', ')} CASCADE`);
+    return this.connect(config, metrics);
+  }
+
+  /** `remove` closes the connections. */
+  connect(config: DatabaseConfig, metrics = newMetricsForTest()): Database {
     const database = new Database(config, 'test', metrics, silent);
     this.databases.push(database);
     return database;
@@ -110,8 +116,10 @@ export class OwnPostgresForTest extends PostgresForTest {
   async makeTemplate(): Promise<void> {
     await createDatabases(this.state, this.server.port, [template]);
     const config = this.config(template, template);
-    for (const [schema, folder] of Object.entries(migrationsOf))
-      await migrate(config, schema, folder, silent);
+    const { coordinator, ...participants } = migrationsOf;
+    await migrate(config, 'coordinator', coordinator, silent);
+    for (const [schema, folder] of Object.entries(participants))
+      await migrateParticipant(config, schema, folder);
   }
 
   /** Has all suites of this run use the server. */
@@ -154,6 +162,15 @@ async function startPostgres(maxPreparedTransactions: number): Promise<OwnPostgr
   await postgres.start();
   await postgres.makeTemplate();
   return postgres;
+}
+
+export async function migrateParticipant(
+  server: { connectionString: string },
+  schema: string,
+  folder: string,
+): Promise<void> {
+  for (const { directory, table } of participantMigrations(schema, folder))
+    await migrate(server, schema, directory, silent, table);
 }
 
 async function runOnce({ connectionString }: DatabaseConfig, statement: string): Promise<void> {

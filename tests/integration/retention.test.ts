@@ -115,12 +115,8 @@ const execute = (order: Order, resumed: boolean) =>
 
 function participantOf(branch: number) {
   const participant = newBareParticipantForTest(branch === 0 ? shop.inventory : shop.account);
-  if (branch === 0)
-    participant.register(
-      'reserveStock',
-      reserveStock(() => undefined),
-    );
-  else participant.register('debitAccount', debitAccount);
+  if (branch === 0) participant.register(reserveStock(() => undefined));
+  else participant.register(debitAccount);
   return participant;
 }
 
@@ -130,7 +126,7 @@ const send = (order: Order, branch: number, phase: ParticipantPhase) =>
     gid: order.id,
     branch,
     phase,
-    action: branchesOf(order)[branch]?.action,
+    action: branchesOf(order)[branch],
     term: shop.coordinator.termNumber ?? 0,
   });
 
@@ -216,10 +212,7 @@ describe('a retired transaction', () => {
   it('refuses a statement that began before its fence was written, and continues after the deletion', async () => {
     const order = await store({ status: 'REJECTED' });
     const key = { gid: order.id, branch: 1 };
-    const action = {
-      $case: 'debitAccount',
-      debitAccount: { accountId: customer, amountMinor: 100 },
-    } as const;
+    const payload = { accountId: customer, amountMinor: 100 };
     const begin =
       'BEGIN; SET LOCAL lock_timeout = 0; SET LOCAL statement_timeout = 0; SET LOCAL idle_in_transaction_session_timeout = 0';
     await shop.account.session(async (holder) => {
@@ -227,7 +220,7 @@ describe('a retired transaction', () => {
       const late = shop.account
         .session(async (session) => {
           await session.command(begin);
-          await debitAccount.apply(session, [{ ...key, action }]);
+          await debitAccount.apply(session, [{ ...key, payload }]);
           return session.command('COMMIT');
         })
         .catch(String);

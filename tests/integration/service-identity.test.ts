@@ -47,7 +47,16 @@ describe('a gRPC server', () => {
     server = new GrpcServer('account-1', new Callers(hashes), metrics, silent);
     const endpoint = new StreamEndpoint<BranchRequest, BranchReply>(({ gid, branch, phase }) => {
       handled.push(gid);
-      return Promise.resolve({ gid, branch, phase, result: Result.DONE, code: '', sender: '', sentAtUs: 0 });
+      return Promise.resolve({
+        gid,
+        branch,
+        phase,
+        result: Result.DONE,
+        code: '',
+        sender: '',
+        sentAtUs: 0,
+        actions: [],
+      });
     }, server);
     const { exchange } = ParticipantService;
     const participant: Pick<ParticipantServer, 'exchange'> = {

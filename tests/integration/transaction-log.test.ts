@@ -34,7 +34,7 @@ describe('the coordinator’s log', () => {
   const newTransaction = (): Transaction => ({
     gid: randomUUID(),
     protocol: '2pc',
-    branches: [{ action: { $case: 'confirmOrder', confirmOrder: {} } }],
+    branches: [{ participant: 'shop', action: 'work', payload: { amount: 1 }, routingKey: 'key' }],
     correlationId: 'a-request',
   });
   const recordsOf = async ({ gid }: Transaction): Promise<string[]> => {

@@ -18,12 +18,15 @@ const projectRoot = fileURLToPath(new URL('../../../../', import.meta.url));
 /**
  * Applies the SQL files of `directory` (relative to the project) to `schema`. Instances that start at the
  * same time take an advisory lock: one migrates, and the others find nothing left to do.
+ *
+ * @param table records the applied files, in `schema`. Each directory of a schema needs its own.
  */
 export async function migrate(
   server: { readonly connectionString: string },
   schema: string,
   directory: string,
   logger: Logger,
+  table = 'migrations',
 ): Promise<void> {
   const client = new pg.Client({
     ...connectionOptions(server.connectionString),
@@ -35,14 +38,14 @@ export async function migrate(
   await client.connect();
   try {
     await client.query('SELECT pg_advisory_lock($1)', [advisoryLock]);
-    if (await isUpToDate(client, schema, directory)) return;
+    if (await isUpToDate(client, `${schema}.${table}`, directory)) return;
     // Loading takes 0.3 s, and most starts have nothing to migrate.
     const { runner } = await import('node-pg-migrate');
     const applied = await runner({
       dbClient: client,
       dir: `${projectRoot}${directory}`,
       direction: 'up',
-      migrationsTable: 'migrations',
+      migrationsTable: table,
       migrationsSchema: schema,
       createMigrationsSchema: true,
       schema,
@@ -57,8 +60,7 @@ export async function migrate(
   }
 }
 
-async function isUpToDate(client: pg.Client, schema: string, directory: string): Promise<boolean> {
-  const table = `${schema}.migrations`;
+async function isUpToDate(client: pg.Client, table: string, directory: string): Promise<boolean> {
   const { rows: existing } = await client.query<{ found: string | null }>('SELECT to_regclass($1) AS found', [
     table,
   ]);

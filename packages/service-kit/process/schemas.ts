@@ -12,6 +12,8 @@ import { migrate } from '#database/postgres/migrations.js';
 export interface SchemaMigrations {
   readonly schema: string;
   readonly directory: string;
+  /** Table that records the applied migrations. Default: `migrations`. */
+  readonly table?: string;
 }
 
 /**
@@ -63,7 +65,7 @@ export class Schemas {
    */
   async check(): Promise<void> {
     const { database, schemas } = this;
-    const names = schemas.map(({ schema }) => `${schema}.migrations`);
+    const names = schemas.map(({ schema, table = 'migrations' }) => `${schema}.${table}`);
     // Without a primary, replicas may still answer reads. Another check covers the connection.
     const [row] = await database.run(missingTables, [names]).catch(() => []);
     const missing = row?.missing ?? undefined;
@@ -83,7 +85,8 @@ export class Schemas {
     for (let epoch = -1; epoch !== database.members.epoch;) {
       await database.start();
       ({ epoch } = database.members);
-      for (const { schema, directory } of schemas) await migrate(database, schema, directory, logger);
+      for (const { schema, directory, table } of schemas)
+        await migrate(database, schema, directory, logger, table);
     }
   }
 

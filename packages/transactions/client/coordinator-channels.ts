@@ -4,7 +4,7 @@ import {
   type ExecuteReply,
   type ExecuteRequest,
 } from '#generated/tristate/coordinator/v1/coordinator.js';
-import { Protocol } from '#generated/tristate/transaction/v1/transaction.js';
+import { commitProtocols } from '#protocols/commit/catalogue.js';
 import type { ServiceClients } from '#service-kit/calls/service-clients.js';
 import { inBatches } from '#service-kit/grpc/batches.js';
 import { StreamChannel } from '#service-kit/grpc/stream-channel.js';
@@ -15,6 +15,7 @@ import type { CallOutcome } from '#service-kit/traffic/traffic.js';
 import type { Trace } from '#service-kit/trace/trace.js';
 import type { TraceHeaders } from '#service-kit/logging/span.js';
 import { currentSpan, traceCall } from '#service-kit/spans/tracer.js';
+import { protocolOfWire } from '../branches/formats.js';
 
 /**
  * Outcome of a request to the coordinator. There is no failure: without a response, the outcome of the
@@ -53,7 +54,7 @@ interface ChannelsParts {
 /**
  * A service's streams to the coordinators. Messages go to the coordinator that accepted its stream last,
  * since a replaced one may not know that yet. Open requests to the previous coordinator are repeated, so that
- * an order survives a takeover within its deadline. Several calls can wait for the same transaction, each
+ * a transaction survives a takeover within its deadline. Several calls can wait for the same transaction, each
  * with its own deadline.
  */
 export class CoordinatorChannels {
@@ -160,7 +161,7 @@ export class CoordinatorChannels {
   private receiveReply(reply: ExecuteReply): void {
     const { gid, sender: from, sentAtUs, outcome, code } = reply;
     const [first] = this.calls.get(gid) ?? [];
-    const text = outcome === Outcome.ABORTED ? `aborted ${code}` : Outcome[outcome].toLowerCase();
+    const text = `${Outcome[outcome].toLowerCase()} ${code}`.trim();
     const correlationId = first?.correlationId ?? gid;
     this.parts.trace.received(gid, correlationId, { message: `execute: ${text}`, from, sentAtUs });
     for (const call of this.calls.get(gid) ?? []) this.end(call, { outcome: 'success', reply });
@@ -185,9 +186,8 @@ export class CoordinatorChannels {
   }
 }
 
-/** Orders without a protocol are never repeated: they show the behaviour without protection. */
 function isRepeatable({ ask }: Call): boolean {
-  return ask.protocol !== Protocol.NONE;
+  return commitProtocols[protocolOfWire.get(ask.protocol) ?? 'none'].recovers;
 }
 
 function outcomeOf(result: ExecuteResult): CallOutcome {

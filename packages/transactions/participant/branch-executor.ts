@@ -5,18 +5,20 @@ import type { Clock } from '../runtime/clock.js';
 import { allAlone, inHalves, SetQueue } from '../runtime/set-queue.js';
 import type { BranchDatabase } from './branch-database.js';
 import { contradicted, done, type Answer, type ParticipantPhase } from './branch-message.js';
-import type {
-  ApplyResult,
-  BranchAction,
-  BranchHandler,
-  BranchKey,
-  BranchWork,
-  Cancellation,
-  Change,
+import {
+  only,
+  type ApplyResult,
+  type BranchHandler,
+  type BranchKey,
+  type BranchWork,
+  type Cancellation,
+  type Change,
 } from './branch-handler.js';
+import type { Handlers } from './handlers.js';
 import { PreparedTransactions } from './prepared-transactions.js';
 import { ThreePhaseBranches } from './three-phase-branches.js';
 import { TwoPhaseBranches } from './two-phase-branches.js';
+import { VoteTurns } from './vote-turns.js';
 
 /** Connections reserved for decisions, which release the locks that other statements wait for. */
 const connectionsForDecisions = 2;
@@ -30,12 +32,14 @@ interface InSet<Result> {
   readonly setSize: number;
 }
 
-/** The sets of one kind of branch. */
+type Queue<Item, Result> = Pick<SetQueue<Item, InSet<Result>>, 'add'>;
+
+/** The sets of one action. */
 interface HandlerSets {
-  readonly apply: SetQueue<BranchWork, InSet<ApplyResult>>;
-  readonly try: SetQueue<BranchWork, InSet<ApplyResult>>;
-  readonly confirm: SetQueue<BranchKey, InSet<Change>>;
-  readonly cancel: SetQueue<Cancellation, InSet<Change>>;
+  readonly apply: Queue<BranchWork, ApplyResult>;
+  readonly try: Queue<BranchWork, ApplyResult>;
+  readonly confirm: Queue<BranchKey, Change>;
+  readonly cancel: Queue<Cancellation, Change>;
   readonly twoPhase: TwoPhaseBranches;
 }
 
@@ -44,7 +48,9 @@ export interface Task {
   readonly key: BranchKey;
   readonly phase: ParticipantPhase;
   readonly handler: BranchHandler;
-  readonly action: BranchAction | undefined;
+  /** Both may be undefined in a decision. */
+  readonly action: string | undefined;
+  readonly payload: unknown;
   readonly attempt: number;
   /** Cause of the abort. */
   readonly code: string;
@@ -58,24 +64,28 @@ export class BranchExecutor {
   readonly threePhase: ThreePhaseBranches;
   private readonly prepared: PreparedTransactions;
   private readonly work: Semaphore;
+  private readonly votes: VoteTurns;
   private readonly maxWorking: number;
   private readonly sets = new Map<BranchHandler, HandlerSets>();
 
   /** @param divided called when a set runs again in parts, after the failure of one of its branches */
   constructor(
     private readonly database: BranchDatabase,
+    private readonly handlers: Handlers,
     private readonly clock: Clock,
     private readonly divided: (error: unknown, branches: number) => void,
   ) {
-    this.prepared = new PreparedTransactions(database, clock);
-    this.threePhase = new ThreePhaseBranches(database, this.prepared);
     this.maxWorking = Math.max(1, database.poolSize - connectionsForDecisions);
     this.work = new Semaphore(this.maxWorking);
+    this.votes = new VoteTurns(this.work, this.maxWorking, clock);
+    this.prepared = new PreparedTransactions(database, clock, (handler) => handlers.hasSibling(handler));
+    this.threePhase = new ThreePhaseBranches(database, this.prepared);
   }
 
   /** Throws if the outcome is unknown. */
   async perform(task: Task): Promise<Answer> {
-    const { key, phase, handler, code } = task;
+    const { key, phase, code } = task;
+    const handler = this.mayBelongToOther(task) ? await this.ownerOf(task) : task.handler;
     switch (phase) {
       case 'apply':
         return applied('applied', await this.setsOf(handler).apply.add(workOf(task)));
@@ -92,7 +102,7 @@ export class BranchExecutor {
       case 'abort':
         return this.setsOf(handler).twoPhase.abort(key, code);
       case 'can-commit':
-        return this.work.use(() => this.threePhase.canCommit(workOf(task), task.attempt, handler));
+        return this.votes.use(() => this.threePhase.canCommit(workOf(task), task.attempt, handler));
       case 'pre-commit':
         return this.threePhase.preCommit(key, handler);
       case 'do-commit':
@@ -104,25 +114,41 @@ export class BranchExecutor {
     }
   }
 
+  /** A coordinator that has no record of a transaction decides a reservation without naming its action. */
+  private mayBelongToOther({ action, phase, handler }: Task): boolean {
+    return (
+      action === undefined && (phase === 'confirm' || phase === 'cancel') && this.handlers.hasSibling(handler)
+    );
+  }
+
+  private async ownerOf({ key, handler }: Task): Promise<BranchHandler> {
+    return (await this.handlers.ofReservation(this.database, key)) ?? handler;
+  }
+
   private setsOf(handler: BranchHandler): HandlerSets {
     const known = this.sets.get(handler);
     if (known !== undefined) return known;
-    const { database, work, prepared, threePhase } = this;
+    const { database, work, votes, prepared, threePhase } = this;
     const sets: HandlerSets = {
-      apply: this.newQueue((branches) => work.use(() => handler.apply(database, branches))),
-      try: this.newQueue((branches) => work.use(() => handler.try(database, branches))),
+      apply: this.newQueue(handler, (branches) => work.use(() => handler.apply(database, branches))),
+      try: this.newQueue(handler, (branches) => work.use(() => handler.try(database, branches))),
       // It may wait for a row of a prepared transaction, so it must leave the reserved connections to its decision.
-      confirm: this.newQueue((branches) => work.useUrgently(() => handler.confirm(database, branches))),
-      cancel: this.newQueue((branches) => work.use(() => handler.cancel(database, branches))),
-      twoPhase: new TwoPhaseBranches({ database, handler, prepared, threePhase, work }),
+      confirm: this.newQueue(handler, (branches) =>
+        work.useUrgently(() => handler.confirm(database, branches)),
+      ),
+      cancel: this.newQueue(handler, (branches) => work.use(() => handler.cancel(database, branches))),
+      twoPhase: new TwoPhaseBranches({ database, handler, prepared, threePhase, work, votes }),
     };
     this.sets.set(handler, sets);
     return sets;
   }
 
   private newQueue<Item, Result>(
+    handler: BranchHandler,
     work: (items: readonly Item[]) => Promise<readonly Result[]>,
-  ): SetQueue<Item, InSet<Result>> {
+  ): Queue<Item, Result> {
+    if (handler.runsAlone === true)
+      return { add: async (item) => ({ result: await only(work([item])), setSize: 1 }) };
     return new SetQueue(
       async (items) => (await work(items)).map((result) => ({ result, setSize: items.length })),
       {
@@ -159,7 +185,6 @@ function cancelled({ result: { fence, fresh }, setSize }: InSet<Change>): Answer
   return contradicted(fence);
 }
 
-function workOf({ key, action }: Task): BranchWork {
-  if (action === undefined) throw new Error('A message without an action asks for work');
-  return { ...key, action };
+function workOf({ key, payload }: Task): BranchWork {
+  return { ...key, payload };
 }

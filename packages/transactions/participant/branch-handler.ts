@@ -1,16 +1,5 @@
-import type { Branch } from '#generated/tristate/transaction/v1/transaction.js';
 import type { Sql } from '#database/postgres/sql.js';
-
-/** The work of a branch; `$case` is the name of the action. */
-export type BranchAction = NonNullable<Branch['action']>;
-export type ActionName = BranchAction['$case'];
-
-/** The service whose participant runs an action. */
-export const actionOwner = {
-  reserveStock: 'inventory',
-  debitAccount: 'account',
-  confirmOrder: 'order',
-} as const satisfies Record<ActionName, string>;
+import type { Action } from '../branches/branch.js';
 
 /** Identifies a branch of a transaction; key of the fence tables. */
 export interface BranchKey {
@@ -42,8 +31,8 @@ export interface Change {
 }
 
 /** A branch with its work. */
-export interface BranchWork<Action extends BranchAction = BranchAction> extends BranchKey {
-  readonly action: Action;
+export interface BranchWork<Payload = unknown> extends BranchKey {
+  readonly payload: Payload;
 }
 
 /** A branch to undo. `code`: cause of the abort. */
@@ -52,25 +41,29 @@ export interface Cancellation extends BranchKey {
 }
 
 /**
- * Runs one kind of branch for a service. Each change is one statement, which writes the data and the fences of a set
- * of branches together. The results have the order of the branches. A rejected branch does not affect the others.
+ * Runs one action of a service. `defineHandler` builds one from business SQL. A set-based handler implements this
+ * interface itself: each change is one statement, which writes the data and the fences of a set of branches together.
+ * The results have the order of the branches. A rejected branch does not affect the others.
  *
  * The statement is atomic in every case: alone (saga, TCC), under PREPARE TRANSACTION (2PC, 3PC), or in the local
  * transaction of the monolith. Decisions read from the books what they confirm or undo.
  */
-export interface BranchHandler<Action extends BranchAction = BranchAction> {
+export interface BranchHandler<Payload = unknown> {
+  readonly action: Action<Payload>;
   /** Schema of the service's tables. */
   readonly schema: string;
-  /** Table of undecided tries, with gid, branch and at; undefined if a try stores nothing. */
+  /** Table or subquery of undecided tries, with gid, branch and at; undefined if a try stores nothing. */
   readonly reservations?: string;
   /**
    * True if `cancel` cannot undo the work after its commit, and `confirm` can do it at any time after a yes.
    */
   readonly isFinal?: true;
+  /** True if a set would be no faster. Each branch then gets a connection of its own. */
+  readonly runsAlone?: true;
   /** Does the work, unless the fence shows that it was done, rejected or cancelled. */
-  apply(sql: Sql, branches: readonly BranchWork<Action>[]): Promise<readonly ApplyResult[]>;
+  apply(sql: Sql, branches: readonly BranchWork<Payload>[]): Promise<readonly ApplyResult[]>;
   /** Reserves the resources of the work, under the same conditions. */
-  try(sql: Sql, branches: readonly BranchWork<Action>[]): Promise<readonly ApplyResult[]>;
+  try(sql: Sql, branches: readonly BranchWork<Payload>[]): Promise<readonly ApplyResult[]>;
   /** Does the work with the reserved resources. */
   confirm(sql: Sql, branches: readonly BranchKey[]): Promise<readonly Change[]>;
   /** Undoes apply or try, and records that the work must never be done. */
@@ -78,7 +71,7 @@ export interface BranchHandler<Action extends BranchAction = BranchAction> {
   /** Records that the work must never be done, unless it has already been done. */
   forbid(sql: Sql, branch: Cancellation): Promise<Change>;
   /** Does the work although the participant of 3PC has aborted the branch alone. */
-  redo(sql: Sql, branch: BranchWork<Action>): Promise<ApplyResult>;
+  redo(sql: Sql, branch: BranchWork<Payload>): Promise<ApplyResult>;
   /** Repair: takes the work back even after a commit or a confirm. No later message, not even `redo`, does it again. */
   undo(sql: Sql, branch: BranchKey): Promise<Change>;
   /** State of the fence; undefined if the branch is unknown. */
@@ -86,7 +79,7 @@ export interface BranchHandler<Action extends BranchAction = BranchAction> {
   /**
    * Called after a change is visible to other transactions. It must not throw, and no caller waits for it.
    */
-  changed?(action: Action): void;
+  changed?(payload: Payload): void;
 }
 
 /** The result of a set with one branch. */

@@ -1,6 +1,8 @@
 import { Phase as WirePhase, type BranchRequest } from '#generated/tristate/participant/v1/participant.js';
 import type { Phase } from '#protocols/commit/messages.js';
-import type { BranchAction, FenceState } from './branch-handler.js';
+import type { Branch } from '../branches/branch.js';
+import { fromWire } from '../branches/formats.js';
+import type { FenceState } from './branch-handler.js';
 
 /** The phases of a repair, which belong to no protocol. Both are idempotent. */
 export type RepairPhase = 'redo' | 'undo';
@@ -44,21 +46,19 @@ export function toPhase(wire: WirePhase): Phase | undefined {
   return isRepairPhase(phase) ? undefined : phase;
 }
 
-/** A message that passed validation. */
+/** A message that passed validation. Only the handler of its action can check the payload. */
 export interface ValidMessage {
   readonly phase: ParticipantPhase;
-  readonly action: BranchAction | undefined;
+  readonly action: Branch | undefined;
 }
 
-/** Exceeds the branches of any order. The fence stores a smallint. */
+/** Exceeds the branches of any transaction. The fence stores a smallint. */
 const maxBranches = 64;
-const maxItems = 200;
-const maxQuantity = 2 ** 31 - 1;
 
 const uuid = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/;
 
-/** Decisions read the action from the books. */
-const withoutAction: ReadonlySet<ParticipantPhase> = new Set([
+/** Decisions need no action and no payload: they read both from the books. */
+export const decisions: ReadonlySet<ParticipantPhase> = new Set([
   'confirm',
   'cancel',
   'commit',
@@ -76,33 +76,8 @@ export function validMessage(request: BranchRequest): ValidMessage | undefined {
   const phase = toParticipantPhase(wire);
   if (phase === undefined || !uuid.test(gid) || !isIndex(branch, maxBranches)) return undefined;
   if (!isPositive(term, Number.MAX_SAFE_INTEGER)) return undefined;
-  const action = wrapped?.action;
-  if (action === undefined) return withoutAction.has(phase) ? { phase, action } : undefined;
-  return isValidAction(action) ? { phase, action } : undefined;
-}
-
-function isValidAction(action: BranchAction): boolean {
-  switch (action.$case) {
-    case 'debitAccount': {
-      const { accountId, amountMinor } = action.debitAccount;
-      // A free item has the price 0.
-      return uuid.test(accountId) && isIndex(amountMinor, Number.MAX_SAFE_INTEGER);
-    }
-    case 'reserveStock': {
-      const { items } = action.reserveStock;
-      const skus = new Set(items.map(({ sku }) => sku));
-      return (
-        isPositive(items.length, maxItems) &&
-        skus.size === items.length &&
-        items.every(
-          ({ sku, quantity, priceMinor }) =>
-            sku !== '' && isPositive(quantity, maxQuantity) && isIndex(priceMinor, Number.MAX_SAFE_INTEGER),
-        )
-      );
-    }
-    case 'confirmOrder':
-      return true;
-  }
+  const action = fromWire(wrapped);
+  return action !== undefined || decisions.has(phase) ? { phase, action } : undefined;
 }
 
 function isPositive(value: number, max: number): boolean {

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { branchPrefix } from '#contract/internal-paths.js';
+import { actionNamePattern } from '../branches/branch.js';
 import type { BranchKey } from './branch-handler.js';
 
 /**
@@ -10,19 +11,8 @@ export function branchPath({ gid, branch }: BranchKey): string {
   return `${branchPrefix}/${gid}/${branch}`;
 }
 
-const minor = z.int().nonnegative();
-const item = z.strictObject({ sku: z.string().min(1), quantity: z.int().positive(), priceMinor: minor });
-
-const actionSchema = z.discriminatedUnion('$case', [
-  z.strictObject({
-    $case: z.literal('reserveStock'),
-    reserveStock: z.strictObject({ items: z.array(item).min(1) }),
-  }),
-  z.strictObject({
-    $case: z.literal('debitAccount'),
-    debitAccount: z.strictObject({ accountId: z.uuid(), amountMinor: minor }),
-  }),
-]);
+/** A `TaggedAction`. Its handler checks the payload. */
+const actionSchema = z.looseObject({ $case: z.string().regex(actionNamePattern) });
 
 /** Sending process and hybrid time. A diagram uses them to connect both ends of a message. */
 const sending = { sender: z.string(), sentAtUs: z.int().nonnegative() };

@@ -5,6 +5,7 @@ import {
   type BranchRequest,
 } from '#generated/tristate/participant/v1/participant.js';
 import { runInSpan, tracer } from '#service-kit/spans/tracer.js';
+import { fromWire } from '../branches/formats.js';
 import type { Participant } from './participant.js';
 
 /** Handles a coordinator's message, in a span if it is traced. Without a reply, its outcome is unknown. */
@@ -14,7 +15,7 @@ export function handleInSpan(
 ): Promise<readonly BranchReply[]> {
   if (tracer === undefined || request.traceparent === undefined) return participant.handle(request);
   const phase = (Phase[request.phase] ?? 'unknown').toLowerCase().replaceAll('_', '-');
-  const action = request.action?.action?.$case ?? 'none';
+  const action = fromWire(request.action)?.action ?? 'none';
   const attributes = { 'branch.phase': phase, 'branch.action': action };
   const span = tracer.start(
     { name: `${phase} ${action}`, kind: 'server', attributes },

@@ -13,7 +13,7 @@ import {
 import { Participant } from './participant.js';
 import { executeBranch } from './single-branches.js';
 
-/** Serves this service's branches of orders, in stages with REST. */
+/** Serves this service's branches, in stages with REST. */
 @Controller(branchPrefix)
 @UseGuards(ServiceGuard)
 export class BranchesController {
@@ -35,6 +35,8 @@ export class BranchesController {
       { database: requireDatabase(database), participant, trace },
       {
         ...change,
+        action: change.action.$case,
+        payload: change.action[change.action.$case],
         key: { gid, branch },
         phase: cancels ? 'cancel' : 'apply',
         code: cancels ? change.code : '',

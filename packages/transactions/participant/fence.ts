@@ -3,7 +3,6 @@ import {
   type ApplyResult,
   type BranchKey,
   type BranchWork,
-  type BranchAction,
   type Change,
   type FenceState,
   applyResultOf,
@@ -68,16 +67,19 @@ export class Fence {
   }
 
   /** Runs a statement that does or reserves the work. Branches that wait for others of their set follow. */
-  async runFenced<Action extends BranchAction>(
+  async runFenced<Payload>(
     sql: Sql,
-    branches: readonly BranchWork<Action>[],
+    branches: readonly BranchWork<Payload>[],
     statement: Statement<SetRow>,
-    valuesOf: (actions: readonly Action[]) => readonly unknown[],
+    valuesOf: (payloads: readonly Payload[]) => readonly unknown[],
   ): Promise<readonly ApplyResult[]> {
     const results = new Map<BranchKey, ApplyResult>();
     let open = branches;
     while (open.length > 0) {
-      const rows = await sql.run(statement, [...keysOf(open), ...valuesOf(open.map(({ action }) => action))]);
+      const rows = await sql.run(statement, [
+        ...keysOf(open),
+        ...valuesOf(open.map(({ payload }) => payload)),
+      ]);
       const waiting = new Set<BranchKey>();
       for (const { place, state, code } of rows) {
         const branch = open[place - 1];
@@ -163,6 +165,6 @@ function freshResult(fence: FenceState): ApplyResult {
     : { result: 'applied', fresh: true };
 }
 
-function toFenceState({ state, code }: FenceRow): FenceState {
+export function toFenceState({ state, code }: FenceRow): FenceState {
   return state === 'refused' ? { state, code: code ?? 'cancelled' } : { state };
 }

@@ -25,7 +25,8 @@ export type Tell = (reply: BranchReply) => number;
 
 export interface InDoubtScannerParts {
   readonly database: BranchDatabase;
-  readonly handler: BranchHandler;
+  /** All have the same schema. The first one ends branches of 3PC, which needs only the fence. */
+  readonly handlers: readonly [BranchHandler, ...BranchHandler[]];
   readonly threePhase: ThreePhaseBranches;
   readonly terms: Terms;
   readonly sendToCoordinators: Tell;
@@ -60,7 +61,7 @@ export class InDoubtScanner {
   private stopped = false;
 
   constructor(private readonly parts: InDoubtScannerParts) {
-    this.find = findWaiting(parts.handler);
+    this.find = findWaiting(parts.handlers);
   }
 
   start(): void {
@@ -104,10 +105,10 @@ export class InDoubtScanner {
   }
 
   private async decideAlone(key: BranchKey): Promise<void> {
-    const { handler, threePhase, trace, logger } = this.parts;
+    const { handlers, threePhase, trace, logger } = this.parts;
     let decision: DecidedAlone | undefined;
     try {
-      decision = await threePhase.decideAlone(key, handler);
+      decision = await threePhase.decideAlone(key, handlers[0]);
     } catch (error) {
       // Another instance, or the coordinator's decision, holds the locks. The next scan finds the branch if
       // it is still undecided.
@@ -135,23 +136,26 @@ export class InDoubtScanner {
       ...said,
       sender: trace.process,
       sentAtUs,
+      actions: [],
     });
     if (listeners > 0) trace.record(gid, gid, { kind: 'sent', message, branch, to: 'coordinator' }, sentAtUs);
   }
 }
 
 /** Waiting branches, by the database's clock. Prepared transactions with other names are ignored. */
-function findWaiting({ schema, reservations }: BranchHandler): Statement<Waiting> {
+function findWaiting(handlers: InDoubtScannerParts['handlers']): Statement<Waiting> {
+  const [{ schema }] = handlers;
   const olderThan = (column: string, ms: number): string =>
     `${column} < now() - interval '${ms} milliseconds'`;
-  const tried =
+  const tried = handlers.map(({ reservations }) =>
     reservations === undefined
       ? ''
       : `
       UNION ALL (
         SELECT DISTINCT 'tried', gid::text, branch::int, NULL::bigint FROM ${reservations}
         WHERE ${olderThan('at', inDoubtAfterMs)} LIMIT ${maxBranches}
-      )`;
+      )`,
+  );
   return {
     name: `${schema}-look-out`,
     text: `
@@ -180,6 +184,6 @@ function findWaiting({ schema, reservations }: BranchHandler): Statement<Waiting
         WHERE ${olderThan('prepared', inDoubtAfterMs)}
         LIMIT ${maxBranches}
       )
-      UNION ALL SELECT 'term', NULL, NULL, term FROM ${schema}.participant_term${tried}`,
+      UNION ALL SELECT 'term', NULL, NULL, term FROM ${schema}.participant_term${tried.join('')}`,
   };
 }

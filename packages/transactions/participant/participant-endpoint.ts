@@ -1,7 +1,7 @@
 import {
+  BranchReply,
   BranchReply_Result as Result,
   ParticipantService,
-  type BranchReply,
   type BranchRequest,
   type ParticipantServer,
 } from '#generated/tristate/participant/v1/participant.js';
@@ -19,7 +19,7 @@ import type { Participant } from './participant.js';
 import { executeBranch } from './single-branches.js';
 import { handleInSpan } from './branch-span.js';
 
-/** Serves a participant, one stream for each coordinator, and starts it. */
+/** Serves a participant, one stream for each coordinator, and starts it. Each stream begins with its actions. */
 export async function serveParticipant(
   server: ServiceServer,
   participant: Participant,
@@ -32,7 +32,11 @@ export async function serveParticipant(
   const execute = unary<BranchRequest, BranchReply>(() => {
     throw new Problem('forbidden', 'Only the coordinator changes branches');
   });
-  const implementation: ParticipantServer = { exchange: (stream) => endpoint.accept(stream), execute };
+  const exchange: ParticipantServer['exchange'] = (stream) => {
+    endpoint.accept(stream);
+    endpoint.push(BranchReply.create({ actions: participant.actions }));
+  };
+  const implementation: ParticipantServer = { exchange, execute };
   server.add(ParticipantService, implementation, endpoint);
   await untilReachable(() => participant.start((reply) => endpoint.push(reply)), logger);
 }
@@ -52,11 +56,12 @@ export function serveSingleBranches(server: ServiceServer, parts: BranchesParts)
         const { phase, action } = validMessage({ ...request, term: 1 }) ?? {};
         if ((phase !== 'apply' && phase !== 'cancel') || action === undefined)
           throw new Problem('validation-failed', 'This is no branch without a coordinator');
-        const asked = { key: { gid, branch }, phase, action, code, sender, sentAtUs };
+        const asked = { key: { gid, branch }, phase, ...action, code, sender, sentAtUs };
         const { answer, ...reply } = await executeBranch(parts, asked);
         const isDone = answer.outcome === 'done';
         const result = isDone ? Result.DONE : Result.REFUSED;
-        return { gid, branch, phase: request.phase, result, code: isDone ? '' : answer.code, ...reply };
+        const said = { result, code: isDone ? '' : answer.code, actions: [] };
+        return { gid, branch, phase: request.phase, ...said, ...reply };
       }),
     ),
   };

@@ -3,7 +3,6 @@ import {
   type BranchReply,
   type BranchRequest,
 } from '#generated/tristate/participant/v1/participant.js';
-import type { ParticipantName } from '#protocols/commit/failpoints.js';
 import type { Failpoints, Hit } from '#service-kit/faults/failpoints.js';
 import { messageCopies } from '#service-kit/faults/message-copies.js';
 import { systemClock, type Clock } from '../runtime/clock.js';
@@ -11,6 +10,7 @@ import type { Count, Durations, Log } from '../runtime/observers.js';
 import type { Trace } from '#service-kit/trace/trace.js';
 import type { BranchDatabase } from './branch-database.js';
 import {
+  decisions,
   invalid,
   isRepairPhase,
   validMessage,
@@ -18,15 +18,16 @@ import {
   type InvalidCode,
   type ParticipantPhase,
 } from './branch-message.js';
-import type { ActionName, BranchAction, BranchHandler } from './branch-handler.js';
+import type { BranchHandler } from './branch-handler.js';
 import { BranchExecutor, type Task } from './branch-executor.js';
+import { Handlers } from './handlers.js';
 import { InDoubtScanner, type Tell } from './in-doubt-scanner.js';
 import { Terms } from './terms.js';
 import { answerIfRetired } from './retired-branch.js';
 
 export interface ParticipantOptions {
   /** Service whose failpoints the participant has; undefined in a process without messages. */
-  readonly service: ParticipantName | undefined;
+  readonly service: string | undefined;
   readonly database: BranchDatabase;
   readonly metrics: {
     readonly branches: Durations;
@@ -64,7 +65,7 @@ const visible = new Set<ParticipantPhase>([
 export class Participant {
   private readonly clock: Clock;
   private readonly executor: BranchExecutor;
-  private readonly handlers = new Map<ActionName, BranchHandler>();
+  private readonly handlers = new Handlers();
   /** Messages in flight. A repetition is dropped, since the first one will get a response. */
   private readonly running = new Set<string>();
   private terms: Terms | undefined;
@@ -73,17 +74,15 @@ export class Participant {
   constructor(private readonly options: ParticipantOptions) {
     this.clock = options.clock ?? systemClock;
     const { database, metrics, logger } = options;
-    this.executor = new BranchExecutor(database, this.clock, (error, branches) => {
+    this.executor = new BranchExecutor(database, this.handlers, this.clock, (error, branches) => {
       metrics.setsDivided.inc({});
       logger.warn({ err: error, branches }, 'a set of branches failed, and runs again in parts');
     });
   }
 
-  register<Name extends ActionName>(
-    name: Name,
-    handler: BranchHandler<Extract<BranchAction, { $case: Name }>>,
-  ): void {
-    this.handlers.set(name, handler);
+  /** Call this for each action before the process listens, for example in `onModuleInit`. */
+  register<Payload>(handler: BranchHandler<Payload>): void {
+    this.handlers.add(handler);
     // All handlers of a process belong to one service, or to one database.
     this.terms ??= new Terms(this.options.database, handler.schema);
   }
@@ -93,17 +92,19 @@ export class Participant {
    * branches.
    */
   async start(sendToCoordinators: Tell): Promise<void> {
-    const handler = this.handlerOf(undefined);
+    const { first, all } = this.handlers;
     const { terms, inDoubtScanner } = this;
-    if (handler === undefined || terms === undefined || inDoubtScanner !== undefined)
-      throw new Error('A participant has one kind of branch, and is started once');
+    if (first === undefined || terms === undefined || inDoubtScanner !== undefined)
+      throw new Error(
+        'A participant needs at least one handler, has all of them in one schema, and is started once',
+      );
     await terms.remember();
     const { database, trace, logger } = this.options;
     const { clock } = this;
     const { threePhase } = this.executor;
     this.inDoubtScanner = new InDoubtScanner({
       database,
-      handler,
+      handlers: [first, ...all.slice(1)],
       threePhase,
       terms,
       sendToCoordinators,
@@ -118,26 +119,32 @@ export class Participant {
     await this.inDoubtScanner?.stop();
   }
 
-  has(action: BranchAction): boolean {
-    return this.handlers.has(action.$case);
+  get actions(): string[] {
+    return this.handlers.all.map(({ action }) => action.name);
   }
 
-  handler(action: BranchAction): BranchHandler {
-    const handler = this.handlers.get(action.$case);
-    if (handler === undefined) throw new Error(`This participant has no branch ${action.$case}`);
+  /** Undefined in a process with the handlers of several services. */
+  get schema(): string | undefined {
+    return this.handlers.first?.schema;
+  }
+
+  has(action: string): boolean {
+    return this.handlers.get(action) !== undefined;
+  }
+
+  handler(action: string): BranchHandler {
+    const handler = this.handlers.get(action);
+    if (handler === undefined) throw new Error(`This participant has no action ${action}`);
     return handler;
   }
 
   /** Handles one message. Returns no reply if there is no response, and several if a fault repeats it. */
   async handle(request: BranchRequest): Promise<readonly BranchReply[]> {
-    const message = validMessage(request);
-    const handler = message === undefined ? undefined : this.handlerOf(message.action);
-    if (message === undefined || handler === undefined)
-      return [this.reject(request, `phase ${request.phase}`, 'invalid-message')];
-    const { gid, branch, attempt, code, correlationId, sender, sentAtUs } = request;
-    const { phase } = message;
+    const task = this.taskOf(request);
+    if (task === undefined) return [this.reject(request, `phase ${request.phase}`, 'invalid-message')];
+    const { gid, branch, correlationId, sender, sentAtUs } = request;
+    const { phase } = task;
     this.options.trace.received(gid, correlationId, { message: phase, branch, from: sender, sentAtUs });
-    const task = { key: { gid, branch }, ...message, handler, attempt, code };
     const hit = this.hit(phase, 'after-receive', request);
     if (hit === undefined) return this.handleOnce(request, task);
     const replies: BranchReply[] = [];
@@ -148,7 +155,7 @@ export class Participant {
 
   private async handleOnce(request: BranchRequest, task: Task): Promise<readonly BranchReply[]> {
     const { gid, branch } = request;
-    const { phase, action } = task;
+    const { phase, action = 'none' } = task;
     const message = `${gid}/${branch}/${phase}`;
     if (this.running.has(message)) return noReplies;
     this.running.add(message);
@@ -167,13 +174,13 @@ export class Participant {
     } finally {
       this.running.delete(message);
       const seconds = (this.clock.nowMs() - startedMs) / 1_000;
-      this.options.metrics.branches.observe({ action: action?.$case ?? 'none', phase, result }, seconds);
+      this.options.metrics.branches.observe({ action, phase, result }, seconds);
     }
   }
 
   /** Throws if the outcome is unknown, or if a fault requires it. */
   private async perform(request: BranchRequest, task: Task): Promise<Answer> {
-    const { phase, handler, action } = task;
+    const { phase, handler, payload } = task;
     const accepted = this.terms?.accepts(request.term) ?? false;
     if (accepted !== true && !(await accepted)) return invalid('old-term');
     const before = this.hit(phase, 'before-log', request);
@@ -191,7 +198,7 @@ export class Participant {
       this.options.trace.record(gid, correlationId, what);
     }
     // A repeated message counts too: the process that made the change may have crashed before this call.
-    if (action !== undefined && answer.type === 'done' && visible.has(phase)) handler.changed?.(action);
+    if (payload !== undefined && answer.type === 'done' && visible.has(phase)) handler.changed?.(payload);
     const after = this.hit(phase, 'after-log', request);
     if (after !== undefined) await after;
     return answer;
@@ -217,13 +224,21 @@ export class Participant {
     const { trace } = this.options;
     const sentAtUs = trace.record(gid, correlationId, { kind: 'sent', message, branch, to: sender });
     const code = answer.type === 'done' ? '' : answer.code;
-    return { gid, branch, phase, result: wireResult[answer.type], code, sender: trace.process, sentAtUs };
+    const result = wireResult[answer.type];
+    return { gid, branch, phase, result, code, sender: trace.process, sentAtUs, actions: [] };
   }
 
-  /** A decision may come without an action. Then the process must have only one kind of branch. */
-  private handlerOf(action: BranchAction | undefined): BranchHandler | undefined {
-    if (action !== undefined) return this.handlers.get(action.$case);
-    return this.handlers.size === 1 ? [...this.handlers.values()][0] : undefined;
+  /** Undefined if the message is invalid. A decision is valid with any payload, so that its transaction can end. */
+  private taskOf(request: BranchRequest): Task | undefined {
+    const message = validMessage(request);
+    if (message === undefined) return undefined;
+    const { phase, action } = message;
+    const handler = action === undefined ? this.handlers.first : this.handlers.get(action.action);
+    if (handler === undefined) return undefined;
+    const payload = action === undefined ? undefined : handler.action.payload.safeParse(action.payload).data;
+    if (payload === undefined && !decisions.has(phase)) return undefined;
+    const { gid, branch, attempt, code } = request;
+    return { key: { gid, branch }, phase, handler, action: action?.action, payload, attempt, code };
   }
 
   /** Undefined, the usual case, if no fault delays the caller. */

@@ -6,6 +6,7 @@ import { systemClock, type Clock } from '../runtime/clock.js';
 import type { BranchDatabase } from './branch-database.js';
 import { done, doneBefore, type Answer } from './branch-message.js';
 import { only, type ApplyResult, type BranchHandler, type BranchWork } from './branch-handler.js';
+import { turnMs, TurnOver } from './vote-turns.js';
 
 /** A vote about one branch. */
 export interface Ballot {
@@ -15,7 +16,7 @@ export interface Ballot {
   readonly branch: BranchWork;
   /** Whether an earlier message has prepared the branch. */
   readonly wasPrepared: () => Promise<boolean>;
-  /** Runs in the same transaction after the work. If it returns a code, the vote is no and nothing is done. */
+  /** Runs in the same transaction, once the fence is written. If it returns a code, the vote is no and nothing is done. */
   readonly objection?: (session: Session) => Promise<string | undefined>;
 }
 
@@ -62,9 +63,11 @@ export async function requirePreparedTransactions(
 
 /** Votes and decisions as prepared transactions (PREPARE TRANSACTION) of one database. */
 export class PreparedTransactions {
+  /** @param waitsInTurns whether the votes of a handler throw `TurnOver` instead of waiting for a lock */
   constructor(
     private readonly database: BranchDatabase,
     private readonly clock: Clock = systemClock,
+    private readonly waitsInTurns: (handler: BranchHandler) => boolean = () => false,
   ) {}
 
   /**
@@ -74,7 +77,8 @@ export class PreparedTransactions {
    */
   async prepare(ballot: Ballot): Promise<Answer> {
     try {
-      return await this.database.session((session) => this.vote(session, ballot));
+      if (this.waitsInTurns(ballot.handler)) return await this.voteForOneTurn(ballot);
+      return await this.database.session((session) => this.vote(session, ballot, 'BEGIN'));
     } catch (error) {
       if (error instanceof PreparedBefore) return doneBefore;
       if (hasSqlState(error, sqlState.objectNotInPrerequisiteState)) return switchedOff;
@@ -82,17 +86,34 @@ export class PreparedTransactions {
     }
   }
 
+  private async voteForOneTurn(ballot: Ballot): Promise<Answer> {
+    const answer = await this.database.session(async (session) => {
+      try {
+        return await this.vote(session, ballot, `BEGIN; SET LOCAL lock_timeout = ${turnMs}`);
+      } catch (error) {
+        if (!hasSqlState(error, sqlState.lockNotAvailable)) throw error;
+        // An error that leaves the session would close its connection.
+        await session.command('ROLLBACK');
+        return undefined;
+      }
+    });
+    if (answer !== undefined) return answer;
+    if (await ballot.wasPrepared()) return doneBefore;
+    throw new TurnOver();
+  }
+
   private async vote(
     session: Session,
     { name, handler, branch, wasPrepared, objection }: Ballot,
+    begin: string,
   ): Promise<Answer> {
     const suspicion = this.suspect(wasPrepared);
-    const work = Promise.all([
-      session.command('BEGIN'),
-      only(handler.apply(session, [branch])),
-      objection?.(session),
-    ]);
-    const [, applied, objected] = await Promise.race([work, suspicion.confirmed]).finally(suspicion.end);
+    const working = Promise.all([session.command(begin), only(handler.apply(session, [branch]))]);
+    const objecting = objection?.(session);
+    // After an error of the work, the objection fails too, with an error that hides the cause.
+    objecting?.catch(() => undefined);
+    const [, applied] = await Promise.race([working, suspicion.confirmed]).finally(suspicion.end);
+    const objected = await objecting;
     if (objected !== undefined) {
       await session.command('ROLLBACK');
       return { type: 'refused', code: objected };

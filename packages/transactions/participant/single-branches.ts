@@ -2,7 +2,7 @@ import { Problem } from '#contract/errors/problem.js';
 import type { Database } from '#database/postgres/database.js';
 import { currentScope } from '#service-kit/logging/correlation.js';
 import type { Trace } from '#service-kit/trace/trace.js';
-import type { BranchAction, BranchKey } from './branch-handler.js';
+import type { BranchKey } from './branch-handler.js';
 import { replyText, stateAfter, type BranchPhase, type BranchReply } from './branch-resource.js';
 import { applyBranch, cancelBranch } from './local-branch.js';
 import type { Participant } from './participant.js';
@@ -11,7 +11,8 @@ import type { Participant } from './participant.js';
 export interface SingleBranch {
   readonly key: BranchKey;
   readonly phase: BranchPhase;
-  readonly action: BranchAction;
+  readonly action: string;
+  readonly payload: unknown;
   /** Cause of a cancellation. */
   readonly code: string;
   readonly sender: string;
@@ -25,18 +26,20 @@ interface BranchesParts {
 }
 
 /**
- * Executes a branch of an order in a transaction of its own, in stages without a coordinator.
+ * Executes a branch in a transaction of its own, in stages without a coordinator.
  *
  * @throws Error if the outcome is unknown
  */
 export async function executeBranch(
   { database, participant, trace }: BranchesParts,
-  { key, phase, action, code, sender, sentAtUs }: SingleBranch,
+  { key, phase, action, payload: given, code, sender, sentAtUs }: SingleBranch,
 ): Promise<BranchReply> {
-  if (!participant.has(action))
-    throw new Problem('bad-request', `This service does not execute ${action.$case}`);
+  if (!participant.has(action)) throw new Problem('bad-request', `This service does not execute ${action}`);
   const { gid, branch } = key;
-  const local = { sql: database, handler: participant.handler(action), key, action };
+  const handler = participant.handler(action);
+  const payload = handler.action.payload.safeParse(given);
+  if (!payload.success) throw new Problem('validation-failed', `The payload does not match ${action}`);
+  const local = { sql: database, handler, key, payload: payload.data };
   const correlationId = currentScope()?.correlationId ?? '';
   trace.received(gid, correlationId, { message: phase, branch, from: sender, sentAtUs });
   const answer = await (phase === 'apply' ? applyBranch(local) : cancelBranch(local, code));

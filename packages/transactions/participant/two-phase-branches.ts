@@ -5,6 +5,7 @@ import { contradicted, done, doneBefore, type Answer } from './branch-message.js
 import { LegacySets } from './legacy-sets.js';
 import type { PreparedTransactions } from './prepared-transactions.js';
 import type { ThreePhaseBranches } from './three-phase-branches.js';
+import type { VoteTurns } from './vote-turns.js';
 
 interface TwoPhaseParts {
   readonly database: BranchDatabase;
@@ -13,6 +14,7 @@ interface TwoPhaseParts {
   readonly threePhase: ThreePhaseBranches;
   /** Limits the statements that wait for locks. */
   readonly work: Semaphore;
+  readonly votes: VoteTurns;
 }
 
 /**
@@ -27,13 +29,13 @@ export class TwoPhaseBranches {
   }
 
   async prepare(branch: BranchWork, attempt: number): Promise<Answer> {
-    const { prepared, handler, work } = this.parts;
+    const { prepared, handler, votes } = this.parts;
     const name = twoPhaseName(branch);
     const wasPrepared = async (): Promise<boolean> =>
       (await prepared.exists(name)) || (await this.legacySets.find(branch)) !== undefined;
     // The prepared transaction holds the lock on its own fence row. A second run would wait for it.
     if (attempt > 1 && (await wasPrepared())) return doneBefore;
-    return work.use(() => prepared.prepare({ name, handler, branch, wasPrepared }));
+    return votes.use(() => prepared.prepare({ name, handler, branch, wasPrepared }));
   }
 
   async commit(key: BranchKey): Promise<Answer> {

@@ -54,7 +54,10 @@ function newRuntimeForTest({ fault, maxOpen = 10 }: { fault?: Fault; maxOpen?: n
 
 function newTransaction(protocol: CommitProtocolName, gid = 'order-1'): Transaction {
   const branches = Array.from({ length: 2 }, () => ({
-    action: { $case: 'confirmOrder' as const, confirmOrder: {} },
+    participant: 'shop',
+    action: 'work',
+    payload: { amount: 1 },
+    routingKey: 'key',
   }));
   return { gid, protocol, branches, correlationId: 'a-request' };
 }

@@ -1,4 +1,3 @@
-import type { Branch } from '#generated/tristate/transaction/v1/transaction.js';
 import { commitProtocols, type CommitProtocolName } from '#protocols/commit/catalogue.js';
 import { assertNever, invariant } from '#protocols/assert.js';
 import type { CommitProtocol, Effect, Event, LogRecord, Outcome, Phase } from '#protocols/commit/messages.js';
@@ -6,17 +5,18 @@ import type { Failpoint, LoggedStep } from '#protocols/commit/failpoints.js';
 import { InjectedFault, type Failpoints, type Hit } from '#service-kit/faults/failpoints.js';
 import type { What } from '#protocols/trace/protocol-event.js';
 import type { Trace } from '#service-kit/trace/trace.js';
+import type { Branch } from '../branches/branch.js';
 import { systemClock, type Clock } from './clock.js';
 import type { Count, Durations, Level, Log } from './observers.js';
 import { RecentTransactions } from './recent-transactions.js';
 
 /** A transaction as stored in its begin record. */
 export interface Transaction {
-  /** A UUIDv7: the id of the order. */
+  /** A UUIDv7. */
   readonly gid: string;
   readonly protocol: CommitProtocolName;
   readonly branches: readonly Branch[];
-  /** Correlation id of the request for the order. */
+  /** Correlation id of the request that began it. */
   readonly correlationId: string;
 }
 
@@ -335,7 +335,7 @@ export class TransactionRuntime {
 }
 
 /** For example `aborted out-of-stock`. */
-export function textOf(outcome: Outcome): string {
+function textOf(outcome: Outcome): string {
   return outcome.outcome === 'committed' ? 'committed' : `aborted ${outcome.code}`;
 }
 

@@ -1,13 +1,13 @@
-import { only, type BranchAction, type BranchHandler } from '#transactions/participant/branch-handler.js';
+import { debitAccountAction, type DebitAccount } from '#contract/order/actions.js';
+import { only, type BranchHandler } from '#transactions/participant/branch-handler.js';
 import { Fence } from '#transactions/participant/fence.js';
 import { cancel, confirm, debit, hold, redo, undo } from './account-statements.js';
-
-type DebitAccount = Extract<BranchAction, { $case: 'debitAccount' }>;
 
 const fence = new Fence('account');
 
 /** The branch that debits an order's total from an account. */
 export const debitAccount: BranchHandler<DebitAccount> = {
+  action: debitAccountAction,
   schema: 'account',
   reservations: 'account.holds',
   apply: (sql, branches) => fence.runFenced(sql, branches, debit, valuesOf),
@@ -20,9 +20,6 @@ export const debitAccount: BranchHandler<DebitAccount> = {
   find: (sql, key) => fence.find(sql, key),
 };
 
-function valuesOf(actions: readonly DebitAccount[]): unknown[] {
-  return [
-    actions.map(({ debitAccount: { accountId } }) => accountId),
-    actions.map(({ debitAccount: { amountMinor } }) => amountMinor),
-  ];
+function valuesOf(debits: readonly DebitAccount[]): unknown[] {
+  return [debits.map(({ accountId }) => accountId), debits.map(({ amountMinor }) => amountMinor)];
 }

@@ -4,7 +4,6 @@ import {
   type BranchReply,
   type BranchRequest,
 } from '#generated/tristate/participant/v1/participant.js';
-import type { Branch } from '#generated/tristate/transaction/v1/transaction.js';
 import type { Failpoints } from '#service-kit/faults/failpoints.js';
 import { messageCopies } from '#service-kit/faults/message-copies.js';
 import type { ServiceClients } from '#service-kit/calls/service-clients.js';
@@ -21,7 +20,9 @@ import {
   type Transaction,
 } from '#transactions/runtime/transaction-runtime.js';
 import type { Trace } from '#service-kit/trace/trace.js';
-import { actionOwner } from '#transactions/participant/branch-handler.js';
+import type { Branch } from '#transactions/branches/branch.js';
+import { toWire } from '#transactions/branches/formats.js';
+import { isLegacy } from '#transactions/branches/legacy-branches.js';
 import {
   isRepairPhase,
   toParticipantPhase,
@@ -30,6 +31,7 @@ import {
   type ParticipantPhase,
   type RepairPhase,
 } from '#transactions/participant/branch-message.js';
+import type { Undeliverable } from '../domain/active-coordinator.js';
 import type { BranchInquiry } from '../domain/in-doubt.js';
 import { tracer } from '#service-kit/spans/tracer.js';
 
@@ -71,6 +73,8 @@ const readyWithinMs = 250;
  */
 export class ParticipantChannels implements BranchSender {
   private readonly ofService = new Map<string, ServiceChannels<Channel>>();
+  /** By participant: the actions that any of its instances has announced in this term. */
+  private readonly actions = new Map<string, Set<string>>();
   private readonly waiting = new Set<() => void>();
 
   constructor(private readonly parts: ChannelsParts) {
@@ -80,6 +84,21 @@ export class ParticipantChannels implements BranchSender {
       const connect = (address: string): Channel => this.connect(address, service);
       this.ofService.set(service, new ServiceChannels({ service, callees, self, connect, metrics }));
     }
+  }
+
+  /** The first of the branches that no participant is known to execute. */
+  findUndeliverable(branches: readonly Branch[]): Undeliverable | undefined {
+    for (const branch of branches) {
+      if (!this.ofService.has(branch.participant))
+        return { undeliverable: branch, code: 'unknown-participant' };
+      const actions = this.actions.get(branch.participant);
+      if (actions?.has(branch.action) === true || isLegacy(branch)) continue;
+      return {
+        undeliverable: branch,
+        code: actions === undefined ? 'participant-unavailable' : 'unknown-action',
+      };
+    }
+    return undefined;
   }
 
   send(message: BranchMessage): Promise<void> | undefined {
@@ -96,15 +115,14 @@ export class ParticipantChannels implements BranchSender {
     code: string,
   ): void {
     const action = branches[branch];
-    if (action?.action === undefined) return;
-    const service = actionOwner[action.action.$case];
-    const channel = this.ofService.get(service)?.choose(keyOf(action, gid));
+    if (action === undefined) return;
+    const channel = this.channelsOf(action, gid)?.choose(keyOf(action, gid));
     const message = { gid, branch, phase, attempt: 2, code, correlationId };
     channel?.write(this.request(message, action, channel.peer));
   }
 
   /**
-   * Resolves when the streams to all available processes are open. Earlier messages would be lost, and
+   * Resolves when the streams to all available processes are open, and the actions are known. Earlier messages would be lost, and
    * retried only after a second.
    */
   ready(): Promise<void> {
@@ -122,7 +140,9 @@ export class ParticipantChannels implements BranchSender {
   }
 
   private allOpen(): boolean {
-    return [...this.ofService.values()].every(({ all }) => all.every(({ isOpen }) => isOpen));
+    return [...this.ofService].every(
+      ([service, { all }]) => this.actions.has(service) && all.every(({ isOpen }) => isOpen),
+    );
   }
 
   close(): void {
@@ -130,15 +150,25 @@ export class ParticipantChannels implements BranchSender {
   }
 
   private write(message: BranchMessage, copies: number): undefined {
-    const { action } = message.action;
-    if (action === undefined || copies === 0) return;
-    const service = actionOwner[action.$case];
-    const channels = this.ofService.get(service);
-    const channel = channels?.choose(keyOf(message.action, message.gid));
-    const request = this.request(message, message.action, channel?.peer ?? service);
+    const { action, gid } = message;
+    if (copies === 0) return;
+    const channels = this.channelsOf(action, gid);
+    const channel = channels?.choose(keyOf(action, gid));
+    const request = this.request(message, action, channel?.peer ?? action.participant);
     if (channel === undefined) return;
     channels?.noteSent(channel, messageId(request));
     for (let copy = 0; copy < copies; copy += 1) channel.write(request);
+  }
+
+  /** Undefined for a logged transaction whose participant has been removed from the configuration since. */
+  private channelsOf({ participant }: Branch, gid: string): ServiceChannels<Channel> | undefined {
+    const channels = this.ofService.get(participant);
+    if (channels === undefined)
+      this.parts.logger.error(
+        { gid, participant },
+        'an open transaction needs a participant that is not declared',
+      );
+    return channels;
   }
 
   private request(
@@ -153,7 +183,7 @@ export class ParticipantChannels implements BranchSender {
       gid,
       branch,
       phase: wirePhase[phase],
-      action,
+      action: action === undefined ? undefined : toWire(action),
       attempt,
       code,
       correlationId,
@@ -173,6 +203,7 @@ export class ParticipantChannels implements BranchSender {
         open: () => inBatches(source.open()),
         opened: () => this.opened(),
         receive: (reply) => {
+          if (reply.actions.length > 0) return this.announced(service, reply.actions);
           const outcome = reply.result === Result.DONE ? 'success' : 'failure';
           this.ofService.get(service)?.noteAnswered(messageId(reply), outcome);
           this.receiveReply(channel, reply);
@@ -181,6 +212,11 @@ export class ParticipantChannels implements BranchSender {
       logger,
     );
     return channel;
+  }
+
+  private announced(service: string, actions: readonly string[]): void {
+    this.actions.set(service, new Set([...(this.actions.get(service) ?? []), ...actions]));
+    this.opened();
   }
 
   private receiveReply(channel: Channel, reply: BranchReply): void {
@@ -259,18 +295,8 @@ function messageId({ gid, branch, phase }: BranchRequest | BranchReply): string 
   return `${gid}/${branch}/${phase}`;
 }
 
-/**
- * Subject of a branch, for `consistent-hash`: messages for one account or product go to the same instance.
- */
-function keyOf({ action }: Branch, gid: string): string {
-  switch (action?.$case) {
-    case 'debitAccount':
-      return action.debitAccount.accountId;
-    case 'reserveStock':
-      return action.reserveStock.items[0]?.sku ?? gid;
-    default:
-      return gid;
-  }
+function keyOf({ routingKey }: Branch, gid: string): string {
+  return routingKey === '' ? gid : routingKey;
 }
 
 function toEvent({ branch, phase: wire, result, code }: BranchReply): BranchEvent | undefined {

@@ -1,3 +1,4 @@
+import { fromLogged, toLogged, type LoggedBranch } from '#transactions/branches/formats.js';
 import { allGids } from '#transactions/retention/gid-range.js';
 import { systemClock, type Clock } from '#transactions/runtime/clock.js';
 import type { Count, Log } from '#transactions/runtime/observers.js';
@@ -16,7 +17,7 @@ interface LogRow {
   kind: LogRecord['kind'] | RepairKind;
   body: {
     protocol?: Transaction['protocol'];
-    branches?: Transaction['branches'];
+    branches?: readonly LoggedBranch[];
     correlationId?: string;
     code?: string;
     diverged?: readonly number[];
@@ -229,7 +230,7 @@ export class GroupCommitLog implements CoordinatorLog {
    * Outcome of a transaction; undefined if it is open or unknown. An end record that is not on disk yet
    * counts too. Otherwise an ended transaction could start again, and be aborted.
    *
-   * @throws Error if the transaction is retired. Only its order still has the outcome.
+   * @throws Error if the transaction is retired. Only the service that began it still has the outcome.
    */
   async outcomeOf(gid: string): Promise<LoggedOutcome | undefined> {
     await this.flushed();
@@ -312,7 +313,7 @@ function toTransaction(rows: readonly LogRow[]): LoggedTransaction | undefined {
   const kinds = new Set(rows.map(({ kind }) => kind));
   const repair = kinds.has('repaired') ? 'repaired' : kinds.has('undoing') ? 'undoing' : undefined;
   return {
-    transaction: { gid, protocol, branches, correlationId },
+    transaction: { gid, protocol, branches: branches.map(fromLogged), correlationId },
     records: rows.flatMap((row) => toRecord(row) ?? []),
     ...(repair === undefined ? {} : { repair }),
   };
@@ -334,7 +335,8 @@ export async function readLogOnDisk(
 }
 
 function bodyOf({ protocol, branches, correlationId }: Transaction, record: LogRecord): string | null {
-  if (record.kind === 'begin') return JSON.stringify({ protocol, branches, correlationId });
+  if (record.kind === 'begin')
+    return JSON.stringify({ protocol, branches: branches.map(toLogged), correlationId });
   if (record.kind === 'diverged') return JSON.stringify({ diverged: record.branches });
   return record.kind === 'abort' ? JSON.stringify({ code: record.code }) : null;
 }

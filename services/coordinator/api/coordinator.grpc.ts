@@ -10,7 +10,7 @@ import {
   type RepairReply,
   type RepairRequest,
 } from '#generated/tristate/coordinator/v1/coordinator.js';
-import { Protocol } from '#generated/tristate/transaction/v1/transaction.js';
+import { defectOf, fromWire, protocolOfWire } from '#transactions/branches/formats.js';
 import type { Failpoints } from '#service-kit/faults/failpoints.js';
 import { messageCopies } from '#service-kit/faults/message-copies.js';
 import { Problem } from '#contract/errors/problem.js';
@@ -19,20 +19,11 @@ import { StreamEndpoint } from '#service-kit/grpc/stream-endpoint.js';
 import { unary } from '#service-kit/grpc/unary-handler.js';
 import type { Logger } from '#service-kit/logging/logger.js';
 import type { Log } from '#transactions/runtime/observers.js';
-import { textOf, type Transaction } from '#transactions/runtime/transaction-runtime.js';
+import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
 import type { Trace } from '#service-kit/trace/trace.js';
-import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import type { Outcome } from '#protocols/commit/messages.js';
-import type { ActiveCoordinator, RecordOnDisk } from '../domain/active-coordinator.js';
+import type { ActiveCoordinator, RecordOnDisk, Undeliverable } from '../domain/active-coordinator.js';
 import { runInSpan, tracer } from '#service-kit/spans/tracer.js';
-
-const protocolOfWire = new Map<Protocol, CommitProtocolName>([
-  [Protocol.NONE, 'none'],
-  [Protocol.SAGA, 'saga'],
-  [Protocol.TCC, 'tcc'],
-  [Protocol.TWO_PHASE_COMMIT, '2pc'],
-  [Protocol.THREE_PHASE_COMMIT, '3pc'],
-]);
 
 const uuid = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/;
 const maxBranches = 16;
@@ -91,8 +82,7 @@ function receiveInSpan(parts: ServerParts, request: ExecuteRequest): ReturnType<
 }
 
 /**
- * Passes a request through its failpoint. Without a response, the order stays PENDING, and the order service
- * asks again.
+ * Passes a request through its failpoint. Without a response, the caller asks again.
  */
 export async function receiveExecute(
   parts: ExecuteParts,
@@ -104,18 +94,18 @@ export async function receiveExecute(
     return undefined;
   }
   const { gid, correlationId } = transaction;
-  const { sender: from, sentAtUs, resumed } = request;
+  const { sender: from, sentAtUs } = request;
   parts.trace.received(gid, correlationId, { message: 'execute', from, sentAtUs });
-  // The order may be lost. If it is not, the order service will ask again.
+  // The caller's record of the transaction may be lost. If it is not, the caller will ask again.
   if (request.epoch < parts.epoch()) return undefined;
   const hit = parts.failpoints.hit('coordinator.execute.after-receive', transaction);
-  if (hit === undefined) return execute(parts, transaction, resumed, from);
+  if (hit === undefined) return execute(parts, transaction, request);
   const { termNumber } = parts.coordinator;
   const copies = await messageCopies(hit);
   // The term ended during the delay, so another coordinator may have executed the request.
   if (parts.coordinator.termNumber !== termNumber) return undefined;
   const replies = await Promise.all(
-    Array.from({ length: copies }, () => execute(parts, transaction, resumed, from)),
+    Array.from({ length: copies }, () => execute(parts, transaction, request)),
   );
   return replies.flatMap((reply) => reply ?? []);
 }
@@ -123,19 +113,28 @@ export async function receiveExecute(
 async function execute(
   { coordinator, failpoints, trace, logger }: ExecuteParts,
   transaction: Transaction,
-  resumed: boolean,
-  to: string,
+  { resumed, sender: to, branches }: ExecuteRequest,
 ): Promise<ExecuteReply | readonly ExecuteReply[] | undefined> {
   const { gid, correlationId } = transaction;
   const ending = await coordinator.execute(transaction, resumed);
   if (ending === 'dropped') return undefined;
   if (ending === 'overloaded') logger.warn({ gid }, 'rejected a transaction: too many are in flight');
+  else if ('undeliverable' in ending) {
+    const { participant, action } = ending.undeliverable;
+    logger.error(
+      { gid, participant, action, code: ending.code },
+      'rejected a transaction: a branch cannot be sent',
+    );
+    // A caller of version 0.1 does not know this outcome.
+    if (branches[0]?.actionName === '') return undefined;
+  }
   const hit = failpoints.hit('coordinator.execute.before-reply', transaction);
   const copies = hit === undefined ? 1 : await messageCopies(hit);
   if (copies === 0) return undefined;
-  const said = ending === 'overloaded' ? ending : textOf(ending);
+  const outcome = toReply(gid, ending);
+  const said = `${WireOutcome[outcome.outcome].toLowerCase()} ${outcome.code}`.trim();
   const sentAtUs = trace.record(gid, correlationId, { kind: 'sent', message: `execute: ${said}`, to });
-  const reply = { ...toReply(gid, ending), sender: trace.process, sentAtUs };
+  const reply = { ...outcome, sender: trace.process, sentAtUs };
   return copies === 1 ? reply : [reply, reply];
 }
 
@@ -170,20 +169,32 @@ function requireGid(gid: string): void {
 function toTransaction({
   gid,
   protocol: wire,
-  branches,
+  branches: sent,
   correlationId,
 }: ExecuteRequest): Transaction | string {
   const protocol = protocolOfWire.get(wire);
   if (!uuid.test(gid)) return 'its gid is not a UUID in lower case';
   if (protocol === undefined) return 'its protocol is unknown';
-  if (branches.length === 0 || branches.length > maxBranches)
-    return `it has not 1 to ${maxBranches} branches`;
-  if (branches.some(({ action }) => action === undefined)) return 'a branch has no action';
-  return { gid, protocol, branches, correlationId };
+  if (sent.length === 0 || sent.length > maxBranches) return `it has not 1 to ${maxBranches} branches`;
+  const branches = sent.flatMap((branch) => fromWire(branch) ?? []);
+  if (branches.length < sent.length) return 'a branch has no action';
+  return (
+    branches.map(defectOf).find((defect) => defect !== undefined) ?? {
+      gid,
+      protocol,
+      branches,
+      correlationId,
+    }
+  );
 }
 
-function toReply(gid: string, ending: Outcome | 'overloaded'): Omit<ExecuteReply, 'sender' | 'sentAtUs'> {
+function toReply(
+  gid: string,
+  ending: Outcome | 'overloaded' | Undeliverable,
+): Omit<ExecuteReply, 'sender' | 'sentAtUs'> {
   if (ending === 'overloaded') return { gid, outcome: WireOutcome.OVERLOADED, code: '', retryAfterMs };
+  if ('undeliverable' in ending)
+    return { gid, outcome: WireOutcome.UNDELIVERABLE, code: ending.code, retryAfterMs };
   return ending.outcome === 'committed'
     ? { gid, outcome: WireOutcome.COMMITTED, code: '', retryAfterMs: 0 }
     : { gid, outcome: WireOutcome.ABORTED, code: ending.code, retryAfterMs: 0 };

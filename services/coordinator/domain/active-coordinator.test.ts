@@ -11,7 +11,10 @@ const transaction: Transaction = {
   gid: 'order-1',
   protocol: '2pc',
   branches: Array.from({ length: 3 }, () => ({
-    action: { $case: 'confirmOrder' as const, confirmOrder: {} },
+    participant: 'shop',
+    action: 'work',
+    payload: { amount: 1 },
+    routingKey: 'key',
   })),
   correlationId: 'a-request',
 };
@@ -52,7 +55,7 @@ function newCoordinatorForTest(known: Partial<CoordinatorLog>, ready: Promise<vo
     maxOpen: 1,
   });
   const inDoubt = new InDoubt({ log, isOpen: (gid) => runtime.isOpen(gid), trace, metrics, logger });
-  const channels = { ready: () => ready, close: () => undefined };
+  const channels = { ready: () => ready, findUndeliverable: () => undefined, close: () => undefined };
   const term = { number: 2, log, runtime, inDoubt, channels } as unknown as Term;
   const door = { resume: () => undefined, suspend: () => undefined };
   return { coordinator: new ActiveCoordinator(() => term, door, logger), inDoubt, sent, written };

@@ -1,3 +1,4 @@
+import type { Branch } from '#transactions/branches/branch.js';
 import { systemClock, type Clock } from '#transactions/runtime/clock.js';
 import { GroupStart } from '#transactions/runtime/group-start.js';
 import type { Log } from '#transactions/runtime/observers.js';
@@ -54,6 +55,16 @@ export interface CoordinatorLog extends TransactionLog {
   flushed(): Promise<void>;
 }
 
+/**
+ * Refusal of a transaction with a branch that cannot be sent. It is not logged, and so decides nothing: a coordinator that
+ * knows the action may be running the same transaction.
+ */
+export interface Undeliverable {
+  readonly undeliverable: Branch;
+  /** `participant-unavailable`: it has not announced its actions yet. */
+  readonly code: 'unknown-participant' | 'unknown-action' | 'participant-unavailable';
+}
+
 /** The parts of a coordinator during one term. */
 export interface Term {
   readonly number: number;
@@ -61,7 +72,11 @@ export interface Term {
   readonly runtime: TransactionRuntime;
   readonly inDoubt: InDoubt;
   readonly repairs: Repairs;
-  readonly channels: { ready(): Promise<void>; close(): void };
+  readonly channels: {
+    ready(): Promise<void>;
+    findUndeliverable(branches: readonly Branch[]): Undeliverable | undefined;
+    close(): void;
+  };
 }
 
 /** Accepts requests while this coordinator is active. */
@@ -142,7 +157,7 @@ export class ActiveCoordinator {
    * Runs a transaction to its end, joins it if it is open, or returns its outcome. `resumed`: it may have
    * been requested before. `overloaded` decides nothing, unlike an abort with the code for overload.
    */
-  execute(transaction: Transaction, resumed: boolean): Promise<Ending | 'overloaded'> {
+  execute(transaction: Transaction, resumed: boolean): Promise<Ending | 'overloaded' | Undeliverable> {
     const { term } = this;
     if (term === undefined) return Promise.resolve('dropped');
     return this.starts.run(() => this.executeNow(term, transaction, resumed));
@@ -153,9 +168,9 @@ export class ActiveCoordinator {
     term: Term,
     transaction: Transaction,
     resumed: boolean,
-  ): Promise<Ending | 'overloaded'> {
+  ): Promise<Ending | 'overloaded' | Undeliverable> {
     const { gid } = transaction;
-    const { log, runtime, inDoubt } = term;
+    const { log, runtime, inDoubt, channels } = term;
     while (this.term === term && !runtime.isOpen(gid) && (resumed || this.mayBeLogged(term, gid))) {
       await inDoubt.settled(gid);
       const decided = await log.outcomeOf(gid);
@@ -165,8 +180,10 @@ export class ActiveCoordinator {
       // The transaction may have been refused, or aborted because of a branch in doubt, while the log was read.
       if (!inDoubt.knows(gid)) break;
     }
+    const refusal = runtime.isOpen(gid) ? undefined : channels.findUndeliverable(transaction.branches);
+    if (refusal !== undefined) return refusal;
     const ending = runtime.execute(transaction, resumed);
-    // The client of a resumed order has been told that it is PENDING, so that order waits for room.
+    // The client of a resumed transaction has been told that it is pending, so that one waits for room.
     return ending === 'overloaded' && !resumed ? inDoubt.refuse(transaction) : ending;
   }
 

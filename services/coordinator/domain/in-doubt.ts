@@ -84,7 +84,7 @@ export class InDoubt {
 
   /**
    * Aborts a transaction for which the coordinator has no room. It must be neither open nor in the log. The client may
-   * use its key for a new order afterwards, so the refusal must bind all other requests for this transaction, in all terms.
+   * use its idempotency key again afterwards, so the refusal must bind all other requests for this transaction, in all terms.
    */
   async refuse(transaction: Transaction): Promise<Outcome | 'overloaded'> {
     if (this.deciding.size >= maxDeciding) return 'overloaded';

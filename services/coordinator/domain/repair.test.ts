@@ -25,7 +25,7 @@ const diverged: LogRecord[] = [
 /** Repairs of a transaction with three branches. `happened` lists all records and messages in order. */
 function newRepairsForTest({ records = diverged, repair, answer = () => 'done' }: Setting = {}) {
   const happened: string[] = [];
-  const branch = { action: { $case: 'confirmOrder' as const, confirmOrder: {} } };
+  const branch = { participant: 'shop', action: 'work', payload: { amount: 1 }, routingKey: 'key' };
   const found: LoggedTransaction = {
     transaction: { gid: 'order-1', protocol: '3pc', branches: [branch, branch, branch], correlationId: 'a' },
     records,

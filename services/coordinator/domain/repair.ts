@@ -49,7 +49,7 @@ const maxPausesForEnd = 6;
 
 /**
  * Repairs a diverged transaction, so that all its branches end in the same way. It first goes forward, and redoes
- * one branch after the other. So an order is confirmed only after its payment. If a branch refuses, the repair
+ * one branch after the other. So a branch runs only after those that precede it. If a branch refuses, the repair
  * undoes all of them in reverse order. A message has no effect on a branch in the right state. The change of
  * direction is logged before the first undo, and the end after all responses. So an interrupted repair can be repeated.
  */

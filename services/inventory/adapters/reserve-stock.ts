@@ -1,8 +1,7 @@
-import { only, type BranchAction, type BranchHandler } from '#transactions/participant/branch-handler.js';
+import { reserveStockAction, type ReserveStock } from '#contract/order/actions.js';
+import { only, type BranchHandler } from '#transactions/participant/branch-handler.js';
 import { Fence } from '#transactions/participant/fence.js';
 import { cancel, confirm, putAside, redo, take, undo } from './stock-statements.js';
-
-export type ReserveStock = Extract<BranchAction, { $case: 'reserveStock' }>;
 
 const fence = new Fence('inventory');
 
@@ -12,6 +11,7 @@ const fence = new Fence('inventory');
  */
 export function reserveStock(changed: (skus: readonly string[]) => void): BranchHandler<ReserveStock> {
   return {
+    action: reserveStockAction,
     schema: 'inventory',
     reservations: 'inventory.reservations',
     apply: (sql, branches) => fence.runFenced(sql, branches, take, valuesOf),
@@ -22,13 +22,13 @@ export function reserveStock(changed: (skus: readonly string[]) => void): Branch
     redo: (sql, branch) => only(fence.runFenced(sql, [branch], redo, valuesOf)),
     undo: (sql, branch) => fence.undo(sql, branch, undo),
     find: (sql, branch) => fence.find(sql, branch),
-    changed: (action) => changed(action.reserveStock.items.map(({ sku }) => sku)),
+    changed: ({ items }) => changed(items.map(({ sku }) => sku)),
   };
 }
 
 /** The items of all branches, each with the place of its branch. */
-function valuesOf(actions: readonly ReserveStock[]): unknown[] {
-  const items = actions.flatMap(({ reserveStock: { items: ordered } }, index) =>
+function valuesOf(payloads: readonly ReserveStock[]): unknown[] {
+  const items = payloads.flatMap(({ items: ordered }, index) =>
     ordered.map((item) => ({ ...item, place: index + 1 })),
   );
   return [

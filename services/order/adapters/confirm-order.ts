@@ -1,8 +1,8 @@
+import { confirmOrderAction } from '#contract/order/actions.js';
 import {
   applyResultOf,
   only,
   type ApplyResult,
-  type BranchAction,
   type BranchHandler,
   type BranchKey,
   type Cancellation,
@@ -13,7 +13,6 @@ import { overloadedCode } from '#protocols/commit/messages.js';
 import { undoneCode } from '#transactions/participant/branch-message.js';
 import type { Sql, Statement } from '#database/postgres/database.js';
 
-type ConfirmOrder = Extract<BranchAction, { $case: 'confirmOrder' }>;
 interface StatusRow {
   id: string;
   status: 'PENDING' | 'CONFIRMED' | 'REJECTED';
@@ -72,7 +71,8 @@ const statuses: Statement<StatusRow> = {
  * The branch that makes an order CONFIRMED, or REJECTED after an abort. The order is its own fence, and
  * reserves nothing: TCC's try only checks that it is still PENDING.
  */
-export const confirmOrder: BranchHandler<ConfirmOrder> = {
+export const confirmOrder: BranchHandler = {
+  action: confirmOrderAction,
   schema: 'orders',
   isFinal: true,
 

@@ -1,13 +1,8 @@
-import {
-  ExecuteReply_Outcome as Outcome,
-  type ExecuteReply,
-} from '#generated/tristate/coordinator/v1/coordinator.js';
-import { Protocol } from '#generated/tristate/transaction/v1/transaction.js';
 import { overloadedCode } from '#protocols/commit/messages.js';
 import type { BranchDatabase } from '#transactions/participant/branch-database.js';
 import { wallClock, type Clock } from '#transactions/runtime/clock.js';
 import { GroupStart } from '#transactions/runtime/group-start.js';
-import type { CoordinatorChannels } from '#transactions/client/coordinator-channels.js';
+import type { CoordinatorClient } from '#transactions/client/coordinator-client.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import { branchesOf } from '../domain/branches.js';
 import {
@@ -20,14 +15,6 @@ import { isCoordinated, type Order } from '../domain/orders.js';
 import { OrderInserts } from './order-inserts.js';
 import { confirmOrder } from './confirm-order.js';
 
-const wireProtocol: Record<CommitProtocolName, Protocol> = {
-  none: Protocol.NONE,
-  saga: Protocol.SAGA,
-  tcc: Protocol.TCC,
-  '2pc': Protocol.TWO_PHASE_COMMIT,
-  '3pc': Protocol.THREE_PHASE_COMMIT,
-};
-
 /**
  * Execution in stages with a database for each service. The order is stored as PENDING, and the coordinator
  * runs its transaction. Without a response the outcome is unknown. Only the coordinator decides a stored order, since a
@@ -39,7 +26,7 @@ export class CoordinatedExecution implements OrderExecution {
 
   constructor(
     private readonly database: BranchDatabase,
-    private readonly coordinator: Pick<CoordinatorChannels, 'execute'>,
+    private readonly coordinator: CoordinatorClient,
     clock: Clock = wallClock,
   ) {
     this.inserts = new OrderInserts(database, clock);
@@ -75,30 +62,18 @@ export class CoordinatedExecution implements OrderExecution {
       throw new Error(`An order whose protocol is ${order.protocol} has no coordinator`);
     const request = {
       gid: order.id,
-      protocol: wireProtocol[order.protocol],
+      protocol: order.protocol,
       branches: branchesOf(order),
       ...asked,
     };
     const result = await this.coordinator.execute(request, deadlineAtMs);
-    if (result.outcome !== 'success') return { outcome: 'unknown' };
-    if (result.reply.code !== overloadedCode) return toResult(result.reply);
+    if (result.outcome !== 'aborted') return result;
+    if (result.code !== overloadedCode) return { outcome: 'rejected', code: result.code };
     // A full coordinator logs the abort, but sends no messages. The order's own branch, the last one, ends here.
     const ownBranch = { gid: order.id, branch: request.branches.length - 1, code: overloadedCode };
     const { fence } = await confirmOrder.forbid(this.database, ownBranch);
     return fence?.state === 'cancelled'
       ? { outcome: 'overloaded', retryAfterMs: overloadRetryMs }
       : { outcome: 'unknown' };
-  }
-}
-
-function toResult(reply: ExecuteReply): ExecutionResult {
-  switch (reply.outcome) {
-    case Outcome.COMMITTED:
-      return { outcome: 'committed' };
-    case Outcome.ABORTED:
-      return { outcome: 'rejected', code: reply.code };
-    case Outcome.OVERLOADED:
-    case Outcome.UNSPECIFIED:
-      return { outcome: 'unknown' };
   }
 }

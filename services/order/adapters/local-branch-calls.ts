@@ -1,7 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ContextDatabases } from '#database/contexts/context-databases.js';
 import type { Logger } from '#service-kit/logging/logger.js';
-import type { BranchAction, BranchKey } from '#transactions/participant/branch-handler.js';
+import type { Branch } from '#transactions/branches/branch.js';
+import type { BranchKey } from '#transactions/participant/branch-handler.js';
 import { applyBranch, cancelBranch, type LocalBranch } from '#transactions/participant/local-branch.js';
 import type { Participant } from '#transactions/participant/participant.js';
 import type { Database } from '#database/postgres/database.js';
@@ -26,18 +27,13 @@ export class LocalBranchCalls implements BranchCalls {
     private readonly logger: Logger,
   ) {}
 
-  async apply(key: BranchKey, action: BranchAction, deadlineAtMs: number): Promise<BranchOutcome> {
+  async apply(key: BranchKey, action: Branch, deadlineAtMs: number): Promise<BranchOutcome> {
     const result = await this.answerOf(key, deadlineAtMs, () => applyBranch(this.branchOf(key, action)));
     this.trace.branchEnded(key, action, 'apply', result);
     return result;
   }
 
-  async cancel(
-    key: BranchKey,
-    action: BranchAction,
-    code: string,
-    deadlineAtMs: number,
-  ): Promise<BranchOutcome> {
+  async cancel(key: BranchKey, action: Branch, code: string, deadlineAtMs: number): Promise<BranchOutcome> {
     const result = await this.answerOf(key, deadlineAtMs, () =>
       cancelBranch(this.branchOf(key, action), code),
     );
@@ -45,22 +41,29 @@ export class LocalBranchCalls implements BranchCalls {
     return result;
   }
 
-  private branchOf(key: BranchKey, action: BranchAction): LocalBranch {
-    return { sql: this.databaseOf(key, action), handler: this.participant.handler(action), key, action };
+  private branchOf(key: BranchKey, action: Branch): LocalBranch {
+    return {
+      sql: this.databaseOf(key, action),
+      handler: this.participant.handler(action.action),
+      key,
+      payload: action.payload,
+    };
   }
 
-  private databaseOf({ gid }: BranchKey, action: BranchAction): Database {
+  private databaseOf({ gid }: BranchKey, action: Branch): Database {
     const { databases } = this;
-    switch (action.$case) {
-      case 'reserveStock':
+    switch (action.participant) {
+      case 'inventory':
         return databases.inventory.database;
-      case 'debitAccount':
+      case 'account':
         return databases.account.database;
-      case 'confirmOrder': {
+      case 'order': {
         const shard = databases.orders[shardOfOrder(gid, databases.orders.length)];
         if (shard === undefined) throw new Error(`Order ${gid} has no shard`);
         return shard.database;
       }
+      default:
+        throw new Error(`This process has no database of ${action.participant}`);
     }
   }
 

@@ -1,9 +1,5 @@
-import {
-  only,
-  type ApplyResult,
-  type BranchAction,
-  type BranchKey,
-} from '#transactions/participant/branch-handler.js';
+import type { Branch } from '#transactions/branches/branch.js';
+import { only, type ApplyResult, type BranchKey } from '#transactions/participant/branch-handler.js';
 import type { Participant } from '#transactions/participant/participant.js';
 import type { Database, Session } from '#database/postgres/database.js';
 import { branchesOf } from '../domain/branches.js';
@@ -50,7 +46,7 @@ export class LocalExecution implements OrderExecution {
     record: (session: Session) => Promise<'added' | 'duplicate'>,
   ): Promise<ExecutionResult> {
     const { id: gid } = order;
-    const actions = branchesOf(order).flatMap(({ action }) => (action === undefined ? [] : [action]));
+    const actions = branchesOf(order);
     this.trace.began(gid, 'local');
     const result = await this.database.session(async (session): Promise<ExecutionResult> => {
       // All statements are pipelined. A rejection by one of them rolls back all.
@@ -70,13 +66,14 @@ export class LocalExecution implements OrderExecution {
     });
     this.trace.ended(gid, result);
     if (result.outcome === 'committed') {
-      for (const action of actions) this.participant.handler(action).changed?.(action);
+      for (const { action, payload } of actions) this.participant.handler(action).changed?.(payload);
     }
     return result;
   }
 
-  private async applyBranch(session: Session, key: BranchKey, action: BranchAction): Promise<ApplyResult> {
-    const applied = await only(this.participant.handler(action).apply(session, [{ ...key, action }]));
+  private async applyBranch(session: Session, key: BranchKey, action: Branch): Promise<ApplyResult> {
+    const handler = this.participant.handler(action.action);
+    const applied = await only(handler.apply(session, [{ ...key, payload: action.payload }]));
     const outcome =
       applied.result === 'refused'
         ? ({ outcome: 'refused', code: applied.code } as const)

@@ -1,15 +1,17 @@
+import type { ServiceName } from '#contract/service-names.js';
 import { currentScope } from '#service-kit/logging/correlation.js';
-import { actionOwner, type BranchAction, type BranchKey } from '#transactions/participant/branch-handler.js';
+import type { Branch } from '#transactions/branches/branch.js';
+import type { BranchKey } from '#transactions/participant/branch-handler.js';
 import { replyText, type BranchPhase, type BranchReply } from '#transactions/participant/branch-resource.js';
 import type { Trace } from '#service-kit/trace/trace.js';
 import type { BranchCalls, BranchOutcome } from '../domain/branch-calls.js';
 
 /** A request to one branch in another service. */
 export interface BranchMessage {
-  readonly service: 'inventory' | 'account';
+  readonly service: ServiceName;
   readonly key: BranchKey;
   readonly phase: BranchPhase;
-  readonly action: BranchAction;
+  readonly action: Branch;
   /** Cause of a cancellation. */
   readonly code: string;
   /** Sending process, and its hybrid logical time. */
@@ -34,14 +36,14 @@ export class RemoteBranchCalls implements BranchCalls {
     private readonly trace: Trace,
   ) {}
 
-  apply(key: BranchKey, action: BranchAction, deadlineAtMs: number): Promise<BranchOutcome> {
-    const service = actionOwner[action.$case];
+  apply(key: BranchKey, action: Branch, deadlineAtMs: number): Promise<BranchOutcome> {
+    const service = action.participant;
     if (service === 'order') return this.own.apply(key, action, deadlineAtMs);
     return this.call({ service, key, phase: 'apply', action, code: '' }, deadlineAtMs);
   }
 
-  cancel(key: BranchKey, action: BranchAction, code: string, deadlineAtMs: number): Promise<BranchOutcome> {
-    const service = actionOwner[action.$case];
+  cancel(key: BranchKey, action: Branch, code: string, deadlineAtMs: number): Promise<BranchOutcome> {
+    const service = action.participant;
     if (service === 'order') return this.own.cancel(key, action, code, deadlineAtMs);
     return this.call({ service, key, phase: 'cancel', action, code }, deadlineAtMs);
   }

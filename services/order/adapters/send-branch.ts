@@ -3,6 +3,7 @@ import {
   ParticipantService,
 } from '#generated/tristate/participant/v1/participant.js';
 import type { ServiceClients } from '#service-kit/calls/service-clients.js';
+import { toTagged, toWire } from '#transactions/branches/formats.js';
 import { wirePhase } from '#transactions/participant/branch-message.js';
 import { branchPath, branchReplySchema } from '#transactions/participant/branch-resource.js';
 import type { RestClients } from '#service-kit/rest/rest-client.js';
@@ -17,7 +18,7 @@ export function sendByCall(clients: ServiceClients): SendBranch {
     const request = {
       ...key,
       phase: wirePhase[phase],
-      action: { action },
+      action: toWire(action),
       attempt: 1,
       code,
       correlationId: '',
@@ -42,11 +43,11 @@ export function sendByRest(clients: RestClients): SendBranch {
   return ({ service, key, phase, action, code, sender, sentAtUs }, deadlineAtMs) => {
     const change = phase === 'apply' ? { state: 'applied' } : { state: 'cancelled', code };
     return clients.call({
-      name: action.$case,
+      name: action.action,
       service,
       method: 'PUT',
       path: branchPath(key),
-      body: { ...change, action, sender, sentAtUs },
+      body: { ...change, action: toTagged(action), sender, sentAtUs },
       key: key.gid,
       deadlineAtMs,
       reply: branchReplySchema,

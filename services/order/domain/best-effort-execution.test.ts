@@ -27,8 +27,8 @@ function newShop(answers: Readonly<Record<string, BranchOutcome>> = {}) {
     return Promise.resolve(answers[message] ?? { outcome: 'done' });
   };
   const calls: BranchCalls = {
-    apply: (key, action) => answer(`apply ${key.branch} ${action.$case}`),
-    cancel: (key, action, code) => answer(`cancel ${key.branch} ${action.$case} ${code}`),
+    apply: (key, action) => answer(`apply ${key.branch} ${action.action}`),
+    cancel: (key, action, code) => answer(`cancel ${key.branch} ${action.action} ${code}`),
   };
   const orders = {
     add: ({ id }: PricedOrder) => {

@@ -1,5 +1,6 @@
 import type { Logger } from '#service-kit/logging/logger.js';
-import type { BranchAction, BranchKey } from '#transactions/participant/branch-handler.js';
+import type { Branch } from '#transactions/branches/branch.js';
+import type { BranchKey } from '#transactions/participant/branch-handler.js';
 import type { BranchCalls } from './branch-calls.js';
 import { branchesOf } from './branches.js';
 import type { OrderTrace } from './order-trace.js';
@@ -8,7 +9,7 @@ import type { Order, Orders } from './orders.js';
 
 interface Call {
   readonly key: BranchKey;
-  readonly action: BranchAction;
+  readonly action: Branch;
 }
 
 /** Share of the time for the work. The rest is for undoing it. */
@@ -86,7 +87,5 @@ export class BestEffortExecution implements OrderExecution {
 }
 
 function callsOf(order: Order): Call[] {
-  return branchesOf(order).flatMap(({ action }, branch) =>
-    action === undefined ? [] : [{ key: { gid: order.id, branch }, action }],
-  );
+  return branchesOf(order).map((action, branch) => ({ key: { gid: order.id, branch }, action }));
 }

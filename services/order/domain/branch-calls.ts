@@ -1,4 +1,5 @@
-import type { BranchAction, BranchKey } from '#transactions/participant/branch-handler.js';
+import type { Branch } from '#transactions/branches/branch.js';
+import type { BranchKey } from '#transactions/participant/branch-handler.js';
 
 export type BranchOutcome =
   | { outcome: 'done' }
@@ -11,7 +12,7 @@ export type BranchOutcome =
 /** Executes one branch of an order, wherever its data is. Repeated calls have one effect. */
 export interface BranchCalls {
   /** Does the work, unless it was done, rejected or undone before. `deadlineAtMs`: epoch milliseconds. */
-  apply(key: BranchKey, action: BranchAction, deadlineAtMs: number): Promise<BranchOutcome>;
+  apply(key: BranchKey, action: Branch, deadlineAtMs: number): Promise<BranchOutcome>;
   /** Undoes the work, and prevents it from being done later. `code`: the cause. */
-  cancel(key: BranchKey, action: BranchAction, code: string, deadlineAtMs: number): Promise<BranchOutcome>;
+  cancel(key: BranchKey, action: Branch, code: string, deadlineAtMs: number): Promise<BranchOutcome>;
 }

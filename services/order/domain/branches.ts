@@ -1,4 +1,5 @@
-import type { Branch } from '#generated/tristate/transaction/v1/transaction.js';
+import { confirmOrderAction, debitAccountAction, reserveStockAction } from '#contract/order/actions.js';
+import { branchOf, type Branch } from '#transactions/branches/branch.js';
 import type { Order } from './orders.js';
 
 /**
@@ -9,13 +10,8 @@ export function branchesOf(order: Pick<Order, 'accountId' | 'items' | 'totalMino
   if (order.totalMinor === null) throw new Error('An order is executed after it was priced');
   const items = order.items.map(({ sku, quantity, priceMinor = 0 }) => ({ sku, quantity, priceMinor }));
   return [
-    { action: { $case: 'reserveStock', reserveStock: { items } } },
-    {
-      action: {
-        $case: 'debitAccount',
-        debitAccount: { accountId: order.accountId, amountMinor: order.totalMinor },
-      },
-    },
-    { action: { $case: 'confirmOrder', confirmOrder: {} } },
+    branchOf(reserveStockAction, { items }),
+    branchOf(debitAccountAction, { accountId: order.accountId, amountMinor: order.totalMinor }),
+    branchOf(confirmOrderAction, {}),
   ];
 }

@@ -1,4 +1,5 @@
-import { actionOwner, type BranchAction, type BranchKey } from '#transactions/participant/branch-handler.js';
+import type { Branch } from '#transactions/branches/branch.js';
+import type { BranchKey } from '#transactions/participant/branch-handler.js';
 import { currentScope } from '#service-kit/logging/correlation.js';
 import { stateAfter, type BranchPhase } from '#transactions/participant/branch-resource.js';
 import type { Trace } from '#service-kit/trace/trace.js';
@@ -14,13 +15,8 @@ export class OrderTrace {
     this.recordEvent(gid, { kind: 'began', protocol });
   }
 
-  branchEnded(
-    { gid, branch }: BranchKey,
-    action: BranchAction,
-    phase: BranchPhase,
-    result: BranchOutcome,
-  ): void {
-    const service = actionOwner[action.$case];
+  branchEnded({ gid, branch }: BranchKey, action: Branch, phase: BranchPhase, result: BranchOutcome): void {
+    const service = action.participant;
     if (result.outcome === 'unknown' || result.outcome === 'not-begun')
       this.recordEvent(gid, {
         kind: 'no-response',

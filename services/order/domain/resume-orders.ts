@@ -1,53 +1,24 @@
-import { wallClock, type Clock } from '#transactions/runtime/clock.js';
+import type { Resumable } from '#transactions/client/resume-loop.js';
 import type { Log } from '#transactions/runtime/observers.js';
 import type { OrderExecution } from './order-execution.js';
 import type { Order, Orders } from './orders.js';
 import { priced, totalOf } from './place-order.js';
 import type { PriceList } from './price-list.js';
 
-/** The request that placed an older order has ended. */
-const abandonedAfterMs = 3_000;
-const everyMs = 1_000;
-const atOnce = 50;
-const deadlineMs = 2_000;
-
-/**
- * Finishes orders that stayed PENDING after a crash, or after the silence of a participant. Several instances
- * may do so at once, since every step is idempotent.
- */
-export class ResumeOrders {
-  private cancelNext: (() => void) | undefined;
-
+/** Finishes orders that stayed PENDING, for a `ResumeLoop`. */
+export class ResumeOrders implements Resumable<Order> {
   constructor(
     private readonly orders: Orders,
     private readonly prices: PriceList,
     private readonly execution: OrderExecution,
     private readonly logger: Log,
-    private readonly clock: Clock = wallClock,
   ) {}
 
-  start(): void {
-    this.cancelNext = this.clock.after(everyMs, () => void this.round());
+  unfinished(olderThanMs: number, limit: number): Promise<Order[]> {
+    return this.orders.unfinished(olderThanMs, limit);
   }
 
-  stop(): void {
-    this.cancelNext?.();
-    this.cancelNext = undefined;
-  }
-
-  private async round(): Promise<void> {
-    try {
-      const unfinished = await this.orders.unfinished(abandonedAfterMs, atOnce);
-      await Promise.all(unfinished.map((order) => this.resume(order)));
-    } catch (error) {
-      this.logger.warn({ err: error }, 'cannot resume unfinished orders; retrying');
-    } finally {
-      if (this.cancelNext !== undefined) this.start();
-    }
-  }
-
-  private async resume(order: Order): Promise<void> {
-    const deadlineAtMs = this.clock.nowMs() + deadlineMs;
+  async resume(order: Order, deadlineAtMs: number): Promise<void> {
     const ready = order.totalMinor === null ? await this.price(order, deadlineAtMs) : order;
     if (ready === undefined) return;
     const result = await this.execution.resume(ready, deadlineAtMs);

@@ -1,6 +1,6 @@
 import type { Logger } from '#service-kit/logging/logger.js';
 import type { Metrics } from '#service-kit/metrics/metrics.js';
-import type { BranchAction, BranchHandler, BranchKey } from '#transactions/participant/branch-handler.js';
+import type { BranchHandler, BranchKey } from '#transactions/participant/branch-handler.js';
 import { threePhaseName } from '#transactions/participant/three-phase-branches.js';
 import { ThreePhaseMarkers } from '#transactions/participant/three-phase-markers.js';
 import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
@@ -38,18 +38,14 @@ export interface OrderStatements {
 /** Gets the statements from the code of the services, by running it with a recorder. */
 export async function recordOrder(order: PricedOrder): Promise<OrderStatements> {
   const branches = branchesOf(order);
-  const handlers = {
-    reserveStock: reserveStock(() => undefined),
-    debitAccount,
-    confirmOrder,
-  } as Record<BranchAction['$case'], BranchHandler>;
+  const handlers: BranchHandler[] = [reserveStock(() => undefined), debitAccount, confirmOrder];
   const protocol = isCoordinated(order.protocol) ? order.protocol : 'saga';
   const transaction: Transaction = { gid: order.id, protocol, branches, correlationId: order.id };
   return {
     insert: await recordOne((sql) => insertOrder(sql, order)),
     branches: await Promise.all(
-      branches.flatMap(({ action }, branch) =>
-        action === undefined ? [] : recordBranch(handlers[action.$case], { gid: order.id, branch }, action),
+      handlers.map((handler, branch) =>
+        recordBranch(handler, { gid: order.id, branch }, branches[branch]?.payload),
       ),
     ),
     log: (...kinds) => recordOne((sql) => writeLog(sql, transaction, kinds)),
@@ -59,12 +55,12 @@ export async function recordOrder(order: PricedOrder): Promise<OrderStatements> 
 async function recordBranch(
   handler: BranchHandler,
   key: BranchKey,
-  action: BranchAction,
+  payload: unknown,
 ): Promise<BranchStatements> {
   const markers = new ThreePhaseMarkers(handler.schema);
   return {
-    apply: await recordOne((sql) => handler.apply(sql, [{ ...key, action }])),
-    try: await recordOne((sql) => handler.try(sql, [{ ...key, action }])),
+    apply: await recordOne((sql) => handler.apply(sql, [{ ...key, payload }])),
+    try: await recordOne((sql) => handler.try(sql, [{ ...key, payload }])),
     confirm: await recordOne((sql) => handler.confirm(sql, [key])),
     preCommit: await recordOne((sql) => markers.mark(sql, key, threePhaseName(key), 'pre-committed')),
   };

@@ -5,6 +5,7 @@ import {
 } from '#generated/tristate/participant/v1/participant.js';
 import type { Failpoints } from '#service-kit/faults/failpoints.js';
 import { messageCopies } from '#service-kit/faults/message-copies.js';
+import { toWire } from '#transactions/branches/formats.js';
 import {
   isRepairPhase,
   toParticipantPhase,
@@ -62,6 +63,8 @@ export class BranchChannels implements BranchSender, RepairSender {
   }
 
   ready: Term['channels']['ready'] = () => Promise.resolve();
+
+  findUndeliverable: Term['channels']['findUndeliverable'] = () => undefined;
 
   close(): void {
     this.isClosed = true;
@@ -139,7 +142,7 @@ export class BranchChannels implements BranchSender, RepairSender {
       gid,
       branch,
       phase: wirePhase[phase],
-      action,
+      action: action === undefined ? undefined : toWire(action),
       attempt,
       code,
       correlationId,

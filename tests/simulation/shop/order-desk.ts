@@ -2,6 +2,8 @@ import { Problem } from '#contract/errors/problem.js';
 import type { ExecuteReply, ExecuteRequest } from '#generated/tristate/coordinator/v1/coordinator.js';
 import { CoordinatedExecution } from '#services/order/adapters/coordinated-execution.js';
 import type { Ask, ExecuteResult } from '#transactions/client/coordinator-channels.js';
+import { CoordinatorClient } from '#transactions/client/coordinator-client.js';
+import { ResumeLoop } from '#transactions/client/resume-loop.js';
 import { PostgresOrders } from '#services/order/adapters/orders.js';
 import {
   PlaceOrder,
@@ -67,10 +69,13 @@ export class OrderDesk {
     const prices = new PriceList({ quote: (skus) => this.quote(skus) }, nowMs);
     const execution = new CoordinatedExecution(
       connection,
-      { execute: (...call) => this.execute(life, ...call) },
+      new CoordinatorClient(
+        { execute: (...call) => this.execute(life, ...call), close: () => undefined },
+        newLog(life),
+      ),
       life,
     );
-    new ResumeOrders(orders, prices, execution, newLog(life), life).start();
+    new ResumeLoop(new ResumeOrders(orders, prices, execution, newLog(life)), newLog(life), life).start();
     this.running = { connection, placeOrder: new PlaceOrder(orders, prices, execution, nowMs, newId) };
   }
 

@@ -1,5 +1,4 @@
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
-import type { ActionName } from '#transactions/participant/branch-handler.js';
 
 /**
  * Amount that an order takes from one row of a participant: a quantity of a product, or money of an account.
@@ -11,7 +10,7 @@ export interface Portion {
 
 /** Branches of an order, in this order. Each one has its own participant. */
 export const branchNames = ['inventory', 'account', 'order'] as const;
-export const actionNames: readonly ActionName[] = ['reserveStock', 'debitAccount', 'confirmOrder'];
+export const actionNames: readonly string[] = ['reserveStock', 'debitAccount', 'confirmOrder'];
 export const branchCount = branchNames.length;
 export const orderBranch = 2;
 

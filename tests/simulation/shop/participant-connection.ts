@@ -65,7 +65,7 @@ class OpenTransaction implements Session, LockOwner {
   }
 
   command(text: string): Promise<string> {
-    if (text === 'BEGIN') return this.next(() => Promise.resolve(text));
+    if (text.startsWith('BEGIN')) return this.next(() => Promise.resolve(text));
     return this.next(async () => {
       await this.takeTime(0.5, 2.5);
       const { world } = this.life;

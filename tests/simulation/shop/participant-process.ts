@@ -14,7 +14,7 @@ import { SimulatedProcess } from '#simulator/kernel/simulated-process.js';
 import type { World } from '#simulator/kernel/world.js';
 import type { Watch } from './branch-state.js';
 import { newLog, newTrace, noMetric } from './observation.js';
-import { actionNames, branchNames, indexOfGid } from './orders-to-place.js';
+import { branchNames, indexOfGid } from './orders-to-place.js';
 import { ParticipantConnection } from './participant-connection.js';
 import type { ParticipantDatabase } from './participant-database.js';
 import { SimulatedFailpoints } from './simulated-failpoints.js';
@@ -81,7 +81,7 @@ export class ParticipantProcess {
       trace: newTrace(life),
       clock: life,
     });
-    participant.register(actionNames[branch] ?? 'confirmOrder', handlers[branch] ?? confirmOrder);
+    participant.register(handlers[branch] ?? confirmOrder);
     this.connection = database;
     const send = (reply: BranchReply): number => {
       life.act(() => this.sendToCoordinators(this, reply));

@@ -1,0 +1,31 @@
+import type { z } from 'zod';
+
+/** Work that a participant offers. Its callers and its handler share this declaration. */
+export interface Action<Payload = unknown> {
+  /** Name of the service. */
+  readonly participant: string;
+  /** Letters and digits, for example `bookShipment`. */
+  readonly name: string;
+  /** Payloads travel and are stored as JSON. */
+  readonly payload: z.ZodType<Payload, Payload>;
+  /** Under `consistent-hash`, branches with the same key go to the same instance. Default: the gid. */
+  routingKey?(payload: Payload): string;
+}
+
+/** Part of a transaction at one participant. */
+export interface Branch<Payload = unknown> {
+  readonly participant: string;
+  readonly action: string;
+  readonly payload: Payload;
+  /** Empty for the gid. */
+  readonly routingKey: string;
+}
+
+export const actionNamePattern = /^[a-zA-Z][a-zA-Z0-9]{0,62}$/;
+
+/** @throws ZodError if the payload does not match the action's schema. No participant would execute such a branch. */
+export function branchOf<Payload>(action: Action<Payload>, given: NoInfer<Payload>): Branch<Payload> {
+  const payload = action.payload.parse(given);
+  const { participant, name } = action;
+  return { participant, action: name, payload, routingKey: action.routingKey?.(payload) ?? '' };
+}

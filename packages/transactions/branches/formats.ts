@@ -1,0 +1,80 @@
+import { Protocol, type Branch as WireBranch } from '#generated/tristate/transaction/v1/transaction.js';
+import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
+import { actionNamePattern, type Branch } from './branch.js';
+import { fromLegacy, isLegacy } from './legacy-branches.js';
+
+export const wireProtocol: Record<CommitProtocolName, Protocol> = {
+  none: Protocol.NONE,
+  saga: Protocol.SAGA,
+  tcc: Protocol.TCC,
+  '2pc': Protocol.TWO_PHASE_COMMIT,
+  '3pc': Protocol.THREE_PHASE_COMMIT,
+};
+
+export const protocolOfWire: ReadonlyMap<Protocol, CommitProtocolName> = new Map(
+  Object.entries(wireProtocol).map(([name, wire]) => [wire, name as CommitProtocolName]),
+);
+
+/** An action as JSON: `$case` is its name, and the field of that name has its payload. */
+export interface TaggedAction {
+  readonly $case: string;
+  readonly [name: string]: unknown;
+}
+
+/** A branch in a begin record. Records of version 0.1 have only the action. */
+export interface LoggedBranch {
+  readonly participant?: string;
+  readonly routingKey?: string;
+  readonly action: TaggedAction;
+}
+
+type LegacyAction = NonNullable<WireBranch['action']>;
+
+export function toTagged({ action, payload }: Branch): TaggedAction {
+  return { $case: action, [action]: payload };
+}
+
+export function toLogged(branch: Branch): LoggedBranch {
+  return { participant: branch.participant, routingKey: branch.routingKey, action: toTagged(branch) };
+}
+
+export function fromLogged({ participant, routingKey = '', action }: LoggedBranch): Branch {
+  if (participant === undefined) return fromLegacy(action as LegacyAction);
+  return { participant, action: action.$case, payload: action[action.$case], routingKey };
+}
+
+export function toWire(branch: Branch): WireBranch {
+  const { participant, action: actionName, payload, routingKey } = branch;
+  const action = isLegacy(branch) ? (toTagged(branch) as LegacyAction) : undefined;
+  return { participant, actionName, payload: Buffer.from(JSON.stringify(payload)), routingKey, action };
+}
+
+/** Undefined without an action. The payload is undefined if it is not JSON. */
+export function fromWire(wire: WireBranch | undefined): Branch | undefined {
+  if (wire === undefined) return undefined;
+  const { participant, actionName, routingKey, action } = wire;
+  if (actionName === '') return action === undefined ? undefined : fromLegacy(action);
+  return { participant, action: actionName, payload: parsed(wire.payload), routingKey };
+}
+
+function parsed(json: Buffer): unknown {
+  try {
+    return JSON.parse(json.toString());
+  } catch {
+    return undefined;
+  }
+}
+
+const maxLoggedLength = 64 * 1_024;
+
+/** U+0000 or half of a surrogate pair, as JSON.stringify escapes them. PostgreSQL's jsonb refuses both. */
+const unstorable = /(?<!\\)(\\\\)*\\u(0000|d[89a-f])/;
+
+/** Why the log cannot store a branch. A failed write of the log would hold up all transactions. */
+export function defectOf(branch: Branch): string | undefined {
+  if (!actionNamePattern.test(branch.action)) return 'the name of an action may only have letters and digits';
+  if (branch.payload === undefined) return `the payload of ${branch.action} is not JSON`;
+  const text = JSON.stringify(branch);
+  if (text.length > maxLoggedLength) return `${branch.action} has more than ${maxLoggedLength} characters`;
+  return unstorable.test(text) ? `${branch.action} contains U+0000 or a lone surrogate` : undefined;
+}

@@ -1,0 +1,83 @@
+import type { Provider } from '@nestjs/common';
+import { ExecuteReply_Outcome as WireOutcome } from '#generated/tristate/coordinator/v1/coordinator.js';
+import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
+import type { Outcome } from '#protocols/commit/messages.js';
+import type { ServiceClients } from '#service-kit/calls/service-clients.js';
+import type { ProcessConfig } from '#service-kit/config/process-config.js';
+import { LOGGER, PROCESS_CONFIG, SERVICE_CLIENTS } from '#service-kit/config/tokens.js';
+import type { Logger } from '#service-kit/logging/logger.js';
+import { Metrics } from '#service-kit/metrics/metrics.js';
+import { Trace } from '#service-kit/trace/trace.js';
+import type { Branch } from '../branches/branch.js';
+import { toWire, wireProtocol } from '../branches/formats.js';
+import type { Log } from '../runtime/observers.js';
+import { CoordinatorChannels } from './coordinator-channels.js';
+
+export interface TransactionRequest {
+  /** A UUIDv7. Store it before the first request, so that the transaction can be resumed after a crash. */
+  readonly gid: string;
+  readonly protocol: CommitProtocolName;
+  /** The same in every request for this gid. A saga executes them, and 2PC and 3PC lock their rows, in this order. */
+  readonly branches: readonly Branch[];
+  /** False only for the first request of the process that has stored the gid. */
+  readonly resumed: boolean;
+  /** `database.members.epoch` before the gid was stored or read. A later failover may have lost that record. */
+  readonly epoch: number;
+}
+
+/** `unknown`: the transaction may have run, or may still run. Ask again with `resumed`. */
+export type TransactionResult = Outcome | { readonly outcome: 'unknown' };
+
+/**
+ * Runs transactions through the coordinator. A full coordinator aborts one with `overloadedCode`, without a message to
+ * any branch.
+ */
+export class CoordinatorClient {
+  constructor(
+    private readonly channels: Pick<CoordinatorChannels, 'execute' | 'close'>,
+    private readonly logger: Log,
+  ) {}
+
+  /** Waits for the outcome until `deadlineAtMs` (epoch milliseconds). */
+  async execute(request: TransactionRequest, deadlineAtMs: number): Promise<TransactionResult> {
+    const { gid, protocol, branches, resumed, epoch } = request;
+    const ask = { gid, protocol: wireProtocol[protocol], branches: branches.map(toWire), resumed, epoch };
+    const result = await this.channels.execute(ask, deadlineAtMs);
+    if (result.outcome !== 'success') return { outcome: 'unknown' };
+    const { outcome, code } = result.reply;
+    if (outcome === WireOutcome.COMMITTED) return { outcome: 'committed' };
+    if (outcome === WireOutcome.ABORTED) return { outcome: 'aborted', code };
+    if (outcome === WireOutcome.UNDELIVERABLE) {
+      const actions = branches.map(({ participant, action }) => `${participant}.${action}`);
+      this.logger.error(
+        { gid, code, actions },
+        'the coordinator cannot send a branch, and has not begun the transaction',
+      );
+    }
+    return { outcome: 'unknown' };
+  }
+
+  beforeApplicationShutdown(): void {
+    this.channels.close();
+  }
+}
+
+/** Provides `CoordinatorClient`, or undefined in stages without a coordinator. */
+export const coordinatorClientProvider: Provider = {
+  provide: CoordinatorClient,
+  inject: [PROCESS_CONFIG, SERVICE_CLIENTS, Trace, Metrics, LOGGER],
+  useFactory: (
+    config: ProcessConfig,
+    clients: ServiceClients,
+    trace: Trace,
+    metrics: Metrics,
+    logger: Logger,
+  ) => {
+    const addresses = config.peers.get('coordinator');
+    if (addresses === undefined) return undefined;
+    return new CoordinatorClient(
+      new CoordinatorChannels({ clients, addresses, trace, metrics, logger }),
+      logger,
+    );
+  },
+};

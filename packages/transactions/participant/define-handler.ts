@@ -1,0 +1,187 @@
+import type { Sql } from '#database/postgres/sql.js';
+import type { Action } from '../branches/branch.js';
+import type { BranchDatabase } from './branch-database.js';
+import {
+  applyResultOf,
+  type ApplyResult,
+  type BranchHandler,
+  type BranchKey,
+  type BranchWork,
+  type Change,
+  type FenceState,
+} from './branch-handler.js';
+import { undoneCode } from './branch-message.js';
+import { BranchRows } from './branch-rows.js';
+import { Fence } from './fence.js';
+import { ThreePhaseMarkers } from './three-phase-markers.js';
+
+/**
+ * Business SQL for one step of a branch. It runs in a transaction together with the fence, so it has an effect at most
+ * once. If it throws, it has none, and the coordinator repeats its message. It must have no effect outside of `sql`.
+ */
+export type Step<Payload> = (sql: Sql, payload: Payload, key: BranchKey) => Promise<unknown>;
+
+export interface HandlerDefinition<Payload> {
+  readonly action: Action<Payload>;
+  /** Schema of the service's tables. */
+  readonly schema: string;
+  /** Does the work, or returns `refuse(code)`. */
+  readonly apply: Step<Payload>;
+  /** Takes back the completed work: after the refusal of a later step of a saga, or in a repair. */
+  readonly compensate: Step<Payload>;
+  /** Default: try is `apply`, confirm does nothing, and cancel is `compensate`. Others then see undecided work. */
+  readonly tcc?: {
+    /** Reserves all that `confirm` needs, or returns `refuse(code)`. */
+    readonly try: Step<Payload>;
+    readonly confirm: Step<Payload>;
+    /** Releases the reservation. */
+    readonly cancel: Step<Payload>;
+  };
+  /** Called after a change is visible to other transactions, for example to invalidate a cache. It must not throw. */
+  readonly changed?: (payload: Payload) => void;
+}
+
+class Refusal {
+  constructor(readonly code: string) {}
+}
+
+/** Result of a step that cannot do its work. What the step has written is rolled back, and the transaction aborts. */
+export function refuse(code: string): Refusal {
+  return new Refusal(code);
+}
+
+/** Adds the fence to business SQL. */
+export function defineHandler<Payload>(definition: HandlerDefinition<Payload>): BranchHandler<Payload> {
+  const { action, schema, changed } = definition;
+  const steps = new FencedSteps(definition);
+  return {
+    action,
+    schema,
+    runsAlone: true,
+    reservations: steps.rows.reservations,
+    apply: eachOf((sql, branch) => steps.begin(sql, branch, 'applied')),
+    try: eachOf((sql, branch) => steps.begin(sql, branch, 'tried')),
+    confirm: eachOf((sql, key) => steps.confirm(sql, key)),
+    cancel: eachOf((sql, key) => steps.cancel(sql, key)),
+    redo: (sql, branch) => inTransaction(sql, (own) => steps.redo(own, branch)),
+    undo: (sql, key) => inTransaction(sql, (own) => steps.undo(own, key)),
+    forbid: (sql, key) => steps.fence.forbid(sql, key),
+    find: (sql, key) => steps.fence.find(sql, key),
+    ...(changed !== undefined && { changed }),
+  };
+}
+
+const saveWork = { name: 'save-work', text: 'SAVEPOINT work' };
+const dropWork = { name: 'drop-work', text: 'ROLLBACK TO SAVEPOINT work' };
+
+/** Each method runs in a transaction, and locks the fence before any business data. */
+class FencedSteps<Payload> {
+  readonly fence: Fence;
+  readonly rows: BranchRows<Payload>;
+  private readonly markers: ThreePhaseMarkers;
+  private readonly tcc: NonNullable<HandlerDefinition<Payload>['tcc']>;
+
+  constructor(private readonly steps: HandlerDefinition<Payload>) {
+    const { schema, action, apply, compensate, tcc } = steps;
+    this.fence = new Fence(schema);
+    this.rows = new BranchRows(schema, action.name);
+    this.markers = new ThreePhaseMarkers(schema);
+    this.tcc = tcc ?? { try: apply, confirm: () => Promise.resolve(), cancel: compensate };
+  }
+
+  async begin(sql: Sql, branch: BranchWork<Payload>, state: 'applied' | 'tried'): Promise<ApplyResult> {
+    if (!(await this.rows.insertFence(sql, branch, state)))
+      return applyResultOf(await this.fence.find(sql, branch));
+    const result = await this.work(sql, branch, state);
+    if (result.result === 'refused')
+      await this.rows.setFence(sql, branch, { state: 'refused', code: result.code });
+    return result;
+  }
+
+  async confirm(sql: Sql, key: BranchKey): Promise<Change> {
+    const fence = await this.rows.lockFence(sql, key);
+    if (fence?.state !== 'tried') return { fence, fresh: false };
+    await this.decide(this.tcc.confirm, sql, await this.rows.complete(sql, key), key);
+    return this.rows.setFence(sql, key, { state: 'confirmed' });
+  }
+
+  async cancel(sql: Sql, key: BranchKey): Promise<Change> {
+    const forbidden = await this.fence.forbid(sql, key);
+    if (forbidden.fresh) return forbidden;
+    const fence = await this.rows.lockFence(sql, key);
+    if (fence?.state !== 'applied' && fence?.state !== 'tried') return { fence, fresh: false };
+    await this.takeBack(sql, key, fence);
+    return this.rows.setFence(sql, key, { state: 'cancelled' });
+  }
+
+  async redo(sql: Sql, branch: BranchWork<Payload>): Promise<ApplyResult> {
+    const fence = await this.rows.lockFence(sql, branch);
+    if (fence?.state !== 'cancelled' || !(await this.markers.isAborted(sql, branch)))
+      return applyResultOf(fence);
+    const result = await this.work(sql, branch, 'applied');
+    if (result.result === 'applied') await this.rows.setFence(sql, branch, { state: 'applied' });
+    return result;
+  }
+
+  /** Leaves the branch refused, since a late `redo` would execute one that is only cancelled. */
+  async undo(sql: Sql, key: BranchKey): Promise<Change> {
+    await this.fence.forbid(sql, key);
+    const fence = await this.rows.lockFence(sql, key);
+    if (fence === undefined || fence.state === 'refused') return { fence, fresh: false };
+    if (fence.state !== 'cancelled') await this.takeBack(sql, key, fence);
+    return this.rows.setFence(sql, key, { state: 'refused', code: undoneCode });
+  }
+
+  private async work(sql: Sql, work: BranchWork<Payload>, state: 'applied' | 'tried'): Promise<ApplyResult> {
+    const { payload, gid, branch } = work;
+    await sql.run(saveWork, []);
+    const result = await (state === 'tried' ? this.tcc.try : this.steps.apply)(sql, payload, { gid, branch });
+    if (result instanceof Refusal) {
+      await sql.run(dropWork, []);
+      return { result: 'refused', code: result.code };
+    }
+    await this.rows.book(sql, work, state === 'tried');
+    return { result: 'applied', fresh: true };
+  }
+
+  private async takeBack(sql: Sql, key: BranchKey, { state }: FenceState): Promise<void> {
+    const step = state === 'tried' ? this.tcc.cancel : this.steps.compensate;
+    await this.decide(step, sql, await this.rows.remove(sql, key), key);
+  }
+
+  private async decide(
+    step: Step<Payload>,
+    sql: Sql,
+    payload: Payload,
+    { gid, branch }: BranchKey,
+  ): Promise<void> {
+    const result = await step(sql, payload, { gid, branch });
+    if (result instanceof Refusal)
+      throw new Error(
+        `${this.steps.action.name} refused a decision with ${result.code}: only apply and try may refuse`,
+      );
+  }
+}
+
+function eachOf<Item, Result>(
+  run: (sql: Sql, item: Item) => Promise<Result>,
+): (sql: Sql, items: readonly Item[]) => Promise<Result[]> {
+  return async (sql, items) => {
+    const results: Result[] = [];
+    for (const item of items) results.push(await inTransaction(sql, (own) => run(own, item)));
+    return results;
+  };
+}
+
+/** A pool gives the work a transaction of its own. A session is in its caller's transaction already. */
+function inTransaction<Result>(
+  sql: Sql | BranchDatabase,
+  work: (sql: Sql) => Promise<Result>,
+): Promise<Result> {
+  if (!('session' in sql)) return work(sql);
+  return sql.session(async (session) => {
+    const [, result] = await Promise.all([session.command('BEGIN'), work(session)]);
+    await session.command('COMMIT');
+    return result;
+  });
+}

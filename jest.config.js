@@ -15,6 +15,7 @@ const databaseSuites = [
   'migrations',
   'participant',
   'participant-actions',
+  'participant-check',
   'participant-look-out',
   'participant-messages',
   'participant-plans',

@@ -34,20 +34,20 @@ const readReserved: Statement<{ reserved: number }> = {
   text: 'SELECT reserved FROM inventory.products WHERE sku = $1',
 };
 
-export async function newAccount(database: Database, balanceMinor: number): Promise<string> {
+export async function newAccount(database: Sql, balanceMinor: number): Promise<string> {
   const id = randomUUID();
   await database.run(insertAccount, [id, balanceMinor]);
   return id;
 }
 
-export async function balanceOf(database: Database, accountId: string): Promise<number> {
+export async function balanceOf(database: Sql, accountId: string): Promise<number> {
   const [row] = await database.run(readBalance, [accountId]);
   if (row === undefined) throw new Error(`There is no account ${accountId}`);
   return row.balance_minor;
 }
 
 /** Amount that TCC has reserved from an account. */
-export async function heldOf(database: Database, accountId: string): Promise<number> {
+export async function heldOf(database: Sql, accountId: string): Promise<number> {
   return (await database.run(readHeld, [accountId]))[0]?.held_minor ?? 0;
 }
 

@@ -3,6 +3,7 @@
 #
 #     docker compose up --detach                            http://localhost:8080, console at http://localhost:8090
 #     docker compose --profile observability up --detach    adds Prometheus and Grafana, http://localhost:3000
+#     docker compose --profile traffic up --detach          adds background visitors, so that the dashboards have data
 #     TRISTATE_OTLP_ENDPOINT=http://jaeger:4318 docker compose --profile tracing up --detach
 #                                                           adds Jaeger with a trace of each request, http://localhost:16686
 #     docker compose exec control-plane node --print 'fs.readFileSync("/run/tristate/secrets/admin-token", "utf8")'
@@ -631,6 +632,8 @@ services:
       TRISTATE_FRONT_DOOR_LISTEN: '8080'
       TRISTATE_FRONT_DOOR_WORKERS: '2'
       TRISTATE_FRONT_DOOR_UPSTREAM_KEEP_ALIVE: '128'
+      # Requests of this machine arrive from a private address, which the engine chooses.
+      TRISTATE_FRONT_DOOR_TRUSTED_PROXIES: ${TRISTATE_TRUSTED_PROXIES-10.0.0.0/8,172.16.0.0/12,192.168.0.0/16}
       TRISTATE_FRONT_DOOR_STRATEGY: round-robin
       TRISTATE_HEARTBEAT_KEEP_SHARE: '0.5'
       TRISTATE_FRONT_DOOR_UPSTREAMS: account=account-1:8080,account-2:8080;coordinator=coordinator-1:8080,coordinator-2:8080;inventory=inventory-1:8080,inventory-2:8080;order=order-1:8080,order-2:8080;control-plane=control-plane:8080;search=search:8080;database-failover=database-failover-1:8080,database-failover-2:8080
@@ -705,6 +708,14 @@ services:
       retries: 20
     volumes:
       - secrets-console:/run/tristate:ro
+
+  # Background visitors. The last argument is their number of requests per second.
+  traffic:
+    <<: *tristate
+    profiles: [traffic]
+    command: [dist/packages/load/traffic/main.js, 'http://nginx:8080', '${TRISTATE_TRAFFIC_RATE:-5}']
+    depends_on:
+      nginx: { condition: service_started }
 
   prometheus:
     <<: *hardened

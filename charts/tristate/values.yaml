@@ -94,6 +94,9 @@ frontDoor:
   workers: 2
   # Idle connections that each worker keeps to each service.
   upstreamKeepAlive: 128
+  # IPv4 addresses or networks of proxies, such as 10.244.0.0/16, whose X-Forwarded-For names the client. nginx ignores
+  # this header of all others. `tristate --kube` reaches nginx from 127.0.0.1.
+  trustedProxies: [127.0.0.1]
   # Number of nginx pods. While one is replaced, the other serves. The local launcher always starts one nginx.
   replicas: 2
 
@@ -308,6 +311,9 @@ resources:
   console:
     requests: { cpu: 15m, memory: 64Mi }
     limits: { memory: 512Mi }
+  load:
+    requests: { cpu: 15m, memory: 96Mi }
+    limits: { memory: 512Mi }
 
 # Adds instances of order, inventory, account, the monolith and your own services under load. `replicas` is the minimum.
 autoscaling:
@@ -339,6 +345,12 @@ console:
   # Address for browsers, if you publish the console through a proxy with TLS and its own log-in. `/` at the front
   # door then leads there. Empty: `/` is a page with the commands that open the console.
   publicUrl: ''
+
+# Background visitors who browse, search and order, so that the dashboards have data.
+traffic:
+  enabled: false
+  # Requests per second. Every tenth is an order, which stays in the database.
+  rate: 5
 
 # Access to the front door from outside the cluster.
 exposure:

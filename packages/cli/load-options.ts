@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 
 import { Failure } from '#client/failure.js';
 import { maxRate, type LoadParams } from '#labs/load/load-params.js';
-import { hasClientAddresses } from '#load/client-addresses.js';
+import { askIfTrustedProxy, hasClientAddresses } from '#load/client-addresses.js';
 import type { LoadPlan, RequestKind } from '#load/load-plan.js';
 import { reachTarget, requireTarget, toRequestTarget } from '#load/load-target.js';
 import { parseHeaders, toHeaderLines } from '#load/request-headers.js';
@@ -21,6 +21,9 @@ export interface LoadOptions extends ShopOptions, LoadParams {
   readonly consistency?: string;
   readonly header?: readonly string[];
   readonly clients?: number;
+  readonly accounts?: number;
+  readonly inCluster?: true;
+  readonly pods?: number;
   readonly hotClient?: number;
   readonly connections?: number;
   readonly timeout: number;
@@ -38,38 +41,62 @@ const maxLogged = 5_000_000;
 const successfulStatuses = [...Array.from({ length: 100 }, (_, index) => 200 + index), 304];
 
 /** Also opens the accounts of the customers. */
-export async function planLoad({ url, frontDoor }: FoundShop, options: LoadOptions): Promise<LoadPlan> {
+export async function planLoad(shop: FoundShop, options: LoadOptions): Promise<LoadPlan> {
+  const { url, frontDoor } = shop;
   // The shop has accepted the admin token, which proves the permission.
   const isOwned = options.iOwnThisTarget === true || options.adminTokenFile !== undefined;
   const target = await reachTarget(requireTarget(url, isOwned));
-  const clients = await requireClients(options, target.host);
-  const plan = { ...target, ...planFrom(options, clients) };
-  const { get, scenario, protocol, consistency } = options;
+  const clients = requireClients(options);
+  const addresses = options.inCluster ? {} : await findAddresses(shop, options, target.host, clients);
+  const plan = { ...target, ...planFrom(options, clients), ...addresses };
+  const { get, scenario, protocol, consistency, accounts = clients } = options;
   const headers = parseHeaders(options.header ?? []);
   if (protocol !== undefined && (get !== undefined || scenario.order === undefined))
     throw new Failure('--protocol is for orders, and this load has none: add the scenario `order`.');
   if (get !== undefined)
     return { ...plan, kinds: [{ ...readPaths(get), headers: toHeaderLines(headers, consistency) }] };
   const visitorOptions = { protocol, consistency, headers };
-  const { kinds, clientHeaders } = await prepareVisitors(frontDoor, toMix(scenario), clients, visitorOptions);
+  const { kinds, clientHeaders } = await prepareVisitors(
+    frontDoor,
+    toMix(scenario),
+    accounts,
+    visitorOptions,
+  );
   return { ...plan, kinds, clientHeaders };
 }
 
-async function requireClients(
-  { clients, connections, hotClient }: LoadOptions,
-  host: string,
-): Promise<number> {
-  const wanted = clients ?? Math.min(defaultClients, connections ?? defaultClients);
-  const isAsked = clients !== undefined || hotClient !== undefined;
-  if (isAsked && wanted > 1 && !(await hasClientAddresses(host, wanted))) {
-    process.stderr.write(
-      '! All clients share one address, so ip-hash treats them as one. Separate addresses need a target in ' +
-        '127.0.0.0/8, and a system that has this whole network, such as Linux.\n',
-    );
-  }
+function requireClients({ clients, accounts = 1, connections }: LoadOptions): number {
+  const wanted = clients ?? Math.max(accounts, Math.min(defaultClients, connections ?? defaultClients));
+  if (accounts > wanted)
+    throw new Failure(`Each client has one account: ${accounts} accounts need at least as many --clients.`);
   if (connections !== undefined && connections < wanted)
     throw new Failure(`${wanted} clients need at least as many --connections, not ${connections}.`);
   return wanted;
+}
+
+/** Finds out whether the target sees an address for each client, and warns a user who has asked for clients if not. */
+async function findAddresses(
+  { frontDoor, launched }: FoundShop,
+  options: LoadOptions,
+  host: string,
+  clients: number,
+): Promise<Pick<LoadPlan, 'sharesAddress' | 'isTrustedProxy'>> {
+  if (clients === 1) return {};
+  // Any other server gets only the requests that the user has named.
+  const isShop =
+    options.get === undefined || (launched ?? options.release ?? options.adminTokenFile) !== undefined;
+  const isTrustedProxy = isShop ? await askIfTrustedProxy(frontDoor) : undefined;
+  // A tunnel or the published port of a container hides the addresses of this machine.
+  const isHidden = launched === undefined && isTrustedProxy === false;
+  const sharesAddress = isHidden || !(await hasClientAddresses(host, clients));
+  if (sharesAddress && isTrustedProxy !== true && (options.clients ?? options.hotClient) !== undefined) {
+    const advice =
+      isTrustedProxy === false
+        ? 'Add the address of this machine to frontDoor.trustedProxies of the shop.'
+        : 'The server can tell them apart only by X-Forwarded-For.';
+    process.stderr.write(`! All clients share one address, so ip-hash treats them as one. ${advice}\n`);
+  }
+  return { isTrustedProxy, ...(sharesAddress && { sharesAddress }) };
 }
 
 function planFrom(options: LoadOptions, clients: number): Omit<LoadPlan, 'kinds' | 'host' | 'port'> {

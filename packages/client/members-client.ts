@@ -1,5 +1,9 @@
 import { z } from 'zod';
-import { drainedSchema, serviceMetricsSchema, type ServiceMetrics } from '#contract/control/member-schemas.js';
+import {
+  drainedSchema,
+  serviceMetricsSchema,
+  type ServiceMetrics,
+} from '#contract/control/member-schemas.js';
 import { listedMembersSchema, type ListedMembers } from '#contract/membership/listed-members.js';
 import type { DetectorName } from '#protocols/failure-detector/detector.js';
 

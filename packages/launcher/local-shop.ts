@@ -336,12 +336,13 @@ export function frontDoorOf({
   services,
 }: Values): Pick<
   FrontDoor,
-  'services' | 'workers' | 'upstreamKeepAlive' | 'orderDeadlineMs' | 'strategy' | 'limits'
+  'services' | 'workers' | 'upstreamKeepAlive' | 'trustedProxies' | 'orderDeadlineMs' | 'strategy' | 'limits'
 > {
-  const { workers, upstreamKeepAlive } = frontDoor;
+  const { workers, upstreamKeepAlive, trustedProxies } = frontDoor;
   return {
     workers,
     upstreamKeepAlive,
+    trustedProxies,
     orderDeadlineMs: orders.deadlineMs,
     strategy: balancing.frontDoor,
     limits: overload,

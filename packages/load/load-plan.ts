@@ -52,10 +52,14 @@ export interface LoadPlan {
   readonly clients: number;
   /** All clients use one address. `runLoad()` sets this if the system or the target allows no others. */
   readonly sharesAddress?: boolean;
+  /** Whether the shop's nginx follows X-Forwarded-For of the load tester; undefined if that is unknown. */
+  readonly isTrustedProxy?: boolean | undefined;
   readonly hotClientShare?: number;
   /** One header line for each client, for example its token. Clients share them if there are fewer. */
   readonly clientHeaders?: readonly string[];
   readonly workers: number;
+  /** Number of pods in a cluster that send the load, with one worker each. Absent: this machine sends it. */
+  readonly pods?: number;
   /** Records each request, in `log` and `requests` of the result. */
   readonly keepLog?: boolean;
 }
@@ -86,6 +90,11 @@ export interface LoggedRequest {
  */
 export function clientAddress(client: number): string {
   return `127.1.${client + 1}.1`;
+}
+
+/** The address that a client names in X-Forwarded-For, from the network for benchmarks (RFC 2544, appendix C.2.2). */
+export function forwardedAddress(client: number): string {
+  return `198.18.${client + 1}.1`;
 }
 
 export const maxClients = 250;

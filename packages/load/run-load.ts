@@ -1,16 +1,12 @@
-import { fork, type ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { join } from 'node:path';
-import { Failure } from '#client/failure.js';
 import { hasClientAddresses } from './client-addresses.js';
-import type { LoadPlan, WorkerPlan } from './load-plan.js';
+import type { LoadPlan } from './load-plan.js';
 import { toResult, type LoadCounts, type LoadResult } from './load-result.js';
 import { LoadTally } from './load-tally.js';
-import type { WorkerMessage } from './worker-message.js';
+import { forkWorker, type StartWorker } from './start-worker.js';
 
-const program = join(import.meta.dirname, 'load-worker.js');
 /** Time for the start of all processes, before the first one sends. */
-const startMs = 400;
+const localStartMs = 400;
 
 export interface LoadProgress {
   /** Seconds since the start of the measurement; negative in the warm-up. */
@@ -34,23 +30,36 @@ export interface RunOptions {
 }
 
 /** Sends a load from separate processes. Resolves after the last response or timeout. */
-export async function runLoad(
-  // A caller may spread its `Visitors` into the plan. Their passwords must reach no report.
-  { customers: _sessions, ...asked }: LoadPlan & { readonly customers?: unknown },
-  { onStart, onProgress, signal, during }: RunOptions = {},
-): Promise<LoadResult> {
+export async function runLoad(asked: LoadPlan, options: RunOptions = {}): Promise<LoadResult> {
   const sharesAddress = asked.clients > 1 && !(await hasClientAddresses(asked.host, asked.clients));
   const plan = sharesAddress ? { ...asked, sharesAddress } : asked;
+  return runWorkers(plan, { start: forkWorker, startMs: localStartMs }, options);
+}
+
+/** The place where the workers of a load run. */
+export interface Workers {
+  readonly start: StartWorker;
+  /** Time for the start of all of them, before the first one sends. */
+  readonly startMs: number;
+}
+
+/** Starts the workers of a plan, and merges their counts and histograms. */
+export async function runWorkers(
+  // A caller may spread its `Visitors` into the plan. Their passwords must reach no report.
+  { customers: _sessions, ...plan }: LoadPlan & { readonly customers?: unknown },
+  { start, startMs }: Workers,
+  { onStart, onProgress, signal, during }: RunOptions,
+): Promise<LoadResult> {
   signal?.throwIfAborted();
   const tally = new LoadTally();
   const beginsAtEpochMs = performance.timeOrigin + performance.now() + startMs + plan.warmUpMs;
   onStart?.(beginsAtEpochMs);
   const keyPrefix = `load-${randomBytes(6).toString('hex')}`;
   const workers = Array.from({ length: plan.workers }, (_, worker) =>
-    startWorker({ ...plan, worker, keyPrefix, beginsAtEpochMs }, tally),
+    start({ ...plan, worker, keyPrefix, beginsAtEpochMs }, (message) => tally.add(message)),
   );
   const kill = (): void => {
-    for (const { child } of workers) child.kill('SIGKILL');
+    for (const worker of workers) worker.kill();
   };
   signal?.addEventListener('abort', kill);
   const untilActMs = startMs + plan.warmUpMs + (during?.atMs ?? 0);
@@ -72,23 +81,4 @@ export async function runLoad(
     kill();
   }
   return toResult(plan, tally.finish(Math.ceil(plan.durationMs / 1000)));
-}
-
-function startWorker(plan: WorkerPlan, tally: LoadTally): { child: ChildProcess; ended: Promise<void> } {
-  const child = fork(program, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'], serialization: 'advanced' });
-  const ended = new Promise<void>((resolve, reject) => {
-    let isComplete = false;
-    child.on('message', (message: WorkerMessage) => {
-      tally.add(message);
-      if (message.kind === 'end') isComplete = true;
-    });
-    child.once('error', reject);
-    // Unlike 'exit', this follows the last message.
-    child.once('close', (code, signal) => {
-      if (isComplete) resolve();
-      else reject(new Failure(`A process of the load tester ended early with ${signal ?? code}.`));
-    });
-  });
-  child.send(plan);
-  return { child, ended };
 }

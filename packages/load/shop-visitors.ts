@@ -1,9 +1,9 @@
 import { CustomerSession } from '#client/customer-session.js';
 import type { FrontDoorClient } from '#client/front-door-client.js';
-import { listProducts, preferAvailable } from '#client/products.js';
+import { listProducts, preferAvailable, type Product } from '#client/products.js';
 import type { RequestKind } from './load-plan.js';
 import { toHeaderLines, type RequestHeaders } from './request-headers.js';
-import { kindOf, type WeightedScenario } from './scenarios.js';
+import { kindOf, type ShopWindow, type WeightedScenario } from './scenarios.js';
 
 const wordsOfNames = 50;
 
@@ -36,15 +36,18 @@ export async function prepareVisitors(
   { protocol, consistency, headers }: VisitorOptions = {},
 ): Promise<Visitors> {
   const headerLines = toHeaderLines(headers, consistency);
-  const products = await listProducts(client, 1);
-  const words = [
-    ...new Set(products.flatMap(({ name }) => name.split(/\s+/).filter((word) => word.length > 2))),
-  ];
-  const shop = { skus: preferAvailable(products).map(({ sku }) => sku), words: words.slice(0, wordsOfNames) };
+  const shop = toShopWindow(await listProducts(client, 1));
   const kinds = mix.map((one) => ({ ...kindOf(one, shop, protocol), headers: headerLines }));
   const orders = mix.some(({ scenario }) => scenario === 'order');
   const sessions = await CustomerSession.openMany(client, orders ? customers : 0, { name: 'load' });
   return { kinds, clientHeaders: await authorizationLines(sessions), customers: sessions };
+}
+
+export function toShopWindow(products: readonly Product[]): ShopWindow {
+  const words = [
+    ...new Set(products.flatMap(({ name }) => name.split(/\s+/).filter((word) => word.length > 2))),
+  ];
+  return { skus: preferAvailable(products).map(({ sku }) => sku), words: words.slice(0, wordsOfNames) };
 }
 
 /** The `clientHeaders` of a plan. Their tokens are valid for some more minutes. */

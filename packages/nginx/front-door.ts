@@ -24,6 +24,8 @@ export interface FrontDoor {
   readonly workers: number;
   /** Idle connections of each worker to each service. */
   readonly upstreamKeepAlive: number;
+  /** Addresses or networks whose X-Forwarded-For names the client. Absent: none. */
+  readonly trustedProxies?: readonly string[] | undefined;
   /** Deadline of POST /api/orders. nginx waits longer. */
   readonly orderDeadlineMs: number;
   readonly strategy: FrontDoorStrategy;
@@ -152,6 +154,7 @@ function serverLines(door: FrontDoor): string[] {
       `listen ${door.listen};`,
       'server_name _;',
       '',
+      ...realAddressLines(door),
       ...pressureLines(door),
       ...proxyLines(),
       '',
@@ -161,6 +164,8 @@ function serverLines(door: FrontDoor): string[] {
       '  default_type application/json;',
       '  add_header X-Served-By front-door always;',
       '  add_header X-Correlation-Id $correlation_id always;',
+      '  # Shows whether nginx follows the X-Forwarded-For of this caller.',
+      '  add_header X-Client-Address $remote_addr always;',
       '  # Shows when a change of the strategy is in force.',
       `  add_header X-Balancing ${door.strategy} always;`,
       ...(door.viewStamp === undefined ? [] : [`  add_header ${viewHeader} ${door.viewStamp} always;`]),
@@ -190,6 +195,17 @@ function serverLines(door: FrontDoor): string[] {
       ]),
     ]),
     '}',
+  ];
+}
+
+function realAddressLines({ trustedProxies = [] }: FrontDoor): string[] {
+  if (trustedProxies.length === 0) return [];
+  return [
+    '# The client is the last address of the header that is no trusted proxy. It can invent those before it.',
+    ...trustedProxies.map((proxy) => `set_real_ip_from ${proxy};`),
+    'real_ip_header X-Forwarded-For;',
+    'real_ip_recursive on;',
+    '',
   ];
 }
 

@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { chartFolder } from '../chart/tools.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { helm, kubectl, namespace, run, tristate } from './commands.js';
+import { loadChecks } from './load-checks.js';
 import { useOperatorDatabase } from './operator-database.js';
 import { Visitors } from './visitors.js';
 
@@ -46,6 +47,7 @@ export class ChartChecks {
     return [
       ['the chart installs, and passes its tests', () => this.install()],
       ['other namespaces reach only the front door', () => this.callFromOutside()],
+      ...loadChecks,
       ['an order has one outcome although its coordinator crashes', () => this.crashCoordinator()],
       ['one more instance replaces the control plane only', () => this.addInstance()],
       ['a rollback removes the instance', () => this.underLoad(() => rollback())],

@@ -20,7 +20,7 @@ export async function main(args: readonly string[]): Promise<void> {
     .option('--keep', 'keep the new cluster until Ctrl-C, instead of any check')
     .addHelpText(
       'after',
-      `\nIt takes about 15 minutes. Without a context, it starts a cluster of two nodes, and removes it afterwards. This needs root on Debian, and
+      `\nIt takes about 20 minutes. Without a context, it starts a cluster of two nodes, and removes it afterwards. This needs root on Debian, and
 installs what is missing from Debian and conda-forge.`,
     )
     .exitOverride()

@@ -16,6 +16,8 @@ interface ContainersOptions {
 const downArguments = [
   '--profile',
   'observability',
+  '--profile',
+  'traffic',
   'down',
   '--volumes',
   '--remove-orphans',
@@ -136,6 +138,10 @@ export class Containers {
       env: { ...process.env, ...this.environment },
     });
     return stdout;
+  }
+
+  logOf(service: string): string {
+    return this.docker('logs', this.id(service));
   }
 
   private id(service: string): string {

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { promisify } from 'node:util';
 import { Command } from 'commander';
 import { findFreePorts } from '#launcher/ports.js';
 import { runProgram } from '../run-program.js';
@@ -16,6 +17,7 @@ import { findOlderComposes, withCompose } from './compose.js';
 import { Containers } from './containers.js';
 import { engineFolder, findEngine, type Engine } from './engine.js';
 import { isCompleteBuildDone, recordCompleteBuild, requireSmall, writeOutputContext } from './image.js';
+import { checkClientAddresses, checkNullMarker, checkTraffic, type RunCommand } from './load-checks.js';
 import { Observability } from './observability.js';
 import { run, works } from './run.js';
 import { ShopChecks } from './shop-checks.js';
@@ -33,7 +35,10 @@ export async function main(args: readonly string[]): Promise<void> {
       `\nIt takes the Docker engine that answers, or starts one of its own (root on Linux); where neither can be, it says so
 and passes. Images that cannot be pulled are made from Debian's packages, and kept in ${engineFolder}.`,
     )
-    .option('--all', 'also the checks on demand: the complete build, monitoring, each version of Compose')
+    .option(
+      '--all',
+      'also the checks on demand: the complete build, monitoring, labs, each version of Compose',
+    )
     .exitOverride()
     .action(testContainers);
   await runProgram(program, args);
@@ -138,6 +143,7 @@ async function checkStage10(
     const token = containers.read('control-plane', '/run/tristate/secrets/admin-token');
     await steps.run('stage 10 passes the checks of helm test', () => askShop(containers, token));
     await steps.run('commands reach stage 10 by its address', () => runCommands(containers, token));
+    await checkLoads(steps, containers, token, all);
     if (all) {
       const observability = new Observability(containers.prometheusUrl);
       await steps.run('Prometheus collects the metrics of every process', () => {
@@ -179,6 +185,29 @@ async function runCommands({ url }: Containers, adminToken: string): Promise<voi
       ['console', '--no-open'],
     ])
       run(process.execPath, [path.join(root, 'bootstrap/tristate.mjs'), ...command, ...access]);
+  });
+}
+
+async function checkLoads(
+  steps: Steps,
+  containers: Containers,
+  adminToken: string,
+  all: boolean,
+): Promise<void> {
+  await withTokenFile(adminToken, async (tokenFile) => {
+    const access = ['--url', containers.url, '--admin-token-file', tokenFile];
+    const program = path.join(root, 'bootstrap/cli.mjs');
+    const tristate: RunCommand = async (...args) =>
+      (await promisify(execFile)(process.execPath, [program, ...args, ...access])).stdout;
+    await steps.run('ip-hash sees the clients of a load', () => checkClientAddresses(tristate));
+    if (!all) return;
+    await steps.run('the cache lab shows the effect of the null marker', () => checkNullMarker(tristate));
+    await steps.run('background visitors order, and end at SIGTERM', async () => {
+      containers.upOf('traffic', 'traffic');
+      const figures = await checkTraffic(() => containers.logOf('traffic'));
+      assert.equal(containers.stop('traffic'), 0);
+      return figures;
+    });
   });
 }
 

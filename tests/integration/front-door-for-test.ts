@@ -23,6 +23,7 @@ interface Asked {
   /** The client's address on the loopback network. */
   readonly from?: string;
   readonly authorization?: string;
+  readonly forwardedFor?: string;
 }
 
 /** Real nginx with the configuration of the shop, in front of instances that return their name. */
@@ -34,6 +35,8 @@ export class FrontDoorForTest {
   private gate: Promise<void> = Promise.resolve();
   /** A broken instance closes the connection without a response. */
   areBroken = false;
+  /** For the next configuration. */
+  trustedProxies: readonly string[] = [];
 
   private constructor(
     private readonly port: number,
@@ -104,10 +107,19 @@ export class FrontDoorForTest {
   }
 
   /** Address of the responding instance, on a new connection. */
-  async ask({ path = '/api/products', from = '127.0.0.1', authorization }: Asked = {}): Promise<string> {
+  async ask({
+    path = '/api/products',
+    from = '127.0.0.1',
+    authorization,
+    forwardedFor,
+  }: Asked = {}): Promise<string> {
     const call = request({
       ...{ host: '127.0.0.1', port: this.port, path, localAddress: from, agent: false },
-      headers: { connection: 'close', ...(authorization !== undefined && { authorization }) },
+      headers: {
+        connection: 'close',
+        ...(authorization !== undefined && { authorization }),
+        ...(forwardedFor !== undefined && { 'x-forwarded-for': forwardedFor }),
+      },
     });
     const answered = once(call, 'response') as Promise<[IncomingMessage]>;
     call.end();
@@ -169,6 +181,7 @@ export class FrontDoorForTest {
       listen: `127.0.0.1:${this.port}`,
       workers: 1,
       upstreamKeepAlive: 16,
+      trustedProxies: this.trustedProxies,
       orderDeadlineMs: 2_000,
       strategy,
       upstreams: new Map([

@@ -119,4 +119,24 @@ describe('nginx', () => {
     await Promise.all(clients);
     expect(unknown).toEqual([]);
   });
+
+  it('takes the address of a client from X-Forwarded-For of trusted proxies only', async () => {
+    const homesBehind = async (trustedProxies: string[], header: (index: number) => string) => {
+      door.trustedProxies = trustedProxies;
+      // The change of the strategy shows when the new configuration is in force.
+      await door.use('round-robin');
+      await door.use('ip-hash');
+      return homes((index) => door.ask({ forwardedFor: header(index) }));
+    };
+    const client = (index: number) => `198.18.${index + 1}.1`;
+    const trusted = await homesBehind(['127.0.0.1'], client);
+    expect(new Set(trusted).size).toBe(3);
+    expect(await homesBehind(['127.0.0.1', '10.0.0.0/8'], (index) => `${client(index)}, 10.1.1.1`)).toEqual(
+      trusted,
+    );
+    // The client itself has written all addresses before the last one.
+    expect(new Set(await homesBehind(['127.0.0.1'], (index) => `${client(index)}, 10.1.1.1`)).size).toBe(1);
+    expect(new Set(await homesBehind(['10.0.0.0/8'], client)).size).toBe(1);
+    expect(new Set(await homesBehind([], client)).size).toBe(1);
+  });
 });

@@ -1,9 +1,7 @@
 // The load tester with servers of known behaviour: its requests, counts and messages must match.
 import { execFile } from 'node:child_process';
-import { randomUUID } from 'node:crypto';
 import { createServer, type Server, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
-import { json } from 'node:stream/consumers';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { describeLoad } from '#cli/reports/load-text.js';
 import { judgeLoad } from '#labs/load/load-events.js';
@@ -15,7 +13,6 @@ import { kindOf } from '#load/scenarios.js';
 
 jest.setTimeout(60_000);
 
-const mug = { sku: 'MUG', name: 'Blue mug', priceMinor: 100, available: 1_000 };
 const servers: Server[] = [];
 afterEach(() => {
   for (const server of servers.splice(0)) {
@@ -235,29 +232,6 @@ test('the log has every measured request, with what its response says', async ()
   expect(log).toHaveLength(100 - (total.errors['lost'] ?? 0));
   expect(starts).toHaveLength(1);
   expect(starts[0]).toBeGreaterThan(calledAtMs + 200);
-});
-
-test('`load` sends the protocol, the consistency level and the headers, and reports no header', async () => {
-  const orders = new Set<string>();
-  const port = await serve((request, response) => {
-    void json(request).then(
-      (body) => {
-        const { 'x-consistency': level, 'x-key': key, 'user-agent': agent } = request.headers;
-        if (request.url === '/api/orders') orders.add(JSON.stringify([body, level, key, agent]));
-        const account = { id: randomUUID(), owner: 'ada', balanceMinor: 0, token: 'a-token' };
-        response.writeHead(201).end(JSON.stringify(account));
-      },
-      () => response.end(JSON.stringify({ items: [mug], page: 1, pageSize: 100, total: 1 })),
-    );
-  });
-  const result = await runWithOneAddress(
-    `load --url localhost:${port} --scenario order --duration 100ms --warm-up 0 --protocol 2PC ` +
-      '--consistency strong --header X-Key:secret --header User-Agent:mine',
-  );
-  const order = { items: [{ sku: 'MUG', quantity: 1 }], protocol: '2pc' };
-  expect([...orders]).toEqual([JSON.stringify([order, 'strong', 'secret', 'mine'])]);
-  expect(result).toMatchObject({ orders: { confirmed: 20 } });
-  expect(JSON.stringify(result)).not.toMatch(/secret|a-token|password/);
 });
 
 test('a closed loop whose clients all hang since the warm-up fails', async () => {

@@ -54,3 +54,5 @@ pods:
           preference:
             matchExpressions: [{ key: kubernetes.io/arch, operator: In, values: [amd64, arm64] }]
   priorityClassName: shop
+traffic:
+  enabled: true

@@ -20,6 +20,8 @@ env:
     value: {{ $values.frontDoor.workers | quote }}
   - name: TRISTATE_FRONT_DOOR_UPSTREAM_KEEP_ALIVE
     value: {{ $values.frontDoor.upstreamKeepAlive | quote }}
+  - name: TRISTATE_FRONT_DOOR_TRUSTED_PROXIES
+    value: {{ join "," $values.frontDoor.trustedProxies | quote }}
   - name: TRISTATE_FRONT_DOOR_STRATEGY
     value: {{ $values.balancing.frontDoor }}
   - name: TRISTATE_FRONT_DOOR_UPSTREAMS

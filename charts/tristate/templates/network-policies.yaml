@@ -110,7 +110,7 @@ spec:
             matchLabels:
               {{- include "tristate.selector" (dict "root" $root "component" "") | nindent 14 }}
             matchExpressions:
-              - { key: app.kubernetes.io/component, operator: In, values: [console, test] }
+              - { key: app.kubernetes.io/component, operator: In, values: [console, load, traffic, test] }
       {{- end }}
   egress:
     - to:
@@ -172,7 +172,7 @@ spec:
             matchLabels:
               {{- include "tristate.selector" (dict "root" . "component" "") | nindent 14 }}
             matchExpressions:
-              - { key: app.kubernetes.io/component, operator: NotIn, values: [redis, front-door, console, test] }
+              - { key: app.kubernetes.io/component, operator: NotIn, values: [redis, front-door, console, load, traffic, test] }
   egress:
     # Replicas stream from the primary, and every server reads its role from the database failover.
     - ports:
@@ -252,7 +252,7 @@ spec:
               - { key: app.kubernetes.io/component, operator: In, values: {{ keys .Values.services | sortAlpha | toJson }} }
 {{- end }}
 ---
-# `helm test` calls the front door like a client.
+# `helm test`, load tests and the background visitors call the front door like clients.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -262,7 +262,9 @@ metadata:
 spec:
   podSelector:
     matchLabels:
-      {{- include "tristate.selector" (dict "root" . "component" "test") | nindent 6 }}
+      {{- include "tristate.selector" (dict "root" . "component" "") | nindent 6 }}
+    matchExpressions:
+      - { key: app.kubernetes.io/component, operator: In, values: [load, traffic, test] }
   policyTypes: [Egress]
   egress:
     - to:

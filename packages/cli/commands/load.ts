@@ -6,6 +6,7 @@ import { consistencyLevels, protocolNames } from '#contract/choices.js';
 import { withCleanup, type Cleanup } from '#labs/host/cleanup.js';
 import { lockShop } from '#launcher/shop-lock.js';
 import { judgeLoad, SecondsReport, type LoadEvent } from '#labs/load/load-events.js';
+import { loadInCluster, maxPods } from '#labs/load/load-in-cluster.js';
 import { loadParams } from '#labs/load/load-params.js';
 import { useStrategy } from '#labs/load/use-strategy.js';
 import { verdictOf, type RunEvent } from '#labs/run-lab.js';
@@ -32,6 +33,7 @@ interface LoadCommandOptions extends LoadOptions {
 }
 
 const maxConnections = 10_000;
+const defaultPods = 2;
 
 export function addLoad(program: Command): void {
   defineLoad(program.command('load'));
@@ -58,7 +60,7 @@ export function defineLoad(command: Command): Command {
     .option(
       '--header <line>',
       "header of every request, as in 'X-Tenant: blue'; can be repeated",
-      (line: string, earlier: readonly string[] = []) => [...earlier, line],
+      (line: string, earlier: readonly string[] | undefined) => [...(earlier ?? []), line],
     );
   return addShopOptions(
     addSendingOptions(command)
@@ -85,7 +87,12 @@ function addSendingOptions(command: Command): Command {
   return command
     .option(
       '--clients <number>',
-      'number of clients, each with its own loopback address where possible (default: 16)',
+      'number of clients, each with its own address and connections (default: 16)',
+      wholeNumber(1, maxClients),
+    )
+    .option(
+      '--accounts <number>',
+      'number of customers that the clients share (default: one for each client)',
       wholeNumber(1, maxClients),
     )
     .option('--hot-client <percent>', 'share of the requests that come from one client', percent(1, 99))
@@ -99,6 +106,13 @@ function addSendingOptions(command: Command): Command {
       '--workers <number>',
       'number of sending processes (default: as many as the rate needs)',
       wholeNumber(1, 64),
+    )
+    .addOption(new Option('--in-cluster', 'send from the pods of a Job; needs --kube').conflicts('workers'))
+    .addOption(
+      new Option('--pods <number>', `number of pods of --in-cluster (default: ${defaultPods})`)
+        .argParser(wholeNumber(1, maxPods))
+        .implies({ inCluster: true })
+        .conflicts('workers'),
     )
     .option(
       '--seed <number>',
@@ -142,6 +156,7 @@ async function measure(
   cleanup: Cleanup,
   emit: Emit,
 ): Promise<LoadResult> {
+  const run = chooseSenders(options, cleanup);
   if (shop.launched !== undefined) cleanup.defer(lockShop(shop.launched.state, 'load'));
   const params = z.object(loadParams.shape).parse(options);
   emit({ kind: 'step', code: 'start', lab: 'load', params });
@@ -165,9 +180,18 @@ async function measure(
   };
   const aborting = new AbortController();
   cleanup.defer(() => aborting.abort(new Failure('The load test was stopped early.')));
-  const result = await runLoad(plan, { onProgress, signal: aborting.signal });
+  const result = await run(plan, { onProgress, signal: aborting.signal });
   seconds.update({ atMs: Infinity, seconds: result.seconds });
   return result;
+}
+
+function chooseSenders(
+  { inCluster, pods = defaultPods, release }: LoadOptions,
+  cleanup: Cleanup,
+): typeof runLoad {
+  if (!inCluster) return runLoad;
+  if (release !== undefined) return loadInCluster(release, pods, cleanup);
+  throw new Failure('--in-cluster and --pods need a shop in Kubernetes: add --kube NAMESPACE/RELEASE.');
 }
 
 function tellProgress({ atMs, last, total }: LoadProgress, durationMs: number): void {

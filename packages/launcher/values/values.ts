@@ -30,6 +30,7 @@ export interface Values {
     readonly enabled: boolean;
     readonly workers: number;
     readonly upstreamKeepAlive: number;
+    readonly trustedProxies?: readonly string[];
   };
   readonly balancing: {
     readonly frontDoor: FrontDoorStrategy;

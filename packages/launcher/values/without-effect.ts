@@ -43,7 +43,7 @@ const localValues: readonly (readonly [RegExp, Obstacle])[] = [
   [/^(transport|balancing\.grpc)$/, needsCalls],
   [/^orders\.(deadlineMs|retention)$/, none],
   [/^orders\.(protocol|maxInFlight)$/, needsService('coordinator')],
-  [/^(frontDoor\.(workers|upstreamKeepAlive)|balancing\.frontDoor)$/, needsNginx],
+  [/^(frontDoor\.(workers|upstreamKeepAlive|trustedProxies)|balancing\.frontDoor)$/, needsNginx],
   [
     /^(balancing\.adaptive|heartbeat\.(intervalMs|detector|keepShare|slowStartMs))$/,
     needsService('control-plane'),

@@ -67,11 +67,9 @@ export function summarizeSecond({ latency, ...counts }: LoadCounts, second: numb
 }
 
 export function describePlan(plan: LoadPlan): string {
-  const { loop, durationMs, warmUpMs, clients, workers, seed } = plan;
+  const { loop, durationMs, warmUpMs, seed } = plan;
   const time = `${durationMs / 1000} s after ${warmUpMs / 1000} s of warm-up`;
-  const addresses =
-    clients === 1 || plan.sharesAddress ? 'one client address' : `${clients} client addresses`;
-  const from = `${addresses}, ${workers === 1 ? 'one process' : `${workers} processes`}, seed ${seed}`;
+  const from = `${describeSenders(plan)}, seed ${seed}`;
   if (loop.kind === 'closed')
     return `Closed loop of ${loop.connections} clients for ${time}; ${from}; latencies are measured from sending.`;
   const { shape } = loop;
@@ -80,6 +78,13 @@ export function describePlan(plan: LoadPlan): string {
       ? `${shape.rate} requests/s`
       : `${shape.kind} from ${shape.rate} to ${shape.peak} requests/s`;
   return `Open loop, ${rate} for ${time}; ${from}; latencies are measured from the scheduled start.`;
+}
+
+function describeSenders({ clients, sharesAddress, isTrustedProxy, workers, pods }: LoadPlan): string {
+  if (pods !== undefined)
+    return `${clients === 1 ? 'one client' : `${clients} clients`} in ${pods === 1 ? 'one pod' : `${pods} pods`}`;
+  const isOne = clients === 1 || (sharesAddress === true && isTrustedProxy !== true);
+  return `${isOne ? 'one client address' : `${clients} client addresses`}, ${workers === 1 ? 'one process' : `${workers} processes`}`;
 }
 
 /** Warnings that limit the meaning of the latencies. */

@@ -1,4 +1,4 @@
-import { authorityOf, type RequestKind } from '../load-plan.js';
+import { authorityOf, forwardedAddress, type RequestKind } from '../load-plan.js';
 import type { TimedRequest } from './timed-request.js';
 
 interface Target {
@@ -7,6 +7,7 @@ interface Target {
   readonly hostName?: string;
   readonly otherPorts?: readonly number[];
   readonly kinds: readonly RequestKind[];
+  readonly clients: number;
   readonly clientHeaders?: readonly string[];
   readonly keyPrefix: string;
 }
@@ -35,7 +36,7 @@ export class RequestWriter {
           Buffer.from(body, 'utf8').toString('latin1'),
       ),
     );
-    this.clientLines = (target.clientHeaders ?? []).map((line) => `${line}\r\n`);
+    this.clientLines = Array.from({ length: target.clients }, (_, client) => linesOfClient(target, client));
   }
 
   /** Must be written as latin1. */
@@ -43,12 +44,19 @@ export class RequestWriter {
     const requestLine = (this.heads[kind] && chosen(this.heads[kind], choice)) ?? '';
     const { hostLines, clientLines } = this;
     const head = requestLine + (hostLines[client % hostLines.length] ?? '');
-    const line = clientLines.length === 0 ? '' : (clientLines[client % clientLines.length] ?? '');
+    const line = clientLines[client] ?? '';
     const payloads = this.payloads[kind];
     if (payloads === undefined || payloads.length === 0) return `${head}${line}\r\n`;
     const { keyPrefix } = this.target;
     return `${head}${line}Idempotency-Key: ${keyPrefix}-${number}${chosen(payloads, choice) ?? ''}`;
   }
+}
+
+/** A client names its address even if it has bound one: a tunnel or a container's published port hides that. */
+function linesOfClient({ clients, clientHeaders = [] }: Target, client: number): string {
+  const own = clientHeaders.length === 0 ? '' : `${clientHeaders[client % clientHeaders.length]}\r\n`;
+  if (clients === 1 || own.startsWith('X-Forwarded-For:')) return own;
+  return `${own}X-Forwarded-For: ${forwardedAddress(client)}\r\n`;
 }
 
 function chosen<T>(all: readonly T[], choice: number): T | undefined {

@@ -21,6 +21,8 @@ export interface FrontDoorConfig {
   readonly listen: string;
   readonly workers: number;
   readonly upstreamKeepAlive: number;
+  /** Addresses or networks whose X-Forwarded-For names the client. */
+  readonly trustedProxies: readonly string[];
   readonly orderDeadlineMs: number;
   readonly strategy: FrontDoorStrategy;
   readonly limits: OverloadConfig;
@@ -49,6 +51,12 @@ const addresses = z.string().transform((text, context) => {
   return map;
 });
 
+const networks = z
+  .string()
+  .default('')
+  .transform((text) => text.split(/[\s,]+/).filter((part) => part !== ''))
+  .pipe(z.array(z.union([z.ipv4(), z.cidrv4()], 'must be an IPv4 address, or a network such as 10.0.0.0/8')));
+
 const environmentSchema = z.object({
   TRISTATE_FRONT_DOOR_FOLDER: z.string().min(1),
   TRISTATE_FRONT_DOOR_ONCE: z.enum(['yes', 'no']).default('no'),
@@ -56,6 +64,7 @@ const environmentSchema = z.object({
   TRISTATE_FRONT_DOOR_LISTEN: z.string().regex(/^([^:\s]+:)?\d{1,5}$/, 'must be HOST:PORT or a port'),
   TRISTATE_FRONT_DOOR_WORKERS: z.coerce.number().int().min(1).max(64).default(2),
   TRISTATE_FRONT_DOOR_UPSTREAM_KEEP_ALIVE: z.coerce.number().int().min(1).max(1024).default(128),
+  TRISTATE_FRONT_DOOR_TRUSTED_PROXIES: networks,
   TRISTATE_FRONT_DOOR_STRATEGY: z.enum(frontDoorStrategies).default('round-robin'),
   TRISTATE_FRONT_DOOR_UPSTREAMS: addresses,
   TRISTATE_SERVICES: declarations,
@@ -87,6 +96,7 @@ export function readFrontDoorConfig(
     listen: env.TRISTATE_FRONT_DOOR_LISTEN,
     workers: env.TRISTATE_FRONT_DOOR_WORKERS,
     upstreamKeepAlive: env.TRISTATE_FRONT_DOOR_UPSTREAM_KEEP_ALIVE,
+    trustedProxies: env.TRISTATE_FRONT_DOOR_TRUSTED_PROXIES,
     orderDeadlineMs: env.TRISTATE_ORDER_DEADLINE_MS,
     strategy: env.TRISTATE_FRONT_DOOR_STRATEGY,
     limits: {

@@ -1,0 +1,35 @@
+import { fork } from 'node:child_process';
+import { join } from 'node:path';
+import { Failure } from '#client/failure.js';
+import type { WorkerPlan } from './load-plan.js';
+import type { WorkerMessage } from './worker-message.js';
+
+const program = join(import.meta.dirname, 'load-worker.js');
+
+export interface RunningWorker {
+  /** Resolves after the last message, and rejects if the worker ends before it. */
+  readonly ended: Promise<void>;
+  kill(): void;
+}
+
+export type StartWorker = (plan: WorkerPlan, onMessage: (message: WorkerMessage) => void) => RunningWorker;
+
+/** Starts a worker on this machine. */
+export function forkWorker(plan: WorkerPlan, onMessage: (message: WorkerMessage) => void): RunningWorker {
+  const child = fork(program, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'], serialization: 'advanced' });
+  const ended = new Promise<void>((resolve, reject) => {
+    let isComplete = false;
+    child.on('message', (message: WorkerMessage) => {
+      onMessage(message);
+      if (message.kind === 'end') isComplete = true;
+    });
+    child.once('error', reject);
+    // Unlike 'exit', this follows the last message.
+    child.once('close', (code, signal) => {
+      if (isComplete) resolve();
+      else reject(new Failure(`A process of the load tester ended early with ${signal ?? code}.`));
+    });
+  });
+  child.send(plan);
+  return { ended, kill: () => void child.kill('SIGKILL') };
+}

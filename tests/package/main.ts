@@ -74,7 +74,9 @@ async function checkShop(steps: Steps, user: NewUser, { program }: Installation)
     const started = tristate(`up --detach --json --port ${port} --console-port ${consolePort}`);
     assert.equal((JSON.parse(started) as { stateFolder: string }).stateFolder, state);
   });
-  await steps.run('an order is confirmed', () => assert.match(tristate('order --count 3'), /CONFIRMED/));
+  await steps.run('an order is confirmed', () =>
+    assert.match(tristate('order --wait --count 3'), /CONFIRMED/),
+  );
   await steps.run('the API is documented', async () => {
     for (const page of ['docs', 'openapi.json'])
       assert.equal((await fetch(`${shop.url}/api/${page}`)).status, 200);

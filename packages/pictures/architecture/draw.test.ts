@@ -56,6 +56,11 @@ test('emphasizes what a stage adds to the one before', () => {
   ]);
 });
 
+test('connects Redis to the service that has the products', () => {
+  const callers = plans.map((plan) => arrange(plan, '').links.find(({ to }) => to === 'redis')?.from);
+  expect(callers.slice(5)).toEqual([undefined, 'monolith', 'monolith', 'inventory', 'inventory']);
+});
+
 test('frames one machine at stage 1, and two at stage 2', () => {
   const machines = (stage: number): number => {
     const plan = plans[stage - 1] as StagePlan;

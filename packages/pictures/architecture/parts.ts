@@ -43,9 +43,11 @@ export const serviceLevel = ['monolith', 'order', 'inventory', 'account', 'searc
 /** The levels before and after that of the services, each from its first to its last group. */
 const levelsBefore = [[visitors], ['nginx']];
 const levelsAfter = [
-  ['coordinator', 'control-plane', 'store'],
-  ['postgres', 'database-failover', 'redis'],
+  ['coordinator', 'redis', 'control-plane', 'store'],
+  ['postgres', 'database-failover'],
 ];
+/** Without a coordinator, Redis needs no level of its own. */
+const levelsAfterWithoutCoordinator = [['postgres', 'database-failover', 'redis']];
 
 /** The groups in the level of the services: all that have no place in another. */
 export function servicesAmong(groups: readonly string[]): string[] {
@@ -83,7 +85,8 @@ export function arrange(plan: StagePlan, visitorsTitle: string, before?: StagePl
     }
     groups.set(node.service, [...parts, partOf(node, parts.length, plan)]);
   }
-  const levels = [...levelsBefore, servicesAmong([...groups.keys()]), ...levelsAfter]
+  const after = groups.has('coordinator') ? levelsAfter : levelsAfterWithoutCoordinator;
+  const levels = [...levelsBefore, servicesAmong([...groups.keys()]), ...after]
     .map((names) =>
       names.flatMap((service) => {
         const parts = groups.get(service);
@@ -127,7 +130,7 @@ function linksOf({ nodes, transport }: StagePlan): Link[] {
     { from: services, to: 'coordinator', kind: 'call' },
     { from: services, to: 'postgres', kind: 'call' },
     { from: 'coordinator', to: 'postgres', kind: 'call' },
-    { from: services, to: 'redis', kind: 'call' },
+    { from: isSplit ? 'inventory' : 'monolith', to: 'redis', kind: 'call' },
     { from: services, to: 'control-plane', kind: 'watch' },
     { from: 'control-plane', to: 'store', kind: 'inner' },
     { from: 'postgres', to: 'database-failover', kind: 'watch' },

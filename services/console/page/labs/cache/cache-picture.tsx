@@ -12,7 +12,7 @@ const texts = translations(
     protections: { off: 'Protections off', on: 'Protections on' },
     unprotected: 'Each miss of the cache is a query.',
     against: {
-      penetration: 'Null value: the absence of a product is cached.',
+      penetration: 'Null value and filter: absence is cached too.',
       random: 'Filter: the cache knows all product numbers.',
       breakdown: 'Single flight: one load for all readers.',
       avalanche: 'Jitter: entries expire at different times.',
@@ -30,7 +30,7 @@ const texts = translations(
     protections: { off: '保护关闭', on: '保护打开' },
     unprotected: '每次缓存未命中都会查询数据库。',
     against: {
-      penetration: '空值缓存：记住商品不存在。',
+      penetration: '空值缓存和过滤器：记住商品不存在。',
       random: '过滤器：缓存知道所有商品编号。',
       breakdown: '请求合并：所有读者共用一次加载。',
       avalanche: '随机抖动：条目在不同时间过期。',

@@ -40,7 +40,7 @@ export const cacheTexts = labTexts<(typeof cacheLab)['params'], CacheEvent>(
   },
   {
     topic: '缓存',
-    question: '缓存受到攻击时，哪些读取会到达数据库？',
+    question: '受到攻击时，哪些读取会到达数据库？',
     explanation: '攻击绕过缓存：先关闭保护，再打开保护。',
     params: { attack: '攻击', protection: '保护', seconds: '时长', readers: '读者数', rate: '读取速率' },
     choices: {

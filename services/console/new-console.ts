@@ -85,7 +85,13 @@ export function newConsole(config: ConsoleConfig, logger: Logger, parent: Parent
     adminToken,
   });
   serveProcesses(app, acts);
-  serveShop(app, { shop, customers, placed, pause: (name, forMs) => acts.pause(name, forMs) });
+  serveShop(app, {
+    shop,
+    customers,
+    placed,
+    pause: (name, forMs) => acts.pause(name, forMs),
+    keepDown: (name, forMs) => acts.act(name, { act: 'kill', forMs }),
+  });
   serveTheatre(app, new OrderEvents(shop), placed);
   servePage(app);
   observer.start();

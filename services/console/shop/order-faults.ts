@@ -1,11 +1,14 @@
 import type { OrderCause } from '#contract/console/order-causes.js';
 import type { Topology } from '#contract/control/schemas.js';
 import { ConsoleProblem } from '../http/console-problem.js';
+import { keepCrashedDown } from './keep-crashed-down.js';
 import type { RunningShop } from './running-shop.js';
 
 /** Longer than an attempt, so that its outcome is unknown. */
 const pauseMs = 4_000;
 const faultTtlMs = 15_000;
+/** Longer than a takeover. */
+const downMs = 5_000;
 
 /** Faults at failpoints, which only stage 10 has. Each one acts once, on the order with this id. */
 const failpointFaults = {
@@ -17,11 +20,12 @@ const failpointFaults = {
 export interface FaultParts {
   readonly shop: RunningShop;
   readonly pause: (process: string, forMs: number) => Promise<void>;
+  readonly keepDown: (process: string, forMs: number) => Promise<void>;
 }
 
 /** Prepares the fault that the next order meets. */
 export async function causeFault(
-  { shop, pause }: FaultParts,
+  { shop, pause, keepDown }: FaultParts,
   cause: OrderCause,
   correlationId: string,
 ): Promise<void> {
@@ -34,6 +38,9 @@ export async function causeFault(
   if (!shop.has('coordinator'))
     throw new ConsoleProblem('not-here', 'Only stage 10 has a coordinator with failpoints');
   await shop.control.faults.add({ ...failpointFaults[cause], ttlMs: faultTtlMs, times: 1, correlationId });
+  if (cause !== 'coordinator-crash') return;
+  const coordinators = topology.processes.filter(({ service }) => service === 'coordinator');
+  await keepCrashedDown(coordinators, (name) => keepDown(name, downMs), faultTtlMs);
 }
 
 /** All instances of inventory, or of the monolith, which contains it. */

@@ -43,7 +43,7 @@ beforeEach(async () => {
   paused = [];
   const pause = async (name: string): Promise<void> => void paused.push(name);
   const customers = new Customers(shop.frontDoor, sessions);
-  serveShop(console, { shop, customers, placed: new PlacedOrders(), pause });
+  serveShop(console, { shop, customers, placed: new PlacedOrders(), pause, keepDown: pause });
   url = await console.listen({ host: '127.0.0.1', port: 0 });
 });
 

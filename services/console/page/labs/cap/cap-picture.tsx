@@ -7,10 +7,10 @@ const texts = translations(
   {
     modes: { flush: 'A write waits for a replica', none: 'A write does not wait' },
     kinds: {
-      success: 'confirmed and kept',
+      success: 'confirmed, kept',
       failure: 'rejected',
       timeout: 'unknown',
-      lost: 'confirmed, then lost',
+      lost: 'confirmed, lost',
     },
     empty: 'Orders appear here while the replicas are cut off.',
   },
@@ -46,7 +46,7 @@ export function CapPicture(props: PictureProps) {
             <h2>
               {name} <small>{t.modes[mode]}</small>
             </h2>
-            <ul class="counts">
+            <ul class="counts pairs">
               {kinds.map((kind) => (
                 <li key={kind} class={kind}>
                   <b>{count[kind]}</b> {t.kinds[kind]}

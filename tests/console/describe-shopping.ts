@@ -2,20 +2,15 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import type { Page } from 'playwright-core';
 import { ControlClient } from '#client/control-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
-import { sessionSchema } from '#contract/console/session.js';
-import { orderPageSchema } from '#contract/order/schemas.js';
 import { inChinese } from '#services/console/page/shell/chinese-invariants.js';
-import { Customers } from '#services/console/shop/customers.js';
-import { Sessions } from '#services/console/sessions/sessions.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import type { ConsoleUnderTest } from './describe-console.js';
+import { ordersOfVisitor } from './orders-of-visitor.js';
 import type { WatchedPage } from './watched-page.js';
 
 /** The page sends so many orders with one click. */
 const manyOrders = 20;
 const maxTabs = 60;
-/** Of one page of the API; a visitor here has fewer. */
-const maxOrders = 50;
 const settleDeadlineMs = 30_000;
 
 /** The Shop screen with the orders of one visitor. */
@@ -75,20 +70,4 @@ async function tabTo(page: Page, text: string): Promise<void> {
     if (focused.startsWith(text)) return;
   }
   throw new Error(`${maxTabs} steps with the keyboard do not reach "${text}"`);
-}
-
-/** Numbers of the orders by status, as the shop knows them. */
-async function ordersOfVisitor(
-  page: Page,
-  { url, adminToken }: ConsoleUnderTest['shop'],
-): Promise<{ CONFIRMED: number; REJECTED: number }> {
-  const stored = sessionSchema.parse(await page.evaluate(`JSON.parse(localStorage['tristate-session'])`));
-  const sessions = new Sessions(adminToken);
-  const session = sessions.read(stored.token);
-  if (session === undefined) throw new Error('the page has no valid session');
-  const customer = await new Customers(new FrontDoorClient(url), sessions).of(session);
-  const answer = await customer.call({ method: 'GET', path: `/api/orders?pageSize=${maxOrders}` });
-  const { items } = orderPageSchema.parse(answer.kind === 'unknown' ? undefined : answer.body);
-  const number = (status: string): number => items.filter((order) => order.status === status).length;
-  return { CONFIRMED: number('CONFIRMED'), REJECTED: number('REJECTED') };
 }

@@ -12,6 +12,7 @@ const scripts = [
 
 interface Look {
   readonly hiddenWidth: number;
+  readonly hiddenHeight: number;
   readonly overlaps: readonly string[];
   readonly latinTexts: readonly string[];
   /** Too small for a projector. */
@@ -49,6 +50,12 @@ export class WatchedPage {
     const watched = new WatchedPage(await context.newPage());
     await watched.page.goto(url);
     return watched;
+  }
+
+  /** The window that this page opens during `act`. */
+  async openedWindow(act: () => Promise<void>): Promise<WatchedPage> {
+    const [opened] = await Promise.all([this.page.waitForEvent('popup'), act()]);
+    return new WatchedPage(opened);
   }
 
   /** Opens another screen of the same console, and forgets the problems of the former one. */

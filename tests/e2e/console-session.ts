@@ -21,7 +21,7 @@ export async function openOperatorSession(shop: TestShop): Promise<OperatorSessi
   };
 }
 
-async function consoleAddress(shop: TestShop): Promise<URL> {
+export async function consoleAddress(shop: TestShop): Promise<URL> {
   const { exitCode, stdout, stderr } = await tristate([
     ...['console', '--state', shop.stateFolder],
     ...['--no-open', '--json'],

@@ -118,6 +118,7 @@
     await waitForLayout();
     return {
       hiddenWidth: document.documentElement.scrollWidth - innerWidth,
+      hiddenHeight: document.documentElement.scrollHeight - innerHeight,
       overlaps: findOverlaps(),
       latinTexts: findLatinTexts(),
       smallTexts: findSmallTexts(minProjectedPixels),

@@ -36,7 +36,7 @@ The same load and the same fault at each stage. One instance is killed halfway. 
 
 /topology?traffic=on&select=inventory-1
 ! heal
-The running shop with simulated visitors: each dot is a call. inventory-1 is selected. Press "Kill".
+The running shop with simulated visitors: each dot is a call. inventory-1 is selected. Press "Keep down".
 Its requests go to inventory-2.
 
 /?protocol=2pc&fault=coordinator-crash
@@ -45,7 +45,8 @@ This order uses two-phase commit, and its coordinator crashes after the decision
 The customer waits longer, but the shop confirms the order.
 
 /orders/latest?fault=coordinator-crash
-The messages of this order. The decision is on disk, and the coordinator crashes before it sends it. Three branches keep their locks.
+The messages of this order: the key → shows them one by one.
+The decision is on disk, and the coordinator crashes before it sends it. Three branches keep their locks.
 The standby takes over after a second, reads the log, and finishes the order.
 
 /labs/cap
@@ -86,14 +87,14 @@ Press "Check money and stock". After all these faults, every invariant holds.
 
 /topology?traffic=on&select=inventory-1
 ! heal
-运行中的商店和模拟访客：每个点是一次调用。inventory-1 已被选中。点击“杀死”，它的请求转向 inventory-2。
+运行中的商店和模拟访客：每个点是一次调用。inventory-1 已被选中。点击“保持停止”，它的请求转向 inventory-2。
 
 /?protocol=2pc&fault=coordinator-crash
 ! heal
 这个订单使用两阶段提交，它的协调者会在决定后崩溃。点击“支付”。顾客等得更久，但商店确认了订单。
 
 /orders/latest?fault=coordinator-crash
-这是该订单的消息。决定已写入磁盘，协调者在发送之前崩溃。三个分支仍持有锁。
+这是该订单的消息，按 → 键逐条显示。决定已写入磁盘，协调者在发送之前崩溃。三个分支仍持有锁。
 备用协调者一秒后接管，读取日志，完成订单。
 
 /labs/cap

@@ -1,0 +1,77 @@
+import type { Browser, Page } from 'playwright-core';
+import { WatchedPage } from './watched-page.js';
+
+const waitMs = 120_000;
+
+/** A speaker who does what the notes say, and nothing else: turn the page, and press the buttons that they name. */
+export class GivenTalk {
+  private buttons: string[] = [];
+
+  private constructor(
+    private readonly speaker: WatchedPage,
+    private readonly projector: WatchedPage,
+  ) {}
+
+  /** @param operatorUrl the address that the launcher prints */
+  static async begin(browser: Browser, operatorUrl: string, language: string): Promise<GivenTalk> {
+    const speaker = await WatchedPage.open(browser, operatorUrl.replace('/#', `/talk?lang=${language}#`));
+    const projector = await speaker.openedWindow(() => speaker.page.locator('.talk > p button').click());
+    projector.page.setDefaultTimeout(waitMs);
+    const talk = new GivenTalk(speaker, projector);
+    await talk.readNotes();
+    return talk;
+  }
+
+  /** The window on the projector. */
+  get screen(): Page {
+    return this.projector.page;
+  }
+
+  /** Turns the page with a remote control. */
+  async next(): Promise<void> {
+    const notes = this.speaker.page.locator('.notes');
+    const before = await notes.innerText();
+    await this.screen.keyboard.press('PageDown');
+    await notes.filter({ hasNotText: before }).waitFor();
+    await this.readNotes();
+  }
+
+  /** Presses the next button that the notes name. */
+  async press(): Promise<void> {
+    const name = this.buttons.shift();
+    if (name === undefined) throw new Error('the notes name no further button');
+    await this.screen.getByRole('button', { name }).click();
+  }
+
+  /** Buttons of the notes that were not pressed, errors, and all that the audience cannot read. */
+  async flawsOfStep(): Promise<string[]> {
+    const { hiddenWidth, hiddenHeight, overlaps, smallTexts } = await this.projector.look();
+    return [
+      ...this.buttons.map((name) => `not pressed: ${name}`),
+      ...(hiddenWidth > 0 || hiddenHeight > 0
+        ? [`${hiddenWidth} × ${hiddenHeight} px are off the screen`]
+        : []),
+      ...overlaps,
+      ...smallTexts,
+      ...this.speaker.problems.splice(0),
+      ...this.projector.problems.splice(0),
+    ];
+  }
+
+  hasEnded(): Promise<boolean> {
+    return this.speaker.page.locator('.buttons .primary').isDisabled();
+  }
+
+  close(): Promise<void> {
+    return this.speaker.close();
+  }
+
+  private async readNotes(): Promise<void> {
+    const { page } = this.speaker;
+    const notes = await page.locator('.notes').innerText();
+    this.buttons = [...notes.matchAll(/["“]([^"”]+)["”]/g)].map(([, name = '']) => name);
+    // An audience sees the screen before the speaker presses anything.
+    await this.screen.locator('main h1').waitFor({ state: 'attached' });
+    await this.projector.look();
+  }
+}

@@ -1,0 +1,197 @@
+import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import type { Browser } from 'playwright-core';
+import { startBrowser } from '../../console/browser.js';
+import { GivenTalk } from '../../console/given-talk.js';
+import { ordersOfVisitor } from '../../console/orders-of-visitor.js';
+import { consoleAddress } from '../console-session.js';
+import { useShop } from '../shop.js';
+import { waitUntil } from '../wait-until.js';
+
+const trafficDeadlineMs = 60_000;
+
+const shop = useShop(10, { hasConsole: true });
+let browser: Browser;
+let talk: GivenTalk;
+beforeAll(async () => {
+  browser = await startBrowser();
+});
+afterAll(() => browser.close());
+
+const textOf = (selector: string) => talk.screen.locator(selector).first().innerText();
+const shown = (selector: string) => talk.screen.locator(selector).first().waitFor({ state: 'attached' });
+const numberIn = async (selector: string) => Number((await textOf(selector)).replaceAll(/\D/g, ''));
+const orders = () => ordersOfVisitor(talk.screen, shop());
+const tally = () => talk.screen.locator('[data-count]').allInnerTexts();
+const cards = () =>
+  talk.screen
+    .locator('.card .status')
+    .allInnerTexts()
+    .then((all) => all.map((text) => text.slice(0, 3)));
+const partsOfStage = () =>
+  talk.screen.locator('[data-part]').evaluateAll((all) => all.map((one) => one.getAttribute('data-part')));
+
+const words = {
+  en: {
+    soldOut: 'sold out',
+    crash:
+      /The decision is on disk: commit\. (\S+) crashes before it sends the decision\. Three branches keep their locks/,
+    takeover: /(\S+) takes over in term .* The log has the decision: commit/,
+    committed: 'committed',
+    hold: /^All \d+ invariants hold/,
+  },
+  zh: {
+    soldOut: '已售罄',
+    crash: /决定已写入磁盘：提交。(\S+) 在发送决定之前崩溃。3 个分支仍持有锁/,
+    takeover: /(\S+) 接管，任期为 .*日志中有决定：提交/,
+    committed: '已提交',
+    hold: /^全部 \d+ 条不变量成立/,
+  },
+};
+
+// The second talk finds the shop as the first one has left it.
+describe.each(['en', 'zh'] as const)('the built-in talk in %s, followed literally', (language) => {
+  beforeAll(async () => {
+    talk = await GivenTalk.begin(browser, (await consoleAddress(shop())).href, language);
+  });
+  afterEach(expectFlawlessStep);
+  afterAll(() => talk.close());
+
+  describeThreeOutcomes(language);
+  describeStages();
+  describeKill();
+  describeCrash(language);
+  describeEnd(language);
+});
+
+async function expectFlawlessStep() {
+  expect(await talk.flawsOfStep()).toEqual([]);
+}
+
+function describeThreeOutcomes(language: keyof typeof words) {
+  it('confirms an order of two mugs', async () => {
+    await talk.press();
+    await shown('[data-outcome=success]');
+    expect(await textOf('[data-outcome=success]')).toMatch(/2 × (Blue Mug|蓝色马克杯)[.，]/);
+    expect(await orders()).toEqual({ CONFIRMED: 1, REJECTED: 0 });
+  });
+
+  it('rejects an order with a product that is visibly sold out', async () => {
+    await talk.next();
+    expect(await talk.screen.locator('.product.chosen').getByText(words[language].soldOut).isVisible()).toBe(
+      true,
+    );
+    await talk.press();
+    await shown('[data-outcome=failure]');
+    expect(await orders()).toEqual({ CONFIRMED: 1, REJECTED: 1 });
+  });
+
+  it('shows a timeout until the speaker retries, keeps it, and charges once', async () => {
+    await talk.next();
+    // On a busy machine, earlier orders may have timed out too.
+    const timeouts = String((await numberIn('[data-count=timeout]')) + 1);
+    const shelf = await talk.screen.locator('.shelf').boundingBox();
+    await talk.press();
+    await shown('[data-outcome=timeout] button');
+    expect(await tally()).toEqual(['1', '1', timeouts]);
+    expect(await talk.screen.locator('.shelf').boundingBox()).toEqual(shelf);
+    await talk.press();
+    await shown('[data-outcome=success] + [data-outcome=timeout]');
+    expect(await cards()).toEqual(['201', expect.any(String), '409']);
+    expect(await tally()).toEqual(['2', '1', timeouts]);
+    expect(await orders()).toEqual({ CONFIRMED: 2, REJECTED: 1 });
+  });
+}
+
+function describeStages() {
+  it.each([
+    ['one process and one database', 'monolith 1', ['postgres 1'], ['monolith 2', 'nginx 1']],
+    ['more instances behind a load balancer', 'nginx 1', ['monolith 2', 'monolith 3'], ['order 1']],
+    ['three services and a coordinator', 'coordinator 1', ['order 1', 'inventory 1', 'account 1'], []],
+  ])('shows a stage with %s', async (_, added, present, absent) => {
+    await talk.next();
+    await shown(`[data-part="${added}"]`);
+    const parts = await partsOfStage();
+    expect(parts).toEqual(expect.arrayContaining(present));
+    expect(absent.filter((part) => parts.includes(part))).toEqual([]);
+  });
+
+  it('compares all stages', async () => {
+    await talk.next();
+    await shown('.evolution');
+    expect(await talk.screen.locator('.evolution tbody tr').count()).toBe(10);
+  });
+}
+
+function describeKill() {
+  const served = async (name: string) => {
+    await shown(`[data-calls="nginx ${name}"]`);
+    return Number(await talk.screen.locator(`[data-calls="nginx ${name}"] td`).nth(2).textContent());
+  };
+  const waitForRequests = async (name: string, more: number) => {
+    const wanted = (await served(name)) + more;
+    await waitUntil(
+      `requests at ${name}`,
+      trafficDeadlineMs,
+      async () => (await served(name)) >= wanted || undefined,
+    );
+  };
+
+  it('has traffic, which goes to inventory-2 while inventory-1 stays down', async () => {
+    await talk.next();
+    await waitForRequests('inventory-1', 3);
+    await talk.press();
+    await shown('[data-node=inventory-1][data-state=down]');
+    const before = await served('inventory-1');
+    // More time than the launcher needs for a restart.
+    await waitForRequests('inventory-2', 50);
+    expect(await served('inventory-1')).toBe(before);
+    expect(await talk.screen.locator('[data-node=inventory-1]').getAttribute('data-state')).toBe('down');
+  });
+}
+
+function describeCrash(language: keyof typeof words) {
+  it('confirms an order whose coordinator crashes', async () => {
+    await talk.next();
+    await talk.press();
+    await talk.screen.locator('[data-count=success]').getByText('3').waitFor();
+    expect(await orders()).toEqual({ CONFIRMED: 3, REJECTED: 1 });
+  });
+
+  it('shows its locks, and the standby that finishes it', async () => {
+    const { crash, takeover, committed } = words[language];
+    await talk.next();
+    await shown('.theatre .verdict:not(.live)');
+    expect(await talk.screen.locator('.band').count()).toBe(3);
+    expect(await textOf('.order-figures b')).toContain(committed);
+    const told: string[] = [];
+    for (let step = await talk.screen.locator('.space-time .step').count(); step > 0; step -= 2) {
+      await talk.screen.keyboard.press('ArrowRight');
+      told.push(await textOf('.told'));
+    }
+    await talk.screen.keyboard.press('Home');
+    const names = [crash, takeover].map((sentence) => sentence.exec(told.join('\n'))?.[1]);
+    expect(new Set(names)).toEqual(new Set(['coordinator-1', 'coordinator-2']));
+  });
+}
+
+function describeEnd(language: keyof typeof words) {
+  it('runs the lab in which one mode rejects orders, and the other one loses them', async () => {
+    await talk.next();
+    await talk.press();
+    await shown('.steps .current');
+    await shown('.verdicts p');
+    await shown('.set-up .primary:enabled');
+    expect(await numberIn('.act:nth-child(1) .counts .failure b')).toBeGreaterThan(0);
+    expect(await numberIn('.act:nth-child(1) .counts .lost b')).toBe(0);
+    expect(await numberIn('.act:nth-child(2) .counts .lost b')).toBeGreaterThan(0);
+  });
+
+  it('ends with all invariants, and without a failure that the speaker has not announced', async () => {
+    await talk.next();
+    await talk.press();
+    await shown('.summary button:enabled');
+    expect(await textOf('.summary .verdict')).toMatch(words[language].hold);
+    expect((await tally()).slice(0, 2)).toEqual(['3', '1']);
+    expect(await talk.hasEnded()).toBe(true);
+  });
+}

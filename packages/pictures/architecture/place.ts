@@ -64,7 +64,7 @@ export function place(
   direction: Direction,
   minHeight = 0,
 ): Placement {
-  const stacks = levels.map((groups) => (direction === 'across' ? stack(groups) : spread(groups)));
+  const stacks = direction === 'across' ? levels.map(stack) : wrap(levels).map(spread);
   const width = pictureWidths[direction];
   const sizes = stacks.map((parts) => sizeOfAll(parts));
   if (direction === 'down') {
@@ -88,6 +88,15 @@ export function place(
     return moved;
   });
   return { direction, parts, height };
+}
+
+/** If the level above the databases is too wide for a narrow screen, its last group moves down to them. */
+function wrap(levels: Architecture['levels']): Group[][] {
+  const rows = levels.map((groups) => [...groups]);
+  const [beforeLast, last] = rows.slice(-2);
+  const isTooWide = (row: readonly Group[]): boolean => sizeOfAll(spread(row)).width > pictureWidths.down;
+  if (beforeLast !== undefined && isTooWide(beforeLast)) last?.push(...beforeLast.splice(-1));
+  return rows;
 }
 
 /** All parts of a level, one below the other. */

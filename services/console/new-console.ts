@@ -18,6 +18,7 @@ import { RunKinds } from './runs/run-kinds.js';
 import { serveRuns } from './runs/run-routes.js';
 import { Runs } from './runs/runs.js';
 import { Customers } from './shop/customers.js';
+import type { FaultParts } from './shop/order-faults.js';
 import { RunningShop } from './shop/running-shop.js';
 import { serveShop } from './shop/shop-routes.js';
 import { OrderEvents } from './theatre/order-events.js';
@@ -85,13 +86,7 @@ export function newConsole(config: ConsoleConfig, logger: Logger, parent: Parent
     adminToken,
   });
   serveProcesses(app, acts);
-  serveShop(app, {
-    shop,
-    customers,
-    placed,
-    pause: (name, forMs) => acts.pause(name, forMs),
-    keepDown: (name, forMs) => acts.act(name, { act: 'kill', forMs }),
-  });
+  serveShop(app, { shop, customers, placed, ...faultsBy(acts) });
   serveTheatre(app, new OrderEvents(shop), placed);
   servePage(app);
   observer.start();
@@ -100,4 +95,11 @@ export function newConsole(config: ConsoleConfig, logger: Logger, parent: Parent
     runs.close();
   });
   return app;
+}
+
+function faultsBy(acts: ProcessActs): Omit<FaultParts, 'shop'> {
+  return {
+    pause: (name, forMs) => acts.pause(name, forMs),
+    keepDown: (name, forMs) => acts.act(name, { act: 'kill', forMs }),
+  };
 }

@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { hasClientAddresses } from './client-addresses.js';
 import type { LoadPlan } from './load-plan.js';
 import { toResult, type LoadCounts, type LoadResult } from './load-result.js';
@@ -25,6 +26,8 @@ export interface RunOptions {
   readonly onProgress?: (progress: LoadProgress) => void;
   /** Stops the load early. The measurements are discarded, and an error is thrown. */
   readonly signal?: AbortSignal;
+  /** Ends the load early. The result has the counts until then, and no list of requests. */
+  readonly finish?: AbortSignal;
   /** Called once, at this time of the measurement. */
   readonly during?: { readonly atMs: number; readonly act: () => void };
 }
@@ -48,7 +51,7 @@ export async function runWorkers(
   // A caller may spread its `Visitors` into the plan. Their passwords must reach no report.
   { customers: _sessions, ...plan }: LoadPlan & { readonly customers?: unknown },
   { start, startMs }: Workers,
-  { onStart, onProgress, signal, during }: RunOptions,
+  { onStart, onProgress, signal, finish, during }: RunOptions,
 ): Promise<LoadResult> {
   signal?.throwIfAborted();
   const tally = new LoadTally();
@@ -70,7 +73,8 @@ export async function runWorkers(
     onProgress?.({ atMs, last, total: tally.sofar, seconds: tally.bySecond });
   }, 1000);
   try {
-    await Promise.all(workers.map(({ ended }) => ended));
+    const finished = finish === undefined ? [] : [once(finish, 'abort')];
+    await Promise.race([Promise.all(workers.map(({ ended }) => ended)), ...finished]);
   } catch (error) {
     signal?.throwIfAborted();
     throw error;

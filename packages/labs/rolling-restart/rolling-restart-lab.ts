@@ -71,7 +71,7 @@ export const rollingRestartLab: Lab<typeof params, RollingEvent, RollingResult> 
           emit({ kind: 'act', code: 'restart', number: restarts.length, ...restart });
         }
       };
-      const seen = await underLoad(host.shop, load, async () => {
+      const seen = await underLoad(host, load, async () => {
         // The requests until then are still counted.
         await restartAll().catch((error: unknown) => (failure = earlyEndOf(error)));
       });

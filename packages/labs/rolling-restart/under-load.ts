@@ -1,15 +1,10 @@
-import { setTimeout as delay } from 'node:timers/promises';
-
-import { Failure } from '#client/failure.js';
-import type { FrontDoorClient } from '#client/front-door-client.js';
-import type { LoadPlan } from '#load/load-plan.js';
 import { errorCount, type LoadCounts } from '#load/load-result.js';
-import { reachTarget, requireTarget } from '#load/load-target.js';
 import { runLoad, type LoadProgress } from '#load/run-load.js';
 import type { WeightedScenario } from '#load/scenarios.js';
-import { prepareVisitors } from '#load/shop-visitors.js';
-import { awaitStep } from '../lab-timeout.js';
+import type { LabHost } from '../host/lab-host.js';
 import type { Count, Step } from '../lab.js';
+import { besideLoad, type LoadClock } from '../load/beside-load.js';
+import { planShopLoad } from '../load/shop-load.js';
 import { requireResponses } from '../observe/require-responses.js';
 
 /** The requests of the visitors during the work. */
@@ -39,7 +34,6 @@ interface UnderLoadOptions {
 }
 
 const clients = 16;
-const connections = 256;
 const timeoutMs = 10_000;
 const warmUpMs = 2_000;
 /** The rate rises from a tenth during this time, since a new process runs uncompiled code. */
@@ -48,65 +42,39 @@ const rampMs = 20_000;
 const rampFrom = 0.1;
 /** The tokens of customers live for 15 minutes: no work under one load may take longer. */
 const maxDurationMs = 14 * 60_000;
-const beginTimeoutMs = 30_000;
 /** Requests in flight at the end of the work have a response by then. */
 const lastAnswersMs = 3_000;
 
 /** Runs work under an open load with a constant rate. The load ends with the work; its ramp is not counted. */
 export async function underLoad(
-  client: FrontDoorClient,
+  host: LabHost,
   { rate, mix, seed, emit }: UnderLoadOptions,
   work: () => Promise<void>,
 ): Promise<LoadSeen> {
   emit({ kind: 'step', code: 'open-accounts', clients });
-  const { kinds, clientHeaders } = await prepareVisitors(client, mix, clients);
-  const plan: LoadPlan = {
-    // The lab has the admin token of the shop, which proves the permission.
-    ...(await reachTarget(requireTarget(client.url, true))),
-    kinds,
-    clientHeaders,
-    loop: { kind: 'open', shape: { kind: 'constant', rate }, connections },
-    durationMs: maxDurationMs,
-    warmUpMs,
-    timeoutMs,
-    seed,
-    clients,
-    workers: 1,
-  };
+  const load = { mix, seed, clients, timeoutMs, warmUpMs, durationMs: maxDurationMs };
+  const { plan } = await planShopLoad(host.shop, { ...load, shape: { kind: 'constant', rate } });
   emit({ kind: 'step', code: 'raise-rate', rate, seconds: rampMs / 1_000 });
-  const ramp = { kind: 'ramp', rate: Math.max(1, rate * rampFrom), peak: rate } as const;
-  const { total } = await runLoad({
+  const shape = { kind: 'ramp', rate: Math.max(1, rate * rampFrom), peak: rate } as const;
+  const ramp = await runLoad({
     ...plan,
-    loop: { kind: 'open', shape: ramp, connections },
+    loop: { ...plan.loop, kind: 'open', shape },
     durationMs: rampMs,
     warmUpMs: 0,
   });
-  requireResponses(total.latency.count, 'the load', total.errors);
-  const ending = new AbortController();
-  let latest: LoadProgress | undefined;
-  let failure: unknown;
-  const onProgress = (progress: LoadProgress): void => {
-    latest = progress;
-    const { last } = progress;
+  requireResponses(ramp.total.latency.count, 'the load', ramp.total.errors);
+  emit({ kind: 'step', code: 'start-load' });
+  const onProgress = ({ last }: LoadProgress): void => {
     if (last !== undefined)
       emit({ kind: 'count', code: 'requests', right: last.inTime, failed: failed(last) });
   };
-  const load = runLoad(plan, { signal: ending.signal, onProgress }).catch((error: unknown) => {
-    failure = error;
-  });
-  try {
-    const check = (): boolean => failure !== undefined || (latest?.atMs ?? 0) > 0;
-    await awaitStep(emit, { kind: 'step', code: 'start-load' }, { timeoutMs: beginTimeoutMs, check });
-    await work();
-    await delay(lastAnswersMs);
-    if (failure !== undefined || latest === undefined)
-      throw new Failure(`The load has ended: ${String(failure)}`);
-    requireResponses(latest.total.latency.count, 'the load', latest.total.errors);
-    return seen(latest.total);
-  } finally {
-    ending.abort(new Failure('The load was long enough.'));
-    await load;
-  }
+  const measuredWork = async (clock: LoadClock): Promise<void> => {
+    if (await clock.until(0)) await work();
+    await clock.until(clock.nowMs + lastAnswersMs);
+  };
+  const { total } = (await besideLoad(host, plan, measuredWork, { endsWithWork: true, onProgress })).load;
+  requireResponses(total.latency.count, 'the load', total.errors);
+  return seen(total);
 }
 
 function seen({ due, inTime, errors, retries, latency }: LoadCounts): LoadSeen {

@@ -15,6 +15,12 @@ const files = [
   ...listFiles('dist/bundle/services', ''),
   ...listFiles('packages', '.sql'),
   ...listFiles('services', '.sql'),
+  // The experiments that the console runs, the values that they are checked against, and the style of their reports.
+  ...listFiles('experiments', '.yaml'),
+  'charts/tristate/values.yaml',
+  'charts/tristate/values.schema.json',
+  'packages/pictures/pictures.css',
+  'services/console/page/style/tokens.css',
   ...listFiles('examples', '.sql'),
   // The command line, which the console starts for its labs and load tests, and the processes that they start: 5 MB.
   ...listFiles('bootstrap', '.mjs'),

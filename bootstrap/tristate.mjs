@@ -8,6 +8,7 @@ if (process.argv[2] === 'store' && process.argv[3] === 'run') {
 } else
   await runTool('bundle/cli/main.js', {
     usesParts: (args) =>
-      ['up', 'evolution'].includes(args[0]) &&
-      !args.some((arg) => ['--help', '-h', '--recorded'].includes(arg)),
+      ['up', 'evolution', 'run'].includes(args[0]) &&
+      !args.some((arg) => /^(-h|--(help|recorded|list|schema|check|url|kube))(=|$)/.test(arg)) &&
+      !(args[0] === 'run' && (process.env.TRISTATE_URL || process.env.TRISTATE_KUBE)),
   });

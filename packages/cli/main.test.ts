@@ -14,6 +14,7 @@ describe('command line', () => {
       'stages',
       'console',
       'evolution',
+      'run',
       'order',
       'load',
       'fault',

@@ -14,6 +14,7 @@ import { addLoad } from './commands/load.js';
 import { addMembers } from './commands/members.js';
 import { addOrder } from './commands/order.js';
 import { addProcess } from './commands/process.js';
+import { addRun } from './commands/run.js';
 import { addSecrets } from './commands/secrets.js';
 import { addSettings } from './commands/settings.js';
 import { addStages } from './commands/stages.js';
@@ -68,6 +69,7 @@ export function newProgram(): Command {
     addStages,
     addConsole,
     addEvolution,
+    addRun,
     addOrder,
     addLoad,
     addFault,

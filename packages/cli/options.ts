@@ -59,9 +59,13 @@ export interface ShopOptions extends CommonOptions {
 export const kubeOption = '--kube <release>';
 
 export function addShopOptions(command: Command): Command {
+  return addRemoteOptions(command.addOption(stateOption()));
+}
+
+/** The options that name a shop in containers or in Kubernetes. */
+export function addRemoteOptions(command: Command): Command {
   return (
     command
-      .addOption(stateOption())
       .addOption(
         new Option('--url <url>', 'shop that runs elsewhere, for example in containers')
           .env('TRISTATE_URL')

@@ -70,7 +70,19 @@ const MAY_IMPORT: Record<string, readonly string[]> = {
   ],
   // Pure, so that it can run in a browser.
   'labs/heartbeat': ['protocols'],
+  experiments: [
+    'protocols',
+    'contract',
+    'client',
+    'load',
+    'pictures',
+    'launcher',
+    'database',
+    'labs',
+    'bootstrap',
+  ],
   cli: [
+    'experiments',
     'protocols',
     'simulator',
     'contract',

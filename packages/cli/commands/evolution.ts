@@ -5,7 +5,9 @@ import { isCheckout } from '#bootstrap/folders.mjs';
 import { Failure } from '#client/failure.js';
 import { newProgress } from '#bootstrap/progress.mjs';
 import type { Evolution } from '#contract/console/evolution.js';
-import { runEvolution } from '#labs/evolution/run-evolution.js';
+import { pressureNames, type PressureName } from '#experiments/evolution/pressures.js';
+import { runEvolution } from '#experiments/evolution/run-evolution.js';
+import { findName } from '#input/names.js';
 import { planStage } from '#launcher/plan-stage.js';
 import { chartFolder, repositoryRoot } from '#launcher/repository.js';
 import { listStages, stageNumbers } from '#launcher/topology.js';
@@ -16,6 +18,7 @@ import { describeEvolution, formatEvolution } from '../reports/evolution-text.js
 
 interface EvolutionOptions {
   readonly stages: readonly number[];
+  readonly pressures?: readonly PressureName[];
   readonly seconds: number;
   readonly html?: string;
   readonly record?: true;
@@ -28,9 +31,15 @@ const recording = join(repositoryRoot, 'services/console/page/recorded/evolution
 export function addEvolution(program: Command): void {
   program
     .command('evolution')
-    .description('run one stage after another under the same load and the same fault, and compare them')
+    .description('put every stage under the same pressures, and show what each one cures and what it costs')
     .option('--stages <numbers>', 'stages to run, for example 1,4,10', parseStages, stageNumbers(chartFolder))
-    .option('--seconds <number>', 'duration of the load at each stage', duration(4, 120, 's'), 12)
+    .option('--pressures <names>', 'pressures besides instance-dies (default: all)', parsePressures)
+    .option(
+      '--seconds <number>',
+      'duration of the load during which an instance dies',
+      duration(4, 120, 's'),
+      12,
+    )
     .option('--html <file>', 'file for a page with the pictures, texts and figures of all stages')
     .option('--record', 'keep the result for the console, which shows it after the next build')
     .addOption(
@@ -43,8 +52,10 @@ export function addEvolution(program: Command): void {
 }
 
 const help = `
-Each stage starts with new data, in a folder of its own. In the middle of the load, one instance that accepts orders is
-killed. A stage takes about half a minute. The load and the shop need CPU time: stop other programs first.
+Pressures: ${pressureNames.join(', ')}.
+
+Each stage starts with new data, in a folder of its own, and takes about two minutes with all pressures. The load and
+the shop need CPU time: stop other programs first. --recorded shows the figures of an earlier run at once.
 `;
 
 function parseStages(text: string): number[] {
@@ -53,6 +64,17 @@ function parseStages(text: string): number[] {
   if (!stages.every((stage) => known.includes(stage)))
     throw new InvalidArgumentError(`Enter stages from ${known.join(', ')}, with commas between them.`);
   return [...new Set(stages)].sort((one, other) => one - other);
+}
+
+function parsePressures(text: string): PressureName[] {
+  return text.split(',').map((typed) => {
+    const name = findName(typed, pressureNames);
+    if (name === undefined)
+      throw new InvalidArgumentError(
+        `Enter pressures from ${pressureNames.join(', ')}, with commas between them.`,
+      );
+    return name;
+  });
 }
 
 async function evolution(options: EvolutionOptions): Promise<void> {
@@ -71,9 +93,9 @@ async function evolution(options: EvolutionOptions): Promise<void> {
   process.exitCode = result.stages.every(({ invariants }) => invariants.ok) ? 0 : 1;
 }
 
-function run({ stages, seconds, json }: EvolutionOptions): Promise<Evolution> {
+function run({ stages, pressures = pressureNames, seconds, json }: EvolutionOptions): Promise<Evolution> {
   const progress = newProgress({ stream: json ? process.stderr : process.stdout });
-  return runEvolution({ stages, seconds, step: (title, work) => progress.step(title, work) });
+  return runEvolution({ stages, pressures, seconds, step: (title, work) => progress.step(title, work) });
 }
 
 function readRecording(): Evolution {

@@ -1,47 +1,35 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Evolution, StageFigures } from '#contract/console/evolution.js';
 import type { StagePlan } from '#contract/console/stage-plans.js';
-import { repositoryRoot } from '#launcher/repository.js';
 import { escapeHtml } from '#load/report/escape-html.js';
 import { drawArchitecture, heightOfAll } from '#pictures/architecture/draw.js';
 import { drawConfirmedOrders } from '#pictures/confirmed-orders.js';
 import { toSvgText } from '#pictures/shape.js';
-import { describeLoad, describeMachine, formatGap } from './evolution-text.js';
+import { describeLoad, describeMachine, formatGap, sameOnOneMachine } from './evolution-text.js';
 import { evolutionStyle } from './evolution-style.js';
 import { whole } from './figures.js';
+import { renderMatrix, renderRuns } from './matrix-html.js';
+import { renderReportPage } from './report-page.js';
 
 const outcomes = ['success', 'failure', 'timeout'] as const;
 
 /** All stages on one page: without scripts, fonts or requests to the network, and with a style for printing. */
 export function renderEvolution(evolution: Evolution, plans: readonly StagePlan[]): string {
   const title = 'One shop, ten architectures';
-  return [
-    '<!doctype html>',
-    '<html lang="en"><head><meta charset="utf-8">',
-    '<meta name="viewport" content="width=device-width, initial-scale=1">',
-    `<title>${title}</title><style>${readStyle()}</style></head><body>`,
+  return renderReportPage(title, evolutionStyle, [
     marks,
     `<header><h1>${title}</h1>`,
+    '<p>Each stage cures one pressure, and has its price. Every cell is a measured run: select one to see it.</p></header>',
+    renderMatrix(
+      evolution,
+      plans.map(({ number, name }) => ({ number, title: titleOf(name) })),
+    ),
+    `<p class="muted note">${escapeHtml(`${sameOnOneMachine} ${describeMachine(evolution)}`)}</p>`,
+    '<h2>An instance dies</h2>',
     `<p>${escapeHtml(describeLoad(evolution))}</p>`,
-    `<p class="muted">${escapeHtml(describeMachine(evolution))}</p></header>`,
     renderTable(evolution, plans),
     ...plans.map((plan) => renderStage(plan, plans, evolution)),
-    '</body></html>',
-    '',
-  ].join('\n');
-}
-
-function readStyle(): string {
-  const read = (path: string): string => readFileSync(join(repositoryRoot, path), 'utf8');
-  const tokens = read('services/console/page/style/tokens.css').replace(/@font-face \{.*?\}/s, '');
-  const dark = /\[data-theme='dark'\] (\{.*?\})/s.exec(tokens)?.[1] ?? '';
-  return [
-    tokens,
-    `@media screen and (prefers-color-scheme: dark) { :root ${dark} }`,
-    read('packages/pictures/pictures.css'),
-    evolutionStyle,
-  ].join('\n');
+    ...renderRuns(evolution),
+  ]);
 }
 
 /** The shapes of the outcomes, used by their names. */
@@ -83,7 +71,7 @@ function renderTable({ stages, load }: Evolution, plans: readonly StagePlan[]): 
     return `<tr>${cells.map((cell) => `<td>${cell}</td>`).join('')}</tr>`;
   });
   const head = header.map((name) => `<th scope="col">${name}</th>`).join('');
-  return `<div class="wide"><table><thead><tr>${head}</tr></thead><tbody>${rows.join('\n')}</tbody></table></div>`;
+  return `<div class="wide"><table class="stages"><thead><tr>${head}</tr></thead><tbody>${rows.join('\n')}</tbody></table></div>`;
 }
 
 function renderStage(plan: StagePlan, plans: readonly StagePlan[], { stages }: Evolution): string {

@@ -1,4 +1,5 @@
 import type { Evolution } from '#contract/console/evolution.js';
+import { formatFigure } from '#pictures/figure-text.js';
 import { whole } from './figures.js';
 import { renderTable } from '../text-table.js';
 
@@ -8,7 +9,12 @@ const header = [
 ].flat();
 const mbPerGb = 1_024;
 
-/** A table with a line for each stage. */
+const signs = { good: '✓', partly: '~', bad: '✗', price: ' ' } as const;
+
+export const sameOnOneMachine =
+  'Stage 2 gives the database a machine of its own, which one computer cannot show.';
+
+/** The matrix of pressures, and a table with a line for each stage. */
 export function describeEvolution(evolution: Evolution): string {
   const rows = evolution.stages.map(({ stage, outcomes, p50Ms, p99Ms, maxGapMs, ...shop }) => [
     String(stage),
@@ -20,14 +26,33 @@ export function describeEvolution(evolution: Evolution): string {
     `${whole(shop.memoryMb)} MB`,
     shop.invariants.ok ? 'hold' : 'VIOLATED',
   ]);
-  return [renderTable(header, rows), '', describeLoad(evolution), describeMachine(evolution)].join('\n');
+  return [
+    describeMatrix(evolution),
+    '',
+    `✓ withstands the pressure  ~ partly  ✗ does not  ? doubtful run. ${sameOnOneMachine}`,
+    '',
+    renderTable(header, rows),
+    '',
+    describeLoad(evolution),
+    describeMachine(evolution),
+  ].join('\n');
+}
+
+function describeMatrix({ stages, matrix }: Evolution): string {
+  const rows = matrix.map(({ pressure, measure, unit, cells }) => [
+    `${pressure}: ${measure}`,
+    ...cells.map(
+      ({ value, rating }) => `${formatFigure(value, unit)} ${rating === 'doubtful' ? '?' : signs[rating]}`,
+    ),
+  ]);
+  return renderTable(['stage', ...stages.map(({ stage }) => `${stage}  `)], rows);
 }
 
 export function describeLoad({ load }: Evolution): string {
   const { requestsPerSecond, percent, seconds } = load;
   return (
     `${requestsPerSecond} requests/s for ${seconds} s at each stage, ${percent.order} % of them orders. ` +
-    'Halfway, one instance that accepts orders was killed.'
+    'Halfway, one instance that accepts orders was killed, and stayed down for a quarter of that time.'
   );
 }
 
@@ -49,5 +74,5 @@ export function formatGap(ms: number): string {
 /** JSON with each list of numbers on one line. */
 export function formatEvolution(evolution: Evolution): string {
   const text = JSON.stringify(evolution, null, 2);
-  return `${text.replace(/\[[\d,\s]+\]/g, (list) => list.replace(/\s+/g, ''))}\n`;
+  return `${text.replace(/\[(?:[\d.,\s]|null)+\]/g, (list) => list.replace(/\s+/g, ''))}\n`;
 }

@@ -1,6 +1,7 @@
+import type { FigureUnit, TrialReport } from './experiment.js';
 import type { Counts } from './pulse.js';
 
-/** The same load and the same fault at several stages, as `tristate evolution` measures them. */
+/** The same pressures at several stages, as `tristate evolution` measures them. */
 export interface Evolution {
   /** ISO 8601. */
   readonly recordedAt: string;
@@ -12,7 +13,37 @@ export interface Evolution {
     /** Share of each kind of request. */
     readonly percent: Readonly<Record<string, number>> & { readonly order: number };
   };
+  /** Under `load`, while an instance dies. */
   readonly stages: readonly StageFigures[];
+  readonly matrix: readonly MatrixRow[];
+  /** The trials behind the cells. */
+  readonly runs: readonly MatrixRun[];
+}
+
+/** One figure under one pressure, at every stage. Lower is better. */
+export interface MatrixRow {
+  readonly id: string;
+  readonly pressure: string;
+  readonly measure: string;
+  /** False for a row that shows a price. */
+  readonly isGain: boolean;
+  /** The shipped experiment whose load and timeline the runs have. */
+  readonly experiment: string;
+  readonly unit: FigureUnit;
+  /** In the order of `stages`. */
+  readonly cells: readonly MatrixCell[];
+}
+
+export interface MatrixCell {
+  readonly stage: number;
+  readonly value: number | null;
+  /** price: a cost without a limit. doubtful: the run did not go as planned. */
+  readonly rating: 'good' | 'partly' | 'bad' | 'price' | 'doubtful';
+}
+
+export interface MatrixRun extends Omit<TrialReport, 'order'> {
+  readonly experiment: string;
+  readonly stage: number;
 }
 
 export interface StageFigures {

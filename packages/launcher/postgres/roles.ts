@@ -40,12 +40,13 @@ export async function asSuperuser<T>(
   state: StateFolder,
   port: number,
   work: (client: Client) => Promise<T>,
+  database = 'postgres',
 ): Promise<T> {
   const client = new Client({
     host: '127.0.0.1',
     port,
     user: superuser,
-    database: 'postgres',
+    database,
     password: passwordOf(state, superuser),
     application_name: 'launcher',
     connectionTimeoutMillis: connectTimeoutMs,

@@ -1,6 +1,6 @@
 import type { StageFigures } from '#contract/console/evolution.js';
 import type { LoadResult } from '#load/load-result.js';
-import { maxWriteGap } from '../observe/write-gap.js';
+import { maxWriteGap } from '#labs/observe/write-gap.js';
 
 export type LoadFigures = Pick<
   StageFigures,

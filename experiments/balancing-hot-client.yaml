@@ -1,0 +1,22 @@
+# yaml-language-server: $schema=experiment.schema.json
+question: Which strategies spread the requests of one hot client?
+about: >-
+  One client sends 60 % of all requests. The hashes keep each client on one instance, so that instance gets all of them.
+zh:
+  question: 哪些策略能分散一个热点客户端的请求？
+  about: 一个客户端发出全部请求的 60%。哈希策略把每个客户端固定在一个实例上，于是这些请求全都落到那个实例。
+shop: { stage: 10, values: { services: { inventory: { replicas: 3 } } } }
+load: { rate: 200, duration: 6s, warm-up: 2s, clients: 30, hot-client: 60%, scenario: hot-sku }
+variants:
+  round-robin: { load: { strategy: round-robin } }
+  weighted: { load: { strategy: weighted } }
+  least-conn: { load: { strategy: least-conn } }
+  random-two: { load: { strategy: random-two } }
+  ip-hash: { load: { strategy: ip-hash } }
+  consistent-hash: { load: { strategy: consistent-hash } }
+rounds: 2
+figures: [busiest-share]
+expect:
+  - { figure: success-rate, min: 100% }
+  - { figure: busiest-share, variant: [round-robin, weighted, least-conn, random-two], max: 45% }
+  - { figure: busiest-share, variant: ip-hash, min: 55% }

@@ -1,0 +1,23 @@
+# yaml-language-server: $schema=experiment.schema.json
+question: How long is the shop closed when its database hangs?
+about: >-
+  The primary stops for 10 s. Gain: a replica is promoted after a few seconds, and products can be read meanwhile.
+  Price: the promoted replica may lack the last confirmed orders, unless postgres.synchronous is flush.
+zh:
+  question: 数据库卡住时，商店会停业多久？
+  about: 主库停顿 10 秒。收益：几秒后一个副本被提升为主库，期间仍可读取商品。代价：除非 postgres.synchronous 为 flush，被提升的副本可能缺少最后确认的订单。
+load: { rate: 40, duration: 13s, warm-up: 2s, timeout: 2s, clients: 6, scenario: { hot-sku: 3, order: 1 } }
+variants:
+  stage 4: { shop: { stage: 4 } }
+  stage 5: { shop: { stage: 5 } }
+rounds: 2
+timeline:
+  - { at: 1s, for: 10s, pause: primary }
+figures:
+  - { figure: outage, scenario: order }
+  - { figure: outage, scenario: hot-sku }
+  - lost-orders
+expect:
+  - { figure: outage, scenario: order, variant: stage 4, min: 9s }
+  - { figure: outage, scenario: order, variant: stage 5, below: stage 4 }
+  - { figure: outage, scenario: hot-sku, variant: stage 5, below: stage 4 }

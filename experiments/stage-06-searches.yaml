@@ -1,0 +1,18 @@
+# yaml-language-server: $schema=experiment.schema.json
+question: What does a search cost the database?
+about: >-
+  Gain: the search service finds the products in its index, and the database reads one page of them instead of the
+  whole table. Price: one more process, whose index follows the database with a delay.
+zh:
+  question: 一次搜索要让数据库付出多少？
+  about: 收益：搜索服务在自己的索引里找到商品，数据库只需读取一页，而不是整张表。代价：多了一个进程，它的索引滞后于数据库。
+load: { rate: 50, duration: 5s, warm-up: 2s, scenario: search }
+variants:
+  stage 5: { shop: { stage: 5 } }
+  stage 6: { shop: { stage: 6 } }
+rounds: 2
+figures: [rows-read, processes, memory]
+expect:
+  - { figure: success-rate, min: 100% }
+  - { figure: rows-read, variant: stage 5, min: 500 }
+  - { figure: rows-read, variant: stage 6, max: 100 }

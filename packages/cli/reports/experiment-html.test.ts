@@ -1,0 +1,29 @@
+import { expect, test } from '@jest/globals';
+import { neverActed, newReportForTest, newTrialForTest } from '#experiments/report-for-test.js';
+import { renderExperiment } from './experiment-html.js';
+import { renderJunit } from './experiment-junit.js';
+
+const markup = '</title></pre>]]><script>"&';
+const quoted = JSON.stringify(markup);
+const trial = newTrialForTest({ p99: 30 });
+const mark = { verb: 'kill', label: markup, targets: [], fromMs: 0, toMs: 0, acted: true };
+const report = newReportForTest(
+  `question: ${quoted}\nabout: ${quoted}\nvariants: { ${quoted}: {}, b: {} }\nexpect: [{ figure: p99, max: 20ms }]`,
+  {
+    [markup]: [{ ...trial, course: { ...trial.course, marks: [mark], servedBy: { [markup]: [1] } } }],
+    b: [newTrialForTest({ p99: 1 }, { doubts: [neverActed] })],
+  },
+);
+
+test.each([renderExperiment, renderJunit])('text of the file stays text in %p', (render) => {
+  expect(render(report)).toContain('&lt;script&gt;&quot;&amp;');
+  expect(render(report)).not.toMatch(/<script|]]>/);
+});
+
+test('the page loads nothing', () => {
+  expect(renderExperiment(report)).not.toMatch(/\b(src|href)=|url\(|@import/);
+});
+
+test('JUnit counts a failed expectation as a failure, and all that is undecided as errors', () => {
+  expect(renderJunit(report)).toContain('<testsuites tests="4" failures="1" errors="2">');
+});

@@ -1,0 +1,158 @@
+import type { Course, ExperimentReport, FigureReport, VariantReport } from '#contract/console/experiment.js';
+import { escapeHtml } from '#load/report/escape-html.js';
+import {
+  drawInstances,
+  drawLatency,
+  drawOutcomes,
+  instanceColours,
+  maxLatencyOf,
+  maxRateOf,
+} from '#pictures/course.js';
+import { formatFigure, formatRange } from '#pictures/figure-text.js';
+import { toSvgText, type Shape } from '#pictures/shape.js';
+import { drawDiagram } from '#protocols/trace/diagram/diagram.js';
+import { describeMethod, describeVerdict, labelOf, listWarnings, verdictSigns } from './experiment-text.js';
+import { outcomesLegend, renderLegend, renderReportPage } from './report-page.js';
+
+const style = `
+header p { max-width: 52rem; margin-top: 0.6rem; white-space: pre-line; }
+h2 { margin-top: 2.4rem; }
+h3 { font-size: 1.05rem; overflow-wrap: anywhere; }
+h3 span { color: var(--muted); font-weight: 400; }
+.wide { margin: 0.6rem 0; }
+.verdict { display: inline-block; margin: 1rem 0 0.4rem; padding: 0.4rem 1rem; border-radius: 0.6rem; font-weight: 650; }
+.verdict.holds { background: var(--success); color: var(--card); }
+.verdict.fails { background: var(--failure); color: var(--card); }
+.verdict.undecided { border: 2px dashed var(--timeout); }
+.doubt { margin: 0.4rem 0; overflow-wrap: anywhere; }
+.figures thead th { color: var(--ink); font-weight: 650; }
+.figures th:first-child { width: 16rem; white-space: normal; }
+.figures td { min-width: 7rem; vertical-align: top; }
+.figures small { color: var(--muted); }
+.figures .bar { display: block; height: 4px; margin-top: 0.15rem; border-radius: 2px; background: var(--line); }
+.figures .winner { color: var(--success); font-weight: 700; }
+.figures .winner .bar { background: var(--success); }
+.checks td { white-space: normal; }
+.checks td:first-child { width: 1.6rem; font-weight: 700; }
+.checks .holds td:first-child { color: var(--success); }
+.checks .fails { color: var(--failure); font-weight: 650; }
+.variants { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(21rem, 100%), 1fr)); gap: 1rem; margin-top: 0.8rem; }
+.variants article { max-width: 44rem; break-inside: avoid; }
+.variants article, pre { padding: 0.8rem 1rem; background: var(--card); border: 1.5px solid var(--rule); border-radius: 0.9rem; }
+.variants .legend { margin-top: 0.6rem; }
+details { margin-top: 0.8rem; }
+summary { cursor: pointer; }
+pre { overflow-x: auto; }
+pre.diagram { font-size: 0.76rem; line-height: 1.17; }
+footer { margin-top: 2rem; font-size: 0.86rem; }
+`;
+
+/** The report as one page. All text of the file is escaped. */
+export function renderExperiment(report: ExperimentReport): string {
+  const { question, about, verdict, file } = report;
+  return renderReportPage(question, style, [
+    `<header><h1>${escapeHtml(question)}</h1>`,
+    about === undefined ? '' : `<p>${escapeHtml(about)}</p>`,
+    `<div class="verdict ${verdict}">${verdictSigns[verdict]} ${describeVerdict(report)}</div></header>`,
+    ...listWarnings(report).map((text) => `<p class="doubt">${escapeHtml(text)}</p>`),
+    renderFigures(report),
+    ...renderRounds(report),
+    renderChecks(report),
+    ...renderOrders(report),
+    `<h2>The file</h2><p class="muted">${escapeHtml(file.name)}</p><pre>${escapeHtml(file.text)}</pre>`,
+    `<footer class="muted">${escapeHtml(describeRecording(report))}</footer>`,
+  ]);
+}
+
+function describeRecording({ recordedAt, version, machine, target }: ExperimentReport): string {
+  const where =
+    target === undefined ? 'The shop and the load ran' : `The shop was ${target}. The experiment ran`;
+  return `Recorded on ${recordedAt.slice(0, 10)} with Tristate ${version}. ${where} on one machine with ${machine.cores} cores.`;
+}
+
+function renderFigures(report: ExperimentReport): string {
+  const names = report.variants.map(({ name }) => name);
+  const head = names.map((name) => `<th scope="col">${names.length > 1 ? escapeHtml(name) : ''}</th>`);
+  const rows = report.figures.map(
+    (figure) => `<tr><th scope="row">${escapeHtml(labelOf(figure))}</th>${renderCells(figure, names)}</tr>`,
+  );
+  return [
+    `<div class="wide"><table class="figures"><thead><tr><th></th>${head.join('')}</tr></thead>`,
+    `<tbody>${rows.join('\n')}</tbody></table></div><p class="legend">${describeMethod(report)}</p>`,
+  ].join('\n');
+}
+
+function renderCells({ spreads, unit, winner }: FigureReport, names: readonly string[]): string {
+  const max = Math.max(...spreads.map((spread) => spread?.median ?? 0));
+  const cells = spreads.map((spread, index) => {
+    const isWinner = names[index] === winner;
+    const percent = max === 0 ? 0 : Math.round(((spread?.median ?? 0) / max) * 90);
+    return [
+      `<td${isWinner ? ' class="winner"' : ''}>${isWinner ? '★ ' : ''}${formatFigure(spread?.median ?? null, unit)}`,
+      spread === null ? '' : ` <small>${formatRange(spread, unit)}</small>`,
+      names.length > 1 ? `<span class="bar" style="width: ${percent}%"></span>` : '',
+      '</td>',
+    ].join('');
+  });
+  return cells.join('');
+}
+
+/** The variants side by side, on common scales. Further rounds are folded. */
+function renderRounds({ variants, rounds }: ExperimentReport): string[] {
+  const courses = variants.flatMap(({ trials }) => trials.map(({ course }) => course));
+  const [maxRate, maxMs] = [maxRateOf(courses), maxLatencyOf(courses)];
+  const instances = [...new Set(courses.flatMap(({ servedBy }) => Object.keys(servedBy)))].sort();
+  const plot = (legend: string, picture: Shape): string => `<figure>${legend}${toSvgText(picture)}</figure>`;
+  const renderCourse = (course: Course): string[] => {
+    const colours = instances.map((name, index) => [`instance-${index % instanceColours}`, name] as const);
+    return [
+      plot(outcomesLegend, drawOutcomes(course, maxRate, 'Requests by outcome')),
+      plot('<p class="legend">p99 latency</p>', drawLatency(course, maxMs, 'p99 latency')),
+      plot(
+        renderLegend(colours.filter(([, name]) => name in course.servedBy)),
+        drawInstances(course, maxRate, instances, 'Responses of each instance'),
+      ),
+    ];
+  };
+  return Array.from({ length: rounds }, (_, round) => {
+    const cards = variants.flatMap((variant) => {
+      const course = variant.trials[round]?.course;
+      const plots = course === undefined ? [] : renderCourse(course);
+      // A single variant has the room for its plots side by side.
+      return variants.length === 1 ? plots : `<h3>${titleOf(variant)}</h3>${plots.join('\n')}`;
+    });
+    const grid = `<div class="variants">${cards.map((card) => `<article>${card}</article>`).join('\n')}</div>`;
+    if (round > 0) return `<details><summary>Round ${round + 1}</summary>${grid}</details>`;
+    return `<h2>${rounds > 1 ? 'Round 1 over time' : 'Over time'}</h2>${grid}`;
+  });
+}
+
+function titleOf({ name, stage }: VariantReport): string {
+  return escapeHtml(name) + (name.endsWith(String(stage)) ? '' : ` <span>stage ${stage}</span>`);
+}
+
+function renderChecks({ expectations, variants }: ExperimentReport): string {
+  if (expectations.length === 0) return '';
+  const rows = expectations.map(({ verdict, variant, text, observed }) => {
+    const cells = [...(variants.length > 1 ? [variant] : []), text, observed].map(
+      (cell) => `<td>${escapeHtml(cell)}</td>`,
+    );
+    return `<tr class="${verdict}"><td title="${verdict}">${verdictSigns[verdict]}</td>${cells.join('')}</tr>`;
+  });
+  return `<h2>Expectations</h2><div class="wide"><table class="checks">${rows.join('\n')}</table></div>`;
+}
+
+function renderOrders({ variants }: ExperimentReport): string[] {
+  const diagrams = variants.flatMap((variant) => {
+    const [order] = variant.trials.flatMap((trial) => trial.order ?? []);
+    if (order === undefined) return [];
+    const title = `${variants.length > 1 ? `${escapeHtml(variant.name)}: ` : ''}order ${escapeHtml(order.id)}`;
+    return `<summary>${title}</summary><pre class="diagram">${escapeHtml(drawDiagram(order.events, { width: 150 }))}</pre>`;
+  });
+  if (diagrams.length === 0) return [];
+  return [
+    '<h2>An order that a fault hit</h2>',
+    '<p class="muted">Time runs downwards. A process that was killed has lost its part of the events.</p>',
+    ...diagrams.map((diagram, index) => `<details${index < 2 ? ' open' : ''}>${diagram}</details>`),
+  ];
+}

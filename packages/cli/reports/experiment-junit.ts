@@ -1,0 +1,49 @@
+import type { ExpectationReport, ExperimentReport } from '#contract/console/experiment.js';
+import { escapeHtml } from '#load/report/escape-html.js';
+import { describeExperiment } from './experiment-text.js';
+
+/** XML 1.0 has no way to write control characters. */
+const escapeXml = (text: string): string =>
+  escapeHtml(text.replace(/(?![\n\t])[\p{Cc}\p{Cs}\ufffe\uffff]/gu, '\ufffd'));
+
+type TestCase = Pick<ExpectationReport, 'text' | 'variant' | 'verdict' | 'observed'>;
+
+/** A test case for each expectation and variant. An undecided one is an error, so that no CI system takes it as passed. */
+export function renderJunit(report: ExperimentReport): string {
+  const planned = report.variants.map(({ name, trials }): TestCase => {
+    const doubts = trials.flatMap((trial) => trial.doubts.map(({ text }) => text));
+    const verdict = doubts.length === 0 ? 'holds' : 'undecided';
+    return { text: 'the trials go as planned', variant: name, verdict, observed: doubts.join(' ') };
+  });
+  return renderSuite(report.question, [...planned, ...report.expectations], describeExperiment(report));
+}
+
+/** For a file that is invalid, or a run that has ended early. */
+export function renderUnfinishedJunit(name: string, error: string): string {
+  return renderSuite(
+    name,
+    [{ text: 'the experiment runs', variant: name, verdict: 'undecided', observed: error }],
+    '',
+  );
+}
+
+function renderSuite(name: string, cases: readonly TestCase[], output: string): string {
+  const count = (wanted: TestCase['verdict']): number =>
+    cases.filter(({ verdict }) => verdict === wanted).length;
+  const counts = `tests="${cases.length}" failures="${count('fails')}" errors="${count('undecided')}"`;
+  const rendered = cases.map(({ text, variant, verdict, observed }) => {
+    const tag = verdict === 'fails' ? 'failure' : 'error';
+    const content = verdict === 'holds' ? '' : `<${tag} message="${escapeXml(observed)}" type="${verdict}"/>`;
+    return `    <testcase classname="${escapeXml(variant)}" name="${escapeXml(text)}">${content}</testcase>`;
+  });
+  return [
+    '<?xml version="1.0" encoding="UTF-8"?>',
+    `<testsuites ${counts}>`,
+    `  <testsuite name="${escapeXml(name)}" ${counts}>`,
+    ...rendered,
+    `    <system-out>${escapeXml(output)}</system-out>`,
+    '  </testsuite>',
+    '</testsuites>',
+    '',
+  ].join('\n');
+}

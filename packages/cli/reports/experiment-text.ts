@@ -1,0 +1,97 @@
+import type { ExperimentReport, ExperimentVerdict, FigureReport } from '#contract/console/experiment.js';
+import { formatSpread } from '#pictures/figure-text.js';
+import { alignColumns, renderTable } from '../text-table.js';
+
+export const verdictSigns: Readonly<Record<ExperimentVerdict, string>> = {
+  holds: '✓',
+  fails: '✗',
+  undecided: '?',
+};
+/** With more variants, each gets a line instead of a column. */
+const maxColumns = 3;
+
+export function describeExperiment(report: ExperimentReport): string {
+  const { question, expectations, variants } = report;
+  const checked = expectations.map(({ verdict, text, variant, observed }) => [
+    `${verdictSigns[verdict]} ${variants.length > 1 ? `${variant}: ` : ''}${text}`,
+    observed,
+  ]);
+  const parts = [
+    [question],
+    [...describeFigures(report), describeMethod(report)],
+    [...listWarnings(report).map((text) => `! ${text}`)],
+    alignColumns(checked),
+    [`${verdictSigns[report.verdict]} ${describeVerdict(report)}`],
+  ];
+  return parts
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.join('\n'))
+    .join('\n\n');
+}
+
+function describeFigures({ figures, variants }: ExperimentReport): string[] {
+  const names = variants.map(({ name }) => name);
+  const cellsOf = ({ spreads, unit, winner }: FigureReport): string[] =>
+    spreads.map((spread, index) => `${names[index] === winner ? '★ ' : ''}${formatSpread(spread, unit)}`);
+  if (names.length <= maxColumns) {
+    const header = ['', ...(names.length === 1 ? ['value'] : names)];
+    return [
+      renderTable(
+        header,
+        figures.map((figure) => [labelOf(figure), ...cellsOf(figure)]),
+      ),
+      '',
+    ];
+  }
+  const tables = Array.from({ length: Math.ceil(figures.length / maxColumns) }, (_, index) =>
+    figures.slice(index * maxColumns, (index + 1) * maxColumns),
+  );
+  return tables.flatMap((some) => {
+    const rows = names.map((name, index) => [name, ...some.map((figure) => cellsOf(figure)[index] ?? '')]);
+    return [renderTable(['', ...some.map(labelOf)], rows), ''];
+  });
+}
+
+export function labelOf({ key, unit }: FigureReport): string {
+  return unit === 'per-request' ? `${key} per request` : key;
+}
+
+export function describeMethod({ rounds, variants }: ExperimentReport): string {
+  const comparison = variants.length > 1;
+  if (rounds === 1) return comparison ? 'One round has no spread, so it names no winner.' : 'One round.';
+  const spread = `Median of ${rounds} rounds, with the lowest and the highest.`;
+  return comparison
+    ? `${spread} ★ beats every other variant in all rounds; without it, there is no winner.`
+    : spread;
+}
+
+/** Doubts and broken invariants, also where no expectation asks for them. */
+export function listWarnings({ variants, rounds }: ExperimentReport): string[] {
+  return variants.flatMap(({ name, trials }) =>
+    trials.flatMap(({ doubts, invariants }, index) => {
+      const where = [
+        ...(variants.length > 1 ? [name] : []),
+        ...(rounds > 1 ? [`round ${index + 1}`] : []),
+      ].join(', ');
+      const texts = [
+        ...doubts.map(({ text }) => text),
+        ...(invariants?.broken ?? []).map((law) => `Broken invariant: ${law}`),
+      ];
+      return texts.map((text) => (where === '' ? text : `${where}: ${text}`));
+    }),
+  );
+}
+
+export function describeVerdict({ verdict, expectations }: ExperimentReport): string {
+  const count = (wanted: ExperimentVerdict): number =>
+    expectations.filter((one) => one.verdict === wanted).length;
+  if (verdict === 'holds')
+    return expectations.length === 0
+      ? 'The experiment ran. It has no expectations.'
+      : 'All expectations hold.';
+  if (verdict === 'fails')
+    return `${count('fails')} of ${expectations.length} checks ${count('fails') === 1 ? 'fails' : 'fail'}.`;
+  return count('undecided') === 0
+    ? 'Undecided: a trial did not go as planned.'
+    : `Undecided: ${count('undecided')} of ${expectations.length} checks ${count('undecided') === 1 ? 'has' : 'have'} no conclusion.`;
+}

@@ -1,0 +1,125 @@
+import type { MatrixCell } from '#contract/console/evolution.js';
+
+/** The shipped experiment of each pressure, in the order in which a shop meets them: the most harmful ones last. */
+export const experimentOf = {
+  'instance-dies': 'stage-04-instance-dies',
+  searches: 'stage-06-searches',
+  'hot-products': 'stage-07-hot-products',
+  'many-reads': 'stage-05-many-reads',
+  'orders-down': 'stage-09-orders-down',
+  'database-hangs': 'stage-05-database-hangs',
+  'database-locked': 'stage-08-database-locked',
+  'crash-in-order': 'stage-10-crash-in-order',
+} as const;
+export type PressureName = keyof typeof experimentOf;
+export const pressureNames = Object.keys(experimentOf) as PressureName[];
+
+export interface RowDefinition {
+  readonly id: string;
+  readonly pressure: string;
+  readonly measure: string;
+  readonly run: PressureName;
+  /** Its place under `figures` in the file of the experiment. */
+  readonly figure: number;
+  /** A stage withstands the pressure up to `good`, and does not from `bad` on. A price without a limit has none. */
+  readonly limits?: { readonly good: number; readonly bad: number };
+}
+
+const failedPercent = { good: 5, bad: 60 };
+
+/** In the order of the stages that cure them. */
+export const gainRows: readonly RowDefinition[] = [
+  {
+    id: 'instance-dies',
+    pressure: 'An instance dies',
+    measure: 'requests that fail',
+    run: 'instance-dies',
+    figure: 0,
+    limits: failedPercent,
+  },
+  {
+    id: 'many-reads',
+    pressure: 'Many reads',
+    measure: 'reads on the primary',
+    run: 'many-reads',
+    figure: 0,
+    limits: { good: 10, bad: 60 },
+  },
+  {
+    id: 'database-hangs',
+    pressure: 'The database hangs for 10 s',
+    measure: 'time without an order',
+    run: 'database-hangs',
+    figure: 0,
+    limits: { good: 7_000, bad: 9_000 },
+  },
+  {
+    id: 'searches',
+    pressure: 'Searches',
+    measure: 'rows read for each',
+    run: 'searches',
+    figure: 0,
+    limits: { good: 100, bad: 500 },
+  },
+  {
+    id: 'hot-products',
+    pressure: 'Hot and absent products',
+    measure: 'SQL statements for each read',
+    run: 'hot-products',
+    figure: 0,
+    limits: { good: 0.4, bad: 0.8 },
+  },
+  {
+    id: 'database-locked',
+    pressure: "The accounts' database is locked",
+    measure: 'product pages that fail',
+    run: 'database-locked',
+    figure: 0,
+    limits: failedPercent,
+  },
+  {
+    id: 'orders-down',
+    pressure: 'All order takers die',
+    measure: 'product reads that fail',
+    run: 'orders-down',
+    figure: 0,
+    limits: failedPercent,
+  },
+  {
+    id: 'crash-in-order',
+    pressure: 'A crash inside an order',
+    measure: 'half-done orders',
+    run: 'crash-in-order',
+    figure: 0,
+    limits: { good: 0, bad: 1 },
+  },
+];
+
+export const priceRows: readonly RowDefinition[] = [
+  {
+    id: 'stale-reads',
+    pressure: 'Replicas lag',
+    measure: 'stale reads at level eventual',
+    run: 'many-reads',
+    figure: 1,
+    limits: { good: 0, bad: 1 },
+  },
+  {
+    id: 'latency',
+    pressure: 'Time of an order',
+    measure: 'median, without a fault',
+    run: 'instance-dies',
+    figure: 1,
+  },
+  { id: 'memory', pressure: 'Memory', measure: 'of all processes', run: 'instance-dies', figure: 2 },
+];
+
+export function rate(
+  { limits }: RowDefinition,
+  value: number | null,
+  isDoubtful: boolean,
+): MatrixCell['rating'] {
+  if (value === null || isDoubtful) return 'doubtful';
+  if (limits === undefined) return 'price';
+  return value <= limits.good ? 'good' : value >= limits.bad ? 'bad' : 'partly';
+}

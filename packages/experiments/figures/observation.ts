@@ -1,0 +1,26 @@
+import type { LoadResult } from '#load/load-result.js';
+
+export type Request = LoadResult['requests'][number];
+
+/** All that a trial has seen. Optional parts are absent if no figure needs them, or if they could not be read. */
+export interface Observation {
+  readonly load: Pick<LoadResult, 'requests'> & {
+    readonly plan: Pick<LoadResult['plan'], 'durationMs'> & {
+      readonly kinds: readonly { readonly name: string; readonly expected: readonly number[] }[];
+    };
+  };
+  /** The status of each order of the trial's customers, by its id, after the shop has settled. */
+  readonly orders?: ReadonlyMap<string, string> | undefined;
+  readonly ownReads?: { readonly all: number; readonly stale: number } | undefined;
+  readonly database?: DatabaseWork | undefined;
+  readonly size?: { readonly processes: number; readonly memoryMb: number } | undefined;
+}
+
+/** The work of the database servers during the measurement. */
+export interface DatabaseWork {
+  readonly statements: number;
+  readonly reads: number;
+  readonly primaryReads: number;
+  /** Only a shop of the experiment's own shows them. */
+  readonly rows: number | undefined;
+}

@@ -1,0 +1,67 @@
+import type { z } from 'zod';
+import { formatDuration } from '#input/duration.js';
+import type { Experiment, Variant, WrittenFigure } from './experiment.js';
+import type { FigureName } from '../figures/catalogue.js';
+import { keyOf } from '../figures/figure.js';
+import { checkFigure, readExpectation } from './read-expectations.js';
+import { readVariants } from './read-variants.js';
+import { fileSchema, limits, type WrittenFile } from './schema.js';
+import type { Source } from './source.js';
+
+/**
+ * Reads a file, and checks all that does not depend on a shop.
+ * @throws InvalidExperiment with every problem that it finds
+ */
+export function readExperiment(source: Source): Experiment {
+  const file = parseFile(source);
+  const { question, about, rounds = 1 } = file;
+  const variants = readVariants(source, file);
+  const totalMs = rounds * variants.reduce((sum, { load }) => sum + load['warm-up'] + load.duration, 0);
+  if (totalMs > limits.maxTotalMs)
+    source.add(
+      ['rounds'],
+      `all trials have ${formatDuration(totalMs)} of load, and the limit is ${formatDuration(limits.maxTotalMs)}: ` +
+        'use fewer rounds or variants, or a shorter load',
+    );
+  const expectations = (file.expect ?? []).flatMap((written, index) =>
+    readExpectation({ source, variants, rounds }, ['expect', index], written),
+  );
+  const shown = (file.figures ?? []).map((figure, index) => ({ ...figure, path: ['figures', index] }));
+  for (const figure of shown) checkFigure(source, figure, variants);
+  const expected = expectations.flatMap((expectation) => {
+    if (expectation.kind === 'invariants') return [];
+    const figure = { ...expectation.figure, path: expectation.path };
+    checkFigure(
+      source,
+      figure,
+      variants.filter(({ name }) => expectation.variants.includes(name)),
+    );
+    return [figure];
+  });
+  source.throwProblems();
+  const all = [...shown, ...expected, ...usualFigures(variants)];
+  const figures = all.filter(
+    (figure, index) => all.findIndex((one) => keyOf(one) === keyOf(figure)) === index,
+  );
+  return { source, question, about, zh: file.zh, rounds, variants, figures, expectations };
+}
+
+function parseFile(source: Source): WrittenFile {
+  const parsed = fileSchema.safeParse(source.read());
+  for (const issue of parsed.error?.issues ?? []) source.add(issue.path, describeIssue(issue));
+  source.throwProblems();
+  return parsed.data as WrittenFile;
+}
+
+/** Messages of single values begin with their verb. */
+function describeIssue({ path, message }: z.core.$ZodIssue): string {
+  const key = path.findLast((part) => typeof part === 'string') ?? 'the file';
+  return /^(must|is) /.test(message) ? `${key} ${message}` : message;
+}
+
+function usualFigures(variants: readonly Variant[]): WrittenFigure[] {
+  const hasOrders = variants.some(({ load }) => load.scenario.order !== undefined);
+  const names: FigureName[] = ['success-rate', 'p50', 'p99'];
+  if (hasOrders) names.push('confirmed-orders', 'lost-orders', 'half-done-orders');
+  return names.map((figure) => ({ figure, path: undefined }));
+}

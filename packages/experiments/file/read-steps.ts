@@ -1,0 +1,97 @@
+import type { SettingsChange } from '#contract/control/settings.js';
+import type { BalancingChange } from '#client/balancing-client.js';
+import { plainName } from '#input/names.js';
+import { invariant } from '#protocols/assert.js';
+import type { Action, Step } from './experiment.js';
+import { formatTime } from '../figures/figure.js';
+import { verbNames, type Verb, type WrittenStep } from './schema.js';
+import type { Path, Source } from './source.js';
+
+const verbsWith: Readonly<Record<'by' | 'share', readonly Verb[]>> = {
+  by: ['slow', 'delay', 'lag'],
+  share: ['slow', 'fail', 'fault'],
+};
+
+/** Checks the steps of one timeline against the duration of a variant's load. */
+export function readSteps(
+  source: Source,
+  path: Path,
+  written: readonly WrittenStep[],
+  durationMs: number,
+): Step[] {
+  return written.flatMap((step, index) => {
+    const at = [...path, index];
+    const verbs = verbNames.filter((name) => step[name] !== undefined);
+    const [verb] = verbs;
+    if (verb === undefined || verbs.length > 1) {
+      const found = verb === undefined ? `one of ${verbNames.join(', ')}` : `not ${verbs.join(' and ')}`;
+      source.add(at, `a step needs exactly one verb: ${found}`);
+      return [];
+    }
+    for (const [key, problem] of problemsOf(step, verb, durationMs)) source.add([...at, key], problem);
+    const action = toAction(step, verb, durationMs);
+    return [
+      { path: [...at, verb], atMs: step.at, forMs: step.for, isOptional: step.optional === true, action },
+    ];
+  });
+}
+
+function* problemsOf(
+  step: WrittenStep,
+  verb: Verb,
+  durationMs: number,
+): Generator<[key: string, problem: string]> {
+  const end = `the end of the load at ${formatTime(durationMs)}`;
+  const endsAtMs = step.at + (step.for ?? 0);
+  if (step.at >= durationMs) yield ['at', `this step begins at ${formatTime(step.at)}, not before ${end}`];
+  else if (endsAtMs > durationMs)
+    yield ['for', `this step lasts until ${formatTime(endsAtMs)}, after ${end}`];
+  for (const key of ['by', 'share'] as const)
+    if (step[key] !== undefined && !verbsWith[key].includes(verb))
+      yield [key, `${verb} has no "${key}": it belongs to ${verbsWith[key].join(', ')}`];
+  if (step.by === undefined && verbsWith.by.includes(verb))
+    yield [verb, `${verb} needs the time that it adds, such as by: 200ms`];
+  if (verb === 'restart' && step.for !== undefined)
+    yield ['for', 'a restart has no duration: kill with "for" keeps a process down'];
+}
+
+function toAction(step: WrittenStep, verb: Verb, durationMs: number): Action {
+  const { by: byMs = 0, share = 1 } = step;
+  const forMs = step.for ?? durationMs - step.at;
+  switch (verb) {
+    case 'kill':
+      return { verb, targets: step.kill ?? [], ...(step.for !== undefined && { forMs }) };
+    case 'restart':
+      return { verb, targets: step.restart ?? [] };
+    case 'pause':
+    case 'drain':
+    case 'cut':
+      return { verb, targets: step[verb] ?? [], forMs };
+    case 'delay':
+      return { verb, targets: step.delay ?? [], forMs, byMs };
+    case 'slow':
+      return { verb, targets: step.slow ?? [], forMs, byMs, share };
+    case 'fail':
+      return { verb, targets: step.fail ?? [], forMs, share };
+    case 'lag':
+      return { verb, targets: step.lag ?? [], byMs };
+    case 'lock':
+      invariant(step.lock !== undefined, 'the step has its verb');
+      return { verb, context: step.lock };
+    case 'fault':
+      invariant(step.fault !== undefined, 'the step has its verb');
+      return { verb, fault: step.fault, share };
+    case 'settings':
+      return { verb, change: step.settings as SettingsChange };
+    case 'balance':
+      return { verb, change: toBalancing(step.balance ?? {}) };
+  }
+}
+
+export function toBalancing({ weights, ...rest }: NonNullable<WrittenStep['balance']>): BalancingChange {
+  if (weights === undefined) return rest;
+  return {
+    ...rest,
+    weights: Object.fromEntries(Object.entries(weights).map(([name, weight]) => [plainName(name), weight])),
+  };
+}

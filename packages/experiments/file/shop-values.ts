@@ -1,0 +1,56 @@
+import { findName } from '#input/names.js';
+import { chartFolder } from '#launcher/repository.js';
+import { withCurrentNames } from '#launcher/values/former-values.js';
+import { leavesOf, mappingOf, overlay, valueAt, type Mapping } from '#launcher/values/mapping.js';
+import { checkValues, readSchema } from '#launcher/values/schema.js';
+import { withSchemaTypes } from '#launcher/values/typed-values.js';
+import { readValuesFile } from '#launcher/values/values-file.js';
+import { unknownWord } from './fields.js';
+import type { Path, Source } from './source.js';
+
+/**
+ * The values that a file may set. Others can name a program, a file or another host, so a value that the chart gains
+ * later is refused until it is listed here.
+ */
+const allowed = [
+  /^services\.[a-z-]+\.(replicas|databasePoolSize)$/,
+  /^(transport|log\.level|store\.replicas)$/,
+  /^orders\.(protocol|deadlineMs|maxInFlight|retention)$/,
+  /^frontDoor\.(enabled|workers|upstreamKeepAlive)$/,
+  /^(balancing|consistency|overload|heartbeat|node)\.\w+$/,
+  /^postgres\.(split|orderShards|replicas|synchronous|failover|patience|maxReplicaLagMs|networkFaults)$/,
+  /^postgres\.(maxPreparedTransactions|sharedBuffersMb)$/,
+  /^redis\.(enabled|maxMemoryMb)$/,
+];
+
+let chartValues: Mapping | undefined;
+
+/** Checks each value on its own, so that a problem has its line. Combinations are checked with the stage. */
+export function readShopValues(source: Source, path: Path, written: Mapping): Mapping {
+  if (Object.keys(written).length === 0) return {};
+  const defaults = (chartValues ??= readValuesFile(`${chartFolder}/values.yaml`).values);
+  const known = [...leavesOf(defaults).keys()];
+  const settable = known.filter((name) => allowed.some((pattern) => pattern.test(name)));
+  const schema = readSchema(chartFolder);
+  let values: Mapping = {};
+  for (const [typed, value] of leavesOf(withCurrentNames(written, () => undefined))) {
+    const at = [...path, ...typed.split('.')];
+    const name = findName(typed, settable);
+    if (name === undefined) {
+      source.add(at, explainRefusal(typed, defaults, settable));
+      continue;
+    }
+    const one = withSchemaTypes(mappingOf(name, value), schema);
+    const [problem] = checkValues(overlay(defaults, one), schema);
+    if (problem === undefined) values = overlay(values, one);
+    else source.add(at, problem);
+  }
+  return values;
+}
+
+function explainRefusal(typed: string, defaults: Mapping, settable: readonly string[]): string {
+  const value = valueAt(defaults, typed);
+  if (value === undefined || settable.some((name) => name.startsWith(`${typed}.`)))
+    return unknownWord('value', typed, settable);
+  return `an experiment cannot set ${typed}: its values shape the shop, and name no program, file or other host`;
+}

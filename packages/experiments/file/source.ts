@@ -1,0 +1,110 @@
+import { isAlias, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, type Document } from 'yaml';
+import { Failure } from '#client/failure.js';
+import type { FileProblem } from '#contract/console/experiment.js';
+import { findName } from '#input/names.js';
+
+export type Path = readonly PropertyKey[];
+
+export const maxFileBytes = 64 * 1024;
+const maxAliases = 100;
+
+/** A file that cannot run. The message has a line for each problem, in the format of compilers. */
+export class InvalidExperiment extends Failure {
+  constructor(
+    file: string,
+    readonly problems: readonly FileProblem[],
+  ) {
+    super(problems.map(({ line, column, message }) => `${file}:${line}:${column}: ${message}`).join('\n'));
+    this.name = 'InvalidExperiment';
+  }
+}
+
+/** The text of an experiment file. It collects the problems of its content, each with its line. */
+export class Source {
+  private readonly lines = new LineCounter();
+  private readonly document: Document;
+  private readonly problems = new Map<string, FileProblem>();
+
+  constructor(
+    readonly name: string,
+    readonly text: string,
+  ) {
+    // Text from a web page has non-breaking spaces, which YAML takes for letters.
+    const spaced = text.replaceAll('\u00a0', ' ');
+    this.document = parseDocument(spaced, { lineCounter: this.lines, prettyErrors: false, merge: true });
+  }
+
+  /** @throws InvalidExperiment if the text is not YAML */
+  read(): unknown {
+    for (const { code, pos, message } of [...this.document.errors, ...this.document.warnings]) {
+      const text = code === 'MULTIPLE_DOCS' ? 'a file has one experiment: remove this ---' : message;
+      this.addAt(pos[0], `not valid YAML: ${text}`);
+    }
+    this.throwProblems();
+    try {
+      // The detour through JSON rejects an alias that contains itself.
+      return JSON.parse(JSON.stringify(this.document.toJS({ maxAliasCount: maxAliases }) ?? {}));
+    } catch (error) {
+      const { message } = error as Error;
+      const isExpansion = /excessive|circular/i.test(message);
+      this.add(
+        [],
+        isExpansion ? `aliases expand more than ${maxAliases} times` : `not valid YAML: ${message}`,
+      );
+      throw this.toError();
+    }
+  }
+
+  add(path: Path, message: string): void {
+    this.addAt(this.offsetOf(path), message);
+  }
+
+  /** The place of a key in the last of several parts that has it. */
+  latest(parts: readonly Path[], key: Path): Path {
+    const paths = parts.map((part) => [...part, ...key]);
+    const isWritten = (path: Path): boolean => this.offsetOf(path) !== this.offsetOf(path.slice(0, -1));
+    return paths.findLast(isWritten) ?? paths.at(-1) ?? [];
+  }
+
+  lineOf(path: Path): number {
+    return this.lines.linePos(this.offsetOf(path)).line;
+  }
+
+  /** @throws InvalidExperiment if any problem was added */
+  throwProblems(): void {
+    if (this.problems.size > 0) throw this.toError();
+  }
+
+  private toError(): InvalidExperiment {
+    const all = [...this.problems.values()].sort((one, other) => one.line - other.line);
+    this.problems.clear();
+    return new InvalidExperiment(this.name, all);
+  }
+
+  private addAt(offset: number, message: string): void {
+    const { line, col } = this.lines.linePos(offset);
+    // The message may quote the file, which must not control the terminal.
+    const printable = message.replace(/\p{Cc}/gu, '\ufffd');
+    // Several variants can meet the same problem.
+    this.problems.set(`${offset} ${message}`, { line: Math.max(1, line), column: col, message: printable });
+  }
+
+  /** The start of the deepest part of the path that the file has. */
+  private offsetOf(path: Path): number {
+    let node: unknown = this.document.contents;
+    let offset = startOf(node) ?? 0;
+    for (const key of path) {
+      if (isAlias(node)) node = node.resolve(this.document);
+      const isKey = (name: unknown): boolean =>
+        isScalar(name) && findName(String(name.value), [String(key)]) !== undefined;
+      const pair = isMap(node) ? node.items.find((item) => isKey(item.key)) : undefined;
+      node = isSeq(node) ? node.items[Number(key)] : pair?.value;
+      offset = startOf(pair?.key ?? node) ?? offset;
+    }
+    return offset;
+  }
+}
+
+function startOf(node: unknown): number | undefined {
+  return isNode(node) ? node.range?.[0] : undefined;
+}

@@ -1,0 +1,74 @@
+import { expect, test } from '@jest/globals';
+import { neverActed, newReportForTest, newTrialForTest } from './report-for-test.js';
+import { orderOfTrials } from './run-experiment.js';
+
+const fileWith = (expectation: string) =>
+  `question: q\nvariants: { a: {}, b: {} }\nrounds: 2\nexpect: [${expectation}]`;
+const rounds = (...values: (number | null)[]) => values.map((p99) => newTrialForTest({ p99 }));
+const doubtful = { doubts: [neverActed] };
+
+test.each([
+  ['{ figure: p99, max: 20ms }', [10, 20], [5, 6], 'holds'],
+  ['{ figure: p99, max: 20ms }', [10, 20.1], [5, 6], 'fails'],
+  ['{ figure: p99, variant: b, max: 20ms }', [10, 99], [5, 6], 'holds'],
+  ['{ figure: p99, min: 6ms }', [10, 20], [5, 6], 'fails'],
+  ['{ figure: p99, max: 20ms }', [10, null], [5, 6], 'undecided'],
+  ['{ figure: p99, max: 20ms }', [30, null], [5, 6], 'fails'],
+  ['{ figure: p99, variant: b, below: a }', [10, 20], [5, 6], 'holds'],
+  ['{ figure: p99, variant: b, above: a }', [10, 20], [5, 6], 'fails'],
+  ['{ figure: p99, variant: b, below: a }', [10, 20], [5, 11], 'undecided'],
+  ['{ figure: p99, variant: b, below: a }', [5, 5], [5, 5], 'fails'],
+])('%s with %j and %j: %s', (expectation, a, b, verdict) => {
+  expect(newReportForTest(fileWith(expectation), { a: rounds(...a), b: rounds(...b) }).verdict).toBe(verdict);
+});
+
+test.each([
+  [[10, 20], [5, 9], 'b'],
+  [[10, 20], [5, 10], null],
+  [[10], [5], null],
+])('the winner of %j and %j is %s', (a, b, winner) => {
+  const { figures } = newReportForTest(fileWith(''), { a: rounds(...a), b: rounds(...b) });
+  expect(figures.find(({ key }) => key === 'p99')?.winner).toBe(winner);
+});
+
+test.each([10, 99])(
+  'a doubtful trial with the value %d neither passes nor fails, and wins nothing',
+  (p99) => {
+    const a = [...rounds(10), newTrialForTest({ p99 }, doubtful)];
+    const report = newReportForTest(fileWith('{ figure: p99, max: 20ms }'), { a, b: rounds(1, 2) });
+    expect(report.expectations.map(({ verdict }) => verdict)).toEqual(['undecided', 'holds']);
+    expect([report.verdict, report.figures[0]?.winner]).toEqual(['undecided', null]);
+  },
+);
+
+test('a doubtful trial leaves a file without expectations undecided', () => {
+  expect(newReportForTest('question: q', { default: [newTrialForTest({}, doubtful)] }).verdict).toBe(
+    'undecided',
+  );
+});
+
+test.each(['{ invariants: hold }', '{ figure: lost-orders, max: 0 }'])(
+  '%s fails also in a doubtful trial',
+  (expectation) => {
+    const invariants = { ok: false, count: 1, broken: ['money'] };
+    const trial = newTrialForTest({ 'lost-orders': 1 }, { ...doubtful, invariants });
+    expect(newReportForTest(`question: q\nexpect: [${expectation}]`, { default: [trial] }).verdict).toBe(
+      'fails',
+    );
+  },
+);
+
+test('invariants that were not checked do not hold', () => {
+  const trial = newTrialForTest({}, { invariants: null });
+  expect(newReportForTest('question: q\nexpect: [invariants: hold]', { default: [trial] }).verdict).toBe(
+    'undecided',
+  );
+});
+
+test('every second round runs backwards', () => {
+  expect(
+    orderOfTrials(['a', 'b', 'c'], 3)
+      .map(({ variant }) => variant)
+      .join(''),
+  ).toBe('abccbaabc');
+});

@@ -1,0 +1,136 @@
+import type { BalancingChange } from '#client/balancing-client.js';
+import type { Experiment, Step, Variant } from '../file/experiment.js';
+import { definitionOf } from '../figures/catalogue.js';
+import { unknownWord } from '../file/fields.js';
+import type { Path } from '../file/source.js';
+import type { ShopOffer } from './experiment-shop.js';
+import { candidatesOf, roles, targetWords } from './targets.js';
+
+type Problem = [path: Path, message: string];
+
+/** Adds to the source of an experiment all that its variants need, and that their shops lack. */
+export function checkOffers(experiment: Experiment, offers: ReadonlyMap<Variant, ShopOffer>): void {
+  const { source } = experiment;
+  for (const [variant, offer] of offers) {
+    const problems = [...ofLoad(experiment, variant, offer), ...ofFigures(experiment, variant, offer)];
+    for (const { path, ...action } of variant.adjustments)
+      problems.push(...ofStep({ path, action, isOptional: false }, offer));
+    for (const step of variant.steps) problems.push(...ofStep(step, offer));
+    for (const [path, message] of problems) source.add(path, message);
+  }
+  checkOptionalSteps(experiment, offers);
+}
+
+const needsControlPlane = (what: string, { title }: ShopOffer): string =>
+  `${what} needs the coordinator and the control plane of stage 10, which ${title} lacks`;
+const needsOwnShop = (what: string): string =>
+  `${what} needs a shop that the experiment starts on this machine: leave out --url and --kube`;
+
+function* ofLoad({ source }: Experiment, { load, paths }: Variant, offer: ShopOffer): Generator<Problem> {
+  const at = (key: string): Path => source.latest(paths, ['load', key]);
+  if (load.protocol !== undefined && !offer.hasControlPlane)
+    yield [at('protocol'), needsControlPlane('a protocol', offer)];
+  if (load.pods !== undefined && !offer.isInCluster) yield [at('pods'), 'pods need a cluster: add --kube'];
+  if (load.strategy === undefined || offer.hasControlPlane) return;
+  if (!offer.isOwn) yield [at('strategy'), needsControlPlane('a change of the strategy', offer)];
+  else if (!offer.targets.some(({ kind }) => kind === 'nginx'))
+    yield [at('strategy'), `a strategy needs nginx, which ${offer.title} lacks: it comes with stage 4`];
+}
+
+function* ofStep(
+  { path, action, isOptional }: Pick<Step, 'path' | 'action' | 'isOptional'>,
+  offer: ShopOffer,
+): Generator<Problem> {
+  const { verb } = action;
+  if (!('targets' in action)) {
+    if (verb === 'lock') {
+      if (!offer.isOwn) yield [path, needsOwnShop(verb)];
+    } else if (!offer.hasControlPlane) {
+      if (!isOptional) yield [path, needsControlPlane(verb, offer)];
+    } else if (action.verb === 'balance') yield* ofWeights(path, action.change, offer);
+    else if (action.verb === 'fault' && action.fault.process !== undefined)
+      yield* ofName(path, action.fault.process, offer);
+    return;
+  }
+  for (const word of action.targets) {
+    const found = candidatesOf(word, offer.targets);
+    // Whether the word of an optional step is a typo shows in the other variants.
+    if (found.length === 0 && !isOptional) yield [path, describeMissing(word, offer)];
+    if (verb === 'lag') {
+      const replicas = candidatesOf('replicas', offer.targets);
+      if (word === 'primary' || found.some((one) => !replicas.includes(one)))
+        yield [path, `only a replica of the database can lag, and ${word} is none`];
+      continue;
+    }
+    if (action.verb === 'kill' && action.forMs !== undefined && found.some(({ canStayDown }) => !canStayDown))
+      yield [path, `${offer.title} starts a killed process again at once: leave out "for", or pause it`];
+    const unable = found.find(({ verbs }) => !verbs.some((one) => one === verb));
+    if (unable === undefined) continue;
+    const possible =
+      unable.verbs.length === 0 ? 'no verb reaches it' : `it allows ${unable.verbs.join(', ')}`;
+    yield [path, `${verb} cannot act on ${unable.name} of ${offer.title}: ${possible}`];
+  }
+}
+
+function describeMissing(word: string, { title, targets }: ShopOffer): string {
+  const words = targetWords(targets);
+  if (!roles.some((role) => role === word)) return `${title}: ${unknownWord('target', word, words)}`;
+  return `${title} has no ${word}. With "optional: true" this variant skips the step`;
+}
+
+function* ofWeights(
+  path: Path,
+  { weights = {} }: BalancingChange,
+  { title, targets }: ShopOffer,
+): Generator<Problem> {
+  const instances = targets.filter(({ kind }) => kind === 'service').map(({ name }) => name);
+  for (const name of Object.keys(weights))
+    if (!instances.includes(name))
+      yield [[...path, 'weights', name], `${title}: ${unknownWord('instance', name, instances)}`];
+}
+
+/** An instance, or a service. */
+function* ofName(path: Path, word: string, { title, targets }: ShopOffer): Generator<Problem> {
+  const names = targets.flatMap(({ kind, name, service }) => (kind === 'service' ? [name, service] : []));
+  if (!names.includes(word)) yield [path, `${title}: ${unknownWord('instance', word, [...new Set(names)])}`];
+}
+
+function* ofFigures(
+  { figures, expectations }: Experiment,
+  variant: Variant,
+  offer: ShopOffer,
+): Generator<Problem> {
+  const expected = expectations.flatMap((one) => {
+    const isConcerned = one.variants.includes(variant.name) || ('other' in one && one.other === variant.name);
+    return one.kind !== 'invariants' && isConcerned ? [{ ...one.figure, path: one.path }] : [];
+  });
+  const shown = figures.filter(({ path }) => path?.[0] === 'figures');
+  for (const { path = [], figure, of } of [...shown, ...expected]) {
+    const { source } = definitionOf({ figure });
+    if (of !== undefined) yield* ofName([...path, 'of'], of, offer);
+    if ((source === 'postgres' || source === 'processes') && !offer.isOwn) yield [path, needsOwnShop(figure)];
+    if (source === 'metrics' && !offer.hasMetrics)
+      yield [path, `${figure} needs the metrics of each instance, which ${offer.title} does not show`];
+  }
+}
+
+/** An optional step that no variant can take is a mistake. */
+function checkOptionalSteps({ source }: Experiment, offers: ReadonlyMap<Variant, ShopOffer>): void {
+  const takes = [...offers].flatMap(([{ steps }, offer]) =>
+    steps.filter(({ isOptional }) => isOptional).map((step) => ({ step, offer })),
+  );
+  for (const { step, offer } of takes) {
+    const isTaken = takes.some(
+      (other) => other.step.path.join() === step.path.join() && canTake(other.step, other.offer),
+    );
+    if (isTaken) continue;
+    for (const [path, message] of ofStep({ ...step, isOptional: false }, offer))
+      source.add(path, `no variant can take this step: ${message.replace(/\. With .*/, '')}`);
+  }
+}
+
+export function canTake({ action }: Step, offer: Pick<ShopOffer, 'targets' | 'hasControlPlane'>): boolean {
+  if ('targets' in action)
+    return action.targets.every((word) => candidatesOf(word, offer.targets).length > 0);
+  return action.verb === 'lock' || offer.hasControlPlane;
+}

@@ -1,0 +1,56 @@
+// The launcher of an experiment's own shop. It is a process of its own, so that it can remove the shop also when the
+// experiment is killed: the end of the channel to its parent is its signal to stop.
+import { LocalShop } from '#launcher/local-shop.js';
+import type { Mapping } from '#launcher/values/mapping.js';
+import { findPorts, removeShop } from './shop-folders.js';
+
+export interface ShopOrder {
+  readonly stage: number;
+  readonly values: Mapping;
+  readonly stateFolder: string;
+  /** Number of consecutive ports for instances that clients choose from. */
+  readonly ports: number;
+}
+
+export type LauncherMessage =
+  | { readonly kind: 'progress'; readonly text: string }
+  | { readonly kind: 'ready'; readonly otherUrls: readonly string[] }
+  | { readonly kind: 'failed'; readonly text: string };
+
+function tell(message: LauncherMessage): void {
+  // The callback takes the error of a channel that has just closed.
+  if (process.connected) process.send?.(message, () => undefined);
+}
+
+const ending = new Promise<void>((resolve) => {
+  for (const event of ['disconnect', 'SIGINT', 'SIGTERM', 'SIGHUP']) process.on(event, () => resolve());
+});
+
+async function serve({ stage, values, stateFolder, ports }: ShopOrder): Promise<void> {
+  let shop: LocalShop | undefined;
+  try {
+    shop = new LocalShop({
+      stage,
+      own: { values, sources: [], notices: [] },
+      port: await findPorts(ports),
+      stateFolder,
+      progress: {
+        step: async (text, work) => {
+          tell({ kind: 'progress', text });
+          return work(() => undefined);
+        },
+        line: () => undefined,
+        elapsed: () => '',
+      },
+    });
+    const started = await Promise.race([shop.start(), ending]);
+    if (started !== undefined) tell({ kind: 'ready', otherUrls: started.otherUrls });
+  } catch (error) {
+    tell({ kind: 'failed', text: error instanceof Error ? error.message : String(error) });
+  }
+  await ending;
+  await shop?.stop();
+  await removeShop(stateFolder);
+}
+
+process.once('message', (order: ShopOrder) => void serve(order).finally(() => process.exit()));

@@ -1,0 +1,89 @@
+import type { Client } from 'pg';
+import { Failure } from '#client/failure.js';
+import { clusterDatabase } from '#database/postgres/replication-names.js';
+import { asSuperuser } from '#launcher/postgres/roles.js';
+import { findLiveRun, type RunningProcess } from '#launcher/run-record.js';
+import type { StateFolder } from '#launcher/state-folder.js';
+import type { DataContext } from '../file/experiment.js';
+
+const schemaOf: Readonly<Record<DataContext, string>> = {
+  account: 'account',
+  inventory: 'inventory',
+  order: 'orders',
+};
+const ofShop = `datname NOT IN ('postgres', 'template0', 'template1', '${clusterDatabase}')`;
+const maxLockAttempts = 20;
+
+function serversOf(state: StateFolder): RunningProcess[] {
+  return (findLiveRun(state)?.processes ?? []).filter(({ kind }) => kind === 'postgres');
+}
+
+/** The rows that all servers have read from the shop's tables and indexes, by PostgreSQL's own statistics. */
+export async function countRowsRead(state: StateFolder): Promise<number> {
+  const text = `SELECT coalesce(sum(tup_returned), 0)::float8 AS rows FROM pg_stat_database WHERE ${ofShop}`;
+  const read = async (client: Client): Promise<number> =>
+    (await client.query<{ rows: number }>(text)).rows[0]?.rows ?? 0;
+  const counts = await Promise.all(serversOf(state).map(({ port }) => asSuperuser(state, port, read)));
+  return counts.reduce((sum, count) => sum + count, 0);
+}
+
+/**
+ * Locks every table of each database that holds a context, as a restore or a long migration does. The locks belong to
+ * sessions of this process, so they end with it at the latest.
+ *
+ * @returns the function that ends the locks
+ */
+export async function lockDatabase(
+  state: StateFolder,
+  primary: string,
+  context: DataContext,
+): Promise<() => Promise<void>> {
+  const port = serversOf(state).find(({ name }) => name === primary)?.port ?? 0;
+  const { rows } = await asSuperuser(state, port, (client) =>
+    client.query<{ datname: string }>(`SELECT datname FROM pg_database WHERE ${ofShop}`),
+  );
+  let release = (): void => undefined;
+  const released = new Promise<void>((resolve) => (release = resolve));
+  const sessions: Promise<void>[] = [];
+  const lockOne = (database: string): Promise<boolean> =>
+    new Promise((resolve, reject) => {
+      const hold = async (client: Client): Promise<void> => {
+        const isLocked = await lockTables(client, schemaOf[context]);
+        resolve(isLocked);
+        if (isLocked) await released;
+      };
+      sessions.push(asSuperuser(state, port, hold, database).catch(reject));
+    });
+  const end = async (): Promise<void> => {
+    release();
+    await Promise.all(sessions);
+  };
+  try {
+    if ((await Promise.all(rows.map(({ datname }) => lockOne(datname)))).includes(true)) return end;
+    throw new Failure(`No database holds the context ${context}.`);
+  } catch (error) {
+    await end();
+    throw error;
+  }
+}
+
+async function lockTables(client: Client, schema: string): Promise<boolean> {
+  const { rows } = await client.query<{ schema: string; name: string }>(
+    `SELECT schemaname AS schema, format('%I.%I', schemaname, tablename) AS name FROM pg_tables
+     WHERE schemaname NOT IN ('pg_catalog', 'information_schema')`,
+  );
+  if (!rows.some((row) => row.schema === schema)) return false;
+  const tables = rows.map(({ name }) => name).join(', ');
+  // Orders lock the tables in another sequence. A short wait and a new attempt end such a deadlock early.
+  for (let attempt = 1; ; attempt++) {
+    try {
+      await client.query(
+        `BEGIN; SET LOCAL lock_timeout = 100; LOCK TABLE ${tables} IN ACCESS EXCLUSIVE MODE`,
+      );
+      return true;
+    } catch (error) {
+      if (attempt === maxLockAttempts) throw error;
+      await client.query('ROLLBACK');
+    }
+  }
+}

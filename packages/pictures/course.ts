@@ -1,0 +1,153 @@
+import type { Course } from '#contract/console/experiment.js';
+import { formatFigure } from './figure-text.js';
+import { shape, type Shape } from './shape.js';
+
+const width = 420;
+const plot = { left: 46, right: 410, top: 8, bottom: 108 } as const;
+const axisHeight = 20;
+const markHeight = 17;
+const tickStepsSeconds = [1, 2, 5, 10, 30, 60, 120];
+const maxTicks = 8;
+/** Approximate, for the decision on which side of its mark a label fits. */
+const characterWidth = 6.2;
+const maxLabelLength = 58;
+/** pictures.css has this many colours for instances. */
+export const instanceColours = 8;
+
+const round = (value: number): number => Math.round(value * 10) / 10;
+const xOf = ({ durationMs }: Course, atMs: number): number =>
+  round(plot.left + (Math.min(atMs, durationMs) / durationMs) * (plot.right - plot.left));
+const yOf = (share: number): number => round(plot.bottom - share * (plot.bottom - plot.top));
+
+/** The most requests per second in any bin of these courses. Plots that share it can be compared. */
+export function maxRateOf(courses: readonly Course[]): number {
+  const rates = courses.flatMap(({ outcomes: { success, failure, timeout }, binMs }) =>
+    success.map((count, bin) => ((count + (failure[bin] ?? 0) + (timeout[bin] ?? 0)) * 1_000) / binMs),
+  );
+  return Math.max(1, ...rates);
+}
+
+/** Requests per second by their outcome. Only this plot names the steps. */
+export function drawOutcomes(course: Course, maxRate: number, title: string): Shape {
+  const layers = (['success', 'failure', 'timeout'] as const).map((name) => ({
+    name,
+    counts: course.outcomes[name],
+  }));
+  return frame(course, title, rateTicks(maxRate), drawStack(course, layers, maxRate), drawLabels(course));
+}
+
+/** Responses per second of each instance. @param instances of all compared courses, in the order of their colours */
+export function drawInstances(
+  course: Course,
+  maxRate: number,
+  instances: readonly string[],
+  title: string,
+): Shape {
+  const layers = instances.map((name, index) => ({
+    name: `instance-${index % instanceColours}`,
+    counts: course.servedBy[name] ?? [],
+  }));
+  return frame(course, title, rateTicks(maxRate), drawStack(course, layers, maxRate));
+}
+
+/** The 99th percentile of each bin, on a logarithmic scale from 1 ms. */
+export function drawLatency(course: Course, maxMs: number, title: string): Shape {
+  const decades = Math.max(1, Math.ceil(Math.log10(Math.max(1, maxMs))));
+  const ticks = Array.from({ length: decades + 1 }, (_, power) => ({
+    share: power / decades,
+    text: formatFigure(10 ** power, 'ms'),
+  }));
+  const { p99Ms, binMs } = course;
+  const path = p99Ms.map((ms, bin) => {
+    if (ms === null) return '';
+    const y = yOf(Math.log10(Math.max(1, ms)) / decades);
+    const start = `${(p99Ms[bin - 1] ?? null) === null ? 'M' : 'L'}${xOf(course, bin * binMs)} ${y}`;
+    return `${start}H${xOf(course, (bin + 1) * binMs)}`;
+  });
+  return frame(course, title, ticks, [shape('path', { d: path.join(''), class: 'latency' })]);
+}
+
+interface Tick {
+  readonly share: number;
+  readonly text: string;
+}
+
+function rateTicks(maxRate: number): Tick[] {
+  const ten = 10 ** Math.floor(Math.log10(maxRate));
+  const top = Math.floor(maxRate / ten) * ten;
+  return [0, top / 2, top].map((rate) => ({ share: rate / maxRate, text: formatFigure(rate, 'per-second') }));
+}
+
+function drawStack(
+  course: Course,
+  layers: readonly { readonly name: string; readonly counts: readonly number[] }[],
+  maxRate: number,
+): Shape[] {
+  const { binMs } = course;
+  const below: number[] = [];
+  return layers.map(({ name, counts }) => {
+    const bars = counts.map((count, bin) => {
+      const from = below[bin] ?? 0;
+      const to = from + (count * 1_000) / binMs / maxRate;
+      below[bin] = to;
+      const [left, right] = [xOf(course, bin * binMs), round(xOf(course, (bin + 1) * binMs) - 0.8)];
+      return count === 0 ? '' : `M${left} ${yOf(from)}V${yOf(to)}H${right}V${yOf(from)}z`;
+    });
+    return shape('path', { d: bars.join(''), class: name });
+  });
+}
+
+function frame(
+  course: Course,
+  title: string,
+  ticks: readonly Tick[],
+  data: readonly Shape[],
+  labels: readonly Shape[] = [],
+): Shape {
+  const height = plot.bottom + axisHeight + labels.length * markHeight;
+  const seconds = course.durationMs / 1_000;
+  const step = tickStepsSeconds.find((one) => seconds / one <= maxTicks) ?? seconds;
+  const times = Array.from({ length: Math.floor(seconds / step) + 1 }, (_, index) => index * step);
+  const spans = course.marks.map(({ fromMs, toMs }) => [xOf(course, fromMs), xOf(course, toMs)] as const);
+  return shape('svg', { viewBox: `0 0 ${width + 6} ${height}`, role: 'img', class: 'course' }, [
+    shape('title', {}, [title]),
+    ...spans.map(([x, end]) =>
+      shape('rect', { x, y: 0, width: round(end - x), height: plot.bottom, class: 'span' }),
+    ),
+    ...ticks.flatMap(({ share, text }) => [
+      shape('path', { d: `M${plot.left} ${yOf(share)}H${plot.right}`, class: 'grid' }),
+      shape('text', { x: plot.left - 5, y: yOf(share) + 3.5, class: 'end' }, [text]),
+    ]),
+    ...data,
+    shape('path', {
+      d: spans
+        .flat()
+        .map((x) => `M${x} 0V${plot.bottom}`)
+        .join(''),
+      class: 'edge',
+    }),
+    ...times.map((time) =>
+      shape('text', { x: xOf(course, time * 1_000), y: plot.bottom + 14, class: 'middle' }, [`${time} s`]),
+    ),
+    ...labels,
+  ]);
+}
+
+/** A bar for the time of each step below the axis, with its text. */
+function drawLabels(course: Course): Shape[] {
+  return course.marks.map(({ label, fromMs, toMs, acted }, index) => {
+    const [x, end] = [xOf(course, fromMs), xOf(course, toMs)];
+    const y = plot.bottom + axisHeight + index * markHeight;
+    const text = label.length > maxLabelLength ? `${label.slice(0, maxLabelLength - 1)}…` : label;
+    const textX = round(Math.max(plot.left, Math.min(x, width - text.length * characterWidth)));
+    return shape('g', { class: acted ? 'step' : 'step idle' }, [
+      shape('title', {}, [label]),
+      shape('rect', { x, y: y - 1, width: Math.max(3, round(end - x)), height: 3 }),
+      shape('text', { x: textX, y: y + 12.5 }, [text]),
+    ]);
+  });
+}
+
+export function maxLatencyOf(courses: readonly Course[]): number {
+  return Math.max(1, ...courses.flatMap(({ p99Ms }) => p99Ms.map((ms) => ms ?? 0)));
+}

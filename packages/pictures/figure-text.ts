@@ -1,0 +1,42 @@
+import type { FigureUnit, Spread } from '#contract/console/experiment.js';
+
+/** Three significant digits below 100, and whole numbers above. A value above 0 never reads as 0. */
+function digits(value: number): string {
+  const options =
+    value >= 100 ? { maximumFractionDigits: 0 } : { maximumSignificantDigits: value < 1 ? 2 : 3 };
+  return value.toLocaleString('en', options);
+}
+
+/** The number of a figure, and its unit. Times take the unit that suits `scale`. */
+function partsOf(value: number, unit: FigureUnit, scale = value): [number: string, unit: string] {
+  switch (unit) {
+    case 'ms':
+      return scale >= 1_000 ? [digits(value / 1_000), ' s'] : [digits(value), ' ms'];
+    case 'percent':
+      // A share below 100 % never reads as all.
+      return [digits(value < 100 ? Math.min(value, 99.9) : value), ' %'];
+    case 'mb':
+      return [digits(value), ' MB'];
+    case 'per-second':
+      return [digits(value), '/s'];
+    case 'count':
+    case 'per-request':
+      return [digits(value), ''];
+  }
+}
+
+export function formatFigure(value: number | null, unit: FigureUnit): string {
+  return value === null ? '–' : partsOf(value, unit).join('');
+}
+
+/** `12–15 ms`; empty if all rounds read the same. */
+export function formatRange({ min, max }: Spread, unit: FigureUnit): string {
+  const [[low], [high, sign]] = [partsOf(min, unit, max), partsOf(max, unit)];
+  return low === high ? '' : `${low}–${high}${sign}`;
+}
+
+/** `13 ms (12–15 ms)` */
+export function formatSpread(spread: Spread | null, unit: FigureUnit): string {
+  const range = spread === null ? '' : formatRange(spread, unit);
+  return formatFigure(spread?.median ?? null, unit) + (range === '' ? '' : ` (${range})`);
+}

@@ -41,9 +41,9 @@ export async function checkClientAddresses(tristate: RunCommand): Promise<void> 
   assert.deepEqual([...new Set(homes)].sort(), ['inventory-1', 'inventory-2']);
 }
 
-/** Without a protection each read of an absent product is a query. The filter and the cached absence save most of them. */
+/** Without a protection each read of an absent product is a query. The cached absence alone saves most of them. */
 export async function checkNullMarker(tristate: RunCommand): Promise<string> {
-  const attack = ['--attack', 'penetration', '--rate', '200', '--readers', '4'];
+  const attack = ['--attack', 'penetration', '--only', 'nullMarker', '--rate', '200', '--readers', '4'];
   const [off, on] = cacheSchema.parse(JSON.parse(await tristate('lab', 'cache', ...attack, '--json'))).acts;
   assert.ok(off !== undefined && on !== undefined);
   const figures = `${off.queries} queries for ${off.reads} reads without it, ${on.queries} for ${on.reads} with it`;

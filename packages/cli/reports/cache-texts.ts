@@ -18,6 +18,7 @@ export const cacheTexts: LabTexts<(typeof cacheLab)['params'], CacheEvent, Cache
   params: {
     attack: 'attack on the cache',
     protection: 'protections of the cache',
+    only: 'the one protection to switch on, instead of all',
     seconds: 'minimum duration of each attack',
     readers: 'readers at the same time',
     rate: 'maximum reads per second',
@@ -38,11 +39,11 @@ export const cacheTexts: LabTexts<(typeof cacheLab)['params'], CacheEvent, Cache
 };
 
 /** A column for each act. */
-function renderActs({ attack, acts }: CacheResult): string {
+function renderActs({ attack, only, acts }: CacheResult): string {
   const row = (title: string, cell: (act: CacheAct) => string): string[] => [title, ...acts.map(cell)];
   return alignColumns(
     [
-      row(attack, ({ protection }) => `protection ${protection}`),
+      row(attack, ({ protection }) => `${only ?? 'protection'} ${protection}`),
       row('reads', ({ reads }) => whole(reads)),
       row('SQL queries', ({ queries }) => whole(queries)),
       row('SQL queries per second', ({ queriesPerSecond }) => tenth(queriesPerSecond)),

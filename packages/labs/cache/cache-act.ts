@@ -1,4 +1,4 @@
-import { allProtections, type SettingsChange } from '#contract/control/settings.js';
+import { allProtections, type CacheProtection, type SettingsChange } from '#contract/control/settings.js';
 import type { Count } from '../lab.js';
 import { requireResponses } from '../observe/require-responses.js';
 import { attacks, visit, type AttackName, type AttackParts } from './attacks.js';
@@ -18,6 +18,13 @@ export interface CacheAct extends ReadsSummary {
   readonly hitRate: number;
   /** Queries without an attack, with a warm cache and all protections on. */
   readonly baseQueriesPerSecond: number;
+}
+
+interface ActChoices {
+  readonly attack: AttackName;
+  readonly protection: Protection;
+  /** The one protection that `on` enables; undefined for all. */
+  readonly only: CacheProtection | undefined;
 }
 
 export type CacheCount = Count<'reads', { readonly reads: number; readonly queries: number }>;
@@ -43,11 +50,11 @@ export async function measureBase(parts: AttackParts): Promise<number> {
 
 export async function performCacheAct(
   parts: AttackParts,
-  { attack, protection }: { readonly attack: AttackName; readonly protection: Protection },
+  { attack, protection, only }: ActChoices,
   emit: (event: CacheCount) => void,
 ): Promise<Omit<CacheAct, 'baseQueriesPerSecond'>> {
   const { host, redis, readers, skus } = parts;
-  await host.control.settings.replace(settingsFor(protection));
+  await host.control.settings.replace(settingsFor(protection, only));
   await redis.flush();
   await readers.readAll(skus);
   const sampler = new Sampler(
@@ -68,9 +75,11 @@ export async function performCacheAct(
   };
 }
 
-function settingsFor(protection: Protection): SettingsChange {
+function settingsFor(protection: Protection, only?: CacheProtection): SettingsChange {
+  const isOn = protection === 'on';
+  const cache = only === undefined ? allProtections(isOn) : { ...allProtections(false), [only]: isOn };
   // Rejected requests would lower the number of queries that reach the database.
-  return { cache: allProtections(protection === 'on'), overload: { enabled: false } };
+  return { cache, overload: { enabled: false } };
 }
 
 /** Reads the counters periodically, to find the interval with the most queries. */

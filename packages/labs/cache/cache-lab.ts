@@ -1,6 +1,7 @@
 import { z } from 'zod';
 
 import { listSkus } from '#client/products.js';
+import { cacheProtectionNames, type CacheProtection } from '#contract/control/settings.js';
 import type { Act, Lab, Step, Verdict } from '../lab.js';
 import { Unavailable } from '../run-lab.js';
 import { attackNames, attacks, type AttackName } from './attacks.js';
@@ -15,6 +16,8 @@ import { Readers } from './readers.js';
 
 export interface CacheResult {
   readonly attack: AttackName;
+  /** The one protection that was on; absent if all were. */
+  readonly only?: CacheProtection;
   readonly acts: readonly CacheAct[];
 }
 
@@ -33,6 +36,7 @@ export type CacheEvent =
 const params = z.strictObject({
   attack: z.enum(attackNames),
   protection: z.enum(['on', 'off', 'both']).default('both'),
+  only: z.enum(cacheProtectionNames).optional(),
   seconds: z.int().min(1).max(120).default(6).meta({ unit: 's' }),
   readers: z.int().min(1).max(1_000).default(64),
   rate: z.int().min(1).max(100_000).default(2_000).meta({ unit: '/s' }),
@@ -44,7 +48,7 @@ export const cacheLab: Lab<typeof params, CacheEvent, CacheResult> = {
   params,
   needs: ['shop', 'control-plane', 'redis'],
 
-  async run(host, { attack, protection: chosen, seconds, rate: perSecond, ...options }, emit) {
+  async run(host, { attack, protection: chosen, only, seconds, rate: perSecond, ...options }, emit) {
     if (attack === 'redis-down' && !host.can.has('signals')) throw new Unavailable(['signals']);
     const { settings } = host.control;
     const { settings: former } = await settings.read();
@@ -65,12 +69,12 @@ export const cacheLab: Lab<typeof params, CacheEvent, CacheResult> = {
     for (const protection of ['off', 'on'] as const) {
       if (chosen !== 'both' && chosen !== protection) continue;
       emit({ kind: 'step', code: 'attack', attack, protection });
-      const measured = await performCacheAct(parts, { attack, protection }, emit);
+      const measured = await performCacheAct(parts, { attack, protection, only }, emit);
       const act = { ...measured, baseQueriesPerSecond };
       emit({ kind: 'act', code: 'attack', ...act });
       acts.push(act);
     }
-    return { attack, acts };
+    return { attack, ...(only !== undefined && { only }), acts };
   },
 
   judge: ({ attack, acts }) =>

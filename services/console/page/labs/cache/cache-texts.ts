@@ -14,6 +14,7 @@ export const cacheTexts = labTexts<(typeof cacheLab)['params'], CacheEvent>(
     params: {
       attack: 'Attack',
       protection: 'Protections',
+      only: 'Only this protection',
       seconds: 'Duration',
       readers: 'Readers',
       rate: 'Reads',
@@ -42,7 +43,14 @@ export const cacheTexts = labTexts<(typeof cacheLab)['params'], CacheEvent>(
     topic: '缓存',
     question: '受到攻击时，哪些读取会到达数据库？',
     explanation: '攻击绕过缓存：先关闭保护，再打开保护。',
-    params: { attack: '攻击', protection: '保护', seconds: '时长', readers: '读者数', rate: '读取速率' },
+    params: {
+      attack: '攻击',
+      protection: '保护',
+      only: '仅此一项保护',
+      seconds: '时长',
+      readers: '读者数',
+      rate: '读取速率',
+    },
     choices: {
       attack: {
         penetration: '缓存穿透：一个不存在的商品',

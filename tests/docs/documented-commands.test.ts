@@ -10,7 +10,9 @@ const read = (file) => readFileSync(join(repositoryRoot, file), 'utf8');
 
 describe('the command line accepts', () => {
   const ofTopics = read('docs/topics.md').match(/npx tristate [^`]+/g);
-  const ofTutorials = ['developer'].flatMap(commandsOf).filter((line) => line.startsWith('npx tristate '));
+  const ofTutorials = ['architect', 'developer', 'load-tester']
+    .flatMap(commandsOf)
+    .filter((line) => line.startsWith('npx tristate '));
 
   test('each command of the topics and the tutorials', () => {
     const errors = [...ofTopics, ...ofTutorials].flatMap((line) => {

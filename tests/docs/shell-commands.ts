@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { newProgram } from '#cli/main.js';
 import { repositoryRoot } from '#launcher/repository.js';
 
+const program = newProgram();
+
 /** The commands in the `sh` blocks of a tutorial. A here-document belongs to its command. */
 export function commandsOf(tutorial) {
   const page = readFileSync(join(repositoryRoot, 'docs/tutorials', `${tutorial}.md`), 'utf8');
@@ -24,7 +26,7 @@ export function wordsOf(line) {
  * @throws Error if a command, an option or its value is not accepted
  */
 export function parseTristate(line) {
-  let command = newProgram();
+  let command = program;
   let words = wordsOf(line).slice(2);
   for (;;) {
     command.exitOverride().configureOutput({ writeErr: () => undefined });

@@ -1,0 +1,11 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { repositoryRoot } from '#launcher/repository.js';
+
+test.each(['docs', 'docs/labs'])('%s/README.md links to each page of its folder', (name) => {
+  const folder = join(repositoryRoot, name);
+  const index = readFileSync(join(folder, 'README.md'), 'utf8');
+  const pages = readdirSync(folder).filter((page) => page.endsWith('.md') && page !== 'README.md');
+  expect(pages.filter((page) => !index.includes(`](${page}`))).toEqual([]);
+});

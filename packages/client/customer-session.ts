@@ -46,7 +46,9 @@ const outcomeSchema = z.object({
   code: z.string().optional(),
   totalMinor: z.number().optional(),
   // A rejection contains the rejected order.
-  order: z.object({ id: z.string(), totalMinor: z.number().nullish() }).optional(),
+  order: z
+    .object({ id: z.string(), totalMinor: z.number().nullish(), code: z.string().optional() })
+    .optional(),
 });
 
 const pollIntervalMs = 200;
@@ -189,7 +191,7 @@ function readOutcome(answer: Answer): ReadOutcome {
   const { id, orderId, code, totalMinor, status: named, order } = body.success ? body.data : {};
   const seen = {
     id: id ?? orderId ?? order?.id,
-    code,
+    code: order?.code ?? code,
     totalMinor: totalMinor ?? order?.totalMinor ?? undefined,
     servedBy,
   };

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { declared } from '#generated/declarations.js';
-import type { ServiceName } from './service-names.js';
+import { isBuiltIn, type ServiceName } from './service-names.js';
 
 /** What all processes know about a service: a part of its entry in `services` of the values. */
 export interface Declaration {
@@ -57,14 +57,25 @@ export function participantsOf(declarations: Declarations): ServiceName[] {
   return servicesWhere(declarations, ({ participant }) => participant === true);
 }
 
+/** The connections of the added services, for pictures of the shop. */
+export function linksOfAdded(declarations: Declarations): [from: string, to: string][] {
+  return Object.entries(declarations)
+    .filter(([service]) => !isBuiltIn(service))
+    .flatMap(([service, { routes = [], calls = [], participant = false }]) => {
+      const links = calls.map((callee): [string, string] => [service, callee]);
+      if (routes.length > 0) links.push(['nginx', service]);
+      if (participant) links.push(['coordinator', service], [service, 'postgres']);
+      return links;
+    });
+}
+
 /** Actions by service. */
 export type AddedBranches = Readonly<Record<ServiceName, string>>;
 
-/** The branches that an order gets besides its own three. */
-export function addedBranchesOf(declarations: Declarations): AddedBranches {
-  return Object.fromEntries(
-    Object.entries(declarations).flatMap(([service, { orderBranch }]) =>
-      orderBranch === undefined ? [] : [[service, orderBranch] as const],
-    ),
+/** The branches that an order gets besides its own three; undefined if there are none. */
+export function addedBranchesOf(declarations: Declarations): AddedBranches | undefined {
+  const added = Object.entries(declarations).flatMap(([service, { orderBranch }]) =>
+    orderBranch === undefined ? [] : [[service, orderBranch] as const],
   );
+  return added.length === 0 ? undefined : Object.fromEntries(added);
 }

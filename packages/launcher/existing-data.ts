@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { Failure } from '#client/failure.js';
+import { addedServices } from './values/declared-services.js';
 import type { Values } from './values/values.js';
 
 /**
@@ -24,7 +25,9 @@ export function checkDatabases(
         `Use --set postgres.orderShards=${found}, or start a new shop with another --state.`,
     );
   const kept = planned.filter((name) => existing.includes(name));
-  const added = planned.filter((name) => !existing.includes(name));
+  // `verify` expects nothing of an added service for earlier orders.
+  const ofAddedServices = addedServices(values).map(([, { database }]) => database);
+  const added = planned.filter((name) => !existing.includes(name) && !ofAddedServices.includes(name));
   if (kept.length === 0 || added.length === 0) return [];
   return [
     `New databases (${added.join(', ')}) join existing ones (${kept.join(', ')}). No data is copied, so \`verify\` may find differences between them.`,

@@ -32,10 +32,18 @@ export async function participation(parts: ProcessParts): Promise<Extension> {
     ],
     start: async () => {
       if (serviceServer === undefined || service === undefined) return;
-      const { schema } = participant;
+      const { schema, actions } = participant;
+      const orderBranch = config.services[service]?.orderBranch;
+      if (orderBranch !== undefined && !actions.includes(orderBranch))
+        throw new Error(
+          `services.${service}.orderBranch is ${orderBranch}, but the actions of its handlers are: ${actions.join(', ') || 'none'}`,
+        );
       if (schema === undefined)
         throw new Error(`${service} needs at least one handler, and all of them in one schema`);
-      serveAudit(serviceServer, audit.sources().get(service) ?? new BranchBook(database, schema));
+      serveAudit(
+        serviceServer,
+        audit.sources().get(service) ?? new BranchBook(database, schema, audit.invariants),
+      );
       if (config.peers.has('coordinator')) await serveParticipant(serviceServer, participant, logger);
       else serveSingleBranches(serviceServer, { database, participant, trace });
     },

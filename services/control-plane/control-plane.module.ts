@@ -28,6 +28,8 @@ import { MembershipEndpoint, serveMembership } from './api/membership.grpc.js';
 import { balancingChangeSchema } from '#contract/control/balancing-openapi.js';
 import { settingsSchema } from '#contract/control/settings.js';
 import { StoreClient } from '#service-kit/store/store-client.js';
+import { participantsOf } from '#contract/declarations.js';
+import { isBuiltIn } from '#contract/service-names.js';
 import { controlPaths } from '#contract/control/openapi.js';
 import { ProcessesController } from './api/processes.controller.js';
 import { SettingsController } from './api/settings.controller.js';
@@ -186,7 +188,10 @@ interface BookSources {
 }
 
 /** Called later, when all modules have registered their books. */
-function newBooks({ transport, service }: ProcessConfig, { audit, clients, rest }: BookSources): () => Books {
+function newBooks(
+  { transport, service, services }: ProcessConfig,
+  { audit, clients, rest }: BookSources,
+): () => Books {
   switch (transport) {
     case 'in-process':
       return () => ({
@@ -204,8 +209,20 @@ function newBooks({ transport, service }: ProcessConfig, { audit, clients, rest 
       const account = new RemoteAuditSource('account', clients);
       const inventory = new RemoteAuditSource('inventory', clients);
       const order = new RemoteAuditSource('order', clients);
+      const added = participantsOf(services)
+        .filter((name) => !isBuiltIn(name))
+        .map((name) => ({
+          service: name,
+          source: new RemoteAuditSource(name, clients),
+          orderBranch: services[name]?.orderBranch,
+        }));
       // In stages without a control plane, the order service has this module.
-      return () => ({ account, inventory, order: service === 'order' ? localBook(audit, 'order') : order });
+      return () => ({
+        account,
+        inventory,
+        added,
+        order: service === 'order' ? localBook(audit, 'order') : order,
+      });
     }
   }
 }

@@ -8,6 +8,7 @@ import {
 } from '@nestjs/common';
 import { Audit } from '#transactions/audit/audit.js';
 import { LOCAL_PRICES, type PriceSource } from '#contract/inventory/price-source.js';
+import { addedBranchesOf } from '#contract/declarations.js';
 import type { ProcessConfig } from '#service-kit/config/process-config.js';
 import { ContextDatabases, requireDatabases } from '#database/contexts/context-databases.js';
 import type { ServiceClients } from '#service-kit/calls/service-clients.js';
@@ -137,10 +138,11 @@ type ExecutionParts = [
  * transactions in several.
  */
 function newExecution(
-  { transport, contexts }: ProcessConfig,
+  { transport, contexts, services }: ProcessConfig,
   [databases, orders, participant, coordinator, clients, rest, trace, logger]: ExecutionParts,
 ): OrderExecution {
-  if (coordinator !== undefined) return new CoordinatedExecution(onlyShard(databases), coordinator);
+  if (coordinator !== undefined)
+    return new CoordinatedExecution(onlyShard(databases), coordinator, undefined, addedBranchesOf(services));
   const orderTrace = new OrderTrace(trace);
   if (transport === 'in-process' && contexts === undefined)
     return new LocalExecution(onlyShard(databases), participant, orderTrace);

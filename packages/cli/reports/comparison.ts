@@ -1,13 +1,15 @@
 import type { PlacedOrder } from '#client/customer-session.js';
+import { participantNames } from '#protocols/commit/failpoints.js';
 import { whole } from './describe-verdict.js';
 import { alignColumns } from '../text-table.js';
 import type { CommitAct } from '#labs/commit/commit-lab.js';
 
-const services = ['inventory', 'account', 'order'];
-
 /** The measurements, with a line for each act. */
 export function comparisonTable(acts: readonly CommitAct[]): string {
   if (acts.some(({ piecesLeft }) => piecesLeft !== undefined)) return lastPieceTable(acts);
+  const services = [
+    ...new Set([...participantNames, ...acts.flatMap(({ holds }) => holds.map(({ service }) => service))]),
+  ];
   const withRival = acts.some(({ rival }) => rival !== undefined);
   const header = [
     '',

@@ -49,7 +49,7 @@ export interface Frame {
   readonly atMs: number;
   readonly nodes: readonly ShopNode[];
   readonly calls: readonly NodeCalls[];
-  /** Services that have called each other since the start of their processes: `from` and `to`. */
+  /** Services that have called each other since the start of their processes, or declare it: `from` and `to`. */
   readonly links: ReadonlyArray<readonly [from: string, to: string]>;
 }
 

@@ -31,6 +31,8 @@ export const topologySchema = z.strictObject({
       rpcAddress: z.string().optional(),
     }),
   ),
+  /** Caller and callee of each declared connection of an added service. Absent without such services. */
+  links: z.array(z.tuple([z.string(), z.string()])).optional(),
 });
 
 export type Topology = z.infer<typeof topologySchema>;

@@ -106,7 +106,7 @@ export const errorCodes = {
   cancelled: {
     http: 409,
     grpc: 'ABORTED',
-    title: 'The transaction was cancelled before this branch arrived',
+    title: 'The transaction was cancelled',
   },
   'no-failpoints-here': {
     http: 409,

@@ -14,6 +14,7 @@ import type { Admission } from '../overload/admission.js';
 import type { Database } from '#database/postgres/database.js';
 import { admitRequests } from './admission-hooks.js';
 import { countRequests } from './count-requests.js';
+import { requireDeclaredRoutes } from './declared-routes.js';
 import { disturbRequest } from './disturb-request.js';
 import { acceptJsonBodies, bodyLimitBytes } from './json-body.js';
 import { ProblemFilter, sendProblem } from './problem-filter.js';
@@ -56,6 +57,7 @@ export async function createHttpApp(
     clientErrorHandler: answerBrokenRequest,
   });
   const fastify: FastifyInstance = adapter.getInstance<FastifyInstance>();
+  requireDeclaredRoutes(fastify, config);
   countRequests(fastify, metrics.traffic);
   observeRequests(fastify, config, metrics, problems, (request, reply) =>
     beginRequestReads(request, reply, sessions, problems),

@@ -96,6 +96,10 @@ async function start(service: ServiceDefinition, parts: ProcessParts): Promise<R
       await Promise.all(all.map((schemas) => schemas.check()));
     });
   }
+  if (config.services[service.name]?.participant === true && service.extension === undefined)
+    throw new Error(
+      `services.${service.name}.participant is true: pass \`extension: participation\` to runProcess`,
+    );
   const extension = await service.extension?.(parts);
   const root: DynamicModule = {
     module: class ProcessModule {},

@@ -1,11 +1,14 @@
+import { hash } from 'node:crypto';
 import type {
   Book,
+  Law,
   ListEntriesReply,
   ReadPageReply,
   ReadPageRequest,
   SummarizeReply,
   SummarizeRequest,
 } from '#generated/tristate/audit/v1/audit.js';
+import { Problem } from '#contract/errors/problem.js';
 import type { Sql, Statement } from '#database/postgres/database.js';
 import type { WorkingRecords } from '../retention/working-records.js';
 
@@ -18,9 +21,23 @@ export interface AuditSource {
   listEntries(book: Book, prefixes: readonly string[]): Promise<ListEntriesReply>;
 }
 
+/** A rule about the tables of one service, which `verify` checks. */
+export interface Invariant {
+  /** A sentence that is true while the rule holds. */
+  readonly name: string;
+  /** A query that returns a row for each violation, with one column that identifies it. */
+  readonly violations: string;
+}
+
 /** The books of this process. */
 export class Audit {
   private readonly local = new Map<string, AuditSource>();
+  /** For the `BranchBook` of a service that registers no books of its own. */
+  readonly invariants: Invariant[] = [];
+
+  addInvariant(invariant: Invariant): void {
+    this.invariants.push(invariant);
+  }
 
   register(service: string, source: AuditSource): void {
     this.local.set(service, source);
@@ -64,6 +81,38 @@ export async function preparedLaw(...databases: readonly Sql[]): Promise<Summari
     expected: '0',
     actual: String(forgotten),
   };
+}
+
+const maxExamples = 5;
+
+/** @param statementName differs between the invariants of a process */
+export async function checkInvariant(
+  sql: Sql,
+  { name, violations }: Invariant,
+  statementName: string,
+): Promise<Law> {
+  const statement: Statement<{ example: string; count: number }> = {
+    name: statementName,
+    text: `SELECT id::text AS example, count(*) OVER () AS count FROM (${violations}) AS found (id) LIMIT ${maxExamples}`,
+  };
+  const rows = await sql.run(statement, []);
+  const count = rows[0]?.count ?? 0;
+  const examples = count === 0 ? '' : `: ${rows.map(({ example }) => example).join(', ')}`;
+  return { name, ok: count === 0, expected: '0 exceptions', actual: `${count} exceptions${examples}` };
+}
+
+/** Name of a book with a variable condition. PostgreSQL cuts the names of statements off after 63 characters. */
+export function statementName(book: string, condition: string): string {
+  return `${book}-${hash('sha256', condition).slice(0, 8)}`;
+}
+
+/** A name of a service or an action as a literal of SQL, for a book that a request selects. */
+export function nameLiteral(name: string | undefined): string {
+  if (name !== undefined && /^[A-Za-z0-9-]{1,63}$/.test(name)) return `'${name}'`;
+  throw new Problem(
+    'validation-failed',
+    'The book of branches needs the names of a participant and an action',
+  );
 }
 
 /** Every hold or reservation must be confirmed or cancelled. */

@@ -1,4 +1,4 @@
-import type { Book, ReadPageReply } from '#generated/tristate/audit/v1/audit.js';
+import type { Book, ReadPageReply, ReadPageRequest } from '#generated/tristate/audit/v1/audit.js';
 import type { AuditSource } from './audit.js';
 import { gidAfter, type GidRange } from '../retention/gid-range.js';
 
@@ -14,7 +14,7 @@ export interface Difference {
   readonly gid: string;
   /** Entry of the order service; undefined if the order is REJECTED or missing. */
   readonly ordered: PageEntry | undefined;
-  /** Entry of the account or inventory service. */
+  /** Entry of the participant. */
   readonly taken: PageEntry | undefined;
 }
 
@@ -40,6 +40,7 @@ export class BookComparison {
     private readonly book: Book,
     private readonly order: AuditSource,
     private readonly participant: AuditSource,
+    private readonly selection: Pick<ReadPageRequest, 'participant' | 'action'> = {},
   ) {}
 
   /** Compares the checksums of a range. */
@@ -67,7 +68,7 @@ export class BookComparison {
 
   private async *read(range: GidRange, slots: readonly number[]): AsyncGenerator<PagePair> {
     for (let { first, last } = range; ;) {
-      const request = { book: this.book, first, slots: [...slots] };
+      const request = { ...this.selection, book: this.book, first, slots: [...slots] };
       const ordered = await this.order.readPage({ ...request, last });
       const taken = await this.participant.readPage({ ...request, last: ordered.last });
       ({ last } = taken);

@@ -9,11 +9,15 @@ import type { Sql, Statement } from '#database/postgres/sql.js';
 import { fencedTables } from '../retention/participant-tables.js';
 import { PostgresRecords } from '../retention/postgres-records.js';
 import {
+  checkInvariant,
+  nameLiteral,
+  statementName,
   preparedLaw,
   undecidedAfterSeconds,
   undecidedLaw,
   type AuditSource,
   type BookQuery,
+  type Invariant,
 } from './audit.js';
 import { readPage } from './book-pages.js';
 import { readEntries } from './buckets.js';
@@ -21,22 +25,14 @@ import { readEntries } from './buckets.js';
 /** The books of a participant whose handlers come from `defineHandler`: what `verify` and the retention need of it. */
 export class BranchBook implements AuditSource {
   readonly records: PostgresRecords;
-  private readonly query: BookQuery;
   private readonly undecided: Statement<{ count: number }>;
 
   constructor(
     private readonly sql: Sql,
-    schema: string,
+    private readonly schema: string,
+    private readonly invariants: readonly Invariant[] = [],
   ) {
     this.records = new PostgresRecords([sql], fencedTables(schema));
-    this.query = {
-      book: Book.BRANCHES,
-      name: `${schema}-branches`,
-      gids: `SELECT gid FROM ${schema}.branches`,
-      text: `
-        SELECT gid, string_agg(action, ',' ORDER BY branch) AS content, 0::bigint AS amount_minor
-        FROM ${schema}.branches WHERE NOT is_tried GROUP BY gid`,
-    };
     this.undecided = {
       name: `${schema}-undecided-branches`,
       text: `
@@ -48,14 +44,30 @@ export class BranchBook implements AuditSource {
   async summarize(): Promise<SummarizeReply> {
     const [undecided] = await this.sql.run(this.undecided, []);
     const laws = [undecidedLaw('tried branch', undecided?.count ?? 0), await preparedLaw(this.sql)];
+    for (const [index, invariant] of this.invariants.entries())
+      laws.push(await checkInvariant(this.sql, invariant, `${this.schema}-invariant-${index + 1}`));
     return { laws, buckets: [], pendingGids: [], totals: [] };
   }
 
   readPage(request: ReadPageRequest): Promise<ReadPageReply> {
-    return readPage([this.sql], this.query, request);
+    return readPage([this.sql], this.bookOf(request.action), request);
   }
 
   listEntries(_book: Book, prefixes: readonly string[]): Promise<ListEntriesReply> {
-    return readEntries(this.sql, this.query, prefixes);
+    return readEntries(this.sql, this.bookOf(undefined), prefixes);
+  }
+
+  /** The completed branches with this action, or with any. */
+  private bookOf(action: string | undefined): BookQuery {
+    const { schema } = this;
+    const hasAction = action === undefined ? 'true' : `action = ${nameLiteral(action)}`;
+    return {
+      book: Book.BRANCHES,
+      name: statementName(`${schema}-branches`, hasAction),
+      gids: `SELECT gid FROM ${schema}.branches`,
+      text: `
+        SELECT gid, string_agg(action, ',' ORDER BY branch) AS content, 0::bigint AS amount_minor
+        FROM ${schema}.branches WHERE NOT is_tried AND ${hasAction} GROUP BY gid`,
+    };
   }
 }

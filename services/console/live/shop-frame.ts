@@ -65,9 +65,10 @@ function linksOf(view: ShopView): Frame['links'] {
       ...called.flatMap((to) => (to === undefined ? [] : [`${service} ${to}`])),
     ];
   });
-  return [...new Set([...(nginx === undefined ? [] : [`${visitors} ${nginx.service}`]), ...pairs])].map(
-    (pair) => pair.split(' ', 2) as [string, string],
-  );
+  const declared = (topology.links ?? []).map((link) => link.join(' '));
+  return [
+    ...new Set([...(nginx === undefined ? [] : [`${visitors} ${nginx.service}`]), ...pairs, ...declared]),
+  ].map((pair) => pair.split(' ', 2) as [string, string]);
 }
 
 function describeNginx({ name, state, silentMs }: Observation): ShopNode {

@@ -1,6 +1,7 @@
 import { Controller, Get, Inject, Query, UseGuards } from '@nestjs/common';
 import type { z } from 'zod';
 import type { ProcessConfig } from '#service-kit/config/process-config.js';
+import { linksOfAdded } from '#contract/declarations.js';
 import { Problem } from '#contract/errors/problem.js';
 import { AdminGuard } from '#service-kit/http/admin-guard.js';
 import { PROCESS_CONFIG } from '#service-kit/config/tokens.js';
@@ -20,9 +21,10 @@ export class ControlController {
 
   @Get('topology')
   topology(): Topology {
-    const { topology } = this.config;
+    const { topology, services } = this.config;
     if (topology === undefined) throw new Problem('not-found', 'This process does not know the topology');
-    return topology;
+    const links = linksOfAdded(services);
+    return links.length === 0 ? topology : { ...topology, links };
   }
 
   @Get('invariants')

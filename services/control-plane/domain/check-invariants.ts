@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Book, type Total } from '#generated/tristate/audit/v1/audit.js';
 import type { AuditSource } from '#transactions/audit/audit.js';
 import { BookComparison } from '#transactions/audit/book-comparison.js';
-import { allGids, type GidRange } from '#transactions/retention/gid-range.js';
+import { allGids } from '#transactions/retention/gid-range.js';
 import { betweenReadingsMs, findViolations, type Violations } from './find-violations.js';
 
 export interface Law {
@@ -21,52 +21,92 @@ export interface Books {
   readonly account: AuditSource;
   readonly inventory: AuditSource;
   readonly order: AuditSource;
+  /** The participants that the values add. */
+  readonly added?: readonly AddedBooks[];
 }
+
+export interface AddedBooks {
+  readonly service: string;
+  readonly source: AuditSource;
+  /** Its action in every order, if it has one. */
+  readonly orderBranch: string | undefined;
+}
+
+/** An invariant between the order service and a participant. */
+export interface CrossCheck {
+  readonly name: string;
+  readonly comparison: BookComparison;
+}
+
+/** Money comes first. */
+export function crossChecksOf({ order, account, inventory, added = [] }: Books): CrossCheck[] {
+  return [
+    {
+      name: 'every CONFIRMED order has exactly one debit of its total, and every debit such an order',
+      comparison: new BookComparison(Book.MONEY, order, account),
+    },
+    {
+      name: 'every CONFIRMED order took exactly its items, and everything taken has such an order',
+      comparison: new BookComparison(Book.STOCK, order, inventory),
+    },
+    ...added.flatMap(({ service, source, orderBranch: action }) =>
+      action === undefined
+        ? []
+        : {
+            name: `every CONFIRMED order with ${service} has exactly one ${action}, and every ${action} such an order`,
+            comparison: new BookComparison(Book.BRANCHES, order, source, { participant: service, action }),
+          },
+    ),
+  ];
+}
+
+type Checked = CrossCheck & { readonly violations: Violations };
 
 /** Checks the invariants on the running shop. Repeats until all of them hold, or `waitMs` is over. */
 export async function checkInvariants(books: Books, waitMs: number): Promise<Verdict> {
   const giveUpAtMs = Date.now() + waitMs;
-  let moneyRanges: readonly GidRange[] = [allGids];
-  let stockRanges: readonly GidRange[] = [allGids];
+  let checked: readonly Checked[] = [];
   for (;;) {
-    const [money, stock] = await Promise.all([
-      findViolations(new BookComparison(Book.MONEY, books.order, books.account), moneyRanges),
-      findViolations(new BookComparison(Book.STOCK, books.order, books.inventory), stockRanges),
-    ]);
-    const verdict = await judge(books, money, stock);
+    checked = await Promise.all(
+      crossChecksOf(books).map(async (check, index) => {
+        const ranges = checked[index]?.violations.suspects ?? [allGids];
+        return { ...check, violations: await findViolations(check.comparison, ranges) };
+      }),
+    );
+    const verdict = await judge(books, checked);
     if (verdict.ok || Date.now() >= giveUpAtMs) return verdict;
-    [moneyRanges, stockRanges] = [money.suspects, stock.suspects];
     await sleep(betweenReadingsMs);
   }
 }
 
 async function judge(
-  { account, inventory, order }: Books,
-  money: Violations,
-  stock: Violations,
+  { account, inventory, order, added = [] }: Books,
+  checked: readonly Checked[],
 ): Promise<Verdict> {
+  const sources = [
+    { service: 'account', source: account },
+    { service: 'inventory', source: inventory },
+    { service: 'order', source: order },
+    ...added,
+  ];
+  const totals: Total[] = [];
+  const ofServices: Law[] = [];
   // One after the other: each reads a whole table within a deadline, and they share a database server.
-  const paid = await account.summarize({ withoutBuckets: true });
-  const moved = await inventory.summarize({ withoutBuckets: true });
-  const ordered = await order.summarize({ withoutBuckets: true });
-  const named = (service: string, laws: readonly Law[]): Law[] =>
-    laws.map((law) => ({ ...law, name: `${service}: ${law.name}` }));
+  for (const { service, source } of sources) {
+    const summary = await source.summarize({ withoutBuckets: true });
+    if (source === account) totals.push(...summary.totals);
+    ofServices.push(...summary.laws.map((law) => ({ ...law, name: `${service}: ${law.name}` })));
+  }
   const laws = [
-    moneyLaw(paid.totals, money),
-    crossLaw(
-      'every CONFIRMED order has exactly one debit of its total, and every debit such an order',
-      money,
-    ),
-    crossLaw('every CONFIRMED order took exactly its items, and everything taken has such an order', stock),
-    ...named('account', paid.laws),
-    ...named('inventory', moved.laws),
-    ...named('order', ordered.laws),
+    moneyLaw(totals, checked[0]?.violations.unpaidMinor ?? 0),
+    ...checked.map(({ name, violations }) => crossLaw(name, violations)),
+    ...ofServices,
   ];
   return { ok: laws.every(({ ok }) => ok), laws };
 }
 
 /** Σ balances + Σ confirmed orders = Σ opening balances. Debits of an order in flight count as confirmed. */
-function moneyLaw(totals: readonly Total[], { unpaidMinor }: Violations): Law {
+function moneyLaw(totals: readonly Total[], unpaidMinor: number): Law {
   const total = (wanted: string): number => totals.find(({ name }) => name === wanted)?.value ?? 0;
   const expected = total('opening');
   const actual = total('balances') + total('taken') + unpaidMinor;

@@ -1,9 +1,8 @@
 import { Book } from '#generated/tristate/audit/v1/audit.js';
-import { BookComparison } from '#transactions/audit/book-comparison.js';
 import { allGids, gidAfter, minGid, type GidRange } from '#transactions/retention/gid-range.js';
 import { firstGids, maxListedGids, type WorkingRecords } from '#transactions/retention/working-records.js';
 import type { Log } from '#transactions/runtime/observers.js';
-import type { Books } from './check-invariants.js';
+import { crossChecksOf, type Books } from './check-invariants.js';
 
 interface RetentionParts {
   readonly books: Books;
@@ -32,7 +31,7 @@ export class Retention {
 
   constructor(private readonly parts: RetentionParts) {
     const { books, log } = parts;
-    this.services = [books.account.records, books.inventory.records, log ?? [], books.order.records].flat();
+    this.services = [...otherParticipants(books), log ?? [], books.order.records].flat();
   }
 
   start(): void {
@@ -103,16 +102,17 @@ export class Retention {
     const add = (gids: readonly string[]): void => {
       unsettled = firstGids([...unsettled, ...gids]);
     };
-    for (const { records } of [books.order, books.account, books.inventory])
+    for (const records of [books.order.records, ...otherParticipants(books)])
       add((await records.listUnsettled(request)).gids);
-    for (const comparison of [
-      new BookComparison(Book.MONEY, books.order, books.account),
-      new BookComparison(Book.STOCK, books.order, books.inventory),
-    ]) {
+    for (const { comparison } of crossChecksOf(books)) {
       for await (const page of comparison.compare(range))
         for await (const { differences } of comparison.list(page)) add(differences.map(({ gid }) => gid));
     }
     if (log !== undefined) add((await log.listUnsettled(request)).gids);
     return unsettled;
   }
+}
+
+function otherParticipants({ account, inventory, added = [] }: Books): WorkingRecords[] {
+  return [account, inventory, ...added.map(({ source }) => source)].map(({ records }) => records);
 }

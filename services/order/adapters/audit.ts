@@ -6,7 +6,14 @@ import {
   type SummarizeReply,
   type SummarizeRequest,
 } from '#generated/tristate/audit/v1/audit.js';
-import { pendingContent, preparedLaw, type AuditSource, type BookQuery } from '#transactions/audit/audit.js';
+import {
+  nameLiteral,
+  statementName,
+  pendingContent,
+  preparedLaw,
+  type AuditSource,
+  type BookQuery,
+} from '#transactions/audit/audit.js';
 import { readPage } from '#transactions/audit/book-pages.js';
 import { mergeBuckets, readBuckets, readEntries } from '#transactions/audit/buckets.js';
 import type { Sql, Statement } from '#database/postgres/database.js';
@@ -38,6 +45,18 @@ const stockBook: BookQuery = {
     '0::bigint',
   ),
 };
+
+/** Confirmed orders in which an added service had a branch. Those from before its addition have none. */
+function branchesBook({ participant, action }: ReadPageRequest): BookQuery {
+  const hasBranch = `actions ->> ${nameLiteral(participant)} = ${nameLiteral(action)}`;
+  return {
+    book: Book.BRANCHES,
+    name: statementName('order-branches', hasBranch),
+    gids,
+    text: `${entriesWith(nameLiteral(action), '0::bigint')}
+      AND (SELECT ${hasBranch} FROM orders.added_branches WHERE order_id = id)`,
+  };
+}
 
 const maxPending = 10_000;
 const pending: Statement<{ id: string; lost: boolean }> = {
@@ -86,6 +105,7 @@ export class OrderAudit implements AuditSource {
   }
 
   readPage(request: ReadPageRequest): Promise<ReadPageReply> {
+    if (request.book === Book.BRANCHES) return readPage(this.shards, branchesBook(request), request);
     return readPage(this.shards, request.book === Book.STOCK ? stockBook : moneyBook, request);
   }
 

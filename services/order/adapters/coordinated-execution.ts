@@ -1,3 +1,4 @@
+import type { AddedBranches } from '#contract/declarations.js';
 import { overloadedCode } from '#protocols/commit/messages.js';
 import type { BranchDatabase } from '#transactions/participant/branch-database.js';
 import { wallClock, type Clock } from '#transactions/runtime/clock.js';
@@ -28,6 +29,7 @@ export class CoordinatedExecution implements OrderExecution {
     private readonly database: BranchDatabase,
     private readonly coordinator: CoordinatorClient,
     clock: Clock = wallClock,
+    readonly addedBranches?: AddedBranches,
   ) {
     this.inserts = new OrderInserts(database, clock);
     this.starts = new GroupStart(clock);

@@ -1,4 +1,5 @@
 import { commitProtocols } from '#protocols/commit/catalogue.js';
+import type { AddedBranches } from '#contract/declarations.js';
 import { Problem } from '#contract/errors/problem.js';
 import { hasSqlState, sqlState } from '#database/postgres/sql-state.js';
 import type { Sql, Statement } from '#database/postgres/database.js';
@@ -22,6 +23,7 @@ interface OrderRow {
   items: OrderItem[];
   total_minor: number | null;
   created_at: Date;
+  added_branches: AddedBranches | null;
 }
 
 const insert: Statement<{ id: string }> = {
@@ -39,7 +41,21 @@ const insert: Statement<{ id: string }> = {
     RETURNING id::text`,
 };
 
-const columns = 'id, account_id, request_hash, protocol, status, code, items, total_minor, created_at';
+/** $11 has the added branches by the id of their order. */
+const insertWithBranches: Statement<{ id: string }> = {
+  name: 'order-insert-with-branches',
+  text: `
+    WITH inserted AS (${insert.text}),
+    noted AS (
+      INSERT INTO orders.added_branches (order_id, actions)
+      SELECT id::uuid, value FROM inserted JOIN jsonb_each($11) ON key = id
+    )
+    SELECT id FROM inserted`,
+};
+
+const columns = `
+    id, account_id, request_hash, protocol, status, code, items, total_minor, created_at,
+    CASE status WHEN 'PENDING' THEN (SELECT actions FROM orders.added_branches WHERE order_id = id) END AS added_branches`;
 const byKey: Statement<OrderRow> = {
   name: 'order-by-key',
   text: `SELECT ${columns} FROM orders.orders WHERE account_id = $1 AND idempotency_key = $2`,
@@ -88,8 +104,11 @@ export async function insertOrders(
   sql: Sql,
   orders: readonly NewOrder[],
 ): Promise<readonly ('added' | 'duplicate')[]> {
+  const branches = orders.flatMap(({ id, addedBranches }) =>
+    addedBranches ? [[id, addedBranches] as const] : [],
+  );
   const rows = await sql
-    .run(insert, [
+    .run(branches.length === 0 ? insert : insertWithBranches, [
       orders.map(({ id }) => id),
       orders.map(({ accountId }) => accountId),
       orders.map(({ idempotencyKey }) => idempotencyKey),
@@ -100,6 +119,7 @@ export async function insertOrders(
       orders.map(({ items }) => JSON.stringify(items)),
       orders.map(({ totalMinor }) => totalMinor),
       orders.map(({ createdAt }) => createdAt),
+      ...(branches.length === 0 ? [] : [JSON.stringify(Object.fromEntries(branches))]),
     ])
     .catch(explainClosedId);
   const added = new Set(rows.map(({ id }) => id));
@@ -177,5 +197,6 @@ function toOrder(row: OrderRow): Order {
     totalMinor: row.total_minor,
     ...(row.code === null ? {} : { code: row.code }),
     createdAt: row.created_at.toISOString(),
+    ...(row.added_branches && { addedBranches: row.added_branches }),
   };
 }

@@ -91,7 +91,9 @@ function answer(order: Order, reply: FastifyReply): object {
       return toView(order);
     case 'REJECTED': {
       const { code = 'cancelled' } = order;
-      const problem = new Problem(isErrorCode(code) ? code : 'cancelled');
+      const problem = isErrorCode(code)
+        ? new Problem(code)
+        : new Problem('cancelled', `The reason is ${code}`);
       void reply
         .status(errorCodes[problem.code].http)
         .header('Content-Type', 'application/problem+json; charset=utf-8');

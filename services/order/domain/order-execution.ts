@@ -1,3 +1,4 @@
+import type { AddedBranches } from '#contract/declarations.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import type { NewOrder, Order, PricedItem } from './orders.js';
 
@@ -25,6 +26,8 @@ export type ExecutionResult =
  * coordinator; without a coordinator, in one local transaction after the other.
  */
 export interface OrderExecution {
+  /** The branches that added services have in each new order; undefined if there are none. */
+  readonly addedBranches?: AddedBranches | undefined;
   /** The protocol that is stored with an order, if the client requests `asked`. */
   protocolOf(asked: CommitProtocolName): Order['protocol'];
   /** Stores the order and executes it. `deadlineAtMs`: epoch milliseconds. */

@@ -1,3 +1,4 @@
+import type { AddedBranches } from '#contract/declarations.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 
 export type OrderStatus = 'PENDING' | 'CONFIRMED' | 'REJECTED';
@@ -41,6 +42,8 @@ export interface Order {
   /** Reason for a rejection. */
   readonly code?: string;
   readonly createdAt: string;
+  /** Stored with the order, so that it is resumed with the same branches. Only read while it is PENDING. */
+  readonly addedBranches?: AddedBranches;
 }
 
 export interface NewOrder extends Order {

@@ -58,6 +58,7 @@ export class PlaceOrder {
   private newOrder(request: PlaceOrderRequest): NewOrder {
     const { accountId, idempotencyKey, items } = request;
     const protocol = this.execution.protocolOf(request.protocol);
+    const { addedBranches } = this.execution;
     const requestHash = hashOf(request);
     const createdAt = new Date(this.nowMs()).toISOString();
     return {
@@ -70,6 +71,7 @@ export class PlaceOrder {
       status: 'PENDING',
       totalMinor: null,
       createdAt,
+      ...(addedBranches !== undefined && { addedBranches }),
     };
   }
 

@@ -1,5 +1,8 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { declarationsSchema } from '#contract/declarations.js';
+import { checkDatabases } from '#launcher/existing-data.js';
 import { frontDoorOf } from '#launcher/local-shop.js';
 import { planStage } from '#launcher/plan-stage.js';
 import { shopValues } from '#launcher/shop-values.js';
@@ -11,7 +14,7 @@ import { arrange } from '#pictures/architecture/parts.js';
 import { callersOf } from '#service-kit/auth/callers.js';
 import { workloadsOf } from './pods.js';
 import { objectsOf, template } from './render.js';
-import { chartFolder } from './tools.js';
+import { chartFolder, root } from './tools.js';
 
 const giftCards = {
   program: 'examples/gift-cards',
@@ -38,6 +41,8 @@ describe('one entry of services', () => {
   it('gives a shop on one machine processes, a database and a place in the picture', () => {
     const plan = planStage(values);
     expect(notices).toEqual([]);
+    const earlier = plan.databases.filter((name) => name !== 'gifts');
+    expect(checkDatabases(values, plan.databases, earlier)).toEqual([]);
     expect(plan.nodes.filter(({ service }) => service === 'gift-cards')).toMatchObject([
       { name: 'gift-cards-1', databases: ['gifts'] },
       { name: 'gift-cards-2', databases: ['gifts'] },
@@ -104,6 +109,14 @@ describe('one entry of services', () => {
     expect(changed.notices).toContain('Stage 5 runs without gift-cards.');
     expect(declarationsOf(changed.values)).not.toHaveProperty('gift-cards');
   });
+});
+
+it('the shipping example is one file of values for Helm, and names a program that the build makes', () => {
+  const { output, errors } = template('../../examples/shipping/values.yaml');
+  expect(errors).toBe('');
+  const [container] =
+    workloadsOf(objectsOf(output)).find(({ component }) => component === 'shipping')?.pod.containers ?? [];
+  expect(existsSync(join(root, container?.args?.at(-1) ?? 'missing'))).toBe(true);
 });
 
 describe('a mistake in a declaration', () => {

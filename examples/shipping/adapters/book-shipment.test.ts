@@ -1,0 +1,23 @@
+import { randomUUID } from 'node:crypto';
+import { expect, it } from '@jest/globals';
+import { defineHandler } from '#transactions/participant/define-handler.js';
+import { checkParticipant } from '../../../tests/participant-check/check-participant.js';
+import { bookShipment } from './book-shipment.js';
+
+const ofAccount = {
+  name: 'shipments-of-account',
+  text: 'SELECT size, status FROM shipping.shipments WHERE account_id = $1 ORDER BY status',
+};
+
+it('books one shipment, however often and in whatever order the messages arrive', async () => {
+  const check = checkParticipant({
+    handler: defineHandler(bookShipment),
+    migrations: 'examples/shipping/adapters/migrations',
+    arrange(sql) {
+      const accountId = randomUUID();
+      const payload = { accountId, items: [{ sku: 'TEA', quantity: 2, priceMinor: 300 }], totalMinor: 600 };
+      return { payload, observe: () => sql.run(ofAccount, [accountId]) };
+    },
+  });
+  await expect(check).resolves.toBeUndefined();
+});

@@ -1,0 +1,31 @@
+import { Injectable } from '@nestjs/common';
+import { ConsistentReader } from '#database/consistency/consistent-reader.js';
+import type { Statement } from '#database/postgres/sql.js';
+import type { Invariant } from '#transactions/audit/audit.js';
+import type { Shipment } from '../domain/shipment.js';
+
+const ofOrder: Statement<Shipment> = {
+  name: 'shipment-of-order',
+  text: `
+    SELECT order_id AS "orderId", account_id AS "accountId", size, status
+    FROM shipping.shipments WHERE order_id = $1`,
+};
+
+@Injectable()
+export class Shipments {
+  /** @param reader chooses the primary or a replica, by the consistency that the request asks for */
+  constructor(private readonly reader: ConsistentReader) {}
+
+  async ofOrder(orderId: string): Promise<Shipment | undefined> {
+    const [shipment] = await this.reader.own.run(ofOrder, [orderId]);
+    return shipment;
+  }
+}
+
+/** The engine keeps a row in `branches` for each branch whose work is reserved or done. */
+export const oneShipmentForEachBranch: Invariant = {
+  name: 'every branch has one shipment, and every shipment a branch',
+  violations: `
+    SELECT coalesce(gid, order_id) FROM shipping.branches FULL JOIN shipping.shipments ON order_id = gid
+    WHERE gid IS NULL OR order_id IS NULL OR is_tried <> (status = 'RESERVED')`,
+};

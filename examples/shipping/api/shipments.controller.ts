@@ -1,0 +1,25 @@
+import { Controller, Get, Param, UseGuards } from '@nestjs/common';
+import { z } from 'zod';
+import { Problem } from '#contract/errors/problem.js';
+import type { Principal } from '#service-kit/auth/tokens.js';
+import { CurrentUser } from '#service-kit/http/principal.js';
+import { UserGuard } from '#service-kit/http/user-guard.js';
+import { Shipments } from '../adapters/shipments.js';
+import type { Shipment } from '../domain/shipment.js';
+
+@Controller('api/shipments')
+@UseGuards(UserGuard)
+export class ShipmentsController {
+  constructor(private readonly shipments: Shipments) {}
+
+  @Get(':orderId')
+  async show(
+    @Param('orderId', { schema: z.guid() }) orderId: string,
+    @CurrentUser() user: Principal,
+  ): Promise<Shipment> {
+    const shipment = await this.shipments.ofOrder(orderId);
+    if (shipment?.accountId !== user.accountId)
+      throw new Problem('not-found', 'You have no shipment for this order');
+    return shipment;
+  }
+}

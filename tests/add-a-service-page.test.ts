@@ -1,0 +1,22 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { describe, expect, it } from '@jest/globals';
+import { listFiles, root } from '#bootstrap/folders.mjs';
+
+const page = path.join(root, 'docs/add-a-service.md');
+/** A link to a file of the example, and the block of code after it. */
+const listing = /^(\[[^\]]+\]\(\.\.\/(examples\/[^)]+)\)\n\n```\w+\n)[^]*?^```$/gm;
+
+describe('docs/add-a-service.md', () => {
+  // UPDATE=1 copies the files into the page.
+  it('shows every file of the example as it is', () => {
+    const shown: string[] = [];
+    const expected = readFileSync(page, 'utf8').replaceAll(listing, (_, head: string, file: string) => {
+      shown.push(file);
+      return `${head}${readFileSync(path.join(root, file), 'utf8')}\`\`\``;
+    });
+    if (process.env['UPDATE'] === '1') writeFileSync(page, expected);
+    expect(readFileSync(page, 'utf8')).toBe(expected);
+    expect(shown.sort()).toEqual(listFiles('examples/shipping', ''));
+  });
+});

@@ -1,0 +1,198 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { Client } from 'pg';
+import { lanesOf } from '#protocols/trace/lanes.js';
+import { TestShop, tristate } from '../shop.js';
+import { Customer, plentifulProducts, ShopClient } from '../shop-client.js';
+import { waitUntil } from '../wait-until.js';
+
+jest.setTimeout(600_000);
+
+const values = ['--values', 'examples/shipping/values.yaml'];
+const small = [
+  '--set',
+  'postgres.replicas=0,services.database-failover.replicas=0,store.replicas=0,services.search.replicas=0',
+  '--set',
+  'services.order.replicas=1,services.inventory.replicas=1,services.account.replicas=1,orders.retention=10s',
+];
+const atomicProtocols = ['saga', 'tcc', '2pc', '3pc'];
+
+describe('the shipping service', () => {
+  let shop: TestShop;
+  let customer: Customer;
+  let sku: string;
+  let earlierOrder: string;
+
+  const run = (...args: string[]) => tristate([...args, '--state', shop.stateFolder]);
+  const tryUp = async (...options: string[]) => {
+    await run('down');
+    return tristate([...shop.upArguments, ...small, ...options]);
+  };
+  const up = async (...options: string[]) => {
+    const { exitCode, stdout, stderr } = await tryUp(...options);
+    if (exitCode !== 0) throw new Error(stdout + stderr);
+  };
+  const ended = (id: string) =>
+    waitUntil(`the end of ${id}`, 60_000, async () => {
+      const order = await customer.order(id);
+      return order.status === 'PENDING' ? undefined : order;
+    });
+  const order = async (protocol: string, quantity = 1) => {
+    const { body } = await customer.postOrder({ items: [{ sku, quantity }], protocol });
+    const { id, order: rejected } = body as { id?: string; order?: { id: string } };
+    return ended(id ?? rejected?.id ?? JSON.stringify(body));
+  };
+  const violated = async (...options: string[]) =>
+    (await shop.verify(...options)).laws.filter(({ ok }) => !ok);
+  const query = async (text: string, ...parameters: string[]) => {
+    const port = (await shop.status()).processes.find(({ kind }) => kind === 'postgres')?.port;
+    const password = readFileSync(
+      join(shop.stateFolder, 'secrets/database-shipping.password'),
+      'utf8',
+    ).trim();
+    const client = new Client({ host: '127.0.0.1', port, user: 'shipping', database: 'shipping', password });
+    await client.connect();
+    try {
+      return (await client.query(text, parameters)).rows;
+    } finally {
+      await client.end();
+    }
+  };
+  const shipmentsOf = (id: string) => query('SELECT status FROM shipping.shipments WHERE order_id = $1', id);
+  const untilAllAreReady = () =>
+    waitUntil('the restart of the crashed process', 120_000, async () =>
+      (await shop.status()).processes.every(({ state }) => state === 'ready') ? true : undefined,
+    );
+
+  beforeAll(async () => {
+    shop = await TestShop.create(10);
+    await up();
+    customer = await Customer.open(shop.url);
+    [{ sku }] = await plentifulProducts(customer);
+    earlierOrder = (await order('saga')).id;
+    await up(...values);
+  });
+  afterAll(() => shop.remove());
+
+  it('joins a shop with earlier orders, and verify expects no shipment for them', async () => {
+    expect(await customer.order(earlierOrder)).toMatchObject({ status: 'CONFIRMED' });
+    expect(await customer.get(`/api/shipments/${earlierOrder}`)).toMatchObject({ status: 404 });
+    const { ok, laws } = await shop.verify();
+    expect(laws.map(({ name }) => name)).toEqual(
+      expect.arrayContaining([
+        'every CONFIRMED order with shipping has exactly one bookShipment, and every bookShipment such an order',
+        'shipping: every branch has one shipment, and every shipment a branch',
+      ]),
+    );
+    expect(ok).toBe(true);
+  });
+
+  it('is in the topology, and has failpoints', async () => {
+    const { body } = await new ShopClient(shop.url, shop.adminToken).get('/control/topology');
+    expect(body).toMatchObject({
+      processes: expect.arrayContaining([expect.objectContaining({ name: 'shipping-2' })]),
+      links: [
+        ['nginx', 'shipping'],
+        ['coordinator', 'shipping'],
+        ['shipping', 'postgres'],
+      ],
+    });
+    expect((await run('fault', 'points', 'shipping')).stdout).toContain('shipping.prepare.before-reply');
+    const mistyped = await run('fault', 'add', 'shiping.try.before-log', 'crash', '--ttl', '5');
+    expect(mistyped.stderr).toContain('Did you mean shipping.try.before-log?');
+  });
+
+  it.each([...atomicProtocols, 'none'])(
+    'books a shipment under %s, which only its customer can read',
+    async (protocol) => {
+      const { id, status } = await order(protocol, 4);
+      expect(status).toBe('CONFIRMED');
+      // The order and the shipment learn of the decision at the same time.
+      const shipment = await waitUntil('the shipment', 30_000, async () => {
+        const { body } = await customer.get(`/api/shipments/${id}`);
+        return (body as { status?: unknown }).status === 'BOOKED' ? body : undefined;
+      });
+      expect(shipment).toEqual({
+        orderId: id,
+        accountId: customer.accountId,
+        size: 'large',
+        status: 'BOOKED',
+      });
+      const stranger = await Customer.open(shop.url);
+      expect(await stranger.get(`/api/shipments/${id}`)).toMatchObject({ status: 404 });
+      expect(await new ShopClient(shop.url).get(`/api/shipments/${id}`)).toMatchObject({ status: 401 });
+    },
+  );
+
+  it.each(atomicProtocols)('refuses a large order under %s, which then costs nothing', async (protocol) => {
+    const before = await customer.balanceMinor();
+    const { id, ...rejected } = await order(protocol, 21);
+    expect(rejected).toMatchObject({ status: 'REJECTED', code: 'parcel-too-large' });
+    expect(await violated('--wait', '30')).toEqual([]);
+    expect(await customer.balanceMinor()).toBe(before);
+    expect(await shipmentsOf(id)).toEqual([]);
+  });
+
+  it.each([
+    ['saga', 'coordinator.apply.after-receive=crash#3'],
+    ['tcc', 'coordinator.decision.after-log=crash'],
+    ['2pc', 'coordinator.decision.before-log=crash'],
+    ['2pc', 'coordinator.decision.after-log=crash'],
+    ['3pc', 'coordinator.pre-commit.after-log=crash'],
+    ['2pc', 'shipping.prepare.after-log=crash'],
+    ['saga', 'shipping.apply.before-reply=drop-reply'],
+  ])('has the outcome of its order under %s with %s, and a lane in the diagram', async (protocol, fault) => {
+    await untilAllAreReady();
+    const options = ['--sku', sku, '--protocol', protocol, '--fault', fault];
+    const { stdout, stderr } = await run('order', '--explain', '--json', ...options);
+    if (stdout === '') throw new Error(stderr);
+    const { order: placed, events } = JSON.parse(stdout);
+    expect(events).toContainEqual(
+      expect.objectContaining({ what: expect.objectContaining({ kind: 'fault' }) }),
+    );
+    const services = new Set(lanesOf(events).map((lane) => lane.replace(/-\d$/, '')));
+    expect([...services]).toEqual(['order', 'coordinator', 'inventory', 'account', 'shipping']);
+    expect(await violated('--wait', '60')).toEqual([]);
+    const expected = { CONFIRMED: [{ status: 'BOOKED' }], REJECTED: [] }[placed.outcome as string];
+    expect(await shipmentsOf(placed.id)).toEqual(expected);
+  });
+
+  it('loses the fences of ended transactions to the retention, and keeps its shipments', async () => {
+    await waitUntil('a deleted fence', 120_000, async () => {
+      const unfenced = await query(
+        'SELECT FROM shipping.shipments WHERE order_id NOT IN (SELECT gid FROM shipping.fence)',
+      );
+      return unfenced.length > 0 ? true : undefined;
+    });
+    expect(await violated('--wait', '30')).toEqual([]);
+  });
+
+  it('is found out by verify if it loses a shipment, or a whole branch', async () => {
+    await untilAllAreReady();
+    const { id } = await order('saga');
+    await query('DELETE FROM shipping.shipments WHERE order_id = $1', id);
+    expect(await violated()).toMatchObject([
+      { name: expect.stringMatching(/^shipping: /), actual: `1 exceptions: ${id}` },
+    ]);
+    await query('DELETE FROM shipping.branches WHERE gid = $1', id);
+    expect(await violated()).toMatchObject([
+      { actual: `1 exceptions: ${id} is confirmed but nothing was taken` },
+    ]);
+  });
+
+  it.each([
+    [
+      'orderBranch: bookShipmnet',
+      'orderBranch is bookShipmnet, but the actions of its handlers are: bookShipment',
+    ],
+    ['routes: [/api/shipment]', 'add its path to services.shipping.routes'],
+    ['participant: false, orderBranch: null', 'set services.shipping.participant to true'],
+  ])('does not start with %s', async (mistake, complaint) => {
+    const file = join(shop.stateFolder, 'logs/mistake.yaml');
+    writeFileSync(file, `services: { shipping: { replicas: 1, ${mistake} } }`);
+    const { exitCode, stderr } = await tryUp(...values, '--values', file);
+    expect(stderr).toContain(complaint);
+    expect(exitCode).toBe(1);
+  });
+});

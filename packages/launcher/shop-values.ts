@@ -1,3 +1,4 @@
+import { Failure } from '#client/failure.js';
 import type { RemoteTransport } from '#contract/choices.js';
 import { chartFolder } from './repository.js';
 import { withExternalStore } from './store.js';

@@ -6,7 +6,7 @@ import type { Direction } from '#pictures/architecture/place.js';
 import { planOf, plans } from './chosen-stage.js';
 import { RecordedOutcomes } from './evolution.js';
 import { animateChange } from './motion.js';
-import { Picture } from './picture.js';
+import { Picture } from '../parts/picture.js';
 import { texts } from './texts.js';
 
 const narrow = matchMedia('(width < 700px)');

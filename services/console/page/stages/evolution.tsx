@@ -6,7 +6,7 @@ import { count, duration, language } from '../shell/language.js';
 import { Link } from '../shell/link.js';
 import { chosen, isComparison, plans } from './chosen-stage.js';
 import { texts } from './evolution-texts.js';
-import { Picture } from './picture.js';
+import { Picture } from '../parts/picture.js';
 import { figuresOf, recording } from './recording.js';
 import { storyOf } from './story-texts.js';
 

@@ -12,6 +12,7 @@ const files = [
   'dist/openapi.json',
   'dist/stage-plans.json',
   ...listFiles('dist/console', ''),
+  'services/console/page/recorded/evolution.json',
   ...listFiles('dist/bundle/services', ''),
   ...listFiles('packages', '.sql'),
   ...listFiles('services', '.sql'),

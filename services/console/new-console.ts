@@ -2,6 +2,8 @@ import type { FastifyInstance } from 'fastify';
 import type { ConsoleCapability } from '#contract/console/live.js';
 import type { ConsoleConfig } from '#service-kit/config/console-config.js';
 import type { Logger } from '#service-kit/logging/logger.js';
+import { ExperimentFiles } from './runs/experiment-files.js';
+import { serveExperiments } from './runs/experiment-routes.js';
 import { newConsoleServer } from './http/console-server.js';
 import { servePage } from './http/page-files.js';
 import { LiveHub } from './live/live-hub.js';
@@ -24,6 +26,7 @@ import { serveShop } from './shop/shop-routes.js';
 import { OrderEvents } from './theatre/order-events.js';
 import { PlacedOrders } from './shop/placed-orders.js';
 import { serveTheatre } from './theatre/theatre-routes.js';
+import { serveRecording } from './stages/recording-routes.js';
 import { readStagePlans } from './stages/stage-plans.js';
 import { serveStages } from './stages/stage-routes.js';
 
@@ -76,6 +79,8 @@ export function newConsole(config: ConsoleConfig, logger: Logger, parent: Parent
   });
   const runs = new Runs({ folder: config.runsFolder, commandLine, kinds, hub, shop, launcher, logger });
   serveRuns(app, runs, kinds);
+  serveExperiments(app, new ExperimentFiles(commandLine, config.runsFolder), runs);
+  serveRecording(app);
   serveStages(app, { plans, shop, launcher, runs });
   const { adminToken } = config;
   const acts: ProcessActs = new ProcessActs({

@@ -4,6 +4,7 @@ import type { OrderCause } from '#contract/console/order-causes.js';
 import type { TestShop } from '../e2e/shop.js';
 import { Customer, orderSchema, plentifulProducts } from '../e2e/shop-client.js';
 import { startBrowser } from './browser.js';
+import { describeMatrix } from './describe-matrix.js';
 import { describeScreens, type Appearance } from './describe-screens.js';
 import { describeShopping } from './describe-shopping.js';
 import { describeTimeout } from './describe-timeout.js';
@@ -52,6 +53,7 @@ export function describeConsole(
     });
 
     describe('screens', () => describeScreens(() => underTest, appearance));
+    describe('the matrix', () => describeMatrix(() => underTest, appearance));
     describe('the shop', () => describeShopping(() => underTest));
     if (stopped !== undefined) {
       describeTopology(() => underTest);

@@ -14,7 +14,10 @@ const screens = [
   '/topology',
   '/orders',
   '/orders/ORDER',
+  '/stages',
   '/stages/STAGE',
+  '/experiments',
+  '/experiments/slow-instance',
   '/labs',
   '/labs/cap',
   '/labs/commit',
@@ -41,11 +44,19 @@ export function describeScreens(console: () => ConsoleUnderTest, { theme, langua
     const path = address.replace('ORDER', orderId).replace('STAGE', `${shop.stage}`);
     await watched.goTo(`${path}?theme=${theme}&lang=${language}`);
     await watched.page.locator('main h1').waitFor({ state: 'attached' });
-    for (const size of sizes) await expectReadable(watched, size, language);
-    await expectReadableOnProjector(watched);
-    expect(await watched.inaccessibleElements()).toEqual([]);
-    expect(watched.problems).toEqual([]);
+    await expectReadableEverywhere(watched, language);
   });
+}
+
+/** In every size and on a projector, accessible, and without an error. */
+export async function expectReadableEverywhere(
+  watched: WatchedPage,
+  language: Appearance['language'],
+): Promise<void> {
+  for (const size of sizes) await expectReadable(watched, size, language);
+  await expectReadableOnProjector(watched);
+  expect(await watched.inaccessibleElements()).toEqual([]);
+  expect(watched.problems).toEqual([]);
 }
 
 /** The key `.` begins and ends a presentation. */

@@ -20,6 +20,8 @@ interface StartOptions {
   readonly port?: number;
   /** The next console finds the runs of this one there. */
   readonly runsFolder?: string;
+  /** As in a container: the console knows only the address of the shop. */
+  readonly isRemote?: boolean;
 }
 
 export interface RunningConsole {
@@ -42,8 +44,8 @@ export async function startConsole(shop: ObservedShop, options: StartOptions = {
       NODE_ENV: 'production',
       TRISTATE_CONSOLE_ADDRESS: `127.0.0.1:${port}`,
       TRISTATE_CONSOLE_SHOP_URL: shop.url,
-      TRISTATE_CONSOLE_WHERE: 'local',
-      TRISTATE_CONSOLE_STATE_FOLDER: shop.stateFolder,
+      TRISTATE_CONSOLE_WHERE: options.isRemote ? 'compose' : 'local',
+      ...(!options.isRemote && { TRISTATE_CONSOLE_STATE_FOLDER: shop.stateFolder }),
       TRISTATE_CONSOLE_RUNS_FOLDER: runsFolder,
       TRISTATE_SECRETS_DIR: shop.stateFolder,
     },

@@ -9,7 +9,7 @@ export const consoleProblems = {
   'validation-failed': { http: 400, title: 'A field is missing or invalid' },
   'not-found': { http: 404, title: 'Not found' },
   'unknown-order': { http: 404, title: 'The shop has no events of this order' },
-  'run-in-progress': { http: 409, title: 'A lab or load test runs: stop it first' },
+  'run-in-progress': { http: 409, title: 'A lab, load test or experiment runs: stop it first' },
   'switch-in-progress': { http: 409, title: 'The stage already changes: wait until the shop is ready' },
   'unknown-run': { http: 404, title: 'The run does not exist' },
   'unknown-process': { http: 404, title: 'The shop has no process of this name' },

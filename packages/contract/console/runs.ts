@@ -30,7 +30,7 @@ export interface ShopChange {
   readonly state: 'fault' | NodeState;
 }
 
-/** A lab or a load test that the console has started, without its events. */
+/** A lab, a load test or an experiment that the console has started, without its events. */
 export interface RunSummary {
   readonly id: string;
   readonly kind: string;

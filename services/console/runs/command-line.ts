@@ -1,6 +1,6 @@
 import { execFile, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import type { ConsoleConfig } from '#service-kit/config/console-config.js';
@@ -18,32 +18,46 @@ export interface OutputFiles {
   readonly stderr: number;
 }
 
+interface CommandOptions {
+  readonly cwd?: string;
+  /** Default: the options that name the shop of this console. */
+  readonly shopOptions?: readonly string[];
+}
+
 /** Starts `tristate` commands for the shop of this console. No shell is involved. */
 export class CommandLine {
   readonly isInstalled = existsSync(program);
+  /** Beside a local shop, an experiment starts shops of its own. In a container it cannot, and uses the console's. */
+  readonly experimentOptions: readonly string[];
   private readonly shopOptions: readonly string[];
 
   constructor({ stateFolder, shopUrl, adminTokenFile }: ShopAccess) {
-    this.shopOptions =
-      stateFolder === undefined
-        ? ['--url', shopUrl, '--admin-token-file', adminTokenFile]
-        : ['--state', stateFolder];
+    const remote = ['--url', shopUrl, '--admin-token-file', resolve(root, adminTokenFile)];
+    this.shopOptions = stateFolder === undefined ? remote : ['--state', stateFolder];
+    this.experimentOptions = stateFolder === undefined ? remote : [];
   }
 
   /** Runs a command to its end. @returns its output @throws Error with its error output */
-  async read(words: readonly string[]): Promise<string> {
-    const args = [program, ...words, ...this.shopOptions];
+  async read(
+    words: readonly string[],
+    { cwd = root, shopOptions = this.shopOptions }: CommandOptions = {},
+  ): Promise<string> {
+    const args = [program, ...words, ...shopOptions];
     const { stdout } = await promisify(execFile)(process.execPath, args, {
-      cwd: root,
+      cwd,
       timeout: readTimeoutMs,
     });
     return stdout;
   }
 
   /** Starts a command that does not depend on this process. @returns its pid */
-  start(words: readonly string[], { stdout, stderr }: OutputFiles): number {
-    const child = spawn(process.execPath, [program, ...words, ...this.shopOptions], {
-      cwd: root,
+  start(
+    words: readonly string[],
+    { stdout, stderr }: OutputFiles,
+    { cwd = root, shopOptions = this.shopOptions }: CommandOptions = {},
+  ): number {
+    const child = spawn(process.execPath, [program, ...words, ...shopOptions], {
+      cwd,
       // Ctrl-C in the terminal of the console must not reach it.
       detached: true,
       stdio: ['ignore', stdout, stderr],

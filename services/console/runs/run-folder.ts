@@ -9,7 +9,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import type { RunEvent, RunSummary } from '#contract/console/runs.js';
+import type { RunSummary } from '#contract/console/runs.js';
 import type { ProcessId } from '#launcher/process-table.js';
 import type { OutputFiles } from './command-line.js';
 
@@ -28,7 +28,7 @@ export class RunFolder {
   private readonly errorsPath: string;
   readonly reportPath: string;
 
-  constructor(private readonly path: string) {
+  constructor(readonly path: string) {
     this.recordPath = join(path, 'run.json');
     this.eventsPath = join(path, 'events.jsonl');
     this.errorsPath = join(path, 'errors.txt');
@@ -68,12 +68,12 @@ export class RunFolder {
   }
 
   /** The events since the previous call. The last line may still be incomplete. */
-  readNewEvents(): RunEvent[] {
+  readNewEvents<Event>(): Event[] {
     const bytes = readFileSync(this.eventsPath).subarray(this.readBytes);
     const end = bytes.lastIndexOf('\n') + 1;
     this.readBytes += end;
     const lines = bytes.toString('utf8', 0, end).split('\n').slice(0, -1);
-    return lines.map((line) => JSON.parse(line) as RunEvent);
+    return lines.map((line) => JSON.parse(line) as Event);
   }
 
   /** The last lines of the error output. */

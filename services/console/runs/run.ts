@@ -1,8 +1,10 @@
 import { isAlive, signal } from '#launcher/process-table.js';
+import type { ExperimentEvent } from '#contract/console/experiment.js';
 import type { RunEvent, RunState, RunSummary, ShopChange } from '#contract/console/runs.js';
+import { toRunEvent } from './experiment-events.js';
 import type { RunFolder, RunRecord } from './run-folder.js';
 
-/** A lab or a load test in a process of its own, as its files show it. */
+/** A lab, a load test or an experiment in a process of its own, as its files show it. */
 export class Run {
   private readonly events: RunEvent[] = [];
   /** Time at which the latest event was read. */
@@ -37,7 +39,10 @@ export class Run {
   update(): void {
     // In this order, so that the last events of an ended process are not missed.
     const isRunning = isAlive(this.record.process);
-    const events = this.folder.readNewEvents();
+    const events =
+      this.kind === 'experiment'
+        ? this.folder.readNewEvents<ExperimentEvent>().map(toRunEvent)
+        : this.folder.readNewEvents<RunEvent>();
     if (events.length > 0) this.readAtMs = performance.now();
     this.events.push(...events);
     if (isRunning || this.hasEnded) return;

@@ -3,17 +3,19 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
+import type { ExperimentFile, ExperimentRunEvent } from '#contract/console/experiment-runs.js';
 import { argumentsOf, commandOf } from '#contract/console/run-arguments.js';
 import type { RunKind } from '#contract/console/run-kinds.js';
 import type { NewRun, RunEvent, RunSummary } from '#contract/console/runs.js';
 import { findProcess } from '#launcher/process-table.js';
 import type { Logger } from '#service-kit/logging/logger.js';
+import { writeExperiment } from './experiment-files.js';
 import { ConsoleProblem } from '../http/console-problem.js';
 import { parse } from '../http/parse.js';
 import type { LauncherChannel } from '../launcher/launcher-channel.js';
 import type { LiveHub } from '../live/live-hub.js';
 import type { RunningShop } from '../shop/running-shop.js';
-import type { CommandLine } from './command-line.js';
+import type { CommandLine, OutputFiles } from './command-line.js';
 import { Run } from './run.js';
 import { RunFolder } from './run-folder.js';
 import type { RunKinds } from './run-kinds.js';
@@ -33,9 +35,13 @@ interface RunsParts {
   readonly logger: Logger;
 }
 
+type RunDescription = Pick<RunSummary, 'kind' | 'parameters' | 'command'>;
+/** @returns the pid of the command */
+type StartCommand = (folder: RunFolder, output: OutputFiles) => number;
+
 /**
- * Starts labs and load tests, one at a time, and sends their events to the pages. A run survives this process,
- * which follows it again after a restart.
+ * Starts labs, load tests and experiments, one at a time, and sends their events to the pages. A run survives this
+ * process, which follows it again after a restart.
  */
 export class Runs {
   private latest: Run | undefined;
@@ -63,7 +69,26 @@ export class Runs {
     this.rejectSecond();
     if (kind.needs.length > 0 && this.parts.launcher.isChanging)
       throw new ConsoleProblem('switch-in-progress');
-    const run = this.spawn(kind, parameters);
+    return this.begin(this.spawnLab(kind, parameters));
+  }
+
+  /** Resolves after the first event of the run. @throws ConsoleProblem if the file is invalid */
+  async startExperiment(file: ExperimentFile): Promise<Run> {
+    this.rejectSecond();
+    const { commandLine } = this.parts;
+    const description = {
+      kind: 'experiment',
+      parameters: file,
+      command: `npx tristate run ${file.name}.yaml`,
+    };
+    const run = this.spawn(description, ({ path, reportPath }, output) => {
+      const words = ['run', writeExperiment(path, file), '--events', '--html', reportPath];
+      return commandLine.start(words, output, { cwd: path, shopOptions: commandLine.experimentOptions });
+    });
+    return this.begin(run);
+  }
+
+  private async begin(run: Run): Promise<Run> {
     // Readers find this object from now on. Another one of the same run would also write its record.
     this.latest = run;
     try {
@@ -80,10 +105,11 @@ export class Runs {
     if (this.latest?.hasEnded === false) throw new ConsoleProblem('run-in-progress');
   }
 
-  /** Whether the run in progress needs the shop. A simulation does not. */
+  /** Whether the run in progress needs the shop. A simulation does not, nor an experiment with shops of its own. */
   async isShopReserved(): Promise<boolean> {
     const run = this.latest;
     if (run === undefined || run.hasEnded) return false;
+    if (run.kind === 'experiment') return this.parts.commandLine.experimentOptions.length > 0;
     const kinds = await this.parts.kinds.read();
     return kinds.find(({ id }) => id === run.kind)?.needs.length !== 0;
   }
@@ -131,19 +157,24 @@ export class Runs {
     return run;
   }
 
-  private spawn(kind: RunKind, parameters: Readonly<Record<string, unknown>>): Run {
+  private spawnLab(kind: RunKind, parameters: RunSummary['parameters']): Run {
+    const description = { kind: kind.id, parameters, command: commandOf(kind, parameters) };
+    return this.spawn(description, ({ reportPath }, output) => {
+      const words = ['lab', kind.id, ...argumentsOf(kind, parameters), '--events'];
+      if (kind.hasReport) words.push('--html', reportPath);
+      return this.parts.commandLine.start(words, output);
+    });
+  }
+
+  private spawn(description: RunDescription, start: StartCommand): Run {
     for (const { id } of this.list().slice(maxRuns - 1)) this.folderOf(id).remove();
     const id = randomUUID();
     const folder = this.folderOf(id);
-    const words = ['lab', kind.id, ...argumentsOf(kind, parameters), '--events'];
-    if (kind.hasReport) words.push('--html', folder.reportPath);
-    const pid = folder.create((output) => this.parts.commandLine.start(words, output));
+    const pid = folder.create((output) => start(folder, output));
     const stage = this.parts.shop.topology?.stage;
     const record = {
       id,
-      kind: kind.id,
-      parameters,
-      command: commandOf(kind, parameters),
+      ...description,
       startedAtMs: Date.now(),
       ...(stage !== undefined && { stage }),
       state: 'running',
@@ -160,11 +191,8 @@ export class Runs {
       await delay(lookEveryMs);
       run.update();
     }
-    if (run.firstEvent !== undefined && run.firstEvent.code !== 'in-use') return;
-    const problem =
-      run.firstEvent === undefined
-        ? new ConsoleProblem('validation-failed', run.folder.readErrors())
-        : new ConsoleProblem('run-in-progress', describeUser(run.firstEvent));
+    const problem = refusalOf(run);
+    if (problem === undefined) return;
     run.folder.remove();
     throw problem;
   }
@@ -203,6 +231,15 @@ export class Runs {
       run: run.describe(),
     }));
   }
+}
+
+function refusalOf({ firstEvent, folder }: Run): ConsoleProblem | undefined {
+  if (firstEvent === undefined) return new ConsoleProblem('validation-failed', folder.readErrors());
+  if (firstEvent.code === 'in-use') return new ConsoleProblem('run-in-progress', describeUser(firstEvent));
+  const { event } = firstEvent as Partial<ExperimentRunEvent>;
+  if (event?.kind !== 'invalid') return undefined;
+  const lines = event.problems.map(({ line, column, message }) => `${line}:${column}: ${message}`);
+  return new ConsoleProblem('validation-failed', lines.join('\n'));
 }
 
 function describeUser({ run, pid }: RunEvent): string {

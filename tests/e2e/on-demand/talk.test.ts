@@ -103,23 +103,40 @@ function describeThreeOutcomes(language: keyof typeof words) {
 }
 
 function describeStages() {
-  it.each([
-    ['one process and one database', 'monolith 1', ['postgres 1'], ['monolith 2', 'nginx 1']],
-    ['more instances behind a load balancer', 'nginx 1', ['monolith 2', 'monolith 3'], ['order 1']],
-    ['three services and a coordinator', 'coordinator 1', ['order 1', 'inventory 1', 'account 1'], []],
-  ])('shows a stage with %s', async (_, added, present, absent) => {
+  const expectStage = async (added: string, present: string[], absent: string[]) => {
     await talk.next();
     await shown(`[data-part="${added}"]`);
     const parts = await partsOfStage();
     expect(parts).toEqual(expect.arrayContaining(present));
     expect(absent.filter((part) => parts.includes(part))).toEqual([]);
+  };
+  const cells = (selector: string) =>
+    talk.screen
+      .locator(`td${selector} > button`)
+      .evaluateAll((all) => all.map((one) => one.getAttribute('data-cell') ?? ''));
+
+  it('shows one process and one database', () =>
+    expectStage('monolith 1', ['postgres 1'], ['monolith 2', 'nginx 1']));
+
+  it('shows more instances behind a load balancer', () =>
+    expectStage('nginx 1', ['monolith 2', 'monolith 3'], ['order 1']));
+
+  it('shows that stage 4 withstands the death of an instance, and not the pressures that follow', async () => {
+    await talk.next();
+    await shown('td.focus');
+    expect(await cells('.focus.good')).toEqual(['instance-dies-4', 'crash-in-order-4', 'stale-reads-4']);
   });
 
-  it('compares all stages', async () => {
+  it('shows what each later step cures, and what replicas and split databases break', async () => {
     await talk.next();
-    await shown('.evolution');
-    expect(await talk.screen.locator('.evolution tbody tr').count()).toBe(10);
+    await shown('.matrix:not(:has(.focus))');
+    const curing = (await cells('.cured')).map((cell) => Number(cell.split('-').at(-1)));
+    expect(new Set(curing)).toEqual(new Set([4, 5, 6, 7, 8, 9, 10]));
+    expect(await cells('.broken')).toEqual(expect.arrayContaining(['crash-in-order-8', 'stale-reads-5']));
   });
+
+  it('shows three services and a coordinator', () =>
+    expectStage('coordinator 1', ['order 1', 'inventory 1', 'account 1'], []));
 }
 
 function describeKill() {

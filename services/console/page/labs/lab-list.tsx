@@ -6,7 +6,7 @@ import { activeRun } from '../shell/live.js';
 import { inOrder, viewOf } from './lab-views.js';
 
 const texts = translations(
-  { heading: 'Experiments on the running shop', running: 'runs now' },
+  { heading: 'Labs on the running shop', running: 'runs now' },
   { heading: '在运行中的商店上做实验', running: '正在运行' },
 );
 

@@ -26,13 +26,21 @@ The shop begins as one process with one database. An order is one local transact
 But the call of the customer is remote, and can still time out.
 
 /stages/4
-More customers need more instances, and a load balancer in front of them. Each step solves one problem and creates the next.
+More customers need more instances, and a load balancer in front of them. Now an instance can die, and hardly anyone notices.
+So why not stop at stage 4?
 
-/stages/10
-At the end three services own their data. An order now changes three databases, and needs a commit protocol.
+/stages/all?focus=4
+Each row is a pressure, each column a stage, and each cell a measured run. Read down the column of stage 4.
+It withstands the death of an instance. But one database still does all the work, and one program has all the code.
+If your shop never meets the pressures below the first row, do stop here.
 
 /stages/all
-The same load and the same fault at each stage. One instance is killed halfway. Look at the gap without orders.
+Follow the strong blue cells down the stairs: each later step cures a pressure. Only stage 2 shows nothing, since its gain needs a second computer.
+Strong orange is what a step breaks. Replicas bring stale reads, and split databases bring half-done orders.
+The last rows are the price in time and memory. So take a step when you meet its pressure, and not before.
+
+/stages/10
+At the end three services own their data. An order changes three databases, so a coordinator finishes those that a crash leaves half done.
 
 /topology?traffic=on&select=inventory-1
 ! heal
@@ -77,13 +85,20 @@ Press "Check money and stock". After all these faults, every invariant holds.
 商店最初是一个进程和一个数据库。订单是一个本地事务，不会只完成一半。但顾客的调用是远程的，仍然可能超时。
 
 /stages/4
-顾客增多，需要更多实例，前面还需要负载均衡。每一步解决一个问题，又带来下一个问题。
+顾客增多，需要更多实例，前面还需要负载均衡。现在一个实例宕机，几乎没有人察觉。那么，为什么不停在阶段 4？
 
-/stages/10
-最后，三个服务各自拥有数据。一个订单要修改三个数据库，因此需要提交协议。
+/stages/all?focus=4
+每一行是一种压力，每一列是一个阶段，每一格是一次实测。请沿着阶段 4 这一列往下看。
+它经得住一个实例宕机，但所有工作仍由一个数据库承担，所有代码仍在一个程序里。
+如果你的商店永远遇不到第一行以下的压力，那就停在这里。
 
 /stages/all
-每个阶段都承受相同的负载和相同的故障：中途杀死一个实例。请看没有订单的空白。
+沿着醒目的蓝色格子逐级往下看：之后的每一步都解决一种压力。只有阶段 2 看不出变化，它的收益需要第二台电脑。
+醒目的橙色是这一步引入的问题：副本带来过期读，拆分数据库带来半完成的订单。
+最后几行是时间和内存上的代价。所以，遇到某种压力时再走那一步，不要提前。
+
+/stages/10
+最后，三个服务各自拥有数据。一个订单要修改三个数据库，所以由协调者来完成因崩溃而停在半途的订单。
 
 /topology?traffic=on&select=inventory-1
 ! heal

@@ -7,10 +7,10 @@ import { Command } from '../parts/command.js';
 import { parameter } from '../shell/address.js';
 import { ApiError } from '../shell/api.js';
 import { translations } from '../shell/language.js';
-import { Link } from '../shell/link.js';
 import { activeRun, shop } from '../shell/live.js';
 import { describeProblem } from '../shell/problem-texts.js';
 import { isOperator } from '../shell/session.js';
+import { OtherRun } from './other-run.js';
 import { ParameterForm, type ParameterNames } from './parameter-form.js';
 import { readFields, valuesOf } from './parameter-values.js';
 import { latestParameters, startRun, stopRun } from './run-store.js';
@@ -22,7 +22,6 @@ const texts = translations(
     stop: 'Stop and heal',
     stopping: 'Healing …',
     operator: 'Runs need an operator session.',
-    other: 'Another run is in progress:',
     elsewhere: 'Labs run on the machine of the shop, with this command.',
     needs: {
       shop: 'This needs a running shop.',
@@ -42,7 +41,6 @@ const texts = translations(
     stop: '停止并恢复',
     stopping: '正在恢复……',
     operator: '运行需要操作员会话。',
-    other: '另一项运行正在进行：',
     elsewhere: '实验在商店所在的机器上用此命令运行。',
     needs: {
       shop: '需要正在运行的商店。',
@@ -124,12 +122,7 @@ function reasonAgainst(kind: RunKind): ComponentChildren {
   const t = texts();
   const active = activeRun.value;
   if (shop.value?.can.includes('run-labs') === false) return t.elsewhere;
-  if (active !== undefined)
-    return (
-      <>
-        {t.other} <Link to={active.kind === 'load' ? '/load' : `/labs/${active.kind}`}>{active.kind}</Link>
-      </>
-    );
+  if (active !== undefined) return <OtherRun run={active} />;
   return describeNeed(kind) ?? (isOperator.value ? undefined : t.operator);
 }
 

@@ -12,6 +12,7 @@ const texts = translations(
       topology: 'Topology',
       orders: 'Theatre',
       stages: 'Stages',
+      experiments: 'Experiments',
       labs: 'Labs',
       load: 'Load',
     },
@@ -22,7 +23,15 @@ const texts = translations(
     present: 'Present',
   },
   {
-    screens: { '': '商店', topology: '拓扑', orders: '剧场', stages: '演进', labs: '实验', load: '压测' },
+    screens: {
+      '': '商店',
+      topology: '拓扑',
+      orders: '剧场',
+      stages: '演进',
+      experiments: '实验',
+      labs: '实验室',
+      load: '压测',
+    },
     navigation: '页面',
     stage: (number: number) => `阶段 ${number}`,
     dark: '深色',
@@ -31,7 +40,7 @@ const texts = translations(
   },
 );
 
-const names = ['', 'topology', 'orders', 'stages', 'labs', 'load'] as const;
+const names = ['', 'topology', 'orders', 'stages', 'experiments', 'labs', 'load'] as const;
 
 export function Header() {
   const t = texts();

@@ -11,7 +11,7 @@ export const faults = signal<readonly ActiveFault[]>([]);
 export const run = signal<RunState | undefined>(undefined);
 export const stageSwitch = signal<StageSwitch | undefined>(undefined);
 
-/** The lab or load test in progress. */
+/** The lab, load test or experiment in progress. */
 export const activeRun = computed(() =>
   run.value !== undefined && isActive(run.value) ? run.value : undefined,
 );

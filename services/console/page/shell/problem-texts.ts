@@ -18,7 +18,7 @@ const texts = translations<ProblemTexts>(
     'validation-failed': 'A value is missing or invalid.',
     'not-found': 'Not found.',
     'unknown-order': 'The shop has no events of this order. It keeps those of recent orders only.',
-    'run-in-progress': 'A lab or load test runs. Stop it first.',
+    'run-in-progress': 'A lab, load test or experiment runs. Stop it first.',
     'switch-in-progress': 'The stage is changing. Wait until the shop is ready.',
     'unknown-run': 'This run does not exist.',
     'unknown-process': 'The shop has no process of this name.',

@@ -4,7 +4,6 @@ import type { StagePlan } from '#contract/console/stage-plans.js';
 import { drawArchitecture, heightOfAll } from '#pictures/architecture/draw.js';
 import type { Direction } from '#pictures/architecture/place.js';
 import { planOf, plans } from './chosen-stage.js';
-import { RecordedOutcomes } from './evolution.js';
 import { animateChange } from './motion.js';
 import { Picture } from '../parts/picture.js';
 import { texts } from './texts.js';
@@ -35,13 +34,11 @@ export function Change({ plan }: { readonly plan: StagePlan }) {
         <figure class="before">
           <figcaption>{t.before(before.number)}</figcaption>
           <Picture shape={draw(before)} />
-          <RecordedOutcomes stage={before.number} />
         </figure>
       )}
       <figure>
         <figcaption>{t.now(plan.number)}</figcaption>
         <Picture shape={draw(plan, before)} />
-        <RecordedOutcomes stage={plan.number} />
       </figure>
     </div>
   );

@@ -13,8 +13,8 @@ export const chosen = computed(() => {
   return plans.value.find((plan) => plan.number === number);
 });
 
-/** Whether the address names the recorded figures of all stages alone, for a talk. */
-export const isComparison = computed(() => path.value === '/stages/all');
+/** Whether the address names no single stage: `/stages` or `/stages/all`. */
+export const isComparison = computed(() => !/^\/stages\/\d/.test(path.value));
 
 export function planOf(stage: number): StagePlan | undefined {
   return plans.value.find(({ number }) => number === stage);

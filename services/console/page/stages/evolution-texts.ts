@@ -2,9 +2,7 @@ import { translations } from '../shell/language.js';
 
 export const texts = translations(
   {
-    heading: 'The same load and the same fault at each stage',
-    recorded: (date: string, cores: number, memoryGb: number) =>
-      `Recorded on ${date}, on ${cores} cores with ${memoryGb} GB of memory.`,
+    heading: 'One pressure in detail: an instance dies',
     load: (rate: number, orders: number, seconds: number) =>
       `${rate} requests/s for ${seconds} s, ${orders} of them orders. Halfway, one instance that accepts orders is killed.`,
     stage: 'Stage',
@@ -22,18 +20,11 @@ export const texts = translations(
     timeout: 'Timeout',
     strip: (stage: number, outage: string) =>
       `Stage ${stage}: no confirmed order for ${outage} after the fault`,
-    recordedOn: (date: string) => `Recorded ${date}`,
-    noOrders: (outage: string) => `no orders for ${outage} after a kill`,
     late: (stages: string) =>
       `Some requests were sent late at stage ${stages}: these figures are less exact.`,
-    missing: (stages: string) => `Not recorded yet: stage ${stages}. To record all stages on this machine:`,
-    again: 'To record all stages on this machine:',
-    asFile: 'As one file:',
   },
   {
-    heading: '每个阶段承受相同的负载和相同的故障',
-    recorded: (date: string, cores: number, memoryGb: number) =>
-      `录制于 ${date}，机器有 ${cores} 个核、${memoryGb} GB 内存。`,
+    heading: '细看一种压力：一个实例宕机',
     load: (rate: number, orders: number, seconds: number) =>
       `每秒 ${rate} 个请求，其中 ${orders} 个是订单，持续 ${seconds} 秒。中途杀死一个接收订单的实例。`,
     stage: '阶段',
@@ -50,11 +41,6 @@ export const texts = translations(
     failure: '失败',
     timeout: '超时',
     strip: (stage: number, outage: string) => `阶段 ${stage}：故障后 ${outage} 内没有确认订单`,
-    recordedOn: (date: string) => `录制于 ${date}`,
-    noOrders: (outage: string) => `杀死一个实例后，${outage} 内没有订单`,
     late: (stages: string) => `阶段 ${stages} 有部分请求发送较晚，数据不够精确。`,
-    missing: (stages: string) => `尚未录制：阶段 ${stages}。在本机录制所有阶段：`,
-    again: '在本机录制所有阶段：',
-    asFile: '导出为一个文件：',
   },
 );

@@ -1,9 +1,12 @@
-import type { Evolution, StageFigures } from '#contract/console/evolution.js';
-import recorded from '../recorded/evolution.json' with { type: 'json' };
+import { signal } from '@preact/signals';
+import type { Evolution } from '#contract/console/evolution.js';
+import { call } from '../shell/api.js';
 
-/** Written by `tristate evolution --record`. It may lack stages. */
-export const recording = recorded as Evolution;
+/** Written by `tristate evolution --record`. It may lack stages and pressures. */
+export type Recording = Omit<Evolution, 'runs'>;
 
-export function figuresOf(stage: number): StageFigures | undefined {
-  return recording.stages.find((figures) => figures.stage === stage);
+export const recording = signal<Recording | undefined>(undefined);
+
+export async function loadRecording(): Promise<void> {
+  recording.value ??= await call<Recording>('GET', '/api/stages/recording');
 }

@@ -4,8 +4,12 @@ import { isForPage } from '../present/keys.js';
 import { navigate } from '../shell/address.js';
 import { Change } from './change.js';
 import { chosen, isComparison, loadPlans, planOf } from './chosen-stage.js';
+import { Comparison } from './comparison.js';
 import { EvolutionTable } from './evolution.js';
+import { Matrix } from './matrix.js';
+import { loadRecording, recording } from './recording.js';
 import { RunStage } from './run-stage.js';
+import { StepEffects } from './step-effects.js';
 import { StoryTexts } from './story.js';
 import { storyOf } from './story-texts.js';
 import { texts } from './texts.js';
@@ -16,17 +20,19 @@ const steps: Readonly<Record<string, number>> = { ArrowLeft: -1, ArrowRight: 1 }
 export function Screen() {
   const hasFailed = useSignal(false);
   useEffect(() => {
-    loadPlans().catch(() => (hasFailed.value = true));
+    Promise.all([loadPlans(), loadRecording()]).catch(() => (hasFailed.value = true));
     document.addEventListener('keydown', step);
     return () => document.removeEventListener('keydown', step);
   }, []);
   const plan = chosen.value;
-  if (plan === undefined) return <p class="muted">{hasFailed.value ? texts().unavailable : '…'}</p>;
+  const recorded = recording.value;
+  if (plan === undefined || recorded === undefined)
+    return <p class="muted">{hasFailed.value ? texts().unavailable : '…'}</p>;
   if (isComparison.value)
     return (
       <div class="stages">
-        <Timeline />
-        <EvolutionTable />
+        <Comparison recording={recorded} />
+        <EvolutionTable recording={recorded} />
       </div>
     );
   return (
@@ -39,8 +45,9 @@ export function Screen() {
         <RunStage plan={plan} />
       </header>
       <Change plan={plan} />
+      <StepEffects rows={recorded.matrix} stage={plan.number} />
       <StoryTexts plan={plan} />
-      <EvolutionTable />
+      <Matrix recording={recorded} focus={plan.number} />
     </div>
   );
 }
@@ -49,7 +56,7 @@ export function Screen() {
 function step(event: KeyboardEvent): void {
   const by = steps[event.key];
   if (by === undefined || !isForPage(event)) return;
-  const next = planOf((chosen.value?.number ?? 0) + by);
+  const next = planOf((isComparison.value ? 0 : (chosen.value?.number ?? 0)) + by);
   if (next === undefined) return;
   event.preventDefault();
   navigate(`/stages/${next.number}`);

@@ -1,6 +1,6 @@
 import { Link } from '../shell/link.js';
 import { shop } from '../shell/live.js';
-import { chosen, isComparison, plans } from './chosen-stage.js';
+import { chosen, plans } from './chosen-stage.js';
 import { storyOf } from './story-texts.js';
 import { texts } from './texts.js';
 
@@ -13,7 +13,7 @@ export function Timeline() {
       <ol>
         {plans.value.map((plan) => (
           <li key={plan.number}>
-            <Link to={`/stages/${plan.number}`} isCurrent={plan === chosen.value && !isComparison.value}>
+            <Link to={`/stages/${plan.number}`} isCurrent={plan === chosen.value}>
               <b>{plan.number}</b>
               <span class="name">{storyOf(plan).name}</span>
               {plan.number === running && <span class="running">{t.running}</span>}

@@ -1,0 +1,49 @@
+const figures: Readonly<Record<string, string>> = {
+  requests: '请求数',
+  'success-rate': '成功率',
+  'failure-rate': '失败率',
+  'failed-requests': '失败的请求',
+  timeouts: '超时数',
+  throughput: '吞吐量',
+  outage: '最长中断',
+  share: '响应占比',
+  'busiest-share': '最忙实例的占比',
+  'confirmed-orders': '已确认的订单',
+  'lost-orders': '丢失的订单',
+  'half-done-orders': '半完成的订单',
+  'stale-reads': '过期读',
+  'primary-reads': '主库读取占比',
+  statements: 'SQL 语句数',
+  'rows-read': '读取的行数',
+  processes: '进程数',
+  memory: '内存',
+};
+
+const phrases: readonly (readonly [english: string | RegExp, chinese: string])[] = [
+  ['the invariants hold', '不变量成立'],
+  ['an invariant is broken', '有不变量被破坏'],
+  ['all hold in a round', '有一轮全部成立'],
+  ['all hold', '全部成立'],
+  [/^broken: /, '被破坏：'],
+  ['the shop did not respond to the check', '商店没有响应核对'],
+  ['a round had nothing to measure', '有一轮没有可测量的数据'],
+  [', in a doubtful trial', '，但试验存疑'],
+  [': the difference is within the spread', '：差别在波动范围之内'],
+  [' against ', ' 对 '],
+  [' is below that of ', ' 低于 '],
+  [' is above that of ', ' 高于 '],
+  [' is at least ', ' 至少为 '],
+  [' is at most ', ' 至多为 '],
+  [' and at most ', '，至多为 '],
+  [/^share of (\S+)/, '$1 的响应占比'],
+  [/ during (\S+)/, '（$1）'],
+  [/^(\d+) of ([\d.]+) s$/, '$1 / $2 秒'],
+  [/^warm-up$/, '预热'],
+];
+
+/** Translates the figures, expectations and observations of `tristate run`. Unknown words stay English. */
+export function inChinese(text: string): string {
+  let translated = text;
+  for (const [english, chinese] of phrases) translated = translated.replace(english, chinese);
+  return translated.replace(/^[a-z-]+/, (name) => (Object.hasOwn(figures, name) ? `${figures[name]}` : name));
+}

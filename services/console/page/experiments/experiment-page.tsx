@@ -1,0 +1,63 @@
+import { useSignal } from '@preact/signals';
+import type { JSX } from 'preact';
+import type { ExperimentCheck, ShippedExperiment } from '#contract/console/experiment-runs.js';
+import { runOf, summaries } from '../runs/run-store.js';
+import { Link } from '../shell/link.js';
+import { isActive, run as liveRun } from '../shell/live.js';
+import { Controls } from './controls.js';
+import { Editor } from './editor.js';
+import { eventsOf, isRunOf } from './experiment-run.js';
+import { Progress } from './progress.js';
+import { Plots, Result } from './result.js';
+import { texts, textsOf } from './texts.js';
+
+/** One experiment: its text beside its latest run. The browser keeps the changes of the text. */
+export function ExperimentPage({ experiment }: { readonly experiment: ShippedExperiment }): JSX.Element {
+  const t = texts();
+  const { name } = experiment;
+  const storageKey = `tristate-experiment-${name}`;
+  const draft = useSignal(localStorage.getItem(storageKey) ?? experiment.text);
+  const checked = useSignal<{ readonly text: string; readonly check: ExperimentCheck } | undefined>(
+    undefined,
+  );
+  const edit = (text: string): void => {
+    draft.value = text;
+    if (text === experiment.text) localStorage.removeItem(storageKey);
+    else localStorage.setItem(storageKey, text);
+  };
+  const run = runOf([liveRun.value, ...summaries.value].find((one) => isRunOf(name, one))?.id);
+  const active = run !== undefined && isActive(run) ? run : undefined;
+  // While the run is in progress, the editor shows what it does.
+  const text = active === undefined ? draft.value : String(active.parameters['text']);
+  const check = checked.value?.text === text && active === undefined ? checked.value.check : undefined;
+  const [{ report } = { report: undefined }] = run === undefined ? [] : eventsOf(run, 'report');
+  const { question, about } = textsOf(experiment);
+  return (
+    <div class="experiment">
+      <header>
+        <h1>{question}</h1>
+        <Link to="/experiments">◂ {t.all}</Link>
+        <p class="muted">{about}</p>
+      </header>
+      <Controls
+        file={{ name, text }}
+        active={active}
+        onCheck={(result) => (checked.value = { text, check: result })}
+        reset={text === experiment.text ? undefined : () => edit(experiment.text)}
+      />
+      <Editor text={text} edit={active === undefined ? edit : undefined} check={check} />
+      <section class="experiment-result">
+        {run === undefined && <p class="muted empty">{t.noRun}</p>}
+        {run !== undefined && <Progress run={run} />}
+        {run !== undefined && report !== undefined && (
+          <>
+            {run.parameters['text'] !== text && <p class="muted">{t.outdated}</p>}
+            {report.question !== experiment.question && <h2 translate={false}>{report.question}</h2>}
+            <Result run={run} report={report} />
+          </>
+        )}
+      </section>
+      {report !== undefined && <Plots key={run?.id} report={report} />}
+    </div>
+  );
+}

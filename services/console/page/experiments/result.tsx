@@ -1,0 +1,156 @@
+import { useSignal } from '@preact/signals';
+import type { JSX } from 'preact';
+import type { ExperimentReport, FigureReport } from '#contract/console/experiment.js';
+import type { RunSummary } from '#contract/console/runs.js';
+import { formatFigure, formatRange } from '#pictures/figure-text.js';
+import { Phrase } from './phrase.js';
+import { texts } from './texts.js';
+import { CoursePlots, Warnings } from './trial.js';
+
+interface ReportProps {
+  readonly report: ExperimentReport;
+}
+
+const signs = { holds: '✓', fails: '✗', undecided: '?' } as const;
+
+/** The verdict, the figures and the expectations. */
+export function Result({ run, report }: ReportProps & { readonly run: RunSummary }): JSX.Element {
+  const t = texts();
+  const { verdict, variants, rounds, expectations } = report;
+  return (
+    <>
+      <header>
+        <p role="status" data-verdict={verdict}>
+          {signs[verdict]} {describeVerdict(report)}
+        </p>
+        {run.hasReport && (
+          <a href={`/api/runs/${run.id}/report`} download={`${String(run.parameters['name'])}.html`}>
+            {t.download}
+          </a>
+        )}
+      </header>
+      {variants.map(({ name, trials }) =>
+        trials.map((trial, index) => (
+          <Warnings key={`${name} ${index}`} trial={trial} where={`${name}, ${t.round(index + 1)}`} />
+        )),
+      )}
+      <Figures report={report} />
+      <p class="muted">{rounds === 1 ? t.oneRound : t.method(rounds)}</p>
+      {expectations.length > 0 && <Expectations report={report} />}
+    </>
+  );
+}
+
+function describeVerdict({ verdict, expectations }: ExperimentReport): string {
+  const t = texts();
+  if (verdict === 'undecided') return t.undecided;
+  if (verdict === 'holds') return expectations.length === 0 ? t.noExpectations : t.holds;
+  return t.fails(expectations.filter((one) => one.verdict === 'fails').length, expectations.length);
+}
+
+function Figures({ report: { figures, variants } }: ReportProps): JSX.Element {
+  const t = texts();
+  const names = variants.map(({ name }) => name);
+  return (
+    <div class="figure-table" role="group" aria-label={t.figure} tabIndex={0}>
+      <table>
+        <thead>
+          <tr>
+            <th scope="col">{t.figure}</th>
+            {names.map((name) => (
+              <th key={name} scope="col" translate={false}>
+                {name}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {figures.map((figure) => (
+            <FigureRow key={figure.key} figure={figure} names={names} />
+          ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}
+
+interface FigureRowProps {
+  readonly figure: FigureReport;
+  readonly names: readonly string[];
+}
+
+function FigureRow({ figure: { key, unit, spreads, winner }, names }: FigureRowProps): JSX.Element {
+  return (
+    <tr data-figure={key}>
+      <th scope="row">
+        <Phrase text={key} />
+        {unit === 'per-request' && texts().perRequest}
+      </th>
+      {spreads.map((spread, index) => {
+        const median = formatFigure(spread?.median ?? null, unit);
+        return (
+          <td key={index}>
+            {names[index] === winner ? <b>★ {median}</b> : median}{' '}
+            <span class="muted">{spread && formatRange(spread, unit)}</span>
+          </td>
+        );
+      })}
+    </tr>
+  );
+}
+
+function Expectations({ report: { expectations, variants } }: ReportProps): JSX.Element {
+  const t = texts();
+  return (
+    <ul class="expectations" aria-label={t.expectations}>
+      {expectations.map(({ verdict, variant, text, observed }, index) => (
+        <li key={index} class={verdict}>
+          <b role="img" aria-label={t.verdicts[verdict]}>
+            {signs[verdict]}
+          </b>
+          <span translate={false}>
+            {variants.length > 1 && `${variant}: `}
+            <Phrase text={text} />
+          </span>
+          <Phrase text={observed} />
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+/** The variants of one round side by side, on common scales. */
+export function Plots({ report: { variants, rounds } }: ReportProps): JSX.Element {
+  const t = texts();
+  const round = useSignal(0);
+  const compared = variants.flatMap(({ trials }) => trials.map(({ course }) => course));
+  return (
+    <section class="experiment-plots">
+      <header>
+        <h2>{t.overTime}</h2>
+        {rounds > 1 &&
+          Array.from({ length: rounds }, (_, index) => (
+            <button
+              key={index}
+              type="button"
+              aria-pressed={index === round.value}
+              onClick={() => (round.value = index)}
+            >
+              {t.round(index + 1)}
+            </button>
+          ))}
+      </header>
+      {variants.map(({ name, stage, trials }) => {
+        const course = trials[round.value]?.course;
+        return (
+          <article key={name}>
+            <h3 translate={false}>
+              {name} {!name.endsWith(String(stage)) && <span class="muted">{t.stage(stage)}</span>}
+            </h3>
+            {course !== undefined && <CoursePlots course={course} compared={compared} />}
+          </article>
+        );
+      })}
+    </section>
+  );
+}

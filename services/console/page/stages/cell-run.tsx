@@ -1,0 +1,54 @@
+import { useSignal } from '@preact/signals';
+import type { JSX } from 'preact';
+import { useEffect } from 'preact/hooks';
+import type { MatrixRow, MatrixRun } from '#contract/console/evolution.js';
+import { formatFigure } from '#pictures/figure-text.js';
+import { CoursePlots, Warnings } from '../experiments/trial.js';
+import { Dialog } from '../parts/dialog.js';
+import { call, type ApiError } from '../shell/api.js';
+import { Link } from '../shell/link.js';
+import { describeProblem } from '../shell/problem-texts.js';
+import { texts, textsOf } from './matrix-texts.js';
+
+interface CellRunProps {
+  readonly row: MatrixRow;
+  /** Of the cell in its row. */
+  readonly index: number;
+  readonly close: () => void;
+}
+
+/** The recorded run behind a cell. Its plots have the scales of the whole row. */
+export function CellRun({ row, index, close }: CellRunProps): JSX.Element {
+  const t = texts();
+  const runs = useSignal<readonly MatrixRun[]>([]);
+  const problem = useSignal<string | undefined>(undefined);
+  useEffect(() => {
+    call<readonly MatrixRun[]>('GET', `/api/stages/recording/${row.experiment}`).then(
+      (read) => (runs.value = read),
+      ({ code }: ApiError) => (problem.value = code),
+    );
+  }, []);
+  const { stage = 0, value = null } = row.cells[index] ?? {};
+  const before = row.cells[index - 1];
+  const { pressure, measure } = textsOf(row);
+  const run = runs.value.find((one) => one.stage === stage);
+  return (
+    <Dialog title={t.runOf(stage, pressure)} close={close}>
+      <div class="cell-run">
+        <p>
+          <b>{formatFigure(value, row.unit)}</b> {measure}{' '}
+          <span class="muted">{before && t.before(before.stage, formatFigure(before.value, row.unit))}</span>
+        </p>
+        {run === undefined ? (
+          <p class="muted">{problem.value === undefined ? '…' : describeProblem(problem.value)}</p>
+        ) : (
+          <>
+            <Warnings trial={run} />
+            <CoursePlots course={run.course} compared={runs.value.map(({ course }) => course)} />
+          </>
+        )}
+        <Link to={`/experiments/${row.experiment}`}>{t.experiment}</Link>
+      </div>
+    </Dialog>
+  );
+}

@@ -1,0 +1,91 @@
+import type { MatrixRow } from '#contract/console/evolution.js';
+import { language, translations } from '../shell/language.js';
+
+export const texts = translations(
+  {
+    heading: 'What each step cures, and what it breaks',
+    /** As short as a column is wide. */
+    stages: [
+      'Single',
+      'DB apart',
+      'Cluster',
+      'Balancer',
+      'Replicas',
+      'Search',
+      'Cache',
+      'DB split',
+      'App split',
+      'Services',
+    ],
+    pressure: 'Pressure',
+    price: 'Price',
+    changes: { cured: 'cured', eased: 'eased', broken: 'broken' },
+    withstands: 'withstands',
+    suffers: 'suffers',
+    lowerIsBetter: 'Lower is better.',
+    stage2: 'One computer cannot show the gain of stage 2: it needs a second machine.',
+    opens: 'Each cell opens its run.',
+    doubtful: '? marks a run that did not go as planned.',
+    recorded: (date: string, cores: number, memoryGb: number) =>
+      `Recorded on ${date}, on ${cores} cores with ${memoryGb} GB of memory.`,
+    missing: (stages: string) => `Not recorded yet: stage ${stages}. To record all stages on this machine:`,
+    again: 'To record all stages on this machine:',
+    asFile: 'As one file:',
+    runOf: (stage: number, pressure: string) => `Stage ${stage}: ${pressure}`,
+    before: (stage: number, figure: string) => `Stage ${stage} had ${figure}.`,
+    experiment: 'Open the experiment with this load and these faults',
+  },
+  {
+    heading: '每一步解决了什么，又引入了什么',
+    stages: [
+      '单进程',
+      '独立库',
+      '集群',
+      '负载均衡',
+      '读写分离',
+      '搜索',
+      '缓存',
+      '分库',
+      '应用拆分',
+      '微服务',
+    ],
+    pressure: '压力',
+    price: '代价',
+    changes: { cured: '解决', eased: '缓解', broken: '引入' },
+    withstands: '经得住',
+    suffers: '受影响',
+    lowerIsBetter: '数值越低越好。',
+    stage2: '一台电脑无法展示阶段 2 的收益：它需要第二台机器。',
+    opens: '点击任意一格可查看那次运行。',
+    doubtful: '? 表示那次运行没有按计划进行。',
+    recorded: (date: string, cores: number, memoryGb: number) =>
+      `录制于 ${date}，机器有 ${cores} 个核、${memoryGb} GB 内存。`,
+    missing: (stages: string) => `尚未录制：阶段 ${stages}。在本机录制所有阶段：`,
+    again: '在本机录制所有阶段：',
+    asFile: '导出为一个文件：',
+    runOf: (stage: number, pressure: string) => `阶段 ${stage}：${pressure}`,
+    before: (stage: number, figure: string) => `阶段 ${stage} 为 ${figure}。`,
+    experiment: '打开使用相同负载和故障的实验',
+  },
+);
+
+type RowTexts = Pick<MatrixRow, 'pressure' | 'measure'>;
+
+/** By the id of a row. The recording has the English texts. */
+const chinese: Readonly<Record<string, RowTexts>> = {
+  'instance-dies': { pressure: '一个实例宕机', measure: '失败的请求' },
+  'many-reads': { pressure: '大量读取', measure: '落在主库上的读取' },
+  'database-hangs': { pressure: '数据库卡住 10 秒', measure: '没有订单的时间' },
+  searches: { pressure: '搜索', measure: '每次搜索读取的行数' },
+  'hot-products': { pressure: '热门商品和不存在的商品', measure: '每次读取的 SQL 语句数' },
+  'database-locked': { pressure: '账户数据库被锁住', measure: '失败的商品页' },
+  'orders-down': { pressure: '所有接单实例宕机', measure: '失败的商品读取' },
+  'crash-in-order': { pressure: '订单中途崩溃', measure: '半完成的订单' },
+  'stale-reads': { pressure: '副本延迟', measure: 'eventual 级别的过期读' },
+  latency: { pressure: '一个订单的耗时', measure: '中位数，无故障时' },
+  memory: { pressure: '内存', measure: '所有进程合计' },
+};
+
+export function textsOf(row: MatrixRow): RowTexts {
+  return (language.value === 'zh' ? chinese[row.id] : undefined) ?? row;
+}

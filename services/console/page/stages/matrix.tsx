@@ -1,0 +1,82 @@
+import type { JSX } from 'preact';
+import type { MatrixRow } from '#contract/console/evolution.js';
+import { formatFigure } from '#pictures/figure-text.js';
+import { cellStyleOf, changeAt } from '#pictures/matrix.js';
+import { parameter, setParameters } from '../shell/address.js';
+import { Link } from '../shell/link.js';
+import { CellRun } from './cell-run.js';
+import { texts, textsOf } from './matrix-texts.js';
+import type { Recording } from './recording.js';
+
+interface MatrixProps {
+  readonly recording: Recording;
+  /** The stage whose column has a frame. */
+  readonly focus: number;
+}
+
+/** Pressures by stages. `?cell=searches-6` opens the run of a cell. */
+export function Matrix({ recording: { stages, matrix }, focus }: MatrixProps): JSX.Element {
+  const t = texts();
+  const [, id, stage] = /^(.+)-(\d+)$/.exec(parameter('cell') ?? '') ?? [];
+  const opened = matrix.find((row) => row.id === id);
+  const index = opened?.cells.findIndex((cell) => cell.stage === Number(stage)) ?? -1;
+  const rows = (isGain: boolean): JSX.Element[] =>
+    matrix.filter((row) => row.isGain === isGain).map((row) => <Row key={row.id} row={row} focus={focus} />);
+  const prices = rows(false);
+  return (
+    <div class="matrix-frame">
+      <table class="matrix">
+        <thead>
+          <tr>
+            <th scope="col">{t.pressure}</th>
+            {stages.map(({ stage: number }) => (
+              <th key={number} scope="col" class={number === focus ? 'focus' : undefined}>
+                <Link to={`/stages/${number}`}>
+                  <b>{number}</b> {t.stages[number - 1]}
+                </Link>
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>{rows(true)}</tbody>
+        {prices.length > 0 && (
+          <tbody>
+            <tr>
+              <th scope="rowgroup" colSpan={stages.length + 1}>
+                {t.price}
+              </th>
+            </tr>
+            {prices}
+          </tbody>
+        )}
+      </table>
+      {opened !== undefined && index >= 0 && (
+        <CellRun key={id} row={opened} index={index} close={() => setParameters({ cell: undefined })} />
+      )}
+    </div>
+  );
+}
+
+function Row({ row, focus }: { readonly row: MatrixRow; readonly focus: number }): JSX.Element {
+  const { pressure, measure } = textsOf(row);
+  return (
+    <tr>
+      <th scope="row">
+        {pressure} <small>{measure}</small>
+      </th>
+      {row.cells.map(({ stage, value, rating }, index) => {
+        const change = changeAt(row, index);
+        const cell = `${row.id}-${stage}`;
+        const classes = [rating, change, stage === focus && 'focus'].filter(Boolean);
+        return (
+          <td key={stage} class={classes.join(' ')} style={cellStyleOf(row, index)}>
+            <button type="button" data-cell={cell} onClick={() => setParameters({ cell })}>
+              {formatFigure(value, row.unit) + (rating === 'doubtful' ? ' ?' : '')}
+              {change !== undefined && <small>{texts().changes[change]}</small>}
+            </button>
+          </td>
+        );
+      })}
+    </tr>
+  );
+}

@@ -1,0 +1,69 @@
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { afterEach, expect } from '@jest/globals';
+import type { Evolution } from '#contract/console/evolution.js';
+import { repositoryRoot } from '#launcher/repository.js';
+import { formatFigure } from '#pictures/figure-text.js';
+import { itIf } from '../run/it-if.js';
+import type { ConsoleUnderTest } from './describe-console.js';
+import { expectReadableEverywhere, type Appearance } from './describe-screens.js';
+import type { WatchedPage } from './watched-page.js';
+
+export const recording = JSON.parse(
+  readFileSync(path.join(repositoryRoot, 'services/console/page/recorded/evolution.json'), 'utf8'),
+) as Evolution;
+
+/** The matrix of the Stages screen, with the recorded figures. */
+export function describeMatrix(console: () => ConsoleUnderTest, { theme, language }: Appearance): void {
+  const itIfRecorded = itIf(recording.matrix.length > 0);
+  let watched: WatchedPage;
+  const open = async (query: string) => {
+    watched = await console().openPage(`/stages?theme=${theme}&lang=${language}${query}`);
+    await watched.page.locator('[data-cell]').first().waitFor();
+    return watched.page;
+  };
+  afterEach(() => watched.close());
+
+  itIfRecorded('shows every recorded figure on one projector screen, and loads no run', async () => {
+    const page = await open('&present');
+    const shown = await page.locator('[data-cell]').allInnerTexts();
+    const recorded = recording.matrix.flatMap(({ cells, unit }) =>
+      cells.map(({ value }) => formatFigure(value, unit)),
+    );
+    expect(shown.map((text) => text.split('\n')[0]?.replace(' ?', ''))).toEqual(recorded);
+    expect(await watched.look()).toMatchObject({
+      hiddenWidth: 0,
+      hiddenHeight: 0,
+      overlaps: [],
+      smallTexts: [],
+    });
+    const loaded = await page.evaluate<string[]>(
+      `performance.getEntriesByType('resource').map(({ name }) => name)`,
+    );
+    expect(loaded.filter((url) => url.includes('/recording/'))).toEqual([]);
+    if (language === 'zh')
+      expect(
+        (await page.locator('.matrix [scope=row]').allInnerTexts()).filter((text) => /^\w/.test(text)),
+      ).toEqual([]);
+  });
+
+  itIfRecorded('opens the run of a cell, and from there its experiment', async () => {
+    const page = await open('');
+    const { id, experiment, unit, cells } = recording.matrix[0]!;
+    const { stage, value } = cells.at(-1)!;
+    const { course } = recording.runs.find((run) => run.experiment === experiment && run.stage === stage)!;
+    await page.locator(`[data-cell=${id}-${stage}]`).click();
+    const dialog = page.getByRole('dialog');
+    await dialog.locator('.course').first().waitFor();
+    expect(await dialog.locator('.cell-run > p > b').first().innerText()).toBe(formatFigure(value, unit));
+    expect(await dialog.locator('.step text').allTextContents()).toEqual(
+      course.marks.map(({ label }) => label),
+    );
+    expect(await watched.inaccessibleElements()).toEqual([]);
+    await dialog.getByRole('link').click();
+    expect(await page.locator('textarea').inputValue()).toBe(
+      readFileSync(path.join(repositoryRoot, `experiments/${experiment}.yaml`), 'utf8'),
+    );
+    await expectReadableEverywhere(watched, language);
+  });
+}

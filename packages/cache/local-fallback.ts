@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache';
 import {
   covers,
   epochOf,
@@ -19,7 +20,8 @@ const maxTtls = 2;
  * since each process has to load its own.
  */
 export class LocalFallback {
-  private readonly copies = new LocalCopies(maxCopies);
+  /** The most recently stored keys. Without them, every read would query the database while Redis is unavailable. */
+  private readonly copies = new LRUCache<string, LocalCopy>({ max: maxCopies });
   private writes = 0;
   /** Of the last known Redis. */
   private incarnation: string | undefined;
@@ -43,7 +45,7 @@ export class LocalFallback {
   /** @param moment value of `moment` before the read */
   remember(id: string, entry: CacheEntry, moment: number): void {
     if (moment !== this.writes) return;
-    const known = this.copies.get(id);
+    const known = this.copies.peek(id);
     if (known?.entry.loadedAtMs === entry.loadedAtMs && known.incarnation === this.incarnation) return;
     const lifeMs = entry.kind === 'absent' ? this.options.absentTtlMs : this.options.ttlMs;
     const untilMs = entry.loadedAtMs + lifeMs * (1 + (maxTtls - 1) * this.parts.random());
@@ -53,7 +55,7 @@ export class LocalFallback {
   /** @param held content of Redis; undefined while it is unavailable */
   find(id: string, atLeast: PositionKey, held: Held | undefined, floor: PositionKey): CacheEntry | undefined {
     const { localCopies } = this.parts.protections();
-    const copy = localCopies ? this.copies.get(id) : undefined;
+    const copy = localCopies ? this.copies.peek(id) : undefined;
     if (copy === undefined || this.parts.now() >= copy.untilMs) return undefined;
     // Redis still has its data, and is more current: a missing key has expired, or was evicted or written.
     // The same may hold for a Redis that is new to this process.
@@ -68,49 +70,20 @@ export class LocalFallback {
 
   /** The last known entry, at any age. */
   last(id: string): CacheEntry | undefined {
-    return this.copies.get(id)?.entry;
+    return this.copies.peek(id)?.entry;
   }
 
   forget(ids: readonly string[]): void {
     this.writes += 1;
-    this.copies.forget(ids);
+    for (const id of ids) this.copies.delete(id);
   }
 }
 
 /** Last known entry of a key in this process. */
-export interface LocalCopy {
+interface LocalCopy {
   readonly entry: CacheEntry;
   /** Generation of the last known Redis when the value was read; undefined before the first connection. */
   readonly incarnation: string | undefined;
   /** End of its use as a replacement for Redis. */
   readonly untilMs: number;
-}
-
-/**
- * The most recently used keys of this process. Without them, every read would query the database while Redis
- * is unavailable.
- */
-export class LocalCopies {
-  /** In order of use. The first one is evicted. */
-  private readonly copies = new Map<string, LocalCopy>();
-
-  constructor(private readonly max: number) {}
-
-  get(id: string): LocalCopy | undefined {
-    return this.copies.get(id);
-  }
-
-  set(id: string, copy: LocalCopy): void {
-    this.copies.delete(id);
-    this.copies.set(id, copy);
-    if (this.copies.size <= this.max) return;
-    for (const oldest of this.copies.keys()) {
-      this.copies.delete(oldest);
-      return;
-    }
-  }
-
-  forget(ids: readonly string[]): void {
-    for (const id of ids) this.copies.delete(id);
-  }
 }

@@ -1,13 +1,14 @@
 import { status as GrpcStatus } from '@grpc/grpc-js';
+import { LRUCache } from 'lru-cache';
 import { CircuitBreaker } from '#protocols/balancing/circuit-breaker.js';
 import type { Metrics } from '../metrics/metrics.js';
 
-/** Maximum number of addresses. The oldest are removed, since replaced instances do not return. */
+/** Maximum number of addresses. The least recently called are removed, since replaced instances do not return. */
 const maxCircuits = 1_000;
 
 /** The circuit breakers of one process, one for each address, shared by all its clients. */
 export class Circuits {
-  private readonly breakers = new Map<string, CircuitBreaker>();
+  private readonly breakers = new LRUCache<string, CircuitBreaker>({ max: maxCircuits });
 
   constructor(private readonly metrics: Pick<Metrics, 'circuitOpened'>) {}
 
@@ -35,8 +36,6 @@ export class Circuits {
   private add(address: string): CircuitBreaker {
     const breaker = new CircuitBreaker();
     this.breakers.set(address, breaker);
-    const [oldest] = this.breakers.keys();
-    if (this.breakers.size > maxCircuits && oldest !== undefined) this.breakers.delete(oldest);
     return breaker;
   }
 }

@@ -1,4 +1,5 @@
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
+import { LRUCache } from 'lru-cache';
 import { z } from 'zod';
 import { roles, type OpenedSession, type Role } from '#contract/console/session.js';
 
@@ -20,7 +21,7 @@ const contentSchema = z.tuple([z.string(), z.enum(roles), z.number()]);
 export class Sessions {
   private readonly key: Buffer;
   /** Time at which each unused code expires. */
-  private readonly codes = new Map<string, number>();
+  private readonly codes = new LRUCache<string, number>({ max: maxCodes });
 
   constructor(
     private readonly adminToken: string,
@@ -47,9 +48,6 @@ export class Sessions {
 
   /** A code that opens one operator session. */
   newCode(): { readonly code: string; readonly expiresAtMs: number } {
-    this.forgetExpired();
-    const [oldest] = this.codes.keys();
-    if (this.codes.size >= maxCodes && oldest !== undefined) this.codes.delete(oldest);
     const code = randomBytes(16).toString('base64url');
     const expiresAtMs = this.nowMs() + codeMs;
     this.codes.set(code, expiresAtMs);
@@ -58,8 +56,9 @@ export class Sessions {
 
   /** Uses up a code. False if it is wrong, was used before, or has expired. */
   redeem(code: string): boolean {
-    this.forgetExpired();
-    return this.codes.delete(code);
+    const expiresAtMs = this.codes.peek(code);
+    this.codes.delete(code);
+    return expiresAtMs !== undefined && expiresAtMs >= this.nowMs();
   }
 
   isAdminToken(token: string): boolean {
@@ -69,10 +68,6 @@ export class Sessions {
   /** A secret of a session that the console can compute again, for example the password of its customer. */
   secretOf({ id }: Session): string {
     return createHmac('sha256', this.key).update(`customer ${id}`).digest('base64url');
-  }
-
-  private forgetExpired(): void {
-    for (const [code, expiresAtMs] of this.codes) if (expiresAtMs < this.nowMs()) this.codes.delete(code);
   }
 
   private sign(text: string): string {

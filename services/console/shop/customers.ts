@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache';
 import { CustomerSession } from '#client/customer-session.js';
 import type { FrontDoorClient } from '#client/front-door-client.js';
 import { openAccount } from '#client/open-account.js';
@@ -9,7 +10,7 @@ const maxCustomers = 1_000;
 
 /** The customer of each session: an account that the console opens before the first order. */
 export class Customers {
-  private readonly known = new Map<string, Promise<CustomerSession>>();
+  private readonly known = new LRUCache<string, Promise<CustomerSession>>({ max: maxCustomers });
 
   constructor(
     private readonly frontDoor: FrontDoorClient,
@@ -19,8 +20,6 @@ export class Customers {
   of(session: Session): Promise<CustomerSession> {
     const known = this.known.get(session.id);
     if (known !== undefined) return known;
-    const [oldest] = this.known.keys();
-    if (this.known.size >= maxCustomers && oldest !== undefined) this.known.delete(oldest);
     const opened = this.open(session);
     this.known.set(session.id, opened);
     opened.catch(() => this.known.delete(session.id));

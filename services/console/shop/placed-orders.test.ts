@@ -43,6 +43,13 @@ describe('the orders that a console has placed', () => {
     expect(placed.latest()).toEqual([expect.objectContaining({ atMs: 0, waitedMs: 3_100 })]);
   });
 
+  it('lists the latest order first, also if an earlier one ends later', () => {
+    const placed = new PlacedOrders();
+    for (const key of ['first', 'second']) placed.begin({ ...order, key }, 10);
+    for (const key of ['second', 'first']) placed.attemptEnded(key, { ...confirmed, orderId: key });
+    expect(placed.latest().map((one) => one.gid)).toEqual(['second', 'first']);
+  });
+
   it('keeps the latest orders only', () => {
     const placed = new PlacedOrders();
     for (let index = 0; index < 200; index += 1) {

@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache';
 import { outcomeOf } from '#contract/console/attempt-outcome.js';
 import type { Attempt, PlaceOrder } from '#contract/console/shop.js';
 import type { PlacedOrder } from '#contract/console/theatre.js';
@@ -12,15 +13,13 @@ interface Sent extends Omit<PlacedOrder, 'gid' | 'outcome'> {
 
 /** The latest orders that visitors placed through this console, without their customers. */
 export class PlacedOrders {
-  private readonly orders = new Map<string, Sent>();
+  private readonly orders = new LRUCache<string, Sent>({ max: maxOrders });
 
   constructor(private readonly nowMs: () => number = Date.now) {}
 
   /** Call this before each attempt. The first one starts the customer's wait. */
   begin({ key, items, protocol, cause }: PlaceOrder, stage: number | undefined): void {
     if (this.orders.has(key)) return;
-    const [oldest] = this.orders.keys();
-    if (this.orders.size >= maxOrders && oldest !== undefined) this.orders.delete(oldest);
     const atMs = this.nowMs();
     this.orders.set(key, {
       atMs,
@@ -32,7 +31,8 @@ export class PlacedOrders {
   }
 
   attemptEnded(key: string, attempt: Attempt): void {
-    const order = this.orders.get(key);
+    // `get()` would move the order to the top of the list.
+    const order = this.orders.peek(key);
     if (order === undefined) return;
     if (attempt.orderId !== undefined) order.gid = attempt.orderId;
     if (order.waitedMs !== undefined) return;
@@ -46,11 +46,9 @@ export class PlacedOrders {
 
   /** The latest order first. An order that the shop did not record has no events, and is absent. */
   latest(): PlacedOrder[] {
-    return [...this.orders.values()]
-      .flatMap((order) => {
-        const { gid, outcome } = order;
-        return gid === undefined || outcome === undefined ? [] : [{ ...order, gid, outcome }];
-      })
-      .toReversed();
+    return [...this.orders.values()].flatMap((order) => {
+      const { gid, outcome } = order;
+      return gid === undefined || outcome === undefined ? [] : [{ ...order, gid, outcome }];
+    });
   }
 }

@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache';
 import { describeError } from '#client/front-door-client.js';
 import { Failure } from '#client/failure.js';
 import type { RecordedOrder } from '#contract/console/theatre.js';
@@ -22,7 +23,7 @@ interface Read {
  */
 export class OrderEvents {
   private readonly reads = new Map<string, Read>();
-  private readonly copies = new Map<string, Events>();
+  private readonly copies = new LRUCache<string, Events>({ max: maxCopies });
 
   constructor(
     private readonly shop: Pick<RunningShop, 'control'>,
@@ -72,9 +73,6 @@ export class OrderEvents {
     // The control plane moves the time of a restart when it learns more.
     const known = copy?.events.filter(({ what }) => what.kind !== 'restarted') ?? [];
     const events = distinctEvents([...known, ...order.events]);
-    const [oldest] = this.copies.keys();
-    if (copy === undefined && this.copies.size >= maxCopies && oldest !== undefined)
-      this.copies.delete(oldest);
     this.copies.set(order.gid, { ...order, events, isCopy: true });
     return { ...order, events };
   }

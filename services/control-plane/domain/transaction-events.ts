@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache';
 import { HybridClock } from '#service-kit/trace/hybrid-clock.js';
 import type { ProtocolEvent, What } from '#protocols/trace/protocol-event.js';
 
@@ -7,7 +8,7 @@ const maxEventsPerTransaction = 2_048;
 
 /** Events that the processes report, and crashes, which only the control plane can report. */
 export class TransactionEvents {
-  private readonly byGid = new Map<string, ProtocolEvent[]>();
+  private readonly byGid = new LRUCache<string, ProtocolEvent[]>({ max: maxTransactions });
   /** By process: transactions whose fault is about to crash it, and those in which it crashed. */
   private readonly doomed = new Map<string, Set<string>>();
   private readonly dead = new Map<string, Set<string>>();
@@ -20,7 +21,7 @@ export class TransactionEvents {
   }
 
   of(gid: string): readonly ProtocolEvent[] {
-    return this.byGid.get(gid) ?? [];
+    return this.byGid.peek(gid) ?? [];
   }
 
   /** The process has announced a crash. It has happened when its stream breaks. */
@@ -48,14 +49,9 @@ export class TransactionEvents {
   }
 
   private keep(event: ProtocolEvent): void {
-    const events = this.byGid.get(event.gid);
-    if (events === undefined) {
-      this.byGid.set(event.gid, [event]);
-      const [oldest] = this.byGid.keys();
-      if (this.byGid.size > maxTransactions && oldest !== undefined) this.byGid.delete(oldest);
-    } else if (events.length < maxEventsPerTransaction) {
-      events.push(event);
-    }
+    const events = this.byGid.peek(event.gid);
+    if (events === undefined) this.byGid.set(event.gid, [event]);
+    else if (events.length < maxEventsPerTransaction) events.push(event);
   }
 }
 

@@ -12,6 +12,7 @@ import { nameFindings } from './tidy/name-rules.js';
 import { fileLengthFindings, functionLengthFindings } from './tidy/size-rules.js';
 import { type Finding, format, readTextFiles, sourcesAmong } from './tidy/sources.js';
 import { styleScopeFindings } from './tidy/style-scope.js';
+import { unusedPackageFindings } from './tidy/unused-packages.js';
 
 /** Holds the repository against the rules of style that a machine can check; tests/tidy/ tests the rules. */
 describe('the repository is tidy', () => {
@@ -46,10 +47,12 @@ describe('the repository is tidy', () => {
   it('styles each screen of the console separately', () => expectNone(styleScopeFindings(files)));
   it('has no dead link in its documents', () => expectNone(linkFindings(files)));
 
-  it('documents only commands that exist', () => {
-    const { scripts } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8')) as {
-      scripts: object;
-    };
-    expectNone(commandFindings(files, Object.keys(scripts), tristateCommandsIn(sources)));
-  });
+  const { scripts, dependencies, devDependencies } = JSON.parse(
+    readFileSync(path.join(root, 'package.json'), 'utf8'),
+  ) as Record<'scripts' | 'dependencies' | 'devDependencies', object>;
+
+  it('documents only commands that exist', () =>
+    expectNone(commandFindings(files, Object.keys(scripts), tristateCommandsIn(sources))));
+  it('has no unused dependency', () =>
+    expectNone(unusedPackageFindings(sources, Object.keys({ ...dependencies, ...devDependencies }))));
 });

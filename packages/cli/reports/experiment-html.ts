@@ -28,7 +28,7 @@ h3 span { color: var(--muted); font-weight: 400; }
 .figures thead th { color: var(--ink); font-weight: 650; }
 .figures th:first-child { width: 16rem; white-space: normal; }
 .figures td { min-width: 7rem; vertical-align: top; }
-.figures small { color: var(--muted); }
+.figures small { margin-left: 0.4em; color: var(--muted); }
 .figures .bar { display: block; height: 4px; margin-top: 0.15rem; border-radius: 2px; background: var(--line); }
 .figures .winner { color: var(--success); font-weight: 700; }
 .figures .winner .bar { background: var(--success); }
@@ -43,6 +43,7 @@ h3 span { color: var(--muted); font-weight: 400; }
 details { margin-top: 0.8rem; }
 summary { cursor: pointer; }
 pre { overflow-x: auto; }
+pre:not(.diagram) { white-space: pre-wrap; }
 pre.diagram { font-size: 0.76rem; line-height: 1.17; }
 footer { margin-top: 2rem; font-size: 0.86rem; }
 `;

@@ -41,7 +41,7 @@ export interface TrialReport {
   } | null;
   /** Reasons why the figures may not answer the question. */
   readonly doubts: readonly Doubt[];
-  /** An order that was in flight during a fault. */
+  /** An order that a fault has hit. */
   readonly order?: { readonly id: string; readonly events: readonly ProtocolEvent[] };
 }
 

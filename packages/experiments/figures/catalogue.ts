@@ -52,9 +52,13 @@ const latency = (rank: number): FigureDefinition => ({
 
 const serviceOf = (instance: string): string => instance.replace(/-\d+$/, '');
 
+/** The instance behind each response. nginx gives its own errors under another name. */
+const instancesOf = (requests: readonly Request[]): string[] =>
+  requests.flatMap(({ servedBy }) => (servedBy === undefined || servedBy === 'front-door' ? [] : servedBy));
+
 /** An instance is compared with the others of its service, and a service with all. */
 function shareOf({ requests, of = '' }: Selection): number | undefined {
-  const names = requests.flatMap(({ servedBy }) => servedBy ?? []);
+  const names = instancesOf(requests);
   const isService = serviceOf(of) === of;
   const rivals = isService ? names : names.filter((name) => serviceOf(name) === serviceOf(of));
   return percent(rivals.filter((name) => name === of || serviceOf(name) === of).length, rivals.length);
@@ -62,8 +66,7 @@ function shareOf({ requests, of = '' }: Selection): number | undefined {
 
 function busiestShare({ requests }: Selection): number | undefined {
   const counts = new Map<string, number>();
-  for (const { servedBy } of requests)
-    if (servedBy !== undefined) counts.set(servedBy, (counts.get(servedBy) ?? 0) + 1);
+  for (const name of instancesOf(requests)) counts.set(name, (counts.get(name) ?? 0) + 1);
   const all = [...counts.values()].reduce((sum, count) => sum + count, 0);
   return percent(Math.max(0, ...counts.values()), all);
 }

@@ -1,20 +1,17 @@
-import type { ControlClient } from '#client/control-client.js';
 import type { CustomerSession } from '#client/customer-session.js';
 import { waitFor } from '#client/wait-for.js';
-import type { StepMark, TrialReport } from '#contract/console/experiment.js';
 import { orderPageSchema } from '#contract/order/schemas.js';
 import { watchCompleteness } from '#labs/observe/completeness.js';
 import { inspectShop, type ShopStatus } from '#launcher/inspect-shop.js';
 import { findLiveRun } from '#launcher/run-record.js';
 import type { StateFolder } from '#launcher/state-folder.js';
-import type { Observation, Request } from '../figures/observation.js';
+import type { Observation } from '../figures/observation.js';
 import type { ExperimentShop } from '../shop/experiment-shop.js';
 
 const recoveryTimeoutMs = 60_000;
 const pollMs = 500;
 const pageSize = 100;
 const bytesPerMb = 1_048_576;
-const maxTracedOrders = 12;
 
 async function inspect(state: StateFolder): Promise<ShopStatus['processes']> {
   const run = findLiveRun(state);
@@ -83,34 +80,4 @@ async function listOrders(customer: CustomerSession): Promise<[id: string, statu
     orders.push(...items.map(({ id, status }): [string, string] => [id, status]));
     if (items.length < pageSize) return orders;
   }
-}
-
-/** The events of an order that a fault has hit: one that names the fault, or else the slowest one that met a target. */
-export async function findHitOrder(
-  control: ControlClient,
-  { load, orders }: Observation,
-  marks: readonly StepMark[],
-): Promise<TrialReport['order']> {
-  const faults = marks.filter(({ verb, acted }) => acted && verb !== 'settings' && verb !== 'balance');
-  const metFault = ({ dueMs, doneMs }: Request): boolean =>
-    faults.some(({ fromMs, toMs }) => dueMs <= toMs && doneMs >= fromMs);
-  const slowest = load.requests
-    .filter(metFault)
-    .sort((one, other) => other.doneMs - other.dueMs - (one.doneMs - one.dueMs))
-    .flatMap(({ orderId }) => orderId ?? []);
-  const halfDone = [...(orders ?? [])].flatMap(([id, status]) =>
-    status === 'PENDING' && faults.length > 0 ? id : [],
-  );
-  const ids = [...halfDone.slice(0, maxTracedOrders / 2), ...slowest].slice(0, maxTracedOrders);
-  const found: NonNullable<TrialReport['order']>[] = [];
-  for (const id of ids) {
-    const { events = [] } = (await control.transaction(id).catch(() => undefined)) ?? {};
-    if (events.length > 0) found.push({ id, events });
-  }
-  const targets = faults.flatMap((mark) => mark.targets);
-  return (
-    found.find(({ events }) => events.some(({ what }) => what.kind === 'fault')) ??
-    found.find(({ events }) => events.some(({ process }) => targets.includes(process))) ??
-    found[0]
-  );
 }

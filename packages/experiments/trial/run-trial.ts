@@ -15,8 +15,9 @@ import type { Observation } from '../figures/observation.js';
 import type { Load } from '../file/schema.js';
 import type { ExperimentShop } from '../shop/experiment-shop.js';
 import { Adjustments } from './adjustments.js';
-import { awaitRecovery, findHitOrder, measureSize, readSettledOrders } from './aftermath.js';
+import { awaitRecovery, measureSize, readSettledOrders } from './aftermath.js';
 import { watchDatabaseWork } from './database-work.js';
+import { findHitOrder } from './hit-order.js';
 import { prepareOwnReads } from './own-reads.js';
 import { runTimeline, type TimelineResult } from './timeline.js';
 

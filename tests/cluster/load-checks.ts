@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { chartFolder, root } from '../chart/tools.js';
+import { checkExperiment } from '../containers/experiment-checks.js';
 import { checkClientAddresses, checkNullMarker, checkTraffic, sendReads } from '../containers/load-checks.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { helm, kubectl, namespace, tristate } from './commands.js';
@@ -16,6 +17,7 @@ export const loadChecks: [name: string, check: () => Promise<string | void>][] =
   ['load: the pods of a Job send it, and are removed', sendFromPods],
   ['load: its Job is removed after Ctrl-C', () => interrupt('SIGINT')],
   ['load: its Job is removed after kill -9', () => interrupt('SIGKILL')],
+  ['load: an experiment sends it from pods', () => checkExperiment(tristate, 'pods: 2')],
   ['load: the cache lab shows the effect of the null marker', () => checkNullMarker(tristate)],
   ['load: the cache lab pauses and kills Redis', breakRedis],
   ['load: background visitors order', enableTraffic],

@@ -16,6 +16,7 @@ import { writeOverride } from './compose-override.js';
 import { findOlderComposes, withCompose } from './compose.js';
 import { Containers } from './containers.js';
 import { engineFolder, findEngine, type Engine } from './engine.js';
+import { checkExperiment } from './experiment-checks.js';
 import { isCompleteBuildDone, recordCompleteBuild, requireSmall, writeOutputContext } from './image.js';
 import { checkClientAddresses, checkNullMarker, checkTraffic, type RunCommand } from './load-checks.js';
 import { Observability } from './observability.js';
@@ -201,6 +202,7 @@ async function checkLoads(
       (await promisify(execFile)(process.execPath, [program, ...args, ...access])).stdout;
     await steps.run('ip-hash sees the clients of a load', () => checkClientAddresses(tristate));
     if (!all) return;
+    await steps.run('an experiment runs on the shop', () => checkExperiment(tristate));
     await steps.run('the cache lab shows the effect of the null marker', () => checkNullMarker(tristate));
     await steps.run('background visitors order, and end at SIGTERM', async () => {
       containers.upOf('traffic', 'traffic');

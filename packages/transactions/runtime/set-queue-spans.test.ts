@@ -30,7 +30,7 @@ test('the statement of a set is in the traces of its items, and in no other', as
   );
   await work(['without a request']);
   await tracer.close();
-  await collector.stop();
+  collector.stop();
   expect(collector.spans).toMatchObject([
     { name: 'a+b', traceId: traceIdOf('a') },
     { name: 'a+b', traceId: traceIdOf('b') },

@@ -80,7 +80,7 @@ test('a call that ran into its deadline is cancelled, and one that waits never b
   };
   shop = await ServerForTest.start(running, { maxRunning: 1 });
   const inventory = shop.connect();
-  const first = inventory.quote({ skus: ['first'] }, { remainingMs: 100 });
+  const first = inventory.quote({ skus: ['first'] }, { remainingMs: 1_500 });
   const second = inventory.quote({ skus: ['second'] }, { remainingMs: 50 });
   expect(await second).not.toMatchObject({ outcome: 'success' });
   expect(await first).toEqual({ outcome: 'timeout', reason: 'deadline' });

@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Evolution } from '#contract/console/evolution.js';
+import { newTrialForTest } from '#experiments/report-for-test.js';
 import { planStage } from '#launcher/plan-stage.js';
 import { chartFolder } from '#launcher/repository.js';
 import { listStages } from '#launcher/topology.js';
@@ -26,7 +27,38 @@ const evolution: Evolution = {
       wasOnTime: true,
     },
   ],
+  matrix: [
+    {
+      ...{
+        id: 'searches',
+        pressure: 'Searches',
+        measure: 'rows',
+        isGain: true,
+        experiment: 'x',
+        unit: 'count',
+      },
+      cells: [
+        { stage: 3, value: 900, rating: 'bad' },
+        { stage: 4, value: 9, rating: 'good' },
+        { stage: 5, value: 900, rating: 'bad' },
+        { stage: 6, value: 9, rating: 'doubtful' },
+      ],
+    },
+  ],
+  runs: [3, 4, 5, 6].map((stage) => ({ experiment: 'x', stage, ...newTrialForTest({}) })),
 };
+
+test('each cell of the matrix opens its run, and says what its stage has changed', () => {
+  const page = renderEvolution(evolution, listStages(chartFolder).map(planStage));
+  const cells = [...page.matchAll(/<a href="#(x-at-\d)">(.*?)<\/a>/g)];
+  expect(cells.map(([, , text]) => text)).toEqual([
+    '900',
+    '9<small>cured</small>',
+    '900<small>broken</small>',
+    '9 ?',
+  ]);
+  for (const [, anchor] of cells) expect(page).toContain(`<div class="run" id="${anchor}">`);
+});
 
 test('the page describes every stage, and has the figures of those that ran', () => {
   const plans = listStages(chartFolder).map(planStage);

@@ -37,7 +37,10 @@ export interface OrderStatements {
 
 /** Gets the statements from the code of the services, by running it with a recorder. */
 export async function recordOrder(order: PricedOrder): Promise<OrderStatements> {
-  const branches = branchesOf(order);
+  // The account's id contains a variable of pgbench, which the schema of a payload rejects.
+  const validId = '00000000-0000-7000-8000-000000000000';
+  const text = JSON.stringify(branchesOf({ ...order, accountId: validId }));
+  const branches = JSON.parse(text.replaceAll(validId, order.accountId)) as ReturnType<typeof branchesOf>;
   const handlers: BranchHandler[] = [reserveStock(() => undefined), debitAccount, confirmOrder];
   const protocol = isCoordinated(order.protocol) ? order.protocol : 'saga';
   const transaction: Transaction = { gid: order.id, protocol, branches, correlationId: order.id };

@@ -14,5 +14,5 @@ rounds: 2
 figures: [rows-read, processes, memory]
 expect:
   - { figure: success-rate, min: 100% }
-  - { figure: rows-read, variant: stage 5, min: 500 }
-  - { figure: rows-read, variant: stage 6, max: 100 }
+  - { figure: rows-read, variant: stage 5, min: 150 }
+  - { figure: rows-read, variant: stage 6, max: 80 }

@@ -59,7 +59,7 @@ export const gainRows: readonly RowDefinition[] = [
     measure: 'rows read for each',
     run: 'searches',
     figure: 0,
-    limits: { good: 100, bad: 500 },
+    limits: { good: 80, bad: 150 },
   },
   {
     id: 'hot-products',

@@ -18,7 +18,7 @@ export function renderEvolution(evolution: Evolution, plans: readonly StagePlan[
   return renderReportPage(title, evolutionStyle, [
     marks,
     `<header><h1>${title}</h1>`,
-    '<p>Each stage cures one pressure, and has its price. Every cell is a measured run: select one to see it.</p></header>',
+    '<p>Which pressures does each stage withstand, and at what price? Every cell is a measured run: select one to see it.</p></header>',
     renderMatrix(
       evolution,
       plans.map(({ number, name }) => ({ number, title: titleOf(name) })),

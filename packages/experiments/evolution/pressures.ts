@@ -71,7 +71,7 @@ export const gainRows: readonly RowDefinition[] = [
   },
   {
     id: 'database-locked',
-    pressure: "The accounts' database is locked",
+    pressure: "Accounts' database locked",
     measure: 'product pages that fail',
     run: 'database-locked',
     figure: 0,
@@ -108,7 +108,7 @@ export const priceRows: readonly RowDefinition[] = [
     id: 'latency',
     pressure: 'Time of an order',
     measure: 'median, without a fault',
-    run: 'instance-dies',
+    run: 'orders-down',
     figure: 1,
   },
   { id: 'memory', pressure: 'Memory', measure: 'of all processes', run: 'instance-dies', figure: 2 },

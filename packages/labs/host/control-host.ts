@@ -52,6 +52,8 @@ const findLeaderMs = 2_000;
 export class ControlHost implements LabHost {
   readonly shop: FrontDoorClient;
   readonly control: ControlClient;
+  /** The latest list. A new one takes long in a cluster or beside a paused process, and would make a disturbance late. */
+  protected knownTargets: readonly Target[] = [];
 
   constructor(
     { url, adminToken }: ShopAccess,
@@ -69,12 +71,13 @@ export class ControlHost implements LabHost {
     const listed = await this.processes.list();
     const all = listed.map((process) => ({ ...process, kind: 'service' as const }));
     const canDrain = this.can.has('control-plane');
-    return all.map(({ pulse, ...process }) => {
+    this.knownTargets = all.map(({ pulse, ...process }) => {
       const possible = verbs.filter(
         (verb) => !needsProxy(verb) && (verb !== 'drain' || canDrain) && suits(verb, process, all),
       );
       return { ...process, verbs: pulse === undefined ? [] : possible, canStayDown: false };
     });
+    return this.knownTargets;
   }
 
   findRole(role: Role): Promise<string | undefined> {
@@ -83,7 +86,8 @@ export class ControlHost implements LabHost {
   }
 
   async disturb(name: string, disturbance: Disturbance): Promise<ActiveDisturbance> {
-    const target = checkTarget(await this.listTargets(), name, disturbance);
+    const targets = this.isKnown(name, disturbance) ? this.knownTargets : await this.listTargets();
+    const target = checkTarget(targets, name, disturbance);
     return this.cleanup.change(async () => {
       const end = await this.begin(target, disturbance);
       let ended: Promise<DisturbanceEnd> | undefined;
@@ -135,6 +139,10 @@ export class ControlHost implements LabHost {
 
   defer(undo: Undo): void {
     this.cleanup.defer(undo);
+  }
+
+  protected isKnown(name: string, { verb }: Disturbance): boolean {
+    return this.knownTargets.some((target) => target.name === name && target.verbs.includes(verb));
   }
 
   protected get processes(): Processes {

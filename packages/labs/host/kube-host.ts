@@ -37,23 +37,25 @@ export class KubeHost extends ControlHost {
         !needsProxy(verb) && (verb !== 'drain' || this.can.has('control-plane')) && suits(verb, process, all)
       );
     };
-    return all.map((process) => ({
+    this.knownTargets = all.map((process) => ({
       name: process.name,
       kind: process.kind,
       service: process.service,
       verbs: verbs.filter((verb) => isPossible(verb, process)),
       canStayDown: false,
     }));
+    return this.knownTargets;
   }
 
   override async findRole(role: Role): Promise<string | undefined> {
-    const servers = (await this.pods.listProcesses()).filter(({ kind }) => kind === 'postgres');
+    const targets = this.knownTargets.length > 0 ? this.knownTargets : await this.listTargets();
+    const servers = targets.filter(({ kind }) => kind === 'postgres');
     return role === 'primary' && servers.length === 1 ? servers[0]?.name : super.findRole(role);
   }
 
   /** Also accepts the name of a pod without that of the release, and the name of a service for its first pod. */
   override async disturb(name: string, disturbance: Disturbance): Promise<ActiveDisturbance> {
-    return super.disturb(await this.pods.nameOf(name), disturbance);
+    return super.disturb(this.isKnown(name, disturbance) ? name : await this.pods.nameOf(name), disturbance);
   }
 
   override async breakServer(name: string, fault: StoreFault): Promise<Undo> {
@@ -85,9 +87,17 @@ export class KubeHost extends ControlHost {
     return this.can.has('control-plane') ? super.readMetrics(service) : this.pods.readMetrics(service);
   }
 
-  /** Acts go through kubectl, which no NetworkPolicy hinders. */
+  /** The control plane reaches every service. `kubectl exec` takes a second longer, and serves where there is none. */
   protected override get processes(): Processes {
-    return { list: () => this.control.processes.list(), act: (name, act) => this.pods.act(name, act) };
+    const { processes } = this.control;
+    const act: Processes['act'] = async (name, selfAct) => {
+      const topology = this.can.has('control-plane')
+        ? await this.control.topology().catch(() => undefined)
+        : undefined;
+      const hasRoute = topology?.processes.some((one) => one.name === name) === true;
+      return (hasRoute ? processes : this.pods).act(name, selfAct);
+    };
+    return { list: () => processes.list(), act };
   }
 
   protected override async begin(target: Target, disturbance: Disturbance): Promise<End> {

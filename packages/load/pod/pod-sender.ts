@@ -40,14 +40,14 @@ export class PodSender {
     this.send({ kind: 'reach', url });
     await this.receive();
     // Cristian, "Probabilistic clock synchronization", 1989: the shortest round trip has the smallest error.
-    let shortestMs = Infinity;
+    let minRoundTripMs = Infinity;
     for (let sample = 0; sample < clockSamples; sample++) {
       const askedAtMs = nowEpochMs();
       this.send({ kind: 'clock' });
       const answer = await this.receive();
       const roundTripMs = nowEpochMs() - askedAtMs;
-      if (answer.kind !== 'clock' || roundTripMs >= shortestMs) continue;
-      shortestMs = roundTripMs;
+      if (answer.kind !== 'clock' || roundTripMs >= minRoundTripMs) continue;
+      minRoundTripMs = roundTripMs;
       this.clockOffsetMs = answer.nowEpochMs - (askedAtMs + roundTripMs / 2);
     }
   }

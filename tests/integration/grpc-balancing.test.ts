@@ -103,12 +103,17 @@ describe('calls to a service with three instances', () => {
   });
 
   it('avoid an instance that does not respond, and return to it when it does', async () => {
+    const brokenAtMs = performance.now();
     shop.servers[1]?.behave('unavailable');
     await shop.until(async () => (await shop.call()) !== 'success');
     for (let call = 0; call < 30; call += 1) await shop.call();
     const asked = shop.servers[1]?.asked ?? 0;
-    for (let call = 0; call < 30; call += 1) expect(await shop.call()).toBe('success');
-    expect(shop.servers[1]?.asked).toBeLessThanOrEqual(asked + 1);
+    let failed = 0;
+    for (let call = 0; call < 30; call += 1) if ((await shop.call()) !== 'success') failed += 1;
+    // The open circuit lets one call through after 0.5 s, and then at doubling intervals. Only these may fail.
+    const maxTrials = Math.floor(Math.log2((performance.now() - brokenAtMs) / 500 + 1));
+    expect(failed).toBeLessThanOrEqual(maxTrials);
+    expect(shop.servers[1]?.asked).toBe(asked + failed);
     shop.servers[1]?.behave('well');
     await shop.until(async () => {
       await shop.call();

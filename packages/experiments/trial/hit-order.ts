@@ -25,7 +25,7 @@ export async function findHitOrder(
     .sort((one, other) => tookMs(other) - tookMs(one))
     .flatMap(({ orderId }) => orderId ?? []);
   const [interrupted, slowest] = [
-    await trace(control, interruptedIds(seen)),
+    await trace(control, interruptedIds(seen, faults[0]?.fromMs ?? 0)),
     await trace(control, slowestIds),
   ];
   const targets = faults.flatMap((mark) => mark.targets);
@@ -40,13 +40,15 @@ export async function findHitOrder(
 }
 
 /** Orders that are half done, or that were completed although their customer got no response. */
-function interruptedIds({ load, orders }: Observation): string[] {
-  const answered = new Set(load.requests.flatMap(({ orderId }) => orderId ?? []));
-  // Ids sort by time, so the earlier ones belong to the warm-up.
-  const [firstId = ''] = [...answered].sort();
+function interruptedIds({ load: { requests }, orders }: Observation, firstFaultAtMs: number): string[] {
+  const idsOf = (some: readonly Request[]): string[] => some.flatMap(({ orderId }) => orderId ?? []).sort();
+  const answered = new Set(idsOf(requests));
+  // Ids sort by time. Earlier ones without a response belong to the warm-up.
+  const lastId =
+    idsOf(requests.filter(({ doneMs }) => doneMs < firstFaultAtMs)).at(-1) ?? idsOf(requests)[0] ?? '';
   return [...(orders ?? [])]
     .filter(
-      ([id, status]) => status === 'PENDING' || (status === 'CONFIRMED' && id > firstId && !answered.has(id)),
+      ([id, status]) => status === 'PENDING' || (status === 'CONFIRMED' && id > lastId && !answered.has(id)),
     )
     .map(([id]) => id)
     .sort();

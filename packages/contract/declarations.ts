@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { declared } from '#generated/declarations.js';
 import { isBuiltIn, type ServiceName } from './service-names.js';
 
-/** What all processes know about a service: a part of its entry in `services` of the values. */
+/** The facts that all processes know about a service: a part of its entry in `services` of the values. */
 export interface Declaration {
   /** Paths that nginx passes to it, each with all paths below it. With `$` at the end: only that path. */
   readonly routes?: readonly string[] | undefined;

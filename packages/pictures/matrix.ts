@@ -2,7 +2,7 @@ import type { MatrixCell, MatrixRow } from '#contract/console/evolution.js';
 
 const ranks: Partial<Record<MatrixCell['rating'], number>> = { bad: 0, partly: 1, good: 2 };
 
-/** What the step from the previous stage has done to a figure. */
+/** The change of a figure since the previous stage. */
 export function changeAt({ cells }: MatrixRow, index: number): 'cured' | 'eased' | 'broken' | undefined {
   const [before, cell] = [cells[index - 1], cells[index]];
   if (cell === undefined || before?.stage !== cell.stage - 1) return undefined;

@@ -18,7 +18,7 @@ export const slowFields = { forMs, byMs, share };
 export const failFields = { forMs, share };
 export const delayFields = { forMs, byMs };
 
-/** What an operator or an experiment does to one process. docs/faults.md describes the verbs. */
+/** An act of an operator or an experiment on one process. docs/faults.md describes the verbs. */
 export const disturbanceSchema = z.discriminatedUnion('verb', [
   z.strictObject({ verb: z.literal('kill'), forMs: forMs.optional() }),
   z.strictObject({ verb: z.literal('restart') }),

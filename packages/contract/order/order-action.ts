@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** What an added service learns about an order. */
+/** The part of an order that an added service receives. */
 const orderPayload = z.object({
   accountId: z.guid(),
   items: z.array(

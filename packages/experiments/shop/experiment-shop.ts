@@ -4,7 +4,7 @@ import type { StateFolder } from '#launcher/state-folder.js';
 import type { runLoad } from '#load/run-load.js';
 import type { Experiment, Variant } from '../file/experiment.js';
 
-/** What a shop can do, as far as it is known before the first trial. */
+/** The capabilities of a shop, as far as they are known before the first trial. */
 export interface ShopOffer {
   /** For messages: `stage 4`, `the shop at …`. */
   readonly title: string;

@@ -63,7 +63,7 @@ export interface LabHost {
   readonly can: ReadonlySet<Capability>;
   /** Rejects other labs and load tests until the end of this one. @throws ShopInUse if one runs already */
   reserve(run: string): void;
-  /** What this host can do to each process. */
+  /** Each process, with the verbs that this host can apply to it. */
   listTargets(): Promise<readonly Target[]>;
   /** The process that has a role now. Undefined if none has it, for example during a failover. */
   findRole(role: Role): Promise<string | undefined>;

@@ -22,7 +22,7 @@ export function addedServices({ services }: Services): Entry[] {
     .sort(([left], [right]) => (left < right ? -1 : 1));
 }
 
-/** What each process knows about the others. _declarations.tpl has the same rule. */
+/** The declarations that each process receives. _declarations.tpl has the same rule. */
 export function declarationsOf(values: Services): Declarations {
   return Object.fromEntries(
     servicesOf(values).map(([name, { routes, calls, participant, orderBranch }]) => [

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Book, type Total } from '#generated/tristate/audit/v1/audit.js';
 import type { AuditSource } from '#transactions/audit/audit.js';
-import { BookComparison } from '#transactions/audit/book-comparison.js';
+import { BookComparison } from './book-comparison.js';
 import { allGids } from '#transactions/retention/gid-range.js';
 import { betweenReadingsMs, findViolations, type Violations } from './find-violations.js';
 

@@ -4,7 +4,7 @@ import type {
   ComparedPage,
   Difference,
   ListedPage,
-} from '#transactions/audit/book-comparison.js';
+} from './book-comparison.js';
 import type { GidRange } from '#transactions/retention/gid-range.js';
 
 /** The lasting differences between two books. */

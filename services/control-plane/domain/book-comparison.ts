@@ -1,6 +1,6 @@
 import type { Book, ReadPageReply, ReadPageRequest } from '#generated/tristate/audit/v1/audit.js';
-import type { AuditSource } from './audit.js';
-import { gidAfter, type GidRange } from '../retention/gid-range.js';
+import type { AuditSource } from '#transactions/audit/audit.js';
+import { gidAfter, type GidRange } from '#transactions/retention/gid-range.js';
 
 interface PageEntry {
   readonly gid: string;

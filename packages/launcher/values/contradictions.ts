@@ -1,4 +1,5 @@
 import type { BuiltInService } from '#contract/service-names.js';
+import { commitProtocols } from '#protocols/commit/catalogue.js';
 import { ofDeclarations, servicesOf } from './declared-services.js';
 import type { Values } from './values.js';
 
@@ -55,7 +56,7 @@ function ofPostgres({ services, postgres, orders }: Values): string[] {
     found.push(
       `services.database-failover.replicas is ${failovers}, but there is no replica to promote: set it to 0, or postgres.replicas above 0`,
     );
-  if (['2pc', '3pc'].includes(orders.protocol) && postgres.maxPreparedTransactions === 0)
+  if (commitProtocols[orders.protocol].prepares && postgres.maxPreparedTransactions === 0)
     found.push(
       `orders.protocol is ${orders.protocol}, but postgres.maxPreparedTransactions is 0: set it to three for each order in flight, for example 256`,
     );

@@ -1,4 +1,4 @@
-import type { FailoverMode, RemoteTransport, SynchronousMode } from '#contract/choices.js';
+import type { ProtocolName, FailoverMode, RemoteTransport, SynchronousMode } from '#contract/choices.js';
 import type { Declaration } from '#contract/declarations.js';
 import type { BuiltInService, ServiceName } from '#contract/service-names.js';
 import type { ClientStrategy, FrontDoorStrategy } from '#protocols/balancing/strategy.js';
@@ -21,7 +21,7 @@ export interface Values {
   readonly transport: RemoteTransport;
   readonly services: Readonly<Record<BuiltInService, ServiceValues> & Record<ServiceName, ServiceValues>>;
   readonly orders: {
-    readonly protocol: string;
+    readonly protocol: ProtocolName;
     readonly deadlineMs: number;
     readonly maxInFlight: number;
     readonly retention?: string;

@@ -32,7 +32,7 @@ export function serveAudit(server: ServiceServer, source: AuditSource): void {
   serveRetention(server, source.records);
 }
 
-/** Longer than an order's deadline, since a large book takes longer to sum up. */
+/** Longer than that of other calls, since a large book takes longer to sum up. */
 const deadlineMs = 10_000;
 
 const reads = { idempotent: true };

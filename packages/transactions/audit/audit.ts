@@ -57,7 +57,7 @@ export interface BookQuery {
   readonly gids: string;
 }
 
-/** Content of a PENDING order. It equals no entry of another service. */
+/** Content of a transaction whose outcome its initiator does not know yet. It equals no entry of another service. */
 export const pendingContent = 'PENDING';
 
 const forgottenPrepared: Statement<{ forgotten: number }> = {

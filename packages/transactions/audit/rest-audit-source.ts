@@ -14,7 +14,7 @@ import type { AuditSource } from './audit.js';
 import { entriesSchema, pageSchema, summarySchema, type Entries, type Summary } from './books-resource.js';
 import { booksPrefix } from '#contract/internal-paths.js';
 
-/** Longer than an order's deadline, since a large book takes longer to sum up. */
+/** Longer than that of other calls, since a large book takes longer to sum up. */
 const deadlineMs = 10_000;
 
 /** The books of another service, over REST. */

@@ -1,6 +1,6 @@
 import {
   RetentionService,
-  type CloseOrdersRequest,
+  type CloseGidsRequest,
   type ListUnsettledRequest,
   type ReadProgressRequest,
   type RetentionServer,
@@ -18,10 +18,10 @@ const deadlineMs = 10_000;
 
 export function serveRetention(server: ServiceServer, records: WorkingRecords): void {
   const implementation: RetentionServer = {
-    closeOrders: unary(
-      (request: CloseOrdersRequest) =>
-        records.closeOrders?.(request) ??
-        Promise.reject(new Problem('not-found', 'This service has no orders')),
+    closeGids: unary(
+      (request: CloseGidsRequest) =>
+        records.closeGids?.(request) ??
+        Promise.reject(new Problem('not-found', 'This service begins no transactions')),
     ),
     readProgress: unary((request: ReadProgressRequest) => records.readProgress(request)),
     listUnsettled: unary((request: ListUnsettledRequest) => records.listUnsettled(request)),
@@ -41,7 +41,7 @@ export function remoteRecords(service: ServiceName, clients: ServiceClients): Wo
     throw new Problem('upstream-unavailable', `${method.path} at ${service} ended with a ${result.outcome}`);
   };
   return {
-    closeOrders: (request) => ask(RetentionService.closeOrders, request),
+    closeGids: (request) => ask(RetentionService.closeGids, request),
     readProgress: (request) => ask(RetentionService.readProgress, request),
     listUnsettled: (request) => ask(RetentionService.listUnsettled, request),
     retire: (request) => ask(RetentionService.retire, request),

@@ -1,6 +1,6 @@
 import type {
-  CloseOrdersReply,
-  CloseOrdersRequest,
+  CloseGidsReply,
+  CloseGidsRequest,
   ListUnsettledReply,
   ListUnsettledRequest,
   ReadProgressReply,
@@ -14,8 +14,8 @@ export interface WorkingRecords {
   readProgress(request: ReadProgressRequest): Promise<ReadProgressReply>;
   listUnsettled(request: ListUnsettledRequest): Promise<ListUnsettledReply>;
   retire(request: RetireRequest): Promise<RetireReply>;
-  /** Only the order service has it. */
-  closeOrders?(request: CloseOrdersRequest): Promise<CloseOrdersReply>;
+  /** Only a service that begins transactions has it. */
+  closeGids?(request: CloseGidsRequest): Promise<CloseGidsReply>;
 }
 
 /** Maximum number of gids in a request or a reply. As JSON, they fit into the body of a REST call. */

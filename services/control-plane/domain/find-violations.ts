@@ -1,10 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type {
-  BookComparison,
-  ComparedPage,
-  Difference,
-  ListedPage,
-} from './book-comparison.js';
+import type { BookComparison, ComparedPage, Difference, ListedPage } from './book-comparison.js';
 import type { GidRange } from '#transactions/retention/gid-range.js';
 
 /** The lasting differences between two books. */

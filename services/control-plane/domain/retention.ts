@@ -46,7 +46,7 @@ export class Retention {
 
   async runRound(): Promise<void> {
     const { books, retentionMs } = this.parts;
-    const { last = '' } = (await books.order.records.closeOrders?.({ retentionMs })) ?? {};
+    const { last = '' } = (await books.order.records.closeGids?.({ retentionMs })) ?? {};
     if (last === '') return;
     const progress = await Promise.all(this.services.map((one) => one.readProgress({ first: allGids.last })));
     let first: string | undefined = minGid(progress.map(({ horizon }) => horizon));

@@ -1,4 +1,4 @@
-import type { CloseOrdersReply, CloseOrdersRequest } from '#generated/tristate/retention/v1/retention.js';
+import type { CloseGidsReply, CloseGidsRequest } from '#generated/tristate/retention/v1/retention.js';
 import type { Sql, Statement } from '#database/postgres/sql.js';
 import { firstGidAt } from '#transactions/retention/gid-range.js';
 import { participantTables } from '#transactions/retention/participant-tables.js';
@@ -25,7 +25,7 @@ export class OrderRecords extends PostgresRecords {
   }
 
   /** Uses the slowest clock, and stops at an existing order. So a clock that is ahead cannot close future ids. */
-  async closeOrders({ retentionMs }: CloseOrdersRequest): Promise<CloseOrdersReply> {
+  async closeGids({ retentionMs }: CloseGidsRequest): Promise<CloseGidsReply> {
     const clocks = await this.runOnAll(readClock, []);
     const nowMs = Math.min(Date.now(), ...clocks.map(({ now }) => now.getTime()));
     const expired = await this.runOnAll(latestBefore, [firstGidAt(nowMs - retentionMs)]);

@@ -28,15 +28,15 @@ export interface CallSettings {
 export type Callee = ServiceName | { readonly address: string };
 
 /** Calls the other services, over gRPC or the RPC of this repository. */
-export interface ServiceClients {
-  readonly callees: Callees;
+export abstract class ServiceClients {
+  abstract readonly callees: Callees;
   /** Name of this process. */
-  readonly self: string;
+  abstract readonly self: string;
   /**
    * Makes a call. Its deadline is `deadlineAtMs` (epoch milliseconds), or that of the current request if it is
    * earlier.
    */
-  ask<Request, Reply>(
+  abstract ask<Request, Reply>(
     callee: Callee,
     method: UnaryMethod<Request, Reply>,
     request: Request,
@@ -44,12 +44,12 @@ export interface ServiceClients {
     settings?: CallSettings,
   ): Promise<CallResult<Reply>>;
   /** The streams of a StreamChannel to one process. */
-  streamsTo<Request, Reply>(
+  abstract streamsTo<Request, Reply>(
     address: string,
     method: StreamMethod<Request, Reply>,
   ): StreamSource<Request, Reply>;
   /** Closes the connections of `ask`. */
-  close(): void;
+  abstract close(): void;
 }
 
 /** The client's end of a stream. The RPC offers that part of a stream of grpc-js. */

@@ -9,19 +9,19 @@ export interface Drainable {
 }
 
 /** Serves the other services, over gRPC or the RPC of this repository. */
-export interface ServiceServer {
+export abstract class ServiceServer {
   /** Name of this process, sent to its callers. */
-  readonly processName: string;
-  readonly logger: Logger;
+  abstract readonly processName: string;
+  abstract readonly logger: Logger;
   /** @param endpoint ends the service's streams before the server closes */
-  add(
+  abstract add(
     definition: ServiceDefinition,
     implementation: UntypedServiceImplementation,
     endpoint?: Drainable,
   ): void;
-  listen(address: Address): Promise<void>;
+  abstract listen(address: Address): Promise<void>;
   /** Rejects new calls, finishes those in flight, and cuts the rest after 5 s. */
-  close(): Promise<void>;
+  abstract close(): Promise<void>;
 }
 
 /** The server's end of a stream. The RPC offers that part of a stream of grpc-js. */

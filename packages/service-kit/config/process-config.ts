@@ -42,57 +42,57 @@ import { retention } from './retention-value.js';
  * The configuration of one service process. No other code of the services reads the environment. It is parsed
  * once, typed and frozen. A process with an invalid key does not start.
  */
-export interface ProcessConfig {
-  readonly service: ServiceName;
+export abstract class ProcessConfig {
+  abstract readonly service: ServiceName;
   /** All services of the shop, as the values declare them. */
-  readonly services: Declarations;
+  abstract readonly services: Declarations;
   /** Name of this process, for example `order-1`. Responses contain it in X-Served-By. */
-  readonly name: string;
+  abstract readonly name: string;
   /** 1 to 10. */
-  readonly stage: number;
-  readonly http: Address;
+  abstract readonly stage: number;
+  abstract readonly http: Address;
   /** How the services call each other. */
-  readonly transport: Transport;
+  abstract readonly transport: Transport;
   /** Absent if no service calls this process over gRPC. */
-  readonly grpc: Address | undefined;
+  abstract readonly grpc: Address | undefined;
   /** Absent if no service calls this process over the RPC. */
-  readonly rpc: Address | undefined;
+  abstract readonly rpc: Address | undefined;
   /** Host name for other processes, if this one listens on all addresses of its machine. */
-  readonly advertisedHost: string;
+  abstract readonly advertisedHost: string;
   /** The only database of this process, or the first one by context. */
-  readonly database: DatabaseConfig | undefined;
+  abstract readonly database: DatabaseConfig | undefined;
   /** Undefined if `database` contains all data of this process. */
-  readonly contexts: ContextConfigs | undefined;
-  readonly consistency: ConsistencyConfig;
-  readonly overload: OverloadConfig;
-  readonly balancing: BalancingConfig;
+  abstract readonly contexts: ContextConfigs | undefined;
+  abstract readonly consistency: ConsistencyConfig;
+  abstract readonly overload: OverloadConfig;
+  abstract readonly balancing: BalancingConfig;
   /** Only for the database failover. */
-  readonly databaseFailover: DatabaseFailoverConfig | undefined;
+  abstract readonly databaseFailover: DatabaseFailoverConfig | undefined;
   /** Absent in the stages before the cache. */
-  readonly redis: RedisConfig | undefined;
+  abstract readonly redis: RedisConfig | undefined;
   /** Replicated store; undefined at the stages without one. */
-  readonly store: StoreAccess | undefined;
-  readonly heartbeat: HeartbeatConfig;
+  abstract readonly store: StoreAccess | undefined;
+  abstract readonly heartbeat: HeartbeatConfig;
   /** Version of the shop's code, for the list of members. */
-  readonly version: string;
+  abstract readonly version: string;
   /** Addresses of the other services' processes, for the transport. */
-  readonly peers: ReadonlyMap<ServiceName, readonly string[]>;
-  readonly order: {
+  abstract readonly peers: ReadonlyMap<ServiceName, readonly string[]>;
+  abstract readonly order: {
     readonly protocol: ProtocolName;
     readonly deadlineMs: number;
     /** Transactions that the coordinator has in flight at once. */
     readonly maxInFlight: number;
   };
   /** Time for which the working records of an ended transaction are kept. Absent or Infinity: for ever. */
-  readonly retentionMs?: number;
-  readonly topology: Topology | undefined;
+  abstract readonly retentionMs?: number;
+  abstract readonly topology: Topology | undefined;
   /** Address of the console for browsers, to which `/` leads. */
-  readonly consoleUrl: string | undefined;
+  abstract readonly consoleUrl: string | undefined;
   /** OpenTelemetry collector that receives the spans of this process. Without it, there are no spans. */
-  readonly tracing: TracingConfig | undefined;
-  readonly secrets: Secrets;
-  readonly passwordCost: PasswordCost;
-  readonly logLevel: string;
+  abstract readonly tracing: TracingConfig | undefined;
+  abstract readonly secrets: Secrets;
+  abstract readonly passwordCost: PasswordCost;
+  abstract readonly logLevel: string;
 }
 
 export const passwordCosts = ['full', 'low'] as const;

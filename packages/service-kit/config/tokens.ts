@@ -1,4 +1,4 @@
-/** Injection tokens for values without a class of their own. */
+/** Injection tokens. Only `FAILPOINTS` is needed: the others are aliases of classes. */
 export const PROCESS_CONFIG = Symbol('PROCESS_CONFIG');
 export const LOGGER = Symbol('LOGGER');
 export const FAILPOINTS = Symbol('FAILPOINTS');

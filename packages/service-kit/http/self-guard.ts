@@ -1,14 +1,13 @@
-import { Inject, Injectable, type CanActivate, type ExecutionContext } from '@nestjs/common';
+import { Injectable, type CanActivate, type ExecutionContext } from '@nestjs/common';
 import type { FastifyRequest } from 'fastify';
 import { bearerToken, secretsEqual } from '../auth/secrets.js';
-import type { ProcessConfig } from '../config/process-config.js';
-import { PROCESS_CONFIG } from '../config/tokens.js';
+import { ProcessConfig } from '../config/process-config.js';
 import { requireAdmin } from './principal.js';
 
 /** Requires the admin token. Inside its pod, which may lack that token, the service's own key is accepted too. */
 @Injectable()
 export class SelfGuard implements CanActivate {
-  constructor(@Inject(PROCESS_CONFIG) private readonly config: ProcessConfig) {}
+  constructor(private readonly config: ProcessConfig) {}
 
   canActivate(context: ExecutionContext): boolean {
     const request = context.switchToHttp().getRequest<FastifyRequest>();

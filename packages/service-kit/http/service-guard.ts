@@ -1,4 +1,4 @@
-import { Inject, Injectable, type CanActivate, type ExecutionContext } from '@nestjs/common';
+import { Injectable, type CanActivate, type ExecutionContext } from '@nestjs/common';
 import type { FastifyRequest } from 'fastify';
 import { Callers } from '../auth/callers.js';
 import { bearerToken } from '../auth/secrets.js';
@@ -7,7 +7,7 @@ import { Problem } from '#contract/errors/problem.js';
 /** Requires the key of a service with permission for the route. */
 @Injectable()
 export class ServiceGuard implements CanActivate {
-  constructor(@Inject(Callers) private readonly callers: Callers) {}
+  constructor(private readonly callers: Callers) {}
 
   canActivate(context: ExecutionContext): boolean {
     const { headers, url } = context.switchToHttp().getRequest<FastifyRequest>();

@@ -1,9 +1,11 @@
-import type { LoggerService } from '@nestjs/common';
-import { pino, stdTimeFunctions, type Logger } from 'pino';
+import type { Abstract, LoggerService } from '@nestjs/common';
+import { pino, stdTimeFunctions, type Logger as PinoLogger } from 'pino';
 import type { ProcessConfig } from '../config/process-config.js';
 import { currentScope } from './correlation.js';
 
-export type { Logger } from 'pino';
+export type Logger = PinoLogger;
+/** Injection token of pino's logger, which has no class. */
+export const Logger = class Logger {} as unknown as Abstract<Logger>;
 
 /**
  * Writes JSON lines to standard output, with the name of the process and the correlation id of the request.

@@ -1,10 +1,10 @@
-import type { DynamicModule, Provider } from '@nestjs/common';
+import type { Abstract, DynamicModule, Provider } from '@nestjs/common';
 import { Callers } from '../auth/callers.js';
 import { Tokens } from '../auth/tokens.js';
 import { ConsistentReader } from '#database/consistency/consistent-reader.js';
 import { SessionTokens } from '#database/consistency/session-token.js';
 import { Sessions } from '#database/consistency/sessions.js';
-import type { ProcessConfig } from '../config/process-config.js';
+import { ProcessConfig } from '../config/process-config.js';
 import { ContextDatabases, openContextDatabases } from '#database/contexts/context-databases.js';
 import { ActiveFaults } from '../faults/active-faults.js';
 import { ControlEndpoint } from '../faults/control-endpoint.js';
@@ -15,12 +15,12 @@ import { GrpcClients } from '../grpc/grpc-client.js';
 import { GrpcServer } from '../grpc/grpc-server.js';
 import { RpcClients } from '../rpc/rpc-clients.js';
 import { RpcServiceServer } from '../rpc/rpc-service-server.js';
-import type { ServiceClients } from '../calls/service-clients.js';
-import type { ServiceServer } from '../calls/service-server.js';
+import { ServiceClients } from '../calls/service-clients.js';
+import { ServiceServer } from '../calls/service-server.js';
 import { Health } from '../health/health.js';
 import { OperationsController } from '../http/operations.controller.js';
 import { currentReading } from '../logging/correlation.js';
-import { createLogger, type Logger } from '../logging/logger.js';
+import { createLogger, Logger } from '../logging/logger.js';
 import { HeartbeatSender } from '../membership/heartbeat-sender.js';
 import { MembershipView } from '../membership/members-view.js';
 import { Metrics } from '../metrics/metrics.js';
@@ -184,29 +184,37 @@ const withoutDatabase = { members: standAlone, position: () => Promise.resolve(s
 
 class ProcessPartsModule {}
 
+function provideValue<Value>(provide: Abstract<Value>, useValue: NoInfer<Value> | undefined): Provider {
+  return { provide, useValue };
+}
+
 /** Provides the parts for injection, by their classes, in every module of the process. */
 export function processPartsModule(parts: ProcessParts, more: readonly Provider[] = []): DynamicModule {
-  const provided: [unknown, unknown][] = [
-    [PROCESS_CONFIG, parts.config],
-    [LOGGER, parts.logger],
-    [Metrics, parts.metrics],
-    [Health, parts.health],
-    [FAILPOINTS, parts.failpoints],
-    [Trace, parts.trace],
-    [EventRecorder, parts.recorder],
-    [Settings, parts.settings],
-    [Admission, parts.admission],
-    [Callers, parts.callers],
-    [SERVICE_CLIENTS, parts.serviceClients],
-    [RestClients, parts.restClients],
-    [MembershipView, parts.membershipView],
-    [Tokens, parts.userTokens],
-    [ConsistentReader, parts.reader],
-    [SERVICE_SERVER, parts.serviceServer],
-    [ContextDatabases, parts.databases],
-    [Database, parts.database],
+  const providers = [
+    provideValue(ProcessConfig, parts.config),
+    provideValue(Logger, parts.logger),
+    provideValue(Metrics, parts.metrics),
+    provideValue(Health, parts.health),
+    { provide: FAILPOINTS, useValue: parts.failpoints },
+    provideValue(Trace, parts.trace),
+    provideValue(EventRecorder, parts.recorder),
+    provideValue(Settings, parts.settings),
+    provideValue(Admission, parts.admission),
+    provideValue(Callers, parts.callers),
+    provideValue(ServiceClients, parts.serviceClients),
+    provideValue(RestClients, parts.restClients),
+    provideValue(MembershipView, parts.membershipView),
+    provideValue(Tokens, parts.userTokens),
+    provideValue(ConsistentReader, parts.reader),
+    provideValue(ServiceServer, parts.serviceServer),
+    provideValue(ContextDatabases, parts.databases),
+    provideValue(Database, parts.database),
+    { provide: PROCESS_CONFIG, useExisting: ProcessConfig },
+    { provide: LOGGER, useExisting: Logger },
+    { provide: SERVICE_CLIENTS, useExisting: ServiceClients },
+    { provide: SERVICE_SERVER, useExisting: ServiceServer },
+    ...more,
   ];
-  const providers = [...provided.map(([provide, useValue]) => ({ provide, useValue }) as Provider), ...more];
   return {
     module: ProcessPartsModule,
     global: true,

@@ -1,9 +1,8 @@
-import { Body, Controller, Get, HttpCode, Inject, Param, Post, Res, UseGuards } from '@nestjs/common';
+import { Body, Controller, Get, HttpCode, Param, Post, Res, UseGuards } from '@nestjs/common';
 import type { FastifyReply } from 'fastify';
 import type { z } from 'zod';
 import { Tokens, type Principal } from '#service-kit/auth/tokens.js';
-import type { ProcessConfig } from '#service-kit/config/process-config.js';
-import { PROCESS_CONFIG } from '#service-kit/config/tokens.js';
+import { ProcessConfig } from '#service-kit/config/process-config.js';
 import { Problem } from '#contract/errors/problem.js';
 import { CurrentUser } from '#service-kit/http/principal.js';
 import { UserGuard } from '#service-kit/http/user-guard.js';
@@ -22,9 +21,9 @@ type AccountView = z.infer<typeof accountSchema>;
 @Controller('api')
 export class AccountsController {
   constructor(
-    @Inject(PostgresAccounts) private readonly accounts: PostgresAccounts,
-    @Inject(Tokens) private readonly tokens: Tokens,
-    @Inject(PROCESS_CONFIG) private readonly config: Pick<ProcessConfig, 'passwordCost'>,
+    private readonly accounts: PostgresAccounts,
+    private readonly tokens: Tokens,
+    private readonly config: ProcessConfig,
   ) {}
 
   @Post('accounts')

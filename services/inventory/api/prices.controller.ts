@@ -1,4 +1,4 @@
-import { Controller, Get, Inject, Query, UseGuards } from '@nestjs/common';
+import { Controller, Get, Query, UseGuards } from '@nestjs/common';
 import { pricesQuerySchema, type Prices } from '#contract/inventory/prices-resource.js';
 import { pricesPath } from '#contract/internal-paths.js';
 import { ServiceGuard } from '#service-kit/http/service-guard.js';
@@ -8,7 +8,7 @@ import { PostgresProducts } from '../adapters/products.js';
 @Controller(pricesPath)
 @UseGuards(ServiceGuard)
 export class PricesController {
-  constructor(@Inject(PostgresProducts) private readonly products: PostgresProducts) {}
+  constructor(private readonly products: PostgresProducts) {}
 
   @Get()
   async quote(@Query({ schema: pricesQuerySchema }) { sku }: { sku: string[] }): Promise<Prices> {

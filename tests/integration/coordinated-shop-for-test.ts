@@ -1,4 +1,6 @@
 import { randomUUID } from 'node:crypto';
+import type { AddedBranches } from '#contract/declarations.js';
+import type { Database } from '#database/postgres/database.js';
 import { findFreePorts } from '#launcher/ports.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import type { Failpoint } from '#protocols/commit/failpoints.js';
@@ -62,7 +64,7 @@ export class CoordinatedShopForTest {
   private readonly addresses = new Map<string, string[]>();
   private readonly closing: (() => unknown)[] = [];
 
-  /** @param moreOfAccount further handlers of the account service */
+  /** @param moreOfAccount further handlers of the account service. A second instance lacks them, as in an upgrade. */
   constructor(
     private readonly postgres: PostgresForTest,
     private readonly moreOfAccount: readonly BranchHandler[] = [],
@@ -74,10 +76,17 @@ export class CoordinatedShopForTest {
       await this.startParticipant('account'),
       await this.startParticipant('order'),
     ];
+    if (this.moreOfAccount.length > 0) await this.serve('account', account, [debitAccount]);
     const orders = new PostgresOrders(order);
     const prices = new PriceList({ quote: async (skus) => new Map(skus.map((sku) => [sku, 100])) });
     /** Orders one piece for 100. Each request reaches another instance of the order service. */
-    const place = (accountId: string, sku: string, protocol: CommitProtocolName, more: object = {}) => {
+    const place = (
+      accountId: string,
+      sku: string,
+      protocol: CommitProtocolName,
+      more: object = {},
+      addedBranches?: AddedBranches,
+    ) => {
       const channels = this.connect();
       const request = {
         accountId,
@@ -89,7 +98,7 @@ export class CoordinatedShopForTest {
       return new PlaceOrder(
         orders,
         prices,
-        new CoordinatedExecution(order, new CoordinatorClient(channels, logger)),
+        new CoordinatedExecution(order, new CoordinatorClient(channels, logger), undefined, addedBranches),
       )
         .place(request, Date.now() + 30_000)
         .then((placed) => (placed.result === 'placed' ? placed.order.status : placed.result))
@@ -111,16 +120,22 @@ export class CoordinatedShopForTest {
   private async startParticipant(service: 'inventory' | 'account' | 'order') {
     const schema = service === 'order' ? 'orders' : service;
     const database = await this.postgres.open(schema, [schema]);
+    const handlers = {
+      inventory: [reserveStock(() => undefined)],
+      account: [debitAccount, ...this.moreOfAccount],
+      order: [confirmOrder],
+    };
+    await this.serve(service, database, handlers[service]);
+    return database;
+  }
+
+  private async serve(service: string, database: Database, handlers: readonly BranchHandler[]) {
     const participant = newBareParticipantForTest(database, { service, failpoints: this.gates });
-    if (service === 'inventory') participant.register(reserveStock(() => undefined));
-    if (service === 'account')
-      for (const handler of [debitAccount, ...this.moreOfAccount]) participant.register<unknown>(handler);
-    if (service === 'order') participant.register(confirmOrder);
+    for (const handler of handlers) participant.register(handler);
     const server = newServerForTest('grpc', service, callers);
     await serveParticipant(server, participant, logger);
     await this.listen(service, server);
     this.closing.push(() => participant.stop());
-    return database;
   }
 
   private async startCoordinator() {
@@ -174,7 +189,7 @@ export class CoordinatedShopForTest {
   private async listen(service: string, server: ReturnType<typeof newServerForTest>): Promise<void> {
     const [port = 0] = await findFreePorts(1);
     await server.listen({ host: '127.0.0.1', port });
-    this.addresses.set(service, [`127.0.0.1:${port}`]);
+    this.addresses.set(service, [...(this.addresses.get(service) ?? []), `127.0.0.1:${port}`]);
     this.closing.push(() => server.close());
   }
 

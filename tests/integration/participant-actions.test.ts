@@ -2,22 +2,19 @@ import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { v7 as uuidv7 } from 'uuid';
 import { Book } from '#generated/tristate/audit/v1/audit.js';
-import { ExecuteReply_Outcome as Outcome } from '#generated/tristate/coordinator/v1/coordinator.js';
-import { Protocol } from '#generated/tristate/transaction/v1/transaction.js';
 import type { Database } from '#database/postgres/database.js';
 import { migrate } from '#database/postgres/migrations.js';
 import type { Sql } from '#database/postgres/sql.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import { BranchBook } from '#transactions/audit/branch-book.js';
 import { branchOf, type Branch } from '#transactions/branches/branch.js';
-import { toWire } from '#transactions/branches/formats.js';
 import type { CoordinatorChannels } from '#transactions/client/coordinator-channels.js';
 import { CoordinatorClient } from '#transactions/client/coordinator-client.js';
 import { defineHandler, refuse } from '#transactions/participant/define-handler.js';
 import { participantMigrations } from '#transactions/participant-migrations.js';
 import { allGids } from '#transactions/retention/gid-range.js';
 import { debitAccount } from '#services/account/adapters/debit-account.js';
-import { balanceOf, debit, heldOf, newAccount } from './branch-fixtures.js';
+import { balanceOf, debit, heldOf, newAccount, newProduct, stockOf } from './branch-fixtures.js';
 import { CoordinatedShopForTest } from './coordinated-shop-for-test.js';
 import { ask, newBareParticipantForTest, type Message } from './participant-for-test.js';
 import { deposit, withdraw, withdrawSteps } from './plain-handlers.js';
@@ -72,19 +69,117 @@ describe.each(['saga', 'tcc', '2pc', '3pc'] as const)(
   },
 );
 
-describe('the coordinator', () => {
-  it.each([
-    ['unknown-participant', { participant: 'acount' }],
-    ['unknown-action', { action: 'withdrew' }],
-    ['unknown-action', { participant: 'inventory' }],
-  ])('refuses with %s before it logs or sends anything', async (code, wrong) => {
-    const [gid, account] = [uuidv7(), await newAccount(shop.account, 100)];
-    const branches = [withdrawal(account), { ...withdrawal(account), ...wrong }].map(toWire);
-    const request = { gid, protocol: Protocol.SAGA, branches, resumed: false, epoch: 0 };
-    const result = await channels.execute(request, Date.now() + 30_000);
-    expect(result).toMatchObject({ reply: { outcome: Outcome.UNDELIVERABLE, code } });
-    expect(await query(shop.log, `SELECT FROM coordinator.log WHERE gid = '${gid}'`)).toEqual([]);
+/** Orders one of five pieces for 100, with a fourth branch. */
+async function placeWith(protocol: CommitProtocolName, added: Record<string, string>) {
+  const [account, sku] = [await newAccount(shop.account, 100), await newProduct(shop.inventory, 5)];
+  const status = await shop.place(account, sku, protocol, {}, added);
+  const [order] = (await shop.orders.ofAccount(account, 1, 1)).items;
+  const spendable = (await balanceOf(shop.account, account)) - (await heldOf(shop.account, account));
+  const { available } = await stockOf(shop.inventory, sku);
+  return { status, stored: order?.status, code: order?.code, spendable, available };
+}
+const withoutEffect = { status: 'REJECTED', stored: 'REJECTED', spendable: 100, available: 5 };
+
+describe.each(['saga', 'tcc', '2pc', '3pc', 'none'] as const)(
+  'a branch that cannot be sent under %s',
+  (protocol) => {
+    it.each([
+      ['unknown-participant', { participant: 'acount' }],
+      ['unknown-action', { action: 'withdrew' }],
+      ['unknown-action', { participant: 'inventory' }],
+      ['invalid-payload', { payload: 'a\u0000' }],
+    ])('is refused with %s before the transaction begins', async (code, wrong) => {
+      const [gid, account] = [uuidv7(), await newAccount(shop.account, 100)];
+      const branches = [withdrawal(account), { ...withdrawal(account), ...wrong }];
+      expect(await execute(protocol, branches, gid)).toEqual({ outcome: 'aborted', code });
+      const log = await query(
+        shop.log,
+        `SELECT kind FROM coordinator.log WHERE gid = '${gid}' ORDER BY kind`,
+      );
+      expect(log).toEqual([{ kind: 'abort' }, { kind: 'end' }]);
+      expect(await query(shop.account, `SELECT FROM account.fence WHERE gid = '${gid}'`)).toEqual([]);
+      expect(await balanceOf(shop.account, account)).toBe(100);
+    });
+
+    it('stays refused for a later coordinator that could send it', async () => {
+      const [gid, branch] = [uuidv7(), withdrawal(await newAccount(shop.account, 100))];
+      await execute(protocol, [{ ...branch, action: 'notYetDeployed' }], gid);
+      await shop.takeOver();
+      expect(await execute(protocol, [branch], gid)).toEqual({ outcome: 'aborted', code: 'unknown-action' });
+    });
+
+    it.each([
+      ['unknown-participant', { shipping: 'bookShipment' }],
+      ['unknown-action', { account: 'withdrew' }],
+    ])('rejects its order with %s', async (code, added) => {
+      expect(await placeWith(protocol, added)).toEqual({ ...withoutEffect, code });
+    });
+  },
+);
+
+describe('a payload that the schema of its action rejects', () => {
+  const stricter = defineHandler({
+    ...withdrawSteps,
+    action: { ...withdraw.action, payload: withdraw.action.payload.refine(() => false) },
+  });
+  const newStricterParticipant = () => {
+    const participant = newBareParticipantForTest(shop.account);
+    participant.register(stricter);
+    return participant;
+  };
+  const newMessage = async () => {
+    const account = await newAccount(shop.account, 100);
+    return { gid: uuidv7(), action: withdrawal(account), account, term: shop.coordinator.termNumber ?? 0 };
+  };
+
+  it.each(['saga', 'tcc', '2pc', '3pc'] as const)('rejects its order under %s', async (protocol) => {
+    const placed = await placeWith(protocol, { account: 'withdraw' });
+    expect(placed).toEqual({ ...withoutEffect, code: 'invalid-payload' });
+  });
+
+  it.each(['apply', 'try', 'prepare', 'can-commit'] as const)(
+    'stays refused in %s for an instance that would accept it',
+    async (phase) => {
+      const { account, ...message } = await newMessage();
+      for (const _ of [1, 2])
+        expect(await ask(newStricterParticipant(), { ...message, phase })).toBe('invalid-payload');
+      expect(await ask(newParticipant(), { ...message, phase })).toBe('cancelled');
+      expect([await balanceOf(shop.account, account), await heldOf(shop.account, account)]).toEqual([100, 0]);
+    },
+  );
+
+  it.each(['apply', 'try'] as const)(
+    'is not refused in %s after another instance has accepted it, and is compensated',
+    async (phase) => {
+      const { account, ...message } = await newMessage();
+      expect(await ask(newParticipant(), { ...message, phase })).toBe('done');
+      for (const next of [phase, 'cancel'] as const)
+        expect(await ask(newStricterParticipant(), { ...message, phase: next })).toBe('done');
+      expect([await balanceOf(shop.account, account), await heldOf(shop.account, account)]).toEqual([100, 0]);
+    },
+  );
+});
+
+describe('an instance without the action', () => {
+  it('neither refuses nor acknowledges a message, so that no compensation is skipped', async () => {
+    const account = await newAccount(shop.account, 100);
+    const message = { gid: uuidv7(), action: withdrawal(account), term: shop.coordinator.termNumber ?? 0 };
+    const former = newBareParticipantForTest(shop.account);
+    former.register(debitAccount);
+    await ask(newParticipant(), { ...message, phase: 'apply' });
+    for (const phase of ['apply', 'cancel'] as const)
+      expect(await ask(former, { ...message, phase })).toBe('invalid-message');
+    expect(await ask(newParticipant(), { ...message, phase: 'cancel' })).toBe('done');
     expect(await balanceOf(shop.account, account)).toBe(100);
+  });
+});
+
+describe('the coordinator', () => {
+  it('sends a branch only to the instances that have its action', async () => {
+    const account = await newAccount(shop.account, 0);
+    // Without a protocol, a message to the other instance would not be repeated.
+    for (let count = 0; count < 4; count += 1)
+      expect(await execute('none', [payment(account)])).toEqual({ outcome: 'committed' });
   });
 
   it('knows the actions as soon as it has taken over', async () => {

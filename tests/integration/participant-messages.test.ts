@@ -61,13 +61,6 @@ describe('a participant', () => {
       ['no action where there is work to do', { action: undefined }],
       ['an empty action', { action: WireBranch.create() }],
       ['an action that nobody registered', { action: toWire({ ...debited, action: 'other' }) }],
-      ['an amount below nothing', { action: toWire(debit(randomUUID(), -1)) }],
-      ['an amount that is no number', { action: toWire(debit(randomUUID(), Number.NaN)) }],
-      ['an account that is no UUID', { action: toWire(debit('mine', 1)) }],
-      ['no items', { action: toWire(reserve()) }],
-      ['a quantity of nothing', { action: toWire(reserve({ ...item, quantity: 0 })) }],
-      ['a negative price', { action: toWire(reserve({ ...item, priceMinor: -1 })) }],
-      ['one product twice', { action: toWire(reserve(item, item)) }],
       ['a payload that is not JSON', { action: { ...toWire(debited), payload: Buffer.from('{') } }],
       ['no term', { term: 0 }],
     ];
@@ -79,6 +72,21 @@ describe('a participant', () => {
       expect(reply).toMatchObject({ gid: request.gid, result: Result.INVALID, code: 'invalid-message' });
       expect(more).toEqual([]);
       expect(await rejected('invalid-message')).toBe(before + 1);
+    });
+
+    it.each([
+      ['an amount below nothing', debit(randomUUID(), -1)],
+      ['an amount that is no number', debit(randomUUID(), Number.NaN)],
+      ['an account that is no UUID', debit('mine', 1)],
+      ['no items', reserve()],
+      ['a quantity of nothing', reserve({ ...item, quantity: 0 })],
+      ['a negative price', reserve({ ...item, priceMinor: -1 })],
+      ['one product twice', reserve(item, item)],
+    ])('a payload with %s, for good', async (_, action) => {
+      const request = requestOf({ gid: randomUUID(), action, phase: 'apply' });
+      expect(await participant.handle(request)).toMatchObject([
+        { result: Result.REFUSED, code: 'invalid-payload' },
+      ]);
     });
 
     it.each(['commit', 'confirm', 'pre-commit', 'do-commit', 'redo'] as const)(

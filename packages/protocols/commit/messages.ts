@@ -33,6 +33,17 @@ export const contradictionCode = 'contradiction';
 /** A full coordinator has aborted the transaction instead of starting it. */
 export const overloadedCode = 'too-many-orders';
 
+/** A branch cannot be executed with its payload. */
+export const invalidPayloadCode = 'invalid-payload';
+
+const refusalCodes = [overloadedCode, 'unknown-participant', 'unknown-action', invalidPayloadCode] as const;
+export type RefusalCode = (typeof refusalCodes)[number];
+
+/** Whether the coordinator may have aborted the transaction instead of starting it. No branch has got a message then. */
+export function isRefusal(code: AbortCode): code is RefusalCode {
+  return refusalCodes.some((one) => one === code);
+}
+
 export type Outcome = { outcome: 'committed' } | { outcome: 'aborted'; code: AbortCode };
 
 /**

@@ -29,8 +29,8 @@ export interface TransactionRequest {
 export type TransactionResult = Outcome | { readonly outcome: 'unknown' };
 
 /**
- * Runs transactions through the coordinator. A full coordinator aborts one with `overloadedCode`, without a message to
- * any branch.
+ * Runs transactions through the coordinator. After an abort whose code `isRefusal`, no branch may have got a message. A
+ * caller that is a participant itself must then end its own branch.
  */
 export class CoordinatorClient {
   constructor(
@@ -47,13 +47,8 @@ export class CoordinatorClient {
     const { outcome, code } = result.reply;
     if (outcome === WireOutcome.COMMITTED) return { outcome: 'committed' };
     if (outcome === WireOutcome.ABORTED) return { outcome: 'aborted', code };
-    if (outcome === WireOutcome.UNDELIVERABLE) {
-      const actions = branches.map(({ participant, action }) => `${participant}.${action}`);
-      this.logger.error(
-        { gid, code, actions },
-        'the coordinator cannot send a branch, and has not begun the transaction',
-      );
-    }
+    if (outcome === WireOutcome.UNAVAILABLE)
+      this.logger.warn({ gid }, 'the coordinator waits for a participant, and has not begun the transaction');
     return { outcome: 'unknown' };
   }
 

@@ -1,11 +1,13 @@
 import { Problem } from '#contract/errors/problem.js';
 import { hasSqlState, sqlState } from '#database/postgres/sql-state.js';
+import { invalidPayloadCode } from '#protocols/commit/messages.js';
 import { Semaphore } from '#service-kit/overload/semaphore.js';
 import type { Clock } from '../runtime/clock.js';
 import { allAlone, inHalves, SetQueue } from '../runtime/set-queue.js';
 import type { BranchDatabase } from './branch-database.js';
-import { contradicted, done, type Answer, type ParticipantPhase } from './branch-message.js';
+import { contradicted, decisions, done, type Answer, type ParticipantPhase } from './branch-message.js';
 import {
+  applyResultOf,
   only,
   type ApplyResult,
   type BranchHandler,
@@ -48,8 +50,9 @@ export interface Task {
   readonly key: BranchKey;
   readonly phase: ParticipantPhase;
   readonly handler: BranchHandler;
-  /** Both may be undefined in a decision. */
+  /** May be undefined in a decision. */
   readonly action: string | undefined;
+  /** Undefined without an action, or if its schema has rejected it. */
   readonly payload: unknown;
   readonly attempt: number;
   /** Cause of the abort. */
@@ -85,6 +88,7 @@ export class BranchExecutor {
   /** Throws if the outcome is unknown. */
   async perform(task: Task): Promise<Answer> {
     const { key, phase, code } = task;
+    if (task.payload === undefined && !decisions.has(phase)) return this.refusePayload(task);
     const handler = this.mayBelongToOther(task) ? await this.ownerOf(task) : task.handler;
     switch (phase) {
       case 'apply':
@@ -112,6 +116,14 @@ export class BranchExecutor {
       case 'undo':
         return cancelled({ result: await this.work.use(() => handler.undo(this.database, key)), setSize: 1 });
     }
+  }
+
+  /** An instance with another version of the schema may accept the payload. The fence decides which one was first. */
+  private async refusePayload({ key, handler }: Task): Promise<Answer> {
+    const code = invalidPayloadCode;
+    const { fence } = await this.work.use(() => handler.forbid(this.database, { ...key, code }));
+    const result = applyResultOf(fence?.state === 'cancelled' ? { state: 'refused', code } : fence);
+    return applied('applied', { result, setSize: 1 });
   }
 
   /** A coordinator that has no record of a transaction decides a reservation without naming its action. */

@@ -235,8 +235,14 @@ export class Participant {
     const { phase, action } = message;
     const handler = action === undefined ? this.handlers.first : this.handlers.get(action.action);
     if (handler === undefined) return undefined;
-    const payload = action === undefined ? undefined : handler.action.payload.safeParse(action.payload).data;
-    if (payload === undefined && !decisions.has(phase)) return undefined;
+    const parsed =
+      action?.payload === undefined ? undefined : handler.action.payload.safeParse(action.payload);
+    const payload = parsed?.data;
+    if (payload === undefined && !decisions.has(phase)) {
+      if (parsed?.error === undefined || !mayRefuseByFence(handler, phase)) return undefined;
+      const about = { gid: request.gid, action: handler.action.name, issues: parsed.error.issues };
+      this.options.logger.error(about, 'the payload of a branch does not match the schema of its action');
+    }
     const { gid, branch, attempt, code } = request;
     return { key: { gid, branch }, phase, handler, action: action?.action, payload, attempt, code };
   }
@@ -247,4 +253,9 @@ export class Participant {
     if (service === undefined || isRepairPhase(phase)) return undefined;
     return failpoints.hit(`${service}.${phase}.${moment}`, request);
   }
+}
+
+/** A try that stores nothing leaves no trace in the fence, although another instance may have voted yes. */
+function mayRefuseByFence({ reservations }: BranchHandler, phase: ParticipantPhase): boolean {
+  return !isRepairPhase(phase) && (phase !== 'try' || reservations !== undefined);
 }

@@ -110,6 +110,11 @@ export class TransactionRuntime {
     return this.open.has(gid);
   }
 
+  /** Whether the transaction is open, or has ended here recently. */
+  knows(gid: string): boolean {
+    return this.open.has(gid) || this.ended.get(gid) !== undefined;
+  }
+
   /** Whether the transaction may have ended here so long ago that only the log knows it. */
   mayHaveForgotten(gid: string): boolean {
     return this.ended.mayHaveForgotten(gid);
@@ -312,12 +317,8 @@ export class TransactionRuntime {
     metrics.transactions.observe({ protocol, outcome: outcome.outcome }, seconds);
     logger.debug({ gid, correlationId, protocol, ...outcome }, 'transaction ended');
     this.recordEvent(running, { kind: 'ended', outcome: textOf(outcome) });
-    if (running.protocol.recovers) this.remember(gid, outcome);
+    if (running.protocol.recovers) this.ended.set(gid, outcome);
     for (const resolve of running.waiters) resolve(outcome);
-  }
-
-  private remember(gid: string, outcome: Outcome): void {
-    this.ended.set(gid, outcome);
   }
 
   private diverged(running: Running, branches: readonly number[]): void {

@@ -73,8 +73,8 @@ const readyWithinMs = 250;
  */
 export class ParticipantChannels implements BranchSender {
   private readonly ofService = new Map<string, ServiceChannels<Channel>>();
-  /** By participant: the actions that any of its instances has announced in this term. */
-  private readonly actions = new Map<string, Set<string>>();
+  /** The latest announcement of each instance. It counts also while the instance is down. */
+  private readonly actions = new WeakMap<Channel, readonly string[]>();
   private readonly waiting = new Set<() => void>();
 
   constructor(private readonly parts: ChannelsParts) {
@@ -86,19 +86,18 @@ export class ParticipantChannels implements BranchSender {
     }
   }
 
-  /** The first of the branches that no participant is known to execute. */
-  findUndeliverable(branches: readonly Branch[]): Undeliverable | undefined {
-    for (const branch of branches) {
-      if (!this.ofService.has(branch.participant))
-        return { undeliverable: branch, code: 'unknown-participant' };
-      const actions = this.actions.get(branch.participant);
-      if (actions?.has(branch.action) === true || isLegacy(branch)) continue;
-      return {
-        undeliverable: branch,
-        code: actions === undefined ? 'participant-unavailable' : 'unknown-action',
-      };
-    }
-    return undefined;
+  whyUndeliverable(branch: Branch): Undeliverable | undefined {
+    const { participant, action } = branch;
+    const channels = this.ofService.get(participant);
+    if (channels === undefined)
+      return { code: 'unknown-participant', detail: `${participant} is not declared as a participant` };
+    if (isLegacy(branch)) return undefined;
+    const known = channels.all.flatMap((channel) => this.actions.get(channel) ?? []);
+    if (known.includes(action)) return undefined;
+    if (known.length === 0)
+      return { code: 'unavailable', detail: `no instance of ${participant} has announced its actions` };
+    const detail = `${participant} has no action ${action}, only ${[...new Set(known)].join(', ')}`;
+    return { code: 'unknown-action', detail };
   }
 
   send(message: BranchMessage): Promise<void> | undefined {
@@ -116,7 +115,7 @@ export class ParticipantChannels implements BranchSender {
   ): void {
     const action = branches[branch];
     if (action === undefined) return;
-    const channel = this.channelsOf(action, gid)?.choose(keyOf(action, gid));
+    const channel = this.choose(action, gid);
     const message = { gid, branch, phase, attempt: 2, code, correlationId };
     channel?.write(this.request(message, action, channel.peer));
   }
@@ -140,8 +139,8 @@ export class ParticipantChannels implements BranchSender {
   }
 
   private allOpen(): boolean {
-    return [...this.ofService].every(
-      ([service, { all }]) => this.actions.has(service) && all.every(({ isOpen }) => isOpen),
+    return [...this.ofService.values()].every(
+      ({ all }) => all.some((channel) => this.actions.has(channel)) && all.every(({ isOpen }) => isOpen),
     );
   }
 
@@ -152,23 +151,29 @@ export class ParticipantChannels implements BranchSender {
   private write(message: BranchMessage, copies: number): undefined {
     const { action, gid } = message;
     if (copies === 0) return;
-    const channels = this.channelsOf(action, gid);
-    const channel = channels?.choose(keyOf(action, gid));
+    const channel = this.choose(action, gid);
     const request = this.request(message, action, channel?.peer ?? action.participant);
     if (channel === undefined) return;
-    channels?.noteSent(channel, messageId(request));
+    this.ofService.get(action.participant)?.noteSent(channel, messageId(request));
     for (let copy = 0; copy < copies; copy += 1) channel.write(request);
   }
 
-  /** Undefined for a logged transaction whose participant has been removed from the configuration since. */
-  private channelsOf({ participant }: Branch, gid: string): ServiceChannels<Channel> | undefined {
+  /**
+   * During a rolling upgrade, only some instances have a new action. If none has it any more, the message is lost. The
+   * transaction then stays open, since nothing else can compensate the branch.
+   */
+  private choose(branch: Branch, gid: string): Channel | undefined {
+    const { participant, action, routingKey } = branch;
     const channels = this.ofService.get(participant);
-    if (channels === undefined)
-      this.parts.logger.error(
-        { gid, participant },
-        'an open transaction needs a participant that is not declared',
-      );
-    return channels;
+    const chosen = channels?.choose(routingKey === '' ? gid : routingKey);
+    if (channels !== undefined && isLegacy(branch)) return chosen;
+    const isAble = (one: Channel | undefined): boolean =>
+      one?.isOpen === true && this.actions.get(one)?.includes(action) === true;
+    const able = isAble(chosen) ? chosen : channels?.all.find(isAble);
+    const obstacle = able === undefined ? this.whyUndeliverable(branch) : undefined;
+    if (obstacle !== undefined && obstacle.code !== 'unavailable')
+      this.parts.logger.error({ gid, code: obstacle.code }, `an open transaction waits: ${obstacle.detail}`);
+    return able;
   }
 
   private request(
@@ -203,7 +208,7 @@ export class ParticipantChannels implements BranchSender {
         open: () => inBatches(source.open()),
         opened: () => this.opened(),
         receive: (reply) => {
-          if (reply.actions.length > 0) return this.announced(service, reply.actions);
+          if (reply.actions.length > 0) return this.announced(channel, reply.actions);
           const outcome = reply.result === Result.DONE ? 'success' : 'failure';
           this.ofService.get(service)?.noteAnswered(messageId(reply), outcome);
           this.receiveReply(channel, reply);
@@ -214,8 +219,8 @@ export class ParticipantChannels implements BranchSender {
     return channel;
   }
 
-  private announced(service: string, actions: readonly string[]): void {
-    this.actions.set(service, new Set([...(this.actions.get(service) ?? []), ...actions]));
+  private announced(channel: Channel, actions: readonly string[]): void {
+    this.actions.set(channel, actions);
     this.opened();
   }
 
@@ -293,10 +298,6 @@ export class ParticipantChannels implements BranchSender {
 /** Identical for a message and its response. */
 function messageId({ gid, branch, phase }: BranchRequest | BranchReply): string {
   return `${gid}/${branch}/${phase}`;
-}
-
-function keyOf({ routingKey }: Branch, gid: string): string {
-  return routingKey === '' ? gid : routingKey;
 }
 
 function toEvent({ branch, phase: wire, result, code }: BranchReply): BranchEvent | undefined {

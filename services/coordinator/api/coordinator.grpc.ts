@@ -10,7 +10,7 @@ import {
   type RepairReply,
   type RepairRequest,
 } from '#generated/tristate/coordinator/v1/coordinator.js';
-import { defectOf, fromWire, protocolOfWire } from '#transactions/branches/formats.js';
+import { fromWire, protocolOfWire } from '#transactions/branches/formats.js';
 import type { Failpoints } from '#service-kit/faults/failpoints.js';
 import { messageCopies } from '#service-kit/faults/message-copies.js';
 import { Problem } from '#contract/errors/problem.js';
@@ -21,8 +21,7 @@ import type { Logger } from '#service-kit/logging/logger.js';
 import type { Log } from '#transactions/runtime/observers.js';
 import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
 import type { Trace } from '#service-kit/trace/trace.js';
-import type { Outcome } from '#protocols/commit/messages.js';
-import type { ActiveCoordinator, RecordOnDisk, Undeliverable } from '../domain/active-coordinator.js';
+import type { ActiveCoordinator, Execution, RecordOnDisk } from '../domain/active-coordinator.js';
 import { runInSpan, tracer } from '#service-kit/spans/tracer.js';
 
 const uuid = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/;
@@ -113,21 +112,12 @@ export async function receiveExecute(
 async function execute(
   { coordinator, failpoints, trace, logger }: ExecuteParts,
   transaction: Transaction,
-  { resumed, sender: to, branches }: ExecuteRequest,
+  { resumed, sender: to }: ExecuteRequest,
 ): Promise<ExecuteReply | readonly ExecuteReply[] | undefined> {
   const { gid, correlationId } = transaction;
   const ending = await coordinator.execute(transaction, resumed);
   if (ending === 'dropped') return undefined;
   if (ending === 'overloaded') logger.warn({ gid }, 'rejected a transaction: too many are in flight');
-  else if ('undeliverable' in ending) {
-    const { participant, action } = ending.undeliverable;
-    logger.error(
-      { gid, participant, action, code: ending.code },
-      'rejected a transaction: a branch cannot be sent',
-    );
-    // A caller of version 0.1 does not know this outcome.
-    if (branches[0]?.actionName === '') return undefined;
-  }
   const hit = failpoints.hit('coordinator.execute.before-reply', transaction);
   const copies = hit === undefined ? 1 : await messageCopies(hit);
   if (copies === 0) return undefined;
@@ -177,24 +167,17 @@ function toTransaction({
   if (protocol === undefined) return 'its protocol is unknown';
   if (sent.length === 0 || sent.length > maxBranches) return `it has not 1 to ${maxBranches} branches`;
   const branches = sent.flatMap((branch) => fromWire(branch) ?? []);
-  if (branches.length < sent.length) return 'a branch has no action';
-  return (
-    branches.map(defectOf).find((defect) => defect !== undefined) ?? {
-      gid,
-      protocol,
-      branches,
-      correlationId,
-    }
-  );
+  return branches.length < sent.length
+    ? 'a branch has no action'
+    : { gid, protocol, branches, correlationId };
 }
 
 function toReply(
   gid: string,
-  ending: Outcome | 'overloaded' | Undeliverable,
+  ending: Exclude<Execution, 'dropped'>,
 ): Omit<ExecuteReply, 'sender' | 'sentAtUs'> {
   if (ending === 'overloaded') return { gid, outcome: WireOutcome.OVERLOADED, code: '', retryAfterMs };
-  if ('undeliverable' in ending)
-    return { gid, outcome: WireOutcome.UNDELIVERABLE, code: ending.code, retryAfterMs };
+  if (ending === 'unavailable') return { gid, outcome: WireOutcome.UNAVAILABLE, code: '', retryAfterMs };
   return ending.outcome === 'committed'
     ? { gid, outcome: WireOutcome.COMMITTED, code: '', retryAfterMs: 0 }
     : { gid, outcome: WireOutcome.ABORTED, code: ending.code, retryAfterMs: 0 };

@@ -55,7 +55,7 @@ function newCoordinatorForTest(known: Partial<CoordinatorLog>, ready: Promise<vo
     maxOpen: 1,
   });
   const inDoubt = new InDoubt({ log, isOpen: (gid) => runtime.isOpen(gid), trace, metrics, logger });
-  const channels = { ready: () => ready, findUndeliverable: () => undefined, close: () => undefined };
+  const channels = { ready: () => ready, whyUndeliverable: () => undefined, close: () => undefined };
   const term = { number: 2, log, runtime, inDoubt, channels } as unknown as Term;
   const door = { resume: () => undefined, suspend: () => undefined };
   return { coordinator: new ActiveCoordinator(() => term, door, logger), inDoubt, sent, written };

@@ -1,4 +1,5 @@
 import type { Branch } from '#transactions/branches/branch.js';
+import { defectOf } from '#transactions/branches/formats.js';
 import { systemClock, type Clock } from '#transactions/runtime/clock.js';
 import { GroupStart } from '#transactions/runtime/group-start.js';
 import type { Log } from '#transactions/runtime/observers.js';
@@ -10,7 +11,13 @@ import type {
 } from '#transactions/runtime/transaction-runtime.js';
 import type { InDoubt } from './in-doubt.js';
 import type { RepairResult, Repairs } from './repair.js';
-import { overloadedCode, type LogRecord } from '#protocols/commit/messages.js';
+import {
+  invalidPayloadCode,
+  isRefusal,
+  overloadedCode,
+  type LogRecord,
+  type RefusalCode,
+} from '#protocols/commit/messages.js';
 
 /** Records of a transaction in the log, in the order of writing. */
 export interface LoggedTransaction {
@@ -55,15 +62,15 @@ export interface CoordinatorLog extends TransactionLog {
   flushed(): Promise<void>;
 }
 
-/**
- * Refusal of a transaction with a branch that cannot be sent. It is not logged, and so decides nothing: a coordinator that
- * knows the action may be running the same transaction.
- */
+/** Why a branch cannot be sent. */
 export interface Undeliverable {
-  readonly undeliverable: Branch;
-  /** `participant-unavailable`: it has not announced its actions yet. */
-  readonly code: 'unknown-participant' | 'unknown-action' | 'participant-unavailable';
+  /** `unavailable`: its participant has not announced its actions yet. */
+  readonly code: RefusalCode | 'unavailable';
+  readonly detail: string;
 }
+
+/** `overloaded` and `unavailable` decide nothing: a later request may run the transaction. */
+export type Execution = Ending | 'overloaded' | 'unavailable';
 
 /** The parts of a coordinator during one term. */
 export interface Term {
@@ -74,7 +81,7 @@ export interface Term {
   readonly repairs: Repairs;
   readonly channels: {
     ready(): Promise<void>;
-    findUndeliverable(branches: readonly Branch[]): Undeliverable | undefined;
+    whyUndeliverable(branch: Branch): Undeliverable | undefined;
     close(): void;
   };
 }
@@ -155,36 +162,36 @@ export class ActiveCoordinator {
 
   /**
    * Runs a transaction to its end, joins it if it is open, or returns its outcome. `resumed`: it may have
-   * been requested before. `overloaded` decides nothing, unlike an abort with the code for overload.
+   * been requested before.
    */
-  execute(transaction: Transaction, resumed: boolean): Promise<Ending | 'overloaded' | Undeliverable> {
+  execute(transaction: Transaction, resumed: boolean): Promise<Execution> {
     const { term } = this;
     if (term === undefined) return Promise.resolve('dropped');
     return this.starts.run(() => this.executeNow(term, transaction, resumed));
   }
 
   /** Starts or refuses the transaction in the same turn as its last check. Otherwise it may end in between. */
-  private async executeNow(
-    term: Term,
-    transaction: Transaction,
-    resumed: boolean,
-  ): Promise<Ending | 'overloaded' | Undeliverable> {
+  private async executeNow(term: Term, transaction: Transaction, resumed: boolean): Promise<Execution> {
     const { gid } = transaction;
-    const { log, runtime, inDoubt, channels } = term;
+    const { log, runtime, inDoubt } = term;
     while (this.term === term && !runtime.isOpen(gid) && (resumed || this.mayBeLogged(term, gid))) {
       await inDoubt.settled(gid);
       const decided = await log.outcomeOf(gid);
-      if (decided?.outcome === 'aborted' && decided.presumed === true && decided.code !== overloadedCode)
+      if (decided?.outcome === 'aborted' && decided.presumed === true && !isRefusal(decided.code))
         return abortAll(term, transaction, decided.code);
       if (decided !== undefined) return decided;
       // The transaction may have been refused, or aborted because of a branch in doubt, while the log was read.
       if (!inDoubt.knows(gid)) break;
     }
-    const refusal = runtime.isOpen(gid) ? undefined : channels.findUndeliverable(transaction.branches);
-    if (refusal !== undefined) return refusal;
+    if (this.term !== term) return 'dropped';
+    const obstacle = runtime.knows(gid) ? undefined : findUndeliverable(term, transaction);
+    if (obstacle !== undefined) {
+      this.logger.error({ gid, code: obstacle.code }, `cannot begin a transaction: ${obstacle.detail}`);
+      return obstacle.code === 'unavailable' ? obstacle.code : inDoubt.refuse(transaction, obstacle.code);
+    }
     const ending = runtime.execute(transaction, resumed);
     // The client of a resumed transaction has been told that it is pending, so that one waits for room.
-    return ending === 'overloaded' && !resumed ? inDoubt.refuse(transaction) : ending;
+    return ending === 'overloaded' && !resumed ? inDoubt.refuse(transaction, overloadedCode) : ending;
   }
 
   /** Even the first request for a transaction can arrive after its end, if a retry has overtaken it. */
@@ -208,6 +215,16 @@ export class ActiveCoordinator {
   repair(gid: string): Promise<RepairResult> | 'standby' {
     return this.term?.repairs.repair(gid) ?? 'standby';
   }
+}
+
+function findUndeliverable({ channels }: Term, { branches }: Transaction): Undeliverable | undefined {
+  for (const branch of branches) {
+    const undeliverable = channels.whyUndeliverable(branch);
+    if (undeliverable !== undefined) return undeliverable;
+    const detail = defectOf(branch);
+    if (detail !== undefined) return { code: invalidPayloadCode, detail };
+  }
+  return undefined;
 }
 
 /**

@@ -4,13 +4,7 @@ import { RecentTransactions } from '#transactions/runtime/recent-transactions.js
 import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
 import type { Trace } from '#service-kit/trace/trace.js';
 import { commitProtocols, type CommitProtocolName } from '#protocols/commit/catalogue.js';
-import {
-  overloadedCode,
-  type CommitProtocol,
-  type LogRecord,
-  type Outcome,
-  type Phase,
-} from '#protocols/commit/messages.js';
+import type { CommitProtocol, LogRecord, Outcome, Phase, RefusalCode } from '#protocols/commit/messages.js';
 import type { CoordinatorLog, LoggedTransaction } from './active-coordinator.js';
 
 /** Code of an abort without a decision in the log. */
@@ -83,14 +77,14 @@ export class InDoubt {
   }
 
   /**
-   * Aborts a transaction for which the coordinator has no room. It must be neither open nor in the log. The client may
-   * use its idempotency key again afterwards, so the refusal must bind all other requests for this transaction, in all terms.
+   * Aborts a transaction instead of starting it. It must be neither open nor in the log. Its caller acts on the refusal,
+   * which must therefore bind all other requests for this transaction, in all terms.
    */
-  async refuse(transaction: Transaction): Promise<Outcome | 'overloaded'> {
+  async refuse(transaction: Transaction, code: RefusalCode): Promise<Outcome | 'overloaded'> {
     if (this.deciding.size >= maxDeciding) return 'overloaded';
     const { gid } = transaction;
-    const decision: Decision = { outcome: { outcome: 'aborted', code: overloadedCode }, protocol: undefined };
-    const deciding = this.logAbort(transaction, overloadedCode).then(() => {
+    const decision: Decision = { outcome: { outcome: 'aborted', code }, protocol: undefined };
+    const deciding = this.logAbort(transaction, code).then(() => {
       this.decided.set(gid, decision);
       this.deciding.delete(gid);
       return decision;

@@ -1,5 +1,5 @@
 import type { AddedBranches } from '#contract/declarations.js';
-import { overloadedCode } from '#protocols/commit/messages.js';
+import { isRefusal, overloadedCode } from '#protocols/commit/messages.js';
 import type { BranchDatabase } from '#transactions/participant/branch-database.js';
 import { wallClock, type Clock } from '#transactions/runtime/clock.js';
 import { GroupStart } from '#transactions/runtime/group-start.js';
@@ -70,12 +70,14 @@ export class CoordinatedExecution implements OrderExecution {
     };
     const result = await this.coordinator.execute(request, deadlineAtMs);
     if (result.outcome !== 'aborted') return result;
-    if (result.code !== overloadedCode) return { outcome: 'rejected', code: result.code };
-    // A full coordinator logs the abort, but sends no messages. The order's own branch, the last one, ends here.
-    const ownBranch = { gid: order.id, branch: request.branches.length - 1, code: overloadedCode };
+    const { code } = result;
+    if (!isRefusal(code)) return { outcome: 'rejected', code };
+    // The coordinator logs a refusal, but sends no messages. The order's own branch, the last one, ends here.
+    const ownBranch = { gid: order.id, branch: request.branches.length - 1, code };
     const { fence } = await confirmOrder.forbid(this.database, ownBranch);
-    return fence?.state === 'cancelled'
+    if (fence?.state !== 'cancelled') return { outcome: 'unknown' };
+    return code === overloadedCode
       ? { outcome: 'overloaded', retryAfterMs: overloadRetryMs }
-      : { outcome: 'unknown' };
+      : { outcome: 'rejected', code };
   }
 }

@@ -64,7 +64,7 @@ export class BranchChannels implements BranchSender, RepairSender {
 
   ready: Term['channels']['ready'] = () => Promise.resolve();
 
-  findUndeliverable: Term['channels']['findUndeliverable'] = () => undefined;
+  whyUndeliverable: Term['channels']['whyUndeliverable'] = () => undefined;
 
   close(): void {
     this.isClosed = true;

@@ -32,7 +32,8 @@ export async function createLimitDatabase(state: StateFolder, port: number): Pro
   const config = { connectionString: withPassword.href, poolSize: 2, members: [], maxReplicaLagMs: 10_000 };
   const logger = { info: () => undefined } as unknown as Logger;
   for (const { migrations } of [accountService, inventoryService, orderService, coordinatorService]) {
-    for (const { schema, directory } of migrations) await migrate(config, schema, directory, logger);
+    for (const { schema, directory, table } of migrations)
+      await migrate(config, schema, directory, logger, table);
   }
   await fill(config.connectionString);
   return { url, password };

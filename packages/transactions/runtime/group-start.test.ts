@@ -36,6 +36,14 @@ describe('work that starts in groups', () => {
     expect(started).toBe('ab');
   });
 
+  it('starts up to three callers at once, whatever is in flight', async () => {
+    await begin('ab');
+    await begin('c');
+    expect(started).toBe('abc');
+    await begin('d');
+    expect(started).toBe('abc');
+  });
+
   it('waits for as much work as is in flight', async () => {
     await begin('abcd');
     await begin('ef');
@@ -47,54 +55,56 @@ describe('work that starts in groups', () => {
   });
 
   it('keeps a group together whose callers return one by one', async () => {
-    await begin('abc');
-    await end('abc');
-    await begin('d');
-    await begin('e');
-    expect(started).toBe('abc');
-    await begin('f');
-    expect(started).toBe('abcdef');
-  });
-
-  it('forgets callers that do not return', async () => {
-    await begin('abc');
-    await end('abc');
-    for (const name of 'defg') {
-      await begin(name);
-      await pass(3);
-      await end(name);
-    }
+    await begin('abcd');
+    await end('abcd');
+    for (const name of 'efg') await begin(name);
+    expect(started).toBe('abcd');
     await begin('h');
     expect(started).toBe('abcdefgh');
   });
 
+  it('forgets callers that do not return', async () => {
+    await begin('abcd');
+    await end('abcd');
+    for (const name of 'efgh') {
+      await begin(name);
+      await pass(5);
+      await end(name);
+    }
+    await begin('i');
+    expect(started).toBe('abcdefghi');
+  });
+
   it('waits for work that hangs only shortly after a start', async () => {
-    await begin('ab');
-    await begin('c');
-    await pass(150);
-    expect(started).toBe('abc');
-    await pass(150);
-    await begin('d');
+    await begin('abcd');
+    await begin('e');
+    await pass(149);
     expect(started).toBe('abcd');
+    await pass(1);
+    expect(started).toBe('abcde');
+    await pass(150);
+    await begin('f');
+    expect(started).toBe('abcdef');
   });
 
   it('stops waiting for work that hangs', async () => {
-    await begin('abc');
+    await begin('abcd');
     await pass(500);
-    for (const name of 'def') {
+    for (const name of 'efg') {
       await begin(name);
       await pass(10);
       await end(name);
     }
-    expect(started).toBe('abcdef');
+    expect(started).toBe('abcdefg');
   });
 
   it('counts failed work as ended', async () => {
-    const failed = group.run(() => Promise.reject(new Error('failed')));
+    const failed = Promise.all(
+      Array.from({ length: 4 }, () => group.run(() => Promise.reject(new Error('failed')))),
+    );
     await Promise.all([expect(failed).rejects.toThrow('failed'), pass(0)]);
     await begin('a');
-    await end('a');
-    await begin('b');
-    expect(started).toBe('ab');
+    await pass(10);
+    expect(started).toBe('a');
   });
 });

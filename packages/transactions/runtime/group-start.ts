@@ -8,6 +8,8 @@ const hangingMs = 500;
 const lingerMs = { each: 1.5, max: 10 };
 /** Number of starts whose callers are expected again. */
 const rememberedStarts = 4;
+/** So little work at once leaves CPU time unused: to wait for a group would only add latency. */
+const lightLoad = 3;
 
 interface Group {
   readonly startedAtMs: number;
@@ -16,7 +18,7 @@ interface Group {
 
 /**
  * Starts work in groups, so that its next steps arrive together and fit into the same sets. Work waits until as much of
- * it waits as is in flight. If recent starts had more callers, it lingers a moment for them. One caller never waits.
+ * it waits as is in flight. If recent starts had more callers, it lingers a moment for them. A light load never waits.
  */
 export class GroupStart {
   private groups: readonly Group[] = [];
@@ -58,8 +60,10 @@ export class GroupStart {
   private check(): void {
     const { clock, waiting, start } = this;
     const leftMs = (this.groups.at(-1)?.startedAtMs ?? -Infinity) + patienceMs - clock.nowMs();
-    const missing = Math.max(...this.recent) - waiting.length;
-    if (leftMs <= 0 || missing <= 0) start();
+    const expected = Math.max(...this.recent);
+    const missing = expected - waiting.length;
+    const isLight = Math.max(expected, waiting.length + this.inFlight) <= lightLoad;
+    if (isLight || leftMs <= 0 || missing <= 0) start();
     else if (waiting.length < this.inFlight) this.cancelPatience ??= clock.after(leftMs, start);
     else this.cancelLinger ??= clock.after(Math.min(lingerMs.max, missing * lingerMs.each), start);
   }

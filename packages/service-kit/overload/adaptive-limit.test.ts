@@ -33,6 +33,19 @@ describe('an adaptive limit', () => {
     expect(limit.limit).toBe(64);
   });
 
+  it('returns to its maximum step by step while no work arrives', () => {
+    const limit = new AdaptiveLimit(options);
+    serve(limit, 20, 20);
+    const shrunk = limit.limit;
+    limit.recordRest(20_100);
+    expect(limit.limit).toBe(shrunk);
+    limit.recordRest(20_500);
+    expect(limit.limit).toBeGreaterThan(shrunk);
+    expect(limit.limit).toBeLessThan(2 * shrunk);
+    for (let nowMs = 20_500; nowMs < 30_000; nowMs += 250) limit.recordRest(nowMs);
+    expect(limit.limit).toBe(options.max);
+  });
+
   it('decreases until requests meet the target', () => {
     const limit = new AdaptiveLimit(options);
     serve(limit, 1_000, 5);

@@ -31,6 +31,7 @@ export class AdaptiveLimit {
   private current: number;
   private changedAtMs = Number.NEGATIVE_INFINITY;
   private windowBeganAtMs: number | undefined;
+  private lastEndedAtMs = Number.NEGATIVE_INFINITY;
   private samples = 0;
   private sumMs = 0;
   private maxInFlight = 0;
@@ -48,6 +49,7 @@ export class AdaptiveLimit {
     // Work that began before the last change was measured under the old limit.
     if (beganAtMs < this.changedAtMs) return;
     this.windowBeganAtMs ??= endedAtMs;
+    this.lastEndedAtMs = endedAtMs;
     this.samples += 1;
     this.sumMs += endedAtMs - beganAtMs;
     this.maxInFlight = Math.max(this.maxInFlight, inFlight);
@@ -58,6 +60,14 @@ export class AdaptiveLimit {
       const shrinkage = Math.max(minShrinkFactor, Math.min(maxShrinkFactor, inTime));
       this.endWindow(Math.max(min, Math.min(this.current, this.maxInFlight) * shrinkage), endedAtMs);
     } else this.endWindow(Math.min(max, this.current * growth), endedAtMs);
+  }
+
+  /** Call this while no work is in flight. Without it, a limit that has shrunk would stay low until work arrives. */
+  recordRest(nowMs: number): void {
+    const { max } = this.options;
+    const restedMs = nowMs - Math.max(this.lastEndedAtMs, this.changedAtMs);
+    if (this.current < max && restedMs >= windowMs)
+      this.endWindow(Math.min(max, this.current * growth), nowMs);
   }
 
   private endWindow(limit: number, nowMs: number): void {

@@ -93,6 +93,8 @@ export class Admission {
     this.parts.metrics.eventLoopLag.observe(delayMs / 1_000);
     this.delay.recordDelay(delayMs, now);
     const { orders, reads } = this;
+    if (orders.inFlight === 0) this.orderLimit.recordRest(now);
+    if (reads.inFlight === 0) this.readLimit.recordRest(now);
     const { ordersInFlight, readsInFlight } = this.parts.config;
     const kinds = [
       { inFlight: orders.inFlight, limit: orders.max, max: ordersInFlight },

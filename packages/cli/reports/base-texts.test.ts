@@ -54,6 +54,11 @@ describe('the report of an overload', () => {
     ]);
   });
 
+  test('heads each load with the factor that was offered, not the one that was asked for', () => {
+    const limited = { ...result, with: summary({ good: 580 }, { good: 2_320 }) };
+    expect(baseTexts.result(limited)).toMatch(/4\.0 × without +2\.9 × with shedding/);
+  });
+
   test('compares the loads with the capacity, and reports the invariants', () => {
     const { texts } = labEntry(baseLab, baseTexts);
     expect(baseLab.judge(result).map((verdict) => renderEvent(texts, verdict))).toEqual([

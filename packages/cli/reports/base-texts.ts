@@ -1,5 +1,5 @@
 import type { BaseEvent, baseLab, BaseResult } from '#labs/base/base-lab.js';
-import type { Ending, KindSummary } from '#labs/base/tally.js';
+import type { Ending, KindSummary, Summary } from '#labs/base/tally.js';
 import { alignColumns } from '../text-table.js';
 import { describeInvariants } from './describe-verdict.js';
 import { whole } from './figures.js';
@@ -40,7 +40,7 @@ export const baseTexts: LabTexts<(typeof baseLab)['params'], BaseEvent, BaseResu
 
 /** A column for each load. */
 function renderLoads(result: BaseResult): string {
-  const { factor, deadlineMs, atOnce, capacity, observed } = result;
+  const { deadlineMs, atOnce, capacity, observed } = result;
   const columns = [capacity, result.without, result.with];
   const rowsOf = (kind: 'order' | 'page', title: string): string[][] => {
     const row = (name: string, ending: Ending): string[] => [
@@ -61,12 +61,23 @@ function renderLoads(result: BaseResult): string {
       ],
     ];
   };
+  // The load generator has a highest rate, and can fall behind. So the factor may be lower than the one asked for.
+  const factorOf = (load: Summary): string => (offeredOf(load) / Math.max(1, offeredOf(capacity))).toFixed(1);
   const rows = [
-    ['per second', `${atOnce} at once`, `${factor} × without`, `${factor} × with shedding`],
+    [
+      'per second',
+      `${atOnce} at once`,
+      `${factorOf(result.without)} × without`,
+      `${factorOf(result.with)} × with shedding`,
+    ],
     ...rowsOf('order', 'orders'),
     ...rowsOf('page', 'product pages'),
   ];
   return [...alignColumns(rows, 'right'), '', `Good is a response within ${deadlineMs} ms.`].join('\n');
+}
+
+function offeredOf({ order, page }: Summary): number {
+  return order.offeredPerSecond + page.offeredPerSecond;
 }
 
 function latencies({ p50Ms, p99Ms, goodputPerSecond }: KindSummary): string {

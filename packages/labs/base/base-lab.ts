@@ -150,7 +150,10 @@ async function prepareShedding(host: LabHost): Promise<(enabled: boolean) => Pro
   };
 }
 
-/** The shop still works on requests whose visitors have left. They must not disturb the next measurement. */
+/**
+ * The shop still works on requests whose visitors have left, and remembers the overload. The next measurement must
+ * neither suffer from the first, nor begin with the limits of the second.
+ */
 async function rest({ control }: LabHost, emit: (event: BaseEvent) => void): Promise<void> {
   emit({ kind: 'step', code: 'rest' });
   await control.invariants(settleMs);
@@ -161,7 +164,8 @@ async function rest({ control }: LabHost, emit: (event: BaseEvent) => void): Pro
 async function isAtRest(client: MembersClient): Promise<boolean> {
   const { members } = await client.list();
   return members.every(
-    ({ service, inFlight, load }) => service === 'control-plane' || (inFlight === 0 && load < restingLoad),
+    ({ service, inFlight, load, overloaded }) =>
+      service === 'control-plane' || (inFlight === 0 && load < restingLoad && !overloaded),
   );
 }
 

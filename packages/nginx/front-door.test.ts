@@ -135,7 +135,12 @@ describe('the front door', () => {
       ]),
     });
     expect(servicesUnderPressure(withOrders(false, false))).toEqual([]);
-    expect(servicesUnderPressure(withOrders(false, true))).toEqual(['order']);
+    expect(servicesUnderPressure(withOrders(false, true))).toEqual([
+      'account',
+      'inventory',
+      'order',
+      'search',
+    ]);
     expect(servicesUnderPressure(withOrders(false, false, true))).toEqual([]);
     expect(renderFrontDoor(withOrders(true, true))).toBe(renderFrontDoor(services));
     const limits = { enabled: false, ordersInFlight: 64, readsInFlight: 128 };

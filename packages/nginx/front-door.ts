@@ -15,6 +15,7 @@ import {
 } from './limits.js';
 import { frontDoorProblems, problemBody } from './problems.js';
 import { isInMonolith, isLimited, limitedServices, routesOf, type Route } from './routes.js';
+import { stalePageLines, stalePageZoneLines } from './stale-pages.js';
 import { balancingKeyLines, upstreamLines, type UpstreamServer } from './upstream.js';
 import { traceIdInParent } from '#service-kit/logging/correlation.js';
 
@@ -77,6 +78,7 @@ export function renderFrontDoor(door: FrontDoor): string {
     ...indent([
       ...httpLines(),
       ...limitZoneLines(door),
+      ...(looksForPressure(door) ? stalePageZoneLines() : []),
       ...balancingKeyLines(door.strategy),
       ...[...door.upstreams].flatMap(([service, servers]) =>
         upstreamLines(service, servers, { ...options, backups: backupsOf(service, door) }),
@@ -225,6 +227,7 @@ function overloadedLocationLines(door: FrontDoor, service: string): string[] {
   return block(`location @${service}_overloaded`, [
     ...proxiedLines(door, service, upstream),
     ...limitLinesUnderPressure(door, service, upstream),
+    ...(service === 'inventory' ? stalePageLines() : []),
   ]);
 }
 

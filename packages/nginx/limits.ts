@@ -25,10 +25,11 @@ export const pressureFolder = 'pressure';
 /** A status that no service uses. */
 const handedOn = 418;
 
-/** Services with reduced limits. */
+/** Services with reduced limits. Orders have priority: while they are overloaded, the reads of all services give way. */
 export function servicesUnderPressure({ limits, services, upstreams }: Limited): string[] {
   if (limits?.enabled !== true) return [];
-  return limitedServices(services).filter((service) => isServiceOverloaded(usable(upstreams.get(service))));
+  const isOverloaded = (service: string): boolean => isServiceOverloaded(usable(upstreams.get(service)));
+  return limitedServices(services).filter((service) => isOverloaded('order') || isOverloaded(service));
 }
 
 /** Defines the keys of the limits. nginx does not count requests with an empty key. */

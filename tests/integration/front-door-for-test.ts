@@ -1,4 +1,4 @@
-import { spawn, type ChildProcess } from 'node:child_process';
+import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, request, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
@@ -18,6 +18,11 @@ import type { FrontDoorStrategy } from '#protocols/balancing/strategy.js';
 const patienceMs = 20_000;
 const timesSeen = 12;
 
+/** Tells nginx's workers from the processes that manage its cache. */
+function titleOf(pid: number): string {
+  return spawnSync('ps', ['-o', 'command=', '-p', `${pid}`], { encoding: 'utf8' }).stdout;
+}
+
 interface Asked {
   readonly path?: string;
   /** The client's address on the loopback network. */
@@ -35,6 +40,8 @@ export class FrontDoorForTest {
   private gate: Promise<void> = Promise.resolve();
   /** A broken instance closes the connection without a response. */
   areBroken = false;
+  /** Headers of the instances' responses. */
+  headers: Readonly<Record<string, string>> = {};
   /** For the next configuration. */
   trustedProxies: readonly string[] = [];
 
@@ -103,7 +110,12 @@ export class FrontDoorForTest {
   workers(): number[] {
     return listProcesses()
       .filter(({ parentPid }) => parentPid === this.nginx?.pid)
+      .filter(({ pid }) => !titleOf(pid).includes('cache'))
       .map(({ pid }) => pid);
+  }
+
+  get(path: string, headers: Readonly<Record<string, string>> = {}): Promise<Response> {
+    return fetch(`http://127.0.0.1:${this.port}${path}`, { headers: { connection: 'close', ...headers } });
   }
 
   /** Address of the responding instance, on a new connection. */
@@ -167,6 +179,7 @@ export class FrontDoorForTest {
 
   private async answerWith(response: ServerResponse, address: string): Promise<void> {
     await this.gate;
+    for (const [name, value] of Object.entries(this.headers)) response.setHeader(name, value);
     setTimeout(() => response.end(address), this.tookMs.get(address) ?? 0);
   }
 

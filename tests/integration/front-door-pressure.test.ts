@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { FrontDoorForTest } from './front-door-for-test.js';
 
 jest.setTimeout(60_000);
@@ -49,4 +49,61 @@ it('requests in flight before the overload count towards the limit', async () =>
   release();
   expect(await Promise.all(before)).not.toContain('503');
   expect(await door.ask()).not.toBe('503');
+});
+
+describe('product pages during an overload', () => {
+  const stale = {
+    'X-Degraded': 'stale',
+    Age: '3',
+    'X-Served-By': 'inventory-1',
+    'X-Correlation-Id': 'first',
+  };
+  let products = 0;
+
+  /** A page of its own, read once by each of the readers. Answers the last response, and the requests to the instances. */
+  async function readBy(readers: Record<string, string>[], headers: Record<string, string> = stale) {
+    door.headers = headers;
+    const path = `/api/products/sku-${++products}`;
+    const askedBefore = door.asked;
+    const responses = [];
+    for (const reader of readers) responses.push(await door.get(path, reader));
+    return { last: Object.fromEntries(responses.at(-1)!.headers), asked: door.asked - askedBefore, path };
+  }
+
+  beforeEach(() => door.press(['inventory']));
+
+  it('nginx repeats a stale page under its own name, and only while the overload lasts', async () => {
+    let repeated!: Awaited<ReturnType<typeof readBy>>;
+    // On a busy machine the page may expire between the two requests.
+    await door.until(
+      async () => (repeated = await readBy([{}, { 'X-Correlation-Id': 'second' }])).asked === 1,
+    );
+    expect(repeated.last).toMatchObject({
+      'x-degraded': 'stale',
+      age: '3',
+      'x-served-by': 'front-door',
+      'x-correlation-id': 'second',
+    });
+    door.press([]);
+    expect((await door.get(repeated.path)).headers.get('x-served-by')).toBe('inventory-1');
+  });
+
+  it.each(['Authorization', 'X-Session', 'X-Consistency'])(
+    'a reader with %s shares no page',
+    async (name) => {
+      expect((await readBy([{}, { [name]: 'own' }])).asked).toBe(2);
+      expect(await readBy([{ [name]: 'own' }, {}])).toMatchObject({
+        asked: 2,
+        last: { 'x-served-by': 'inventory-1' },
+      });
+    },
+  );
+
+  it.each([
+    ['a current page', {}],
+    ['a page that is almost too old', { ...stale, Age: '58' }],
+    ['a page with a session', { ...stale, 'X-Session': 'token' }],
+  ])('nginx does not repeat %s', async (_, headers) => {
+    expect((await readBy([{}, {}], headers)).asked).toBe(2);
+  });
 });

@@ -1,27 +1,29 @@
 import {
-  Inject,
+  Global,
   Module,
+  Optional,
   type DynamicModule,
   type OnApplicationShutdown,
   type OnModuleDestroy,
   type OnModuleInit,
+  type Provider,
 } from '@nestjs/common';
 import { Audit } from '#transactions/audit/audit.js';
 import { BooksController } from '#transactions/audit/books.controller.js';
 import { Cache } from '#cache/cache.js';
 import { CacheStore } from '#cache/cache-store.js';
-import { LOCAL_PRICES } from '#contract/inventory/price-source.js';
-import type { ProcessConfig } from '#service-kit/config/process-config.js';
-import { ContextDatabases, requireDatabases } from '#database/contexts/context-databases.js';
-import type { ServiceServer } from '#service-kit/calls/service-server.js';
-import type { Logger } from '#service-kit/logging/logger.js';
+import { PriceSource } from '#contract/inventory/price-source.js';
+import type { ProcessConfig, RedisConfig } from '#service-kit/config/process-config.js';
+import { ContextDatabases } from '#database/contexts/context-databases.js';
+import { ServiceServer } from '#service-kit/calls/service-server.js';
+import { Logger } from '#service-kit/logging/logger.js';
 import { Metrics } from '#service-kit/metrics/metrics.js';
 import { BranchesController } from '#transactions/participant/branches.controller.js';
 import { Participant } from '#transactions/participant/participant.js';
 import type { ServiceDefinition } from '#service-kit/process/run-process.js';
 import { participantMigrations } from '#transactions/participant-migrations.js';
 import { participation } from '#transactions/participation.js';
-import { LOGGER, PROCESS_CONFIG, SERVICE_SERVER } from '#service-kit/config/tokens.js';
+import { typedFactory } from '#service-kit/process/typed-factory.js';
 import { Settings } from '#service-kit/settings/settings.js';
 import { serveInventory } from './api/inventory.grpc.js';
 import { ProductAdminController } from './api/product-admin.controller.js';
@@ -35,76 +37,45 @@ import { ProductSource } from './adapters/product-source.js';
 import { PostgresProducts } from './adapters/products.js';
 import { reserveStock } from './adapters/reserve-stock.js';
 
-/** Products with their prices and stock. */
-@Module({})
+/** Products with their prices and stock. Global, since orders in the same process read its prices. */
+@Global()
+@Module({
+  controllers: [ProductsController, ProductAdminController],
+  providers: [
+    typedFactory({
+      provide: PostgresProducts,
+      inject: [ContextDatabases],
+      useFactory: ({ inventory }) => new PostgresProducts(inventory.reader, inventory.database),
+    }),
+    { provide: PriceSource, useExisting: PostgresProducts },
+  ],
+  exports: [PriceSource],
+})
 export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplicationShutdown {
   static readonly openApi = inventoryPaths;
 
   constructor(
-    @Inject(ContextDatabases) private readonly databases: ContextDatabases | undefined,
-    @Inject(PostgresProducts) private readonly products: PostgresProducts,
-    @Inject(Cache) private readonly cache: Cache<Product> | undefined,
-    @Inject(CacheStore) private readonly cacheStore: CacheStore | undefined,
-    @Inject(Participant) private readonly participant: Participant,
-    @Inject(Audit) private readonly audit: Audit,
-    @Inject(SERVICE_SERVER) private readonly serviceServer: ServiceServer | undefined,
+    private readonly databases: ContextDatabases,
+    private readonly prices: PriceSource,
+    private readonly participant: Participant,
+    private readonly audit: Audit,
+    @Optional() private readonly cache?: Cache<Product>,
+    @Optional() private readonly cacheStore?: CacheStore,
+    @Optional() private readonly serviceServer?: ServiceServer,
   ) {}
 
-  static register({ transport }: Pick<ProcessConfig, 'transport'>): DynamicModule {
+  static register({ transport, redis, database }: ProcessConfig): DynamicModule {
     return {
       module: InventoryModule,
-      global: true,
-      exports: [LOCAL_PRICES],
-      controllers: [
-        ProductsController,
-        ProductAdminController,
-        ...(transport === 'rest' ? [PricesController, BranchesController, BooksController] : []),
-      ],
-      providers: [
-        { provide: LOCAL_PRICES, useExisting: PostgresProducts },
-        {
-          provide: PostgresProducts,
-          inject: [ContextDatabases],
-          useFactory: (databases: ContextDatabases | undefined) => {
-            const { database, reader } = requireDatabases(databases).inventory;
-            return new PostgresProducts(reader, database);
-          },
-        },
-        {
-          provide: CacheStore,
-          inject: [PROCESS_CONFIG, Metrics, LOGGER],
-          useFactory: ({ redis }: ProcessConfig, metrics: Metrics, logger: Logger) =>
-            redis === undefined ? undefined : new CacheStore(redis, metrics, logger),
-        },
-        {
-          provide: Cache,
-          inject: [ContextDatabases, CacheStore, Metrics, Settings, LOGGER, PROCESS_CONFIG],
-          useFactory: (
-            databases: ContextDatabases | undefined,
-            store: CacheStore | undefined,
-            metrics: Metrics,
-            settings: Settings,
-            logger: Logger,
-            config: ProcessConfig,
-          ) => {
-            if (store === undefined) return undefined;
-            const { database, reader } = requireDatabases(databases).inventory;
-            return newProductCache(
-              { store, metrics, logger, protections: () => settings.cache },
-              new ProductSource(reader, database),
-              config.database?.maxReplicaLagMs ?? 0,
-            );
-          },
-        },
-      ],
+      controllers: transport === 'rest' ? [PricesController, BranchesController, BooksController] : [],
+      providers: redis === undefined ? [] : cacheProviders(redis, database?.maxReplicaLagMs ?? 0),
     };
   }
 
   async onModuleInit(): Promise<void> {
     this.participant.register(reserveStock((skus) => void this.cache?.invalidate(skus)));
-    const books = new InventoryAudit(requireDatabases(this.databases).inventory.database);
-    this.audit.register('inventory', books);
-    if (this.serviceServer !== undefined) serveInventory(this.serviceServer, this.products);
+    this.audit.register('inventory', new InventoryAudit(this.databases.inventory.database));
+    if (this.serviceServer !== undefined) serveInventory(this.serviceServer, this.prices);
     await this.cacheStore?.requireSupported();
   }
 
@@ -116,6 +87,26 @@ export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplica
   onApplicationShutdown(): void {
     this.cacheStore?.close();
   }
+}
+
+function cacheProviders(redis: RedisConfig, maxReplicaLagMs: number): Provider[] {
+  return [
+    typedFactory({
+      provide: CacheStore,
+      inject: [Metrics, Logger],
+      useFactory: (metrics, logger) => new CacheStore(redis, metrics, logger),
+    }),
+    typedFactory({
+      provide: Cache,
+      inject: [ContextDatabases, CacheStore, Metrics, Settings, Logger],
+      useFactory: ({ inventory }, store, metrics, settings, logger) =>
+        newProductCache(
+          { store, metrics, logger, protections: () => settings.cache },
+          new ProductSource(inventory.reader, inventory.database),
+          maxReplicaLagMs,
+        ),
+    }),
+  ];
 }
 
 export const inventoryService: ServiceDefinition = {

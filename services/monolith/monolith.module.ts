@@ -18,10 +18,10 @@ export const monolithService: ServiceDefinition = {
   migrations: [accountService, inventoryService, orderService].flatMap(({ migrations }) => migrations),
   extension: participation,
   modules: (config) => [
-    { module: StartPageModule },
+    StartPageModule,
     AccountModule.register(config),
     InventoryModule.register(config),
-    OrderModule.register(config),
+    OrderModule,
     ControlPlaneModule.register(config),
   ],
 };

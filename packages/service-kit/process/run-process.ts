@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import 'reflect-metadata';
-import type { DynamicModule, Provider } from '@nestjs/common';
+import type { DynamicModule, Provider, Type } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { readProcessConfig, type ProcessConfig } from '../config/process-config.js';
 import type { ServiceName } from '#contract/service-names.js';
@@ -24,7 +24,7 @@ export interface ServiceDefinition {
   readonly migrations: readonly SchemaMigrations[];
   /** Called when the schemas are up to date. */
   readonly extension?: (parts: ProcessParts) => Promise<Extension>;
-  modules(config: ProcessConfig): DynamicModule[];
+  modules(config: ProcessConfig): (Type | DynamicModule)[];
 }
 
 /** What a library adds to a process, such as the participant of transactions. */

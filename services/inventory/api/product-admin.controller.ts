@@ -1,4 +1,4 @@
-import { Body, Controller, Delete, Get, Inject, Param, Post, UseGuards } from '@nestjs/common';
+import { Body, Controller, Delete, Get, Optional, Param, Post, UseGuards } from '@nestjs/common';
 import type { z } from 'zod';
 import { Cache } from '#cache/cache.js';
 import { Problem } from '#contract/errors/problem.js';
@@ -13,8 +13,8 @@ import { newProductSchema, skuSchema, type CacheState } from '#contract/inventor
 @UseGuards(AdminGuard)
 export class ProductAdminController {
   constructor(
-    @Inject(PostgresProducts) private readonly products: PostgresProducts,
-    @Inject(Cache) private readonly cache: Cache<Product> | undefined,
+    private readonly products: PostgresProducts,
+    @Optional() private readonly cache?: Cache<Product>,
   ) {}
 
   @Post()

@@ -1,4 +1,4 @@
-import { Controller, Get, Inject, Query, Req, Res } from '@nestjs/common';
+import { Controller, Get, Optional, Query, Req, Res } from '@nestjs/common';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { z } from 'zod';
 import { Cache } from '#cache/cache.js';
@@ -17,10 +17,10 @@ const msPerSecond = 1_000;
 @Controller('api/products')
 export class ProductsController {
   constructor(
-    @Inject(PostgresProducts) private readonly products: PostgresProducts,
-    @Inject(Cache) private readonly cache: Cache<Product> | undefined,
-    @Inject(ConsistentReader) private readonly reader: ConsistentReader | undefined,
-    @Inject(Admission) private readonly admission: Admission,
+    private readonly products: PostgresProducts,
+    private readonly reader: ConsistentReader,
+    private readonly admission: Admission,
+    @Optional() private readonly cache?: Cache<Product>,
   ) {}
 
   @Get()
@@ -31,6 +31,7 @@ export class ProductsController {
     return { items: [...items], page: query.page, pageSize: query.pageSize, total };
   }
 
+  /** Validates by itself: Nest's pipes would add a tenth to the CPU time of this most frequent request. */
   @Get(':sku')
   async show(
     @Req() { params }: FastifyRequest<{ Params: { sku: string } }>,

@@ -1,9 +1,9 @@
-import { Controller, Get, Inject, Param, Post, Query, Req, Res, UseGuards } from '@nestjs/common';
+import { Controller, Get, Param, Post, Query, Req, Res, UseGuards } from '@nestjs/common';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import { findName } from '#input/names.js';
 import { Tokens, type Principal } from '#service-kit/auth/tokens.js';
-import type { ProcessConfig } from '#service-kit/config/process-config.js';
+import { ProcessConfig } from '#service-kit/config/process-config.js';
 import { protocolNames, type ProtocolName } from '#contract/choices.js';
 import { errorCodes, isErrorCode } from '#contract/errors/codes.js';
 import { Problem } from '#contract/errors/problem.js';
@@ -12,8 +12,7 @@ import { CurrentUser, requireAccount } from '#service-kit/http/principal.js';
 import { UserGuard } from '#service-kit/http/user-guard.js';
 import { validate } from '#service-kit/http/validation.js';
 import { Admission } from '#service-kit/overload/admission.js';
-import { PROCESS_CONFIG } from '#service-kit/config/tokens.js';
-import type { Order, Orders } from '../domain/orders.js';
+import { Orders, type Order } from '../domain/orders.js';
 import { PlaceOrder } from '../domain/place-order.js';
 import {
   idempotencyKeySchema,
@@ -22,22 +21,23 @@ import {
   type orderSchema,
 } from '#contract/order/schemas.js';
 
-export const ORDERS = Symbol('ORDERS');
-
 const pageQuerySchema = z.strictObject(paging);
 type OrderView = z.infer<typeof orderSchema>;
 
 @Controller('api/orders')
 export class OrdersController {
   constructor(
-    @Inject(PlaceOrder) private readonly placeOrder: PlaceOrder,
-    @Inject(ORDERS) private readonly orders: Orders,
-    @Inject(PROCESS_CONFIG) private readonly config: ProcessConfig,
-    @Inject(Admission) private readonly admission: Admission,
-    @Inject(Tokens) private readonly tokens: Tokens,
+    private readonly placeOrder: PlaceOrder,
+    private readonly orders: Orders,
+    private readonly config: ProcessConfig,
+    private readonly admission: Admission,
+    private readonly tokens: Tokens,
   ) {}
 
-  /** The three states: 201 confirmed, 409 or 422 rejected, 202 unknown. */
+  /**
+   * The three states: 201 confirmed, 409 or 422 rejected, 202 unknown. Authenticates and validates by itself: Nest's
+   * guards and pipes would add a tenth to this service's CPU time for an order. Copy the routes below instead.
+   */
   @Post()
   async place(@Req() http: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
     const accountId = requireAccount(http, this.tokens);

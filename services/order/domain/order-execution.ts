@@ -25,13 +25,13 @@ export type ExecutionResult =
  * Executes an order: in one local transaction if all data is in one database; otherwise through the
  * coordinator; without a coordinator, in one local transaction after the other.
  */
-export interface OrderExecution {
+export abstract class OrderExecution {
   /** The branches that added services have in each new order; undefined if there are none. */
-  readonly addedBranches?: AddedBranches | undefined;
+  abstract readonly addedBranches?: AddedBranches | undefined;
   /** The protocol that is stored with an order, if the client requests `asked`. */
-  protocolOf(asked: CommitProtocolName): Order['protocol'];
+  abstract protocolOf(asked: CommitProtocolName): Order['protocol'];
   /** Stores the order and executes it. `deadlineAtMs`: epoch milliseconds. */
-  place(order: PricedOrder, deadlineAtMs: number): Promise<ExecutionResult>;
+  abstract place(order: PricedOrder, deadlineAtMs: number): Promise<ExecutionResult>;
   /** Continues a stored order. */
-  resume(order: Order, deadlineAtMs: number): Promise<ExecutionResult>;
+  abstract resume(order: Order, deadlineAtMs: number): Promise<ExecutionResult>;
 }

@@ -58,20 +58,20 @@ export interface OrderPage {
 }
 
 /** Port of the order storage. */
-export interface Orders {
+export abstract class Orders {
   /** `duplicate` if the account has used the key before. */
-  add(order: NewOrder): Promise<'added' | 'duplicate'>;
-  byKey(
+  abstract add(order: NewOrder): Promise<'added' | 'duplicate'>;
+  abstract byKey(
     accountId: string,
     idempotencyKey: string,
   ): Promise<{ order: Order; requestHash: string } | undefined>;
-  byId(id: string): Promise<Order | undefined>;
-  ofAccount(accountId: string, page: number, pageSize: number): Promise<OrderPage>;
+  abstract byId(id: string): Promise<Order | undefined>;
+  abstract ofAccount(accountId: string, page: number, pageSize: number): Promise<OrderPage>;
   /** Adds prices to an order that was stored without them. */
-  setPrices(id: string, items: readonly PricedItem[], totalMinor: number): Promise<void>;
-  reject(id: string, code: string): Promise<void>;
+  abstract setPrices(id: string, items: readonly PricedItem[], totalMinor: number): Promise<void>;
+  abstract reject(id: string, code: string): Promise<void>;
   /** Rejects an order unless it has prices. With them, its transaction may have begun, and only that can decide it. */
-  rejectUnpriced(id: string, code: string): Promise<void>;
+  abstract rejectUnpriced(id: string, code: string): Promise<void>;
   /** PENDING orders that are older than `olderThanMs` and must be finished, oldest first. */
-  unfinished(olderThanMs: number, limit: number): Promise<Order[]>;
+  abstract unfinished(olderThanMs: number, limit: number): Promise<Order[]>;
 }

@@ -100,6 +100,26 @@ describe('one entry of services', () => {
     }
   });
 
+  it('is admitted by the network policies of the services that it calls, and of no others', () => {
+    const objects = objectsOf(byHelm({ 'gift-cards': giftCards }).output);
+    const admitted = (callee: string): string[] => {
+      const policy = objects.find(({ metadata }) => metadata.name === `tristate-calls-to-${callee}`);
+      return JSON.parse(/"values":(\[.*?\])/.exec(JSON.stringify(policy))?.[1] ?? '[]');
+    };
+    expect(admitted('inventory')).toEqual(['control-plane', 'coordinator', 'gift-cards', 'order']);
+    expect(admitted('account')).toEqual(['control-plane', 'coordinator', 'order']);
+    expect(admitted('gift-cards')).toEqual(['control-plane', 'coordinator']);
+    expect(admitted('search')).toEqual(['control-plane']);
+    for (const [callee, path] of [
+      ['coordinator', '/tristate.coordinator.v1.Coordinator/Execute'],
+      ['control-plane', '/tristate.membership.v1.Membership/Join'],
+      ['database-failover', '/tristate.failover.v1.Failover/Promise'],
+    ] as const)
+      expect(admitted(callee)).toEqual([...new Set([...callersOf(path, declared), 'control-plane'])].sort());
+    const shared = objects.find(({ metadata }) => metadata.name === 'tristate-services');
+    expect(JSON.stringify(shared)).not.toContain('9090');
+  });
+
   it('is left out with a notice when the running shop changes to a stage without a coordinator', () => {
     const changed = chooseValues(chartFolder, {
       stage: 5,

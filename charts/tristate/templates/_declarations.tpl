@@ -16,6 +16,23 @@
 {{- if not (has . (list "coordinator" "control-plane" "database-failover")) -}}yes{{- end -}}
 {{- end -}}
 
+{{/*
+Services that may call a service over gRPC or the RPC, as a JSON list. packages/service-kit/auth/callers.ts has the
+rules for each method. Takes (dict "root" $ "service" NAME).
+*/}}
+{{- define "tristate.callers" -}}
+{{- $callers := list (include "tristate.controlPlane" .root) -}}
+{{- if (get .root.Values.services .service).participant -}}{{- $callers = append $callers "coordinator" -}}{{- end -}}
+{{- if eq .service "database-failover" -}}{{- $callers = append $callers .service -}}{{- end -}}
+{{- range $name, $values := .root.Values.services -}}
+{{- /* Every service sends heartbeats to the control plane. */ -}}
+{{- if or (has $.service ($values.calls | default list)) (eq $.service "control-plane") -}}
+{{- $callers = append $callers $name -}}
+{{- end -}}
+{{- end -}}
+{{- $callers | uniq | sortAlpha | toJson -}}
+{{- end -}}
+
 {{/* File that Node runs. Takes (dict "root" $ "service" NAME). */}}
 {{- define "tristate.program" -}}
 {{- $program := (get .root.Values.services .service).program | default .service -}}

@@ -21,7 +21,7 @@ spec:
         - { protocol: UDP, port: 53 }
         - { protocol: TCP, port: 53 }
 ---
-# Processes of the shop call each other, and nginx calls them.
+# The HTTP ports of the services: for nginx, probes and REST calls.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -38,7 +38,6 @@ spec:
   ingress:
     - ports:
         - { protocol: TCP, port: 8080 }
-        - { protocol: TCP, port: 9090 }
       from:
         - podSelector:
             matchLabels:
@@ -87,6 +86,32 @@ spec:
     - ports:
         - { protocol: TCP, port: {{ . }} }
     {{- end }}
+{{- range $service, $values := .Values.services }}
+{{- $context := dict "root" $root "service" $service }}
+{{- if and (gt (int $values.replicas) 0) (include "tristate.servesCalls" $context) }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ $fullname }}-calls-to-{{ $service }}
+  labels:
+    {{- include "tristate.labels" (dict "root" $root "component" $service) | nindent 4 }}
+spec:
+  podSelector:
+    matchLabels:
+      {{- include "tristate.selector" (dict "root" $root "component" $service) | nindent 6 }}
+  policyTypes: [Ingress]
+  ingress:
+    - ports:
+        - { protocol: TCP, port: 9090 }
+      from:
+        - podSelector:
+            matchLabels:
+              {{- include "tristate.selector" (dict "root" $root "component" "") | nindent 14 }}
+            matchExpressions:
+              - { key: app.kubernetes.io/component, operator: In, values: {{ include "tristate.callers" $context }} }
+{{- end }}
+{{- end }}
 {{- if .Values.frontDoor.enabled }}
 ---
 apiVersion: networking.k8s.io/v1

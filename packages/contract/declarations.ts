@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { declared } from '#generated/declarations.js';
-import { isBuiltIn, type ServiceName } from './service-names.js';
+import { isApplication, type ServiceName } from './service-names.js';
 
 /** The facts that all processes know about a service: a part of its entry in `services` of the values. */
 export interface Declaration {
@@ -57,16 +57,22 @@ export function participantsOf(declarations: Declarations): ServiceName[] {
   return servicesWhere(declarations, ({ participant }) => participant === true);
 }
 
-/** The connections of the added services, for pictures of the shop. */
-export function linksOfAdded(declarations: Declarations): [from: string, to: string][] {
-  return Object.entries(declarations)
-    .filter(([service]) => !isBuiltIn(service))
-    .flatMap(([service, { routes = [], calls = [], participant = false }]) => {
+/** The connections that follow from the declarations of the running applications, for pictures of the shop. */
+export function declaredLinks(
+  declarations: Declarations,
+  running: readonly ServiceName[],
+): [from: string, to: string][] {
+  const present = new Set([...running, 'nginx', 'postgres']);
+  return [...new Set(running)]
+    .filter(isApplication)
+    .flatMap((service) => {
+      const { routes = [], calls = [], participant = false } = declarations[service] ?? {};
       const links = calls.map((callee): [string, string] => [service, callee]);
       if (routes.length > 0) links.push(['nginx', service]);
       if (participant) links.push(['coordinator', service], [service, 'postgres']);
       return links;
-    });
+    })
+    .filter((link) => link.every((end) => present.has(end)));
 }
 
 /** Actions by service. */

@@ -31,7 +31,7 @@ export const topologySchema = z.strictObject({
       rpcAddress: z.string().optional(),
     }),
   ),
-  /** Caller and callee of each declared connection of an added service. Absent without such services. */
+  /** Caller and callee of each declared connection of the running services. Absent in version 0.1. */
   links: z.array(z.tuple([z.string(), z.string()])).optional(),
 });
 

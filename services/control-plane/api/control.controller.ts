@@ -1,7 +1,7 @@
 import { Controller, Get, Inject, Query, UseGuards } from '@nestjs/common';
 import type { z } from 'zod';
 import type { ProcessConfig } from '#service-kit/config/process-config.js';
-import { linksOfAdded } from '#contract/declarations.js';
+import { declaredLinks } from '#contract/declarations.js';
 import { Problem } from '#contract/errors/problem.js';
 import { AdminGuard } from '#service-kit/http/admin-guard.js';
 import { PROCESS_CONFIG } from '#service-kit/config/tokens.js';
@@ -23,8 +23,8 @@ export class ControlController {
   topology(): Topology {
     const { topology, services } = this.config;
     if (topology === undefined) throw new Problem('not-found', 'This process does not know the topology');
-    const links = linksOfAdded(services);
-    return links.length === 0 ? topology : { ...topology, links };
+    const running = topology.processes.map(({ service }) => service);
+    return { ...topology, links: declaredLinks(services, running) };
   }
 
   @Get('invariants')

@@ -92,12 +92,12 @@ describe('the shipping service', () => {
     const { body } = await new ShopClient(shop.url, shop.adminToken).get('/control/topology');
     expect(body).toMatchObject({
       processes: expect.arrayContaining([expect.objectContaining({ name: 'shipping-2' })]),
-      links: [
-        ['nginx', 'shipping'],
-        ['coordinator', 'shipping'],
-        ['shipping', 'postgres'],
-      ],
     });
+    expect((body as { links: string[][] }).links.filter((link) => link.includes('shipping'))).toEqual([
+      ['nginx', 'shipping'],
+      ['coordinator', 'shipping'],
+      ['shipping', 'postgres'],
+    ]);
     expect((await run('fault', 'points', 'shipping')).stdout).toContain('shipping.prepare.before-reply');
     const mistyped = await run('fault', 'add', 'shiping.try.before-log', 'crash', '--ttl', '5');
     expect(mistyped.stderr).toContain('Did you mean shipping.try.before-log?');

@@ -7,36 +7,33 @@ export interface ServiceLink {
   readonly kind: 'call' | 'watch';
 }
 
-/** The services that each one calls, at the stages that have both. */
-const callees: Readonly<Record<string, readonly string[]>> = {
+/** Connections to servers that no declaration of a service has. */
+const servers: Readonly<Record<string, readonly string[]>> = {
   monolith: ['redis', 'postgres'],
-  order: ['inventory', 'coordinator', 'postgres'],
-  inventory: ['redis', 'postgres'],
-  account: ['postgres'],
+  inventory: ['redis'],
   search: ['postgres'],
-  coordinator: ['order', 'inventory', 'account', 'postgres'],
+  coordinator: ['postgres'],
 };
 const watched: Readonly<Record<string, readonly string[]>> = {
   'control-plane': ['nginx', 'store'],
   'database-failover': ['postgres', 'store'],
 };
-const publicServices = ['monolith', 'order', 'inventory', 'account', 'search'];
 
-/** The links of the architecture, which an idle shop has too, and then all others that have carried a call. */
-export function linksOf(services: readonly string[], observed: Frame['links']): ServiceLink[] {
+/** @param known the links that the services have declared, and all others that have carried a call */
+export function linksOf(services: readonly string[], known: Frame['links']): ServiceLink[] {
   const running = new Set([visitors, ...services]);
-  const door = running.has('nginx') ? 'nginx' : visitors;
   const from = (name: string, kind: ServiceLink['kind'], others: readonly string[] = []): ServiceLink[] =>
     others.map((to) => ({ from: name, to, kind }));
+  // The order service calls account only in stages without a coordinator.
+  const isUsed = (link: ServiceLink): boolean =>
+    !(link.from === 'order' && link.to === 'account' && running.has('coordinator'));
   return [
     ...from(visitors, 'call', ['nginx']),
-    ...from(door, 'call', publicServices),
-    // Without a coordinator, the order service calls the other participants itself.
-    ...from('order', 'call', running.has('coordinator') ? [] : ['account']),
+    ...from(running.has('nginx') ? 'nginx' : visitors, 'call', ['monolith']),
     ...[...running].flatMap((name) => [
-      ...from(name, 'call', callees[name]),
+      ...from(name, 'call', servers[name]),
       ...from(name, 'watch', watched[name]),
     ]),
-    ...observed.flatMap(([name, to]) => from(name, 'call', [to])),
-  ].filter((link) => running.has(link.from) && running.has(link.to));
+    ...known.flatMap(([name, to]) => from(name, 'call', [to])),
+  ].filter((link) => running.has(link.from) && running.has(link.to) && isUsed(link));
 }

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { visitors } from '#contract/console/live.js';
 import type { StagePlan } from '#contract/console/stage-plans.js';
+import { builtInDeclarations, declaredLinks } from '#contract/declarations.js';
 import { linksOf } from './architecture.js';
 import { connectNodes, findCurve, type Ribbon } from './connect-nodes.js';
 import { pointAt } from './curve.js';
@@ -73,7 +74,11 @@ describe.each(sizes)('the picture at $name', (size) => {
   test.each(plans)('connects every service of the idle stage $number, around all boxes', (plan) => {
     const placement = placeNodes(nodesOf(plan), size);
     const services = plan.nodes.map(({ service }) => service);
-    const ribbons = connectNodes(placement, linksOf(services, []), size.rem);
+    const ribbons = connectNodes(
+      placement,
+      linksOf(services, declaredLinks(builtInDeclarations, services)),
+      size.rem,
+    );
     expect(new Set(ribbons.flatMap((ribbon) => ribbon.services))).toEqual(new Set([visitors, ...services]));
     expect(crossedBoxes(ribbons, placement)).toEqual([]);
   });

@@ -20,6 +20,8 @@ export interface StreamPlan {
   /** Unknown product in one of ten orders, which inventory rejects. */
   readonly soldOut?: string;
   readonly finalDeadlineMs?: number;
+  /** Orders that are polled at once; default: all. A customer's session allows 32 requests in parallel. */
+  readonly maxPolled?: number;
 }
 
 const OPENING_BALANCE_MINOR = 10_000_000;
@@ -62,6 +64,7 @@ export class OrderStream {
       protocols: ['saga', 'tcc', '2pc'],
       soldOut: '',
       finalDeadlineMs: FINAL_DEADLINE_MS,
+      maxPolled: Infinity,
       ...plan,
     };
   }
@@ -115,7 +118,13 @@ export class OrderStream {
 
   /** Polls every known order until it has ended, and retries those without a response. */
   async settle(): Promise<Order[]> {
-    return Promise.all(this.#attempts.map((attempt) => settleAttempt(attempt, this.plan.finalDeadlineMs)));
+    const { maxPolled, finalDeadlineMs } = this.plan;
+    const orders: Order[] = [];
+    while (orders.length < this.#attempts.length) {
+      const next = this.#attempts.slice(orders.length, orders.length + maxPolled);
+      orders.push(...(await Promise.all(next.map((attempt) => settleAttempt(attempt, finalDeadlineMs)))));
+    }
+    return orders;
   }
 
   /** The final orders with their customers and keys, as the customers know them. */

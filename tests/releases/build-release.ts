@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { cpSync, existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { listPostgres } from '#bootstrap/find-postgres.mjs';
 import { repositoryRoot } from '#launcher/repository.js';
 
@@ -23,6 +24,20 @@ export function buildRelease(commit: string, parent: string): string {
   linkPostgres(folder);
   run(process.execPath, 'bootstrap/build.mjs');
   return folder;
+}
+
+/** A copy whose programs a test may change. It shares the packages of the original. */
+export function copyRelease(release: string, copy: string): void {
+  const omitted = new Set(['node_modules', 'source.tar', 'tests']);
+  cpSync(release, copy, { recursive: true, filter: (path) => !omitted.has(basename(path)) });
+  symlinkSync(join(release, 'node_modules'), join(copy, 'node_modules'));
+}
+
+/** From now on, the launcher of `copy` starts the service with the program of this checkout. */
+export function useCurrentProgram(copy: string, service: string): void {
+  const program = join('dist/bundle/services', service, 'main.js');
+  const current = pathToFileURL(join(repositoryRoot, program)).href;
+  writeFileSync(join(copy, program), `import ${JSON.stringify(current)};\n`);
 }
 
 /** The first release took PostgreSQL from an npm package. It gets the installation of this machine instead. */

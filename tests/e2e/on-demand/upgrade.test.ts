@@ -1,8 +1,10 @@
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { asSuperuser } from '#launcher/postgres/roles.js';
+import { answersOk } from '#launcher/readiness.js';
 import { readRunRecord, type RunRecord } from '#launcher/run-record.js';
 import { findStateFolder, type StateFolder } from '#launcher/state-folder.js';
 import { compareBooks } from '../../crash/kills/compare-books.js';
@@ -12,16 +14,19 @@ import { expectOpen } from '../launched-shops.js';
 import { TestShop, tristate } from '../shop.js';
 import { Customer, listProducts, ShopClient } from '../shop-client.js';
 import { waitUntil } from '../wait-until.js';
-import { buildRelease } from '../../releases/build-release.js';
+import { buildRelease, copyRelease, useCurrentProgram } from '../../releases/build-release.js';
 import { readLiveSurface } from '../../releases/read-live-surface.js';
 import { readSurface, recordedSurface, releases } from '../../releases/read-surface.js';
 
 jest.setTimeout(900_000);
 const deadlineMs = 120_000;
+const protocols = ['2pc', '3pc', 'tcc', 'saga'];
 
 /** A folder in which the builds of the releases stay for the next run. */
 const kept = process.env['TRISTATE_RELEASES'];
 const builds = kept ?? mkdtempSync(join(tmpdir(), 'tristate-releases-'));
+// PostgreSQL's user runs a program through a link in this folder.
+beforeAll(() => chmodSync(builds, 0o755));
 afterAll(() => {
   if (kept === undefined) rmSync(builds, { recursive: true });
 });
@@ -29,26 +34,8 @@ afterAll(() => {
 describe.each(releases)('the release %s', (commit) => {
   let folder: string;
   beforeAll(() => {
-    // PostgreSQL's user runs a program through a link in this folder.
-    chmodSync(builds, 0o755);
     folder = buildRelease(commit, builds);
   });
-
-  /** Starts a shop of the release, and removes it after `use`. */
-  async function withFormerShop(use: (shop: TestShop, program: string) => Promise<void>): Promise<void> {
-    const shop = await TestShop.create(10);
-    const program = join(folder, 'bootstrap/cli.mjs');
-    try {
-      const { exitCode, stderr } = await tristate(
-        shop.upArguments.filter((one) => one !== '--no-console'),
-        program,
-      );
-      if (exitCode !== 0) throw new Error(stderr);
-      await use(shop, program);
-    } finally {
-      await shop.remove();
-    }
-  }
 
   it('has the recorded surface', async () => {
     const surface = await readSurface(folder);
@@ -58,7 +45,7 @@ describe.each(releases)('the release %s', (commit) => {
   });
 
   it('is replaced after a stop, with its data, JSON fields and metrics', () =>
-    withFormerShop(async (shop, program) => {
+    withFormerShop(folder, async (shop, program) => {
       // The load tester of the first release can end without any output.
       const before = await readLiveSurface(shop, program, commit !== releases[0]);
       expect((await shop.verify()).ok).toBe(true);
@@ -76,48 +63,132 @@ describe.each(releases)('the release %s', (commit) => {
     }));
 
   it('is replaced after kill -9 with orders in flight, and each order has one outcome', () =>
-    withFormerShop(async (shop) => {
-      const products = await listProducts(new ShopClient(shop.url));
-      const plentiful = products.filter(({ available }) => available >= 10_000);
-      const streams: OrderStream[] = [];
-      for (const [index, [protocol, clients]] of Object.entries({
-        '2pc': 32,
-        '3pc': 4,
-        tcc: 4,
-        saga: 4,
-      }).entries()) {
-        const plan = {
-          protocols: [protocol],
-          products: plentiful.slice(4 * index, 4 * index + 4),
-          finalDeadlineMs: deadlineMs,
-        };
-        streams.push(new OrderStream(await openCustomers(shop, clients), plan));
-      }
+    withFormerShop(folder, async (shop) => {
+      const streams = await openStreams(shop, 32);
       // The first release prepared each order by itself.
       await killAmidOrders(shop, streams, commit === releases[0] ? /./ : /^set:/);
       await shop.start();
-      const receipts: Receipt[] = [];
-      for (const stream of streams) receipts.push(...(await stream.receipts()));
-      const confirmed = receipts.filter(({ order }) => order.status === 'CONFIRMED');
-      expect(new Set(confirmed.map(({ order }) => order.protocol)).size).toBe(streams.length);
-      const prices = new Map(products.map(({ sku, priceMinor }) => [sku, priceMinor]));
-      let violations: string[] = [];
-      await waitUntil(
-        'books that agree with the receipts',
-        deadlineMs,
-        async () => {
-          violations = compareBooks(receipts, prices, await readBooks(stateOf(shop), runOf(shop).processes));
-          return violations.length === 0 ? true : undefined;
-        },
-        () => violations.join('\n'),
-      );
-      await expectOpen(shop);
-      expect(await shop.verify()).toMatchObject({ ok: true });
+      await expectOneOutcomeEach(shop, streams);
+    }));
+});
+
+describe('a rolling upgrade from c4cd0cb', () => {
+  /** Each coordinator works with callers and participants of both releases. */
+  const first = ['inventory-1', 'account-1', 'order-1', 'coordinator-1', 'coordinator-2'];
+  const folder = join(builds, `rolling-${process.pid}`);
+  beforeAll(() => copyRelease(buildRelease('c4cd0cb', builds), folder));
+  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+  it('loses no order under load', () =>
+    withFormerShop(folder, async (shop) => {
+      const streams = await openStreams(shop, 12);
+      const own = runOf(shop).processes.filter(({ kind }) => kind === 'service' || kind === 'store');
+      const names = new Set([...first, ...own.map(({ name }) => name)]);
+      expect(names.size).toBe(own.length);
+      const products = await listProducts(new ShopClient(shop.url));
+      const cheap = products
+        .filter(({ available }) => available >= 10_000)
+        .sort((a, b) => a.priceMinor - b.priceMinor);
+      const plan = { protocols, products: cheap.slice(0, 2), finalDeadlineMs: deadlineMs, maxPolled: 16 };
+      const probe = new OrderStream(await openCustomers(shop, 1), plan);
+      for (const name of names) {
+        await underLoad(streams, replaceProcess(shop, folder, name));
+        await waitUntil(`a confirmed order of each protocol after ${name}`, deadlineMs, async () => {
+          await probe.place(protocols.length, () => undefined);
+          const latest = (await probe.settle()).slice(-protocols.length);
+          return latest.every(({ status }) => status === 'CONFIRMED') ? true : undefined;
+        });
+      }
+      await expectOneOutcomeEach(shop, [...streams, probe]);
     }));
 });
 
 const stateOf = (shop: TestShop): StateFolder => findStateFolder(shop.stateFolder) as StateFolder;
 const runOf = (shop: TestShop): RunRecord => readRunRecord(stateOf(shop)) as RunRecord;
+
+/** Starts a shop of the release in `folder`, and removes it after `use`. */
+async function withFormerShop(
+  folder: string,
+  use: (shop: TestShop, program: string) => Promise<void>,
+): Promise<void> {
+  const shop = await TestShop.create(10);
+  const program = join(folder, 'bootstrap/cli.mjs');
+  try {
+    const { exitCode, stderr } = await tristate(
+      shop.upArguments.filter((one) => one !== '--no-console'),
+      program,
+    );
+    if (exitCode !== 0) throw new Error(stderr);
+    await use(shop, program);
+  } finally {
+    await shop.remove();
+  }
+}
+
+/** A stream for each atomic protocol. c4cd0cb prepares sets of orders if 2PC has many clients. */
+async function openStreams(shop: TestShop, twoPhaseClients: number): Promise<OrderStream[]> {
+  const products = await listProducts(new ShopClient(shop.url));
+  const plentiful = products.filter(({ available }) => available >= 10_000);
+  const streams: OrderStream[] = [];
+  for (const protocol of protocols) {
+    const clients = protocol === '2pc' ? twoPhaseClients : 4;
+    const plan = {
+      protocols: [protocol],
+      products: plentiful.splice(0, 4),
+      finalDeadlineMs: deadlineMs,
+      maxPolled: 32,
+    };
+    streams.push(new OrderStream(await openCustomers(shop, clients), plan));
+  }
+  return streams;
+}
+
+/** Compares what each customer was told with the tables of all services. */
+async function expectOneOutcomeEach(shop: TestShop, streams: readonly OrderStream[]): Promise<void> {
+  const products = await listProducts(new ShopClient(shop.url));
+  const receipts: Receipt[] = [];
+  for (const stream of streams) receipts.push(...(await stream.receipts()));
+  const confirmed = receipts.filter(({ order }) => order.status === 'CONFIRMED');
+  expect(new Set(confirmed.map(({ order }) => order.protocol)).size).toBe(protocols.length);
+  const prices = new Map(products.map(({ sku, priceMinor }) => [sku, priceMinor]));
+  let violations: string[] = [];
+  await waitUntil(
+    'books that agree with the receipts',
+    deadlineMs,
+    async () => {
+      violations = compareBooks(receipts, prices, await readBooks(stateOf(shop), runOf(shop).processes));
+      return violations.length === 0 ? true : undefined;
+    },
+    () => violations.join('\n'),
+  );
+  await expectOpen(shop);
+  expect(await shop.verify()).toMatchObject({ ok: true });
+}
+
+/** Places orders until `work` has ended, and one more round. */
+async function underLoad(streams: readonly OrderStream[], work: Promise<void>): Promise<void> {
+  const ended = new AbortController();
+  const keepPlacing = async (stream: OrderStream): Promise<void> => {
+    while (!ended.signal.aborted) {
+      await stream.place(12, () => undefined);
+      // The pause bounds the number of orders on a fast machine.
+      await delay(Math.random() * 400);
+    }
+    await stream.place(12, () => undefined);
+  };
+  await Promise.all([work.finally(() => ended.abort()), ...streams.map(keepPlacing)]);
+}
+
+/** Stops a process as Kubernetes would. The launcher of the release starts it again, and finds today's program. */
+async function replaceProcess(shop: TestShop, release: string, name: string): Promise<void> {
+  const find = () => runOf(shop).processes.find((one) => one.name === name);
+  const { pid, port } = find()!;
+  useCurrentProgram(release, name.replace(/-\d+$/, ''));
+  process.kill(pid, 'SIGTERM');
+  await waitUntil(`the new ${name}`, deadlineMs, async () =>
+    (find()?.pid ?? pid) !== pid && (await answersOk(port, '/readyz')) ? true : undefined,
+  );
+}
 
 async function openCustomers(shop: TestShop, count: number): Promise<Map<Customer, number>> {
   const balanceMinor = 10_000_000;

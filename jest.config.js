@@ -25,6 +25,7 @@ const databaseSuites = [
   'place-order',
   'retention',
   'service-identity',
+  'transfers',
 ].map((name) => `${tests}/integration/${name}.test.js`);
 
 /** Suites that start shops or servers. */

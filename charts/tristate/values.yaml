@@ -46,7 +46,8 @@ services:
     replicas: 2
     database: account
     databasePoolSize: 8
-    routes: [/api/accounts, /api/tokens]
+    routes: [/api/accounts, /api/tokens, /api/transfers]
+    calls: [coordinator]
     participant: true
   # One instance is active. The others are standbys: one takes over within 2 s.
   coordinator:

@@ -1,6 +1,6 @@
 import { Failure } from '#client/failure.js';
 import { printJson } from './options.js';
-import type { CustomerSession, NewOrder, PlacedOrder } from '#client/customer-session.js';
+import type { CustomerSession, NewOrder, NewTransfer, PlacedOrder } from '#client/customer-session.js';
 import { describeTracedOrder } from './reports/describe-traced-order.js';
 import { describeOrder, summarizeLaws } from './reports/describe-verdict.js';
 import type { WrittenFault } from '#labs/commit/fault-syntax.js';
@@ -19,26 +19,28 @@ interface ExplainOptions {
   readonly faultTtl: number;
 }
 
-/** Places one order under faults; with `explain`, draws its events. */
+/** Places one order or transfer under faults; with `explain`, draws its events. */
 export async function explainOrder(
   parts: { readonly control: ControlClient; readonly customer: CustomerSession },
-  newOrder: NewOrder,
+  request: NewOrder | NewTransfer,
   { json, explain, faults, faultTtl }: ExplainOptions,
 ): Promise<void> {
+  const noun = 'items' in request ? 'order' : 'transfer';
   const performed = await withCleanup((cleanup) => {
     const defer = cleanup.defer.bind(cleanup);
-    const emit = (step: Parameters<typeof describeTraceStep>[0]): void => progress(describeTraceStep(step));
-    return traceOrder({ ...parts, defer, emit }, newOrder, { faults, faultTtlMs: faultTtl });
+    const emit = (step: Parameters<typeof describeTraceStep>[0]): void =>
+      progress(describeTraceStep(step, noun));
+    return traceOrder({ ...parts, defer, emit }, request, { faults, faultTtlMs: faultTtl });
   });
   const { order, transaction, verdict } = performed;
   if (explain && transaction === undefined && !json) {
-    throw new Failure(`No order was recorded, so there are no events to draw: ${describeOrder(order)}`);
+    throw new Failure(`No ${noun} was recorded, so there are no events to draw: ${describeOrder(order)}`);
   }
   if (json) {
     const { events = [], log = [] } = transaction ?? {};
-    printJson({ order, ...(explain && { events, log, holds: holdsOf(events) }), verdict });
+    printJson({ [noun]: order, ...(explain && { events, log, holds: holdsOf(events) }), verdict });
   } else if (explain) {
-    process.stdout.write(describeTracedOrder(performed, faults, hasColour()));
+    process.stdout.write(describeTracedOrder(performed, faults, hasColour(), noun));
   } else {
     process.stdout.write(`${[describeOrder(order), ...summarizeLaws(verdict)].join('\n')}\n`);
   }

@@ -21,6 +21,7 @@ import { addStages } from './commands/stages.js';
 import { addStatus } from './commands/status.js';
 import { addStore } from './commands/store.js';
 import { addTransaction } from './commands/transaction.js';
+import { addTransfer } from './commands/transfer.js';
 import { addUp } from './commands/up.js';
 import { addVerify } from './commands/verify.js';
 import { readVersion } from '#bootstrap/folders.mjs';
@@ -71,6 +72,7 @@ export function newProgram(): Command {
     addEvolution,
     addRun,
     addOrder,
+    addTransfer,
     addLoad,
     addFault,
     addSettings,

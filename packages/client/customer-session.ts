@@ -14,13 +14,23 @@ export interface NewOrder {
   readonly protocol?: string | undefined;
 }
 
+export interface NewTransfer {
+  readonly toAccountId: string;
+  readonly amountMinor: number;
+  readonly protocol?: string | undefined;
+}
+
 /** UNKNOWN: no response arrived before the deadline. FAILED: the shop rejected the call itself. */
 export type Outcome = 'CONFIRMED' | 'REJECTED' | 'PENDING' | 'UNKNOWN' | 'FAILED';
 
+/** Result of an order or a transfer. */
 export interface PlacedOrder {
   readonly outcome: Outcome;
   readonly id?: string | undefined;
   readonly code?: string | undefined;
+  /** Why the call has FAILED, in the words of the shop. */
+  readonly detail?: string | undefined;
+  /** Total of an order, or amount of a transfer. */
   readonly totalMinor?: number | undefined;
   readonly idempotencyKey: string;
   readonly servedBy: string;
@@ -38,13 +48,16 @@ export interface PlaceOptions {
   readonly correlationId?: string | undefined;
 }
 
-/** Order, or problem of its rejection. */
+/** Order or transfer, or problem of its rejection. */
 const outcomeSchema = z.object({
   id: z.string().optional(),
   orderId: z.string().optional(),
   status: z.union([z.string(), z.number()]).optional(),
   code: z.string().optional(),
+  detail: z.string().optional(),
   totalMinor: z.number().optional(),
+  amountMinor: z.number().optional(),
+  transfer: z.object({ id: z.string(), amountMinor: z.number() }).optional(),
   // A rejection contains the rejected order.
   order: z
     .object({ id: z.string(), totalMinor: z.number().nullish(), code: z.string().optional() })
@@ -131,6 +144,12 @@ export class CustomerSession<Customer extends Credentials = Credentials> {
     return text;
   }
 
+  /** The subject of the customer's token, a JWT. */
+  async accountId(): Promise<string> {
+    const [, claims = ''] = (await this.bearerToken()).split('.');
+    return z.object({ sub: z.string() }).parse(JSON.parse(Buffer.from(claims, 'base64url').toString())).sub;
+  }
+
   private async logIn(): Promise<string> {
     const { owner, password } = this.customer;
     const call = { method: 'POST', path: '/api/tokens', body: { owner, password } } as const;
@@ -145,7 +164,20 @@ export class CustomerSession<Customer extends Credentials = Credentials> {
   }
 
   /** Places one order, and retries it under the same idempotency key until the timeout. */
-  async placeOrder(order: NewOrder, { wait, correlationId }: PlaceOptions = {}): Promise<PlacedOrder> {
+  placeOrder(order: NewOrder, options: PlaceOptions = {}): Promise<PlacedOrder> {
+    return this.begin('/api/orders', order, options);
+  }
+
+  /** Sends money to another account, with the same retries as an order. */
+  transfer(transfer: NewTransfer, options: PlaceOptions = {}): Promise<PlacedOrder> {
+    return this.begin('/api/transfers', transfer, options);
+  }
+
+  private async begin(
+    path: string,
+    body: object,
+    { wait, correlationId }: PlaceOptions,
+  ): Promise<PlacedOrder> {
     const idempotencyKey = randomUUID();
     const started = performance.now();
     const deadline = started + this.timeoutMs;
@@ -153,19 +185,19 @@ export class CustomerSession<Customer extends Credentials = Credentials> {
       'idempotency-key': idempotencyKey,
       ...(correlationId !== undefined && { 'x-correlation-id': correlationId }),
     };
-    const call = { method: 'POST', path: '/api/orders', body: order, headers } as const;
+    const call = { method: 'POST', path, body, headers } as const;
     const { answer, attempts } = await callUntilAnswered(() => this.call(call), deadline);
     const placed = readOutcome(answer);
     const pendingAfterMs = placed.outcome === 'PENDING' ? performance.now() - started : undefined;
     const final =
       wait === true && placed.outcome === 'PENDING' && placed.id !== undefined
-        ? await this.pollOrder(placed.id, placed, deadline)
+        ? await this.poll(`${path}/${placed.id}`, placed, deadline)
         : placed;
     return { ...final, idempotencyKey, latencyMs: performance.now() - started, pendingAfterMs, attempts };
   }
 
-  private async pollOrder(id: string, pending: ReadOutcome, deadline: number): Promise<ReadOutcome> {
-    const call = { method: 'GET', path: `/api/orders/${id}` } as const;
+  private async poll(path: string, pending: ReadOutcome, deadline: number): Promise<ReadOutcome> {
+    const call = { method: 'GET', path } as const;
     for (;;) {
       const { answer } = await callUntilAnswered(() => this.call(call), deadline);
       const read = readOutcome(answer);
@@ -182,20 +214,22 @@ export class CustomerSession<Customer extends Credentials = Credentials> {
   }
 }
 
-type ReadOutcome = Pick<PlacedOrder, 'outcome' | 'id' | 'code' | 'totalMinor' | 'servedBy'>;
+type ReadOutcome = Pick<PlacedOrder, 'outcome' | 'id' | 'code' | 'detail' | 'totalMinor' | 'servedBy'>;
 
 function readOutcome(answer: Answer): ReadOutcome {
   if (answer.kind === 'unknown') return { outcome: 'UNKNOWN', code: answer.reason, servedBy: '' };
   const { servedBy, status } = answer;
   const body = outcomeSchema.safeParse(answer.body);
-  const { id, orderId, code, totalMinor, status: named, order } = body.success ? body.data : {};
+  const read = body.success ? body.data : {};
+  const { id, orderId, code, detail, totalMinor, amountMinor, status: named, order, transfer } = read;
   const seen = {
-    id: id ?? orderId ?? order?.id,
+    id: id ?? orderId ?? order?.id ?? transfer?.id,
     code: order?.code ?? code,
-    totalMinor: totalMinor ?? order?.totalMinor ?? undefined,
+    totalMinor: totalMinor ?? order?.totalMinor ?? amountMinor ?? transfer?.amountMinor,
     servedBy,
   };
-  return { outcome: outcomeOf(status, named), ...seen };
+  const outcome = outcomeOf(status, named);
+  return { outcome, ...seen, ...(outcome === 'FAILED' && detail !== undefined && { detail }) };
 }
 
 /** A rejection has status 409 or 422 and a problem in its body, whose `status` is a number. */

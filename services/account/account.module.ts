@@ -14,9 +14,12 @@ import { accountPaths } from '#contract/account/openapi.js';
 import { PostgresAccounts } from './adapters/accounts.js';
 import { AccountAudit } from './adapters/audit.js';
 import { debitAccount } from './adapters/debit-account.js';
+import { deposit, withdraw } from './transfers/adapters/handlers.js';
+import { TransfersModule } from './transfers/transfers.module.js';
 
 /** Accounts with their balances, and the login of their owners. */
 @Module({
+  imports: [TransfersModule],
   controllers: [AccountsController],
   providers: [
     typedFactory({
@@ -41,7 +44,8 @@ export class AccountModule implements OnModuleInit {
   }
 
   onModuleInit(): void {
-    this.participant.register(debitAccount);
+    // The first handler also ends the prepared sets of version 0.1, which contain only debits.
+    for (const handler of [debitAccount, withdraw, deposit]) this.participant.register(handler);
     this.audit.register('account', new AccountAudit(this.databases.account.database));
   }
 }

@@ -19,6 +19,8 @@ const ROUTES: readonly [method: string, path: string][] = [
   ['post', '/api/orders'],
   ['get', '/api/orders'],
   ['get', '/api/orders/{id}'],
+  ['post', '/api/transfers'],
+  ['get', '/api/transfers/{id}'],
 ];
 
 const openApiSchema = z.object({

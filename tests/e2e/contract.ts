@@ -4,6 +4,7 @@ import { describeConsistency } from './contract-consistency.js';
 import { describeOperations } from './contract-operations.js';
 import { describeOrders } from './contract-orders.js';
 import { describeProducts } from './contract-products.js';
+import { describeTransfers } from './contract-transfers.js';
 
 /** Running shop of any stage: the contract covers only the front door. */
 export interface Shop {
@@ -47,6 +48,7 @@ export function describeContract(
   describe('accounts and tokens', () => describeAccounts(shop));
   describe('products', () => describeProducts(shop));
   describe('orders', () => describeOrders(shop, protocols));
+  describe('transfers', () => describeTransfers(shop, protocols));
   describe('consistency', () => describeConsistency(shop, replicated));
   // Last, because it checks the invariants over all earlier tests.
   describe('operations', () => describeOperations(shop));

@@ -1,61 +1,37 @@
-import { Option, type Command } from 'commander';
-import { commitProtocols } from '#protocols/commit/catalogue.js';
+import type { Command } from 'commander';
 
 import { Failure } from '#client/failure.js';
 import { listSkus } from '#client/products.js';
 import { findShop } from '../find-shop.js';
 import { openCustomer } from '../open-customer.js';
-import { addShopOptions, duration, printJson, wholeNumber, type ShopOptions } from '../options.js';
+import { addShopOptions, printJson, wholeNumber } from '../options.js';
 import type { NewOrder, PlacedOrder, CustomerSession } from '#client/customer-session.js';
 import { explainOrder } from '../explain-order.js';
-import { faultForm, type WrittenFault } from '#labs/commit/fault-syntax.js';
-import { faultArgument } from '../fault-argument.js';
+import {
+  addOutcomeOptions,
+  describePlaced,
+  protocolOption,
+  type OutcomeOptions,
+} from '../outcome-options.js';
 
-interface OrderOptions extends ShopOptions {
-  readonly protocol?: string;
+interface OrderOptions extends OutcomeOptions {
   readonly count: number;
   readonly concurrency: number;
-  readonly user?: string;
   readonly sku?: readonly string[];
   readonly quantity: number;
-  readonly timeout: number;
-  readonly wait?: true;
-  readonly fault?: readonly WrittenFault[];
-  readonly faultTtl: number;
-  readonly explain?: true;
 }
 
 export function addOrder(program: Command): void {
-  addShopOptions(
-    program
-      .command('order')
-      .description('place orders and print their outcomes; exit code 1 if one failed or is unknown')
-      .addOption(
-        new Option('--protocol <name>', 'commit protocol (default: the one of the shop)').choices(
-          Object.keys(commitProtocols),
-        ),
-      )
-      .option('--count <number>', 'number of orders', wholeNumber(1, 100_000), 1)
-      .option('--concurrency <number>', 'number of orders in flight', wholeNumber(1, 64), 4)
-      .option('--user <owner>', 'seeded user who orders (default: alice; with --url a new customer)')
-      .option('--sku <sku...>', 'products of each order (default: a random one)')
-      .option('--quantity <number>', 'quantity of each product', wholeNumber(1, 1_000_000), 1)
-      .option(
-        '--timeout <seconds>',
-        'duration in seconds for which a request without a response is retried',
-        duration(0.1, 600, 's'),
-        30,
-      )
-      .option('--wait', 'wait until pending orders are final')
-      .option('--explain', 'draw the events of the order, and check the invariants')
-      .addOption(
-        new Option(
-          '--fault <fault>',
-          `fault for this order only, once unless it ends in #NTH+: ${faultForm}; can be repeated`,
-        ).argParser(faultArgument),
-      )
-      .option('--fault-ttl <ms>', 'duration in ms of a fault with #NTH+', duration(1_000, 60_000), 6_000),
-  ).action(order);
+  const command = program
+    .command('order')
+    .description('place orders and print their outcomes; exit code 1 if one failed or is unknown')
+    .addOption(protocolOption())
+    .option('--count <number>', 'number of orders', wholeNumber(1, 100_000), 1)
+    .option('--concurrency <number>', 'number of orders in flight', wholeNumber(1, 64), 4)
+    .option('--user <owner>', 'seeded user who orders (default: alice; with --url a new customer)')
+    .option('--sku <sku...>', 'products of each order (default: a random one)')
+    .option('--quantity <number>', 'quantity of each product', wholeNumber(1, 1_000_000), 1);
+  addShopOptions(addOutcomeOptions(command, 'order')).action(order);
 }
 
 async function order(options: OrderOptions): Promise<void> {
@@ -92,7 +68,7 @@ async function placeAll(
     while (left-- > 0) {
       const placed = await customer.placeOrder(newOrder(options, skus), { wait: options.wait });
       orders.push(placed);
-      if (!options.json) process.stdout.write(`${line(placed)}\n`);
+      if (!options.json) process.stdout.write(`${describePlaced(placed)}\n`);
     }
   };
   await Promise.all(Array.from({ length: Math.min(options.concurrency, options.count) }, worker));
@@ -102,19 +78,6 @@ async function placeAll(
 function newOrder({ sku, quantity, protocol }: OrderOptions, skus: readonly string[]): NewOrder {
   const chosen = sku ?? [skus[Math.floor(Math.random() * skus.length)] ?? ''];
   return { items: chosen.map((one) => ({ sku: one, quantity })), protocol };
-}
-
-function line({ outcome, id, code, totalMinor, servedBy, latencyMs, attempts }: PlacedOrder): string {
-  const parts = [
-    outcome.padEnd(9),
-    id ?? '',
-    code ?? '',
-    totalMinor === undefined ? '' : (totalMinor / 100).toFixed(2),
-    servedBy,
-    `${latencyMs.toFixed(0)} ms`,
-    attempts > 1 ? `(${attempts} attempts)` : '',
-  ];
-  return parts.filter((part) => part !== '').join('  ');
 }
 
 function countOutcomes(orders: readonly PlacedOrder[]): Record<string, number> {

@@ -15,6 +15,7 @@ export function describeTracedOrder(
   { order, transaction, verdict }: TracedOrder,
   faults: readonly WrittenFault[],
   colour: boolean,
+  noun: 'order' | 'transfer' = 'order',
 ): string {
   const events = transaction?.events ?? [];
   const idle = faults.filter(
@@ -25,7 +26,7 @@ export function describeTracedOrder(
     drawDiagram(events, { colour }),
     describeOrder(order),
     describeHolds(holdsOf(events)),
-    ...idle.map(({ point }) => `the fault at ${point} never acted: this order did not reach it`),
+    ...idle.map(({ point }) => `the fault at ${point} never acted: this ${noun} did not reach it`),
     ...describeDivergence(order.id, events),
     ...describeMissing(transaction?.missing ?? []),
     ...summarizeLaws(verdict),

@@ -33,8 +33,8 @@ export function describeInvariants({ laws }: Pick<Verdict, 'laws'>): string {
 }
 
 /** The outcome of the order, and the time until its client knew it. */
-export function describeOrder({ outcome, id, code, latencyMs, pendingAfterMs }: PlacedOrder): string {
-  const reason = code === undefined ? '' : ` (${code})`;
+export function describeOrder({ outcome, id, code, detail, latencyMs, pendingAfterMs }: PlacedOrder): string {
+  const reason = code === undefined ? '' : ` (${detail === undefined ? code : `${code}, ${detail}`})`;
   const waited = `the client waited ${whole(latencyMs)} ms`;
   const pending =
     pendingAfterMs === undefined ? '' : `, with the response PENDING after ${whole(pendingAfterMs)} ms`;

@@ -1,5 +1,6 @@
 import type { PathItems } from '../openapi/openapi.js';
 import { accountSchema, credentialsSchema, newAccountSchema, tokenSchema } from './schemas.js';
+import { transferPaths } from './transfer-openapi.js';
 
 export const accountPaths: PathItems = {
   '/api/accounts': {
@@ -27,4 +28,5 @@ export const accountPaths: PathItems = {
       problems: ['validation-failed', 'wrong-credentials'],
     },
   },
+  ...transferPaths,
 };

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 
 /** Far below 2^53, so that sums of many balances stay exact. */
-const maxAmountMinor = 1_000_000_000_000;
+export const maxAmountMinor = 1_000_000_000_000;
 
 const owner = z
   .string()

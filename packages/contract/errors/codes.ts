@@ -72,6 +72,11 @@ export const errorCodes = {
     grpc: 'FAILED_PRECONDITION',
     title: 'The balance of the account is too low',
   },
+  'balance-too-high': {
+    http: 409,
+    grpc: 'FAILED_PRECONDITION',
+    title: 'The balance of the receiver would exceed its maximum',
+  },
   'out-of-stock': { http: 409, grpc: 'FAILED_PRECONDITION', title: 'The stock is too low for this order' },
   'price-changed': {
     http: 409,
@@ -101,7 +106,7 @@ export const errorCodes = {
   'undone-by-repair': {
     http: 409,
     grpc: 'ABORTED',
-    title: 'The order was only partly done. A repair has returned its money and its items.',
+    title: 'The transaction was only partly done. A repair has returned its money and its items.',
   },
   cancelled: {
     http: 409,
@@ -150,6 +155,11 @@ export const errorCodes = {
     title: 'Send the body as application/json',
   },
   'unknown-sku': { http: 422, grpc: 'FAILED_PRECONDITION', title: 'The product does not exist' },
+  'unknown-receiver': {
+    http: 422,
+    grpc: 'FAILED_PRECONDITION',
+    title: 'The receiving account does not exist',
+  },
   'unknown-protocol': {
     http: 422,
     grpc: 'INVALID_ARGUMENT',

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { problemSchema } from '../errors/problem-schema.js';
 import type { PathItems } from '../openapi/openapi.js';
+import { threeStatesOperation } from '../openapi/three-states.js';
 import { newOrderSchema, orderPageSchema, orderSchema } from './schemas.js';
 
 const orderProblemSchema = problemSchema.extend({ order: orderSchema.optional() }).meta({
@@ -12,46 +13,9 @@ export const orderPaths: PathItems = {
   '/api/orders': {
     post: {
       summary: 'Place an order',
-      description:
-        'The order is confirmed (201), rejected (409 or 422, with the order in the member `order`), or pending (202). ' +
-        'A pending order has no outcome yet: poll `Location`. After a timeout, retry with the same Idempotency-Key. ' +
-        '429 means that the request had no effect: retry after the time in `Retry-After`.',
-      user: true,
-      parameters: [
-        {
-          name: 'Idempotency-Key',
-          in: 'header',
-          required: true,
-          description: 'Unique value for each order; a retry uses the same value',
-          schema: z.string().min(1).max(128),
-        },
-      ],
+      ...threeStatesOperation('order', orderSchema, ['out-of-stock', 'price-changed', 'unknown-sku']),
       body: newOrderSchema,
-      answers: {
-        201: { description: 'CONFIRMED', schema: orderSchema },
-        202: { description: 'PENDING: the outcome is not known yet', schema: orderSchema },
-      },
       problemBody: orderProblemSchema,
-      problems: [
-        'validation-failed',
-        'idempotency-key-missing',
-        'idempotency-key-invalid',
-        'unauthenticated',
-        'insufficient-funds',
-        'out-of-stock',
-        'price-changed',
-        'participant-unavailable',
-        'prepared-transactions-off',
-        'coordinator-restarted',
-        'aborted-alone',
-        'undone-by-repair',
-        'unknown-sku',
-        'unknown-protocol',
-        'idempotency-key-reused',
-        'too-many-orders',
-        'overloaded',
-        'upstream-unavailable',
-      ],
     },
     get: {
       summary: 'List your orders, from the newest',

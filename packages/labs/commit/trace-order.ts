@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 
 import type { ControlClient, RecordedTransaction, Verdict } from '#client/control-client.js';
 import type { NewFault } from '#client/faults-client.js';
-import type { NewOrder, PlacedOrder, CustomerSession } from '#client/customer-session.js';
+import type { NewOrder, NewTransfer, PlacedOrder, CustomerSession } from '#client/customer-session.js';
 import type { WrittenFault } from './fault-syntax.js';
 import type { Undo } from '../host/cleanup.js';
 import type { Step } from '../lab.js';
@@ -40,10 +40,10 @@ export interface OrderFaults {
   readonly meanwhile?: (correlationId: string) => Promise<void>;
 }
 
-/** Places one order under faults that hit no other order, waits until its transaction has settled, and checks the invariants. */
+/** Places one order or transfer under faults that hit no other one, waits until its transaction has settled, and checks the invariants. */
 export async function traceOrder(
   parts: OrderParts,
-  order: NewOrder,
+  order: NewOrder | NewTransfer,
   { faults, faultTtlMs, meanwhile }: OrderFaults,
 ): Promise<TracedOrder> {
   const { control, defer, emit } = parts;
@@ -75,7 +75,7 @@ export async function traceOrder(
 /** Places an order and waits for its outcome. */
 async function placeWatched(
   { customer, emit }: OrderParts,
-  order: NewOrder,
+  order: NewOrder | NewTransfer,
   correlationId: string,
 ): Promise<PlacedOrder> {
   const started = performance.now();
@@ -84,7 +84,8 @@ async function placeWatched(
     emit({ kind: 'step', code: 'no-outcome', seconds });
   }, progressEveryMs);
   try {
-    return await customer.placeOrder(order, { wait: true, correlationId });
+    const options = { wait: true, correlationId };
+    return await ('items' in order ? customer.placeOrder(order, options) : customer.transfer(order, options));
   } finally {
     clearInterval(ticker);
   }

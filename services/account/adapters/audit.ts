@@ -7,6 +7,7 @@ import {
   type SummarizeRequest,
 } from '#generated/tristate/audit/v1/audit.js';
 import {
+  checkInvariant,
   preparedLaw,
   undecidedAfterSeconds,
   undecidedLaw,
@@ -16,8 +17,7 @@ import {
 import { readPage } from '#transactions/audit/book-pages.js';
 import { readBuckets, readEntries } from '#transactions/audit/buckets.js';
 import type { Database, Statement } from '#database/postgres/database.js';
-import { fencedTables } from '#transactions/retention/participant-tables.js';
-import { PostgresRecords } from '#transactions/retention/postgres-records.js';
+import { AccountRecords, movements, transferInvariants } from '../transfers/adapters/transfer-books.js';
 
 /**
  * Amounts that transactions have debited and not refunded. It also shows a second debit of the same
@@ -40,41 +40,52 @@ const moneyBook: BookQuery = {
 const refundedDebit = `
     SELECT amount_minor FROM account.entries WHERE gid = entry.gid AND branch = entry.branch AND kind = 'debit'`;
 
+/** Money that has left a sender and not reached the receiver yet. After the end of its transfer, it counts as lost. */
+const inTransit = `
+    SELECT coalesce(-sum(movement.amount_minor), 0)::bigint FROM account.transfers JOIN ${movements} ON gid = id
+    WHERE status = 'PENDING' AND NOT is_tried`;
+
 const totals: Statement<{ opening: number; balances: number; taken: number }> = {
   name: 'account-totals',
   text: `
     SELECT coalesce(sum(opening_balance_minor), 0)::bigint AS opening, coalesce(sum(balance_minor), 0)::bigint AS balances,
            (SELECT coalesce(sum(CASE kind WHEN 'debit' THEN amount_minor ELSE -(${refundedDebit}) END), 0)::bigint
-            FROM account.entries AS entry) AS taken
+            FROM account.entries AS entry) + (${inTransit}) AS taken
     FROM account.accounts`,
 };
 
 const holds: Statement<{ accounts: number; wrong: number; forgotten: number }> = {
   name: 'account-holds-law',
   text: `
-    WITH promised AS (
-      SELECT account_id AS id, sum(amount_minor)::bigint AS amount_minor FROM account.holds GROUP BY account_id
+    WITH hold AS (
+      SELECT account_id, amount_minor, at FROM account.holds
+      UNION ALL SELECT account_id, greatest(-amount_minor, 0), at FROM ${movements} WHERE is_tried
+    ), promised AS (
+      SELECT account_id AS id, sum(amount_minor)::bigint AS amount_minor FROM hold GROUP BY account_id
     )
     SELECT count(*)::int AS accounts,
            count(*) FILTER (WHERE held_minor <> coalesce(promised.amount_minor, 0))::int AS wrong,
-           (SELECT count(*)::int FROM account.holds
+           (SELECT count(*)::int FROM hold
             WHERE at < now() - interval '${undecidedAfterSeconds} seconds') AS forgotten
     FROM account.accounts LEFT JOIN promised USING (id)`,
 };
 
 export class AccountAudit implements AuditSource {
-  readonly records: PostgresRecords;
+  readonly records: AccountRecords;
 
   constructor(private readonly database: Database) {
-    this.records = new PostgresRecords([database], fencedTables('account'));
+    this.records = new AccountRecords(database);
   }
 
   async summarize(request?: SummarizeRequest): Promise<SummarizeReply> {
-    const [[sums], [held], buckets, prepared] = await Promise.all([
+    const [[sums], [held], buckets, prepared, ...ofTransfers] = await Promise.all([
       this.database.run(totals, []),
       this.database.run(holds, []),
       request?.withoutBuckets === true ? [] : readBuckets(this.database, moneyBook),
       preparedLaw(this.database),
+      ...transferInvariants.map((one, index) =>
+        checkInvariant(this.database, one, `transfer-invariant-${index + 1}`),
+      ),
     ]);
     const { opening = 0, balances = 0, taken = 0 } = sums ?? {};
     const law = {
@@ -91,7 +102,7 @@ export class AccountAudit implements AuditSource {
       actual: wrong === 0 ? `${accounts} accounts` : `not for ${wrong} of them`,
     };
     return {
-      laws: [law, holdsLaw, undecidedLaw('hold', forgotten), prepared],
+      laws: [law, holdsLaw, undecidedLaw('hold', forgotten), prepared, ...ofTransfers],
       buckets,
       pendingGids: [],
       totals: [

@@ -46,9 +46,13 @@ export class Retention {
 
   async runRound(): Promise<void> {
     const { books, retentionMs } = this.parts;
-    const { last = '' } = (await books.order.records.closeGids?.({ retentionMs })) ?? {};
-    if (last === '') return;
     const progress = await Promise.all(this.services.map((one) => one.readProgress({ first: allGids.last })));
+    const latestOfOther = progress
+      .flatMap(({ latestBegun }) => latestBegun ?? [])
+      .sort()
+      .at(-1);
+    const { last = '' } = (await books.order.records.closeGids?.({ retentionMs, latestOfOther })) ?? {};
+    if (last === '') return;
     let first: string | undefined = minGid(progress.map(({ horizon }) => horizon));
     while (first !== undefined && first <= last) first = await this.retirePage({ first, last });
     if (first !== undefined) await this.revisit();

@@ -1,6 +1,6 @@
 import type { CloseGidsReply, CloseGidsRequest } from '#generated/tristate/retention/v1/retention.js';
 import type { Sql, Statement } from '#database/postgres/sql.js';
-import { firstGidAt } from '#transactions/retention/gid-range.js';
+import { allGids, firstGidAt, gidBefore, minGid } from '#transactions/retention/gid-range.js';
 import { participantTables } from '#transactions/retention/participant-tables.js';
 import { PostgresRecords } from '#transactions/retention/postgres-records.js';
 
@@ -24,15 +24,15 @@ export class OrderRecords extends PostgresRecords {
     super(shards, participantTables('orders', unsettled));
   }
 
-  /** Uses the slowest clock, and stops at an existing order. So a clock that is ahead cannot close future ids. */
-  async closeGids({ retentionMs }: CloseGidsRequest): Promise<CloseGidsReply> {
+  /** Uses the slowest clock, and stops at an existing gid. So a clock that is ahead cannot close future ids. */
+  async closeGids({ retentionMs, latestOfOther }: CloseGidsRequest): Promise<CloseGidsReply> {
     const clocks = await this.runOnAll(readClock, []);
     const nowMs = Math.min(Date.now(), ...clocks.map(({ now }) => now.getTime()));
-    const expired = await this.runOnAll(latestBefore, [firstGidAt(nowMs - retentionMs)]);
-    const last = expired
-      .map(({ id }) => id)
-      .sort()
-      .at(-1);
+    const firstKept = firstGidAt(nowMs - retentionMs);
+    const expired = (await this.runOnAll(latestBefore, [firstKept])).map(({ id }) => id);
+    if (latestOfOther !== undefined && firstKept > allGids.first)
+      expired.push(minGid([latestOfOther, gidBefore(firstKept)]));
+    const last = expired.sort().at(-1);
     if (last !== undefined) await this.runOnAll(close, [last]);
     return { last: last ?? '' };
   }

@@ -1,25 +1,18 @@
 import { Controller, Get, Param, Post, Query, Req, Res, UseGuards } from '@nestjs/common';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { z } from 'zod';
-import { findName } from '#input/names.js';
 import { Tokens, type Principal } from '#service-kit/auth/tokens.js';
 import { ProcessConfig } from '#service-kit/config/process-config.js';
-import { protocolNames, type ProtocolName } from '#contract/choices.js';
-import { errorCodes, isErrorCode } from '#contract/errors/codes.js';
 import { Problem } from '#contract/errors/problem.js';
 import { paging } from '#contract/openapi/paging.js';
 import { CurrentUser, requireAccount } from '#service-kit/http/principal.js';
 import { UserGuard } from '#service-kit/http/user-guard.js';
 import { validate } from '#service-kit/http/validation.js';
 import { Admission } from '#service-kit/overload/admission.js';
+import { idempotencyKeyOf, parseProtocol, threeStates } from '#transactions/client/three-states.js';
 import { Orders, type Order } from '../domain/orders.js';
 import { PlaceOrder } from '../domain/place-order.js';
-import {
-  idempotencyKeySchema,
-  newOrderSchema,
-  orderIdSchema,
-  type orderSchema,
-} from '#contract/order/schemas.js';
+import { newOrderSchema, orderIdSchema, type orderSchema } from '#contract/order/schemas.js';
 
 const pageQuerySchema = z.strictObject(paging);
 type OrderView = z.infer<typeof orderSchema>;
@@ -45,7 +38,7 @@ export class OrdersController {
     const deadlineAtMs = Date.now() + this.config.order.deadlineMs;
     const request = {
       accountId,
-      idempotencyKey: parseKey(http.headers['idempotency-key']?.toString()),
+      idempotencyKey: idempotencyKeyOf(http),
       protocol: parseProtocol(body.protocol, this.config.order.protocol),
       isDefaultProtocol: body.protocol === undefined,
       items: body.items,
@@ -54,7 +47,8 @@ export class OrdersController {
     if (placed.result === 'key-reused') throw new Problem('idempotency-key-reused');
     if (placed.result === 'overloaded')
       throw new Problem('too-many-orders', undefined, { retryAfterMs: placed.retryAfterMs });
-    void reply.header('Location', `/api/orders/${placed.order.id}`).send(answer(placed.order, reply));
+    void reply.header('Location', `/api/orders/${placed.order.id}`);
+    void reply.send(threeStates('order', toView(placed.order), reply));
   }
 
   @Get()
@@ -81,27 +75,6 @@ export class OrdersController {
   }
 }
 
-function answer(order: Order, reply: FastifyReply): object {
-  switch (order.status) {
-    case 'CONFIRMED':
-      void reply.status(201);
-      return toView(order);
-    case 'PENDING':
-      void reply.status(202).header('Retry-After', '1');
-      return toView(order);
-    case 'REJECTED': {
-      const { code = 'cancelled' } = order;
-      const problem = isErrorCode(code)
-        ? new Problem(code)
-        : new Problem('cancelled', `The reason is ${code}`);
-      void reply
-        .status(errorCodes[problem.code].http)
-        .header('Content-Type', 'application/problem+json; charset=utf-8');
-      return { ...problem.toDetails(), order: toView(order) };
-    }
-  }
-}
-
 function toView({ id, status, protocol, items, totalMinor, code, createdAt }: Order): OrderView {
   return {
     id,
@@ -112,24 +85,4 @@ function toView({ id, status, protocol, items, totalMinor, code, createdAt }: Or
     ...(code === undefined ? {} : { code }),
     createdAt,
   };
-}
-
-function parseKey(key: string | undefined): string {
-  if (key === undefined || key === '') {
-    throw new Problem('idempotency-key-missing', undefined, {
-      errors: [{ field: 'Idempotency-Key', message: 'send a unique value for each order' }],
-    });
-  }
-  const parsed = idempotencyKeySchema.safeParse(key);
-  if (parsed.success) return parsed.data;
-  const errors = parsed.error.issues.map(({ message }) => ({ field: 'Idempotency-Key', message }));
-  throw new Problem('idempotency-key-invalid', undefined, { errors });
-}
-
-function parseProtocol(asked: string | undefined, fallback: ProtocolName): ProtocolName {
-  if (asked === undefined) return fallback;
-  const protocol = findName(asked, protocolNames);
-  if (protocol !== undefined) return protocol;
-  const message = `must be one of ${protocolNames.join(', ')}`;
-  throw new Problem('unknown-protocol', `protocol: ${message}`, { errors: [{ field: 'protocol', message }] });
 }

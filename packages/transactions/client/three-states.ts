@@ -1,0 +1,63 @@
+import { createParamDecorator, type ExecutionContext } from '@nestjs/common';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { protocolNames, type ProtocolName } from '#contract/choices.js';
+import { isErrorCode } from '#contract/errors/codes.js';
+import { Problem } from '#contract/errors/problem.js';
+import { idempotencyKeySchema } from '#contract/order/schemas.js';
+import { findName } from '#input/names.js';
+
+/** The HTTP side of a request that begins a transaction. */
+
+export const IdempotencyKey = createParamDecorator((_: unknown, context: ExecutionContext): string =>
+  idempotencyKeyOf(context.switchToHttp().getRequest<FastifyRequest>()),
+);
+
+export function idempotencyKeyOf({ headers }: FastifyRequest): string {
+  const key = headers['idempotency-key']?.toString();
+  if (key === undefined || key === '') {
+    throw new Problem('idempotency-key-missing', undefined, {
+      errors: [{ field: 'Idempotency-Key', message: 'send a unique value, and the same one in a retry' }],
+    });
+  }
+  const parsed = idempotencyKeySchema.safeParse(key);
+  if (parsed.success) return parsed.data;
+  const errors = parsed.error.issues.map(({ message }) => ({ field: 'Idempotency-Key', message }));
+  throw new Problem('idempotency-key-invalid', undefined, { errors });
+}
+
+export function parseProtocol(asked: string | undefined, fallback: ProtocolName): ProtocolName {
+  if (asked === undefined) return fallback;
+  const protocol = findName(asked, protocolNames);
+  if (protocol !== undefined) return protocol;
+  const message = `must be one of ${protocolNames.join(', ')}`;
+  throw new Problem('unknown-protocol', `protocol: ${message}`, { errors: [{ field: 'protocol', message }] });
+}
+
+interface View {
+  readonly status: 'PENDING' | 'CONFIRMED' | 'REJECTED';
+  readonly code?: string | undefined;
+}
+
+/**
+ * Sets the status of the response, and returns its body: 201 confirmed, 202 unknown, or the problem of the rejection.
+ *
+ * @param member name under which the problem contains the view
+ */
+export function threeStates(member: string, view: View, reply: FastifyReply): object {
+  switch (view.status) {
+    case 'CONFIRMED':
+      void reply.status(201);
+      return view;
+    case 'PENDING':
+      void reply.status(202).header('Retry-After', '1');
+      return view;
+    case 'REJECTED': {
+      const { code = 'cancelled' } = view;
+      const problem = isErrorCode(code)
+        ? new Problem(code)
+        : new Problem('cancelled', `The reason is ${code}`);
+      void reply.status(problem.httpStatus).header('Content-Type', 'application/problem+json; charset=utf-8');
+      return { ...problem.toDetails(), [member]: view };
+    }
+  }
+}

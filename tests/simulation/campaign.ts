@@ -6,6 +6,7 @@ import { runSchedule, type ScheduleName } from './schedule.js';
 /** Schedules with consecutive seeds. */
 export interface Campaign {
   readonly protocol: CommitProtocolName;
+  readonly transfers?: boolean | undefined;
   readonly firstSeed: number;
   readonly schedules: number;
 }
@@ -13,6 +14,7 @@ export interface Campaign {
 /** Results as plain numbers, so that threads can send and add them. */
 export interface CampaignResult {
   readonly protocol: CommitProtocolName;
+  readonly transfers: boolean;
   schedules: number;
   committed: number;
   aborted: number;
@@ -33,11 +35,11 @@ export interface CampaignResult {
 }
 
 /** Call this inside of `inOwnTurn`. */
-export function runCampaign({ protocol, firstSeed, schedules }: Campaign): CampaignResult {
+export function runCampaign({ protocol, transfers, firstSeed, schedules }: Campaign): CampaignResult {
   const coverage = new Coverage();
-  const total = emptyResult(protocol);
+  const total = emptyResult(protocol, transfers);
   for (let seed = firstSeed; seed < firstSeed + schedules; seed++) {
-    const name: ScheduleName = { protocol, seed, without: [] };
+    const name: ScheduleName = { protocol, transfers, seed, without: [] };
     const result = runSchedule(name, { coverage });
     total.schedules += 1;
     total.committed += result.committed;
@@ -55,7 +57,7 @@ export function runCampaign({ protocol, firstSeed, schedules }: Campaign): Campa
   return total;
 }
 
-export function emptyResult(protocol: CommitProtocolName): CampaignResult {
+export function emptyResult(protocol: CommitProtocolName, transfers = false): CampaignResult {
   const counts = {
     schedules: 0,
     committed: 0,
@@ -66,7 +68,7 @@ export function emptyResult(protocol: CommitProtocolName): CampaignResult {
     broken: 0,
     sets: 0,
   };
-  return { protocol, ...counts, hits: [], failure: undefined };
+  return { protocol, transfers, ...counts, hits: [], failure: undefined };
 }
 
 export function addResult(total: CampaignResult, part: CampaignResult): void {
@@ -83,8 +85,11 @@ export function addResult(total: CampaignResult, part: CampaignResult): void {
 }
 
 /** Failpoints that the protocol reaches, and those of them without any effect of a fault. */
-export function coverageOf({ protocol, hits }: CampaignResult): { reachable: number; missed: string[] } {
-  const reachable = reachablePoints(protocol);
+export function coverageOf({ protocol, transfers, hits }: CampaignResult): {
+  reachable: number;
+  missed: string[];
+} {
+  const reachable = reachablePoints(protocol, transfers);
   const missed = reachable.filter((point) => (hits[point] ?? 0) === 0).map((point) => actingPoint(point));
   return { reachable: reachable.length, missed };
 }

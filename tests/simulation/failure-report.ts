@@ -39,9 +39,9 @@ export function raftReportOf(seed: number): string {
   ].join('\n');
 }
 
-function commandOf({ protocol, seed, without }: ScheduleName): string {
+function commandOf({ protocol, transfers, seed, without }: ScheduleName): string {
   const shrunk = without.length === 0 ? '' : ` --without ${without.join(',')}`;
-  return `npm run simulate -- --protocol ${protocol} --seed ${seed} --schedules 1${shrunk}`;
+  return `npm run simulate --${transfers === true ? ' --transfers' : ''} --protocol ${protocol} --seed ${seed} --schedules 1${shrunk}`;
 }
 
 function commit(): string {

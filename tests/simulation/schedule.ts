@@ -6,13 +6,18 @@ import type { FaultPlan } from '#simulator/kernel/fault-plan.js';
 import { Random } from '#simulator/kernel/random.js';
 import { World } from '#simulator/kernel/world.js';
 import { Violation, type Law } from './laws/violation.js';
+import { healingMs, operateRepairs, type Play, type ScheduleCounts } from './play.js';
 import { drawShop } from './shop/draw-shop.js';
 import { Shop } from './shop/shop.js';
+import { Bank } from './transfers/bank.js';
+import { playTransfers } from './transfers/transfer-schedule.js';
 
 /** Identifies a schedule. With the same code, it always has the same result. */
 export interface ScheduleName {
   readonly protocol: CommitProtocolName;
   readonly seed: number;
+  /** Transfers between accounts take the place of the orders. */
+  readonly transfers?: boolean | undefined;
   /** Omitted parts, to test whether the schedule still fails without them. */
   readonly without: readonly Reduction[];
 }
@@ -23,42 +28,22 @@ export interface ScheduleOptions {
   readonly isTold?: boolean;
 }
 
-export interface ScheduleResult {
-  readonly committed: number;
-  readonly aborted: number;
-  /** 3PC: transactions that diverged, were detected, and were repaired. */
-  readonly diverged: number;
-  /** Those of them that the repair had to undo. */
-  readonly undone: number;
-  /** Requests that were refused because of an overload. */
-  readonly refused: number;
-  /** `none`: orders whose branches have different outcomes. */
-  readonly broken: number;
-  /** Number of statements that executed a set of several branches. */
-  readonly sets: number;
+export interface ScheduleResult extends ScheduleCounts {
   readonly violation: { readonly law: Law; readonly message: string } | undefined;
   readonly history: readonly string[];
 }
 
-/**
- * Maximal duration of the faults. Afterwards everything is healed, and all transactions must end within
- * `healingMs`.
- */
+/** Maximal duration of the faults. */
 const maxFaultyMs = 7_000;
-const healingMs = 30_000;
-const repairEveryMs = 500;
-/** The faults return for the first requests of an operator. */
-const faultyRepairs = 6;
-const maxRepairs = 40;
 
 const streams = { shop: 1, faults: 2, network: 3, choices: 4 } as const;
 
-function draw({ protocol, seed }: ScheduleName): Drawn & { faultyMs: number } {
+function draw({ protocol, seed, transfers }: ScheduleName): Drawn & { faultyMs: number } {
   const random = new Random(seed, streams.faults);
   const faultyMs = random.between(300, maxFaultyMs);
   return {
     shop: drawShop(new Random(seed, streams.shop), protocol),
-    faults: drawFaults(random, protocol, faultyMs),
+    faults: drawFaults(random, protocol, faultyMs, transfers),
     faultyMs,
   };
 }
@@ -81,9 +66,29 @@ export function runSchedule(
   const { faultyMs } = drawn;
   const { shop: plan, faults } = withoutParts(drawn, without);
   const world = new World(new Random(seed, streams.network), coverage, isTold);
-  const shop = new Shop(world, new Random(seed, streams.choices), plan);
+  const choices = new Random(seed, streams.choices);
+  const play =
+    name.transfers === true
+      ? playTransfers(world, new Bank(world, choices, plan), faults, faultyMs)
+      : playOrders(world, new Shop(world, choices, plan), { protocol, faults, faultyMs });
   let violation: ScheduleResult['violation'];
   try {
+    play.run();
+  } catch (error) {
+    // A failed assertion in a protocol is also a violation.
+    const law = error instanceof Violation ? error.law : 'the protocol goes on';
+    violation = { law, message: error instanceof Error ? error.message : String(error) };
+    world.logLine(violation.message);
+  }
+  return { ...play.count(), violation, history: world.history };
+}
+
+function playOrders(
+  world: World,
+  shop: Shop,
+  { protocol, faults, faultyMs }: { protocol: CommitProtocolName; faults: FaultPlan; faultyMs: number },
+): Play {
+  const run = (): void => {
     world.disturb(faults);
     shop.open();
     world.run(faultyMs, () => shop.isQuiet);
@@ -93,27 +98,23 @@ export function runSchedule(
     repairAll(world, shop, faults);
     requireEnd(shop);
     shop.laws.checkAllRows();
-  } catch (error) {
-    // A failed assertion in a protocol is also a violation.
-    const law = error instanceof Violation ? error.law : 'the protocol goes on';
-    violation = { law, message: error instanceof Error ? error.message : String(error) };
-    world.logLine(violation.message);
-  }
-  const { committed, aborted, diverged } = shop.laws;
-  const broken = protocol === 'none' ? brokenOrders(shop) : 0;
-  const sets = shop.databases.reduce((sum, { sharedStatements }) => sum + sharedStatements, 0);
-  const undone = [...diverged].filter((gid) => shop.log.has(gid, 'undoing')).length;
-  return {
-    committed,
-    aborted,
-    diverged: diverged.size,
-    undone,
-    refused: shop.customers.refused,
-    broken,
-    sets,
-    violation,
-    history: world.history,
   };
+  const count = (): ScheduleCounts => {
+    const { committed, aborted, diverged } = shop.laws;
+    const broken = protocol === 'none' ? brokenOrders(shop) : 0;
+    const sets = shop.databases.reduce((sum, { sharedStatements }) => sum + sharedStatements, 0);
+    const undone = [...diverged].filter((gid) => shop.log.has(gid, 'undoing')).length;
+    return {
+      committed,
+      aborted,
+      diverged: diverged.size,
+      undone,
+      refused: shop.customers.refused,
+      broken,
+      sets,
+    };
+  };
+  return { run, count };
 }
 
 function requireEnd(shop: Shop): void {
@@ -136,17 +137,7 @@ function repairAll(world: World, shop: Shop, faults: FaultPlan): void {
       throw new Violation('a divergence is known', `${describe(shop, gid)}, and the log does not say so`);
   }
   if (shop.divergences().length === 0) return;
-  world.disturb(faults);
-  for (let round = 0; round < maxRepairs; round++) {
-    if (round === faultyRepairs) world.heal();
-    const open = shop.divergences();
-    if (open.length === 0) break;
-    for (const gid of open) shop.repair(gid);
-    world.run(world.nowMs + repairEveryMs, () => shop.divergences().length === 0);
-  }
-  // Late messages of the repairs arrive.
-  world.heal();
-  world.run(world.nowMs + healingMs, () => shop.isQuiet);
+  operateRepairs(world, shop, faults, () => shop.isQuiet);
   for (const gid of diverged) {
     if (!hasOneOutcome(shop, gid) || shop.divergences().includes(gid))
       throw new Violation('a repair ends with one outcome', `${describe(shop, gid)} after its repair`);

@@ -25,7 +25,9 @@ export async function main(args: readonly string[]): Promise<void> {
   const options = parseOptions(args);
   if (options.without.length > 0) return runReduced(options);
   const startedMs = performance.now();
-  const totals = new Map(options.protocols.map((protocol) => [protocol, emptyOf(protocol)]));
+  const totals = new Map(
+    options.protocols.map((protocol) => [protocol, emptyOf(protocol, options.transfers)]),
+  );
   let toldMs = startedMs;
   let isInterrupted = false;
   process.once('SIGINT', () => (isInterrupted = true));
@@ -46,21 +48,21 @@ export async function main(args: readonly string[]): Promise<void> {
 }
 
 /** The protocols alternate, so that an interrupted run has covered all of them. */
-function partsOf({ protocols, schedules, seed }: SimulateOptions): Part[] {
+function partsOf({ protocols, transfers, schedules, seed }: SimulateOptions): Part[] {
   const parts: Part[] = [];
   const each = Math.ceil(schedules / protocols.length);
   for (let first = 0; first < each; first += schedulesOfPart) {
     const count = Math.min(schedulesOfPart, each - first);
-    for (const protocol of protocols) parts.push(partOf(protocol, seed + first, count));
+    for (const protocol of protocols) parts.push(partOf(protocol, seed + first, count, transfers));
   }
   return parts;
 }
 
 /** A reduced schedule is valid only for its seed. */
-async function runReduced({ protocols, seed, without, json }: SimulateOptions): Promise<void> {
+async function runReduced({ protocols, transfers, seed, without, json }: SimulateOptions): Promise<void> {
   for (const protocol of protocols) {
     if (protocol === 'raft') continue;
-    const name: ScheduleName = { protocol, seed, without };
+    const name: ScheduleName = { protocol, seed, without, ...(transfers && { transfers }) };
     const { violation, history } = await inOwnTurn(() => runSchedule(name, { isTold: true }));
     if (json) console.log(JSON.stringify({ ...name, violation: violation ?? null, history }));
     else console.log([...history, violation?.message ?? 'No law is broken.'].join('\n'));

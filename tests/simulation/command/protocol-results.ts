@@ -21,16 +21,23 @@ import type { SimulatedProtocol } from './simulate-options.js';
 export type Part = Campaign | RaftCampaign;
 export type Result = CampaignResult | RaftCampaignResult;
 
-export function partOf(protocol: SimulatedProtocol, firstSeed: number, schedules: number): Part {
-  return protocol === 'raft' ? { protocol, firstSeed, schedules } : { protocol, firstSeed, schedules };
+export function partOf(
+  protocol: SimulatedProtocol,
+  firstSeed: number,
+  schedules: number,
+  transfers: boolean,
+): Part {
+  return protocol === 'raft'
+    ? { protocol, firstSeed, schedules }
+    : { protocol, transfers, firstSeed, schedules };
 }
 
 export function runPart(part: Part): Result {
   return part.protocol === 'raft' ? runRaftCampaign(part) : runCampaign(part);
 }
 
-export function emptyOf(protocol: SimulatedProtocol): Result {
-  return protocol === 'raft' ? emptyRaftResult() : emptyResult(protocol);
+export function emptyOf(protocol: SimulatedProtocol, transfers: boolean): Result {
+  return protocol === 'raft' ? emptyRaftResult() : emptyResult(protocol, transfers);
 }
 
 export function add(total: Result, part: Result): void {
@@ -79,7 +86,7 @@ export function linesOf(result: Result, verbose: boolean): string[] {
   const { protocol, committed, aborted, diverged, undone, refused, broken, sets } = result;
   const { reachable, missed } = coverageOf(result);
   const more = protocol === '3pc' ? `, ${diverged} diverged and repaired (${undone} undone)` : '';
-  const lost = protocol === 'none' ? `, ${broken} left half done, as it does` : '';
+  const lost = protocol === 'none' || broken > 0 ? `, ${broken} left half done, as it does` : '';
   const together = `${sets} sets of several branches`;
   const hits = `faults at ${reachable - missed.length} of ${reachable} failpoints`;
   return [

@@ -7,6 +7,7 @@ export type SimulatedProtocol = CommitProtocolName | 'raft';
 
 export interface SimulateOptions {
   readonly protocols: readonly SimulatedProtocol[];
+  readonly transfers: boolean;
   readonly schedules: number;
   readonly seed: number;
   readonly workers: number;
@@ -50,6 +51,7 @@ export function parseOptions(args: readonly string[]): SimulateOptions {
       Math.min(maxWorkers, availableParallelism()),
     )
     .option('--without <names>', 'omit parts of a schedule, as in the report of a failure; not for raft', '')
+    .option('--transfers', 'transfers between accounts instead of orders; not for raft', false)
     .option('--verbose', 'list the failpoints at which no fault has acted', false)
     .option('--json', 'print the result as JSON', false)
     .addHelpText('after', examples)
@@ -62,9 +64,11 @@ export function parseOptions(args: readonly string[]): SimulateOptions {
   >();
   const { protocol, without, ...others } = options;
   if (protocol === 'raft' && without !== '') command.error('--without does not apply to raft');
+  if (protocol === 'raft' && others.transfers) command.error('--transfers does not apply to raft');
+  const all = names.filter((name) => !others.transfers || name !== 'raft');
   return {
     ...others,
-    protocols: protocol === 'all' ? names : names.filter((name) => name === protocol),
+    protocols: protocol === 'all' ? all : names.filter((name) => name === protocol),
     without: without.split(',').filter((name) => name !== ''),
   };
 }

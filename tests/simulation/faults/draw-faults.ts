@@ -29,14 +29,19 @@ const durationsMs: readonly [[number, number], ...[number, number][]] = [
   [1_500, 4_500],
 ];
 
-const reachable = new Map<CommitProtocolName, readonly number[]>();
+const reachable = new Map<string, readonly number[]>();
 
 /**
  * Chooses the faults of one schedule. Each kind is missing from some schedules, so that the others are also
  * tested alone.
  */
-export function drawFaults(random: Random, protocol: CommitProtocolName, faultyMs: number): FaultPlan {
-  const points = pointsOf(protocol);
+export function drawFaults(
+  random: Random,
+  protocol: CommitProtocolName,
+  faultyMs: number,
+  transfers = false,
+): FaultPlan {
+  const points = pointsOf(protocol, transfers);
   const armed = new Map<number, PlannedFault>();
   const armedCount = random.below(maxArmed + 1);
   for (let drawn = 0; drawn < armedCount; drawn++) {
@@ -82,10 +87,10 @@ function drawDuration(random: Random): number {
   return random.between(...random.pick(durationsMs));
 }
 
-function pointsOf(protocol: CommitProtocolName): readonly number[] {
-  const known = reachable.get(protocol);
+function pointsOf(protocol: CommitProtocolName, transfers: boolean): readonly number[] {
+  const known = reachable.get(`${protocol} ${transfers}`);
   if (known !== undefined) return known;
-  const points = reachablePoints(protocol);
-  reachable.set(protocol, points);
+  const points = reachablePoints(protocol, transfers);
+  reachable.set(`${protocol} ${transfers}`, points);
   return points;
 }

@@ -24,8 +24,11 @@ const recordsOf: Readonly<Record<CommitProtocolName, readonly LoggedStep[]>> = {
 };
 
 /** Failpoints that a protocol can reach. */
-export function reachablePoints(protocol: CommitProtocolName): readonly number[] {
-  return failpoints.flatMap((point, index) => (isReachable(protocol, point) ? [index] : []));
+export function reachablePoints(protocol: CommitProtocolName, transfers = false): readonly number[] {
+  const isInvolved = (point: Failpoint): boolean => !transfers || /^(coordinator|account)\./.test(point);
+  return failpoints.flatMap((point, index) =>
+    isInvolved(point) && isReachable(protocol, point) ? [index] : [],
+  );
 }
 
 function isReachable(protocol: CommitProtocolName, point: Failpoint): boolean {

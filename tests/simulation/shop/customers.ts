@@ -1,11 +1,19 @@
-import type { PlaceOrderRequest, PlaceOrderResult } from '#services/order/domain/place-order.js';
 import type { Random } from '#simulator/kernel/random.js';
 import { SimulatedProcess } from '#simulator/kernel/simulated-process.js';
 import type { World } from '#simulator/kernel/world.js';
-import type { Laws } from '../laws/laws.js';
 import type { Wish } from './draw-shop.js';
-import type { OrderDesk } from './order-desk.js';
-import { gidOf, indexOfGid } from './orders-to-place.js';
+
+export type Response =
+  | { readonly result: 'key-reused' | 'pending' }
+  | { readonly result: 'overloaded'; readonly retryAfterMs?: number }
+  /** `told` is called when the response reaches the customer. */
+  | { readonly result: 'final'; readonly told: () => void };
+
+/** An instance that takes the requests of customers. */
+export interface Desk {
+  readonly process: SimulatedProcess;
+  ask(wish: Wish, answer: (response: Response) => void): void;
+}
 
 /** Maximum of requests by a customer without a final response, under the same key. */
 const maxRequests = 3;
@@ -22,8 +30,7 @@ export class Customers {
   constructor(
     private readonly world: World,
     private readonly random: Random,
-    private readonly desks: readonly OrderDesk[],
-    private readonly laws: Laws,
+    private readonly desks: readonly Desk[],
   ) {
     this.process.isUp = true;
   }
@@ -47,26 +54,20 @@ export class Customers {
       if (isFinal || attempt === maxRequests) this.waiting -= 1;
       else this.request(wish, attempt + 1);
     };
-    const receive = (placed: PlaceOrderResult): void => {
+    const receive = (placed: Response): void => {
       if (placed.result === 'key-reused')
         world.fail(new Error(`A retry of key ${wish.key} is taken for another order`));
       else if (placed.result === 'overloaded') {
         this.refused += 1;
-        world.plan(undefined, random.pick([0, 30, placed.retryAfterMs]), () => end(false));
-      } else if (placed.order.status !== 'PENDING') {
-        const { id, status } = placed.order;
-        this.laws.customerTold(indexOfGid(id), wish.key, status === 'CONFIRMED' ? 'committed' : 'aborted');
+        world.plan(undefined, random.pick([0, 30, placed.retryAfterMs ?? 1_000]), () => end(false));
+      } else if (placed.result === 'final') {
+        placed.told();
         end(true);
       }
     };
     world.startTimer(undefined, askAgainMs, () => end(false));
     world.send(process, desk.process, () =>
-      desk.place(requestOf(wish), (placed) => world.send(desk.process, process, () => receive(placed))),
+      desk.ask(wish, (placed) => world.send(desk.process, process, () => receive(placed))),
     );
   }
-}
-
-function requestOf({ key, protocol, portions: [stock = [], money = []] }: Wish): PlaceOrderRequest {
-  const items = stock.map(({ row, amount }) => ({ sku: `product-${row}`, quantity: amount }));
-  return { accountId: gidOf(money[0]?.row ?? 0), idempotencyKey: String(key), protocol, items };
 }

@@ -32,14 +32,20 @@ export class LockTable {
     return this.owners.size;
   }
 
-  acquire(owner: LockOwner, wanted: readonly number[], granted: () => void, timedOut: () => void): void {
+  acquire(
+    owner: LockOwner,
+    wanted: readonly number[],
+    granted: () => void,
+    timedOut: () => void,
+    timeoutMs = lockTimeoutMs,
+  ): void {
     if (owner.isGone) return;
     const locks = wanted.filter((lock) => this.owners.get(lock) !== owner);
     if (this.areFree(locks)) {
       this.assignLocks(owner, locks);
       return granted();
     }
-    const cancelTimeout = this.world.startTimer(undefined, lockTimeoutMs, () => {
+    const cancelTimeout = this.world.startTimer(undefined, timeoutMs, () => {
       this.giveUp(waiting);
       if (!owner.isGone) timedOut();
     });

@@ -1,10 +1,17 @@
 import type { Session, Statement } from '#database/postgres/sql.js';
 import type { BranchDatabase } from '#transactions/participant/branch-database.js';
 import type { ProcessLife } from '#simulator/kernel/process-life.js';
-import { DatabaseConnection, deadlock, lockTimeout, maxSlowMs } from './database-connection.js';
-import type { LockOwner } from './lock-table.js';
-import type { ParticipantDatabase } from './participant-database.js';
-import type { OpenWork } from './participant-rows.js';
+import { DatabaseConnection, deadlock, lockTimeout, maxSlowMs, type Tables } from './database-connection.js';
+import { lockTimeoutMs, type LockOwner } from './lock-table.js';
+
+/** Tables that also run transactions of several statements. `Work` is what an open one has done. */
+export interface TransactionalTables<Work = unknown> extends Tables {
+  begin(): Work;
+  executeIn(work: Work, statement: string, values: readonly unknown[]): object[];
+  commit(work: Work): void;
+  /** The locks of `owner` move to the prepared transaction. */
+  prepare(command: string, work: Work, owner: LockOwner): void;
+}
 
 /** The connections of a participant, which also prepares transactions. */
 export class ParticipantConnection extends DatabaseConnection implements BranchDatabase {
@@ -14,7 +21,7 @@ export class ParticipantConnection extends DatabaseConnection implements BranchD
 
   constructor(
     life: ProcessLife,
-    private readonly database: ParticipantDatabase,
+    private readonly database: TransactionalTables,
   ) {
     super(life, database);
   }
@@ -45,26 +52,29 @@ export class ParticipantConnection extends DatabaseConnection implements BranchD
 class OpenTransaction implements Session, LockOwner {
   locks: readonly number[] = [];
   isGone = false;
-  private readonly work: OpenWork = new Map();
+  private readonly work: unknown;
+  private lockTimeoutMs = lockTimeoutMs;
   /** The latest statement. Its error also is that of the following ones. */
   private latest: Promise<unknown> = Promise.resolve();
 
   constructor(
     private readonly life: ProcessLife,
-    private readonly database: ParticipantDatabase,
-  ) {}
+    private readonly database: TransactionalTables,
+  ) {
+    this.work = database.begin();
+  }
 
   run<Row>(statement: Statement<Row>, values: readonly unknown[]): Promise<Row[]> {
     return this.next(async () => {
       await this.lock(this.database.locksOf(statement.name, values));
       await this.takeTime(0.2, 2);
-      if (!this.database.isWork(statement.name))
-        return this.database.execute(statement.name, values) as Row[];
-      return this.database.workIn(this.work, values) as Row[];
+      return this.database.executeIn(this.work, statement.name, values) as Row[];
     });
   }
 
   command(text: string): Promise<string> {
+    this.lockTimeoutMs = Number(/lock_timeout = (\d+)/.exec(text)?.[1] ?? this.lockTimeoutMs);
+    if (text === 'ROLLBACK') this.latest = this.latest.catch(() => undefined);
     if (text.startsWith('BEGIN')) return this.next(() => Promise.resolve(text));
     return this.next(async () => {
       await this.takeTime(0.5, 2.5);
@@ -101,7 +111,7 @@ class OpenTransaction implements Session, LockOwner {
   private lock(locks: readonly number[]): Promise<void> | undefined {
     if (locks.length === 0) return undefined;
     return this.life.ask((resolve, reject) =>
-      this.database.locks.acquire(this, locks, resolve, () => reject(lockTimeout)),
+      this.database.locks.acquire(this, locks, resolve, () => reject(lockTimeout), this.lockTimeoutMs),
     );
   }
 

@@ -4,9 +4,10 @@ import type { Marker } from '#transactions/participant/three-phase-markers.js';
 import type { World } from '#simulator/kernel/world.js';
 import { sqlState } from '#database/postgres/sql-state.js';
 import type { BranchState, Watch } from './branch-state.js';
-import { SqlError, type Tables } from './database-connection.js';
+import { SqlError } from './database-connection.js';
 import { LockTable, type LockOwner } from './lock-table.js';
 import { indexOfGid, type Portion, type Transaction } from './orders-to-place.js';
+import type { TransactionalTables } from './participant-connection.js';
 import type { FenceRow, OpenWork, Prepared } from './participant-rows.js';
 import { commonName } from './statement-names.js';
 import { findWaiting } from './waiting-branches.js';
@@ -23,7 +24,7 @@ const nothingTaken: ReadonlyMap<number, number> = new Map();
  * Each statement has the effect of the service's SQL. It is executed at its commit, under its locks.
  * tests/integration/participant-sequences.test.ts holds these tables and PostgreSQL to the same contract.
  */
-export class ParticipantDatabase implements Tables {
+export class ParticipantDatabase implements TransactionalTables<OpenWork> {
   readonly server = undefined;
   readonly value: number[];
   readonly held: number[];
@@ -123,6 +124,14 @@ export class ParticipantDatabase implements Tables {
       default:
         return this.executePrepared(statement, values);
     }
+  }
+
+  begin(): OpenWork {
+    return new Map();
+  }
+
+  executeIn(work: OpenWork, statement: string, values: readonly unknown[]): object[] {
+    return this.isWork(statement) ? this.workIn(work, values) : this.execute(statement, values);
   }
 
   /** Whether a statement in an open transaction does the work of a branch. */

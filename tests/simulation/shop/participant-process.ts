@@ -15,11 +15,30 @@ import type { World } from '#simulator/kernel/world.js';
 import type { Watch } from './branch-state.js';
 import { newLog, newTrace, noMetric } from './observation.js';
 import { branchNames, indexOfGid } from './orders-to-place.js';
-import { ParticipantConnection } from './participant-connection.js';
+import { ParticipantConnection, type TransactionalTables } from './participant-connection.js';
 import type { ParticipantDatabase } from './participant-database.js';
 import { SimulatedFailpoints } from './simulated-failpoints.js';
 
-const handlers: readonly BranchHandler[] = [reserveStock(() => undefined), debitAccount, confirmOrder];
+export interface ParticipantService {
+  readonly name: string;
+  readonly handlers: readonly BranchHandler[];
+  readonly tables: TransactionalTables;
+  /** Checks the responses. Every branch must then have a service of its own. */
+  readonly watch?: Watch;
+}
+
+const handlersOfOrder: readonly BranchHandler[] = [reserveStock(() => undefined), debitAccount, confirmOrder];
+
+/** The service that has this branch of an order. */
+export function serviceOf(tables: ParticipantDatabase, watch: Watch): ParticipantService {
+  const { branch } = tables;
+  return {
+    name: branchNames[branch] ?? '',
+    handlers: [handlersOfOrder[branch] ?? confirmOrder],
+    tables,
+    watch,
+  };
+}
 
 /** Sends a message to every coordinator with an open stream. */
 export type SendToCoordinators = (from: ParticipantProcess, reply: BranchReply) => void;
@@ -34,10 +53,9 @@ export class ParticipantProcess {
 
   constructor(
     private readonly world: World,
-    private readonly database: ParticipantDatabase,
+    private readonly service: ParticipantService,
     name: string,
     private readonly sendToCoordinators: SendToCoordinators,
-    private readonly watch: Watch,
   ) {
     this.process = new SimulatedProcess(name);
     this.process.whenStarted.push(() => this.start());
@@ -60,20 +78,21 @@ export class ParticipantProcess {
 
   private check(request: BranchRequest, { result }: BranchReply, followedTerm: number): void {
     if (result === Result.INVALID) return;
-    const { branch } = this.database;
-    this.watch.termUsed(branch, request.term, followedTerm);
+    const { branch } = request;
+    const { watch } = this.service;
+    watch?.termUsed(branch, request.term, followedTerm);
     this.followedTerm = Math.max(this.followedTerm, request.term);
     const phase = toPhase(request.phase);
     if (result === Result.DONE && (phase === 'cancel' || phase === 'abort'))
-      this.watch.undoneAnswered(branch, indexOfGid(request.gid));
+      watch?.undoneAnswered(branch, indexOfGid(request.gid));
   }
 
   private start(): void {
     const life = new ProcessLife(this.world, this.process);
-    const { branch } = this.database;
-    const database = new ParticipantConnection(life, this.database);
+    const { name, handlers, tables } = this.service;
+    const database = new ParticipantConnection(life, tables);
     const participant = new Participant({
-      service: branchNames[branch],
+      service: name,
       database,
       metrics: { branches: noMetric, messagesRejected: noMetric, setsDivided: noMetric },
       logger: newLog(life),
@@ -81,7 +100,7 @@ export class ParticipantProcess {
       trace: newTrace(life),
       clock: life,
     });
-    participant.register(handlers[branch] ?? confirmOrder);
+    for (const handler of handlers) participant.register(handler);
     this.connection = database;
     const send = (reply: BranchReply): number => {
       life.act(() => this.sendToCoordinators(this, reply));

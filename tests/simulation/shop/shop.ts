@@ -12,7 +12,8 @@ import { OrderDatabase } from './order-database.js';
 import { OrderDesk } from './order-desk.js';
 import { branchNames, gidOf, indexOfGid, orderBranch, type Transaction } from './orders-to-place.js';
 import { ParticipantDatabase } from './participant-database.js';
-import { ParticipantProcess } from './participant-process.js';
+import { ParticipantProcess, serviceOf } from './participant-process.js';
+import { isCutOff, sendToCoordinators, sendToParticipant } from './shop-network.js';
 
 /**
  * The complete shop: coordinators, participants, order services and customers, connected by the simulated
@@ -57,10 +58,11 @@ export class Shop {
       world,
       database: orders,
       coordinators: this.coordinators,
+      laws: this.laws,
       newId: () => gidOf(this.nextGid++),
     };
     const desks = (this.participants[orderBranch] ?? []).map(({ process }) => new OrderDesk(process, parts));
-    this.customers = new Customers(world, random, desks, this.laws);
+    this.customers = new Customers(world, random, desks);
     this.laws.observe(this.databases, this.log);
   }
 
@@ -127,35 +129,19 @@ export class Shop {
   }
 
   private newParticipants(database: ParticipantDatabase): ParticipantProcess[] {
-    const name = branchNames[database.branch] ?? '';
-    const send = (from: ParticipantProcess, reply: BranchReply): void => this.sendToCoordinators(from, reply);
+    const service = serviceOf(database, this.laws);
+    const send = (from: ParticipantProcess, reply: BranchReply): void =>
+      sendToCoordinators(this.world, from, this.coordinators, reply);
     return Array.from(
       { length: this.plan.copies },
-      (_, index) => new ParticipantProcess(this.world, database, `${name}-${index + 1}`, send, this.laws),
+      (_, index) => new ParticipantProcess(this.world, service, `${service.name}-${index + 1}`, send),
     );
   }
 
   private sendToParticipant(from: BranchChannels, request: BranchRequest): void {
     const phase = toPhase(request.phase);
     if (phase !== undefined) this.laws.messageSent(indexOfGid(request.gid), phase, request.term);
-    const isDecision = phase === 'pre-commit' || phase === 'do-commit';
-    if (isDecision && !this.world.isHealed && this.plan.cutOff.includes(request.branch)) {
-      this.world.disturbances += 1;
-      return;
-    }
-    const copies = this.participants[request.branch] ?? [];
-    const to = copies[copies.length > 1 ? this.random.below(copies.length) : 0];
-    if (to === undefined) return;
-    const { process } = from.life;
-    const reply = (answer: BranchReply): void =>
-      this.world.send(to.process, process, () => from.receive(answer));
-    this.world.send(process, to.process, () => to.receive(request, reply));
-  }
-
-  private sendToCoordinators(from: ParticipantProcess, reply: BranchReply): void {
-    for (const { process, openChannels } of this.coordinators) {
-      if (openChannels !== undefined)
-        this.world.send(from.process, process, () => openChannels.receive(reply));
-    }
+    if (isCutOff(this.world, this.plan, request)) return;
+    sendToParticipant(this.random, from, this.participants[request.branch] ?? [], request);
   }
 }

@@ -1,0 +1,56 @@
+import type { FaultPlan } from '#simulator/kernel/fault-plan.js';
+import type { World } from '#simulator/kernel/world.js';
+
+export interface ScheduleCounts {
+  readonly committed: number;
+  readonly aborted: number;
+  /** 3PC: transactions that diverged, were detected, and were repaired. */
+  readonly diverged: number;
+  /** Those of them that the repair had to undo. */
+  readonly undone: number;
+  /** Requests that were refused because of an overload. */
+  readonly refused: number;
+  /** Orders of `none` whose branches have different outcomes; transfers of 3PC too, if no repair is possible. */
+  readonly broken: number;
+  /** Number of statements that executed a set of several branches. */
+  readonly sets: number;
+}
+
+/** The course of a schedule, with orders or with transfers. */
+export interface Play {
+  /** @throws Error if an invariant is violated */
+  run(): void;
+  count(): ScheduleCounts;
+}
+
+/** After the end of the faults, all transactions must end within this time. */
+export const healingMs = 30_000;
+const repairEveryMs = 500;
+/** The faults return for the first requests of an operator. */
+const faultyRepairs = 6;
+const maxRepairs = 40;
+
+interface Repairable {
+  divergences(): number[];
+  repair(gid: number): void;
+}
+
+/** Requests the repair of each diverged transaction, at first under faults. */
+export function operateRepairs(
+  world: World,
+  shop: Repairable,
+  faults: FaultPlan,
+  isQuiet: () => boolean,
+): void {
+  world.disturb(faults);
+  for (let round = 0; round < maxRepairs; round++) {
+    if (round === faultyRepairs) world.heal();
+    const open = shop.divergences();
+    if (open.length === 0) break;
+    for (const gid of open) shop.repair(gid);
+    world.run(world.nowMs + repairEveryMs, () => shop.divergences().length === 0);
+  }
+  // Late messages of the repairs arrive.
+  world.heal();
+  world.run(world.nowMs + healingMs, isQuiet);
+}

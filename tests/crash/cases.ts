@@ -13,6 +13,8 @@ export interface CrashCase {
   readonly protocol: ProvenProtocol;
   readonly point: Failpoint;
   readonly action: CrashAction;
+  /** Transfers take the place of the orders. */
+  readonly transfers?: true;
 }
 
 /** The messages that a protocol sends. */
@@ -45,6 +47,13 @@ export function casesOf(
     );
 }
 
+/** The cases that transfers reach: they involve only the coordinator and the account service. */
+export function withTransfers(cases: readonly CrashCase[]): CrashCase[] {
+  return cases
+    .filter(({ point }) => /^(coordinator|account)\./.test(point))
+    .map((one) => ({ ...one, transfers: true }));
+}
+
 /** Action of the API for the fault; undefined if the failpoint does not support it. */
 export function faultAt(point: Failpoint, action: CrashAction): FaultAction | undefined {
   return actionsAt(point).find((possible) =>
@@ -52,6 +61,6 @@ export function faultAt(point: Failpoint, action: CrashAction): FaultAction | un
   );
 }
 
-export function nameOf({ protocol, point, action }: CrashCase): string {
-  return `${protocol}  ${point}=${action}`;
+export function nameOf({ protocol, point, action, transfers }: CrashCase): string {
+  return `${protocol}  ${point}=${action}${transfers === true ? '  transfers' : ''}`;
 }

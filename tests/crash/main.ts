@@ -13,6 +13,7 @@ import {
   crashActions,
   nameOf,
   provenProtocols,
+  withTransfers,
   type CrashAction,
   type CrashCase,
   type ProvenProtocol,
@@ -27,6 +28,7 @@ interface CrashOptions {
   readonly action: readonly CrashAction[];
   readonly point?: string;
   readonly transport: 'grpc' | 'rpc';
+  readonly transfers?: true;
   readonly list?: true;
   readonly json?: true;
 }
@@ -52,6 +54,7 @@ export async function main(args: readonly string[]): Promise<void> {
         .choices(['grpc', 'rpc'])
         .default(shownTransport),
     )
+    .addOption(new Option('--transfers', 'transfers between accounts instead of orders').conflicts('kill'))
     .option('--kill [names]', 'kill -9 every process in turn instead (or these), while 64 customers order')
     .addOption(new Option('--list', 'print the cases and run nothing'))
     .addOption(jsonOption())
@@ -62,11 +65,12 @@ export async function main(args: readonly string[]): Promise<void> {
 }
 
 async function run(options: CrashOptions): Promise<void> {
-  const { kill, protocol, action, point, transport, list, json } = options;
+  const { kill, protocol, action, point, transport, transfers, list, json } = options;
   if (kill !== undefined) return killProcesses(options);
-  const cases = protocol
-    .flatMap((name) => casesOf(name, action))
-    .filter((one) => point === undefined || one.point.includes(point));
+  const ofOrders = protocol.flatMap((name) => casesOf(name, action));
+  const cases = (transfers ? withTransfers(ofOrders) : ofOrders).filter(
+    (one) => point === undefined || one.point.includes(point),
+  );
   if (cases.length === 0) throw new Failure(`No failpoint has "${point}" in its name.`);
   if (list) {
     process.stdout.write(`${cases.map(nameOf).join('\n')}\n${cases.length} cases\n`);
@@ -75,7 +79,7 @@ async function run(options: CrashOptions): Promise<void> {
   const machine = describeMachine({});
   const reports = await runAll(cases, transport);
   const result = { machine, cases: reports };
-  if (transport === shownTransport) saveResult('crash', result);
+  if (transport === shownTransport && !transfers) saveResult('crash', result);
   if (json) printJson(result);
   else process.stdout.write(`\n${render(reports)}\n`);
   process.exitCode = reports.some(({ violations }) => violations.length > 0) ? 1 : 0;

@@ -6,6 +6,7 @@ import { waitUntil } from '../e2e/wait-until.js';
 import { faultAt, type CrashAction, type CrashCase } from './cases.js';
 import { OrderStream, type Balances } from './order-stream.js';
 import { ProvokedTakeover } from './takeover.js';
+import { TransferStream } from './transfer-stream.js';
 
 type Law = Verdict['laws'][number];
 
@@ -54,17 +55,16 @@ export async function runCase(shop: RunningShop, crashCase: CrashCase): Promise<
   const { control, products } = shop;
   await becomeWhole(shop);
   const customers = await shop.customers();
-  const stream = new OrderStream(customers, {
-    products,
-    protocols: [crashCase.protocol],
-    soldOut,
-    finalDeadlineMs: finalMs,
-  });
+  const { protocol } = crashCase;
+  const stream =
+    crashCase.transfers === true
+      ? new TransferStream(customers, protocol, finalMs)
+      : new OrderStream(customers, { products, protocols: [protocol], soldOut, finalDeadlineMs: finalMs });
   const acted = await placeUnderFault(shop, crashCase, stream);
   await becomeWhole(shop);
   const healedAtMs = performance.now();
   const violations: string[] = [];
-  const orders = await stream.settle().catch((error: unknown) => {
+  const orders: readonly { id: string; status: string }[] = await stream.settle().catch((error: unknown) => {
     violations.push(error instanceof Error ? error.message : String(error));
     return [];
   });
@@ -93,7 +93,7 @@ export async function runCase(shop: RunningShop, crashCase: CrashCase): Promise<
 async function placeUnderFault(
   shop: RunningShop,
   { point, action }: CrashCase,
-  stream: OrderStream,
+  stream: Pick<OrderStream, 'place'>,
 ): Promise<number> {
   const { control } = shop;
   const faultAction = faultAt(point, action);

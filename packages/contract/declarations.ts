@@ -57,6 +57,19 @@ export function participantsOf(declarations: Declarations): ServiceName[] {
   return servicesWhere(declarations, ({ participant }) => participant === true);
 }
 
+/** @throws Error if the declaration of a service names an action that is not among those of its handlers */
+export function requireDeclaredActions(
+  declarations: Declarations,
+  service: ServiceName,
+  actions: readonly string[],
+): void {
+  const orderBranch = declarations[service]?.orderBranch;
+  if (orderBranch === undefined || actions.includes(orderBranch)) return;
+  throw new Error(
+    `services.${service}.orderBranch is ${orderBranch}, but the actions of its handlers are: ${actions.join(', ') || 'none'}`,
+  );
+}
+
 /** The connections that follow from the declarations of the running applications, for pictures of the shop. */
 export function declaredLinks(
   declarations: Declarations,

@@ -1,4 +1,4 @@
-import { participantsOf } from '#contract/declarations.js';
+import { participantsOf, requireDeclaredActions } from '#contract/declarations.js';
 import { requireDatabase } from '#database/postgres/database.js';
 import { untilReachable } from '#database/postgres/wait-for-start.js';
 import type { ProcessParts } from '#service-kit/process/process-parts.js';
@@ -33,11 +33,7 @@ export async function participation(parts: ProcessParts): Promise<Extension> {
     start: async () => {
       if (serviceServer === undefined || service === undefined) return;
       const { schema, actions } = participant;
-      const orderBranch = config.services[service]?.orderBranch;
-      if (orderBranch !== undefined && !actions.includes(orderBranch))
-        throw new Error(
-          `services.${service}.orderBranch is ${orderBranch}, but the actions of its handlers are: ${actions.join(', ') || 'none'}`,
-        );
+      requireDeclaredActions(config.services, service, actions);
       if (schema === undefined)
         throw new Error(`${service} needs at least one handler, and all of them in one schema`);
       serveAudit(

@@ -254,6 +254,12 @@ describe('a participant with several actions', () => {
     expect([await balanceOf(database, from), await balanceOf(database, to)]).toEqual([70, 30]);
   });
 
+  it('names the fix for a schema with a hyphen', () => {
+    const handler = defineHandler({ ...withdrawSteps, schema: 'gift-cards' });
+    expect(() => newBareParticipantForTest(database).register(handler)).toThrow('Write _ for a hyphen');
+    expect(() => participantMigrations('gift-cards', '')).toThrow('Write _ for a hyphen');
+  });
+
   it('refuses a second handler for an action', () => {
     expect(() => newParticipant(database).register(withdraw)).toThrow('withdraw has two handlers');
   });

@@ -18,6 +18,10 @@ export interface AuditSource {
   readonly records: WorkingRecords;
   summarize(request?: SummarizeRequest): Promise<SummarizeReply>;
   readPage(request: ReadPageRequest): Promise<ReadPageReply>;
+}
+
+/** Books in this process. Only operators and version 0.1 list their entries. */
+export interface OwnBooks extends AuditSource {
   listEntries(book: Book, prefixes: readonly string[]): Promise<ListEntriesReply>;
 }
 
@@ -29,9 +33,9 @@ export interface Invariant {
   readonly violations: string;
 }
 
-/** The books of this process. */
+/** The books of all services in this process. */
 export class Audit {
-  private readonly local = new Map<string, AuditSource>();
+  private readonly local = new Map<string, OwnBooks>();
   /** For the `BranchBook` of a service that registers no books of its own. */
   readonly invariants: Invariant[] = [];
 
@@ -39,11 +43,11 @@ export class Audit {
     this.invariants.push(invariant);
   }
 
-  register(service: string, source: AuditSource): void {
+  register(service: string, source: OwnBooks): void {
     this.local.set(service, source);
   }
 
-  sources(): ReadonlyMap<string, AuditSource> {
+  sources(): ReadonlyMap<string, OwnBooks> {
     return this.local;
   }
 }

@@ -14,15 +14,9 @@ export const summarySchema = z.object({
   pendingGids: z.array(text),
   totals: z.array(z.object({ name: text, value: z.number() })),
 });
-export type Summary = z.infer<typeof summarySchema>;
 
 export const entriesRequestSchema = z.strictObject({ book, prefixes: z.array(text) });
 export type EntriesRequest = z.infer<typeof entriesRequestSchema>;
-
-export const entriesSchema = z.object({
-  entries: z.array(z.object({ gid: text, content: text, amountMinor: z.number() })),
-});
-export type Entries = z.infer<typeof entriesSchema>;
 
 export const summaryRequestSchema = z.strictObject({ withoutBuckets: z.stringbool().default(false) });
 

@@ -1,5 +1,11 @@
 import { Body, Controller, Get, HttpCode, Inject, Param, Post, Query, UseGuards } from '@nestjs/common';
-import type { ReadPageReply, ReadPageRequest, SummarizeRequest } from '#generated/tristate/audit/v1/audit.js';
+import type {
+  ListEntriesReply,
+  ReadPageReply,
+  ReadPageRequest,
+  SummarizeReply,
+  SummarizeRequest,
+} from '#generated/tristate/audit/v1/audit.js';
 import type {
   ListUnsettledReply,
   ListUnsettledRequest,
@@ -15,15 +21,13 @@ import {
   retireRequestSchema,
   unsettledRequestSchema,
 } from '../retention/retention-resource.js';
-import { Audit, type AuditSource } from './audit.js';
+import { Audit, type OwnBooks } from './audit.js';
 import {
   entriesRequestSchema,
   pageRequestSchema,
   serviceSchema,
   summaryRequestSchema,
-  type Entries,
   type EntriesRequest,
-  type Summary,
 } from './books-resource.js';
 import { booksPrefix } from '#contract/internal-paths.js';
 
@@ -37,7 +41,7 @@ export class BooksController {
   summarize(
     @Param('service', { schema: serviceSchema }) service: string,
     @Query({ schema: summaryRequestSchema }) request: SummarizeRequest,
-  ): Promise<Summary> {
+  ): Promise<SummarizeReply> {
     return this.sourceOf(service).summarize(request);
   }
 
@@ -56,7 +60,7 @@ export class BooksController {
   list(
     @Param('service', { schema: serviceSchema }) service: string,
     @Body({ schema: entriesRequestSchema }) { book, prefixes }: EntriesRequest,
-  ): Promise<Entries> {
+  ): Promise<ListEntriesReply> {
     return this.sourceOf(service).listEntries(book, prefixes);
   }
 
@@ -87,7 +91,7 @@ export class BooksController {
     return this.sourceOf(service).records.retire(request);
   }
 
-  private sourceOf(service: string): AuditSource {
+  private sourceOf(service: string): OwnBooks {
     const source = this.audit.sources().get(service);
     if (source === undefined) throw new Problem('not-found', `This process has no records of ${service}`);
     return source;

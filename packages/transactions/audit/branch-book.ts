@@ -15,15 +15,15 @@ import {
   preparedLaw,
   undecidedAfterSeconds,
   undecidedLaw,
-  type AuditSource,
   type BookQuery,
   type Invariant,
+  type OwnBooks,
 } from './audit.js';
 import { readPage } from './book-pages.js';
 import { readEntries } from './buckets.js';
 
 /** The books of a participant whose handlers come from `defineHandler`: what `verify` and the retention need of it. */
-export class BranchBook implements AuditSource {
+export class BranchBook implements OwnBooks {
   readonly records: PostgresRecords;
   private readonly undecided: Statement<{ count: number }>;
 

@@ -1,21 +1,18 @@
 import type { z } from 'zod';
 import type {
-  Book,
   ReadPageReply,
   ReadPageRequest,
+  SummarizeReply,
   SummarizeRequest,
 } from '#generated/tristate/audit/v1/audit.js';
 import type { ServiceName } from '#contract/service-names.js';
 import { Problem } from '#contract/errors/problem.js';
 import type { RestClients, RestResult } from '#service-kit/rest/rest-client.js';
 import { progressSchema, retiredSchema, unsettledSchema } from '../retention/retention-resource.js';
-import type { WorkingRecords } from '../retention/working-records.js';
+import { recordsDeadlineMs, type WorkingRecords } from '../retention/working-records.js';
 import type { AuditSource } from './audit.js';
-import { entriesSchema, pageSchema, summarySchema, type Entries, type Summary } from './books-resource.js';
+import { pageSchema, summarySchema } from './books-resource.js';
 import { booksPrefix } from '#contract/internal-paths.js';
-
-/** Longer than that of other calls, since a large book takes longer to sum up. */
-const deadlineMs = 10_000;
 
 /** The books of another service, over REST. */
 export class RestAuditSource implements AuditSource {
@@ -30,7 +27,7 @@ export class RestAuditSource implements AuditSource {
     private readonly clients: RestClients,
   ) {}
 
-  async summarize(request?: SummarizeRequest): Promise<Summary> {
+  async summarize(request?: SummarizeRequest): Promise<SummarizeReply> {
     const path = `${this.path}?withoutBuckets=${request?.withoutBuckets ?? false}`;
     const call = { ...this.common('books'), method: 'GET', path, reply: summarySchema } as const;
     return this.expect(await this.clients.call(call));
@@ -38,10 +35,6 @@ export class RestAuditSource implements AuditSource {
 
   readPage(request: ReadPageRequest): Promise<ReadPageReply> {
     return this.post('page', request, pageSchema);
-  }
-
-  listEntries(book: Book, prefixes: readonly string[]): Promise<Entries> {
-    return this.post('entries', { book, prefixes }, entriesSchema);
   }
 
   private async post<Reply>(name: string, body: object, reply: z.ZodType<Reply>): Promise<Reply> {
@@ -54,7 +47,7 @@ export class RestAuditSource implements AuditSource {
   }
 
   private common(name: string): { name: string; service: ServiceName; key: string; deadlineAtMs: number } {
-    return { name, service: this.service, key: '', deadlineAtMs: Date.now() + deadlineMs };
+    return { name, service: this.service, key: '', deadlineAtMs: Date.now() + recordsDeadlineMs };
   }
 
   private expect<Reply>(result: RestResult<Reply>): Reply {

@@ -21,6 +21,9 @@ export interface Branch<Payload = unknown> {
   readonly routingKey: string;
 }
 
+/** A UUID in lower case. */
+export const gidPattern = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
+
 export const actionNamePattern = /^[a-zA-Z][a-zA-Z0-9]{0,62}$/;
 
 /** @throws ZodError if the payload does not match the action's schema. No participant would execute such a branch. */

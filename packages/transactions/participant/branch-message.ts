@@ -1,6 +1,6 @@
 import { Phase as WirePhase, type BranchRequest } from '#generated/tristate/participant/v1/participant.js';
 import type { Phase } from '#protocols/commit/messages.js';
-import type { Branch } from '../branches/branch.js';
+import { gidPattern, type Branch } from '../branches/branch.js';
 import { fromWire } from '../branches/formats.js';
 import type { FenceState } from './branch-handler.js';
 
@@ -55,8 +55,6 @@ export interface ValidMessage {
 /** Exceeds the branches of any transaction. The fence stores a smallint. */
 const maxBranches = 64;
 
-const uuid = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/;
-
 /** Decisions need no action and no payload: they read both from the books. */
 export const decisions: ReadonlySet<ParticipantPhase> = new Set([
   'confirm',
@@ -74,7 +72,7 @@ export const decisions: ReadonlySet<ParticipantPhase> = new Set([
 export function validMessage(request: BranchRequest): ValidMessage | undefined {
   const { gid, branch, phase: wire, action: wrapped, term } = request;
   const phase = toParticipantPhase(wire);
-  if (phase === undefined || !uuid.test(gid) || !isIndex(branch, maxBranches)) return undefined;
+  if (phase === undefined || !gidPattern.test(gid) || !isIndex(branch, maxBranches)) return undefined;
   if (!isPositive(term, Number.MAX_SAFE_INTEGER)) return undefined;
   const action = fromWire(wrapped);
   return action !== undefined || decisions.has(phase) ? { phase, action } : undefined;

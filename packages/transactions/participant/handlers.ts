@@ -1,5 +1,6 @@
 import type { Sql, Statement } from '#database/postgres/sql.js';
 import { actionNamePattern } from '../branches/branch.js';
+import { requireSchemaName } from '../participant-migrations.js';
 import type { BranchHandler, BranchKey } from './branch-handler.js';
 
 /** The handlers of a process, by the name of their action. */
@@ -11,6 +12,7 @@ export class Handlers {
     if (!actionNamePattern.test(name))
       throw new Error(`The name of an action may only have letters and digits, unlike "${name}"`);
     if (this.byName.has(name)) throw new Error(`The action ${name} has two handlers`);
+    requireSchemaName(handler.schema);
     this.byName.set(name, handler);
   }
 

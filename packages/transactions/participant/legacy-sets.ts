@@ -33,7 +33,7 @@ export function branchesOfSet(name: string): BranchKey[] {
 
 /**
  * Recovers the prepared sets of data format 2, in which several branches of 2PC share one prepared transaction. This
- * release creates none, but finds them after an upgrade with orders in flight.
+ * release creates none, but finds them after an upgrade with transactions in flight.
  *
  * PostgreSQL ends a prepared transaction only as a whole, and a rollback would break the yes votes in it. So a set with
  * mixed decisions commits, and its aborted branches are compensated.

@@ -44,7 +44,7 @@ const switchedOff: Answer = {
 };
 
 /**
- * @param protocol the default protocol of orders
+ * @param protocol the default protocol of transactions
  * @throws Error with the required change, if the database does not support the protocol
  */
 export async function requirePreparedTransactions(
@@ -56,7 +56,7 @@ export async function requirePreparedTransactions(
   if (row?.max !== '0') return;
   throw new Error(
     `orders.protocol is ${protocol}, but the database server has prepared transactions off: ` +
-      'set max_prepared_transactions to three for each order in flight (256 for example) and restart it, ' +
+      'set max_prepared_transactions to one for each branch in flight (256 for example) and restart it, ' +
       'or choose another protocol (saga, tcc)',
   );
 }

@@ -80,7 +80,7 @@ export class ThreePhaseBranches {
     if (!state.alone) return invalid('contradiction');
     const redone = await handler.redo(this.database, branch);
     if (redone.result === 'applied') return done('redone', redone.fresh);
-    // Another instance may have done the work in the meantime, and used the last of the stock.
+    // Another instance may have done the work in the meantime, and used up what the work needs.
     if ((await handler.find(this.database, branch))?.state === 'applied') return doneBefore;
     return { type: 'refused', code: redone.code };
   }

@@ -12,9 +12,7 @@ import type { UnaryMethod } from '#rpc/method.js';
 import type { ServiceClients } from '#service-kit/calls/service-clients.js';
 import type { ServiceServer } from '#service-kit/calls/service-server.js';
 import { unary } from '#service-kit/grpc/unary-handler.js';
-import type { WorkingRecords } from './working-records.js';
-
-const deadlineMs = 10_000;
+import { recordsDeadlineMs, type WorkingRecords } from './working-records.js';
 
 export function serveRetention(server: ServiceServer, records: WorkingRecords): void {
   const implementation: RetentionServer = {
@@ -30,16 +28,24 @@ export function serveRetention(server: ServiceServer, records: WorkingRecords): 
   server.add(RetentionService, implementation);
 }
 
+export type AskRecords = <Request, Reply>(
+  method: UnaryMethod<Request, Reply>,
+  request: Request,
+) => Promise<Reply>;
+
+/** Makes calls about the books or working records of a service. All of them can be repeated. */
+export function askerOf(service: ServiceName, clients: ServiceClients): AskRecords {
+  return async (method, request) => {
+    const deadlineAtMs = Date.now() + recordsDeadlineMs;
+    const result = await clients.ask(service, method, request, deadlineAtMs, { idempotent: true });
+    if (result.outcome === 'success') return result.reply;
+    throw new Problem('upstream-unavailable', `The records of ${service} are unavailable`);
+  };
+}
+
 /** The working records of another service. Any instance can respond, also a coordinator in standby. */
 export function remoteRecords(service: ServiceName, clients: ServiceClients): WorkingRecords {
-  const ask = async <Request, Reply>(
-    method: UnaryMethod<Request, Reply>,
-    request: Request,
-  ): Promise<Reply> => {
-    const result = await clients.ask(service, method, request, Date.now() + deadlineMs, { idempotent: true });
-    if (result.outcome === 'success') return result.reply;
-    throw new Problem('upstream-unavailable', `${method.path} at ${service} ended with a ${result.outcome}`);
-  };
+  const ask = askerOf(service, clients);
   return {
     closeGids: (request) => ask(RetentionService.closeGids, request),
     readProgress: (request) => ask(RetentionService.readProgress, request),

@@ -18,6 +18,9 @@ export interface WorkingRecords {
   closeGids?(request: CloseGidsRequest): Promise<CloseGidsReply>;
 }
 
+/** Longer than that of other calls, since a large book takes longer to sum up. */
+export const recordsDeadlineMs = 10_000;
+
 /** Maximum number of gids in a request or a reply. As JSON, they fit into the body of a REST call. */
 export const maxListedGids = 1_000;
 

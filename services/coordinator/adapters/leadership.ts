@@ -3,7 +3,7 @@ import { systemClock, type Clock } from '#transactions/runtime/clock.js';
 import type { Level, Log } from '#transactions/runtime/observers.js';
 import type { Sql, Statement } from '#database/postgres/sql.js';
 
-/** Delay after a failed query. After a failover of the database, all orders wait for this. */
+/** Delay after a failed query. After a failover of the database, all transactions wait for this. */
 const againMs = 50;
 
 /** Silence of the active coordinator after which another takes over. */

@@ -10,6 +10,7 @@ import {
   type RepairReply,
   type RepairRequest,
 } from '#generated/tristate/coordinator/v1/coordinator.js';
+import { gidPattern } from '#transactions/branches/branch.js';
 import { fromWire, protocolOfWire } from '#transactions/branches/formats.js';
 import type { Failpoints } from '#service-kit/faults/failpoints.js';
 import { messageCopies } from '#service-kit/faults/message-copies.js';
@@ -24,7 +25,6 @@ import type { Trace } from '#service-kit/trace/trace.js';
 import type { ActiveCoordinator, Execution, RecordOnDisk } from '../domain/active-coordinator.js';
 import { runInSpan, tracer } from '#service-kit/spans/tracer.js';
 
-const uuid = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/;
 const maxBranches = 16;
 
 /** Delay before a rejected caller may retry. Most open transactions have ended by then. */
@@ -152,7 +152,7 @@ async function repair({ coordinator }: ServerParts, { gid }: RepairRequest): Pro
 }
 
 function requireGid(gid: string): void {
-  if (!uuid.test(gid)) throw new Problem('validation-failed', 'gid is not a UUID in lower case');
+  if (!gidPattern.test(gid)) throw new Problem('validation-failed', 'gid is not a UUID in lower case');
 }
 
 /** The transaction, or the error in the request. */
@@ -163,7 +163,7 @@ function toTransaction({
   correlationId,
 }: ExecuteRequest): Transaction | string {
   const protocol = protocolOfWire.get(wire);
-  if (!uuid.test(gid)) return 'its gid is not a UUID in lower case';
+  if (!gidPattern.test(gid)) return 'its gid is not a UUID in lower case';
   if (protocol === undefined) return 'its protocol is unknown';
   if (sent.length === 0 || sent.length > maxBranches) return `it has not 1 to ${maxBranches} branches`;
   const branches = sent.flatMap((branch) => fromWire(branch) ?? []);

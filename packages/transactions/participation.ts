@@ -22,7 +22,10 @@ export async function participation(parts: ProcessParts): Promise<Extension> {
   if (service !== undefined && !participantsOf(config.services).includes(service))
     throw new Error(`${service} has handlers for branches: set services.${service}.participant to true`);
   if (service !== undefined)
-    await untilReachable(() => requirePreparedTransactions(database, config.order.protocol), logger);
+    await untilReachable(
+      () => requirePreparedTransactions(database, config.transactions.defaultProtocol),
+      logger,
+    );
   const participant = new Participant({ service, database, metrics, logger, failpoints, trace });
   const audit = new Audit();
   return {

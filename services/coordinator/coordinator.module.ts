@@ -135,7 +135,7 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
           logger,
         }),
       depose: (why) => this.leadership.depose(term, why),
-      maxOpen: this.config.order.maxInFlight,
+      maxOpen: this.config.transactions.maxOpen,
       failpoints,
       trace,
       metrics,

@@ -71,7 +71,7 @@ describe('a former name', () => {
     });
     expect(config).toMatchObject({
       grpc: { port: 9090 },
-      order: { maxInFlight: 11 },
+      transactions: { maxOpen: 11 },
       overload: { ordersInFlight: 12, readsInFlight: 13 },
       secrets: {
         serviceKey: 'supervisor.service-key'.repeat(8),

@@ -88,6 +88,16 @@ export const errorCodes = {
     grpc: 'ABORTED',
     title: 'A service did not vote in time, so the transaction was aborted',
   },
+  'unknown-participant': {
+    http: 409,
+    grpc: 'FAILED_PRECONDITION',
+    title: 'The coordinator does not know a service of the transaction, so it was not begun',
+  },
+  'invalid-payload': {
+    http: 409,
+    grpc: 'FAILED_PRECONDITION',
+    title: 'A service cannot accept the data of its branch, so the transaction was aborted',
+  },
   'prepared-transactions-off': {
     http: 409,
     grpc: 'FAILED_PRECONDITION',

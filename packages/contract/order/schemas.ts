@@ -55,13 +55,3 @@ export const orderPageSchema = z
   .meta({ id: 'OrderPage' });
 
 export const orderIdSchema = z.uuid('must be a UUID');
-
-/**
- * The draft of the IETF (draft-ietf-httpapi-idempotency-key-header) leaves the format to the server:
- * printable ASCII without spaces.
- */
-export const idempotencyKeySchema = z
-  .string()
-  .min(1)
-  .max(128, 'must be at most 128 characters')
-  .regex(/^[\x21-\x7e]+$/, 'must be printable ASCII without spaces');

@@ -77,12 +77,9 @@ export abstract class ProcessConfig {
   abstract readonly version: string;
   /** Addresses of the other services' processes, for the transport. */
   abstract readonly peers: ReadonlyMap<ServiceName, readonly string[]>;
-  abstract readonly order: {
-    readonly protocol: ProtocolName;
-    readonly deadlineMs: number;
-    /** Transactions that the coordinator has in flight at once. */
-    readonly maxInFlight: number;
-  };
+  abstract readonly order: { readonly deadlineMs: number };
+  /** `maxOpen`: transactions that the coordinator has in flight at once. */
+  abstract readonly transactions: { readonly defaultProtocol: ProtocolName; readonly maxOpen: number };
   /** Time for which the working records of an ended transaction are kept. Absent or Infinity: for ever. */
   abstract readonly retentionMs?: number;
   abstract readonly topology: Topology | undefined;
@@ -294,11 +291,8 @@ export function readProcessConfig(
     },
     version: readVersion(),
     peers: env.TRISTATE_PEERS,
-    order: {
-      protocol: env.TRISTATE_ORDER_PROTOCOL,
-      deadlineMs: env.TRISTATE_ORDER_DEADLINE_MS,
-      maxInFlight: env.TRISTATE_ORDER_MAX_IN_FLIGHT,
-    },
+    order: { deadlineMs: env.TRISTATE_ORDER_DEADLINE_MS },
+    transactions: { defaultProtocol: env.TRISTATE_ORDER_PROTOCOL, maxOpen: env.TRISTATE_ORDER_MAX_IN_FLIGHT },
     retentionMs: env.TRISTATE_ORDER_RETENTION,
     topology: env.TRISTATE_TOPOLOGY,
     consoleUrl: env.TRISTATE_CONSOLE_URL,

@@ -3,7 +3,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { protocolNames, type ProtocolName } from '#contract/choices.js';
 import { isErrorCode } from '#contract/errors/codes.js';
 import { Problem } from '#contract/errors/problem.js';
-import { idempotencyKeySchema } from '#contract/order/schemas.js';
+import { idempotencyKeySchema } from '#contract/idempotency-key.js';
 import { findName } from '#input/names.js';
 
 /** The HTTP side of a request that begins a transaction. */

@@ -39,7 +39,7 @@ export class OrdersController {
     const request = {
       accountId,
       idempotencyKey: idempotencyKeyOf(http),
-      protocol: parseProtocol(body.protocol, this.config.order.protocol),
+      protocol: parseProtocol(body.protocol, this.config.transactions.defaultProtocol),
       isDefaultProtocol: body.protocol === undefined,
       items: body.items,
     };

@@ -37,7 +37,8 @@ export class TransfersController {
     @CurrentUser() user: Principal,
     @Res() reply: FastifyReply,
   ): Promise<void> {
-    const { deadlineMs, protocol } = this.config.order;
+    const { deadlineMs } = this.config.order;
+    const { defaultProtocol: protocol } = this.config.transactions;
     const request = {
       fromAccountId: user.accountId,
       toAccountId: body.toAccountId.toLowerCase(),

@@ -25,6 +25,7 @@ import {
 } from '#generated/store/rpc.js';
 import { keepAliveOptions, reconnectOptions } from '../connections/reconnect-options.js';
 import { explainStoreError } from './explain-store-error.js';
+import { KeepAliveStreams } from './keep-alive-streams.js';
 import { channelOf, defaultKeyPrefix, type StoreAccess } from './store-access.js';
 
 /** Outcome of a request. After a timeout it is unknown whether the store has executed it. */
@@ -47,6 +48,7 @@ const refusedLoginMs = 1_000;
 class MemberConnection {
   readonly keys: KVClient;
   readonly leases: LeaseClient;
+  readonly keepAlives: KeepAliveStreams;
   readonly auth: AuthClient;
   readonly maintenance: MaintenanceClient;
   /** A login in flight, or one that was just refused. */
@@ -61,6 +63,7 @@ class MemberConnection {
     this.keys = new KVClient(address, security, { ...reconnectOptions, ...keepAliveOptions, ...options });
     const shared = { channelOverride: this.keys.getChannel() };
     this.leases = new LeaseClient(address, security, shared);
+    this.keepAlives = new KeepAliveStreams(this.leases);
     this.auth = new AuthClient(address, security, shared);
     this.maintenance = new MaintenanceClient(address, security, shared);
   }
@@ -125,21 +128,19 @@ export class StoreClient {
 
   /** A TTL of 0 in the reply: the lease has ended. */
   keepAlive(ID: bigint, deadlineMs: number): Promise<StoreResult<LeaseKeepAliveResponse>> {
-    return this.withLogin(
-      deadlineMs,
-      (member, metadata, deadline) =>
-        new Promise((resolve) => {
-          const stream = member.leases.leaseKeepAlive(metadata, { deadline });
-          stream.on('data', (reply: LeaseKeepAliveResponse) => {
-            resolve({ outcome: 'success', reply });
-            stream.end();
-          });
-          stream.on('error', (error) => resolve(this.failed(member, error as ServiceError)));
-          // Only the first outcome counts.
-          stream.on('end', () => resolve({ outcome: 'timeout' }));
-          stream.write({ ID });
-        }),
-    );
+    return this.withLogin<LeaseKeepAliveResponse>(deadlineMs, async (member, metadata, deadline) => {
+      const result = await member.keepAlives.renew(ID, metadata, deadline - Date.now());
+      return 'reply' in result ? { outcome: 'success', ...result } : this.failed(member, result.error);
+    });
+  }
+
+  /**
+   * Revision of the store, which grows with each change of a key. It renews a lease that does not exist: that is the
+   * only request which needs a leader, and which etcd's API accepts on an open stream.
+   */
+  async revision(deadlineMs: number): Promise<StoreResult<bigint | undefined>> {
+    const result = await this.keepAlive(noLease, deadlineMs);
+    return result.outcome === 'success' ? { ...result, reply: result.reply.header?.revision } : result;
   }
 
   status(deadlineMs: number): Promise<StoreResult<StatusResponse>> {
@@ -148,7 +149,10 @@ export class StoreClient {
 
   close(): void {
     this.isClosed = true;
-    for (const { keys } of this.members) keys.close();
+    for (const { keys, keepAlives } of this.members) {
+      keepAlives.close();
+      keys.close();
+    }
   }
 
   private call<Request, Reply>(
@@ -254,6 +258,7 @@ const noResponse: ReadonlySet<GrpcStatus> = new Set([
   GrpcStatus.CANCELLED,
 ]);
 
+const noLease = 0n;
 const nothing = Buffer.alloc(0);
 const emptyRange: RangeRequest = {
   key: nothing,

@@ -25,6 +25,12 @@ export interface LeadershipOptions {
   readonly seen: (record: string) => void;
 }
 
+interface StoredKeys {
+  readonly holder: KeyValue | undefined;
+  readonly record: KeyValue | undefined;
+  readonly revision: bigint | undefined;
+}
+
 type Answer = 'held' | 'not held' | 'no response';
 
 /**
@@ -41,6 +47,8 @@ export class StoreLeadership {
   /** False until the latest record was read, and after a write with an unknown outcome. */
   private knowsRecord = false;
   private reachesStore = false;
+  /** Revision of the store at which another instance was last seen active. */
+  private followedRevision: bigint | undefined;
   private timer: NodeJS.Timeout | undefined;
   private isStopped = false;
   /** Whether this instance has continued from the record since it became active. */
@@ -156,6 +164,20 @@ export class StoreLeadership {
       if (result.outcome === 'timeout') return 'no response';
       return result.outcome === 'success' && result.reply.TTL > 0n ? 'held' : 'not held';
     }
+    const { followedRevision } = this;
+    this.followedRevision = undefined;
+    if (followedRevision !== undefined) {
+      const result = await store.revision(requestMs);
+      if (result.outcome === 'timeout') return 'no response';
+      if (result.outcome === 'success' && result.reply === followedRevision) {
+        this.followedRevision = followedRevision;
+        return 'not held';
+      }
+    }
+    return this.followOrTake();
+  }
+
+  private async followOrTake(): Promise<Answer> {
     const seen = await this.read();
     if (seen === undefined) return 'no response';
     const { holder, record } = seen;
@@ -169,6 +191,7 @@ export class StoreLeadership {
     }
     this.activeAddress = holder.value.toString();
     if (record !== undefined) this.options.seen(record.value.toString());
+    this.followedRevision = seen.revision;
     return 'not held';
   }
 
@@ -212,12 +235,16 @@ export class StoreLeadership {
   }
 
   /** Undefined without a response. */
-  private async read(): Promise<{ holder: KeyValue | undefined; record: KeyValue | undefined } | undefined> {
+  private async read(): Promise<StoredKeys | undefined> {
     const range = { key: Buffer.from(`${this.folder}/`), rangeEnd: Buffer.from(`${this.folder}0`) };
     const result = await this.options.store.range(range, requestMs);
     if (result.outcome !== 'success') return undefined;
     const find = (key: Buffer): KeyValue | undefined => result.reply.kvs.find((one) => one.key.equals(key));
-    return { holder: find(this.leadershipKey), record: find(this.recordKey) };
+    return {
+      holder: find(this.leadershipKey),
+      record: find(this.recordKey),
+      revision: result.reply.header?.revision,
+    };
   }
 }
 

@@ -40,6 +40,9 @@ const leaderCheckMs = 500;
 
 /** etcd's services over gRPC. */
 export class GrpcApi {
+  /** One function for each stream of keep-alives, which ends it after its requests in flight. */
+  private readonly keepAliveEnds = new Set<() => void>();
+
   constructor(private readonly api: StoreApi) {}
 
   private readonly withLogin = (metadata: Metadata): void => {
@@ -88,6 +91,11 @@ export class GrpcApi {
     } satisfies AuthServer);
   }
 
+  /** Clients keep these streams open, which would delay the stop of this member. */
+  endKeepAlives(): void {
+    for (const end of this.keepAliveEnds) end();
+  }
+
   private unary<Request, Response>(
     handle: (request: Request) => Promise<Response>,
     admit = this.withLogin,
@@ -114,14 +122,29 @@ export class GrpcApi {
   }
 
   private keepAlive(call: ServerDuplexStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse>): void {
-    if (this.open(call, this.withoutLogin) === undefined) return;
+    const onClose = this.open(call, this.withoutLogin);
+    if (onClose === undefined) return;
+    let inFlight = 0;
+    let isEnding = false;
+    const end = (): void => {
+      isEnding = true;
+      if (inFlight === 0 && !call.writableEnded) call.end();
+    };
     call.on('data', (request: LeaseKeepAliveRequest) => {
+      if (isEnding) return;
+      inFlight += 1;
       this.api.leases.leaseKeepAlive(request).then(
-        (response) => call.write(response),
+        (response) => {
+          call.write(response);
+          inFlight -= 1;
+          if (isEnding) end();
+        },
         (error: unknown) => call.destroy(toStatus(error)),
       );
     });
-    call.on('end', () => call.end());
+    call.on('end', end);
+    this.keepAliveEnds.add(end);
+    onClose(() => this.keepAliveEnds.delete(end));
   }
 
   private snapshot(call: ServerWritableStream<SnapshotRequest, SnapshotResponse>): void {
@@ -147,15 +170,15 @@ export class GrpcApi {
       call.destroy(toStatus(error));
       return undefined;
     }
-    const needsLeader = call.metadata.get('hasleader')[0] === 'true';
-    let leaderlessMs = 0;
-    const check = setInterval(() => {
-      leaderlessMs = this.api.hasLeader() ? 0 : leaderlessMs + leaderCheckMs;
-      if (needsLeader && leaderlessMs >= maxLeaderlessMs) call.destroy(toStatus(new Refusal('no-leader')));
-    }, leaderCheckMs).unref();
-    const listeners = [(): void => clearInterval(check)];
-    call.once('close', () => listeners.forEach((listener) => listener()));
-    return (ended) => listeners.push(ended);
+    if (call.metadata.get('hasleader')[0] === 'true') {
+      let leaderlessMs = 0;
+      const check = setInterval(() => {
+        leaderlessMs = this.api.hasLeader() ? 0 : leaderlessMs + leaderCheckMs;
+        if (leaderlessMs >= maxLeaderlessMs) call.destroy(toStatus(new Refusal('no-leader')));
+      }, leaderCheckMs).unref();
+      call.once('close', () => clearInterval(check));
+    }
+    return (ended) => void call.once('close', ended);
   }
 }
 

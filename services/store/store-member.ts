@@ -57,17 +57,20 @@ export async function startStoreMember(options: StoreMemberOptions): Promise<Sto
   };
   const { keepRevisions } = options;
   const housekeeping = new Housekeeping({ state, agreement, expiry, keepRevisions });
+  log.onLeaderChange(() => housekeeping.leaderChanged());
   const json = new JsonApi(api);
   const port = new ClientPort((request, response) => {
     void answer({ log, json, metrics }, request, response);
   });
-  new GrpcApi(api).addTo(port.grpc);
+  const grpc = new GrpcApi(api);
+  grpc.addTo(port.grpc);
   const clientPort = await port.listen(options.client);
   return {
     clientPort,
     close: async () => {
       housekeeping.close();
       await log.handOver();
+      grpc.endKeepAlives();
       await port.close();
       leader.close();
       await log.close();

@@ -3,6 +3,7 @@ interface Barrier {
   readonly resolve: (answer: 'ready' | 'rejected') => void;
   readonly promise: Promise<'ready' | 'rejected'>;
   index: number | undefined;
+  timeout?: NodeJS.Timeout;
 }
 
 /** Linearizable reads that wait for the leader's answer, and then for the entries before it. */
@@ -25,9 +26,9 @@ export class ReadBarriers {
       this.barriers.set(id, barrier);
       setImmediate(() => {
         this.next = undefined;
-        this.ask(id);
         // The question or its answer may be lost, and a read can be repeated.
-        setTimeout(() => this.rejectUnanswered(id), this.answerMs).unref();
+        barrier.timeout = setTimeout(() => this.rejectUnanswered(id), this.answerMs).unref();
+        this.ask(id);
       });
     }
     return this.next.barrier.promise;
@@ -36,6 +37,7 @@ export class ReadBarriers {
   answered(id: number, index: number, appliedIndex: number): void {
     const barrier = this.barriers.get(id);
     if (barrier === undefined) return;
+    clearTimeout(barrier.timeout);
     barrier.index = index;
     this.applied(appliedIndex);
   }

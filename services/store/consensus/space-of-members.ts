@@ -15,22 +15,34 @@ export class SpaceOfMembers {
   ) {
     member.messageListeners.push((from, content) => {
       if (content.$case !== 'space') return;
-      if (content.space.isFull) this.withSpaceAtMs.delete(from);
-      else this.withSpaceAtMs.set(from, performance.now());
+      if (content.space.isFull) {
+        this.withSpaceAtMs.delete(from);
+        if (!reserve.isReleased) member.peers.send(from, { $case: 'space', space: { isFull: false } });
+      } else {
+        const isNew = !this.hasSpace(from);
+        this.withSpaceAtMs.set(from, performance.now());
+        if (isNew) this.handOver();
+      }
     });
   }
 
-  /** Call this regularly. */
+  /** Call this regularly. A member with a full disk tells the others, and those with space respond. */
   tell(): void {
     const { raft, peers, id } = this.member;
-    const isFull = this.reserve.isReleased;
+    if (!this.reserve.isReleased) return;
     for (const other of raft.members)
-      if (other.id !== id) peers.send(other.id, { $case: 'space', space: { isFull } });
-    if (!isFull || raft.role !== 'leader') return;
-    const successor = raft.members.find(
-      (other) =>
-        !other.isLearner && performance.now() - (this.withSpaceAtMs.get(other.id) ?? -currentMs) < currentMs,
-    );
+      if (other.id !== id) peers.send(other.id, { $case: 'space', space: { isFull: true } });
+    this.handOver();
+  }
+
+  private handOver(): void {
+    const { raft } = this.member;
+    if (!this.reserve.isReleased || raft.role !== 'leader') return;
+    const successor = raft.members.find((other) => !other.isLearner && this.hasSpace(other.id));
     if (successor !== undefined) this.member.transferLeadership(successor.id);
+  }
+
+  private hasSpace(id: MemberId): boolean {
+    return performance.now() - (this.withSpaceAtMs.get(id) ?? -currentMs) < currentMs;
   }
 }

@@ -4,7 +4,8 @@ import type { LeaseExpiry } from './lease-expiry.js';
 import { Refusal } from './refusals.js';
 import type { StoreState } from './store-state.js';
 
-const lookEveryMs = 100;
+/** Each look reads all leases. */
+const minPauseMs = 100;
 const compactEveryMs = 60_000;
 
 interface HousekeepingParts {
@@ -19,18 +20,41 @@ interface HousekeepingParts {
 export class Housekeeping {
   private isBusy = false;
   private compactAtMs = performance.now() + compactEveryMs;
-  private readonly timer = setInterval(() => void this.look(), lookEveryMs).unref();
+  private isClosed = false;
+  private lookedAtMs = Number.NEGATIVE_INFINITY;
+  private next: { readonly atMs: number; readonly timer: NodeJS.Timeout } | undefined;
 
-  constructor(private readonly parts: HousekeepingParts) {}
+  constructor(private readonly parts: HousekeepingParts) {
+    // A look starts the time of the new lease.
+    parts.state.leases.onGrant = (): void => this.lookBy(0);
+    this.lookBy(0);
+  }
+
+  leaderChanged(): void {
+    this.parts.expiry.clear();
+    this.lookBy(0);
+  }
 
   close(): void {
-    clearInterval(this.timer);
+    this.isClosed = true;
+    clearTimeout(this.next?.timer);
+  }
+
+  /** Plans a look, unless an earlier one is planned. */
+  private lookBy(dueAtMs: number): void {
+    const atMs = Math.max(dueAtMs, this.lookedAtMs + minPauseMs);
+    if (this.isClosed || (this.next !== undefined && this.next.atMs <= atMs)) return;
+    clearTimeout(this.next?.timer);
+    const pauseMs = Math.max(0, Math.ceil(atMs - performance.now()) + 1);
+    this.next = { atMs, timer: setTimeout(() => void this.look(), pauseMs).unref() };
   }
 
   private async look(): Promise<void> {
     const { agreement, expiry } = this.parts;
-    if (!agreement.isLeader) return expiry.clear();
-    if (this.isBusy) return;
+    this.next = undefined;
+    this.lookedAtMs = performance.now();
+    if (!agreement.isLeader) return;
+    if (this.isBusy) return this.lookBy(0);
     this.isBusy = true;
     try {
       if (expiry.findExpired(performance.now()).length > 0) await this.revokeExpired();
@@ -40,6 +64,7 @@ export class Housekeeping {
       if (!(error instanceof Refusal)) throw error;
     } finally {
       this.isBusy = false;
+      this.lookBy(Math.min(expiry.firstEndMs(), this.compactAtMs));
     }
   }
 

@@ -34,6 +34,13 @@ export class LeaseExpiry {
     return expired;
   }
 
+  /** End of the lease that ends first, unless it is renewed. Infinity without a lease. */
+  firstEndMs(): number {
+    let firstMs = Number.POSITIVE_INFINITY;
+    for (const endsAtMs of this.endsAtMs.values()) firstMs = Math.min(firstMs, endsAtMs);
+    return firstMs;
+  }
+
   /** Forgets all times, since another member is the leader. */
   clear(): void {
     this.endsAtMs.clear();

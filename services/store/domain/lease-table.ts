@@ -17,10 +17,13 @@ interface Lease {
 /** The leases with their keys. When they expire is known to the leader alone. */
 export class LeaseTable {
   private readonly leases = new Map<bigint, Lease>();
+  /** Called after each new lease. */
+  onGrant: (() => void) | undefined;
 
   grant(id: bigint, ttl: bigint): Lease {
     const lease = { id, ttl: ttl < minTtl ? minTtl : ttl, keys: new Set<Key>() };
     this.leases.set(id, lease);
+    this.onGrant?.();
     return lease;
   }
 

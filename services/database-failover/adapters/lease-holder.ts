@@ -37,12 +37,12 @@ export class MemberLease implements LeaseHolder {
   ): Promise<ClockReading> {
     const leaseMs = timings.leaseMs * this.patience;
     const values = [epoch, this.name, reading.clock, synchronous, synchronousReplicas, leaseMs];
-    return this.read(renewal, values);
+    return this.read(renewal, values, 'renew');
   }
 
-  private async read(text: string, values: readonly unknown[]): Promise<ClockReading> {
+  private async read(text: string, values: readonly unknown[], name?: string): Promise<ClockReading> {
     const askedAtMs = this.nowMs();
-    const [row] = await this.link.ask<{ clock: string }>(text, values, timeoutMs * this.patience);
+    const [row] = await this.link.ask<{ clock: string }>(text, values, timeoutMs * this.patience, name);
     if (row === undefined) throw new Error(`${this.name} has a lease of a later epoch`);
     return { clock: row.clock, askedAtMs, readAtMs: this.nowMs() };
   }

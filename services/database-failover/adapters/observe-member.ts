@@ -28,26 +28,32 @@ const look = `
     CASE WHEN recovering THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_flush_lsn() END::text AS replayed,
     NOT recovering OR pg_last_wal_receive_lsn() IS NOT NULL AS complete,
     pg_size_bytes(current_setting('wal_segment_size'))::int AS "segmentBytes",
-    EXISTS (SELECT 1 FROM pg_stat_wal_receiver WHERE status = 'streaming') AS streaming,
+    recovering AND EXISTS (SELECT 1 FROM pg_stat_wal_receiver WHERE status = 'streaming') AS streaming,
     current_setting('primary_conninfo') AS conninfo,
     current_setting('default_transaction_read_only') = 'on' AS "readOnly",
     current_setting('synchronous_standby_names') AS names,
     current_setting('synchronous_commit') = 'remote_apply' AS applies,
     (extract(epoch FROM current_setting('recovery_min_apply_delay')::interval) * 1000)::int AS "delayMs",
     (extract(epoch FROM clock_timestamp() - pg_last_xact_replay_timestamp()) * 1000)::float8 AS "behindMs",
-    coalesce((
+    CASE WHEN recovering THEN '[]' ELSE coalesce((
       SELECT json_agg(json_build_object('name', application_name, 'flushed', flush_lsn::text))
       FROM pg_stat_replication
       WHERE state = 'streaming' AND reply_time > clock_timestamp() - interval '${attachedMs} milliseconds'
-    ), '[]') AS attached,
-    coalesce((
+    ), '[]') END AS attached,
+    CASE WHEN recovering THEN '[]' ELSE coalesce((
       SELECT json_agg(slot_name) FROM pg_replication_slots
       WHERE slot_type = 'physical' AND wal_status IS DISTINCT FROM 'lost'
-    ), '[]') AS slots,
+    ), '[]') END AS slots,
     CASE WHEN recovering THEN NULL
       ELSE pg_read_file('pg_wal/' || wal.timeline || '.history', 0, 65536, true) END AS history,
     to_regclass('epochs') IS NOT NULL AS "hasEpochs"
   FROM self, wal`;
+
+const lookWithEpoch = `
+  SELECT * FROM (${look}) AS look LEFT JOIN (
+    SELECT epoch, began_at_lsn::text AS "beganAtLsn", primary_name AS "epochPrimary"
+    FROM epochs ORDER BY epoch DESC LIMIT 1
+  ) AS latest ON true`;
 
 const lookSchema = z.object({
   recovering: z.boolean(),
@@ -68,17 +74,11 @@ const lookSchema = z.object({
   slots: z.array(z.string()),
   history: z.string().nullable(),
   hasEpochs: z.boolean(),
+  epoch: z.number().nullish(),
+  beganAtLsn: z.string().nullish(),
+  epochPrimary: z.string().nullish(),
 });
 type Look = z.infer<typeof lookSchema>;
-
-const latestEpoch = `
-  SELECT epoch, began_at_lsn::text AS "beganAtLsn", primary_name AS "epochPrimary" FROM epochs ORDER BY epoch DESC LIMIT 1`;
-
-interface Epoch {
-  readonly epoch: number;
-  readonly beganAtLsn: string;
-  readonly epochPrimary?: string;
-}
 
 export interface Surroundings {
   /** With the addresses at which replicas reach them. */
@@ -94,11 +94,8 @@ export async function observeMember(
   timeoutMs: number,
 ): Promise<Observation> {
   const askedAtMs = nowMs();
-  const [row] = await link.ask(look, [], timeoutMs, 'observe');
-  const told = lookSchema.parse(row);
-  const epochs = told.hasEpochs ? await link.ask<Epoch>(latestEpoch, [], timeoutMs, 'latest-epoch') : [];
-  const { epoch, beganAtLsn, epochPrimary } = epochs[0] ?? { epoch: 0, beganAtLsn: '0/0' };
-  const { recovering, complete, streaming, readOnly, delayMs } = told;
+  const told = await lookAt(link, timeoutMs);
+  const { recovering, complete, streaming, readOnly, delayMs, epochPrimary } = told;
   return {
     name: link.name,
     askedAtMs,
@@ -109,14 +106,28 @@ export async function observeMember(
     complete,
     streaming,
     follows: followed(told.conninfo, members),
-    epoch,
-    ...(epochPrimary !== undefined && { epochPrimary }),
-    beganAtLsn,
+    epoch: told.epoch ?? 0,
+    ...(typeof epochPrimary === 'string' && { epochPrimary }),
+    beganAtLsn: told.beganAtLsn ?? '0/0',
     readOnly,
     delayMs,
     behindMs: told.behindMs ?? undefined,
     sending: recovering ? noSending : sendingOf(told, members, slotOf),
   };
+}
+
+/** Links whose latest look found the table of epochs. A new cluster lacks it until its first primary opens. */
+const withEpochs = new WeakSet<MemberLink>();
+
+async function lookAt(link: MemberLink, timeoutMs: number): Promise<Look> {
+  if (!withEpochs.delete(link)) {
+    const [row] = await link.ask(look, [], timeoutMs, 'observe');
+    const told = lookSchema.parse(row);
+    if (!told.hasEpochs) return told;
+  }
+  const [row] = await link.ask(lookWithEpoch, [], timeoutMs, 'observe-with-epoch');
+  withEpochs.add(link);
+  return lookSchema.parse(row);
 }
 
 function sendingOf(told: Look, members: readonly DatabaseMember[], slotOf: Surroundings['slotOf']): Sending {

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { findFreePorts } from '#launcher/ports.js';
 import { MembershipClient, type Heartbeat } from '#generated/tristate/membership/v1/membership.js';
@@ -60,6 +61,7 @@ class MemberForTest {
   refusal = '';
   private readonly channel: StreamChannel<Heartbeat, Parameters<typeof fromWire>[0]>;
   private readonly timer: NodeJS.Timeout;
+  readonly heartbeat: Heartbeat;
 
   constructor(controlPlanePort: number, key: string, name: string, change: Partial<Heartbeat> = {}) {
     const clients = new GrpcClients(key, newMetricsForTest());
@@ -69,6 +71,7 @@ class MemberForTest {
     const service = name.replace(/-\d+$/, '');
     const calm = { leaving: false, overloaded: false };
     const heartbeat = { name, service, incarnation: 1, ...calm, ...address, ...load, ...change };
+    this.heartbeat = heartbeat;
     const open = (): ReturnType<typeof client.join> => {
       const stream = client.join(waitingForReady(clients.metadata()));
       stream.on('error', ({ message }) => (this.refusal = message));
@@ -133,6 +136,35 @@ describe('the stream of heartbeats', () => {
         member.view.current()?.members.find(({ name }) => name === 'account-1')?.state === 'dead' ||
         undefined,
     );
+  });
+
+  it('sends the view when only an overload or the share of a slow start has changed', async () => {
+    const member = join(keys.order, 'order-1');
+    const shows = (name: string, part: object): Promise<true> =>
+      waitUntil(`${name} has ${JSON.stringify(part)}`, deadlineMs, () => {
+        const shown = member.view.current()?.members.find((one) => one.name === name);
+        return (shown !== undefined && isDeepStrictEqual({ ...shown, ...part }, shown)) || undefined;
+      });
+    await shows('order-1', { overloaded: false });
+    Object.assign(member.heartbeat, { overloaded: true });
+    await shows('order-1', { overloaded: true });
+    join(keys.order, 'order-2');
+    await expect(shows('order-2', { slowStartShare: 1 })).resolves.toBe(true);
+  });
+
+  it.each<Partial<Heartbeat>>([
+    { name: 'Order-1' },
+    { incarnation: 0 },
+    { grpcAddress: 'nowhere' },
+    { rpcAddress: 'nowhere' },
+    { version: 'v'.repeat(65) },
+    { load: 1.5 },
+    { load: Number.NaN },
+    { eventLoopLagMs: Number.POSITIVE_INFINITY },
+  ])('rejects a heartbeat with %p, and names the field', async (change) => {
+    const member = join(keys.order, 'order-1', change);
+    const refusal = await waitUntil('it is refused', deadlineMs, () => member.refusal || undefined);
+    expect(refusal).toContain(`validation-failed: ${Object.keys(change).join()}`);
   });
 
   it('rejects heartbeats in the name of another service', async () => {

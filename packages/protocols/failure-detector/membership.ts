@@ -131,6 +131,12 @@ export class Membership {
     });
   }
 
+  /** Whether a heartbeat differs from the previous one in a field that the view shows. */
+  changesView(heartbeat: Heartbeat): boolean {
+    const latest = this.members.get(heartbeat.name)?.latest;
+    return viewedFields.some((field) => heartbeat[field] !== latest?.[field]);
+  }
+
   /** Whether a member may be drained: its service needs another available member. */
   checkDrain(name: string): DrainRefusal | undefined {
     const member = this.members.get(name);
@@ -319,6 +325,8 @@ export class Membership {
     return slowStartAtMs === undefined ? 1 : slowStartShare(nowMs - slowStartAtMs, this.options.slowStartMs);
   }
 }
+
+const viewedFields = ['service', 'httpAddress', 'grpcAddress', 'rpcAddress', 'overloaded'] as const;
 
 /** Number of warm-up times after which the view counts as settled, even if new members keep arriving. */
 const maxWarmUps = 10;

@@ -1,5 +1,4 @@
 import { Metadata, status as GrpcStatus } from '@grpc/grpc-js';
-import { z } from 'zod';
 import {
   MembershipService,
   type Heartbeat as WireHeartbeat,
@@ -17,22 +16,24 @@ type MemberStream = ServedStream<WireHeartbeat, WireView>;
 /** Maximum number of views in the send buffer. A slow member later gets only the newest. */
 const maxUnread = 4;
 
-const address = z.string().regex(/^[^:\s]{1,253}:\d{1,5}$/);
+const address = /^[^:\s]{1,253}:\d{1,5}$/;
 
-const heartbeatSchema = z.object({
-  name: z.string().regex(/^[a-z0-9.-]{1,63}$/),
-  service: z.string(),
-  incarnation: z.int().min(1),
-  httpAddress: address,
-  grpcAddress: address.or(z.literal('')),
-  rpcAddress: address.or(z.literal('')),
-  version: z.string().max(64),
-  load: z.number().min(0).max(1),
-  inFlight: z.int().min(0),
-  eventLoopLagMs: z.number().min(0),
-  leaving: z.boolean(),
-  overloaded: z.boolean(),
-});
+/** The decoder has checked the types. A schema would cost a fifth of the CPU time of an idle control plane. */
+function invalidFields(heartbeat: WireHeartbeat): string[] {
+  const { name, incarnation, httpAddress, grpcAddress, rpcAddress, version } = heartbeat;
+  const { load, inFlight, eventLoopLagMs } = heartbeat;
+  return [
+    !/^[a-z0-9.-]{1,63}$/.test(name) && 'name',
+    !(Number.isSafeInteger(incarnation) && incarnation >= 1) && 'incarnation',
+    !address.test(httpAddress) && 'httpAddress',
+    !(grpcAddress === '' || address.test(grpcAddress)) && 'grpcAddress',
+    !(rpcAddress === '' || address.test(rpcAddress)) && 'rpcAddress',
+    version.length > 64 && 'version',
+    !(load >= 0 && load <= 1) && 'load',
+    !(Number.isSafeInteger(inFlight) && inFlight >= 0) && 'inFlight',
+    !(Number.isFinite(eventLoopLagMs) && eventLoopLagMs >= 0) && 'eventLoopLagMs',
+  ].filter((field) => field !== false);
+}
 
 /** Reason to reject a heartbeat. */
 interface Refusal {
@@ -102,11 +103,9 @@ function refusalOf(
   caller: string | undefined,
   joinedAs: string | undefined,
 ): Refusal | undefined {
-  const parsed = heartbeatSchema.safeParse(heartbeat);
-  if (!parsed.success) {
-    const fields = parsed.error.issues.map(({ path }) => path.join('.')).join(', ');
-    return { code: GrpcStatus.INVALID_ARGUMENT, details: `validation-failed: ${fields}` };
-  }
+  const invalid = invalidFields(heartbeat);
+  if (invalid.length > 0)
+    return { code: GrpcStatus.INVALID_ARGUMENT, details: `validation-failed: ${invalid.join(', ')}` };
   const { name, service } = heartbeat;
   const isOwn = service === caller && (name === service || name.startsWith(`${service}-`));
   if (isOwn && (joinedAs === undefined || joinedAs === name)) return undefined;

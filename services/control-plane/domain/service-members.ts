@@ -78,6 +78,8 @@ export class ServiceMembers {
   private balancing: BalancingSource;
   private version = 0;
   private published = '';
+  /** Whether the view may differ from the published one, although no member has changed its state. */
+  private isChanging = true;
 
   constructor(private readonly options: ServiceMembersOptions) {
     const {
@@ -107,6 +109,7 @@ export class ServiceMembers {
   }
 
   beat(heartbeat: Heartbeat): void {
+    this.isChanging ||= this.membership.changesView(heartbeat);
     this.handle({ kind: 'beat', atMs: this.nowMs(), heartbeat });
   }
 
@@ -192,6 +195,7 @@ export class ServiceMembers {
   /** Sends the view to all listeners if it has changed. */
   publish(): void {
     const { members, settled, detector, balancing, shedding } = this.view();
+    this.isChanging = !settled || members.some(({ slowStartShare }) => slowStartShare < 1);
     const content = JSON.stringify([members, settled, detector, balancing, shedding]);
     if (content === this.published) return;
     this.published = content;
@@ -203,7 +207,8 @@ export class ServiceMembers {
     const effects = this.membership.handle(event);
     for (const effect of effects) this.execute(effect);
     // Most heartbeats change nothing. The next tick publishes the rest.
-    if (event.kind !== 'beat' || effects.length > 0) this.publish();
+    const mayDiffer = event.kind === 'tick' ? this.isChanging : event.kind !== 'beat';
+    if (mayDiffer || effects.length > 0) this.publish();
   }
 
   private execute(effect: MembershipEffect): void {

@@ -1,4 +1,5 @@
 import { synchronousModes, type SynchronousMode } from '#contract/choices.js';
+import { untilSharedBeatMs } from '#protocols/shared-beat.js';
 import type { DatabaseConfig, DatabaseMember } from '../config.js';
 import { Problem } from '#contract/errors/problem.js';
 import type { Logger } from 'pino';
@@ -185,7 +186,7 @@ export class ClusterMonitor implements PrimarySource, Members {
     if (this.refusal() !== undefined) this.pauseMs = urgentBeatMs;
     else this.pauseMs = this.isRead || this.synchronous !== 'none' ? beatMs : idleBeatMs;
     this.isRead = false;
-    this.beatAfter(this.pauseMs);
+    this.beatAfter(untilSharedBeatMs(Date.now(), this.pauseMs));
   }
 
   private beatAfter(pauseMs: number): void {

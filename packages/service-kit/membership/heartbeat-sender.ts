@@ -3,6 +3,7 @@ import {
   type Heartbeat,
   type MembershipView as WireView,
 } from '#generated/tristate/membership/v1/membership.js';
+import { untilSharedBeatMs } from '#protocols/shared-beat.js';
 import type { Address } from '#database/config.js';
 import type { ProcessConfig } from '../config/process-config.js';
 import type { ServiceClients } from '../calls/service-clients.js';
@@ -42,7 +43,7 @@ export class HeartbeatSender {
 
   /** Starts the heartbeats: the process accepts requests from now on. */
   start(): void {
-    const { clients, controlPlane, config, view, logger } = this.parts;
+    const { clients, controlPlane, view, logger } = this.parts;
     this.channel = new StreamChannel<Heartbeat, WireView>(
       {
         ...clients.streamsTo(controlPlane, MembershipService.join),
@@ -51,8 +52,7 @@ export class HeartbeatSender {
       },
       logger,
     );
-    this.timer = setInterval(() => this.beat(), config.heartbeat.intervalMs);
-    this.timer.unref();
+    this.planBeat();
   }
 
   /** Whether the stream to the control plane is open. */
@@ -67,8 +67,16 @@ export class HeartbeatSender {
   }
 
   close(): void {
-    clearInterval(this.timer);
+    clearTimeout(this.timer);
     this.channel?.close();
+  }
+
+  private planBeat(): void {
+    const pauseMs = untilSharedBeatMs(Date.now(), this.parts.config.heartbeat.intervalMs);
+    this.timer = setTimeout(() => {
+      this.planBeat();
+      this.beat();
+    }, pauseMs).unref();
   }
 
   private beat(): void {

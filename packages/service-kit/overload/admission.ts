@@ -1,5 +1,6 @@
 import type { OverloadConfig } from '../config/process-config.js';
 import { Problem } from '#contract/errors/problem.js';
+import { untilSharedBeatMs } from '#protocols/shared-beat.js';
 import type { Metrics } from '../metrics/metrics.js';
 import type { Settings } from '../settings/settings.js';
 import { AdaptiveLimit } from './adaptive-limit.js';
@@ -18,7 +19,7 @@ const readTargetMs = 250;
 
 /** Interval at which the delay of the event loop is measured during requests, and without any. */
 const sampleMs = 50;
-const idleSampleMs = 250;
+const idleSampleMs = 200;
 
 /**
  * A late event loop means too many reads only if more than one in `busyShare` of the allowed reads is in
@@ -69,7 +70,7 @@ export class Admission {
   /** Measures the delay of the event loop until the process ends. */
   start(): void {
     const isIdle = this.orders.inFlight + this.reads.inFlight === 0 && !this.isOverloaded;
-    const pauseMs = isIdle ? idleSampleMs : sampleMs;
+    const pauseMs = isIdle ? untilSharedBeatMs(Date.now(), idleSampleMs) : sampleMs;
     const dueAtMs = this.nowMs() + pauseMs;
     const sample = (): void => {
       this.noteDelay(Math.max(0, this.nowMs() - dueAtMs));

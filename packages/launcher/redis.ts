@@ -26,6 +26,8 @@ export function planRedis(
     appendonly: 'no',
     maxmemory: `${maxMemoryMb}mb`,
     'maxmemory-policy': 'allkeys-lru',
+    // Rounds of background tasks a second, instead of 10. A read finds an expired key absent without them.
+    hz: '2',
   };
   return {
     name: 'redis',

@@ -17,7 +17,7 @@ export async function runTool(
   // Only a command's own result belongs on its output.
   const progress = newProgress(toStderr ? { stream: process.stderr } : {});
   try {
-    await setUp(progress, { verbose });
+    await setUp(progress, { verbose, buildsApart: usesParts(args) });
     if (usesParts(args)) await ensureSystemParts(progress);
   } catch (error) {
     tell(error);

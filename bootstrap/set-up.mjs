@@ -28,14 +28,15 @@ const TYPES_TEMPLATES = ['bootstrap/buf.gen.yaml', 'bootstrap/buf.gen.store.yaml
 
 /**
  * Brings packages, generated types and the build up to date. A part that is up to date costs a hash of its
- * sources, and is reported only when `verbose`.
+ * sources, and is reported only when `verbose`. With `buildsApart`, a child process builds: the compilers would stay in
+ * the memory of this one.
  */
-export async function setUp(progress, { verbose = false } = {}) {
+export async function setUp(progress, { verbose = false, buildsApart = false } = {}) {
   if (!isCheckout) return requireBuild();
   const parts = [
     ['packages', findPackagesWork],
     ['types from proto/', findTypesWork],
-    ['build', findBuildWork],
+    ['build', buildsApart ? findBuilderWork : findBuildWork],
   ];
   for (const [title, findWork] of parts) {
     // Another process may have finished the work by the time that it is this one's turn.
@@ -109,7 +110,12 @@ function findBuf() {
   return path;
 }
 
-function findBuildWork() {
+function findBuilderWork() {
+  if (findBuildWork() === undefined) return undefined;
+  return () => runCommand(process.execPath, ['bootstrap/builder.mjs'], { cwd: root });
+}
+
+export function findBuildWork() {
   const sources = ['generated', 'packages', 'services', 'examples', 'tests'].flatMap((folder) =>
     listFiles(folder, '.ts'),
   );

@@ -1,3 +1,7 @@
+import { once } from 'node:events';
+import { get as getHttp, type IncomingMessage } from 'node:http';
+import { get as getHttps } from 'node:https';
+import { json } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { viewSchema } from '#contract/membership/listed-members.js';
 import type { View } from '#contract/membership/view.js';
@@ -37,19 +41,25 @@ export class ViewWatcher {
     this.ending.abort();
   }
 
+  /** Without `fetch`, whose parser is WebAssembly: optimizing it takes tens of MiB, which the process keeps. */
   private async fetchView(): Promise<View | undefined> {
     const { url, adminToken } = this.options;
     const query = this.known === '' ? '' : `?known=${this.known}&waitMs=${waitMs}`;
     try {
-      const response = await fetch(new URL(`/control/members${query}`, url), {
+      const target = new URL(`/control/members${query}`, url);
+      const get = target.protocol === 'https:' ? getHttps : getHttp;
+      const request = get(target, {
         headers: { authorization: `Bearer ${adminToken}` },
         signal: AbortSignal.any([this.ending.signal, AbortSignal.timeout(waitMs + marginMs)]),
       });
-      if (!response.ok) {
-        await response.body?.cancel();
+      // After the headers, the response reports the errors of its connection.
+      request.on('error', () => undefined);
+      const [response] = (await once(request, 'response')) as [IncomingMessage];
+      if (response.statusCode !== 200) {
+        response.destroy();
         return undefined;
       }
-      return viewSchema.parse(await response.json());
+      return viewSchema.parse(await json(response));
     } catch {
       return undefined;
     }

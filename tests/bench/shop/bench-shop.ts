@@ -135,7 +135,7 @@ export class BenchShop {
 }
 
 /** A separate process cleans up if the benchmark is killed. */
-function stopWhenOrphaned(folder: string): ChildProcess {
+export function stopWhenOrphaned(folder: string): ChildProcess {
   const script = join(repositoryRoot, 'tests/e2e/stop-when-orphaned.mjs');
   const down = [join(repositoryRoot, 'bootstrap/cli.mjs'), 'down', '--state', folder, '--delete-data'];
   const watcher = spawn(process.execPath, [script, process.execPath, ...down], {

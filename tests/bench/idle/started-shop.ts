@@ -1,0 +1,58 @@
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Progress } from '#bootstrap/progress.mjs';
+import { Failure } from '#client/failure.js';
+import { waitFor } from '#client/wait-for.js';
+import { inspectShop, type ShopStatus } from '#launcher/inspect-shop.js';
+import { repositoryRoot } from '#launcher/repository.js';
+import { findLiveRun } from '#launcher/run-record.js';
+import { openStateFolder } from '#launcher/state-folder.js';
+import { BenchShop, stopWhenOrphaned } from '../shop/bench-shop.js';
+
+const startMs = 180_000;
+
+export interface StartedShop {
+  status(): Promise<ShopStatus>;
+  /** Runs a command of `tristate` against this shop. @returns its output, also after a failure */
+  command(...args: string[]): Promise<string>;
+}
+
+/** Lends a shop to `work` that runs as with `npm start`: with a launcher of its own, and with the console. */
+export async function withStartedShop<Result>(
+  progress: Progress,
+  work: (shop: StartedShop) => Promise<Result>,
+): Promise<Result> {
+  const folder = mkdtempSync(join(tmpdir(), 'tristate-bench-'));
+  const state = openStateFolder(folder);
+  const watcher = stopWhenOrphaned(folder);
+  const command = (...args: string[]): Promise<string> => {
+    const line = [join(repositoryRoot, 'bootstrap/cli.mjs'), ...args, '--state', folder];
+    return new Promise((resolve) =>
+      execFile(process.execPath, line, (_, out, errors) => resolve(out || errors)),
+    );
+  };
+  const options = ['--state', folder, '--port', String(await BenchShop.findPort())];
+  const launcher = spawn(process.execPath, [join(repositoryRoot, 'bootstrap/start.mjs'), ...options], {
+    stdio: ['ignore', 'ignore', 'inherit'],
+  });
+  const ended = once(launcher, 'exit');
+  try {
+    const hasEnded = (): boolean => launcher.exitCode !== null;
+    const isReady = (): boolean => findLiveRun(state)?.phase === 'ready';
+    await progress.step('start', () =>
+      waitFor(() => isReady() || hasEnded(), { timeoutMs: startMs, intervalMs: 200 }),
+    );
+    const record = findLiveRun(state);
+    if (record?.phase !== 'ready') throw new Failure('The shop did not start. `npm start` shows the cause.');
+    return await work({ status: () => inspectShop(state, record), command });
+  } finally {
+    launcher.kill('SIGINT');
+    await progress.step('stop', () => ended);
+    await command('down', '--delete-data');
+    rmSync(folder, { recursive: true, force: true });
+    watcher.kill('SIGKILL');
+  }
+}

@@ -12,6 +12,20 @@ export const leanAllocator = {
 };
 
 /**
+ * Shrinks the heap of this process. After a start its young generation alone has 32 MiB. An ordinary collection keeps
+ * them, and only the inspector can ask for one that does not.
+ */
+export async function shrinkHeap(): Promise<void> {
+  if (!process.features.inspector) return;
+  const { Session } = await import('node:inspector/promises');
+  const session = new Session();
+  session.connect();
+  await session.post('HeapProfiler.collectGarbage');
+  // The response arrives within the collection's task, in which the session must not end.
+  setImmediate(() => session.disconnect());
+}
+
+/**
  * Memory of a process with all its descendants, in bytes. It is the proportional set size if the system
  * provides it (a page of n processes counts 1/n in each), otherwise the resident set size.
  */

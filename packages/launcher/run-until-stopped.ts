@@ -3,6 +3,7 @@ import type { Progress } from '#bootstrap/progress.mjs';
 import { Failure } from '#client/failure.js';
 import { startedDetached, tellStarter } from './detach.js';
 import type { Launcher, StartedLauncher } from './launcher.js';
+import { shrinkHeap } from './memory.js';
 
 /** A second signal within this time is the same Ctrl-C, forwarded by npm. */
 const sameSignalMs = 500;
@@ -30,6 +31,7 @@ export async function runUntilStopped(
   if (outcome) {
     onReady(outcome.started);
     tellStarter({ kind: 'ready' });
+    void shrinkHeap();
     await stopped;
   }
   try {

@@ -26,7 +26,7 @@ export type What =
    * local transaction it becomes durable with the commit. `service`: service of the branch, if several share
    * the process. `setSize`: number of branches that the same statement changed, if there were several.
    */
-  | { kind: 'did'; branch: number; state: string; service?: string; setSize?: number }
+  | { kind: 'did'; branch: number; state: string; service?: string; action?: string; setSize?: number }
   /** Order without a coordinator: one local transaction, or a sequence of them. */
   | { kind: 'began'; protocol: 'local' | 'best-effort' }
   /** A call without a response: it never arrived (failure), or its outcome is unknown (timeout). */

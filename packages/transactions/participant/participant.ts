@@ -194,7 +194,9 @@ export class Participant {
     if (answer.type !== 'invalid' && answer.did !== undefined) {
       const { gid, branch, correlationId } = request;
       const { did: state, setSize = 1 } = answer;
-      const what = { kind: 'did', branch, state, ...(setSize > 1 && { setSize }) } as const;
+      // A lane stands for the first action of its service, so a diagram names only the others.
+      const action = handler === this.handlers.first ? undefined : { action: handler.action.name };
+      const what = { kind: 'did', branch, state, ...action, ...(setSize > 1 && { setSize }) } as const;
       this.options.trace.record(gid, correlationId, what);
     }
     // A repeated message counts too: the process that made the change may have crashed before this call.

@@ -27,7 +27,7 @@ export function describeEvent(what: What): Description {
       return {
         symbol: '●',
         text:
-          (what.service === undefined ? what.state : `${what.service}: ${what.state}`) +
+          [what.service, what.action, what.state].filter((part) => part !== undefined).join(': ') +
           (what.setSize === undefined ? '' : `, set of ${what.setSize}`),
         style: 'good',
       };

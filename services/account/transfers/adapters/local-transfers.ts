@@ -49,7 +49,7 @@ export class LocalTransfers implements TransferExecution {
     for (const [branch, { action, payload }] of branchesOf(transfer, true).entries()) {
       const handler = action === withdraw.action.name ? withdraw : deposit;
       const answer = await applyBranch({ sql, handler, key: { gid: transfer.id, branch }, payload });
-      this.record(transfer, { kind: 'did', branch, state: stateAfter('apply', answer), service: 'account' });
+      this.record(transfer, { kind: 'did', branch, state: stateAfter('apply', answer), action });
       if (answer.outcome === 'done') continue;
       await sql.run(dropBranches, []);
       return answer.code;

@@ -16,6 +16,7 @@ describe('command line', () => {
       'evolution',
       'run',
       'order',
+      'transfer',
       'load',
       'fault',
       'settings',

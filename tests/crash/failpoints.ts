@@ -20,8 +20,7 @@ const cases: readonly CrashCase[] = [
   { protocol: '3pc', point: 'coordinator.pre-commit.after-log', action: 'crash' },
   { protocol: '3pc', point: 'order.do-commit.after-receive', action: 'drop' },
   { protocol: '2pc', point: 'coordinator.takeover.after-log', action: 'crash' },
-  { protocol: 'saga', point: 'account.apply.after-log', action: 'crash', transfers: true },
-  { protocol: '2pc', point: 'coordinator.decision.after-log', action: 'crash', transfers: true },
+  { protocol: 'tcc', point: 'coordinator.decision.after-log', action: 'crash', transfers: true },
 ];
 
 export function describeFailpoints(shop: () => TestShop): void {

@@ -8,6 +8,7 @@ import { describeFailover } from './failover.js';
 import { describeFailpoints } from './failpoints.js';
 import { describeKills } from './kill-each.js';
 import { brokenLaws } from './run-case.js';
+import { describeTransferFaults } from './transfers.js';
 
 /** One shop of stage 10 for all that it must survive. Each group ends with a whole shop, so that a failure names its group. */
 describe('a shop of stage 10', () => {
@@ -20,6 +21,11 @@ describe('a shop of stage 10', () => {
 
   describe('with a fault at a failpoint while orders come in', () => {
     describeFailpoints(shop);
+    it('is whole again', () => expectWhole(shop()));
+  });
+
+  describe('with transfers', () => {
+    describeTransferFaults(shop);
     it('is whole again', () => expectWhole(shop()));
   });
 

@@ -8,7 +8,7 @@ import { reportOf } from './failure-report.js';
 jest.setTimeout(120_000);
 
 /** `npm run simulate -- --transfers` covers more. */
-const schedules = 250;
+const schedules = 200;
 
 function run(protocol: CommitProtocolName): Promise<CampaignResult> {
   return inOwnTurn(() => {

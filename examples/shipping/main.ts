@@ -7,5 +7,5 @@ await runProcess({
   name: 'shipping',
   migrations: participantMigrations('shipping', 'examples/shipping/adapters/migrations'),
   extension: participation,
-  modules: () => [{ module: ShippingModule }],
+  modules: () => [ShippingModule],
 });

@@ -1,4 +1,5 @@
 import { overloadedCode } from '#protocols/commit/messages.js';
+import { RecentTransactions } from '#transactions/runtime/recent-transactions.js';
 import { TransactionRuntime } from '#transactions/runtime/transaction-runtime.js';
 import { InDoubt } from '#services/coordinator/domain/in-doubt.js';
 import { CoordinatorDatabase } from '../simulation/shop/coordinator-database.js';
@@ -15,10 +16,15 @@ export const logOfEveryTerm = replace<() => boolean>(
 );
 
 /** A late request starts the transaction again. */
-export const beginsAgain = replace<() => void>(
+export const beginsAgain = replace<(...args: unknown[]) => void>(
   TransactionRuntime.prototype,
-  'remember',
-  () => () => undefined,
+  'reply',
+  (original) => {
+    return function (this: { ended: RecentTransactions<unknown> }, ...args) {
+      original.apply(this, args);
+      this.ended = new RecentTransactions(1);
+    };
+  },
 );
 
 /** Aborts a transaction for a branch in doubt before the open transactions have been read from the log. */

@@ -280,6 +280,7 @@ export const mutations: readonly Mutation[] = [
     bug: 'a repair cannot undo a CONFIRMED order',
     of: '3pc',
     plant: participants.confirmedOrderStays,
+    firstSeed: 2_400,
     breaks: ['a repair ends with one outcome'],
   },
   {
@@ -298,12 +299,14 @@ export const mutations: readonly Mutation[] = [
     bug: 'a rejected branch takes its set along',
     of: 'saga',
     plant: participants.rejectsNeighbours,
+    firstSeed: 2_100,
     breaks: [order, told, together],
   },
   {
     bug: 'the branches of a set get each other’s results',
     of: 'saga',
     plant: participants.mixesResults,
+    firstSeed: 2_100,
     breaks: [order, told, together],
   },
   {
@@ -316,6 +319,7 @@ export const mutations: readonly Mutation[] = [
     bug: 'a branch is rejected because of the others in its set',
     of: 'tcc',
     plant: participants.rejectsInsteadOfWaiting,
+    firstSeed: 3_200,
     breaks: ['a rejection has a reason'],
   },
   {

@@ -38,7 +38,7 @@ const onDemand = process.env.TRISTATE_TESTS === 'all' ? [] : ['/on-demand/'];
 const shared = {
   rootDir: import.meta.dirname,
   roots: ['<rootDir>/dist'],
-  testEnvironment: 'node',
+  testEnvironment: '<rootDir>/tests/jest/environment.mjs',
   transform: {},
   globalSetup: `${tests}/run/start.js`,
   runner: '<rootDir>/tests/jest/lanes-runner.mjs',

@@ -28,6 +28,8 @@ export class NewUser {
       ...Object.fromEntries(inherited),
       HOME: this.home,
       PATH: [path.join(this.prefix, 'bin'), ...programs, ...postgres].join(':'),
+      // A load test opens an account for each client. The tests in containers hash at the full cost.
+      TRISTATE_PASSWORD_COST: 'low',
       npm_config_prefix: this.prefix,
       npm_config_registry: run('npm', ['config', 'get', 'registry']).trim(),
       npm_config_audit: 'false',

@@ -4,11 +4,12 @@ import { formerNames } from '#contract/former-names.js';
 import { chooseValues, serviceNames } from '#launcher/topology.js';
 import { readOwnValues } from '#launcher/values/own-values.js';
 import { readSchema } from '#launcher/values/schema.js';
+import { sampleOf } from '../run/runs-all.js';
 import { helm, objectsOf, render } from './render.js';
 import { chartFolder } from './tools.js';
 
 describe('values of earlier releases', () => {
-  it.each(listFiles('tests/releases', '.yaml'))(
+  it.each(sampleOf(listFiles('tests/releases', '.yaml'), 3))(
     '%s gives Helm and the launcher the same instances',
     async (file) => {
       const own = await readOwnValues({ values: [file] }, readSchema(chartFolder));

@@ -28,12 +28,14 @@ interface ConsoleOptions extends Appearance {
   readonly cause?: OrderCause;
   /** Process that stops and continues. */
   readonly stopped?: string;
+  /** False omits the look at each screen, which costs most of the time. */
+  readonly hasScreens?: boolean;
 }
 
 /** The web console at one stage, in a real browser. Each stage covers another appearance. */
 export function describeConsole(
   shop: () => ShopWithConsole,
-  { cause, stopped, ...appearance }: ConsoleOptions,
+  { cause, stopped, hasScreens = true, ...appearance }: ConsoleOptions,
 ): void {
   describe('the web console', () => {
     let console: RunningConsole | undefined;
@@ -52,8 +54,10 @@ export function describeConsole(
       await console?.stop();
     });
 
-    describe('screens', () => describeScreens(() => underTest, appearance));
-    describe('the matrix', () => describeMatrix(() => underTest, appearance));
+    if (hasScreens) {
+      describe('screens', () => describeScreens(() => underTest, appearance));
+      describe('the matrix', () => describeMatrix(() => underTest, appearance));
+    }
     describe('the shop', () => describeShopping(() => underTest));
     if (stopped !== undefined) {
       describeTopology(() => underTest);

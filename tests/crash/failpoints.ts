@@ -1,13 +1,15 @@
 import { beforeAll, expect, it } from '@jest/globals';
 import { findStateFolder } from '#launcher/state-folder.js';
 import type { TestShop } from '../e2e/shop.js';
+import { sampleOf } from '../run/runs-all.js';
 import { nameOf, type CrashCase } from './cases.js';
 import { runCase, type RunningShop } from './run-case.js';
 import { openShop } from './running-shop.js';
 
 /**
  * A slice of what `npm run crash` goes through: of each protocol the moments around its decision, with each kind of
- * fault. Whatever happens there, every order ends, and no money and no goods are lost.
+ * fault. Whatever happens there, every order ends, and no money and no goods are lost. `npm test` runs every second
+ * case; these have each protocol, each kind of fault, and a transfer.
  */
 const cases: readonly CrashCase[] = [
   { protocol: 'saga', point: 'coordinator.decision.after-log', action: 'crash' },
@@ -32,7 +34,7 @@ export function describeFailpoints(shop: () => TestShop): void {
     runningShop = await openShop(state);
   });
 
-  it.each(cases.map((one) => [nameOf(one), one] as const))('%s', async (_, one) => {
+  it.each(sampleOf(cases, 2).map((one) => [nameOf(one), one] as const))('%s', async (_, one) => {
     const report = await runCase(runningShop, one);
     expect(report.violations).toEqual([]);
     expect(report.acted).toBeGreaterThan(0);

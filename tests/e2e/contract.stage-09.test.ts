@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { describeConsole } from '../console/describe-console.js';
+import { runsAll } from '../run/runs-all.js';
 import { bestEffortShop, describeContract } from './contract.js';
 import { expectProblem } from './expect-problem.js';
 import { useTracedShop } from './tracing.js';
@@ -11,7 +12,7 @@ import { describeSilentApplications } from './silent-applications.js';
 describe('stage 9, applications that call each other over REST', () => {
   const shop = useTracedShop(9);
   describeContract(() => bestEffortShop(shop()));
-  describeConsole(shop, { theme: 'dark', language: 'zh', cause: 'pause' });
+  describeConsole(shop, { theme: 'light', language: 'zh', cause: 'pause', hasScreens: runsAll });
 
   describeSilentApplications(shop);
 

@@ -4,6 +4,7 @@ import { PreparedTransactions } from '#transactions/participant/prepared-transac
 import { ThreePhaseBranches } from '#transactions/participant/three-phase-branches.js';
 import { confirmOrder } from '#services/order/adapters/confirm-order.js';
 import { PostgresOrders } from '#services/order/adapters/orders.js';
+import { sampleOf } from '../run/runs-all.js';
 import { gidOf } from '../simulation/shop/orders-to-place.js';
 import { FencedBranch, ThreePhaseBranch, type ExpectedBranch, type Step } from './branch-expectations.js';
 import { onPlainHandler, onPostgres, onSimulatedTables, type BranchUnderTest } from './branch-backends.js';
@@ -96,7 +97,10 @@ describe.each([
     'of $protocol: $action, where it refuses with $refusal',
     async ({ protocol, action, refusal }) => {
       const { steps, length, expected: Expected } = protocols[protocol] as Protocol;
-      const sequences = sequencesOf(steps, length);
+      const all = sequencesOf(steps, length);
+      const longest = all.filter((sequence) => sequence.length === length);
+      // 5 is coprime to each number of steps, so that the sample has every step in every place.
+      const sequences = [...all.filter((sequence) => sequence.length < length), ...sampleOf(longest, 5)];
       const run = (sequence: readonly Step[]) =>
         withBranch(action, refusal !== undefined, async (branch) => {
           const expected = new Expected(refusal, action === 'confirmOrder');

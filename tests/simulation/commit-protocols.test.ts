@@ -1,5 +1,6 @@
 import { describe, expect, it, jest } from '@jest/globals';
 import { inOwnTurn } from '#simulator/kernel/promise-callbacks.js';
+import { runsAll } from '../run/runs-all.js';
 import { coverageOf, runCampaign, type Campaign, type CampaignResult } from './campaign.js';
 import { reportOf } from './failure-report.js';
 import { runSchedule } from './schedule.js';
@@ -10,7 +11,6 @@ jest.setTimeout(120_000);
 const protocols = ['saga', 'tcc', '2pc', '3pc'] as const;
 /** Fixed seeds, so that the result depends only on the code; `npm run simulate` covers more. */
 const firstSeed = 1987;
-const schedules = 2_000;
 
 /** @throws Error with the report of a failure */
 function run(campaign: Omit<Campaign, 'firstSeed'>): Promise<CampaignResult> {
@@ -23,6 +23,8 @@ function run(campaign: Omit<Campaign, 'firstSeed'>): Promise<CampaignResult> {
 
 describe('a shop with lost, late and repeated messages, crashes, pauses and partitions', () => {
   it.each(protocols)('%s keeps every invariant, and ends every order', async (protocol) => {
+    // Few schedules of 3PC make a repair undo an order.
+    const schedules = runsAll || protocol === '3pc' ? 2_000 : 500;
     const result = await run({ protocol, schedules });
     expect(result.committed).toBeGreaterThan(schedules / 2);
     expect(result.aborted).toBeGreaterThan(schedules / 2);

@@ -14,6 +14,9 @@ const rules: Readonly<Record<string, string | undefined>> = {
   'what is reserved is what the reservations say': '预留数量等于预留记录之和',
   'no reservation is left undecided for more than 10 s': '没有预留超过 10 秒未决',
   'no order is PENDING for more than 30 s': '没有订单停留在 PENDING 超过 30 秒',
+  'every CONFIRMED transfer moved exactly its amount, and all money moved has such a transfer':
+    '每笔 CONFIRMED 转账恰好转移其金额，转移的资金都有这样的转账',
+  'no transfer is PENDING for more than 30 s': '没有转账停留在 PENDING 超过 30 秒',
 };
 
 /** An invariant of one service begins with its name: `order: no order is PENDING for more than 30 s`. */

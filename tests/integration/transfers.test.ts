@@ -159,8 +159,11 @@ describe('a transfer', () => {
     expect([await balances(), await brokenLaws()]).toEqual([[40, 60], []]);
   });
 
-  it('is REJECTED after a repair has undone it', async () => {
+  it('is undone by a repair once its receiver has the amount, and is REJECTED then', async () => {
     const transfer = await start(newTransfer('3pc'));
+    await start(newTransfer('saga', { fromAccountId: ben, toAccountId: ann }));
+    expect([await tell(transfer, 'deposit', 'undo'), await balances()]).toEqual(['silent', [100, 0]]);
+    await start(newTransfer('saga'));
     for (const action of ['deposit', 'withdraw']) await tell(transfer, action, 'undo');
     expect(await transfers.byId(transfer.id)).toMatchObject({ status: 'REJECTED', code: 'undone-by-repair' });
     expect([await balances(), await brokenLaws()]).toEqual([[100, 0], []]);

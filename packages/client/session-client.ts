@@ -1,6 +1,9 @@
 import { problemSchema } from '#contract/errors/problem-schema.js';
 import { FrontDoorClient, type Call, type ShopResponse } from './front-door-client.js';
 
+/** The shop accepts no more in one request. */
+const maxTokens = 32;
+
 /**
  * Sends the X-Session tokens of earlier responses with each request, so that each read includes all earlier
  * writes. Parallel requests return one token each, and the shop merges them.
@@ -9,9 +12,11 @@ export class SessionClient extends FrontDoorClient {
   private tokens: readonly string[] = [];
 
   override async send(call: Call): Promise<ShopResponse> {
-    const sent = this.tokens;
+    const sent = this.tokens.slice(0, maxTokens);
     const session = sent.length === 0 ? {} : { 'x-session': sent.join(', ') };
-    const response = await super.send({ ...call, headers: { ...session, ...call.headers } });
+    // The primary has the writes of the tokens that must wait for a later request.
+    const level = this.tokens.length > maxTokens ? { 'x-consistency': 'strong' } : {};
+    const response = await super.send({ ...call, headers: { ...session, ...call.headers, ...level } });
     const token = response.headers.get('x-session');
     if (token !== null) this.tokens = [...this.tokens.filter((known) => !sent.includes(known)), token];
     if (isSessionLost(response.body)) this.tokens = [];

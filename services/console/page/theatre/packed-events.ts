@@ -26,7 +26,7 @@ const fields: { readonly [Kind in What['kind']]: FieldsOf<Kind> } = {
   sent: { message: 'text', to: 'name', branch: 'number?', attempt: 'number?' },
   received: { message: 'text', from: 'name', sentAtUs: 'sent', branch: 'number?' },
   logged: { record: 'text', forced: 'flag' },
-  did: { branch: 'number', state: 'text', service: 'text?', setSize: 'number?' },
+  did: { branch: 'number', state: 'text', service: 'text?', setSize: 'number?', action: 'text?' },
   began: { protocol: ['local', 'best-effort'] },
   'no-response': { message: 'text', branch: 'number', from: 'name', outcome: ['failure', 'timeout'] },
   'turned-away': { message: 'text', from: 'name', code: 'text' },

@@ -65,7 +65,7 @@ describe('one entry of services', () => {
   it('may call what it declares, and nothing else', () => {
     expect(callersOf('/tristate.inventory.v1.Inventory/Quote', declared)).toEqual(['gift-cards', 'order']);
     expect(callersOf('/tristate.membership.v1.Membership/Heartbeat', declared)).toContain('gift-cards');
-    expect(callersOf('/tristate.coordinator.v1.Coordinator/Execute', declared)).toEqual(['order']);
+    expect(callersOf('/tristate.coordinator.v1.Coordinator/Execute', declared)).toEqual(['account', 'order']);
     expect(callersOf('/tristate.participant.v1.Participant/Exchange', declared)).toEqual(['coordinator']);
     expect(callersOf('/tristate.membership.v1.Membership/Heartbeat')).not.toContain('gift-cards');
     expect(callersOf('/tristate.gift_cards.v1.Cards/Read', declared)).toEqual([]);

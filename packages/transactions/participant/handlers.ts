@@ -33,6 +33,10 @@ export class Handlers {
     return others.every(({ schema }) => schema === first?.schema) ? first : undefined;
   }
 
+  isFirstOfSchema(handler: BranchHandler): boolean {
+    return this.all.find(({ schema }) => schema === handler.schema) === handler;
+  }
+
   /** Whether the schema of a handler has another one. */
   hasSibling(handler: BranchHandler): boolean {
     return this.all.some((other) => other !== handler && other.schema === handler.schema);

@@ -195,7 +195,7 @@ export class Participant {
       const { gid, branch, correlationId } = request;
       const { did: state, setSize = 1 } = answer;
       // A lane stands for the first action of its service, so a diagram names only the others.
-      const action = handler === this.handlers.first ? undefined : { action: handler.action.name };
+      const action = this.handlers.isFirstOfSchema(handler) ? undefined : { action: handler.action.name };
       const what = { kind: 'did', branch, state, ...action, ...(setSize > 1 && { setSize }) } as const;
       this.options.trace.record(gid, correlationId, what);
     }

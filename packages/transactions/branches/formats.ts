@@ -31,7 +31,10 @@ export interface LoggedBranch {
 type LegacyAction = NonNullable<WireBranch['action']>;
 
 export function toTagged({ action, payload }: Branch): TaggedAction {
-  return { $case: action, [action]: payload };
+  // V8 creates a literal with a computed name in its slow runtime.
+  const tagged: { $case: string; [name: string]: unknown } = { $case: action };
+  tagged[action] = payload;
+  return tagged;
 }
 
 export function toLogged(branch: Branch): LoggedBranch {
@@ -43,9 +46,10 @@ export function fromLogged({ participant, routingKey = '', action }: LoggedBranc
   return { participant, action: action.$case, payload: action[action.$case], routingKey };
 }
 
-export function toWire(branch: Branch): WireBranch {
+/** @param mayBeForLegacy whether the receiver may be of version 0.1, which needs the action in its own form too */
+export function toWire(branch: Branch, mayBeForLegacy = true): WireBranch {
   const { participant, action: actionName, payload, routingKey } = branch;
-  const action = isLegacy(branch) ? (toTagged(branch) as LegacyAction) : undefined;
+  const action = mayBeForLegacy && isLegacy(branch) ? (toTagged(branch) as LegacyAction) : undefined;
   return { participant, actionName, payload: Buffer.from(JSON.stringify(payload)), routingKey, action };
 }
 
@@ -76,5 +80,7 @@ export function defectOf(branch: Branch): string | undefined {
   if (branch.payload === undefined) return `the payload of ${branch.action} is not JSON`;
   const text = JSON.stringify(branch);
   if (text.length > maxLoggedLength) return `${branch.action} has more than ${maxLoggedLength} characters`;
-  return unstorable.test(text) ? `${branch.action} contains U+0000 or a lone surrogate` : undefined;
+  return text.includes('\\u') && unstorable.test(text)
+    ? `${branch.action} contains U+0000 or a lone surrogate`
+    : undefined;
 }

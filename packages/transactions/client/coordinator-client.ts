@@ -41,7 +41,13 @@ export class CoordinatorClient {
   /** Waits for the outcome until `deadlineAtMs` (epoch milliseconds). */
   async execute(request: TransactionRequest, deadlineAtMs: number): Promise<TransactionResult> {
     const { gid, protocol, branches, resumed, epoch } = request;
-    const ask = { gid, protocol: wireProtocol[protocol], branches: branches.map(toWire), resumed, epoch };
+    const ask = {
+      gid,
+      protocol: wireProtocol[protocol],
+      branches: branches.map((branch) => toWire(branch)),
+      resumed,
+      epoch,
+    };
     const result = await this.channels.execute(ask, deadlineAtMs);
     if (result.outcome !== 'success') return { outcome: 'unknown' };
     const { outcome, code } = result.reply;

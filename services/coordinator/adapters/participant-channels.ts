@@ -75,6 +75,8 @@ export class ParticipantChannels implements BranchSender {
   private readonly ofService = new Map<string, ServiceChannels<Channel>>();
   /** The latest announcement of each instance. It counts also while the instance is down. */
   private readonly actions = new WeakMap<Channel, readonly string[]>();
+  /** Their process is not of version 0.1. After a rollback, the next stream to the same address may lead to one that is. */
+  private readonly announcedOnStream = new WeakSet<Channel>();
   private readonly waiting = new Set<() => void>();
 
   constructor(private readonly parts: ChannelsParts) {
@@ -117,7 +119,7 @@ export class ParticipantChannels implements BranchSender {
     if (action === undefined) return;
     const channel = this.choose(action, gid);
     const message = { gid, branch, phase, attempt: 2, code, correlationId };
-    channel?.write(this.request(message, action, channel.peer));
+    channel?.write(this.request(message, action, channel));
   }
 
   /**
@@ -152,7 +154,7 @@ export class ParticipantChannels implements BranchSender {
     const { action, gid } = message;
     if (copies === 0) return;
     const channel = this.choose(action, gid);
-    const request = this.request(message, action, channel?.peer ?? action.participant);
+    const request = this.request(message, action, channel);
     if (channel === undefined) return;
     this.ofService.get(action.participant)?.noteSent(channel, messageId(request));
     for (let copy = 0; copy < copies; copy += 1) channel.write(request);
@@ -179,16 +181,18 @@ export class ParticipantChannels implements BranchSender {
   private request(
     message: Omit<BranchMessage, 'action' | 'phase'> & { readonly phase: ParticipantPhase },
     action: Branch | undefined,
-    to: string,
+    channel: Channel | undefined,
   ): BranchRequest {
     const { gid, branch, phase, attempt, code, correlationId } = message;
     const { trace, term } = this.parts;
+    const to = channel?.peer ?? action?.participant ?? '';
+    const hasAnnounced = channel !== undefined && this.announcedOnStream.has(channel);
     const sentAtUs = trace.record(gid, correlationId, { kind: 'sent', message: phase, branch, attempt, to });
     return {
       gid,
       branch,
       phase: wirePhase[phase],
-      action: action === undefined ? undefined : toWire(action),
+      action: action === undefined ? undefined : toWire(action, !hasAnnounced),
       attempt,
       code,
       correlationId,
@@ -206,7 +210,10 @@ export class ParticipantChannels implements BranchSender {
       {
         ...source,
         open: () => inBatches(source.open()),
-        opened: () => this.opened(),
+        opened: () => {
+          this.announcedOnStream.delete(channel);
+          this.opened();
+        },
         receive: (reply) => {
           if (reply.actions.length > 0) return this.announced(channel, reply.actions);
           const outcome = reply.result === Result.DONE ? 'success' : 'failure';
@@ -221,6 +228,7 @@ export class ParticipantChannels implements BranchSender {
 
   private announced(channel: Channel, actions: readonly string[]): void {
     this.actions.set(channel, actions);
+    this.announcedOnStream.add(channel);
     this.opened();
   }
 
@@ -276,7 +284,7 @@ export class ParticipantChannels implements BranchSender {
       from,
       sendDecision: (decision, why) => {
         const answer = { gid, branch, phase: decision, attempt: 2, code: why, correlationId };
-        channel.write(this.request(answer, undefined, channel.peer));
+        channel.write(this.request(answer, undefined, channel));
       },
     };
     if (isInDoubt) inbox.inDoubt(inquiry);

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { v7 as uuidv7 } from 'uuid';
+import { newGid } from '#transactions/branches/new-gid.js';
 
 /**
  * Each account belongs to one bucket permanently, and buckets are assigned to shards. An order's id ends with
@@ -17,7 +17,7 @@ export function bucketOf(accountId: string): number {
 export function newOrderId(accountId: string): string {
   const digits = bucketBits / 4;
   const bucket = bucketOf(accountId).toString(16).padStart(digits, '0');
-  return uuidv7().slice(0, -digits) + bucket;
+  return newGid().slice(0, -digits) + bucket;
 }
 
 /** From 0. @param shards number of shards */

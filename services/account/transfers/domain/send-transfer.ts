@@ -1,5 +1,5 @@
-import { v7 as uuidv7 } from 'uuid';
 import { overloadedCode } from '#protocols/commit/messages.js';
+import { newGid } from '#transactions/branches/new-gid.js';
 import type { NewTransfer, Transfer, TransferExecution, Transfers } from './transfers.js';
 
 export interface TransferRequest extends Omit<NewTransfer, 'id' | 'protocol'> {
@@ -21,7 +21,7 @@ export class SendTransfer {
   constructor(
     private readonly transfers: Transfers,
     private readonly execution: TransferExecution,
-    private readonly newId: () => string = uuidv7,
+    private readonly newId: () => string = newGid,
   ) {}
 
   /** Responds by `deadlineAtMs` (epoch milliseconds), if necessary with a PENDING transfer. */

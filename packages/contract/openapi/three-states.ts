@@ -3,7 +3,7 @@ import type { ErrorCode } from '../errors/codes.js';
 import type { Operation } from './openapi.js';
 
 /**
- * What the operations that begin a transaction have in common.
+ * Shared parts of the API document for operations that begin a transaction.
  *
  * @param noun what the operation creates, for example `order`
  * @param rejections the codes that only this operation has

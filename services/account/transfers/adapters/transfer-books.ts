@@ -10,7 +10,7 @@ import { fencedTables } from '#transactions/retention/participant-tables.js';
 import { PostgresRecords } from '#transactions/retention/postgres-records.js';
 import { depositAction, withdrawAction } from '../domain/branches.js';
 
-/** What the branches of transfers have reserved (`is_tried`) or moved. The amount of a withdrawal is negative. */
+/** The amounts that branches of transfers have reserved (`is_tried`) or moved. A withdrawal is negative. */
 export const movements = `(
     SELECT gid, is_tried, at, (payload ->> 'accountId')::uuid AS account_id,
            (payload ->> 'amountMinor')::bigint * CASE action WHEN '${withdrawAction.name}' THEN -1 ELSE 1 END AS amount_minor

@@ -1,5 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Browser } from 'playwright-core';
+import { ControlClient } from '#client/control-client.js';
+import { FrontDoorClient } from '#client/front-door-client.js';
 import { startBrowser } from '../../console/browser.js';
 import { GivenTalk } from '../../console/given-talk.js';
 import { ordersOfVisitor } from '../../console/orders-of-visitor.js';
@@ -172,6 +174,18 @@ function describeCrash(language: keyof typeof words) {
     await talk.press();
     await talk.screen.locator('[data-count=success]').getByText('3').waitFor();
     expect(await orders()).toEqual({ CONFIRMED: 3, REJECTED: 1 });
+  });
+
+  it('lists faults with long names without covering the tally', async () => {
+    const { faults } = new ControlClient(new FrontDoorClient(shop().url), shop().adminToken);
+    try {
+      for (const point of ['coordinator.decision.after-log', 'coordinator.execute.after-receive'])
+        await faults.add({ point, action: 'crash', ttlMs: trafficDeadlineMs, correlationId: 'no-order' });
+      await talk.screen.locator('.fault-bar li').getByText('execute.after-receive').waitFor();
+      await expectFlawlessStep();
+    } finally {
+      await faults.clearAll();
+    }
   });
 
   it('shows its locks, and the standby that finishes it', async () => {

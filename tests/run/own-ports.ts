@@ -2,8 +2,9 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 
 const minPort = 20_000;
-const portsOfRun = 1_000;
-const maxRuns = 12;
+/** Each of the three lanes of a run gets a third. Stage 10 with network faults needs almost 400. */
+const portsOfRun = 1_500;
+const maxRuns = 8;
 
 /**
  * Reserves a range of ports for this run, and passes it to the launcher. The first port of the range stays

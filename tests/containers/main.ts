@@ -38,7 +38,7 @@ and passes. Images that cannot be pulled are made from Debian's packages, and ke
     )
     .option(
       '--all',
-      'also the checks on demand: the complete build, monitoring, labs, each version of Compose',
+      'also the checks on demand: the complete build, loads, pauses, monitoring, labs, each version of Compose',
     )
     .exitOverride()
     .action(testContainers);
@@ -144,8 +144,8 @@ async function checkStage10(
     const token = containers.read('control-plane', '/run/tristate/secrets/admin-token');
     await steps.run('stage 10 passes the checks of helm test', () => askShop(containers, token));
     await steps.run('commands reach stage 10 by its address', () => runCommands(containers, token));
-    await checkLoads(steps, containers, token, all);
     if (all) {
+      await checkLoads(steps, containers, token);
       const observability = new Observability(containers.prometheusUrl);
       await steps.run('Prometheus collects the metrics of every process', () => {
         containers.upOf('observability', 'prometheus');
@@ -189,19 +189,13 @@ async function runCommands({ url }: Containers, adminToken: string): Promise<voi
   });
 }
 
-async function checkLoads(
-  steps: Steps,
-  containers: Containers,
-  adminToken: string,
-  all: boolean,
-): Promise<void> {
+async function checkLoads(steps: Steps, containers: Containers, adminToken: string): Promise<void> {
   await withTokenFile(adminToken, async (tokenFile) => {
     const access = ['--url', containers.url, '--admin-token-file', tokenFile];
     const program = path.join(root, 'bootstrap/cli.mjs');
     const tristate: RunCommand = async (...args) =>
       (await promisify(execFile)(process.execPath, [program, ...args, ...access])).stdout;
     await steps.run('ip-hash sees the clients of a load', () => checkClientAddresses(tristate));
-    if (!all) return;
     await steps.run('an experiment runs on the shop', () => checkExperiment(tristate));
     await steps.run('the cache lab shows the effect of the null marker', () => checkNullMarker(tristate));
     await steps.run('background visitors order, and end at SIGTERM', async () => {

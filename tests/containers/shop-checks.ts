@@ -39,6 +39,7 @@ export class ShopChecks {
       [
         'an operator starts a load test through the console',
         () => loadThroughConsole(this.containers, this.adminToken),
+        'on demand',
       ],
       ['two replicas follow the primary', () => this.replicated()],
       [
@@ -51,7 +52,7 @@ export class ShopChecks {
         () => this.failedOver(),
       ],
       ['a crash fault ends process 1, and the engine restarts its container', () => this.faults.crash()],
-      ['a pause fault silences process 1, which then continues', () => this.faults.pause()],
+      ['a pause fault silences process 1, which then continues', () => this.faults.pause(), 'on demand'],
       ['all invariants hold', () => this.conserved()],
       ['a service ends at SIGTERM', () => this.stopped()],
       ['the process that configures nginx outlives a restart of nginx', () => this.outlivedNginx()],

@@ -137,6 +137,8 @@ x-postgres: &postgres
     - -c
     - shared_buffers=32MB
     - -c
+    - max_pred_locks_per_transaction=10
+    - -c
     - jit=off
     - -c
     - io_method=sync

@@ -7,6 +7,7 @@
   "max_connections=300"
   (printf "max_prepared_transactions=%d" (int .Values.postgres.maxPreparedTransactions))
   (printf "shared_buffers=%dMB" (int .Values.postgres.sharedBuffersMb))
+  "max_pred_locks_per_transaction=10"
   "jit=off"
   "io_method=sync"
   "max_parallel_workers_per_gather=0"

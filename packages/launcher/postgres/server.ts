@@ -70,6 +70,8 @@ export function planServer(folders: DataFolders, plan: ServerPlan): ProcessPlan 
     max_connections: plan.maxConnections,
     max_prepared_transactions: plan.maxPreparedTransactions,
     shared_buffers: `${plan.sharedBuffersMb}MB`,
+    // The minimum. Only SERIALIZABLE takes these locks, and each server fills their table at its start.
+    max_pred_locks_per_transaction: 10,
     jit: 'off',
     // For one disk and two cores, workers for reading ahead use memory without a benefit.
     ...(folders.postgres.major >= 18 && { io_method: 'sync' }),

@@ -85,7 +85,8 @@ async function timeCheck(shop: BenchShop, damaged: number): Promise<VerifyCase> 
   const { ok, laws } = await control.invariants(0);
   const seconds = (performance.now() - startedMs) / 1_000;
   const cpuSeconds = cpuSecondsBetween(cpuBefore, readCpuSeconds(shop.processes));
-  const exact = laws.filter(({ actual }) => String(actual).startsWith(`${damaged} exceptions`));
+  const comparisons = laws.filter(({ name }) => name.startsWith('every CONFIRMED order'));
+  const exact = comparisons.filter(({ actual }) => String(actual).startsWith(`${damaged} exceptions`));
   if (exact.length !== 2 || ok !== (damaged === 0))
     throw new Failure(`${damaged} orders are damaged, but the check found: ${JSON.stringify(laws, null, 2)}`);
   const memory = Object.values(await readServiceMemory(shop));

@@ -28,7 +28,8 @@ const introduction = `# Results
 Each subject has one table, with its method, command and machine. The load generator always shared the two cores with the
 shop, and the speed of the machine varied between runs. So compare figures within a table, and not between tables or with
 other machines. *p50* and *p99* are percentiles of the latency. [benchmarks.md](benchmarks.md) explains the benchmarks, and
-the files in \`bench/results/\` have the single rounds and the measured commit.`;
+the files in \`bench/results/\` have the single rounds and the measured commit. The benchmarks ran one after the other, so the load
+average before a run includes the previous one.`;
 
 export function renderResultsPage(sections: readonly Section[]): string {
   const contents = sections.map(({ title }) => `[${title}](#${anchorOf(title)})`).join(' ·\n');

@@ -30,7 +30,8 @@ const EXTERNAL = [
 
 /** The main module of each service in dist/, by the name of its bundle. */
 export function listServiceEntries() {
-  const entries = {};
+  // The console is a tool, but runs as a process beside the shop.
+  const entries = { 'console/main': 'dist/tools/console/main.js' };
   for (const path of ['dist/services', 'dist/examples'].flatMap((folder) => listFiles(folder, 'main.js'))) {
     const name = path.split(/[/\\]/)[2];
     if (entries[`${name}/main`] !== undefined)
@@ -50,7 +51,7 @@ export const bundleServices = () => bundle(listServiceEntries(), BUNDLES, 'share
 
 /** Does the same for the command line, which starts twice as fast. */
 export const bundleCommandLine = () =>
-  bundle({ main: 'dist/packages/cli/main.js' }, COMMAND_LINE, '[hash]', [keepFileLocations]);
+  bundle({ main: 'dist/tools/cli/main.js' }, COMMAND_LINE, '[hash]', [keepFileLocations]);
 
 async function bundle(entryPoints, folder, chunkNames, plugins = []) {
   const next = `${folder}.next`;

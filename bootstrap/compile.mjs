@@ -2,10 +2,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 
-import { hashFiles, listFiles, readStamp, root } from './folders.mjs';
-
-/** Folders with TypeScript sources, as in tsconfig.json. */
-export const SOURCE_FOLDERS = ['generated', 'packages', 'services', 'examples', 'tests'];
+import { hashFiles, listSources, readStamp, root } from './folders.mjs';
 
 const MANIFEST = 'dist/.sources.json';
 
@@ -41,7 +38,7 @@ const decoratorMetadata = {
 export async function compileSources() {
   const settings = hashFiles(['bootstrap/compile.mjs', 'package-lock.json']);
   const known = JSON.parse(readStamp(MANIFEST) || '{}');
-  const sources = SOURCE_FOLDERS.flatMap((folder) => listFiles(folder, '.ts'));
+  const sources = listSources();
   const hashes = Object.fromEntries(sources.map((path) => [path, hashFiles([path], settings)]));
   const isDone = (path) =>
     known[path] === hashes[path] && existsSync(join(root, 'dist', path.replace(/\.ts$/, '.js')));

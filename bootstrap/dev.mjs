@@ -34,7 +34,7 @@ shop.on('exit', (code) => process.exit(code ?? 1));
 let known = readEntries();
 let timer;
 let building = Promise.resolve();
-for (const folder of ['packages', 'proto', 'services', 'examples'])
+for (const folder of ['packages', 'proto', 'services', 'tools', 'examples'])
   watch(join(root, folder), { recursive: true }, () => {
     clearTimeout(timer);
     timer = setTimeout(() => {

@@ -26,6 +26,11 @@ export function listFiles(folder, ending) {
   return found.sort();
 }
 
+/** Folders with TypeScript sources, as in tsconfig.json and tsconfig.test.json. */
+const SOURCE_FOLDERS = ['generated', 'packages', 'services', 'tools', 'examples', 'bench', 'tests'];
+
+export const listSources = () => SOURCE_FOLDERS.flatMap((folder) => listFiles(folder, '.ts'));
+
 export function hashFiles(paths, extra = '') {
   const hash = createHash('sha256').update(extra);
   for (const path of paths) {

@@ -12,7 +12,7 @@ const files = [
   'dist/openapi.json',
   'dist/stage-plans.json',
   ...listFiles('dist/console', ''),
-  'services/console/page/recorded/evolution.json',
+  'tools/console/page/recorded/evolution.json',
   ...listFiles('dist/bundle/services', ''),
   ...listFiles('packages', '.sql'),
   ...listFiles('services', '.sql'),
@@ -20,14 +20,14 @@ const files = [
   ...listFiles('experiments', '.yaml'),
   'charts/tristate/values.yaml',
   'charts/tristate/values.schema.json',
-  'packages/pictures/pictures.css',
-  'services/console/page/style/tokens.css',
+  'tools/pictures/pictures.css',
+  'tools/console/page/style/tokens.css',
   ...listFiles('examples', '.sql'),
   // The command line, which the console starts for its labs and load tests, and the processes that they start: 5 MB.
   ...listFiles('bootstrap', '.mjs'),
-  ...['dist/bundle/cli', 'dist/packages', 'dist/generated']
+  ...['dist/bundle/cli', 'dist/packages', 'dist/tools', 'dist/generated']
     .flatMap((folder) => listFiles(folder, '.js'))
-    .filter((path) => !path.endsWith('.test.js')),
+    .filter((path) => !path.endsWith('.test.js') && !path.startsWith('dist/tools/console/')),
 ];
 for (const file of files) {
   mkdirSync(dirname(join(target, file)), { recursive: true });

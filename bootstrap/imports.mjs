@@ -8,7 +8,10 @@ const importPattern = /(?:\bfrom|\bimport)\s*\(?\s*['"]([.#][^'"]+)['"]/g;
 /** These files and all modules of the build that they import, directly or not, as sorted paths. */
 export function withImports(entries) {
   const { imports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-  const aliases = Object.entries(imports).map(([alias, target]) => [alias.slice(0, -1), target.slice(2, -1)]);
+  // As in Node, the longest alias that matches applies.
+  const aliases = Object.entries(imports)
+    .map(([alias, target]) => [alias.slice(0, -1), target.slice(2, -1)])
+    .sort(([one], [other]) => other.length - one.length);
   const fileOf = (importer, specifier) => {
     if (specifier.startsWith('.')) return posix.join(posix.dirname(importer), specifier);
     const [alias, target] = aliases.find(([name]) => specifier.startsWith(name)) ?? [specifier, specifier];

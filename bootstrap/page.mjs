@@ -5,7 +5,7 @@ import { build } from 'esbuild';
 
 import { root } from './folders.mjs';
 
-const source = 'services/console/page';
+const source = 'tools/console/page';
 const target = 'dist/console';
 
 /**

@@ -1,8 +1,8 @@
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 
 import { alone } from './alone.mjs';
-import { hashFiles, isCheckout, listFiles, readStamp, root } from './folders.mjs';
+import { hashFiles, isCheckout, listFiles, listSources, readStamp, root } from './folders.mjs';
 import { withImports } from './imports.mjs';
 import { Failure, runCommand } from './run-command.mjs';
 
@@ -116,9 +116,7 @@ function findBuilderWork() {
 }
 
 export function findBuildWork() {
-  const sources = ['generated', 'packages', 'services', 'examples', 'tests'].flatMap((folder) =>
-    listFiles(folder, '.ts'),
-  );
+  const sources = listSources();
   const wanted = hashFiles([
     ...sources,
     ...pageFiles(),
@@ -133,6 +131,7 @@ export function findBuildWork() {
     const { compileSources } = await import('./compile.mjs');
     await compileSources();
     removeLeftOvers(new Set(sources));
+    writeProgramPaths();
     for (const step of await listBuildSteps()) await makeIfChanged(step);
     writeFileSync(join(root, BUILD_STAMP), wanted);
   };
@@ -140,7 +139,7 @@ export function findBuildWork() {
 
 const pageFiles = () =>
   ['.ts', '.tsx', '.css', '.html', '.svg', '.json'].flatMap((ending) =>
-    listFiles('services/console/page', ending),
+    listFiles('tools/console/page', ending),
   );
 
 const chartFiles = () => [
@@ -155,7 +154,7 @@ async function listBuildSteps() {
   const { bundlePage } = await import('./page.mjs');
   const runScript = (script) => () => runCommand(process.execPath, [script], { cwd: root });
   const openApi = 'dist/services/monolith/write-openapi.js';
-  const stagePlans = 'dist/packages/launcher/write-stage-plans.js';
+  const stagePlans = 'dist/tools/launcher/write-stage-plans.js';
   return [
     { output: 'dist/openapi.json', inputs: [openApi, 'package.json'], make: runScript(openApi) },
     { output: 'dist/stage-plans.json', inputs: [stagePlans, ...chartFiles()], make: runScript(stagePlans) },
@@ -166,12 +165,12 @@ async function listBuildSteps() {
     },
     {
       output: 'dist/bundle/cli',
-      inputs: ['bootstrap/bundle.mjs', 'dist/packages/cli/main.js'],
+      inputs: ['bootstrap/bundle.mjs', 'dist/tools/cli/main.js'],
       make: bundleCommandLine,
     },
     {
       output: 'dist/console',
-      inputs: ['bootstrap/page.mjs', 'packages/pictures/pictures.css', ...pageFiles()],
+      inputs: ['bootstrap/page.mjs', 'tools/pictures/pictures.css', ...pageFiles()],
       make: bundlePage,
     },
   ];
@@ -185,6 +184,15 @@ async function makeIfChanged({ output, inputs, make }) {
   rmSync(join(root, stamp), { force: true });
   await make();
   writeFileSync(join(root, stamp), wanted);
+}
+
+/** Charts, Compose files and `tristate --kube` of every release start the load tester's programs by these paths. */
+function writeProgramPaths() {
+  for (const program of ['pod/main.js', 'pod/send-from-pod.js', 'traffic/main.js']) {
+    const file = join(root, 'dist/packages/load', program);
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, `import '#load/${program}';\n`);
+  }
 }
 
 /** The compiler leaves the output of a deleted source in place, where Jest would still run it. */

@@ -32,9 +32,9 @@ describe('the repository is tidy', () => {
   it('imports only what the table of units allows', () => expectNone(importFindings(sources)));
   it('has no import cycle between the parts of a package', () => expectNone(importCycleFindings(sources)));
   it('starts the command line tool without gRPC', () =>
-    expectNone(loadFindings(sources, 'packages/cli/main.ts', '@grpc/grpc-js')));
+    expectNone(loadFindings(sources, 'tools/cli/main.ts', '@grpc/grpc-js')));
   it('starts the command line tool without foreign code', () =>
-    expectNone(loadFindings(sources, 'packages/cli/main.ts', 'koffi')));
+    expectNone(loadFindings(sources, 'tools/cli/main.ts', 'koffi')));
   it.each(['core', 'sdk-trace-base'])('starts a service without @opentelemetry/%s', (name) =>
     expectNone(loadFindings(sources, 'services/monolith/main.ts', `@opentelemetry/${name}`)),
   );

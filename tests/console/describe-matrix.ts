@@ -10,7 +10,7 @@ import { expectReadableEverywhere, type Appearance } from './describe-screens.js
 import type { WatchedPage } from './watched-page.js';
 
 export const recording = JSON.parse(
-  readFileSync(path.join(repositoryRoot, 'services/console/page/recorded/evolution.json'), 'utf8'),
+  readFileSync(path.join(repositoryRoot, 'tools/console/page/recorded/evolution.json'), 'utf8'),
 ) as Evolution;
 
 /** The matrix of the Stages screen, with the recorded figures. */

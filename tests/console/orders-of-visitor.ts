@@ -2,8 +2,8 @@ import type { Page } from 'playwright-core';
 import { FrontDoorClient } from '#client/front-door-client.js';
 import { sessionSchema } from '#contract/console/session.js';
 import { orderPageSchema } from '#contract/order/schemas.js';
-import { Customers } from '#services/console/shop/customers.js';
-import { Sessions } from '#services/console/sessions/sessions.js';
+import { Customers } from '#console/shop/customers.js';
+import { Sessions } from '#console/sessions/sessions.js';
 import type { ObservedShop } from './running-console.js';
 
 /** Of one page of the API; a visitor of a test has fewer. */

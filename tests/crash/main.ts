@@ -3,10 +3,10 @@ import { newProgress } from '#bootstrap/progress.mjs';
 import { Failure } from '#client/failure.js';
 import { jsonOption, printJson } from '#cli/options.js';
 import { findName } from '#input/names.js';
-import { withShop } from '../bench/shop/with-shop.js';
-import { describeMachine } from '../bench/report/machine.js';
+import { withShop } from '../../bench/shop/with-shop.js';
+import { describeMachine } from '../../bench/report/machine.js';
 import { runProgram } from '../run-program.js';
-import { saveResult } from '../bench/report/results-folder.js';
+import { saveResult } from '../../bench/report/results-folder.js';
 import { renderTable } from '#cli/text-table.js';
 import {
   casesOf,

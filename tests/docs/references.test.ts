@@ -40,7 +40,7 @@ test(`docs/metrics.md has every metric; ${update}`, () => {
 test('only the files that metrics-reference.ts reads create metrics', () => {
   const creators = files.filter(
     ({ path, text }) =>
-      /^(packages|services)\/.*(?<!\.test)\.ts$/.test(path) &&
+      /^(packages|services|tools)\/.*(?<!\.test)\.ts$/.test(path) &&
       /^import \{[^}]*(?<!type )\b(Counter|Gauge|Histogram|Summary)\b[^}]*\} from 'prom-client'/m.test(text),
   );
   expect(new Set(creators.map(({ path }) => path.split('/').at(-1)))).toEqual(

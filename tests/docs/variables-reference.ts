@@ -10,7 +10,7 @@ export function variablesByReader(files, page) {
     [...page.matchAll(/^\| `(TRISTATE_\w+)` \|[^|]*\| (.*?) ?\|$/gm)].map((row) => row.slice(1)),
   );
   const code = files.filter(
-    ({ path }) => /^(packages|services|bootstrap)\/.*\.(ts|mjs)$/.test(path) && !isTest(path),
+    ({ path }) => /^(packages|services|tools|bootstrap)\/.*\.(ts|mjs)$/.test(path) && !isTest(path),
   );
   const ofProcesses = new Map(code.filter(({ text }) => /\bz\.object\(/.test(text)).flatMap(schemaDefaults));
   const compose = files.find(({ path }) => path === 'docker-compose.yml').text;

@@ -8,7 +8,7 @@ import { AccountAudit } from '#services/account/adapters/audit.js';
 import { InventoryAudit } from '#services/inventory/adapters/audit.js';
 import { OrderAudit } from '#services/order/adapters/audit.js';
 import { checkInvariants } from '#services/control-plane/domain/check-invariants.js';
-import { pastOrdersSql } from '../bench/verify/past-orders.js';
+import { pastOrdersSql } from '../../bench/verify/past-orders.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { confirm, debit, newAccount, newPendingOrder, newProduct, reserve } from './branch-fixtures.js';
 import { ask, newParticipantForTest } from './participant-for-test.js';

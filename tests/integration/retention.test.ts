@@ -15,7 +15,7 @@ import { OrderAudit } from '#services/order/adapters/audit.js';
 import { insertOrder } from '#services/order/adapters/orders.js';
 import { branchesOf } from '#services/order/domain/branches.js';
 import type { NewOrder, Order } from '#services/order/domain/orders.js';
-import { pastOrdersSql } from '../bench/verify/past-orders.js';
+import { pastOrdersSql } from '../../bench/verify/past-orders.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { balanceOf, heldOf, newAccount, newProduct, stockOf } from './branch-fixtures.js';
 import { CoordinatedShopForTest } from './coordinated-shop-for-test.js';

@@ -15,7 +15,9 @@ export function recordedSurface(commit: string): string[] {
 /** The public names of a built checkout, one in a line. */
 export async function readSurface(root: string): Promise<string[]> {
   const readJson = (file: string): unknown => JSON.parse(readFileSync(join(root, file), 'utf8'));
-  const { newProgram } = (await load(root, 'cli/main.js')) as { newProgram: () => Command };
+  const { newProgram } = (await load(root, 'tools/cli/main.js', 'packages/cli/main.js')) as {
+    newProgram: () => Command;
+  };
   const schema = readJson('charts/tristate/values.schema.json') as Schema;
   const { scripts } = readJson('package.json') as { scripts: object };
   const names = [
@@ -30,7 +32,7 @@ export async function readSurface(root: string): Promise<string[]> {
 }
 
 function load(root: string, ...places: string[]): Promise<unknown> {
-  const [file = ''] = places.map((place) => join(root, 'dist/packages', place)).filter(existsSync);
+  const [file = ''] = places.map((place) => join(root, 'dist', place)).filter(existsSync);
   return import(pathToFileURL(file).href);
 }
 
@@ -116,11 +118,13 @@ function ofApi(api: Api): string[] {
 
 /** Variables that the product reads: keys of its schemas, and look-ups in the environment. */
 function variablesOf(root: string): string[] {
-  const sources = ['bootstrap', 'packages', 'services'].flatMap((folder) =>
-    readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
-      .filter((name) => /(?<!\.test)\.(ts|mjs)$/.test(name))
-      .map((name) => join(folder, name)),
-  );
+  const sources = ['bootstrap', 'packages', 'services', 'tools']
+    .filter((folder) => existsSync(join(root, folder)))
+    .flatMap((folder) =>
+      readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
+        .filter((name) => /(?<!\.test)\.(ts|mjs)$/.test(name))
+        .map((name) => join(folder, name)),
+    );
   return [...sources, 'docker-compose.yml'].flatMap((file) => {
     const pattern = /(config|former-names)/.test(file)
       ? /TRISTATE_[A-Z_]+/g
@@ -130,7 +134,11 @@ function variablesOf(root: string): string[] {
 }
 
 async function metricsOf(root: string): Promise<string[]> {
-  const loaded = await load(root, 'service-kit/metrics/metrics.js', 'platform/metrics/metrics.js');
+  const loaded = await load(
+    root,
+    'packages/service-kit/metrics/metrics.js',
+    'packages/platform/metrics/metrics.js',
+  );
   const { registry } = new (loaded as { Metrics: typeof Metrics }).Metrics({
     service: 'order',
     process: 'order',

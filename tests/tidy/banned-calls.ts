@@ -10,7 +10,7 @@ interface Ban {
 
 const isCore = (path: string): boolean => path.startsWith('packages/protocols/') && !isTest(path);
 
-const CONFIGURATION = ['packages/service-kit/config/', 'packages/cli/', 'packages/launcher/', 'bootstrap/'];
+const CONFIGURATION = ['packages/service-kit/config/', 'tools/cli/', 'tools/launcher/', 'bootstrap/'];
 
 const BANS: readonly Ban[] = [
   {
@@ -20,7 +20,8 @@ const BANS: readonly Ban[] = [
   },
   {
     expression: /^console\.\w+$/,
-    applies: (path) => /^(?:services|packages\/(?:service-kit|database|cache))\//.test(path) && !isTest(path),
+    applies: (path) =>
+      /^(?:services|tools\/console|packages\/(?:service-kit|database|cache))\//.test(path) && !isTest(path),
     instead: 'log with the logger of packages/service-kit/logging',
   },
   {

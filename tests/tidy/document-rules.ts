@@ -42,10 +42,10 @@ export function commandFindings(files: TextFile[], scripts: string[], tristateCo
   ];
 }
 
-/** The commands that packages/cli registers with commander: `.command('up')` and `new Command('up')`. */
+/** The commands that tools/cli registers with commander: `.command('up')` and `new Command('up')`. */
 export function tristateCommandsIn(sources: SourceFile[]): string[] {
   const commands = new Set(['help']);
-  for (const source of sources.filter((one) => one.path.startsWith('packages/cli/'))) {
+  for (const source of sources.filter((one) => one.path.startsWith('tools/cli/'))) {
     walk(source, (node) => {
       const isRegistration =
         (ts.isCallExpression(node) && /\.command$/.test(node.expression.getText())) ||

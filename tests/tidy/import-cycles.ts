@@ -36,9 +36,9 @@ function stepsOf(source: SourceFile): Step[] {
   });
 }
 
-/** `packages/launcher/postgres/` or `packages/launcher/plan` */
+/** `tools/launcher/postgres/` or `tools/launcher/plan` */
 function partOf(file: string): string | undefined {
-  return /^(?:packages|services)\/[^/]+\/(?:[^/]+\/|.+(?=\.[jt]s$))/.exec(file)?.[0];
+  return /^(?:packages|services|tools)\/[^/]+\/(?:[^/]+\/|.+(?=\.[jt]s$))/.exec(file)?.[0];
 }
 
 function packageOf(part: string): string {

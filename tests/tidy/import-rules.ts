@@ -52,7 +52,9 @@ const MAY_IMPORT: Record<string, readonly string[]> = {
   jrmp: [],
   kube: ['contract', 'client'],
   launcher: ['protocols', 'contract', 'client', 'database', 'service-kit', 'nginx', 'bootstrap'],
+  hosts: ['protocols', 'contract', 'client', 'load', 'kube', 'launcher', 'database', 'nginx'],
   labs: [
+    'hosts',
     'protocols',
     'simulator',
     'contract',
@@ -78,11 +80,13 @@ const MAY_IMPORT: Record<string, readonly string[]> = {
     'pictures',
     'launcher',
     'database',
+    'hosts',
     'labs',
     'bootstrap',
   ],
   cli: [
     'experiments',
+    'hosts',
     'protocols',
     'simulator',
     'contract',
@@ -166,14 +170,16 @@ function targetOf(importer: string, specifier: string): string | undefined {
   return folder === undefined || alias === undefined ? undefined : folder + specifier.slice(alias.length);
 }
 
-const PAGE = 'services/console/page/';
+const PAGE = 'tools/console/page/';
 
 /** The unit that a file belongs to: `protocols`, `labs/heartbeat`, `service:order` and so on. */
 function unitOf(file: string): string {
   const [top = '', second = '', third = ''] = file.split('/');
-  if (top === 'services') return file.startsWith(PAGE) ? 'service:console/page' : `service:${second}`;
-  if (top === 'examples') return `service:${second}`;
-  if (top !== 'packages') return top;
+  if (file.startsWith('tools/console/'))
+    return file.startsWith(PAGE) ? 'service:console/page' : 'service:console';
+  if (top === 'services' || top === 'examples') return `service:${second}`;
+  if (top === 'bench') return 'tests';
+  if (top !== 'packages' && top !== 'tools') return top;
   const folder = `${second}/${third}`;
   return Object.hasOwn(MAY_IMPORT, folder) ? folder : second;
 }
@@ -199,7 +205,7 @@ function importMessage(importer: string, imported: Import): string | undefined {
   // Type imports load nothing, so a stricter folder stays pure.
   if (imported.isType && packageOf(unit) === targetUnit) return undefined;
   // The page has a text for each event of each lab.
-  if (imported.isType && unit === 'service:console/page' && packageOf(targetUnit) === 'labs')
+  if (imported.isType && unit === 'service:console/page' && /^(labs|hosts)$/.test(packageOf(targetUnit)))
     return undefined;
   // The bootstrap loads its own build result at run time, which is not a source.
   if (unit === 'bootstrap' && targetUnit === 'dist') return undefined;

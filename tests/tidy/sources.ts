@@ -21,7 +21,7 @@ export interface Finding {
 }
 
 const SOURCE_NAME = /\.(?:ts|tsx|mts|js|mjs)$/;
-const SOURCE_FOLDERS = ['bootstrap/', 'packages/', 'services/', 'examples/', 'tests/'];
+const SOURCE_FOLDERS = ['bootstrap/', 'packages/', 'services/', 'tools/', 'bench/', 'examples/', 'tests/'];
 const BINARY_NAME = /\.(?:png|jpe?g|gif|ico|zip|gz|woff2?)$/;
 
 /** All files that are tracked, or would be by `git add`. Pictures and archives count as empty texts. */
@@ -51,7 +51,7 @@ export function parseSource(name: string, text: string): SourceFile {
 }
 
 export function isTest(name: string): boolean {
-  return name.endsWith('.test.ts') || name.startsWith('tests/');
+  return name.endsWith('.test.ts') || /^(tests|bench)\//.test(name);
 }
 
 export function lineOf(source: SourceFile, node: ts.Node): number {

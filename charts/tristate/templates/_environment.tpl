@@ -1,5 +1,5 @@
 {{/*
-Environment of a process, in the order of packages/launcher/services.ts; a test compares the two. Takes (dict
+Environment of a process, in the order of tools/launcher/services.ts; a test compares the two. Takes (dict
 "root" $ "service" NAME).
 */}}
 {{- define "tristate.environment" -}}

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { CustomerSession } from '#client/customer-session.js';
-import { plannedRoles, type Role } from '#labs/host/disturbance.js';
+import { plannedRoles, type Role } from '#hosts/disturbance.js';
 import { asSuperuser } from '#launcher/postgres/roles.js';
 import { openStateFolder } from '#launcher/state-folder.js';
 import { useShop } from '../shop.js';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import { StoreServers } from '../../bench/store/store-servers.js';
+import { StoreServers } from '../../../bench/store/store-servers.js';
 import { placeOrder } from '../place-order.js';
 import { START_DEADLINE_MS, TestShop, tristate, type CliResult } from '../shop.js';
 import { Customer, plentifulProducts } from '../shop-client.js';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import { StoreServers } from '../../bench/store/store-servers.js';
+import { StoreServers } from '../../../bench/store/store-servers.js';
 import { waitUntil } from '../../e2e/wait-until.js';
 import { KubernetesForTest } from '../kubernetes-for-test.js';
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { findFreePorts } from '#launcher/ports.js';
-import { StoreServers } from '../../bench/store/store-servers.js';
+import { StoreServers } from '../../../bench/store/store-servers.js';
 import { waitUntil } from '../../e2e/wait-until.js';
 import { PatroniForTest } from '../patroni-for-test.js';
 

@@ -1,0 +1,103 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { InvalidArgumentError, Option, type Command } from 'commander';
+import { isCheckout } from '#bootstrap/folders.mjs';
+import { Failure } from '#client/failure.js';
+import { newProgress } from '#bootstrap/progress.mjs';
+import type { Evolution } from '#contract/console/evolution.js';
+import { pressureNames, type PressureName } from '#experiments/evolution/pressures.js';
+import { runEvolution } from '#experiments/evolution/run-evolution.js';
+import { findName } from '#input/names.js';
+import { planStage } from '#launcher/plan-stage.js';
+import { chartFolder, repositoryRoot } from '#launcher/repository.js';
+import { listStages, stageNumbers } from '#launcher/topology.js';
+import { duration, jsonOption, noUrlOption, printJson } from '../options.js';
+import { prepareOutputFiles, writeOutputFile } from '../output-files.js';
+import { renderEvolution } from '../reports/evolution-html.js';
+import { describeEvolution, formatEvolution } from '../reports/evolution-text.js';
+
+interface EvolutionOptions {
+  readonly stages: readonly number[];
+  readonly pressures?: readonly PressureName[];
+  readonly seconds: number;
+  readonly html?: string;
+  readonly record?: true;
+  readonly recorded?: true;
+  readonly json?: true;
+}
+
+const recording = join(repositoryRoot, 'tools/console/page/recorded/evolution.json');
+
+export function addEvolution(program: Command): void {
+  program
+    .command('evolution')
+    .description('put every stage under the same pressures, and show what each one cures and what it costs')
+    .option('--stages <numbers>', 'stages to run, for example 1,4,10', parseStages, stageNumbers(chartFolder))
+    .option('--pressures <names>', 'pressures besides instance-dies (default: all)', parsePressures)
+    .option(
+      '--seconds <number>',
+      'duration of the load during which an instance dies',
+      duration(4, 120, 's'),
+      12,
+    )
+    .option('--html <file>', 'file for a page with the pictures, texts and figures of all stages')
+    .option('--record', 'keep the result for the console, which shows it after the next build')
+    .addOption(
+      new Option('--recorded', 'run nothing, and show the figures that are kept').conflicts('record'),
+    )
+    .addOption(noUrlOption())
+    .addOption(jsonOption())
+    .addHelpText('after', help)
+    .action(evolution);
+}
+
+const help = `
+Pressures: ${pressureNames.join(', ')}.
+
+Each stage starts with new data, in a folder of its own, and takes about two minutes with all pressures. The load and
+the shop need CPU time: stop other programs first. --recorded shows the figures of an earlier run at once.
+`;
+
+function parseStages(text: string): number[] {
+  const known = stageNumbers(chartFolder);
+  const stages = text.split(',').map(Number);
+  if (!stages.every((stage) => known.includes(stage)))
+    throw new InvalidArgumentError(`Enter stages from ${known.join(', ')}, with commas between them.`);
+  return [...new Set(stages)].sort((one, other) => one - other);
+}
+
+function parsePressures(text: string): PressureName[] {
+  return text.split(',').map((typed) => {
+    const name = findName(typed, pressureNames);
+    if (name === undefined)
+      throw new InvalidArgumentError(
+        `Enter pressures from ${pressureNames.join(', ')}, with commas between them.`,
+      );
+    return name;
+  });
+}
+
+async function evolution(options: EvolutionOptions): Promise<void> {
+  const { html, record, recorded, json } = options;
+  if (record && !isCheckout)
+    throw new Failure(
+      '--record changes the sources of the console, so it needs a checkout. Use --html or --json.',
+    );
+  prepareOutputFiles({ html });
+  const result = recorded ? readRecording() : await run(options);
+  if (record) writeFileSync(recording, formatEvolution(result));
+  if (html !== undefined)
+    writeOutputFile(html, renderEvolution(result, listStages(chartFolder).map(planStage)));
+  if (json) printJson(result);
+  else process.stdout.write(`\n${describeEvolution(result)}\n`);
+  process.exitCode = result.stages.every(({ invariants }) => invariants.ok) ? 0 : 1;
+}
+
+function run({ stages, pressures = pressureNames, seconds, json }: EvolutionOptions): Promise<Evolution> {
+  const progress = newProgress({ stream: json ? process.stderr : process.stdout });
+  return runEvolution({ stages, pressures, seconds, step: (title, work) => progress.step(title, work) });
+}
+
+function readRecording(): Evolution {
+  return JSON.parse(readFileSync(recording, 'utf8')) as Evolution;
+}

@@ -1,0 +1,206 @@
+import { Option, type Command } from 'commander';
+import { z } from 'zod';
+
+import { Failure } from '#client/failure.js';
+import { consistencyLevels, protocolNames } from '#contract/choices.js';
+import { withCleanup, type Cleanup } from '#hosts/cleanup.js';
+import { lockShop } from '#launcher/shop-lock.js';
+import { judgeLoad, SecondsReport, type LoadEvent } from '#hosts/load/load-events.js';
+import { loadInCluster, maxPods } from '#hosts/load/load-in-cluster.js';
+import { loadParams } from '#hosts/load/load-params.js';
+import { useStrategy } from '#hosts/load/use-strategy.js';
+import { verdictOf, type RunEvent } from '#labs/run-lab.js';
+import { maxClients } from '#load/load-plan.js';
+import { errorCount, type LoadResult } from '#load/load-result.js';
+import { renderCsv, renderLog } from '#load/report/load-csv.js';
+import { renderLoadHtml } from '#load/report/load-html.js';
+import { summarizeLoad } from '#load/report/load-summary.js';
+import { runLoad, type LoadProgress } from '#load/run-load.js';
+import { scenarios } from '#load/scenarios.js';
+import { findServer, type FoundShop } from '../find-shop.js';
+import { labOptions } from '../lab-options.js';
+import { eventsOption, newEventOutput } from '../lab-output.js';
+import { planLoad, type LoadOptions } from '../load-options.js';
+import { addShopOptions, duration, percent, printJson, wholeNumber } from '../options.js';
+import { prepareOutputFiles, writeOutputFile } from '../output-files.js';
+import { describeLoad, loadTexts } from '../reports/load-text.js';
+import { clearStatus, showStatus } from '../status-line.js';
+
+interface LoadCommandOptions extends LoadOptions {
+  readonly csv?: string;
+  readonly html?: string;
+  readonly events?: true;
+}
+
+const maxConnections = 10_000;
+const defaultPods = 2;
+
+export function addLoad(program: Command): void {
+  defineLoad(program.command('load'));
+}
+
+/** Makes a command a load test. */
+export function defineLoad(command: Command): Command {
+  command.description(loadTexts.summary);
+  for (const option of labOptions(loadParams, loadTexts.params)) command.addOption(option);
+  command
+    .option('--closed', 'closed loop: each of --connections clients sends its next request after a response')
+    .option('--get <path...>', 'paths to request instead of a scenario')
+    .addOption(
+      new Option('--protocol <name>', 'commit protocol of the orders (default: the one of the shop)').choices(
+        protocolNames,
+      ),
+    )
+    .addOption(
+      new Option(
+        '--consistency <level>',
+        'consistency level of the reads (default: the one of the shop)',
+      ).choices(consistencyLevels),
+    )
+    .option(
+      '--header <line>',
+      "header of every request, as in 'X-Tenant: blue'; can be repeated",
+      (line: string, earlier: readonly string[] | undefined) => [...(earlier ?? []), line],
+    );
+  return addShopOptions(
+    addSendingOptions(command)
+      .option('--csv <file>', 'file for the figures of each second')
+      .option('--html <file>', 'file for a report with plots')
+      .option('--log <file>', 'file for the times at which each request was due, sent and answered'),
+  )
+    .addOption(eventsOption())
+    .addHelpText('after', loadHelp)
+    .action(load);
+}
+
+const loadHelp = `
+Scenarios:
+${Object.entries(scenarios)
+  .map(([name, text]) => `  ${name.padEnd(12)}${text}`)
+  .join('\n')}
+
+A latency begins at the scheduled start of its request. Errors are counted separately. Exit code 1: requests failed,
+none was answered, or the load tester did not keep its schedule.
+`;
+
+function addSendingOptions(command: Command): Command {
+  return command
+    .option(
+      '--clients <number>',
+      'number of clients, each with its own address and connections (default: 16)',
+      wholeNumber(1, maxClients),
+    )
+    .option(
+      '--accounts <number>',
+      'number of customers that the clients share (default: one for each client)',
+      wholeNumber(1, maxClients),
+    )
+    .option('--hot-client <percent>', 'share of the requests that come from one client', percent(1, 99))
+    .option(
+      '--connections <number>',
+      'maximum number of connections (default: 1024, closed loop: 64)',
+      wholeNumber(1, maxConnections),
+    )
+    .option('--timeout <ms>', 'deadline of each request in ms', duration(1, 120_000), 10_000)
+    .option(
+      '--workers <number>',
+      'number of sending processes (default: as many as the rate needs)',
+      wholeNumber(1, 64),
+    )
+    .addOption(new Option('--in-cluster', 'send from the pods of a Job; needs --kube').conflicts('workers'))
+    .addOption(
+      new Option('--pods <number>', `number of pods of --in-cluster (default: ${defaultPods})`)
+        .argParser(wholeNumber(1, maxPods))
+        .implies({ inCluster: true })
+        .conflicts('workers'),
+    )
+    .option(
+      '--seed <number>',
+      'seed of the random choices; the same seed sends the same requests',
+      wholeNumber(0, 0x7fffffff),
+      1,
+    )
+    .option('--i-own-this-target', 'confirmation for a target on another machine');
+}
+
+async function load(options: LoadCommandOptions): Promise<void> {
+  const emit: Emit = options.events ? newEventOutput() : () => undefined;
+  const { csv, log, html } = options;
+  try {
+    prepareOutputFiles({ csv, log, html });
+    const shop = await findServer(options);
+    const result = await withCleanup((cleanup) => measure(shop, options, cleanup, emit));
+    clearStatus();
+    emit({ kind: 'result', code: 'result', ...summarizeLoad(result) });
+    const verdicts = judgeLoad(result);
+    for (const verdict of verdicts) emit(verdict);
+    if (options.json) printJson(summarizeLoad(result));
+    else if (!options.events) process.stdout.write(`\n${describeLoad(result)}\n`);
+    // After the figures are printed, so that a full disk does not lose them.
+    if (csv !== undefined) writeOutputFile(csv, renderCsv(result));
+    if (log !== undefined) writeOutputFile(log, renderLog(result.log));
+    if (html !== undefined) writeOutputFile(html, renderLoadHtml(result, new Date()));
+    process.exitCode = verdicts.every(({ ok }) => ok) ? 0 : 1;
+  } catch (error) {
+    if (!options.events) throw error;
+    emit(verdictOf(error));
+    process.exitCode = 1;
+  }
+}
+
+type Emit = (event: LoadEvent | RunEvent) => void;
+
+async function measure(
+  shop: FoundShop,
+  options: LoadCommandOptions,
+  cleanup: Cleanup,
+  emit: Emit,
+): Promise<LoadResult> {
+  const run = chooseSenders(options, cleanup);
+  if (shop.launched !== undefined) cleanup.defer(lockShop(shop.launched.state, 'load'));
+  const params = z.object(loadParams.shape).parse(options);
+  emit({ kind: 'step', code: 'start', lab: 'load', params });
+  const { strategy, warmUp } = params;
+  if (strategy !== undefined) {
+    emit({ kind: 'step', code: 'set-strategy', strategy });
+    await useStrategy(shop, strategy, cleanup);
+  }
+  emit({ kind: 'step', code: 'open-accounts' });
+  const plan = await planLoad(shop, options);
+  emit({ kind: 'step', code: 'warm-up', seconds: warmUp });
+  const seconds = new SecondsReport(emit);
+  let isMeasuring = false;
+  const onProgress = (progress: LoadProgress): void => {
+    if (!options.events) return tellProgress(progress, plan.durationMs);
+    const { atMs: sinceMs } = progress;
+    if (!isMeasuring && sinceMs >= 0)
+      emit({ kind: 'step', code: 'measure', seconds: params.duration, sinceMs });
+    isMeasuring = sinceMs >= 0;
+    seconds.update(progress);
+  };
+  const aborting = new AbortController();
+  cleanup.defer(() => aborting.abort(new Failure('The load test was stopped early.')));
+  const result = await run(plan, { onProgress, signal: aborting.signal });
+  seconds.update({ atMs: Infinity, seconds: result.seconds });
+  return result;
+}
+
+function chooseSenders(
+  { inCluster, pods = defaultPods, release }: LoadOptions,
+  cleanup: Cleanup,
+): typeof runLoad {
+  if (!inCluster) return runLoad;
+  if (release !== undefined) return loadInCluster(release, pods, cleanup);
+  throw new Failure('--in-cluster and --pods need a shop in Kubernetes: add --kube NAMESPACE/RELEASE.');
+}
+
+function tellProgress({ atMs, last, total }: LoadProgress, durationMs: number): void {
+  if (last === undefined) {
+    showStatus('warm-up');
+    return;
+  }
+  const p99Ms = last.latency.quantileUs(0.99) / 1000;
+  showStatus(
+    `${Math.floor(atMs / 1000)} of ${durationMs / 1000} s: ${last.latency.count}/s answered, p99 ${p99Ms.toFixed(1)} ms, ${errorCount(total)} errors`,
+  );
+}

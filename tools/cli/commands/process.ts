@@ -1,0 +1,200 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { Option, type Command } from 'commander';
+import { Failure } from '#client/failure.js';
+import { describeDisturbance } from '#contract/faults/disturbance.js';
+import { currentProcess, formerNameNotice } from '#contract/former-names.js';
+import { plainName } from '#input/names.js';
+import { Cleanup, withCleanup } from '#hosts/cleanup.js';
+import { disturbanceLimits, isRole, roles, undoOf, type Disturbance, type Verb } from '#hosts/disturbance.js';
+import type { LabHost } from '#hosts/lab-host.js';
+import { openLocalProcesses, openRemoteHost } from '#hosts/open-host.js';
+import { findShop } from '../find-shop.js';
+import { openHost } from '../open-host.js';
+import { addShopOptions, duration, percent, printJson, type ShopOptions } from '../options.js';
+import { alignColumns } from '../text-table.js';
+
+interface ActOptions extends ShopOptions {
+  /** Seconds. */
+  readonly for?: number;
+  /** The same for `pause`. */
+  readonly seconds?: number;
+  /** Milliseconds. */
+  readonly by?: number;
+  readonly percent?: number;
+}
+
+const readSeconds = duration(0.1, disturbanceLimits.maxForMs / 1_000, 's');
+const defaultSeconds = 30;
+
+const doneTexts: Readonly<Record<Verb | 'undrain', string>> = {
+  kill: 'killed',
+  restart: 'restarted',
+  pause: 'paused',
+  drain: 'drained',
+  undrain: 'gets requests again',
+  cut: 'cut off',
+  slow: 'slow',
+  fail: 'failing',
+  delay: 'network delayed',
+};
+
+export function addProcess(program: Command): void {
+  const group = program
+    .command('process')
+    .description('kill, pause, drain, slow down or fail one process of the running shop')
+    .addHelpText('after', `\nA name can be a role: ${roles.join(', ')}.`);
+  const add = (name: string, description: string, ...options: Option[]): Command => {
+    const command = group.command(name).description(description);
+    command.argument('<name>', 'process or role, for example inventory-2 or primary', readName);
+    for (const option of options) command.addOption(option);
+    return addShopOptions(command).action((target: string, given: ActOptions) => act(name, target, given));
+  };
+  const time = (text: string): Option => new Option('--for <duration>', text).argParser(readSeconds);
+  const limit = (): Option => time('time after which the fault ends').default(defaultSeconds);
+  const by = (text: string): Option =>
+    new Option('--by <duration>', text).argParser(duration(1, disturbanceLimits.maxByMs)).default(200);
+  const share = (): Option =>
+    new Option('--percent <number>', 'share of the requests').argParser(percent(1, 100)).default(100);
+  const seconds = new Option('--seconds <number>', 'duration of the pause').argParser(readSeconds).default(5);
+
+  add(
+    'kill',
+    'kill a process at once; the launcher, compose or Kubernetes starts it again',
+    time('keep it down for this time; only on this machine'),
+  );
+  add('restart', 'ask a process to end, and wait until its successor is ready');
+  add(
+    'pause',
+    'stop a process without closing its connections, and continue it later',
+    seconds,
+    time('the same as --seconds'),
+  );
+  add(
+    'slow',
+    'let requests to a process wait, while its probes stay healthy',
+    by('time that a request waits, in ms'),
+    share(),
+    limit(),
+  );
+  add(
+    'fail',
+    'reject requests to a process before any effect, while its probes stay healthy',
+    share(),
+    limit(),
+  );
+  add(
+    'delay',
+    'delay all that a process sends; needs `up --network-faults`',
+    by('the delay, in ms'),
+    limit(),
+  );
+  add('cut', 'cut a process off from the network; needs `up --network-faults`', limit());
+  add(
+    'drain',
+    'send no more requests to a process',
+    time('time after which the drain ends; required below stage 10'),
+  );
+  add('undrain', 'send requests to a drained process again');
+  addShopOptions(
+    group.command('list').description('list the processes with their verbs and active faults'),
+  ).action(list);
+  const healing = group.command('heal').description('end the faults of one process, or of all');
+  addShopOptions(healing.argument('[name]', 'process or role', readName)).action(heal);
+}
+
+function readName(text: string): string {
+  const name = plainName(text);
+  const current = isRole(name) ? name : currentProcess(name, []);
+  if (current !== name) process.stderr.write(`! ${formerNameNotice(name, current)}\n`);
+  return name;
+}
+
+/** Nothing runs the cleanup of this host, so that a fault outlasts the command. */
+async function open(options: ShopOptions): Promise<LabHost> {
+  const cleanup = new Cleanup();
+  if (options.url !== undefined) return openHost(options, cleanup);
+  const shop = await findShop(options);
+  // The processes may have outlived their launcher.
+  return openLocalProcesses(options.state, cleanup) ?? openRemoteHost(shop, cleanup);
+}
+
+async function resolveName(host: LabHost, given: string): Promise<string> {
+  if (!isRole(given)) {
+    const known = (await host.listTargets()).map(({ name }) => name);
+    return currentProcess(given, known);
+  }
+  const name = await host.findRole(given);
+  if (name === undefined) throw new Failure(`No process of the shop has the role ${given} now.`);
+  return name;
+}
+
+async function act(verb: string, given: string, options: ActOptions): Promise<void> {
+  const host = await open(options);
+  const name = await resolveName(host, given);
+  const seconds = options.for ?? options.seconds;
+  const fields = {
+    ...(seconds !== undefined && { forMs: Math.round(seconds * 1_000) }),
+    ...(options.by !== undefined && { byMs: options.by }),
+    ...(options.percent !== undefined && { share: options.percent / 100 }),
+  };
+  if (verb === 'undrain' || (verb === 'drain' && seconds === undefined)) await setDrain(host, verb, name);
+  else await disturb(host, name, { verb, ...fields } as Disturbance);
+  if (options.json === true) return printJson({ name: isRole(given) ? name : given, act: verb, ...fields });
+  const time = seconds === undefined || verb === 'pause' ? '' : ` for ${seconds} s`;
+  const by = options.by === undefined ? '' : ` by ${options.by} ms`;
+  const share = options.percent === undefined ? '' : `, ${options.percent}% of its requests`;
+  const done = verb === 'kill' && time !== '' ? 'killed, and down' : doneTexts[verb as Verb];
+  process.stdout.write(`${name}: ${done}${by}${time}${share}\n`);
+}
+
+async function disturb(host: LabHost, name: string, disturbance: Disturbance): Promise<void> {
+  const target = (await host.listTargets()).find((one) => one.name === name);
+  const active = await host.disturb(name, disturbance);
+  const { verb } = disturbance;
+  if (verb === 'restart' || (verb === 'kill' && disturbance.forMs === undefined)) {
+    if (!(await active.end()).acted) throw new Failure(`${name} is down.`);
+  } else if (verb === 'pause' && target?.kind !== 'service') {
+    // The command waits for the end of a server's pause, and Ctrl-C ends it earlier.
+    await withCleanup(async (cleanup) => {
+      cleanup.defer(undoOf(active));
+      await delay(disturbance.forMs);
+    });
+  }
+}
+
+/** Only a control plane has drains without a time limit. */
+async function setDrain({ control }: LabHost, verb: 'drain' | 'undrain', name: string): Promise<void> {
+  try {
+    await control.members[verb](name);
+  } catch (error) {
+    if (!(error instanceof Failure && error.code === 'no-members-here')) throw error;
+    const advice = `Use \`process drain ${name} --for 30s\`, and \`process heal ${name}\` to end it earlier.`;
+    throw new Failure(`${error.message}. ${advice}`, { code: error.code });
+  }
+}
+
+async function list(options: ShopOptions): Promise<void> {
+  const host = await open(options);
+  const [targets, active] = await Promise.all([host.listTargets(), host.listDisturbances()]);
+  const processes = targets
+    .map((target) => ({ ...target, faults: active.filter(({ name }) => name === target.name) }))
+    .toSorted((a, b) => a.name.localeCompare(b.name));
+  if (options.json === true) return printJson({ processes });
+  const rows = processes.map(({ name, verbs, faults }) => [
+    name,
+    verbs.join(' '),
+    faults.map((one) => `${describeDisturbance(one)} (${Math.ceil(one.leftMs / 1_000)} s left)`).join(', '),
+  ]);
+  process.stdout.write(`${alignColumns([['process', 'verbs', 'active faults'], ...rows]).join('\n')}\n`);
+}
+
+async function heal(given: string | undefined, options: ShopOptions): Promise<void> {
+  const host = await open(options);
+  const name = given === undefined ? undefined : await resolveName(host, given);
+  const names = (await host.listTargets()).map((target) => target.name);
+  if (name !== undefined && !names.includes(name))
+    throw new Failure(`The shop has no process ${name}. Its processes are ${names.join(', ')}.`);
+  await host.heal(name);
+  if (options.json === true) printJson({ name, act: 'heal' });
+  else process.stdout.write(`${name ?? 'all processes'}: healed\n`);
+}

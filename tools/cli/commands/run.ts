@@ -1,0 +1,166 @@
+import { resolve } from 'node:path';
+import { Option, type Command } from 'commander';
+import { newProgress } from '#bootstrap/progress.mjs';
+import { Failure } from '#client/failure.js';
+import type { ExperimentEvent, ExperimentReport, ExperimentVerdict } from '#contract/console/experiment.js';
+import type { Experiment } from '#experiments/file/experiment.js';
+import { listShipped, openExperiment, openShipped } from '#experiments/file/find-file.js';
+import { readExperiment } from '#experiments/file/read-experiment.js';
+import { toJsonSchema } from '#experiments/file/schema.js';
+import { InvalidExperiment } from '#experiments/file/source.js';
+import { runExperiment } from '#experiments/run-experiment.js';
+import type { ShopProvider } from '#experiments/shop/experiment-shop.js';
+import { GivenShop } from '#experiments/shop/given-shop.js';
+import { OwnShops } from '#experiments/shop/own-shops.js';
+import { UnreadableFile } from '#input/text-file.js';
+import { withCleanup, type Cleanup } from '#hosts/cleanup.js';
+import { openKubeHost, openRemoteHost } from '#hosts/open-host.js';
+import { loadInCluster } from '#hosts/load/load-in-cluster.js';
+import { findShop } from '../find-shop.js';
+import { addRemoteOptions, printJson, type ShopOptions } from '../options.js';
+import { prepareOutputFiles, writeOutputFile } from '../output-files.js';
+import { renderExperiment } from '../reports/experiment-html.js';
+import { renderJunit, renderUnfinishedJunit } from '../reports/experiment-junit.js';
+import { showProgress } from '../reports/experiment-progress.js';
+import { describeExperiment } from '../reports/experiment-text.js';
+import { alignColumns } from '../text-table.js';
+
+interface RunOptions extends Omit<ShopOptions, 'state'> {
+  readonly list?: true;
+  readonly schema?: true;
+  readonly check?: true;
+  readonly html?: string;
+  readonly junit?: string;
+  readonly events?: true;
+}
+
+const exitCodes: Readonly<Record<ExperimentVerdict, number>> = { holds: 0, fails: 1, undecided: 2 };
+
+const help = `
+An experiment starts shops of its own, with new data, and leaves your shop alone. With --url or --kube it uses that shop,
+and "shop:" in the file is a precondition. docs/experiments.md describes the file.
+
+Exit code 0: the expectations hold. 1: one does not. 2: the file is invalid, or the run is undecided.
+
+Examples:
+  npx tristate run --list
+  npx tristate run slow-instance --html report.html
+  npx tristate run my-question.yaml --check
+`;
+
+export function addRun(program: Command): void {
+  const command = program
+    .command('run')
+    .description('run an experiment file: an architecture, a load, faults, and what you expect')
+    .argument('[experiment]', 'YAML file, or the name of a shipped experiment')
+    .option('--list', 'list the shipped experiments')
+    .option('--schema', 'print the JSON Schema of the files, for editors')
+    .option('--check', 'check the file, and run nothing')
+    .option('--html <file>', 'file for a report with plots')
+    .option('--junit <file>', 'file for a JUnit report')
+    .addOption(new Option('--events', 'print the progress and the result as JSON lines').conflicts('json'));
+  addRemoteOptions(command).addHelpText('after', help).action(run);
+}
+
+async function run(argument: string | undefined, options: RunOptions, command: Command): Promise<void> {
+  if (options.schema) return printJson(toJsonSchema());
+  if (options.list) return list(options);
+  if (argument === undefined)
+    return command.error('error: name a file or a shipped experiment; --list shows these');
+  const { html, junit } = options;
+  let canWrite = false;
+  try {
+    if ([html, junit].some((file) => file !== undefined && resolve(file) === resolve(argument)))
+      throw new Failure(`A report would overwrite ${argument}. Name another file.`);
+    prepareOutputFiles({ html, junit });
+    canWrite = true;
+    const experiment = readExperiment(openExperiment(argument));
+    const report = await withCleanup((cleanup) => perform(experiment, options, cleanup));
+    if (report === undefined) return;
+    process.exitCode = exitCodes[report.verdict];
+    if (options.json) printJson(report);
+    else if (!options.events) process.stdout.write(`\n${describeExperiment(report)}\n`);
+    // After the figures are printed, so that a full disk does not lose them.
+    if (html !== undefined) writeOutputFile(html, renderExperiment(report));
+    if (junit !== undefined) writeOutputFile(junit, renderJunit(report));
+    if (options.events) printEvent({ kind: 'report', report });
+  } catch (error) {
+    // Exit code 1 would claim that an expectation has failed.
+    process.exitCode = exitCodes.undecided;
+    const message = reportError(error, options);
+    if (canWrite && junit !== undefined) writeOutputFile(junit, renderUnfinishedJunit(argument, message));
+  }
+}
+
+/** @returns nothing after `--check` */
+async function perform(
+  experiment: Experiment,
+  options: RunOptions,
+  cleanup: Cleanup,
+): Promise<ExperimentReport | undefined> {
+  const shops = await openShops(options, cleanup);
+  const notices = await shops.check(experiment);
+  experiment.source.throwProblems();
+  const progress = showProgress(newProgress({ stream: options.json ? process.stderr : process.stdout }));
+  const emit = options.events ? printEvent : progress.emit;
+  for (const text of notices) emit({ kind: 'notice', text });
+  if (options.check) {
+    describeCheck(experiment, options);
+    return undefined;
+  }
+  let report: ExperimentReport | undefined;
+  try {
+    report = await runExperiment(experiment, shops, emit);
+    return report;
+  } finally {
+    await progress.end(report !== undefined);
+  }
+}
+
+async function openShops(options: RunOptions, cleanup: Cleanup): Promise<ShopProvider> {
+  const { release, url } = options;
+  if (url === undefined) return new OwnShops(cleanup);
+  if (release !== undefined) {
+    const host = await openKubeHost(release, url, cleanup);
+    return new GivenShop(release.address, host, (pods) => loadInCluster(release, pods, cleanup));
+  }
+  const shop = await findShop({ ...options, state: '' });
+  return new GivenShop(shop.url, await openRemoteHost(shop, cleanup));
+}
+
+function describeCheck({ source, variants, rounds }: Experiment, { json, events }: RunOptions): void {
+  const trials = variants.length * rounds;
+  const loadSeconds =
+    (rounds * variants.reduce((sum, { load }) => sum + load['warm-up'] + load.duration, 0)) / 1_000;
+  if (json) printJson({ valid: true, trials, loadSeconds });
+  else if (!events)
+    process.stdout.write(
+      `✓ ${source.name} is valid: ${trials} ${trials === 1 ? 'trial' : 'trials'}, with ${loadSeconds} s of load\n`,
+    );
+}
+
+function list({ json }: RunOptions): void {
+  const listed = listShipped().map((name) => {
+    const { question, about, zh, source } = readExperiment(openShipped(name));
+    return { name, question, about, zh, text: source.text };
+  });
+  if (json) printJson(listed);
+  else
+    process.stdout.write(
+      `${alignColumns(listed.map(({ name, question }) => [name, question])).join('\n')}\n`,
+    );
+}
+
+function printEvent(event: ExperimentEvent): void {
+  process.stdout.write(`${JSON.stringify(event)}\n`);
+}
+
+function reportError(error: unknown, { json, events }: RunOptions): string {
+  const isExpected = error instanceof Failure || error instanceof UnreadableFile;
+  const message = isExpected ? error.message : ((error as Error).stack ?? String(error));
+  const problems = error instanceof InvalidExperiment ? error.problems : undefined;
+  if (events) printEvent(problems ? { kind: 'invalid', problems } : { kind: 'unfinished', error: message });
+  else if (json) printJson({ error: message, problems });
+  else process.stderr.write(`${message}\n`);
+  return message;
+}

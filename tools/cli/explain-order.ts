@@ -1,0 +1,57 @@
+import { Failure } from '#client/failure.js';
+import { printJson } from './options.js';
+import type { CustomerSession, NewOrder, NewTransfer, PlacedOrder } from '#client/customer-session.js';
+import { describeTracedOrder } from './reports/describe-traced-order.js';
+import { describeOrder, summarizeLaws } from './reports/describe-verdict.js';
+import type { WrittenFault } from '#labs/commit/fault-syntax.js';
+import { holdsOf } from '#protocols/trace/measure.js';
+import { traceOrder } from '#labs/commit/trace-order.js';
+import { withCleanup } from '#hosts/cleanup.js';
+import type { ControlClient } from '#client/control-client.js';
+import { describeTraceStep } from './reports/trace-steps.js';
+import { hasColour } from './status-line.js';
+
+interface ExplainOptions {
+  readonly json?: true;
+  readonly explain: boolean;
+  readonly faults: readonly WrittenFault[];
+  /** Time to live of faults that act repeatedly. */
+  readonly faultTtl: number;
+}
+
+/** Places one order or transfer under faults; with `explain`, draws its events. */
+export async function explainOrder(
+  parts: { readonly control: ControlClient; readonly customer: CustomerSession },
+  request: NewOrder | NewTransfer,
+  { json, explain, faults, faultTtl }: ExplainOptions,
+): Promise<void> {
+  const noun = 'items' in request ? 'order' : 'transfer';
+  const performed = await withCleanup((cleanup) => {
+    const defer = cleanup.defer.bind(cleanup);
+    const emit = (step: Parameters<typeof describeTraceStep>[0]): void =>
+      progress(describeTraceStep(step, noun));
+    return traceOrder({ ...parts, defer, emit }, request, { faults, faultTtlMs: faultTtl });
+  });
+  const { order, transaction, verdict } = performed;
+  if (explain && transaction === undefined && !json) {
+    throw new Failure(`No ${noun} was recorded, so there are no events to draw: ${describeOrder(order)}`);
+  }
+  if (json) {
+    const { events = [], log = [] } = transaction ?? {};
+    printJson({ [noun]: order, ...(explain && { events, log, holds: holdsOf(events) }), verdict });
+  } else if (explain) {
+    process.stdout.write(describeTracedOrder(performed, faults, hasColour(), noun));
+  } else {
+    process.stdout.write(`${[describeOrder(order), ...summarizeLaws(verdict)].join('\n')}\n`);
+  }
+  process.exitCode = hasFailed(order) || !verdict.ok ? 1 : 0;
+}
+
+function hasFailed({ outcome }: PlacedOrder): boolean {
+  return outcome === 'UNKNOWN' || outcome === 'FAILED';
+}
+
+/** Prints the progress to stderr, so that stdout contains the result only. */
+export function progress(text: string): void {
+  process.stderr.write(`… ${text}\n`);
+}

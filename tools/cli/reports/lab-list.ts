@@ -1,0 +1,54 @@
+import { z } from 'zod';
+import type { RunKind } from '#contract/console/run-kinds.js';
+import type { Capability } from '#hosts/lab-host.js';
+import { alignColumns } from '../text-table.js';
+import type { LabEntry } from './lab-texts.js';
+import { describeMissing } from './render-event.js';
+
+/** A lab, or another run with parameters and steps. */
+export interface ListedEntry {
+  readonly lab: Pick<LabEntry['lab'], 'id' | 'params' | 'needs'>;
+  readonly texts: Pick<LabEntry['texts'], 'summary' | 'params'> & {
+    readonly steps: object;
+    /** Defined if it can write a report. */
+    readonly page?: unknown;
+  };
+}
+
+/** @param state the `--state` option that the commands need, or nothing */
+export function listLabs(
+  labs: readonly ListedEntry[],
+  can: ReadonlySet<Capability>,
+  state = '',
+): RunKind<Capability>[] {
+  return labs.map(({ lab, texts }) => ({
+    id: lab.id,
+    command: `npx tristate lab ${lab.id}${state}`,
+    summary: texts.summary,
+    params: describeParams(lab.params, texts.params, can),
+    steps: Object.keys(texts.steps),
+    needs: lab.needs,
+    missing: lab.needs.filter((capability) => !can.has(capability)),
+    hasReport: texts.page !== undefined,
+  }));
+}
+
+function describeParams(
+  params: z.ZodObject,
+  texts: Readonly<Record<string, string>>,
+  can: ReadonlySet<Capability>,
+): RunKind['params'] {
+  const { properties, ...schema } = z.toJSONSchema(params, { io: 'input' }) as RunKind['params'];
+  const described = Object.entries(properties)
+    .filter(([, { needs }]) => needs === undefined || can.has(needs as Capability))
+    .map(([name, property]) => [name, { description: texts[name], ...property }] as const);
+  return { ...schema, properties: Object.fromEntries(described) };
+}
+
+export function describeLabs(labs: readonly RunKind<Capability>[]): string {
+  const rows = labs.flatMap(({ id, summary, missing }) => [
+    [id, summary],
+    ...(missing.length === 0 ? [] : [['', `not now: needs ${describeMissing(missing)}`]]),
+  ]);
+  return alignColumns(rows).join('\n');
+}

@@ -1,0 +1,62 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { repositoryRoot } from '#launcher/repository.js';
+import { escapeHtml } from '#load/report/escape-html.js';
+
+const baseStyle = `
+* { box-sizing: border-box; }
+body {
+  max-width: 76rem; margin: 0 auto; padding: 2rem 1.5rem; background: var(--paper); color: var(--ink);
+  font: 16px/1.5 Inter, system-ui, sans-serif; font-variant-numeric: tabular-nums;
+}
+h1, h2, h3, p, dl, dd, figure { margin: 0; }
+h1 { font-size: 2rem; line-height: 1.2; letter-spacing: -0.02em; overflow-wrap: anywhere; }
+h2 { font-size: 1.4rem; letter-spacing: -0.015em; }
+a { color: inherit; text-underline-offset: 0.2em; }
+code, pre { font: 0.82rem/1.3 'DejaVu Sans Mono', Menlo, Consolas, monospace; }
+.muted { color: var(--muted); }
+.wide { margin: 1.2rem 0 2.5rem; overflow-x: auto; }
+table { width: 100%; border-collapse: collapse; font-size: 0.9rem; }
+th, td { padding: 0.35rem 0.8rem 0.35rem 0; border-bottom: 1px solid var(--rule); text-align: left; white-space: nowrap; }
+th { color: var(--muted); font-weight: 400; }
+.legend { color: var(--muted); font-size: 0.86rem; }
+.legend span { margin-right: 0.9rem; white-space: nowrap; }
+.legend i { display: inline-block; width: 0.75em; height: 0.75em; margin-right: 0.35em; background: currentColor; }
+.legend .success { color: var(--success); }
+.legend .failure { color: var(--failure); }
+.legend .timeout { color: var(--timeout); }
+.doubt { padding-left: 0.8rem; border-left: 3px dashed var(--timeout); }
+@media print {
+  @page { margin: 12mm; }
+  :root { --paper: #fff; }
+  body { max-width: none; padding: 0; font-size: 9pt; print-color-adjust: exact; }
+}
+`;
+
+/** A page in the console's colours: without scripts, fonts or requests to the network, and with a style for printing. */
+export function renderReportPage(title: string, style: string, parts: readonly string[]): string {
+  const read = (path: string): string => readFileSync(join(repositoryRoot, path), 'utf8');
+  const tokens = read('tools/console/page/style/tokens.css').replace(/@font-face \{.*?\}/s, '');
+  const dark = /\[data-theme='dark'\] (\{.*?\})/s.exec(tokens)?.[1] ?? '';
+  const darkStyle = `@media screen and (prefers-color-scheme: dark) { :root ${dark} }`;
+  return [
+    '<!doctype html>',
+    '<html lang="en"><head><meta charset="utf-8">',
+    '<meta name="viewport" content="width=device-width, initial-scale=1">',
+    `<title>${escapeHtml(title)}</title>`,
+    `<style>${[tokens, darkStyle, read('tools/pictures/pictures.css'), baseStyle, style].join('\n')}</style></head><body>`,
+    ...parts,
+    '</body></html>',
+    '',
+  ].join('\n');
+}
+
+/** @param entries the class with the colour of each name */
+export function renderLegend(entries: readonly (readonly [className: string, name: string])[]): string {
+  const parts = entries.map(
+    ([className, name]) => `<span><i class="${className}"></i>${escapeHtml(name)}</span>`,
+  );
+  return `<p class="legend">${parts.join(' ')}</p>`;
+}
+
+export const outcomesLegend = renderLegend(['success', 'failure', 'timeout'].map((name) => [name, name]));

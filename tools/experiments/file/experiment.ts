@@ -1,0 +1,75 @@
+import type { BalancingChange } from '#client/balancing-client.js';
+import type { SettingsChange } from '#contract/control/settings.js';
+import type { WrittenFault } from '#labs/commit/fault-syntax.js';
+import type { Disturbance } from '#hosts/disturbance.js';
+import type { Mapping } from '#launcher/values/mapping.js';
+import type { Figure } from '../figures/figure.js';
+import type { Load } from './schema.js';
+import type { Path, Source } from './source.js';
+
+/** The content of an experiment file, with every default and override applied. */
+export interface Experiment {
+  readonly source: Source;
+  readonly question: string;
+  readonly about: string | undefined;
+  /** Both in Chinese. */
+  readonly zh: { readonly question: string; readonly about?: string | undefined } | undefined;
+  readonly rounds: number;
+  readonly variants: readonly Variant[];
+  /** The figures of the report, in its order. */
+  readonly figures: readonly WrittenFigure[];
+  readonly expectations: readonly Expectation[];
+}
+
+export interface Variant {
+  readonly name: string;
+  /** The parts of the file that describe it: the general part, then its own. */
+  readonly paths: readonly Path[];
+  /** Undefined: stage 10 for a shop of the experiment's own, and any stage for another one. */
+  readonly stage: number | undefined;
+  readonly values: Mapping;
+  readonly load: Load;
+  /** Hold from before the warm-up to the end of the trial. */
+  readonly adjustments: readonly (Adjustment & { readonly path: Path })[];
+  readonly steps: readonly Step[];
+}
+
+export type Adjustment =
+  | { readonly verb: 'settings'; readonly change: SettingsChange }
+  | { readonly verb: 'balance'; readonly change: BalancingChange };
+
+export type Action =
+  | (Disturbance & { readonly targets: readonly string[] })
+  | { readonly verb: 'lag'; readonly targets: readonly string[]; readonly byMs: number }
+  | { readonly verb: 'lock'; readonly context: DataContext }
+  | { readonly verb: 'fault'; readonly fault: WrittenFault; readonly share: number }
+  | Adjustment;
+
+export const dataContexts = ['account', 'inventory', 'order'] as const;
+export type DataContext = (typeof dataContexts)[number];
+
+export interface Step {
+  readonly path: Path;
+  readonly atMs: number;
+  /** Undefined: the action happens once, or lasts to the end of the load. */
+  readonly forMs: number | undefined;
+  /** A shop without the target skips the step. */
+  readonly isOptional: boolean;
+  readonly action: Action;
+}
+
+export interface WrittenFigure extends Figure {
+  /** Undefined for a figure that every report has. */
+  readonly path: Path | undefined;
+}
+
+export type Expectation = { readonly path: Path; readonly variants: readonly string[] } & (
+  | { readonly kind: 'invariants'; readonly hold: boolean }
+  | {
+      readonly kind: 'bounds';
+      readonly figure: Figure;
+      readonly min: number | undefined;
+      readonly max: number | undefined;
+    }
+  | { readonly kind: 'below' | 'above'; readonly figure: Figure; readonly other: string }
+);

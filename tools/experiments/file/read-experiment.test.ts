@@ -1,0 +1,200 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from '@jest/globals';
+import { Ajv } from 'ajv';
+import fc from 'fast-check';
+import { parse, stringify } from 'yaml';
+import { Cleanup } from '#hosts/cleanup.js';
+import { repositoryRoot } from '#launcher/repository.js';
+import { figureNames } from '../figures/catalogue.js';
+import { OwnShops } from '../shop/own-shops.js';
+import { roles } from '../shop/targets.js';
+import { experimentsFolder, listShipped, openExperiment, openShipped } from './find-file.js';
+import { readExperiment } from './read-experiment.js';
+import { toJsonSchema, verbNames } from './schema.js';
+import { InvalidExperiment, Source } from './source.js';
+
+async function check(text: string) {
+  const experiment = readExperiment(new Source('x.yaml', text));
+  await new OwnShops(new Cleanup()).check(experiment);
+  experiment.source.throwProblems();
+  return experiment;
+}
+
+const validate = new Ajv({ allowUnionTypes: true }).compile(toJsonSchema());
+const manual = readFileSync(join(repositoryRoot, 'docs/experiments.md'), 'utf8');
+const example = /```yaml\n(.*?)```/s.exec(manual)?.[1] ?? '';
+
+describe('a valid file', () => {
+  test("the manual's example has its variants, steps and bounds", async () => {
+    const { variants, rounds, expectations } = await check(example);
+    expect(rounds).toBe(3);
+    expect(variants.map(({ name, load }) => [name, load.strategy, load.rate, load.duration])).toEqual([
+      ['round-robin', 'round-robin', 200, 20_000],
+      ['least-conn', 'least-conn', 200, 20_000],
+    ]);
+    expect(variants[1]?.values).toEqual({ services: { inventory: { replicas: 3 } } });
+    expect(variants[1]?.steps).toMatchObject([
+      { atMs: 5_000, action: { verb: 'slow', targets: ['inventory-2'], forMs: 10_000, byMs: 200, share: 1 } },
+    ]);
+    expect(expectations[2]).toMatchObject({
+      variants: ['least-conn'],
+      max: 15,
+      figure: { figure: 'share', of: 'inventory-2', during: { fromMs: 5_000, toMs: 15_000 } },
+    });
+  });
+
+  test('may be typed in any letter case, with other dashes and units', async () => {
+    const typed = example
+      .replace('strategy: least-conn', 'Strategy: LEAST_CONN')
+      .replace('slow: inventory-2', 'SLOW: Inventory_2')
+      .replace('5s-15s', '5–15 s')
+      .replace('rate: 200', 'rate: "200"')
+      .replace('200ms', '0.2 s')
+      .replace('15%', '15 %')
+      .replace('  round-robin:', '\u00a0\u00a0round-robin:');
+    const [one, other] = [await check(typed), await check(example)];
+    expect([one.variants, one.expectations]).toEqual([other.variants, other.expectations]);
+  });
+
+  test.each(listShipped())('%s is valid, also by the JSON Schema', async (name) => {
+    const { text } = openShipped(name);
+    expect((await check(text)).expectations.length).toBeGreaterThan(0);
+    validate(parse(text));
+    expect(validate.errors).toBeNull();
+  });
+
+  test('the JSON Schema rejects an unknown key, and its file is current (UPDATE=1 rewrites it)', () => {
+    expect(validate({ question: 'q', load: { rat: 1 } })).toBe(false);
+    const path = join(experimentsFolder, 'experiment.schema.json');
+    const text = `${JSON.stringify(toJsonSchema(), null, 2)}\n`;
+    if (process.env['UPDATE'] === '1') writeFileSync(path, text);
+    expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual(JSON.parse(text));
+  });
+
+  test('the manual names every verb, role and figure', () => {
+    const missing = [...verbNames, ...roles, ...figureNames].filter((word) => !manual.includes(`\`${word}`));
+    expect(missing).toEqual([]);
+  });
+});
+
+describe('an invalid file is refused with its line', () => {
+  const bomb = Array.from(
+    { length: 9 },
+    (_, level) => `a${level + 1}: &a${level + 1} [${`*a${level},`.repeat(9)}]`,
+  );
+  const variants = Array.from({ length: 13 }, (_, index) => `v${index}: {}`).join(', ');
+  test.each([
+    ['lod: { rate: 1 }', /^x.yaml:2:1: unknown key "lod": did you mean load\?/],
+    ['load:\n  rate: 1\n  durration: 5s', /:4:3: unknown key "durration": did you mean duration\?/],
+    ['load: { duration: 20 }', /:2:9: duration must be a duration with its unit/],
+    ['load: { strategy: least-con }', /:2:9: unknown strategy "least-con": did you mean least-conn\?/],
+    ['load: { scenario: { hot-skus: 1 } }', /unknown scenario "hot-skus": did you mean hot-sku\?/],
+    ['load: { headers: { Host: example.com } }', /:2:9: The header Host cannot be set/],
+    ['load: { url: "http://localhost:1" }', /unknown key "url"/],
+    ['load: { rate: 20000, duration: 10m }', /at most 1000000 requests/],
+    ['load: { duration: 10m }\nrounds: 10', /:3:1: all trials have .* the limit is 1h/],
+    ['load: { pods: 2 }', /pods need a cluster/],
+    [`variants: { ${variants} }`, /at most 12 variants, not 13/],
+    [
+      'timeline:\n  - { at: 1s, kill: inventroy-1 }',
+      /:3:15: stage 10: unknown target "inventroy-1": did you mean inventory-1\?/,
+    ],
+    ['timeline:\n  - { at: 1s, kill: primery }', /did you mean primary\?/],
+    ['timeline:\n  - { at: 1s, kill: primery, optional: true }', /no variant can take this step/],
+    ['timeline:\n  - { at: 10s, kill: order-1 }', /:3:7: this step begins at 10s, not before the end/],
+    ['timeline:\n  - { at: 8s, for: 3s, pause: order-1 }', /:3:15: this step lasts until 11s, after the end/],
+    ['timeline:\n  - { at: 1s, kill: order-1, pause: order-2 }', /exactly one verb: not kill and pause/],
+    ['timeline:\n  - { at: 1s, slow: order-1 }', /slow needs the time that it adds/],
+    [
+      'timeline:\n  - { at: 1s, fail: order-1, share: 0.5 }',
+      /share must be a share from 1% to 100%, not 0.5/,
+    ],
+    ['timeline:\n  - { at: 1s, fail: redis }', /fail cannot act on redis of stage 10: it allows kill/],
+    ['timeline:\n  - { at: 1s, lag: order-1, by: 1s }', /only a replica of the database can lag/],
+    [
+      'timeline:\n  - { at: 1s, fault: coordinator.decison.after-log=crash }',
+      /coordinator.decision.after-log/,
+    ],
+    [
+      'shop: { stage: 4 }\ntimeline:\n  - { at: 1s, kill: active-coordinator }',
+      /:4:15: stage 4 has no active-coordinator/,
+    ],
+    ['shop: { stage: 9 }\nload: { protocol: 2pc }', /:3:9: a protocol needs the coordinator/],
+    ['shop: { stage: 3 }\nvariants:\n  a: { load: { strategy: ip-hash } }', /:4:16: a strategy needs nginx/],
+    [
+      'shop: { stage: 9 }\nsettings: { overload: { enabled: false } }',
+      /:3:1: settings needs the coordinator and the control plane/,
+    ],
+    ['balance: { weights: { order-7: 5 } }', /unknown instance "order-7"/],
+    [
+      'shop:\n  values:\n    services: { order: { replica: 3 } }',
+      /:4:26: unknown value .* did you mean services.order.replicas\?/,
+    ],
+    ['shop: { values: { postgres: { synchronous: always } } }', /postgres.synchronous must be one of/],
+    ['shop: { values: { services: { order: { replicas: 0 } } } }', /:2:1: services.order.replicas is 0/],
+    ['shop: { values: { store: { external: "http://localhost:1" } } }', /cannot set store.external/],
+    [
+      'shop: { values: { monitoring: { otlpEndpoint: "http://localhost:1" } } }',
+      /cannot set monitoring.otlpEndpoint/,
+    ],
+    ['shop: { values: { services: { order: { program: x.js } } } }', /services.order.program/],
+    [
+      'expect:\n  - { figure: lost-order, max: 0 }',
+      /:3:7: unknown figure "lost-order": did you mean lost-orders\?/,
+    ],
+    ['expect:\n  - { figure: p99 }', /needs min, max, below or above/],
+    ['expect:\n  - { figure: p99, max: 200 }', /max must be a duration such as 200ms, not 200/],
+    ['expect:\n  - { figure: success-rate, min: 0.99 }', /min must be a share such as 15%/],
+    [
+      'expect:\n  - { figure: p99, during: 5s-15s, max: 1s }',
+      /this span ends after the end of the load at 10s/,
+    ],
+    ['expect:\n  - { figure: share, of: order-3, max: 1% }', /unknown instance "order-3"/],
+    [
+      'variants: { a: {}, b: {} }\nexpect:\n  - { figure: p99, variant: c, max: 1s }',
+      /:4:20: unknown variant "c"/,
+    ],
+    [
+      'variants: { a: {}, b: {} }\nexpect:\n  - { figure: p99, variant: a, below: b }',
+      /set rounds to 2 or more/,
+    ],
+    ['figures: [statements]\ntimeline: [{ at: 1s, kill: order-1 }]', /comes from counters/],
+    ['about: "\\e[2J"', /about must not contain control characters/],
+    ['load: { rate: 1 }\nload: { rate: 2 }', /:3:1: not valid YAML/],
+    ['about: !!js/function "x"', /:2:8: not valid YAML/],
+    ['---\nquestion: another', /a file has one experiment/],
+    [`a0: &a0 [x]\n${bomb.join('\n')}`, /aliases expand more than 100 times/],
+    ['load: &self { headers: *self }', /aliases expand/],
+  ])('%j', async (rest, message) => {
+    await expect(check(`question: Why?\n${rest}\n`)).rejects.toThrow(message);
+  });
+
+  test('an empty file lacks its question, and a mistyped name gets the nearest one', async () => {
+    await expect(check('')).rejects.toThrow('x.yaml:1:1: question is missing');
+    expect(() => openExperiment('slow-instanse')).toThrow('did you mean slow-instance?');
+  });
+
+  test('no value in any place causes another error than a refusal', async () => {
+    const pathsOf = (value: unknown): string[][] =>
+      typeof value === 'object' && value !== null
+        ? Object.entries(value).flatMap(([key, inner]) => [
+            [key],
+            ...pathsOf(inner).map((path) => [key, ...path]),
+          ])
+        : [];
+    const paths = pathsOf(parse(example));
+    await fc.assert(
+      fc.asyncProperty(fc.constantFrom(...paths), fc.jsonValue({ maxDepth: 2 }), async (path, value) => {
+        const file = parse(example);
+        path.slice(0, -1).reduce((inner, key) => inner[key], file)[path.at(-1) ?? ''] = value;
+        const error = await check(stringify(file)).then(
+          () => undefined,
+          (thrown) => (thrown instanceof InvalidExperiment ? undefined : thrown),
+        );
+        expect(error).toBeUndefined();
+      }),
+      { seed: 1, numRuns: 60 },
+    );
+  });
+});

@@ -1,0 +1,240 @@
+import { z } from 'zod';
+import { consistencyLevels, protocolNames } from '#contract/choices.js';
+import { cacheProtectionNames } from '#contract/control/settings.js';
+import { plainName } from '#input/names.js';
+import { parseFault } from '#labs/commit/fault-syntax.js';
+import { maxPods } from '#hosts/load/load-in-cluster.js';
+import { maxClients } from '#load/load-plan.js';
+import { maxWeight, scenarioNames, type ScenarioWeights } from '#load/scenarios.js';
+import { rateShapeKinds } from '#load/schedule/rate-shape.js';
+import * as balancing from '#protocols/balancing/strategy.js';
+import { dataContexts } from './experiment.js';
+import { figureNames } from '../figures/catalogue.js';
+import type { TimeWindow } from '../figures/figure.js';
+import {
+  choice,
+  duration,
+  oneOrMore,
+  readDuration,
+  scalar,
+  section,
+  share,
+  shortForms,
+  text,
+  wholeNumber,
+  withShortForm,
+} from './fields.js';
+
+export const limits = {
+  maxVariants: 12,
+  maxRounds: 10,
+  maxSteps: 50,
+  maxFigures: 50,
+  maxRate: 20_000,
+  /** The token of a customer lives for 15 minutes. */
+  maxDurationMs: 600_000,
+  /** Of one trial. Each of them is kept until the figures are computed. */
+  maxRequests: 1_000_000,
+  /** Of the warm-ups and loads of all trials. */
+  maxTotalMs: 3_600_000,
+} as const;
+
+const list = <T>(item: z.ZodType<T>, max: number): z.ZodType<T[]> =>
+  z.array(item, 'must be a list, with - before each entry').max(max, `must have at most ${max} entries`);
+const named = <T>(value: z.ZodType<T>): z.ZodType<Record<string, T>> =>
+  z.record(z.string(), value, 'must have names and values');
+const each = <Name extends string, T>(
+  names: readonly Name[],
+  value: z.ZodType<T>,
+): Record<Name, z.ZodOptional<z.ZodType<T>>> =>
+  Object.fromEntries(names.map((name) => [name, value.optional()])) as Record<
+    Name,
+    z.ZodOptional<z.ZodType<T>>
+  >;
+const flag = z.boolean('must be true or false');
+const name = scalar('a name', (typed) => typed.trim() || undefined);
+const strategy = choice('strategy', balancing.frontDoorStrategies);
+const scenario = choice('scenario', scenarioNames);
+
+const shop = section({
+  stage: wholeNumber(1, 10).optional().describe('The architecture, from 1 to 10. Default: 10.'),
+  values: named(z.unknown()).optional().describe('Values of the chart, as in `tristate up --values`.'),
+});
+
+const load = section({
+  rate: wholeNumber(1, limits.maxRate).optional().describe('Requests per second. Default: 100.'),
+  duration: duration(1_000, limits.maxDurationMs).optional().describe('Measured time. Default: 10s.'),
+  'warm-up': duration(0, 120_000).optional().describe('Load before the measurement. Default: 3s.'),
+  scenario: withShortForm(
+    section(each(scenarioNames, wholeNumber(0, maxWeight)), 'scenario'),
+    scenario,
+    (input) => (typeof input === 'string' ? { [input]: 1 } : input),
+  )
+    .optional()
+    .describe('One scenario, or the weight of each.'),
+  shape: choice('shape', rateShapeKinds).optional().describe('Course of the rate between rate and peak.'),
+  peak: wholeNumber(1, limits.maxRate).optional().describe('Highest rate of a shape.'),
+  seed: wholeNumber(0, 0x7fffffff).optional().describe('The same seed sends the same requests. Default: 1.'),
+  clients: wholeNumber(1, maxClients).optional().describe('Each has an address and an account. Default: 16.'),
+  'hot-client': share().optional().describe('Share of the requests that come from one client.'),
+  timeout: duration(10, 30_000).optional().describe('Deadline of each request. Default: 5s.'),
+  strategy: strategy.optional().describe('Balancing strategy of nginx.'),
+  protocol: choice('protocol', protocolNames).optional().describe('Commit protocol of the orders.'),
+  consistency: choice('consistency level', consistencyLevels).optional().describe('Level of the reads.'),
+  headers: named(scalar('text', String)).optional().describe('Further headers of each request.'),
+  pods: wholeNumber(1, maxPods)
+    .optional()
+    .describe('With --kube: sends the load from this many pods in the cluster.'),
+});
+
+const settings = section({
+  cache: section(each(cacheProtectionNames, flag), 'protection').optional(),
+  overload: section({ enabled: flag }).optional(),
+}).describe('Settings of the running shop, as in `tristate settings`.');
+
+const balance = withShortForm(
+  section({
+    frontDoor: strategy.optional(),
+    grpc: choice('strategy', balancing.clientStrategies).optional(),
+    adaptive: flag.optional(),
+    weights: named(wholeNumber(balancing.minWeight, balancing.maxWeight)).optional(),
+  }),
+  strategy,
+  (input) => (typeof input === 'string' ? { frontDoor: input } : input),
+).describe('A strategy of nginx, or strategies and weights as in `tristate balance set`.');
+
+const targets = oneOrMore(name.transform(plainName), 20).optional();
+const fault = z
+  .string('must be text such as coordinator.decision.after-log=crash')
+  .transform((typed, context) => {
+    const parsed = parseFault(typed.slice(0, 200));
+    if (!parsed.ok) context.addIssue({ code: 'custom', message: parsed.problem });
+    return parsed.ok ? parsed.fault : z.NEVER;
+  });
+
+const verbs = {
+  kill: targets.describe('Kills processes. With `for`, they stay down for that time.'),
+  restart: targets.describe('Asks processes to end, and starts them again.'),
+  pause: targets.describe('Stops processes without closing their connections.'),
+  drain: targets.describe('Sends no more requests to instances.'),
+  cut: targets.describe('Cuts processes off the network.'),
+  delay: targets.describe('Delays the network of processes `by` a time.'),
+  slow: targets.describe('Delays a `share` of the requests of instances `by` a time. Probes stay healthy.'),
+  fail: targets.describe('Rejects a `share` of the requests of instances. Probes stay healthy.'),
+  lag: targets.describe('Lets database replicas lag `by` a time.'),
+  lock: choice('context', dataContexts).optional().describe('Locks the database that holds this context.'),
+  fault: fault.optional().describe('A fault at a failpoint: POINT=ACTION[:DURATION][@PROCESS].'),
+  settings: settings.optional(),
+  balance: balance.optional(),
+};
+export type Verb = keyof typeof verbs;
+export const verbNames = Object.keys(verbs) as Verb[];
+
+const step = section({
+  at: duration(0, limits.maxDurationMs).describe('Time since the start of the measurement.'),
+  for: duration(100, limits.maxDurationMs).optional().describe('Duration. Default: to the end of the load.'),
+  ...verbs,
+  by: duration(1, 30_000).optional().describe('The time that slow, delay and lag add.'),
+  share: share().optional().describe('Share of the requests that slow, fail and fault hit. Default: 100%.'),
+  optional: flag.optional().describe('true: a variant without the target skips this step.'),
+});
+
+function readWindow(typed: string): TimeWindow | undefined {
+  const parts = typed.split(/\p{Dash}|\.\.|\bto\b/u).map((part) => part.trim());
+  const [from = '', to = ''] = parts;
+  // In `5-15s`, the unit counts for both.
+  const fromMs = readDuration(from) ?? readDuration(from + to.replace(/^[\d.]+/, ''));
+  const toMs = readDuration(to);
+  return parts.length === 2 && fromMs !== undefined && toMs !== undefined && fromMs < toMs
+    ? { fromMs, toMs }
+    : undefined;
+}
+
+const figureName = choice('figure', figureNames);
+const qualifiers = {
+  of: name.transform(plainName).optional().describe('The instance or service whose share is meant.'),
+  scenario: oneOrMore(scenario, scenarioNames.length).optional().describe('Counts only these scenarios.'),
+  during: scalar('a time span such as 5s-15s', readWindow)
+    .optional()
+    .describe('Counts only requests due then.'),
+};
+
+const figure = withShortForm(section({ figure: figureName, ...qualifiers }), figureName, (input) =>
+  typeof input === 'string' ? { figure: input } : input,
+);
+
+const bound = scalar('a number, a share or a duration', String).optional();
+const expectation = section({
+  invariants: choice('state', ['hold', 'broken']).optional().describe('Whether money and stock add up.'),
+  figure: figureName.optional(),
+  ...qualifiers,
+  variant: oneOrMore(name, limits.maxVariants).optional().describe('Default: every variant.'),
+  min: bound.describe('Every round has at least this value.'),
+  max: bound.describe('Every round has at most this value.'),
+  below: name.optional().describe('Every round is below every round of this variant.'),
+  above: name.optional().describe('Every round is above every round of this variant.'),
+});
+
+const parts = {
+  shop: shop.optional(),
+  load: load.optional(),
+  settings: settings.optional(),
+  balance: balance.optional(),
+  timeline: list(step, limits.maxSteps).optional().describe('Faults and changes during the load.'),
+};
+const words = {
+  question: text(200).describe('The title of the report.'),
+  about: text(2_000).optional().describe('An explanation below the title.'),
+};
+
+export const fileSchema = section({
+  ...words,
+  zh: section(words).optional().describe('The question and the explanation in Chinese, for the console.'),
+  ...parts,
+  variants: named(section(parts).nullable())
+    .optional()
+    .describe('Each overrides parts of shop, load, settings and balance, and may add steps.'),
+  rounds: wholeNumber(1, limits.maxRounds).optional().describe('Runs of each variant. Default: 1.'),
+  figures: list(figure, limits.maxFigures).optional().describe('Figures that the report shows first.'),
+  expect: list(expectation, limits.maxFigures).optional().describe('Conditions for the exit code 0.'),
+});
+
+export type WrittenFile = z.output<typeof fileSchema>;
+export type WrittenParts = Pick<WrittenFile, keyof typeof parts>;
+export type WrittenStep = z.output<typeof step>;
+export type WrittenExpectation = z.output<typeof expectation>;
+export type FigureFields = z.output<typeof figure>;
+type WrittenLoad = z.output<typeof load>;
+
+export const defaultLoad = {
+  rate: 100,
+  duration: 10_000,
+  'warm-up': 3_000,
+  shape: 'constant',
+  seed: 1,
+  clients: 16,
+  timeout: 5_000,
+} as const satisfies WrittenLoad;
+
+/** Durations are in milliseconds. */
+export type Load = Omit<WrittenLoad, 'scenario'> & { readonly scenario: ScenarioWeights } & {
+  [Key in keyof typeof defaultLoad]-?: NonNullable<WrittenLoad[Key]>;
+};
+
+/** For editors. It has the usual spelling of each name. */
+export function toJsonSchema(): object {
+  const convert = (schema: z.ZodType): Record<string, unknown> =>
+    z.toJSONSchema(schema, {
+      io: 'input',
+      target: 'draft-7',
+      override: ({ zodSchema, jsonSchema }) => {
+        const short = shortForms.get(zodSchema);
+        if (short === undefined) return;
+        const { description, ...long } = jsonSchema;
+        const { $schema: _draft, ...shortForm } = convert(short);
+        for (const key of Object.keys(long)) delete jsonSchema[key];
+        Object.assign(jsonSchema, { description, anyOf: [shortForm, long] });
+      },
+    });
+  return { title: 'Tristate experiment', ...convert(fileSchema) };
+}

@@ -1,0 +1,40 @@
+import type { Target } from '#hosts/disturbance.js';
+import type { LabHost } from '#hosts/lab-host.js';
+import type { StateFolder } from '#launcher/state-folder.js';
+import type { runLoad } from '#load/run-load.js';
+import type { Experiment, Variant } from '../file/experiment.js';
+
+/** The capabilities of a shop, as far as they are known before the first trial. */
+export interface ShopOffer {
+  /** For messages: `stage 4`, `the shop at …`. */
+  readonly title: string;
+  readonly targets: readonly Target[];
+  readonly hasControlPlane: boolean;
+  readonly hasMetrics: boolean;
+  /** The experiment starts it on this machine, and so reaches its database servers and processes. */
+  readonly isOwn: boolean;
+  readonly isInCluster: boolean;
+}
+
+/** A running shop in which trials take place. */
+export interface ExperimentShop {
+  readonly host: LabHost;
+  readonly stage: number;
+  /** Further instances, at a stage where clients choose one. */
+  readonly otherUrls: readonly string[];
+  /** Only for a shop that the experiment has started. */
+  readonly state: StateFolder | undefined;
+  /** Sends the load from pods of the shop's cluster. */
+  readonly loadInCluster?: (pods: number) => typeof runLoad;
+}
+
+/** Provides the shop of each trial. */
+export interface ShopProvider {
+  /** Names a shop that runs already. */
+  readonly target: string | undefined;
+  /** Adds to the source of the experiment what its shops lack. Starts and changes nothing. @returns notices */
+  check(experiment: Experiment): Promise<string[]>;
+  open(variant: Variant, report: (phase: 'start' | 'stop', detail: string) => void): Promise<ExperimentShop>;
+  /** The next trial needs a new shop, if that is possible. */
+  discard(): Promise<void>;
+}

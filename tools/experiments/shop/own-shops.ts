@@ -1,0 +1,154 @@
+import { fork } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { Failure } from '#client/failure.js';
+import type { Cleanup } from '#hosts/cleanup.js';
+import { needsProxy, plannedTargets, proxyValues } from '#hosts/disturbance.js';
+import { openLocalHost } from '#hosts/open-host.js';
+import { publicPorts } from '#launcher/plan.js';
+import { shopValues } from '#launcher/shop-values.js';
+import { findStateFolder } from '#launcher/state-folder.js';
+import { defaultStage, type ChosenValues } from '#launcher/topology.js';
+import { leavesOf, mappingOf, overlay, type Mapping } from '#launcher/values/mapping.js';
+import type { Experiment, Variant } from '../file/experiment.js';
+import { checkOffers } from './check-offer.js';
+import type { ExperimentShop, ShopOffer, ShopProvider } from './experiment-shop.js';
+import type { LauncherMessage, ShopOrder } from './launcher-process.js';
+import { newShopFolder, removeAbandonedShops, removeShop } from './shop-folders.js';
+
+/** Each needs about 50 MB. */
+export const maxProcesses = 40;
+const launcherProgram = join(import.meta.dirname, 'launcher-process.js');
+
+interface RunningShop {
+  /** Stage and values. */
+  readonly key: string;
+  readonly opened: Promise<ExperimentShop>;
+  readonly remove: () => Promise<void>;
+}
+
+/** Starts shops on this machine, one at a time, each with new data in a temporary folder. */
+export class OwnShops implements ShopProvider {
+  readonly target = undefined;
+  private running: RunningShop | undefined;
+  /** The proxy adds latency, so all variants get it if one needs it. */
+  private hasProxy = false;
+
+  constructor(private readonly cleanup: Cleanup) {
+    cleanup.defer(() => this.discard());
+  }
+
+  check(experiment: Experiment): Promise<string[]> {
+    const { source, variants } = experiment;
+    this.hasProxy = variants
+      .flatMap(({ steps }) => steps)
+      .some(({ action }) => 'targets' in action && action.verb !== 'lag' && needsProxy(action.verb));
+    const offers = new Map<Variant, ShopOffer>();
+    const notices = new Set<string>();
+    for (const variant of variants) {
+      const path = source.latest(variant.paths, ['shop']);
+      try {
+        const chosen = choose(variant.stage ?? defaultStage, variant.values);
+        const offer = offerOf(chosen);
+        const count = offer.targets.length;
+        if (count > maxProcesses)
+          source.add(path, `a shop has at most ${maxProcesses} processes, not ${count}`);
+        offers.set(variant, offer);
+        for (const notice of chosen.notices) notices.add(`${offer.title}: ${notice}`);
+      } catch (error) {
+        if (!(error instanceof Failure)) throw error;
+        for (const complaint of error.message.split('\n').slice(1)) source.add(path, complaint.trim());
+      }
+    }
+    checkOffers(experiment, offers);
+    return Promise.resolve([...notices]);
+  }
+
+  async open(variant: Variant, report: Parameters<ShopProvider['open']>[1]): Promise<ExperimentShop> {
+    const stage = variant.stage ?? defaultStage;
+    const values = overlay(neededValues(stage, variant), this.hasProxy ? proxyValues : {});
+    const key = JSON.stringify([
+      stage,
+      [...leavesOf(values)].sort(([one], [other]) => one.localeCompare(other)),
+    ]);
+    if (this.running?.key === key) return this.running.opened;
+    if (this.running !== undefined) report('stop', '');
+    await this.discard();
+    await removeAbandonedShops();
+    const ports = publicPorts(choose(stage, values).values, 0).length;
+    const order = { stage, values, ports, stateFolder: newShopFolder() };
+    const { opened } = await this.cleanup.change(() => {
+      this.running = { key, ...startShop(order, this.cleanup, (detail) => report('start', detail)) };
+      return Promise.resolve(this.running);
+    });
+    return opened;
+  }
+
+  discard(): Promise<void> {
+    return this.cleanup.change(async () => {
+      const { running } = this;
+      this.running = undefined;
+      await running?.remove();
+    });
+  }
+}
+
+function choose(stage: number, values: Mapping): ChosenValues {
+  return shopValues({ stage, own: { values, sources: [], notices: [] } });
+}
+
+function offerOf({ values }: ChosenValues): ShopOffer {
+  return {
+    title: `stage ${values.stage.number}`,
+    targets: plannedTargets(values),
+    hasControlPlane: values.services['control-plane'].replicas > 0,
+    hasMetrics: true,
+    isOwn: true,
+    isInCluster: false,
+  };
+}
+
+/** The values of the file, and the strategy of a shop that cannot change it while it runs. */
+function neededValues(stage: number, { values, load }: Variant): Mapping {
+  const { hasControlPlane } = offerOf(choose(stage, values));
+  const strategy =
+    load.strategy === undefined || hasControlPlane ? {} : mappingOf('balancing.frontDoor', load.strategy);
+  return overlay(values, strategy);
+}
+
+function startShop(
+  order: ShopOrder,
+  cleanup: Cleanup,
+  report: (detail: string) => void,
+): Omit<RunningShop, 'key'> {
+  // In a session of its own, the launcher outlives a signal to the experiment's process group.
+  const launcher = fork(launcherProgram, {
+    detached: true,
+    stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+    execArgv: [],
+  });
+  const exited = once(launcher, 'exit');
+  const ready = new Promise<readonly string[]>((resolve, reject) => {
+    const fail = (text: string): void => reject(new Failure(`Stage ${order.stage} did not start. ${text}`));
+    launcher.on('message', (message: LauncherMessage) => {
+      if (message.kind === 'progress') report(message.text);
+      else if (message.kind === 'ready') resolve(message.otherUrls);
+      else fail(message.text);
+    });
+    exited.then(() => fail('Its launcher has ended.'), reject);
+  });
+  launcher.send(order);
+  const { stage, stateFolder } = order;
+  return {
+    opened: ready.then(async (otherUrls) => {
+      const host = await openLocalHost(stateFolder, cleanup);
+      return { host, stage, otherUrls, state: findStateFolder(stateFolder) };
+    }),
+    remove: async () => {
+      if (launcher.connected) launcher.disconnect();
+      await exited;
+      // A launcher that was killed has left its shop.
+      await removeShop(stateFolder);
+    },
+  };
+}

@@ -1,0 +1,104 @@
+import { Failure } from '#client/failure.js';
+import { faultLimits } from '#contract/faults/fault.js';
+import type { Target } from '#hosts/disturbance.js';
+import type { LabHost } from '#hosts/lab-host.js';
+import { leavesOf } from '#launcher/values/mapping.js';
+import type { Action } from '../file/experiment.js';
+import { formatTime } from '../figures/figure.js';
+import type { ExperimentShop } from '../shop/experiment-shop.js';
+import type { Adjustments } from './adjustments.js';
+import { lockDatabase } from './own-database.js';
+
+export interface ActionContext {
+  readonly shop: ExperimentShop;
+  readonly targets: readonly Target[];
+  readonly adjustments: Adjustments;
+}
+
+/** An action that is in force. */
+export interface Effect {
+  /** @returns whether it has acted */
+  end(): Promise<boolean>;
+}
+
+/** A fault outlives its step by this time if nothing ends it, so that it is still listed when it is asked for. */
+const ttlReserveMs = 1_000;
+
+/** Resolves when the action is in force on all its targets. */
+export async function beginAction(
+  action: Action,
+  { targets, forMs }: { readonly targets: readonly string[]; readonly forMs: number },
+  { shop: { host, state }, adjustments }: ActionContext,
+): Promise<Effect> {
+  const ttlMs = Math.min(faultLimits.maxTtlMs, forMs + ttlReserveMs);
+  const alwaysActs = (end: () => Promise<void>): Effect => ({ end: () => end().then(() => true) });
+  switch (action.verb) {
+    case 'settings':
+    case 'balance':
+      return alwaysActs(await adjustments.add(action));
+    case 'fault':
+      return addFault(host, action, ttlMs);
+    case 'lock': {
+      const primary = await host.findRole('primary');
+      if (state === undefined || primary === undefined)
+        throw new Failure('the shop had no primary at that time');
+      return alwaysActs(await lockDatabase(state, primary, action.context));
+    }
+    case 'lag': {
+      const { database } = host.control;
+      const lags = await Promise.all(targets.map((name) => database.addLag(name, action.byMs, ttlMs)));
+      return alwaysActs(endOnce(host, () => Promise.all(lags.map(({ id }) => database.clearLag(id)))));
+    }
+    default: {
+      const { targets: _words, ...disturbance } = action;
+      const active = await Promise.all(targets.map((name) => host.disturb(name, disturbance)));
+      return {
+        end: async () => (await Promise.all(active.map((one) => one.end()))).some(({ acted }) => acted),
+      };
+    }
+  }
+}
+
+/** The end runs when it is called, or else when the experiment is interrupted. */
+function endOnce(host: LabHost, end: () => Promise<unknown>): () => Promise<void> {
+  let isEnded = false;
+  const run = async (): Promise<void> => {
+    if (!isEnded) await end();
+    isEnded = true;
+  };
+  host.defer(run);
+  return run;
+}
+
+async function addFault(
+  host: LabHost,
+  { fault, share }: Extract<Action, { verb: 'fault' }>,
+  ttlMs: number,
+): Promise<Effect> {
+  const { faults } = host.control;
+  const { point, action, durationMs, process, nth, repeated } = fault;
+  // `#3` is the third time only. Otherwise the shop's default applies: a crash acts once, all else each time.
+  const times = nth > 1 && !repeated ? 1 : undefined;
+  const percent = Math.round(share * 100);
+  const { id } = await faults.add({ point, action, durationMs, process, nth, times, percent, ttlMs });
+  const clear = endOnce(host, () => faults.clear(id));
+  return {
+    end: async () => {
+      await clear();
+      return (await faults.list()).ended.some((one) => one.id === id && one.acted > 0);
+    },
+  };
+}
+
+/** `slow inventory-2 by 200ms` */
+export function describeAction(action: Action, targets: readonly string[]): string {
+  const words: string[] = [action.verb];
+  if ('targets' in action) words.push(targets.join(', '));
+  if (action.verb === 'lock') words.push(`the database of ${action.context}`);
+  if (action.verb === 'fault') words.push(`${action.fault.point}=${action.fault.action}`);
+  if ('change' in action)
+    words.push([...leavesOf(action.change)].map(([name, value]) => `${name}=${String(value)}`).join(', '));
+  if ('byMs' in action) words.push(`by ${formatTime(action.byMs)}`);
+  if ('share' in action && action.share < 1) words.push(`(${Math.round(action.share * 100)}%)`);
+  return words.join(' ');
+}

@@ -1,0 +1,83 @@
+import type { CustomerSession } from '#client/customer-session.js';
+import { waitFor } from '#client/wait-for.js';
+import { orderPageSchema } from '#contract/order/schemas.js';
+import { watchCompleteness } from '#hosts/observe/completeness.js';
+import { inspectShop, type ShopStatus } from '#launcher/inspect-shop.js';
+import { findLiveRun } from '#launcher/run-record.js';
+import type { StateFolder } from '#launcher/state-folder.js';
+import type { Observation } from '../figures/observation.js';
+import type { ExperimentShop } from '../shop/experiment-shop.js';
+
+const recoveryTimeoutMs = 60_000;
+const pollMs = 500;
+const pageSize = 100;
+const bytesPerMb = 1_048_576;
+
+async function inspect(state: StateFolder): Promise<ShopStatus['processes']> {
+  const run = findLiveRun(state);
+  return run === undefined
+    ? []
+    : (await inspectShop(state, run)).processes.filter(({ kind }) => kind !== 'launcher');
+}
+
+export async function measureSize({ state }: ExperimentShop): Promise<Observation['size']> {
+  if (state === undefined) return undefined;
+  const processes = await inspect(state);
+  const bytes = processes.reduce((sum, { memoryBytes }) => sum + memoryBytes, 0);
+  return { processes: processes.length, memoryMb: Math.round(bytes / bytesPerMb) };
+}
+
+/** Waits until every process serves, and every replica follows the primary. @returns false after a minute */
+export async function awaitRecovery({ host, state }: ExperimentShop): Promise<boolean> {
+  const isComplete = watchCompleteness();
+  const hasRecovered = async (): Promise<boolean> => {
+    if (state !== undefined && (await inspect(state)).some((process) => process.state !== 'ready'))
+      return false;
+    if (host.can.has('replicas')) {
+      const cluster = await host.control.database.poll();
+      if (cluster === undefined || !isComplete(cluster)) return false;
+    }
+    if (host.can.has('control-plane')) {
+      const view = await host.control.members.list().catch(() => undefined);
+      if (view?.members.every((member) => member.state === 'alive') !== true) return false;
+    }
+    const answer = await host.shop.call({ method: 'GET', path: '/api/products?pageSize=1' });
+    return answer.kind === 'answer' && answer.status === 200;
+  };
+  return (await waitFor(hasRecovered, { timeoutMs: recoveryTimeoutMs, intervalMs: pollMs })) === true;
+}
+
+/**
+ * The status of each order of these customers, from the primary. It waits until none is pending, or the time is over.
+ * Undefined if the shop never listed all of them.
+ */
+export async function readSettledOrders(
+  customers: readonly CustomerSession[],
+  settleMs: number,
+): Promise<Observation['orders']> {
+  const latest = new Map<CustomerSession, [string, string][]>();
+  const isOpen = (customer: CustomerSession): boolean =>
+    latest.get(customer)?.some(([, status]) => status === 'PENDING') ?? true;
+  await waitFor(
+    async () => {
+      for (const customer of customers.filter(isOpen)) {
+        const orders = await listOrders(customer).catch(() => undefined);
+        if (orders !== undefined) latest.set(customer, orders);
+      }
+      return !customers.some(isOpen);
+    },
+    { timeoutMs: settleMs, intervalMs: pollMs },
+  );
+  return latest.size === customers.length ? new Map([...latest.values()].flat()) : undefined;
+}
+
+async function listOrders(customer: CustomerSession): Promise<[id: string, status: string][]> {
+  const orders: [string, string][] = [];
+  for (let page = 1; ; page++) {
+    const path = `/api/orders?page=${page}&pageSize=${pageSize}`;
+    const answer = await customer.call({ method: 'GET', path, headers: { 'x-consistency': 'strong' } });
+    const { items } = orderPageSchema.parse(answer.kind === 'answer' ? answer.body : undefined);
+    orders.push(...items.map(({ id, status }): [string, string] => [id, status]));
+    if (items.length < pageSize) return orders;
+  }
+}

@@ -1,0 +1,103 @@
+import { Failure } from '#client/failure.js';
+import type { Doubt, StepMark } from '#contract/console/experiment.js';
+import type { LoadClock } from '#hosts/load/beside-load.js';
+import { formatTime } from '../figures/figure.js';
+import type { Step } from '../file/experiment.js';
+import { canTake } from '../shop/check-offer.js';
+import { resolveTarget } from '../shop/targets.js';
+import { beginAction, describeAction, type ActionContext, type Effect } from './actions.js';
+
+export interface TimelineResult {
+  readonly marks: readonly StepMark[];
+  readonly doubts: readonly Doubt[];
+}
+
+/** A step that takes effect later than this no longer meets the spans of the figures. */
+const maxStepDelayMs = 1_500;
+
+/** Takes each step at its time, and resolves when all of them have ended. A step that fails becomes a doubt. */
+export async function runTimeline(
+  steps: readonly Step[],
+  context: ActionContext,
+  clock: LoadClock,
+): Promise<TimelineResult> {
+  const offer = { targets: context.targets, hasControlPlane: context.shop.host.can.has('control-plane') };
+  const taken = steps.filter((step) => !step.isOptional || canTake(step, offer));
+  const results = await Promise.all(taken.map((step) => runStep(step, context, clock)));
+  return {
+    marks: results.map(({ mark }) => mark).sort((one, other) => one.fromMs - other.fromMs),
+    doubts: results.flatMap(({ doubt }) => doubt ?? []),
+  };
+}
+
+async function runStep(
+  step: Step,
+  context: ActionContext,
+  clock: LoadClock,
+): Promise<{ mark: StepMark; doubt?: Doubt }> {
+  const { action, atMs } = step;
+  const { verb } = action;
+  const words = 'targets' in action ? action.targets : [];
+  let mark: StepMark = {
+    verb,
+    label: describeAction(action, words),
+    targets: [],
+    fromMs: atMs,
+    toMs: atMs,
+    acted: false,
+  };
+  const doubt = (code: Doubt['code'], text: string): Doubt => ({
+    code,
+    text: `"${mark.label}" at ${formatTime(atMs)} ${text}`,
+  });
+  if (!(await clock.until(atMs))) return { mark };
+  try {
+    const targets = await resolveAll(words, context);
+    mark = { ...mark, label: describeAction(action, targets), targets };
+    const forMs = step.forMs ?? clock.durationMs - atMs;
+    const effect = await beginAction(action, { targets, forMs }, context);
+    const fromMs = Math.round(clock.nowMs);
+    const { acted, toMs } = await awaitEnd(effect, step, fromMs, clock);
+    mark = { ...mark, fromMs, toMs, acted };
+    if (!acted)
+      return { mark, doubt: doubt('never-acted', 'never acted: no request of the load reached it') };
+    const lateMs = fromMs - atMs;
+    return lateMs > maxStepDelayMs
+      ? { mark, doubt: doubt('step-late', `began ${formatTime(lateMs)} late`) }
+      : { mark };
+  } catch (error) {
+    return {
+      mark,
+      doubt: doubt(
+        'never-acted',
+        `did not succeed: ${error instanceof Error ? error.message : String(error)}`,
+      ),
+    };
+  }
+}
+
+async function resolveAll(words: readonly string[], { targets, shop }: ActionContext): Promise<string[]> {
+  const names = await Promise.all(
+    words.map(async (word) => {
+      const found = await resolveTarget(word, targets, shop.host);
+      if (found.length === 0) throw new Failure(`no process was the ${word} at that time`);
+      return found;
+    }),
+  );
+  return [...new Set(names.flat())];
+}
+
+async function awaitEnd(
+  effect: Effect,
+  { action: { verb }, forMs }: Step,
+  fromMs: number,
+  clock: LoadClock,
+): Promise<{ acted: boolean; toMs: number }> {
+  const isInstant = forMs === undefined && (verb === 'kill' || verb === 'restart');
+  if (!isInstant) await clock.until(forMs === undefined ? clock.durationMs : fromMs + forMs);
+  const endingAtMs = clock.nowMs;
+  const acted = await effect.end();
+  // A restart lasts until the successor is ready.
+  const toMs = verb === 'restart' ? clock.nowMs : isInstant ? fromMs : endingAtMs;
+  return { acted, toMs: Math.round(Math.min(toMs, clock.durationMs)) };
+}

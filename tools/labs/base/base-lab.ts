@@ -1,0 +1,174 @@
+import { z } from 'zod';
+
+import type { Verdict as Invariants } from '#client/control-client.js';
+import { Failure } from '#client/failure.js';
+import type { MembersClient } from '#client/members-client.js';
+import { waitFor } from '#client/wait-for.js';
+import type { LabHost } from '#hosts/lab-host.js';
+import type { Act, Count, Lab, Step, Verdict } from '../lab.js';
+import { waitForView } from '#hosts/front-door-view.js';
+import { checkInvariants, judgeInvariants, type InvariantsVerdict } from '#hosts/observe/invariants.js';
+import { requireResponses } from '#hosts/observe/require-responses.js';
+import { closedLoop, openLoop } from './loads.js';
+import { Observer } from './observer.js';
+import type { EndingCounts, Summary } from './tally.js';
+import { Visitors } from './visitors.js';
+
+export interface BaseResult {
+  readonly factor: number;
+  readonly deadlineMs: number;
+  readonly atOnce: number;
+  /** The throughput for `atOnce` visitors, without load shedding. */
+  readonly capacity: Summary;
+  readonly without: Summary;
+  readonly with: Summary;
+  /** The shop during load shedding, as a visitor in a process without other work sees it. */
+  readonly observed: Summary;
+  readonly verdict: Invariants | undefined;
+}
+
+interface Rate {
+  readonly perSecond: number;
+  readonly seconds: number;
+}
+
+export type BaseEvent =
+  | Step<'open-accounts', { readonly customers: number }>
+  | Step<'warm-up', { readonly seconds: number }>
+  | Step<'measure-capacity', { readonly atOnce: number; readonly seconds: number }>
+  | Step<'overload', Rate>
+  | Step<'overload-with-shedding', Rate>
+  | Step<'rest'>
+  | Step<'no-rest', { readonly afterSeconds: number }>
+  | Count<'requests', EndingCounts>
+  | Act<'capacity', Summary>
+  | Act<'without', Summary>
+  | Act<'with', Summary>
+  | Verdict<'goodput', { readonly orders: Shares; readonly all: Shares }>
+  | InvariantsVerdict;
+
+/** Of the capacity, 0 to 1. */
+interface Shares {
+  readonly without: number;
+  readonly with: number;
+}
+
+const params = z.strictObject({
+  seconds: z.int().min(1).max(60).default(8).meta({ unit: 's' }),
+  factor: z.int().min(2).max(10).default(4),
+  deadline: z.int().min(50).max(10_000).default(1_000).meta({ unit: 'ms' }),
+  pages: z.int().min(0).max(100).default(4),
+});
+
+/** Enough to keep the shop busy, without long queues. */
+const atOnce = 48;
+const customers = 24;
+/** A new process compiles its code during this time. */
+const warmUpSeconds = 20;
+/** More would make this process the slowest part. */
+const maxPerSecond = 6_000;
+/** nginx has 2 × 2,048 connections, half of them to the services. */
+const maxConnections = 1_500;
+const settleMs = 30_000;
+const restMs = 90_000;
+/** Of a core. */
+const restingLoad = 0.1;
+const followMs = 2_000;
+/** Some hundred requests in all, next to nothing beside the load. */
+const observedPerSecond = 100;
+
+/** Sends the shop several times more requests than its capacity, without and with load shedding. */
+export const baseLab: Lab<typeof params, BaseEvent, BaseResult> = {
+  id: 'base',
+  params,
+  needs: ['shop', 'control-plane'],
+
+  async run(host, { seconds, factor, deadline: deadlineMs, pages: pagesPerOrder }, emit) {
+    const { url } = host.shop;
+    const setShedding = await prepareShedding(host);
+    const plan = {
+      seconds,
+      report: (counts: EndingCounts) => emit({ kind: 'count', code: 'requests', ...counts }),
+    };
+    const visitors = new Visitors(url, { customers, maxConnections, deadlineMs, pagesPerOrder });
+    host.defer(() => visitors.close());
+    emit({ kind: 'step', code: 'open-accounts', customers });
+    await visitors.open();
+
+    // Visitors retry a rejected request at once. The lab would measure that instead of the capacity.
+    await setShedding(false);
+    emit({ kind: 'step', code: 'warm-up', seconds: warmUpSeconds });
+    await closedLoop(visitors, atOnce, { seconds: warmUpSeconds });
+    emit({ kind: 'step', code: 'measure-capacity', atOnce, seconds });
+    const capacity = await closedLoop(visitors, atOnce, plan);
+    emit({ kind: 'act', code: 'capacity', ...capacity });
+    const perSecond = Math.min(maxPerSecond, factor * totalOf(capacity));
+    if (perSecond === 0) throw new Failure('The shop responds to no request before the deadline.');
+
+    emit({ kind: 'step', code: 'overload', perSecond, seconds });
+    const without = await openLoop(visitors, perSecond, plan);
+    emit({ kind: 'act', code: 'without', ...without });
+    await rest(host, emit);
+
+    const observer = new Observer({ url, deadlineMs, pagesPerOrder, perSecond: observedPerSecond, seconds });
+    host.defer(() => observer.close());
+    await observer.ready();
+    await setShedding(true);
+    emit({ kind: 'step', code: 'overload-with-shedding', perSecond, seconds });
+    const [shedding, observed] = await Promise.all([openLoop(visitors, perSecond, plan), observer.look()]);
+    emit({ kind: 'act', code: 'with', ...shedding });
+    // Without shedding, a collapse to no response at all is a result. With it, the shop must answer.
+    const refused = shedding.order.perSecond.refused + shedding.page.perSecond.refused;
+    requireResponses(totalOf(shedding) + refused, 'the overload with shedding');
+    await rest(host, emit);
+    const verdict = await checkInvariants(host.control);
+    return { factor, deadlineMs, atOnce, capacity, without, with: shedding, observed, verdict };
+  },
+
+  judge({ capacity, without, with: shedding, verdict }) {
+    const shares = (of: (summary: Summary) => number): Shares => {
+      const share = (summary: Summary): number => of(summary) / Math.max(1, of(capacity));
+      return { without: share(without), with: share(shedding) };
+    };
+    const orders = shares(({ order }) => order.goodputPerSecond);
+    return [
+      { kind: 'verdict', code: 'goodput', ok: true, orders, all: shares(totalOf) },
+      judgeInvariants(verdict),
+    ];
+  },
+};
+
+async function prepareShedding(host: LabHost): Promise<(enabled: boolean) => Promise<void>> {
+  const { settings, members } = host.control;
+  const { settings: former } = await settings.read();
+  host.defer(async () => void (await settings.replace(former)));
+  return async (enabled) => {
+    const { unreached } = await settings.replace({ ...former, overload: { enabled } });
+    if (unreached.length > 0) throw new Failure(`The setting did not reach ${unreached.join(', ')}.`);
+    // nginx does not follow a view that changes nothing for it.
+    await waitForView(host.shop.url, await members.list(), followMs);
+  };
+}
+
+/**
+ * The shop still works on requests whose visitors have left, and remembers the overload. The next measurement must
+ * neither suffer from the first, nor begin with the limits of the second.
+ */
+async function rest({ control }: LabHost, emit: (event: BaseEvent) => void): Promise<void> {
+  emit({ kind: 'step', code: 'rest' });
+  await control.invariants(settleMs);
+  const isCalm = await waitFor(() => isAtRest(control.members), { timeoutMs: restMs });
+  if (isCalm === undefined) emit({ kind: 'step', code: 'no-rest', afterSeconds: restMs / 1_000 });
+}
+
+async function isAtRest(client: MembersClient): Promise<boolean> {
+  const { members } = await client.list();
+  return members.every(
+    ({ service, inFlight, load, overloaded }) =>
+      service === 'control-plane' || (inFlight === 0 && load < restingLoad && !overloaded),
+  );
+}
+
+function totalOf({ order, page }: Summary): number {
+  return order.goodputPerSecond + page.goodputPerSecond;
+}

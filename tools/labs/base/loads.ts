@@ -1,0 +1,63 @@
+import { setTimeout as delay } from 'node:timers/promises';
+
+import { reportWhile } from '#hosts/observe/report-while.js';
+import { Tally, type EndingCounts, type Summary } from './tally.js';
+import type { Visitors } from './visitors.js';
+
+const msPerSecond = 1_000;
+/** Timers are late on a busy machine: each turn sends all requests that are due. */
+const turnMs = 5;
+
+export interface LoadPlan {
+  readonly seconds: number;
+  /** Gets the requests of each interval. */
+  readonly report?: (counts: EndingCounts) => void;
+}
+
+/** A constant number of visitors, each of whom sends a request after the response to the one before. */
+export async function closedLoop(
+  visitors: Visitors,
+  atOnce: number,
+  { seconds, report }: LoadPlan,
+): Promise<Summary> {
+  const tally = new Tally();
+  const startedAtMs = performance.now();
+  const endsAtMs = startedAtMs + seconds * msPerSecond;
+  const visitor = async (): Promise<void> => {
+    while (performance.now() < endsAtMs && !visitors.isClosed) {
+      const { kind, ending, latencyMs } = await visitors.visit();
+      tally.add(kind, ending, latencyMs);
+    }
+  };
+  await reportWhile(
+    () => report?.(tally.countRecent()),
+    () => Promise.all(Array.from({ length: atOnce }, visitor)),
+  );
+  return tally.summarize((performance.now() - startedAtMs) / msPerSecond);
+}
+
+/** A constant rate of requests, whatever the responses are. */
+export async function openLoop(
+  visitors: Visitors,
+  perSecond: number,
+  { seconds, report }: LoadPlan,
+): Promise<Summary> {
+  const tally = new Tally();
+  const startedAtMs = performance.now();
+  const total = Math.round(perSecond * seconds);
+  const sendAll = async (): Promise<number> => {
+    const inFlight: Promise<void>[] = [];
+    for (let sent = 0; sent < total && !visitors.isClosed;) {
+      const due = Math.min(total, Math.floor(((performance.now() - startedAtMs) / msPerSecond) * perSecond));
+      for (; sent < due; sent += 1)
+        inFlight.push(
+          visitors.visit().then(({ kind, ending, latencyMs }) => tally.add(kind, ending, latencyMs)),
+        );
+      if (sent < total) await delay(turnMs);
+    }
+    const sentForSeconds = (performance.now() - startedAtMs) / msPerSecond;
+    await Promise.all(inFlight);
+    return sentForSeconds;
+  };
+  return tally.summarize(await reportWhile(() => report?.(tally.countRecent()), sendAll));
+}

@@ -4,32 +4,10 @@
 const tests = '<rootDir>/dist/tests';
 
 /** Suites that use the PostgreSQL of the run, or none, and measure no time: two run at once. */
-const databaseSuites = [
-  'calls-between-services',
-  'check-invariants',
-  'control-stream',
-  'coordinated-orders',
-  'coordinator-channels',
-  'leadership',
-  'membership',
-  'migrations',
-  'participant',
-  'participant-actions',
-  'participant-check',
-  'participant-look-out',
-  'participant-messages',
-  'participant-plans',
-  'participant-sequences',
-  'participant-sets',
-  'participant-two-phase',
-  'place-order',
-  'retention',
-  'service-identity',
-  'transfers',
-].map((name) => `${tests}/integration/${name}.test.js`);
+const databaseSuites = [`${tests}/database/`];
 
 /** Suites that start shops or servers. */
-const processSuites = ['e2e', 'crash', 'integration'].map((folder) => `${tests}/${folder}/`);
+const processSuites = ['e2e', 'crash', 'integration', 'load'].map((folder) => `${tests}/${folder}/`);
 
 /** Suites that take minutes and find little that others miss. `npm run test:all` runs them, and so does a path. */
 const onDemand = process.env.TRISTATE_TESTS === 'all' ? [] : ['/on-demand/'];
@@ -61,14 +39,14 @@ export default {
       ...shared,
       displayName: 'unit',
       testMatch: ['<rootDir>/dist/**/*.test.js'],
-      testPathIgnorePatterns: ['/node_modules/', ...onDemand, ...processSuites],
+      testPathIgnorePatterns: ['/node_modules/', ...onDemand, ...processSuites, ...databaseSuites],
       setupFiles: ['<rootDir>/tests/jest/low-priority.mjs'],
     },
     {
       ...shared,
       displayName: 'database',
       runner: 'jest-runner',
-      testMatch: databaseSuites,
+      testMatch: [`${tests}/database/**/*.test.js`],
       globalSetup: `${tests}/run/start-postgres.js`,
       globalTeardown: `${tests}/run/stop-postgres.js`,
     },

@@ -44,6 +44,6 @@ const args = process.argv.slice(2);
 const hasPath = args.some((arg, index) => !arg.startsWith('-') && args[index - 1] !== '-t');
 // A test that is asked for by its path runs, also when it is one on demand.
 if (hasPath) process.env.TRISTATE_TESTS = 'all';
-const checks = [check('types and style', 'oxlint'), check('format', 'oxfmt', '--check')];
+const checks = hasPath ? [] : [check('types and style', 'oxlint'), check('format', 'oxfmt', '--check')];
 const isTested = (await runJest(args)) === 0;
 if (!(await Promise.all(checks)).every(Boolean) || !isTested) process.exitCode = 1;

@@ -8,8 +8,7 @@ import TestRunner from 'jest-runner';
 const largeShops = /[\\/](contract\.stage-(01|08|10)|crash[\\/]shop)\.test\.js$/;
 
 /** Suites whose result depends on the time of single requests. */
-const timed =
-  /[\\/](balance-compare|cache-avalanche|front-door-pressure|front-door-strategies|load|run-layers)\.test\.js$/;
+const timed = /[\\/]tests[\\/]load[\\/]/;
 
 function laneOf({ path, context }) {
   if (timed.test(path)) return 'alone';

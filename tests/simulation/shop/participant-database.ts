@@ -22,7 +22,7 @@ const nothingTaken: ReadonlyMap<number, number> = new Map();
  * their locks, the markers of 3PC, and the highest known term. All instances of a service share them.
  *
  * Each statement has the effect of the service's SQL. It is executed at its commit, under its locks.
- * tests/integration/participant-sequences.test.ts holds these tables and PostgreSQL to the same contract.
+ * tests/database/participant-sequences.test.ts holds these tables and PostgreSQL to the same contract.
  */
 export class ParticipantDatabase implements TransactionalTables<OpenWork> {
   readonly server = undefined;

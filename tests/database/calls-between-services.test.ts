@@ -9,7 +9,7 @@ import type { CallSettings, ServiceClients } from '#service-kit/calls/service-cl
 import type { ServiceServer } from '#service-kit/calls/service-server.js';
 import { unary } from '#service-kit/grpc/unary-handler.js';
 import { currentScope, runInScope } from '#service-kit/logging/correlation.js';
-import { newClientsForTest, newServerForTest, transports } from './transports-for-test.js';
+import { newClientsForTest, newServerForTest, transports } from '../integration/transports-for-test.js';
 
 const key = 'k'.repeat(32);
 const callers = new Callers({ order: hashOfKey(key), account: hashOfKey('a'.repeat(32)) });

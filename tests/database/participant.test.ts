@@ -6,9 +6,25 @@ import { requirePreparedTransactions } from '#transactions/participant/prepared-
 import type { Database } from '#database/postgres/database.js';
 import type { Phase } from '#protocols/commit/messages.js';
 import { confirmOrder } from '#services/order/adapters/confirm-order.js';
-import { balanceOf, debit, newAccount, newBranch, newProduct, reserve, stockOf } from './branch-fixtures.js';
-import { ask, newBareParticipantForTest, newParticipantForTest } from './participant-for-test.js';
-import { newOwnPostgresForTest, newPostgresForTest, type PostgresForTest } from './postgres-for-test.js';
+import {
+  balanceOf,
+  debit,
+  newAccount,
+  newBranch,
+  newProduct,
+  reserve,
+  stockOf,
+} from '../integration/branch-fixtures.js';
+import {
+  ask,
+  newBareParticipantForTest,
+  newParticipantForTest,
+} from '../integration/participant-for-test.js';
+import {
+  newOwnPostgresForTest,
+  newPostgresForTest,
+  type PostgresForTest,
+} from '../integration/postgres-for-test.js';
 
 /** Real servers are slow on a busy machine. */
 jest.setTimeout(60_000);

@@ -6,7 +6,7 @@ import { PlaceOrder, type PlaceOrderResult } from '#services/order/domain/place-
 import { PriceList } from '#services/order/domain/price-list.js';
 import { PostgresProducts } from '#services/inventory/adapters/products.js';
 import type { PriceSource } from '#contract/inventory/price-source.js';
-import { newOrderTraceForTest, newParticipantForTest } from './participant-for-test.js';
+import { newOrderTraceForTest, newParticipantForTest } from '../integration/participant-for-test.js';
 
 export interface ShopForTest {
   readonly orders: PostgresOrders;

@@ -21,10 +21,10 @@ import { InventoryAudit } from '#services/inventory/adapters/audit.js';
 import { OrderAudit } from '#services/order/adapters/audit.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { checkParticipant } from '../participant-check/check-participant.js';
-import { balanceOf, newAccount } from './branch-fixtures.js';
+import { balanceOf, newAccount } from '../integration/branch-fixtures.js';
 import { CoordinatedShopForTest } from './coordinated-shop-for-test.js';
-import { ask, newBareParticipantForTest } from './participant-for-test.js';
-import { newPostgresForTest, silent } from './postgres-for-test.js';
+import { ask, newBareParticipantForTest } from '../integration/participant-for-test.js';
+import { newPostgresForTest, silent } from '../integration/postgres-for-test.js';
 
 const postgres = newPostgresForTest();
 const services = new CoordinatedShopForTest(postgres, [withdraw, deposit]);

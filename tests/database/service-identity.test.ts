@@ -18,7 +18,7 @@ import { GrpcClients } from '#service-kit/grpc/grpc-client.js';
 import { GrpcServer } from '#service-kit/grpc/grpc-server.js';
 import { StreamEndpoint } from '#service-kit/grpc/stream-endpoint.js';
 import { unary } from '#service-kit/grpc/unary-handler.js';
-import { newMetricsForTest, silent } from './postgres-for-test.js';
+import { newMetricsForTest, silent } from '../integration/postgres-for-test.js';
 
 const keyOf = (service: ServiceName): string => `${service}-`.padEnd(32, 'k');
 const stranger = 's'.repeat(32);

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { listFiles } from '#bootstrap/folders.mjs';
 
-const root = path.join(import.meta.dirname, '..', '..');
+const root = path.join(import.meta.dirname, '..', '..', '..');
 const deadlineMs = 60_000;
 
 /** Tools that no other test starts could break unnoticed: their imports may fail to load without Jest. */
@@ -28,6 +28,6 @@ describe('the tools start without a test environment', () => {
 /** Otherwise the installation of a package would cause a new build, possibly during a test. */
 it('does not treat an installed package as a source file', () => {
   const sources = listFiles('.', '.ts');
-  expect(sources).toContain('tests/tools.test.ts');
+  expect(sources).toContain('tests/systems/tools.test.ts');
   expect(sources.filter((source) => source.includes('node_modules'))).toEqual([]);
 });

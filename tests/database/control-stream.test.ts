@@ -13,13 +13,13 @@ import { Trace } from '#service-kit/trace/trace.js';
 import { ProcessControl } from '#services/control-plane/process-control.js';
 import type { FaultView } from '#services/control-plane/domain/injected-faults.js';
 import { waitUntil } from '../e2e/wait-until.js';
-import { newMetricsForTest } from './postgres-for-test.js';
+import { newMetricsForTest } from '../integration/postgres-for-test.js';
 import {
   newClientsForTest,
   newServerForTest,
   transports,
   type StreamTransport,
-} from './transports-for-test.js';
+} from '../integration/transports-for-test.js';
 
 /** Both sides of the control stream, over real connections, in one process. */
 

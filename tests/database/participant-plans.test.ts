@@ -3,8 +3,8 @@ import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import type { Database, Sql, Statement } from '#database/postgres/database.js';
 import * as money from '#services/account/adapters/account-statements.js';
 import * as stock from '#services/inventory/adapters/stock-statements.js';
-import { newAccount, newProduct } from './branch-fixtures.js';
-import { newPostgresForTest, type PostgresForTest } from './postgres-for-test.js';
+import { newAccount, newProduct } from '../integration/branch-fixtures.js';
+import { newPostgresForTest, type PostgresForTest } from '../integration/postgres-for-test.js';
 
 /** Real servers are slow on a busy machine. */
 jest.setTimeout(120_000);

@@ -11,9 +11,9 @@ import { ThreePhaseBranches } from '#transactions/participant/three-phase-branch
 import type { Database } from '#database/postgres/database.js';
 import { debitAccount } from '#services/account/adapters/debit-account.js';
 import { waitUntil } from '../e2e/wait-until.js';
-import { balanceOf, debit, heldOf, newAccount } from './branch-fixtures.js';
-import { ask, newBareParticipantForTest } from './participant-for-test.js';
-import { newPostgresForTest, type PostgresForTest } from './postgres-for-test.js';
+import { balanceOf, debit, heldOf, newAccount } from '../integration/branch-fixtures.js';
+import { ask, newBareParticipantForTest } from '../integration/participant-for-test.js';
+import { newPostgresForTest, type PostgresForTest } from '../integration/postgres-for-test.js';
 
 /** Real servers are slow on a busy machine. */
 jest.setTimeout(60_000);

@@ -4,8 +4,8 @@ import { Problem } from '#contract/errors/problem.js';
 import type { Database, Statement } from '#database/postgres/database.js';
 import type { Order } from '#services/order/domain/orders.js';
 import type { PlaceOrderResult } from '#services/order/domain/place-order.js';
-import { balanceOf, newAccount, newProduct, stockOf } from './branch-fixtures.js';
-import { newPostgresForTest, type PostgresForTest } from './postgres-for-test.js';
+import { balanceOf, newAccount, newProduct, stockOf } from '../integration/branch-fixtures.js';
+import { newPostgresForTest, type PostgresForTest } from '../integration/postgres-for-test.js';
 import { newShopForTest, type ShopForTest } from './shop-for-test.js';
 
 /** Real servers are slow on a busy machine. */

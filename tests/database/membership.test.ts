@@ -15,7 +15,7 @@ import { MembershipEndpoint, serveMembership } from '#services/control-plane/api
 import { AuditLog } from '#services/control-plane/domain/audit-log.js';
 import { ServiceMembers } from '#services/control-plane/domain/service-members.js';
 import { waitUntil } from '../e2e/wait-until.js';
-import { newMetricsForTest } from './postgres-for-test.js';
+import { newMetricsForTest } from '../integration/postgres-for-test.js';
 
 /** Both sides of the stream of heartbeats, over real gRPC, in one process. */
 

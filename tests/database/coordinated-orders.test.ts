@@ -3,9 +3,9 @@ import { debitAccount } from '#services/account/adapters/debit-account.js';
 import { reserveStock } from '#services/inventory/adapters/reserve-stock.js';
 import { branchesOf } from '#services/order/domain/branches.js';
 import { waitUntil } from '../e2e/wait-until.js';
-import { balanceOf, newAccount, newProduct, stockOf } from './branch-fixtures.js';
+import { balanceOf, newAccount, newProduct, stockOf } from '../integration/branch-fixtures.js';
 import { CoordinatedShopForTest } from './coordinated-shop-for-test.js';
-import { newPostgresForTest } from './postgres-for-test.js';
+import { newPostgresForTest } from '../integration/postgres-for-test.js';
 
 const postgres = newPostgresForTest();
 const services = new CoordinatedShopForTest(postgres);

@@ -14,13 +14,13 @@ import { StreamEndpoint } from '#service-kit/grpc/stream-endpoint.js';
 import { CoordinatorChannels } from '#transactions/client/coordinator-channels.js';
 import { Trace } from '#service-kit/trace/trace.js';
 import { waitUntil } from '../e2e/wait-until.js';
-import { newMetricsForTest, silent } from './postgres-for-test.js';
+import { newMetricsForTest, silent } from '../integration/postgres-for-test.js';
 import {
   newClientsForTest,
   newServerForTest,
   transports,
   type StreamTransport,
-} from './transports-for-test.js';
+} from '../integration/transports-for-test.js';
 
 const key = 'k'.repeat(32);
 const deadlineMs = 10_000;

@@ -10,9 +10,16 @@ import { OrderAudit } from '#services/order/adapters/audit.js';
 import { checkInvariants } from '#services/control-plane/domain/check-invariants.js';
 import { pastOrdersSql } from '../../bench/verify/past-orders.js';
 import { waitUntil } from '../e2e/wait-until.js';
-import { confirm, debit, newAccount, newPendingOrder, newProduct, reserve } from './branch-fixtures.js';
-import { ask, newParticipantForTest } from './participant-for-test.js';
-import { newPostgresForTest, type PostgresForTest } from './postgres-for-test.js';
+import {
+  confirm,
+  debit,
+  newAccount,
+  newPendingOrder,
+  newProduct,
+  reserve,
+} from '../integration/branch-fixtures.js';
+import { ask, newParticipantForTest } from '../integration/participant-for-test.js';
+import { newPostgresForTest, type PostgresForTest } from '../integration/postgres-for-test.js';
 import { newShopForTest } from './shop-for-test.js';
 
 /** Real servers are slow on a busy machine. */

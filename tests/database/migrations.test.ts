@@ -6,7 +6,7 @@ import { pino } from 'pino';
 import { migrate } from '#database/postgres/migrations.js';
 import { Schemas } from '#service-kit/process/schemas.js';
 import { waitUntil } from '../e2e/wait-until.js';
-import { newPostgresForTest, type PostgresForTest } from './postgres-for-test.js';
+import { newPostgresForTest, type PostgresForTest } from '../integration/postgres-for-test.js';
 
 /** Real servers are slow on a busy machine. */
 jest.setTimeout(60_000);

@@ -17,10 +17,10 @@ import { branchesOf } from '#services/order/domain/branches.js';
 import type { NewOrder, Order } from '#services/order/domain/orders.js';
 import { pastOrdersSql } from '../../bench/verify/past-orders.js';
 import { waitUntil } from '../e2e/wait-until.js';
-import { balanceOf, heldOf, newAccount, newProduct, stockOf } from './branch-fixtures.js';
+import { balanceOf, heldOf, newAccount, newProduct, stockOf } from '../integration/branch-fixtures.js';
 import { CoordinatedShopForTest } from './coordinated-shop-for-test.js';
-import { ask, newBareParticipantForTest } from './participant-for-test.js';
-import { newPostgresForTest, silent } from './postgres-for-test.js';
+import { ask, newBareParticipantForTest } from '../integration/participant-for-test.js';
+import { newPostgresForTest, silent } from '../integration/postgres-for-test.js';
 
 const postgres = newPostgresForTest();
 const services = new CoordinatedShopForTest(postgres);

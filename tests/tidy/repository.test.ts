@@ -1,22 +1,22 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { bannedCallFindings } from './tidy/banned-calls.js';
-import { deadFileFindings } from './tidy/dead-files.js';
-import { commandFindings, linkFindings, tristateCommandsIn } from './tidy/document-rules.js';
-import { importCycleFindings } from './tidy/import-cycles.js';
-import { importFindings } from './tidy/import-rules.js';
-import { loadFindings } from './tidy/loaded-packages.js';
-import { machineFindings } from './tidy/machine-rules.js';
-import { nameFindings } from './tidy/name-rules.js';
-import { fileLengthFindings, functionLengthFindings } from './tidy/size-rules.js';
-import { type Finding, format, readTextFiles, sourcesAmong } from './tidy/sources.js';
-import { styleScopeFindings } from './tidy/style-scope.js';
-import { unusedPackageFindings } from './tidy/unused-packages.js';
+import { bannedCallFindings } from './banned-calls.js';
+import { deadFileFindings } from './dead-files.js';
+import { commandFindings, linkFindings, tristateCommandsIn } from './document-rules.js';
+import { importCycleFindings } from './import-cycles.js';
+import { importFindings } from './import-rules.js';
+import { loadFindings } from './loaded-packages.js';
+import { machineFindings } from './machine-rules.js';
+import { nameFindings } from './name-rules.js';
+import { fileLengthFindings, functionLengthFindings } from './size-rules.js';
+import { type Finding, format, readTextFiles, sourcesAmong } from './sources.js';
+import { styleScopeFindings } from './style-scope.js';
+import { unusedPackageFindings } from './unused-packages.js';
 
 /** Holds the repository against the rules of style that a machine can check; tests/tidy/ tests the rules. */
 describe('the repository is tidy', () => {
-  const root = path.join(import.meta.dirname, '..', '..');
+  const root = path.join(import.meta.dirname, '..', '..', '..');
   const files = readTextFiles(root);
   const sources = sourcesAmong(files);
   const settings = files.filter((file) =>
@@ -26,7 +26,7 @@ describe('the repository is tidy', () => {
   const expectNone = (findings: Finding[]): void => expect(findings.map(format)).toEqual([]);
 
   it('finds the sources', () => {
-    expect(sources.map((source) => source.path)).toContain('tests/tidy.test.ts');
+    expect(sources.map((source) => source.path)).toContain('tests/tidy/repository.test.ts');
   });
 
   it('imports only what the table of units allows', () => expectNone(importFindings(sources)));

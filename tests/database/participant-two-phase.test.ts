@@ -7,9 +7,13 @@ import { branchesOfSet } from '#transactions/participant/legacy-sets.js';
 import { reserveStock } from '#services/inventory/adapters/reserve-stock.js';
 import { confirmOrder } from '#services/order/adapters/confirm-order.js';
 import { waitUntil } from '../e2e/wait-until.js';
-import { confirm, newPendingOrder, newProduct, reserve, stockOf } from './branch-fixtures.js';
-import { ask, newBareParticipantForTest, newParticipantForTest } from './participant-for-test.js';
-import { newPostgresForTest } from './postgres-for-test.js';
+import { confirm, newPendingOrder, newProduct, reserve, stockOf } from '../integration/branch-fixtures.js';
+import {
+  ask,
+  newBareParticipantForTest,
+  newParticipantForTest,
+} from '../integration/participant-for-test.js';
+import { newPostgresForTest } from '../integration/postgres-for-test.js';
 
 const postgres = newPostgresForTest();
 let database: Database;

@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from '@jest/globals';
-import { runOverload, runReplies } from './run-layers.js';
+import { runOverload, runReplies } from '#labs/rpc/run-layers.js';
 
 const undos: Array<() => void | Promise<void>> = [];
 const host = { defer: (undo: () => void | Promise<void>) => void undos.push(undo) };

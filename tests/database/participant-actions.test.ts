@@ -14,11 +14,11 @@ import { defineHandler, refuse } from '#transactions/participant/define-handler.
 import { participantMigrations } from '#transactions/participant-migrations.js';
 import { allGids } from '#transactions/retention/gid-range.js';
 import { debitAccount } from '#services/account/adapters/debit-account.js';
-import { balanceOf, debit, heldOf, newAccount, newProduct, stockOf } from './branch-fixtures.js';
+import { balanceOf, debit, heldOf, newAccount, newProduct, stockOf } from '../integration/branch-fixtures.js';
 import { CoordinatedShopForTest } from './coordinated-shop-for-test.js';
-import { ask, newBareParticipantForTest, type Message } from './participant-for-test.js';
-import { deposit, withdraw, withdrawSteps } from './plain-handlers.js';
-import { migrateParticipant, newPostgresForTest, silent } from './postgres-for-test.js';
+import { ask, newBareParticipantForTest, type Message } from '../integration/participant-for-test.js';
+import { deposit, withdraw, withdrawSteps } from '../integration/plain-handlers.js';
+import { migrateParticipant, newPostgresForTest, silent } from '../integration/postgres-for-test.js';
 
 const postgres = newPostgresForTest();
 const services = new CoordinatedShopForTest(postgres, [withdraw, deposit]);

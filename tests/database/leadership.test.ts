@@ -6,7 +6,12 @@ import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
 import { Leadership, leaseMs } from '#services/coordinator/adapters/leadership.js';
 import { GroupCommitLog } from '#services/coordinator/adapters/transaction-log.js';
 import { waitUntil } from '../e2e/wait-until.js';
-import { newMetricsForTest, newPostgresForTest, silent, type PostgresForTest } from './postgres-for-test.js';
+import {
+  newMetricsForTest,
+  newPostgresForTest,
+  silent,
+  type PostgresForTest,
+} from '../integration/postgres-for-test.js';
 
 /** Real servers are slow on a busy machine. */
 jest.setTimeout(60_000);

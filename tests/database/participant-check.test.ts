@@ -6,9 +6,9 @@ import type { BranchHandler } from '#transactions/participant/branch-handler.js'
 import { defineHandler, refuse, type HandlerDefinition } from '#transactions/participant/define-handler.js';
 import { debitAccount } from '#services/account/adapters/debit-account.js';
 import { checkParticipant } from '../participant-check/check-participant.js';
-import { balanceOf, heldOf, newAccount } from './branch-fixtures.js';
-import { changeAccount, withdraw, withdrawSteps } from './plain-handlers.js';
-import { newPostgresForTest } from './postgres-for-test.js';
+import { balanceOf, heldOf, newAccount } from '../integration/branch-fixtures.js';
+import { changeAccount, withdraw, withdrawSteps } from '../integration/plain-handlers.js';
+import { newPostgresForTest } from '../integration/postgres-for-test.js';
 
 const postgres = newPostgresForTest();
 let database: Database;

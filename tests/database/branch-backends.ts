@@ -19,10 +19,10 @@ import {
   reserve,
   type ActionName,
   type BranchFixture,
-} from './branch-fixtures.js';
-import { newParticipantForTest } from './participant-for-test.js';
-import { withdraw } from './plain-handlers.js';
-import { newMetricsForTest } from './postgres-for-test.js';
+} from '../integration/branch-fixtures.js';
+import { newParticipantForTest } from '../integration/participant-for-test.js';
+import { withdraw } from '../integration/plain-handlers.js';
+import { newMetricsForTest } from '../integration/postgres-for-test.js';
 
 /** A new branch at the shop's participant. */
 export interface BranchUnderTest extends BranchFixture {

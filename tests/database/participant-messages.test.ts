@@ -14,9 +14,20 @@ import type { Participant } from '#transactions/participant/participant.js';
 import type { Database } from '#database/postgres/database.js';
 import type { What } from '#protocols/trace/protocol-event.js';
 import { Trace } from '#service-kit/trace/trace.js';
-import { balanceOf, debit, heldOf, newAccount, newPendingOrder, reserve } from './branch-fixtures.js';
-import { ask, newParticipantForTest, requestOf, type Message } from './participant-for-test.js';
-import { newMetricsForTest, newPostgresForTest, type PostgresForTest } from './postgres-for-test.js';
+import {
+  balanceOf,
+  debit,
+  heldOf,
+  newAccount,
+  newPendingOrder,
+  reserve,
+} from '../integration/branch-fixtures.js';
+import { ask, newParticipantForTest, requestOf, type Message } from '../integration/participant-for-test.js';
+import {
+  newMetricsForTest,
+  newPostgresForTest,
+  type PostgresForTest,
+} from '../integration/postgres-for-test.js';
 
 /** Real servers are slow on a busy machine. */
 jest.setTimeout(60_000);

@@ -5,9 +5,16 @@ import type { Branch } from '#transactions/branches/branch.js';
 import type { Participant } from '#transactions/participant/participant.js';
 import type { Phase } from '#protocols/commit/messages.js';
 import { Trace } from '#service-kit/trace/trace.js';
-import { balanceOf, debit, newAccount, newProduct, reserve, stockOf } from './branch-fixtures.js';
-import { ask, newParticipantForTest } from './participant-for-test.js';
-import { newPostgresForTest, type PostgresForTest } from './postgres-for-test.js';
+import {
+  balanceOf,
+  debit,
+  newAccount,
+  newProduct,
+  reserve,
+  stockOf,
+} from '../integration/branch-fixtures.js';
+import { ask, newParticipantForTest } from '../integration/participant-for-test.js';
+import { newPostgresForTest, type PostgresForTest } from '../integration/postgres-for-test.js';
 
 /** Real servers are slow on a busy machine. */
 jest.setTimeout(60_000);

@@ -8,8 +8,8 @@ import { sampleOf } from '../run/runs-all.js';
 import { gidOf } from '../simulation/shop/orders-to-place.js';
 import { FencedBranch, ThreePhaseBranch, type ExpectedBranch, type Step } from './branch-expectations.js';
 import { onPlainHandler, onPostgres, onSimulatedTables, type BranchUnderTest } from './branch-backends.js';
-import { ask } from './participant-for-test.js';
-import { newPostgresForTest, type PostgresForTest } from './postgres-for-test.js';
+import { ask } from '../integration/participant-for-test.js';
+import { newPostgresForTest, type PostgresForTest } from '../integration/postgres-for-test.js';
 
 /** Real servers are slow on a busy machine. */
 jest.setTimeout(60_000);

@@ -26,9 +26,13 @@ import { CoordinatorClient } from '#transactions/client/coordinator-client.js';
 import { PostgresOrders } from '#services/order/adapters/orders.js';
 import { PlaceOrder } from '#services/order/domain/place-order.js';
 import { PriceList } from '#services/order/domain/price-list.js';
-import { newBareParticipantForTest } from './participant-for-test.js';
-import { newMetricsForTest, silent as logger, type PostgresForTest } from './postgres-for-test.js';
-import { newServerForTest } from './transports-for-test.js';
+import { newBareParticipantForTest } from '../integration/participant-for-test.js';
+import {
+  newMetricsForTest,
+  silent as logger,
+  type PostgresForTest,
+} from '../integration/postgres-for-test.js';
+import { newServerForTest } from '../integration/transports-for-test.js';
 
 const keys = { order: 'o'.repeat(32), coordinator: 'c'.repeat(32) };
 const callers = new Callers({ order: hashOfKey(keys.order), coordinator: hashOfKey(keys.coordinator) });

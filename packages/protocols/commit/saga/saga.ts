@@ -19,8 +19,8 @@ import {
  * - The decision to compensate is forced before the first C. From then on, the saga never goes forward again.
  * - A step that timed out is retried without limit. Only a rejection starts the compensation.
  * - A step without a compensation is the last one, and its participant never rejects it. After all other
- * steps, the
- *   saga only goes forward (forward recovery in the paper). The confirmation of an order is such a step.
+ *   steps, the saga only goes forward (forward recovery in the paper). The confirmation of an order is such a
+ *   step.
  */
 export interface SagaState {
   readonly branchCount: number;

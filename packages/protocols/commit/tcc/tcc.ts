@@ -9,17 +9,14 @@ import { voteAndDecide, type VotingState } from '../vote-and-decide.js';
  *
  * - Try reserves everything that confirm needs, and commits. From then on, confirm cannot be rejected.
  * - Other transactions do not wait for a reservation: they use the remaining stock. Deadlocks are impossible,
- * so all
- *   branches are tried in parallel.
+ *   so all branches are tried in parallel.
  * - The decision is forced before the first confirm, as in 2PC.
  * - Cancel goes to every branch except the one that rejected. A branch that has not received its try records
- * the
- *   cancel, and rejects the late try.
+ *   the cancel, and rejects the late try.
  * - The begin record, the end record and the abort record after a rejection are not forced. The abort record
- * after a
- *   missing vote is forced. two-phase-commit.ts gives the reasons.
+ *   after a missing vote is forced. two-phase-commit.ts gives the reasons.
  * - Confirm and cancel are retried without limit. Until one of them arrives, the reserved stock is not for
- * sale.
+ *   sale.
  */
 export const tcc: CommitProtocol<VotingState> = voteAndDecide({
   vote: 'try',

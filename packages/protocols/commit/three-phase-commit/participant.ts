@@ -7,15 +7,13 @@ import type { AbortCode } from '../messages.js';
  * apply: from `waiting` to aborted, from `pre-committed` to committed.
  *
  * - `waiting` ends with pre-commit, which is sent after all branches have voted yes. Until then no branch can
- * have
- *   committed, so an abort is safe.
+ *   have committed, so an abort is safe.
  * - `pre-committed` means that all branches have voted yes. No branch is aborted any more, so a commit is
- * safe.
+ *   safe.
  * - Both rules assume that silence means a crashed coordinator. In a network partition, one participant can
- * be in
- *   `waiting` and another in `pre-committed`, and their decisions differ. The protocol assumes a network without
- *   message loss, and a perfect failure detector. The participant records that it decided without the coordinator,
- *   and reports it.
+ *   be in `waiting` and another in `pre-committed`, and their decisions differ. The protocol assumes a
+ *   network without message loss, and a perfect failure detector. The participant records that it decided
+ *   without the coordinator, and reports it.
  *
  * The functions are pure. The caller makes each state durable before it sends the response.
  */

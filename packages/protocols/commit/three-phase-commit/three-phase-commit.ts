@@ -20,24 +20,19 @@ import { abortedAloneCode, committedAloneCode } from './participant.js';
  *
  * - Phase 1 requests the votes one after another, as 2PC does: a yes vote holds locks.
  * - The pre-commit record is forced before the first pre-commit. It is the decision, because a participant
- * may commit
- *   after this message. The coordinator never aborts afterwards, and the commit needs no record.
+ *   may commit after this message. The coordinator never aborts afterwards, and the commit needs no record.
  * - A participant that does not acknowledge pre-commit within `preCommitTimeoutMs` does not delay the others.
- * The
- *   coordinator continues with do-commit (van Steen and Tanenbaum, "Distributed Systems", the coordinator in
- *   PRECOMMIT). The silent participant has voted yes, and gets the outcome later.
+ *   The coordinator continues with do-commit (van Steen and Tanenbaum, "Distributed Systems", the coordinator
+ *   in PRECOMMIT). The silent participant has voted yes, and gets the outcome later.
  * - Recovery follows the log: with a pre-commit record it commits, without one it aborts. Unlike in 2PC, a
- * second vote
- *   would be wrong, because a participant in doubt may have aborted meanwhile.
+ *   second vote would be wrong, because a participant in doubt may have aborted meanwhile.
  * - The begin record is therefore forced: without it, the coordinator would vote again. The abort record
- * after a vote
- *   is not forced, since recovery aborts as well (presumed abort). The abort record of a recovery is forced, because
- *   only the active coordinator may decide.
+ *   after a vote is not forced, since recovery aborts as well (presumed abort). The abort record of a
+ *   recovery is forced, because only the active coordinator may decide.
  * - A branch can abort by timeout although the others commit, after a network partition or a pause of the
- * coordinator.
- *   It reports this in its next response. The transaction has diverged: the coordinator reports it at once, and logs it
- *   before the end record, so that an operator can repair it. If all branches have aborted by timeout, nothing has
- *   diverged, and the transaction is aborted.
+ *   coordinator. It reports this in its next response. The transaction has diverged: the coordinator reports
+ *   it at once, and logs it before the end record, so that an operator can repair it. If all branches have
+ *   aborted by timeout, nothing has diverged, and the transaction is aborted.
  */
 export interface ThreePhaseCommitState {
   readonly phase: 'new' | 'voting' | 'pre-committing' | 'committing' | 'aborting' | 'ended';

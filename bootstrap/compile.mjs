@@ -22,6 +22,8 @@ const decoratorMetadata = {
         module: ts.ModuleKind.ESNext,
         experimentalDecorators: true,
         emitDecoratorMetadata: true,
+        // Records `Database | undefined` as `Database` instead of `Object`.
+        strictNullChecks: false,
         inlineSourceMap: true,
       };
       const result = ts.transpileModule(text, { fileName: path, compilerOptions, reportDiagnostics: true });

@@ -9,13 +9,12 @@ import {
 import { Audit, type AuditSource } from '#transactions/audit/audit.js';
 import { RemoteAuditSource } from '#transactions/audit/audit-grpc.js';
 import { RestAuditSource } from '#transactions/audit/rest-audit-source.js';
-import type { ProcessConfig } from '#service-kit/config/process-config.js';
-import type { ServiceClients } from '#service-kit/calls/service-clients.js';
-import type { ServiceServer } from '#service-kit/calls/service-server.js';
-import type { Logger } from '#service-kit/logging/logger.js';
+import { ProcessConfig } from '#service-kit/config/process-config.js';
+import { ServiceClients } from '#service-kit/calls/service-clients.js';
+import { ServiceServer } from '#service-kit/calls/service-server.js';
+import { Logger } from '#service-kit/logging/logger.js';
 import { MembershipView } from '#service-kit/membership/members-view.js';
 import type { ServiceDefinition } from '#service-kit/process/run-process.js';
-import { LOGGER, PROCESS_CONFIG, SERVICE_CLIENTS, SERVICE_SERVER } from '#service-kit/config/tokens.js';
 import { RestClients } from '#service-kit/rest/rest-client.js';
 import { remoteRecords } from '#transactions/retention/retention-grpc.js';
 import { probeTimeoutMs } from '#protocols/failure-detector/defaults.js';
@@ -50,15 +49,15 @@ export class ControlPlaneModule implements OnModuleInit, OnApplicationBootstrap,
   private retention: Retention | undefined;
 
   constructor(
-    @Inject(ProcessControl) private readonly control: ProcessControl,
-    @Inject(BalancingSettings) private readonly balancing: BalancingSettings | undefined,
-    @Inject(SERVICE_SERVER) private readonly serviceServer: ServiceServer | undefined,
-    @Inject(ServiceMembers) private readonly members: ServiceMembers | undefined,
-    @Inject(MembershipView) private readonly ownView: MembershipView,
-    @Inject(StoredSettings) private readonly stored: StoredSettings,
-    @Inject(LOGGER) private readonly logger: Logger,
-    @Inject(PROCESS_CONFIG) private readonly config: ProcessConfig,
-    @Inject(SERVICE_CLIENTS) private readonly clients: ServiceClients,
+    private readonly control: ProcessControl,
+    private readonly balancing: BalancingSettings | undefined,
+    private readonly serviceServer: ServiceServer | undefined,
+    private readonly members: ServiceMembers | undefined,
+    private readonly ownView: MembershipView,
+    private readonly stored: StoredSettings,
+    private readonly logger: Logger,
+    private readonly config: ProcessConfig,
+    private readonly clients: ServiceClients,
     @Inject(BOOKS) private readonly books: () => Books,
   ) {}
 
@@ -78,13 +77,13 @@ export class ControlPlaneModule implements OnModuleInit, OnApplicationBootstrap,
       providers: [
         {
           provide: ProcessControl,
-          inject: [SERVICE_CLIENTS, LOGGER],
+          inject: [ServiceClients, Logger],
           useFactory: (clients: ServiceClients, logger: Logger) =>
             new ProcessControl(config, clients, logger),
         },
         {
           provide: StoredSettings,
-          inject: [LOGGER],
+          inject: [Logger],
           useFactory: (logger: Logger) =>
             new StoredSettings(
               config.store === undefined
@@ -97,7 +96,7 @@ export class ControlPlaneModule implements OnModuleInit, OnApplicationBootstrap,
         },
         {
           provide: ServiceMembers,
-          inject: [ProcessControl, LOGGER],
+          inject: [ProcessControl, Logger],
           useFactory: (control: ProcessControl, logger: Logger) =>
             config.service !== 'control-plane' ? undefined : newServiceMembers(config, control, logger),
         },
@@ -109,7 +108,7 @@ export class ControlPlaneModule implements OnModuleInit, OnApplicationBootstrap,
         },
         {
           provide: BOOKS,
-          inject: [{ token: Audit, optional: true }, SERVICE_CLIENTS, RestClients],
+          inject: [{ token: Audit, optional: true }, ServiceClients, RestClients],
           useFactory: (audit: Audit | undefined, clients: ServiceClients, rest: RestClients): (() => Books) =>
             newBooks(config, { audit: audit ?? new Audit(), clients, rest }),
         },

@@ -7,25 +7,19 @@ import {
 } from '@nestjs/common';
 import type { ExecuteReply, ExecuteRequest } from '#generated/tristate/coordinator/v1/coordinator.js';
 import { participantsOf } from '#contract/declarations.js';
-import type { ProcessConfig } from '#service-kit/config/process-config.js';
+import { ProcessConfig } from '#service-kit/config/process-config.js';
 import type { Failpoints } from '#service-kit/faults/failpoints.js';
-import type { ServiceClients } from '#service-kit/calls/service-clients.js';
-import type { ServiceServer } from '#service-kit/calls/service-server.js';
+import { ServiceClients } from '#service-kit/calls/service-clients.js';
+import { ServiceServer } from '#service-kit/calls/service-server.js';
 import type { StreamEndpoint } from '#service-kit/grpc/stream-endpoint.js';
 import { runInScope } from '#service-kit/logging/correlation.js';
-import type { Logger } from '#service-kit/logging/logger.js';
+import { Logger } from '#service-kit/logging/logger.js';
 import { Metrics } from '#service-kit/metrics/metrics.js';
 import { ParticipantChannels } from './adapters/participant-channels.js';
 import { firstTermOf } from '#transactions/participant/terms.js';
 import { Database, requireDatabase } from '#database/postgres/database.js';
 import type { ServiceDefinition } from '#service-kit/process/run-process.js';
-import {
-  FAILPOINTS,
-  LOGGER,
-  PROCESS_CONFIG,
-  SERVICE_CLIENTS,
-  SERVICE_SERVER,
-} from '#service-kit/config/tokens.js';
+import { FAILPOINTS } from '#service-kit/config/tokens.js';
 import { serveRetention } from '#transactions/retention/retention-grpc.js';
 import { systemClock } from '#transactions/runtime/clock.js';
 import { Trace } from '#service-kit/trace/trace.js';
@@ -49,14 +43,14 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
   private streams: StreamEndpoint<ExecuteRequest, ExecuteReply> | undefined;
 
   constructor(
-    @Inject(Database) database: Database | undefined,
-    @Inject(PROCESS_CONFIG) private readonly config: ProcessConfig,
-    @Inject(SERVICE_CLIENTS) private readonly clients: ServiceClients,
-    @Inject(Metrics) private readonly metrics: Metrics,
+    database: Database | undefined,
+    private readonly config: ProcessConfig,
+    private readonly clients: ServiceClients,
+    private readonly metrics: Metrics,
     @Inject(FAILPOINTS) private readonly failpoints: Failpoints,
-    @Inject(Trace) private readonly trace: Trace,
-    @Inject(LOGGER) private readonly logger: Logger,
-    @Inject(SERVICE_SERVER) private readonly serviceServer: ServiceServer | undefined,
+    private readonly trace: Trace,
+    private readonly logger: Logger,
+    private readonly serviceServer: ServiceServer | undefined,
   ) {
     this.database = requireDatabase(database);
     const door = { resume: () => this.streams?.resume(), suspend: () => this.streams?.suspend() };

@@ -1,17 +1,15 @@
 import {
-  Inject,
   Module,
   type BeforeApplicationShutdown,
   type DynamicModule,
   type OnModuleInit,
 } from '@nestjs/common';
 import type { ProcessConfig } from '#service-kit/config/process-config.js';
-import type { Logger } from '#service-kit/logging/logger.js';
-import type { ServiceClients } from '#service-kit/calls/service-clients.js';
-import type { ServiceServer } from '#service-kit/calls/service-server.js';
+import { Logger } from '#service-kit/logging/logger.js';
+import { ServiceClients } from '#service-kit/calls/service-clients.js';
+import { ServiceServer } from '#service-kit/calls/service-server.js';
 import { Metrics } from '#service-kit/metrics/metrics.js';
 import type { ServiceDefinition } from '#service-kit/process/run-process.js';
-import { LOGGER, SERVICE_CLIENTS, SERVICE_SERVER } from '#service-kit/config/tokens.js';
 import { DatabaseController } from './api/database.controller.js';
 import { databasePaths } from '#contract/database/openapi.js';
 import { newDatabaseFailover, type DatabaseFailover } from './new-database-failover.js';
@@ -28,8 +26,8 @@ export class DatabaseFailoverModule implements OnModuleInit, BeforeApplicationSh
   static readonly openApi = databasePaths;
 
   constructor(
-    @Inject(FailoverController) private readonly controller: FailoverController,
-    @Inject(StoreLeadership) private readonly leadership: StoreLeadership | undefined,
+    private readonly controller: FailoverController,
+    private readonly leadership: StoreLeadership | undefined,
   ) {}
 
   static register(config: ProcessConfig): DynamicModule {
@@ -40,7 +38,7 @@ export class DatabaseFailoverModule implements OnModuleInit, BeforeApplicationSh
       providers: [
         {
           provide: parts,
-          inject: [Metrics, LOGGER, SERVICE_CLIENTS, SERVICE_SERVER],
+          inject: [Metrics, Logger, ServiceClients, ServiceServer],
           useFactory: async (
             metrics: Metrics,
             logger: Logger,

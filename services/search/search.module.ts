@@ -1,10 +1,9 @@
-import { Inject, Module, type DynamicModule, type OnModuleDestroy, type OnModuleInit } from '@nestjs/common';
+import { Module, type DynamicModule, type OnModuleDestroy, type OnModuleInit } from '@nestjs/common';
 import { ConsistentReader } from '#database/consistency/consistent-reader.js';
-import type { Logger } from '#service-kit/logging/logger.js';
+import { Logger } from '#service-kit/logging/logger.js';
 import { Metrics } from '#service-kit/metrics/metrics.js';
 import { Database, requireDatabase } from '#database/postgres/database.js';
 import type { ServiceDefinition } from '#service-kit/process/run-process.js';
-import { LOGGER } from '#service-kit/config/tokens.js';
 import { SearchController } from './api/search.controller.js';
 import { IndexFollower } from './adapters/index-follower.js';
 import { PostgresProducts } from './adapters/stored-products.js';
@@ -12,7 +11,7 @@ import { PostgresProducts } from './adapters/stored-products.js';
 /** The product search, with its own index in memory. */
 @Module({})
 export class SearchModule implements OnModuleInit, OnModuleDestroy {
-  constructor(@Inject(IndexFollower) private readonly index: IndexFollower) {}
+  constructor(private readonly index: IndexFollower) {}
 
   static register(): DynamicModule {
     return {
@@ -26,7 +25,7 @@ export class SearchModule implements OnModuleInit, OnModuleDestroy {
         },
         {
           provide: IndexFollower,
-          inject: [ConsistentReader, Database, Metrics, LOGGER],
+          inject: [ConsistentReader, Database, Metrics, Logger],
           useFactory: (
             reader: ConsistentReader | undefined,
             database: Database | undefined,

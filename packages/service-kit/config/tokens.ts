@@ -1,8 +1,8 @@
-/** Injection tokens. Only `FAILPOINTS` is needed: the others are aliases of classes. */
-export const PROCESS_CONFIG = Symbol('PROCESS_CONFIG');
-export const LOGGER = Symbol('LOGGER');
+/** Injection token of `Failpoints`, which is an interface. Every other part is injected by its class. */
 export const FAILPOINTS = Symbol('FAILPOINTS');
-/** `ServiceClients` */
-export const SERVICE_CLIENTS = Symbol('SERVICE_CLIENTS');
-/** `ServiceServer`, or undefined if no service calls this process over gRPC or the RPC */
-export const SERVICE_SERVER = Symbol('SERVICE_SERVER');
+
+// Former names of four classes, for services that still inject by them.
+export { ServiceClients as SERVICE_CLIENTS } from '../calls/service-clients.js';
+export { ServiceServer as SERVICE_SERVER } from '../calls/service-server.js';
+export { Logger as LOGGER } from '../logging/logger.js';
+export { ProcessConfig as PROCESS_CONFIG } from './process-config.js';

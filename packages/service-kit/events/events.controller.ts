@@ -1,4 +1,4 @@
-import { Controller, Get, Inject, Param, UseGuards } from '@nestjs/common';
+import { Controller, Get, Param, UseGuards } from '@nestjs/common';
 import { ServiceGuard } from '../http/service-guard.js';
 import { gidSchema } from '#contract/control/fault-schemas.js';
 import { eventsPrefix } from '#contract/internal-paths.js';
@@ -9,7 +9,7 @@ import type { EventsReply } from './events-resource.js';
 @Controller(eventsPrefix)
 @UseGuards(ServiceGuard)
 export class EventsController {
-  constructor(@Inject(EventRecorder) private readonly recorder: EventRecorder) {}
+  constructor(private readonly recorder: EventRecorder) {}
 
   @Get(':gid')
   show(@Param('gid', { schema: gidSchema }) gid: string): EventsReply {

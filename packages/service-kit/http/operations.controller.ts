@@ -1,12 +1,11 @@
-import { Body, Controller, Get, HttpCode, Inject, Post, Res, UseGuards } from '@nestjs/common';
+import { Body, Controller, Get, HttpCode, Post, Res, UseGuards } from '@nestjs/common';
 import type { FastifyReply } from 'fastify';
 import { selfActSchema, type Pulse, type SelfAct, type SelfReply } from '#contract/console/pulse.js';
-import type { ProcessConfig } from '../config/process-config.js';
-import { LOGGER, PROCESS_CONFIG } from '../config/tokens.js';
+import { ProcessConfig } from '../config/process-config.js';
 import { requestFaults } from '../disturbances/request-faults.js';
 import { actOnSelf } from '../faults/self-acts.js';
 import { Health } from '../health/health.js';
-import type { Logger } from '../logging/logger.js';
+import { Logger } from '../logging/logger.js';
 import { Metrics } from '../metrics/metrics.js';
 import { SelfGuard } from './self-guard.js';
 
@@ -14,10 +13,10 @@ import { SelfGuard } from './self-guard.js';
 @Controller()
 export class OperationsController {
   constructor(
-    @Inject(Health) private readonly health: Health,
-    @Inject(Metrics) private readonly metrics: Metrics,
-    @Inject(PROCESS_CONFIG) private readonly config: ProcessConfig,
-    @Inject(LOGGER) private readonly logger: Logger,
+    private readonly health: Health,
+    private readonly metrics: Metrics,
+    private readonly config: ProcessConfig,
+    private readonly logger: Logger,
   ) {}
 
   /** Liveness: the process responds. This check does not use the database. */

@@ -1,12 +1,11 @@
-import { Controller, Get, Inject, Module, Res } from '@nestjs/common';
+import { Controller, Get, Module, Res } from '@nestjs/common';
 import type { FastifyReply } from 'fastify';
-import type { ProcessConfig } from '../config/process-config.js';
-import { PROCESS_CONFIG } from '../config/tokens.js';
+import { ProcessConfig } from '../config/process-config.js';
 import { startPage } from './start-page.js';
 
 @Controller()
 class StartPageController {
-  constructor(@Inject(PROCESS_CONFIG) private readonly config: ProcessConfig) {}
+  constructor(private readonly config: ProcessConfig) {}
 
   @Get()
   async open(@Res() reply: FastifyReply): Promise<void> {

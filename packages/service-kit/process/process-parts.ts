@@ -35,7 +35,7 @@ import { EventRecorder } from '../trace/event-recorder.js';
 import { EventsController } from '../events/events.controller.js';
 import { Trace } from '../trace/trace.js';
 import { observeStore } from '../traffic/observe-store.js';
-import { FAILPOINTS, LOGGER, PROCESS_CONFIG, SERVICE_CLIENTS, SERVICE_SERVER } from '../config/tokens.js';
+import { FAILPOINTS } from '../config/tokens.js';
 
 /** The parts that every process has, before the code of its service. */
 export interface ProcessParts {
@@ -209,10 +209,6 @@ export function processPartsModule(parts: ProcessParts, more: readonly Provider[
     provideValue(ServiceServer, parts.serviceServer),
     provideValue(ContextDatabases, parts.databases),
     provideValue(Database, parts.database),
-    { provide: PROCESS_CONFIG, useExisting: ProcessConfig },
-    { provide: LOGGER, useExisting: Logger },
-    { provide: SERVICE_CLIENTS, useExisting: ServiceClients },
-    { provide: SERVICE_SERVER, useExisting: ServiceServer },
     ...more,
   ];
   return {

@@ -1,4 +1,4 @@
-import { Body, Controller, Get, HttpCode, Inject, Param, Post, Query, UseGuards } from '@nestjs/common';
+import { Body, Controller, Get, HttpCode, Param, Post, Query, UseGuards } from '@nestjs/common';
 import type {
   ListEntriesReply,
   ReadPageReply,
@@ -35,7 +35,7 @@ import { booksPrefix } from '#contract/internal-paths.js';
 @Controller(booksPrefix)
 @UseGuards(ServiceGuard)
 export class BooksController {
-  constructor(@Inject(Audit) private readonly audit: Audit) {}
+  constructor(private readonly audit: Audit) {}
 
   @Get(':service')
   summarize(

@@ -2,10 +2,9 @@ import type { Provider } from '@nestjs/common';
 import { ExecuteReply_Outcome as WireOutcome } from '#generated/tristate/coordinator/v1/coordinator.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import type { Outcome } from '#protocols/commit/messages.js';
-import type { ServiceClients } from '#service-kit/calls/service-clients.js';
-import type { ProcessConfig } from '#service-kit/config/process-config.js';
-import { LOGGER, PROCESS_CONFIG, SERVICE_CLIENTS } from '#service-kit/config/tokens.js';
-import type { Logger } from '#service-kit/logging/logger.js';
+import { ServiceClients } from '#service-kit/calls/service-clients.js';
+import { ProcessConfig } from '#service-kit/config/process-config.js';
+import { Logger } from '#service-kit/logging/logger.js';
 import { Metrics } from '#service-kit/metrics/metrics.js';
 import { Trace } from '#service-kit/trace/trace.js';
 import type { Branch } from '../branches/branch.js';
@@ -66,7 +65,7 @@ export class CoordinatorClient {
 /** Provides `CoordinatorClient`, or undefined in stages without a coordinator. */
 export const coordinatorClientProvider: Provider = {
   provide: CoordinatorClient,
-  inject: [PROCESS_CONFIG, SERVICE_CLIENTS, Trace, Metrics, LOGGER],
+  inject: [ProcessConfig, ServiceClients, Trace, Metrics, Logger],
   useFactory: (
     config: ProcessConfig,
     clients: ServiceClients,

@@ -1,4 +1,4 @@
-import { Body, Controller, Inject, Param, Put, UseGuards } from '@nestjs/common';
+import { Body, Controller, Param, Put, UseGuards } from '@nestjs/common';
 import { ServiceGuard } from '#service-kit/http/service-guard.js';
 import { Database, requireDatabase } from '#database/postgres/database.js';
 import { branchPrefix } from '#contract/internal-paths.js';
@@ -18,9 +18,9 @@ import { executeBranch } from './single-branches.js';
 @UseGuards(ServiceGuard)
 export class BranchesController {
   constructor(
-    @Inject(Database) private readonly database: Database | undefined,
-    @Inject(Participant) private readonly participant: Participant,
-    @Inject(Trace) private readonly trace: Trace,
+    private readonly database: Database | undefined,
+    private readonly participant: Participant,
+    private readonly trace: Trace,
   ) {}
 
   @Put(':gid/:branch')

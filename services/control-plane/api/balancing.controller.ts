@@ -1,4 +1,4 @@
-import { Body, Controller, Get, Inject, Put, UseGuards } from '@nestjs/common';
+import { Body, Controller, Get, Put, UseGuards } from '@nestjs/common';
 import { Problem } from '#contract/errors/problem.js';
 import { AdminGuard } from '#service-kit/http/admin-guard.js';
 import {
@@ -14,8 +14,8 @@ import { balancingChangeSchema } from '#contract/control/balancing-openapi.js';
 @UseGuards(AdminGuard)
 export class BalancingController {
   constructor(
-    @Inject(BalancingSettings) private readonly held: BalancingSettings | undefined,
-    @Inject(StoredSettings) private readonly stored: StoredSettings,
+    private readonly held: BalancingSettings | undefined,
+    private readonly stored: StoredSettings,
   ) {}
 
   @Get()

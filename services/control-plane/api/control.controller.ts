@@ -1,10 +1,9 @@
 import { Controller, Get, Inject, Query, UseGuards } from '@nestjs/common';
 import type { z } from 'zod';
-import type { ProcessConfig } from '#service-kit/config/process-config.js';
+import { ProcessConfig } from '#service-kit/config/process-config.js';
 import { declaredLinks } from '#contract/declarations.js';
 import { Problem } from '#contract/errors/problem.js';
 import { AdminGuard } from '#service-kit/http/admin-guard.js';
-import { PROCESS_CONFIG } from '#service-kit/config/tokens.js';
 import { checkInvariants, type Books, type Verdict } from '../domain/check-invariants.js';
 import { invariantsQuerySchema, type Topology } from '#contract/control/schemas.js';
 
@@ -16,7 +15,7 @@ export const BOOKS = Symbol('BOOKS');
 export class ControlController {
   constructor(
     @Inject(BOOKS) private readonly books: () => Books,
-    @Inject(PROCESS_CONFIG) private readonly config: ProcessConfig,
+    private readonly config: ProcessConfig,
   ) {}
 
   @Get('topology')

@@ -1,4 +1,4 @@
-import { Body, Controller, Delete, Get, HttpCode, Inject, Param, Post, UseGuards } from '@nestjs/common';
+import { Body, Controller, Delete, Get, HttpCode, Param, Post, UseGuards } from '@nestjs/common';
 import type { z } from 'zod';
 import { Problem } from '#contract/errors/problem.js';
 import { AdminGuard } from '#service-kit/http/admin-guard.js';
@@ -10,7 +10,7 @@ import { newFaultSchema } from '#contract/control/fault-schemas.js';
 @Controller('control/faults')
 @UseGuards(AdminGuard)
 export class FaultsController {
-  constructor(@Inject(ProcessControl) private readonly control: ProcessControl) {}
+  constructor(private readonly control: ProcessControl) {}
 
   /** Responds when every connected process has applied the fault. */
   @Post()

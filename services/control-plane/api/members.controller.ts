@@ -5,7 +5,6 @@ import {
   Get,
   Header,
   HttpCode,
-  Inject,
   Param,
   Post,
   Put,
@@ -37,7 +36,7 @@ interface Members extends Omit<View, 'members'> {
 export class MembersController {
   private readonly drains = new Drains({ drain: (name, draining) => this.members.drain(name, draining) });
 
-  constructor(@Inject(ServiceMembers) private readonly held: ServiceMembers | undefined) {}
+  constructor(private readonly held: ServiceMembers | undefined) {}
 
   /** If the caller names a known view, waits for a different one. */
   @Get()

@@ -1,4 +1,4 @@
-import { Controller, Get, Inject, Param, UseGuards } from '@nestjs/common';
+import { Controller, Get, Param, UseGuards } from '@nestjs/common';
 import type { ServiceMetrics } from '#contract/control/member-schemas.js';
 import { Problem } from '#contract/errors/problem.js';
 import { AdminGuard } from '#service-kit/http/admin-guard.js';
@@ -9,7 +9,7 @@ import { ServiceMembers } from '../domain/service-members.js';
 @Controller('control/metrics')
 @UseGuards(AdminGuard)
 export class MetricsController {
-  constructor(@Inject(ServiceMembers) private readonly members: ServiceMembers | undefined) {}
+  constructor(private readonly members: ServiceMembers | undefined) {}
 
   @Get(':service')
   async read(@Param('service') service: string): Promise<ServiceMetrics> {

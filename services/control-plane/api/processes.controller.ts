@@ -1,25 +1,13 @@
-import {
-  Body,
-  Controller,
-  Get,
-  Headers,
-  HttpCode,
-  Inject,
-  Param,
-  Post,
-  Res,
-  UseGuards,
-} from '@nestjs/common';
+import { Body, Controller, Get, Headers, HttpCode, Param, Post, Res, UseGuards } from '@nestjs/common';
 import type { FastifyReply } from 'fastify';
 import { selfActSchema, type SelfAct, type SelfReply } from '#contract/console/pulse.js';
 import type { ProcessPulse } from '#contract/control/process-openapi.js';
 import type { Topology } from '#contract/control/schemas.js';
 import { Problem } from '#contract/errors/problem.js';
-import type { ProcessConfig } from '#service-kit/config/process-config.js';
-import { LOGGER, PROCESS_CONFIG } from '#service-kit/config/tokens.js';
+import { ProcessConfig } from '#service-kit/config/process-config.js';
 import { actOnSelf } from '#service-kit/faults/self-acts.js';
 import { AdminGuard } from '#service-kit/http/admin-guard.js';
-import type { Logger } from '#service-kit/logging/logger.js';
+import { Logger } from '#service-kit/logging/logger.js';
 import { readPulse, relayAct } from '../adapters/call-process.js';
 
 /** Reaches single processes for an operator who reaches only the front door, as with containers. */
@@ -27,8 +15,8 @@ import { readPulse, relayAct } from '../adapters/call-process.js';
 @UseGuards(AdminGuard)
 export class ProcessesController {
   constructor(
-    @Inject(PROCESS_CONFIG) private readonly config: ProcessConfig,
-    @Inject(LOGGER) private readonly logger: Logger,
+    private readonly config: ProcessConfig,
+    private readonly logger: Logger,
   ) {}
 
   @Get()

@@ -1,4 +1,4 @@
-import { Body, Controller, Get, Inject, Put, UseGuards } from '@nestjs/common';
+import { Body, Controller, Get, Put, UseGuards } from '@nestjs/common';
 import { Problem } from '#contract/errors/problem.js';
 import { AdminGuard } from '#service-kit/http/admin-guard.js';
 import { settingsSchema, type SettingsChange } from '#contract/control/settings.js';
@@ -15,8 +15,8 @@ interface SettingsView {
 @UseGuards(AdminGuard)
 export class SettingsController {
   constructor(
-    @Inject(ProcessControl) private readonly control: ProcessControl,
-    @Inject(StoredSettings) private readonly stored: StoredSettings,
+    private readonly control: ProcessControl,
+    private readonly stored: StoredSettings,
   ) {}
 
   @Get()

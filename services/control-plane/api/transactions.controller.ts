@@ -1,4 +1,4 @@
-import { Body, Controller, Get, HttpCode, Inject, Param, Post, UseGuards } from '@nestjs/common';
+import { Body, Controller, Get, HttpCode, Param, Post, UseGuards } from '@nestjs/common';
 import type { z } from 'zod';
 import { Problem } from '#contract/errors/problem.js';
 import { AdminGuard } from '#service-kit/http/admin-guard.js';
@@ -11,7 +11,7 @@ import { gidSchema, newTraceSchema } from '#contract/control/fault-schemas.js';
 @Controller('control')
 @UseGuards(AdminGuard)
 export class TransactionsController {
-  constructor(@Inject(ProcessControl) private readonly control: ProcessControl) {}
+  constructor(private readonly control: ProcessControl) {}
 
   /** Events of this request are reported at once from now on. So they survive a crash of their processes. */
   @Post('traces')

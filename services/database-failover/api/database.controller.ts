@@ -5,7 +5,6 @@ import {
   Get,
   Header,
   HttpCode,
-  Inject,
   Param,
   Post,
   Put,
@@ -15,8 +14,7 @@ import {
 } from '@nestjs/common';
 import type { z } from 'zod';
 import { Problem } from '#contract/errors/problem.js';
-import type { ProcessConfig } from '#service-kit/config/process-config.js';
-import { PROCESS_CONFIG } from '#service-kit/config/tokens.js';
+import { ProcessConfig } from '#service-kit/config/process-config.js';
 import { AdminGuard } from '#service-kit/http/admin-guard.js';
 import type { ClusterView } from '../domain/describe-cluster.js';
 import type { ReplicaLag } from '../domain/replica-lags.js';
@@ -36,8 +34,8 @@ import {
 @UseInterceptors(ActiveInstance)
 export class DatabaseController {
   constructor(
-    @Inject(Operator) private readonly operator: Operator,
-    @Inject(PROCESS_CONFIG) private readonly config: Pick<ProcessConfig, 'name'>,
+    private readonly operator: Operator,
+    private readonly config: ProcessConfig,
   ) {}
 
   @Get()

@@ -1,4 +1,4 @@
-import { Controller, Get, Inject, Query } from '@nestjs/common';
+import { Controller, Get, Query } from '@nestjs/common';
 import type { z } from 'zod';
 import { productQuerySchema, type productPageSchema } from '#contract/inventory/products.js';
 import { searchProducts } from '../domain/search-products.js';
@@ -9,8 +9,8 @@ import { PostgresProducts } from '../adapters/stored-products.js';
 @Controller('api/products')
 export class SearchController {
   constructor(
-    @Inject(IndexFollower) private readonly index: IndexFollower,
-    @Inject(PostgresProducts) private readonly products: PostgresProducts,
+    private readonly index: IndexFollower,
+    private readonly products: PostgresProducts,
   ) {}
 
   @Get()

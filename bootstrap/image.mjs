@@ -21,7 +21,7 @@ const files = [
   'charts/tristate/values.yaml',
   'charts/tristate/values.schema.json',
   'tools/pictures/pictures.css',
-  'tools/console/page/style/tokens.css',
+  'tools/pictures/colours.css',
   ...listFiles('examples', '.sql'),
   // The command line, which the console starts for its labs and load tests, and the processes that they start: 5 MB.
   ...listFiles('bootstrap', '.mjs'),

@@ -1,7 +1,7 @@
 import type { Skew } from '../limit/order-script.js';
 import { summarizeOrders, type OrderFigures, type OrderRound } from '../order/order-result.js';
 import type { Machine } from '../report/machine.js';
-import { median } from '../report/median.js';
+import { median } from '#load/median.js';
 import type { CommitCounts } from './commit-counts.js';
 
 export const commitCases = ['saga', 'tcc', '2pc', '3pc'] as const;

@@ -13,7 +13,7 @@ import { writeRecording } from '#console/page/theatre/recording.js';
 import { startBrowser } from '../../tests/console/browser.js';
 import { startConsole, type RunningConsole } from '../../tests/console/running-console.js';
 import { describeMachine } from '../report/machine.js';
-import { median } from '../report/median.js';
+import { median } from '#load/median.js';
 import type { BenchShop } from '../shop/bench-shop.js';
 import { readCpuSeconds } from '../shop/cpu-time.js';
 import { withShop } from '../shop/with-shop.js';

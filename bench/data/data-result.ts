@@ -1,5 +1,5 @@
 import type { Machine } from '../report/machine.js';
-import { median } from '../report/median.js';
+import { median } from '#load/median.js';
 import type { ReadResult } from './read-plan.js';
 
 /** One round: pgbench on every server that the shop reads from, followed by the shop. */

@@ -1,5 +1,5 @@
 import type { Machine } from '../report/machine.js';
-import { median } from '../report/median.js';
+import { median } from '#load/median.js';
 
 /** Maximal throughput of each load tester with the same bare server, in turn. */
 export interface MaxRateRound {

@@ -1,7 +1,7 @@
 import type { OrderCase } from '../limit/order-script.js';
 import type { CpuSeconds } from '../shop/cpu-time.js';
 import type { Machine } from '../report/machine.js';
-import { median } from '../report/median.js';
+import { median } from '#load/median.js';
 
 /** One round: the limit, followed by the shop. */
 export interface OrderRound {

@@ -1,5 +1,5 @@
 import type { DbosBenchResult, Rate } from '../dbos/dbos-bench.js';
-import { median } from './median.js';
+import { median } from '#load/median.js';
 import { describeRounds, type Table } from './section.js';
 
 export function dbosTable(result: DbosBenchResult): Table {

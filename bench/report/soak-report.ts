@@ -1,6 +1,6 @@
 import { formatDuration } from '#input/duration.js';
 import type { SoakResult, SoakSample } from '../soak/soak-result.js';
-import { median } from './median.js';
+import { median } from '#load/median.js';
 import type { Table } from './section.js';
 
 /** Deletions and garbage collections make single samples jump. */

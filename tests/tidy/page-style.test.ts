@@ -4,7 +4,7 @@ import { describe, expect, it } from '@jest/globals';
 import { ciede2000, colourDifference, contrast, type Vision, visions } from './colour-difference.js';
 
 const root = path.join(import.meta.dirname, '..', '..', '..');
-const tokens = readFileSync(path.join(root, 'tools/console/page/style/tokens.css'), 'utf8');
+const tokens = readFileSync(path.join(root, 'tools/pictures/colours.css'), 'utf8');
 
 const minDifference = 25;
 const minTextContrast = 4.5;

@@ -1,6 +1,6 @@
 import type { Evolution, StageFigures } from '#contract/console/evolution.js';
 import type { StagePlan } from '#contract/console/stage-plans.js';
-import { escapeHtml } from '#load/report/escape-html.js';
+import { escapeHtml } from '#pictures/escape-html.js';
 import { drawArchitecture, heightOfAll } from '#pictures/architecture/draw.js';
 import { drawConfirmedOrders } from '#pictures/confirmed-orders.js';
 import { toSvgText } from '#pictures/shape.js';
@@ -8,7 +8,7 @@ import { describeLoad, describeMachine, formatGap, sameOnOneMachine } from './ev
 import { evolutionStyle } from './evolution-style.js';
 import { whole } from './figures.js';
 import { renderMatrix, renderRuns } from './matrix-html.js';
-import { renderReportPage } from './report-page.js';
+import { renderReportPage } from '#pictures/report-page.js';
 
 const outcomes = ['success', 'failure', 'timeout'] as const;
 

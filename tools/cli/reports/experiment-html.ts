@@ -1,5 +1,5 @@
 import type { Course, ExperimentReport, FigureReport, VariantReport } from '#contract/console/experiment.js';
-import { escapeHtml } from '#load/report/escape-html.js';
+import { escapeHtml } from '#pictures/escape-html.js';
 import {
   drawInstances,
   drawLatency,
@@ -12,7 +12,7 @@ import { formatFigure, formatRange } from '#pictures/figure-text.js';
 import { toSvgText, type Shape } from '#pictures/shape.js';
 import { drawDiagram } from '#protocols/trace/diagram/diagram.js';
 import { describeMethod, describeVerdict, labelOf, listWarnings, verdictSigns } from './experiment-text.js';
-import { outcomesLegend, renderLegend, renderReportPage } from './report-page.js';
+import { outcomesLegend, renderLegend, renderReportPage } from '#pictures/report-page.js';
 
 const style = `
 header p { max-width: 52rem; margin-top: 0.6rem; white-space: pre-line; }

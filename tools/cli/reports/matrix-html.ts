@@ -1,10 +1,10 @@
 import type { Evolution, MatrixRow, MatrixRun } from '#contract/console/evolution.js';
-import { escapeHtml } from '#load/report/escape-html.js';
+import { escapeHtml } from '#pictures/escape-html.js';
 import { drawLatency, drawOutcomes, maxLatencyOf, maxRateOf } from '#pictures/course.js';
 import { formatFigure } from '#pictures/figure-text.js';
 import { cellStyleOf, changeAt } from '#pictures/matrix.js';
 import { toSvgText } from '#pictures/shape.js';
-import { outcomesLegend } from './report-page.js';
+import { outcomesLegend } from '#pictures/report-page.js';
 
 const anchorOf = (experiment: string, stage: number): string => `${experiment}-at-${stage}`;
 

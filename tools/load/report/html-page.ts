@@ -1,4 +1,4 @@
-import { escapeHtml } from './escape-html.js';
+import { escapeHtml } from '#pictures/escape-html.js';
 
 const style = `
 :root { color-scheme: light dark; --line: #d4d4d8; --dim: #71717a; }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryRoot } from '#launcher/repository.js';
-import { escapeHtml } from '#load/report/escape-html.js';
+import { escapeHtml } from './escape-html.js';
 
 const baseStyle = `
 * { box-sizing: border-box; }
@@ -36,7 +36,7 @@ th { color: var(--muted); font-weight: 400; }
 /** A page in the console's colours: without scripts, fonts or requests to the network, and with a style for printing. */
 export function renderReportPage(title: string, style: string, parts: readonly string[]): string {
   const read = (path: string): string => readFileSync(join(repositoryRoot, path), 'utf8');
-  const tokens = read('tools/console/page/style/tokens.css').replace(/@font-face \{.*?\}/s, '');
+  const tokens = read('tools/pictures/colours.css').replace(/@font-face \{.*?\}/s, '');
   const dark = /\[data-theme='dark'\] (\{.*?\})/s.exec(tokens)?.[1] ?? '';
   const darkStyle = `@media screen and (prefers-color-scheme: dark) { :root ${dark} }`;
   return [

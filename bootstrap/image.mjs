@@ -20,8 +20,7 @@ const files = [
   ...listFiles('experiments', '.yaml'),
   'charts/tristate/values.yaml',
   'charts/tristate/values.schema.json',
-  'tools/pictures/pictures.css',
-  'tools/pictures/colours.css',
+  ...listFiles('tools/pictures', '.css'),
   ...listFiles('examples', '.sql'),
   // The command line, which the console starts for its labs and load tests, and the processes that they start: 5 MB.
   ...listFiles('bootstrap', '.mjs'),

@@ -137,10 +137,12 @@ export function findBuildWork() {
   };
 }
 
-const pageFiles = () =>
-  ['.ts', '.tsx', '.css', '.html', '.svg', '.json'].flatMap((ending) =>
+const pageFiles = () => [
+  ...['.ts', '.tsx', '.css', '.html', '.svg', '.json'].flatMap((ending) =>
     listFiles('tools/console/page', ending),
-  );
+  ),
+  ...listFiles('tools/pictures', '.css'),
+];
 
 const chartFiles = () => [
   ...listFiles('charts/tristate/stages', '.yaml'),
@@ -170,7 +172,7 @@ async function listBuildSteps() {
     },
     {
       output: 'dist/console',
-      inputs: ['bootstrap/page.mjs', 'tools/pictures/pictures.css', ...pageFiles()],
+      inputs: ['bootstrap/page.mjs', ...pageFiles()],
       make: bundlePage,
     },
   ];

@@ -45,7 +45,7 @@ const MAY_IMPORT: Record<string, readonly string[]> = {
   cache: ['contract', 'database', 'service-kit'],
   nginx: ['protocols', 'contract', 'service-kit'],
   client: ['protocols', 'contract'],
-  load: ['protocols', 'client'],
+  load: ['protocols', 'client', 'pictures'],
   // Pure, for the console's page and for reports.
   pictures: ['contract', 'simulator'],
   // Java's remote calls, for any program.

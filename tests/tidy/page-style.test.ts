@@ -4,7 +4,9 @@ import { describe, expect, it } from '@jest/globals';
 import { ciede2000, colourDifference, contrast, type Vision, visions } from './colour-difference.js';
 
 const root = path.join(import.meta.dirname, '..', '..', '..');
-const tokens = readFileSync(path.join(root, 'tools/pictures/colours.css'), 'utf8');
+const tokens = ['colours.css', 'dark-colours.css']
+  .map((name) => readFileSync(path.join(root, 'tools/pictures', name), 'utf8'))
+  .join('');
 
 const minDifference = 25;
 const minTextContrast = 4.5;
@@ -30,7 +32,7 @@ const themes: ReadonlyArray<[string, Colours]> = [
 describe.each(themes)('the %s colours of the page', (_, colours) => {
   const colour = (name: string): string => {
     const value = colours[name];
-    if (value === undefined) throw new Error(`tokens.css has no colour --${name}`);
+    if (value === undefined) throw new Error(`The theme has no colour --${name}`);
     return value;
   };
 

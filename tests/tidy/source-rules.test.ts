@@ -304,8 +304,8 @@ describe('styles of the page', () => {
   const judge = (screen: string, markup: string): string[] =>
     messagesOf(
       styleScopeFindings([
-        { path: 'services/console/page/theatre/theatre.css', text: '.steps, .theatre .end {\n}' },
-        { path: `services/console/page/${screen}/part.tsx`, text: markup },
+        { path: 'tools/console/page/theatre/theatre.css', text: '.steps, .theatre .end {\n}' },
+        { path: `tools/console/page/${screen}/part.tsx`, text: markup },
       ]),
     );
 

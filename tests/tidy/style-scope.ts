@@ -1,6 +1,6 @@
 import type { Finding, TextFile } from './sources.js';
 
-const PAGE = /^services\/console\/page\/([^/]+)\//;
+const PAGE = /^tools\/console\/page\/([^/]+)\//;
 /** Folders whose styles are for all screens. */
 const SHARED = ['style', 'parts', 'shell', 'present', 'runs'];
 /** A load test looks like a lab. */

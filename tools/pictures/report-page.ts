@@ -1,7 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { repositoryRoot } from '#launcher/repository.js';
 import { escapeHtml } from './escape-html.js';
+
+/** The build does not copy style sheets to dist/tools/pictures. */
+const styleFolder = join(import.meta.dirname, '../../../tools/pictures');
 
 const baseStyle = `
 * { box-sizing: border-box; }
@@ -35,16 +37,14 @@ th { color: var(--muted); font-weight: 400; }
 
 /** A page in the console's colours: without scripts, fonts or requests to the network, and with a style for printing. */
 export function renderReportPage(title: string, style: string, parts: readonly string[]): string {
-  const read = (path: string): string => readFileSync(join(repositoryRoot, path), 'utf8');
-  const tokens = read('tools/pictures/colours.css').replace(/@font-face \{.*?\}/s, '');
-  const dark = /\[data-theme='dark'\] (\{.*?\})/s.exec(tokens)?.[1] ?? '';
-  const darkStyle = `@media screen and (prefers-color-scheme: dark) { :root ${dark} }`;
+  const read = (name: string): string => readFileSync(join(styleFolder, name), 'utf8');
+  const darkStyle = `@media screen and (prefers-color-scheme: dark) { ${read('dark-colours.css')} }`;
   return [
     '<!doctype html>',
-    '<html lang="en"><head><meta charset="utf-8">',
+    '<html lang="en" class="report"><head><meta charset="utf-8">',
     '<meta name="viewport" content="width=device-width, initial-scale=1">',
     `<title>${escapeHtml(title)}</title>`,
-    `<style>${[tokens, darkStyle, read('tools/pictures/pictures.css'), baseStyle, style].join('\n')}</style></head><body>`,
+    `<style>${[read('colours.css'), darkStyle, read('pictures.css'), baseStyle, style].join('\n')}</style></head><body>`,
     ...parts,
     '</body></html>',
     '',

@@ -1,3 +1,5 @@
+import { escapeHtml } from './escape-html.js';
+
 /** An element of an SVG picture. The console makes elements of it, and reports make text. */
 export interface Shape {
   readonly tag: 'svg' | 'g' | 'rect' | 'path' | 'circle' | 'text' | 'title';
@@ -13,14 +15,10 @@ export function shape(
   return { tag, attributes, children };
 }
 
-const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' };
-
-function escapeXml(text: string): string {
-  return text.replace(/[&<>"]/g, (character) => entities[character] ?? '');
-}
-
 export function toSvgText({ tag, attributes, children }: Shape): string {
-  const written = Object.entries(attributes).map(([name, value]) => ` ${name}="${escapeXml(String(value))}"`);
-  const content = children.map((child) => (typeof child === 'string' ? escapeXml(child) : toSvgText(child)));
+  const written = Object.entries(attributes).map(
+    ([name, value]) => ` ${name}="${escapeHtml(String(value))}"`,
+  );
+  const content = children.map((child) => (typeof child === 'string' ? escapeHtml(child) : toSvgText(child)));
   return `<${tag}${written.join('')}>${content.join('')}</${tag}>`;
 }

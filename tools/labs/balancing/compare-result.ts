@@ -1,3 +1,4 @@
+import { median } from '#load/median.js';
 import type { HistogramCounts } from '#protocols/histogram.js';
 import type { ClientStrategy } from '#protocols/balancing/strategy.js';
 import { errorCount, type LoadResult } from '#load/load-result.js';
@@ -76,7 +77,7 @@ export function summarizeRow(
   movedShare: number | undefined,
 ): CompareRow {
   const { rounds } = of;
-  const middle = (pick: (run: CompareRun) => number): number => medianOf(rounds.map(pick));
+  const middle = (pick: (run: CompareRun) => number): number => median(rounds.map(pick));
   const names = Object.keys(rounds[0]?.shares ?? {});
   return {
     ...of,
@@ -132,10 +133,4 @@ function winner(rows: readonly CompareRow[], at: Winner['at'], cost: (row: Compa
   const value = Math.min(...rows.map(cost));
   const best = rows.filter((row) => cost(row) <= value * (1 + drawShare));
   return { at, strategies: best.map(({ strategy }) => strategy), value };
-}
-
-function medianOf(values: readonly number[]): number {
-  const inOrder = [...values].sort((left, right) => left - right);
-  const upper = inOrder[Math.floor(inOrder.length / 2)] ?? 0;
-  return inOrder.length % 2 === 1 ? upper : (upper + (inOrder[inOrder.length / 2 - 1] ?? 0)) / 2;
 }

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
+import { median } from '#load/median.js';
 import { RmiClient } from '#jrmp/rmi-client.js';
 import { RmiServer } from '#jrmp/rmi-server.js';
 import type { LabHost } from '#hosts/lab-host.js';
@@ -132,6 +133,5 @@ async function startServer(host: LabHost, maxLeaseMs: number, { note }: Releases
 }
 
 function medianOf(clients: readonly LabClient[]): number {
-  const times = clients.map(({ callUs }) => callUs).sort((one, other) => one - other);
-  return times[Math.floor(times.length / 2)] ?? 0;
+  return median(clients.map(({ callUs }) => callUs));
 }

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { removedSchema } from '#contract/control/fault-schemas.js';
+import { evolveReplySchema, type EvolveReply, type EvolveRequest } from '#contract/evolve.js';
 import {
   begunDisturbanceSchema,
   disturbanceEndSchema,
@@ -12,7 +13,13 @@ import {
 import { AdminCalls } from './admin-calls.js';
 import { FrontDoorClient } from './front-door-client.js';
 
-/** Asks the launcher of a shop on this machine to disturb its processes. The launcher ends each disturbance after its time. */
+/** The checks before a run of `evolve` read the databases. */
+const evolveTimeoutMs = 60_000;
+
+/**
+ * Asks the launcher of a shop on this machine to disturb its processes, or to evolve the shop. The launcher ends each
+ * disturbance after its time.
+ */
 export class LauncherClient {
   private readonly admin: AdminCalls;
 
@@ -43,6 +50,31 @@ export class LauncherClient {
       z.array(listedDisturbanceSchema),
       'The launcher could not list its faults',
     );
+  }
+
+  /** Begins a run, and returns at once. The launcher continues it without the caller. */
+  evolve(body: EvolveRequest): Promise<EvolveReply> {
+    const call = { method: 'POST', path: '/evolve', body, timeoutMs: evolveTimeoutMs } as const;
+    return this.admin.request(call, evolveReplySchema, 'The launcher could not evolve the shop');
+  }
+
+  /** The current or latest run. */
+  readEvolve(): Promise<EvolveReply> {
+    const call = { method: 'GET', path: '/evolve', timeoutMs: evolveTimeoutMs } as const;
+    return this.admin.request(call, evolveReplySchema, 'The launcher could not report its progress');
+  }
+
+  /** The current step is undone, or completed if it has passed its switch. The run then ends as `failed`. */
+  cancelEvolve(): Promise<EvolveReply> {
+    const call = { method: 'DELETE', path: '/evolve' } as const;
+    return this.admin.request(call, evolveReplySchema, 'The launcher could not cancel the run');
+  }
+
+  /** Drops the read-only databases that `evolve` has left. @returns their names */
+  deleteOldDatabases(): Promise<{ deleted: string[] } | { refused: string }> {
+    const call = { method: 'DELETE', path: '/old-databases', timeoutMs: evolveTimeoutMs } as const;
+    const schema = z.union([z.object({ deleted: z.array(z.string()) }), z.object({ refused: z.string() })]);
+    return this.admin.request(call, schema, 'The launcher could not delete the old databases');
   }
 }
 

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import ts from 'typescript';
-import { importsOf } from './import-rules.js';
+import { importsOf } from './imports.js';
 import { type Finding, type SourceFile, type TextFile, walk } from './sources.js';
 
 /** Files that run without an import: processes, tests, and migrations, which a tool reads as a folder. */

@@ -1,5 +1,8 @@
-import { importsOf } from './import-rules.js';
+import { importsOf } from './imports.js';
 import { type Finding, isTest, type SourceFile } from './sources.js';
+
+/** Re-exports classes of several folders under the names that released services import from here. */
+const FORMER_NAMES = 'packages/service-kit/config/tokens.ts';
 
 interface Step extends Finding {
   from: string;
@@ -12,7 +15,7 @@ interface Step extends Finding {
  */
 export function importCycleFindings(sources: SourceFile[]): Finding[] {
   const steps = sources
-    .filter(({ path }) => !isTest(path) && !path.endsWith('-for-test.ts'))
+    .filter(({ path }) => !isTest(path) && !path.endsWith('-for-test.ts') && path !== FORMER_NAMES)
     .flatMap(stepsOf);
   const targets = new Map<string, Set<string>>();
   for (const { from, to } of steps) targets.set(from, (targets.get(from) ?? new Set()).add(to));

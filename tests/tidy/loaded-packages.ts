@@ -1,4 +1,4 @@
-import { importsOf } from './import-rules.js';
+import { importsOf } from './imports.js';
 import type { Finding, SourceFile } from './sources.js';
 
 /** Imports that load the package `name` at the start of the program `main`, directly or indirectly. */

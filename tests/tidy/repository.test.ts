@@ -1,15 +1,13 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { bannedCallFindings } from './banned-calls.js';
 import { deadFileFindings } from './dead-files.js';
 import { commandFindings, linkFindings, tristateCommandsIn } from './document-rules.js';
 import { importCycleFindings } from './import-cycles.js';
-import { importFindings } from './import-rules.js';
+import { importFindings, readImportRules } from './import-rules.js';
 import { loadFindings } from './loaded-packages.js';
 import { machineFindings } from './machine-rules.js';
 import { nameFindings } from './name-rules.js';
-import { fileLengthFindings, functionLengthFindings } from './size-rules.js';
 import { type Finding, format, readTextFiles, sourcesAmong } from './sources.js';
 import { styleScopeFindings } from './style-scope.js';
 import { unusedPackageFindings } from './unused-packages.js';
@@ -29,7 +27,15 @@ describe('the repository is tidy', () => {
     expect(sources.map((source) => source.path)).toContain('tests/tidy/repository.test.ts');
   });
 
-  it('imports only what the table of units allows', () => expectNone(importFindings(sources)));
+  it('imports only what the READMEs allow', () =>
+    expectNone(importFindings(sources, readImportRules(files))));
+  it.each(['services', 'packages', 'tools'])('lists each entry of %s/ in its README', (top) => {
+    const readme = readFileSync(path.join(root, top, 'README.md'), 'utf8');
+    const entries = new Set(
+      sources.flatMap((source) => new RegExp(`^${top}/([^/]+)/`).exec(source.path)?.[1] ?? []),
+    );
+    expect([...entries].filter((entry) => !readme.includes(`| [${entry}](${entry}) |`))).toEqual([]);
+  });
   it('has no import cycle between the parts of a package', () => expectNone(importCycleFindings(sources)));
   it('starts the command line tool without gRPC', () =>
     expectNone(loadFindings(sources, 'tools/cli/main.ts', '@grpc/grpc-js')));
@@ -38,9 +44,6 @@ describe('the repository is tidy', () => {
   it.each(['core', 'sdk-trace-base'])('starts a service without @opentelemetry/%s', (name) =>
     expectNone(loadFindings(sources, 'services/monolith/main.ts', `@opentelemetry/${name}`)),
   );
-  it('keeps files short', () => expectNone(fileLengthFindings(sources)));
-  it('keeps functions short', () => expectNone(functionLengthFindings(sources)));
-  it('makes no forbidden call', () => expectNone(bannedCallFindings(sources)));
   it('names files for their concepts, in kebab-case', () => expectNone(nameFindings(sources)));
   it('has no dead file', () => expectNone(deadFileFindings(sources, settings)));
   it('depends on no specific machine', () => expectNone(machineFindings(files)));

@@ -69,10 +69,7 @@ describe('document rules', () => {
 
   it('know the npm scripts and the commands of the CLI', () => {
     const commands = tristateCommandsIn([
-      parseSource(
-        'packages/cli/main.ts',
-        "program.command('up [stage]'); new Command('order'); log('down');",
-      ),
+      parseSource('tools/cli/main.ts', "program.command('up [stage]'); new Command('order'); log('down');"),
     ]);
     const judge = (text: string): string[] =>
       messagesOf(commandFindings([{ path: 'README.md', text }], ['dev', 'test:fast'], commands));

@@ -1,4 +1,4 @@
-import { importsOf } from './import-rules.js';
+import { importsOf } from './imports.js';
 import type { Finding, SourceFile } from './sources.js';
 
 /** Packages that no source imports, and what needs them. */

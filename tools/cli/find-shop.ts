@@ -1,6 +1,7 @@
 import { ControlClient } from '#client/control-client.js';
 import { Failure } from '#client/failure.js';
 import { describeError, FrontDoorClient, type ShopResponse } from '#client/front-door-client.js';
+import { onLoopback } from '#client/on-loopback.js';
 import { parseHttpUrl } from '#input/http-url.js';
 import { readTextFile } from '#input/text-file.js';
 import { requireRun } from '#launcher/require-run.js';
@@ -20,7 +21,7 @@ export class FoundShop {
     /** Undefined for a shop of `--url`. */
     readonly launched: { readonly state: StateFolder; readonly run: RunRecord } | undefined,
   ) {
-    this.frontDoor = new FrontDoorClient(url);
+    this.frontDoor = new FrontDoorClient(launched ? onLoopback(url) : url);
   }
 
   /** @throws Failure if the user has not named the file of the token */
@@ -33,6 +34,9 @@ export class FoundShop {
   }
 
   get control(): ControlClient {
+    // Another program may have taken the port, which would receive the admin token.
+    if (this.launched?.run.phase === 'stopped')
+      throw new Failure('Only the console is running. Choose a stage there, or start the shop again.');
     return new ControlClient(this.frontDoor, this.adminToken);
   }
 }

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { onLoopback } from '#client/on-loopback.js';
 import { findLiveRun, type RunRecord } from '#launcher/run-record.js';
 import { findStateFolder, type StateFolder } from '#launcher/state-folder.js';
 import type { Release } from '#kube/release.js';
@@ -52,7 +53,7 @@ function findLocalShop(
   return {
     state,
     run,
-    access: { url: run.url, adminToken: readFileSync(state.adminTokenPath, 'utf8').trim() },
+    access: { url: onLoopback(run.url), adminToken: readFileSync(state.adminTokenPath, 'utf8').trim() },
   };
 }
 

@@ -1,4 +1,4 @@
-import { createServer } from 'node:net';
+import { connect, createServer } from 'node:net';
 
 import { Failure } from '#client/failure.js';
 
@@ -19,7 +19,33 @@ function portRange(): { readonly minPort: number; readonly maxPort: number } {
 
 export type PortState = 'free' | 'in-use' | 'forbidden';
 
-export function probePort(port: number, host = '127.0.0.1'): Promise<PortState> {
+const connectTimeoutMs = 1_000;
+
+/**
+ * State of a port that users reach as `localhost`. A bind alone misses a program on ::1, and on macOS also one that
+ * listens on all addresses.
+ */
+export async function probePort(port: number, host = '127.0.0.1'): Promise<PortState> {
+  const state = await tryToBind(port, host);
+  if (state !== 'free' || !['127.0.0.1', '0.0.0.0'].includes(host)) return state;
+  const accepted = await Promise.all(['127.0.0.1', '::1'].map((address) => acceptsConnection(port, address)));
+  return accepted.includes(true) ? 'in-use' : 'free';
+}
+
+function acceptsConnection(port: number, host: string): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect({ host, port, timeout: connectTimeoutMs });
+    const finish = (accepted: boolean): void => {
+      socket.destroy();
+      resolve(accepted);
+    };
+    socket.once('connect', () => finish(true));
+    socket.once('timeout', () => finish(false));
+    socket.once('error', () => finish(false));
+  });
+}
+
+function tryToBind(port: number, host = '127.0.0.1'): Promise<PortState> {
   return new Promise((resolve, reject) => {
     const server = createServer();
     server.once('error', (error: NodeJS.ErrnoException) => {
@@ -36,10 +62,12 @@ export async function findFreePorts(count: number, taken: readonly number[] = []
   const { minPort, maxPort } = portRange();
   const span = maxPort - minPort + 1;
   const first = Math.floor(Math.random() * span);
+  // These ports are reached as 127.0.0.1, which Linux never lets two programs share.
+  const probe = process.platform === 'linux' ? tryToBind : probePort;
   const found: number[] = [];
   for (let offset = 0; offset < span && found.length < count; offset++) {
     const port = minPort + ((first + offset) % span);
-    if (!taken.includes(port) && (await probePort(port)) === 'free') found.push(port);
+    if (!taken.includes(port) && (await probe(port)) === 'free') found.push(port);
   }
   if (found.length < count)
     throw new Error(`there are not ${count} free ports from ${minPort} to ${maxPort}`);

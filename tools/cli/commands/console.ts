@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 
 import { newConsoleAddress } from '#client/console-address.js';
 import { Failure } from '#client/failure.js';
+import { onLoopback } from '#client/on-loopback.js';
 import { findShop, type FoundShop } from '../find-shop.js';
 import { openBrowser } from '../open-browser.js';
 import { addShopOptions, printJson, type ShopOptions } from '../options.js';
@@ -25,7 +26,11 @@ export function addConsole(program: Command): void {
 async function printAddress({ open, json, ...options }: ConsoleCommandOptions): Promise<void> {
   const shop = await findShop(options);
   const consoleUrl = (await options.release?.openConsole()) ?? (await findConsole(shop));
-  const address = await newConsoleAddress(consoleUrl, shop.adminToken);
+  const address = await newConsoleAddress(
+    consoleUrl,
+    shop.adminToken,
+    shop.launched && onLoopback(consoleUrl),
+  );
   if (json) printJson({ url: address });
   else process.stdout.write(`${address}\n`);
   if (open) openBrowser(address);

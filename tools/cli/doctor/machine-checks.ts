@@ -1,10 +1,11 @@
 import { spawnSync } from 'node:child_process';
-import { statfsSync } from 'node:fs';
+import { existsSync, readFileSync, statfsSync } from 'node:fs';
 import { totalmem } from 'node:os';
 
 import { shellWord } from '#bootstrap/shell-word.mjs';
 import { findProblemOfNewFolder, findWriteProblem, nearestExisting } from '#launcher/folder-problem.js';
 import { findFreePorts, probePort } from '#launcher/ports.js';
+import { listSegments } from '#launcher/postgres/shared-memory.js';
 import { findLiveRun } from '#launcher/run-record.js';
 import { findStateFolder, stateArgument, type StateFolder } from '#launcher/state-folder.js';
 import { failed, gibibyte, gibibytes, passed, warned, type Check } from './check.js';
@@ -16,6 +17,7 @@ const needs = {
   openFiles: 1_024,
   processes: 512,
   memoryBytes: 1.5 * gibibyte,
+  sharedMemorySegments: 3,
   diskBytes: gibibyte,
 };
 
@@ -31,6 +33,7 @@ export async function checkMachine(path: string, port: number): Promise<Check[]>
     checkLimit('open files', '-n', 'nofile', needs.openFiles),
     checkLimit('processes', '-u', 'nproc', needs.processes),
     checkMemory(path),
+    await checkSharedMemory(),
     problem === undefined
       ? passed('state folder', path)
       : failed('state folder', problem, 'npx tristate up --state ~/tristate-state'),
@@ -78,6 +81,26 @@ function checkMemory(path: string): Check {
   if (bytes >= needs.memoryBytes) return passed('memory', gibibytes(bytes));
   const found = `${gibibytes(bytes)}; stage 10 should have ${gibibytes(needs.memoryBytes)}.`;
   return warned('memory', found, `npx tristate up${stateArgument(path)} --stage 1`);
+}
+
+/** Each PostgreSQL server needs one segment of System V shared memory. */
+async function checkSharedMemory(): Promise<Check> {
+  const name = 'shared memory';
+  const limit = maxSegments();
+  if (!(limit > 0)) return passed(name, 'no known limit');
+  const segments = await listSegments();
+  const found = `${Math.max(0, limit - segments.length)} of ${limit} segments are free`;
+  if (limit - segments.length >= needs.sharedMemorySegments) return passed(name, found);
+  const unused = segments.filter(({ attachedProcesses }) => attachedProcesses === 0);
+  const fix = unused.length === 0 ? 'ipcs -m -p' : `ipcrm ${unused.map(({ id }) => `-m ${id}`).join(' ')}`;
+  const problem = `${found}; the shop needs ${needs.sharedMemorySegments}. No process is attached to ${unused.length}.`;
+  return failed(name, problem, fix);
+}
+
+function maxSegments(): number {
+  const linuxSetting = '/proc/sys/kernel/shmmni';
+  if (existsSync(linuxSetting)) return Number(readFileSync(linuxSetting, 'utf8'));
+  return Number(spawnSync('sysctl', ['-n', 'kern.sysv.shmmni'], { encoding: 'utf8' }).stdout);
 }
 
 function checkDisk(path: string): Check {

@@ -1,4 +1,14 @@
-import { chownSync, chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import {
+  chownSync,
+  chmodSync,
+  existsSync,
+  linkSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
 import { join } from 'node:path';
 
 import { listPostgres, type PostgresInstallation } from '#bootstrap/find-postgres.mjs';
@@ -21,6 +31,7 @@ import { mayAccess, type SystemUser } from './system-user.js';
  * folder, for example below /root.
  */
 const machineFolder = '/var/lib/tristate';
+const ownerLink = 'owner.link';
 
 export interface DataFolders {
   readonly user: SystemUser | undefined;
@@ -30,8 +41,9 @@ export interface DataFolders {
 
 /** Ensures that PostgreSQL's user can access the data, and finds the installation that can read them. */
 export function prepareDataFolders(state: StateFolder, user: SystemUser | undefined): DataFolders {
-  if (user !== undefined) removeOrphanedData();
   const dataFolder = user === undefined ? dataFolderOf(state) : reachableDataFolder(state, user);
+  if (dataFolder === join(machineFolder, state.id)) recordOwner(dataFolder, state);
+  if (user !== undefined) removeOrphanedData();
   mkdirSync(dataFolder, { recursive: true, mode: 0o700 });
   return { user, dataFolder, postgres: choosePostgres(dataFolder, user) };
 }
@@ -77,6 +89,17 @@ function reachableDataFolder(state: StateFolder, user: SystemUser): string {
   return folder;
 }
 
+/** The state folder may have been moved since the last start. A hard link into it tells a later move from a deletion. */
+function recordOwner(folder: string, state: StateFolder): void {
+  writeJson(join(folder, 'owner.json'), { stateFolder: state.path });
+  rmSync(join(folder, ownerLink), { force: true });
+  try {
+    linkSync(join(state.path, 'identity.json'), join(folder, ownerLink));
+  } catch {
+    // The state folder is on another disk.
+  }
+}
+
 function makeFolderFor(user: SystemUser, folder: string): void {
   mkdirSync(folder, { recursive: true });
   chmodSync(folder, 0o700);
@@ -86,6 +109,8 @@ function makeFolderFor(user: SystemUser, folder: string): void {
 /** Deletes data in the machine's folder whose state folder has been deleted or belongs to another shop. */
 function removeOrphanedData(): void {
   for (const { folder, id, stateFolder } of listMachineData()) {
+    const links = statSync(join(folder, ownerLink), { throwIfNoEntry: false })?.nlink ?? 0;
+    if (links > 1) continue;
     const inUse = listProcesses().some(({ pid }) => workingFolder(pid)?.startsWith(folder));
     if (!inUse && findStateFolder(stateFolder)?.id !== id) rmSync(folder, { recursive: true, force: true });
   }

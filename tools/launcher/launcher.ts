@@ -51,6 +51,11 @@ export class Launcher {
     });
   }
 
+  /** Resolves when the state folder is gone for good. */
+  get folderLost(): Promise<void> {
+    return this.run.folderLost;
+  }
+
   /** Starts console and shop at the same time. After an error, it ends both and throws. */
   async start(): Promise<StartedLauncher> {
     try {

@@ -1,12 +1,19 @@
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+
+import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
+import { removeSegment, segmentOf } from './postgres/shared-memory.js';
 import { dataFolderOf, type StateFolder } from './state-folder.js';
 import {
+  endProcess,
   environmentOf,
   isAlive,
   listProcesses,
   signal,
   workingFolder,
   type ProcessEntry,
+  type ProcessId,
 } from './process-table.js';
 import { readRunRecord, removeRunRecord } from './run-record.js';
 import { stateMarker } from './services.js';
@@ -46,6 +53,22 @@ export async function endLeftOvers(state: StateFolder): Promise<number> {
     for (const remaining of found) signal(remaining, 'SIGKILL');
     await waitFor(gone, { timeoutMs: killMs });
   }
+  await removeSharedMemory(dataFolderOf(state));
   removeRunRecord(state);
   return parents.length;
+}
+
+async function removeSharedMemory(dataFolder: string): Promise<void> {
+  const names = await readdir(dataFolder).catch(() => []);
+  await Promise.all(names.map((name) => removeSegment(segmentOf(join(dataFolder, name)))));
+}
+
+/** Exceeds the time after which the launcher kills processes that do not stop. */
+const launcherStopMs = 25_000;
+
+/** Asks the launcher of another process to stop its shop, and kills it if it does not end. */
+export async function endLauncher(launcher: ProcessId): Promise<void> {
+  if (await endProcess(launcher, 'SIGTERM', launcherStopMs)) return;
+  if (!(await endProcess(launcher, 'SIGKILL', 2_000)))
+    throw new Failure(`The launcher (pid ${launcher.pid}) does not end.`);
 }

@@ -5,6 +5,7 @@ import type { Progress } from '#bootstrap/progress.mjs';
 import { newConsoleAddress } from '#client/console-address.js';
 import { errorCode } from '#client/error-code.js';
 import { Failure } from '#client/failure.js';
+import { onLoopback } from '#client/on-loopback.js';
 import type { MessageToConsole, MessageToLauncher } from '#contract/console/launcher-messages.js';
 import type { OwnRun } from './own-run.js';
 import { findFreePorts, probePort } from './ports.js';
@@ -46,6 +47,7 @@ export class LocalConsole {
     const { state, progress, run, listen, onStart } = parts;
     this.supervisor = new ProcessSupervisor(state.logsFolder, {
       onLine: (text) => progress.line(text),
+      mayStart: () => run.mayStartProcess(),
       onChange: ([running]) => {
         run.update({ console: running && { ...running, host: listen, url: this.url } });
         if (running !== undefined) onStart();
@@ -74,7 +76,11 @@ export class LocalConsole {
 
   /** An address that opens an operator session once. */
   newAddress(): Promise<string> {
-    return newConsoleAddress(this.url, readFileSync(this.parts.state.adminTokenPath, 'utf8').trim());
+    return newConsoleAddress(
+      this.url,
+      readFileSync(this.parts.state.adminTokenPath, 'utf8').trim(),
+      onLoopback(this.url),
+    );
   }
 
   send(message: MessageToConsole): void {
@@ -113,7 +119,7 @@ export class LocalConsole {
         ...leanAllocator,
         [stateMarker]: state.id,
         TRISTATE_CONSOLE_ADDRESS: `${listen}:${port}`,
-        TRISTATE_CONSOLE_SHOP_URL: `http://localhost:${shopPort}`,
+        TRISTATE_CONSOLE_SHOP_URL: `http://127.0.0.1:${shopPort}`,
         TRISTATE_CONSOLE_WHERE: 'local',
         TRISTATE_CONSOLE_STATE_FOLDER: state.path,
         TRISTATE_CONSOLE_RUNS_FOLDER: state.runsFolder,

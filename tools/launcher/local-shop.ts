@@ -8,6 +8,7 @@ import { fullWeight } from '#protocols/balancing/strategy.js';
 
 import { Failure } from '#client/failure.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
+import { onLoopback } from '#client/on-loopback.js';
 import { seedUsers, type SeededUser } from './users.js';
 import { prepareDataFolders, type DataFolders } from './data-folder.js';
 import { prepareExternalStore } from './external-store.js';
@@ -106,6 +107,7 @@ export class LocalShop {
     this.supervisor = new ProcessSupervisor(this.state.logsFolder, {
       onLine: (text) => progress.line(text),
       onChange: (processes) => this.run.update({ processes }),
+      mayStart: () => this.run.mayStartProcess(),
     });
   }
 
@@ -184,7 +186,7 @@ export class LocalShop {
     await this.startServices(plan, storeEnvironment);
     await this.startNginx(folders, plan);
     if (later) await progress.step('replicas', () => replicas ?? later.startReplicas());
-    const client = new FrontDoorClient(this.url);
+    const client = new FrontDoorClient(onLoopback(this.url));
     const users = await progress.step('users', () => seedUsers(this.state, client));
     const own = this.options.own?.values ?? {};
     await applyStoredSettings(client, { state, values, own, onLine: (text) => progress.line(text) });

@@ -1,13 +1,21 @@
 import { openSync, readFileSync, renameSync, statSync } from 'node:fs';
+import { devNull } from 'node:os';
 
 const tailLines = 15;
 const rotateAtBytes = 16 * 1024 * 1024;
 
-/** Opens a log for appending. A long log is renamed first, and one old log is kept. */
+/**
+ * Opens a log for appending. A long log is renamed first, and one old log is kept. If the log cannot be written, the
+ * process runs without one.
+ */
 export function openLog(path: string): number {
-  const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
-  if (size > rotateAtBytes) renameSync(path, `${path}.1`);
-  return openSync(path, 'a');
+  try {
+    const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+    if (size > rotateAtBytes) renameSync(path, `${path}.1`);
+    return openSync(path, 'a');
+  } catch {
+    return openSync(devNull, 'a');
+  }
 }
 
 /** Last lines of a log for an error message; empty without a log. */

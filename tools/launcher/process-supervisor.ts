@@ -40,6 +40,8 @@ export interface ProcessPlan {
   readonly isOptional?: boolean;
   /** Removes remains of a killed process. Resolves when the new one may start. */
   readonly beforeStart?: (reason: StartReason) => Promise<void>;
+  /** Frees what an ended process still holds. A stop waits for it, and it must not reject. */
+  readonly afterEnd?: () => Promise<void>;
   /** Receives the messages of the process, which then has a channel to the launcher. */
   readonly onMessage?: (message: unknown) => void;
 }
@@ -59,6 +61,7 @@ interface Supervised extends Pick<UnreadyProcess, 'step' | 'logPath' | 'logOffse
   readonly holds: Set<Promise<void>>;
   startedAtMs: number;
   ended: Promise<void>;
+  cleanedUp?: Promise<void> | undefined;
   /** Reason why the process could not be started. */
   fault: Error | undefined;
 }
@@ -84,6 +87,8 @@ export function restartDelayMs(quickDeaths: number): number {
 export interface SupervisorEvents {
   readonly onChange: (processes: readonly RunningProcess[]) => void;
   readonly onLine: (text: string) => void;
+  /** Starts wait while it returns false. */
+  readonly mayStart?: () => boolean;
 }
 
 /** Starts processes, restarts them after their end, and stops them in the given order. */
@@ -202,6 +207,7 @@ export class ProcessSupervisor {
   async stop(names: readonly string[], timeoutMs: number): Promise<void> {
     for (const name of names) this.stopping.add(name);
     await Promise.all(names.map((name) => this.stopOne(name, timeoutMs)));
+    for (const name of names) await this.supervised.get(name)?.cleanedUp;
   }
 
   /** Kills all processes at once. */
@@ -268,6 +274,8 @@ export class ProcessSupervisor {
     // A hold can begin during the preparation, which is outdated after it.
     do {
       while (entry.holds.size > 0) await Promise.all(entry.holds);
+      while (!this.closed && this.events.mayStart?.() === false) await delay(firstBackoffMs);
+      if (this.closed) return;
       await plan.beforeStart?.(reason);
     } while (entry.holds.size > 0);
     entry.isKilled = false;
@@ -310,6 +318,7 @@ export class ProcessSupervisor {
       this.background.remove(child.pid);
       killGroup(child.pid);
     }
+    entry.cleanedUp = plan.afterEnd?.();
     this.events.onChange(this.running());
     if (this.stopping.has(plan.name)) return;
     if (entry.isReplaced) {

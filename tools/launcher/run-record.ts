@@ -1,9 +1,10 @@
-import { existsSync, linkSync, rmSync } from 'node:fs';
+import { linkSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { errorCode } from '#client/error-code.js';
 import { findProcess, isAlive, type ProcessId } from './process-table.js';
-import { readJson, writeJson, type StateFolder } from './state-folder.js';
+import { readSpareRecord, removeSpareRecord, writeSpareRecord } from './spare-record.js';
+import { describeFolder, isInPlace, readJson, writeJson, type StateFolder } from './state-folder.js';
 
 export type ProcessKind = 'service' | 'store' | 'postgres' | 'redis' | 'nginx' | 'tcp-proxy' | 'console';
 
@@ -36,17 +37,36 @@ export interface RunRecord {
   /** Port on which the launcher accepts disturbances, and their possible targets, also those that are down. */
   readonly acts?: { readonly port: number; readonly targets: readonly RecordedTarget[] } | undefined;
   readonly console?: RunningConsole | undefined;
+  /** What has happened to the state folder, in one sentence. */
+  readonly trouble?: string | undefined;
 }
 
 const pathOf = (state: StateFolder): string => join(state.path, 'run.json');
 
 export function readRunRecord(state: StateFolder): RunRecord | undefined {
+  const spare = readSpareRecord(state.path);
+  const fromSpare = spare?.stateId === state.id ? spare.record : undefined;
+  // During trouble, run.json is out of date.
+  if (fromSpare?.trouble !== undefined || !isInPlace(state)) return fromSpare;
   return readJson(pathOf(state)) as RunRecord | undefined;
 }
 
-/** Does nothing if the state folder was deleted, so that the processes can still be stopped. */
+/** A state folder that was at this path while its shop was running, and is gone or cannot be read. */
+export function findLostStateFolder(path: string): StateFolder | undefined {
+  const spare = readSpareRecord(path);
+  const state = spare && describeFolder(path, spare.stateId);
+  return state && !isInPlace(state) ? state : undefined;
+}
+
+/** Never throws: a launcher that cannot write must still supervise and stop its processes. */
 export function writeRunRecord(state: StateFolder, record: RunRecord): void {
-  if (existsSync(state.path)) writeJson(pathOf(state), record);
+  try {
+    if (isInPlace(state)) writeJson(pathOf(state), record);
+    writeSpareRecord(state, record);
+  } catch (error) {
+    const trouble = `The state folder ${state.path} is not writable (${String(errorCode(error))}).`;
+    writeSpareRecord(state, { ...record, trouble: record.trouble ?? trouble });
+  }
 }
 
 /** Writes the first record of a run. Returns false if another launcher has done so before. */
@@ -55,6 +75,7 @@ export function claimRun(state: StateFolder, record: RunRecord): boolean {
   writeJson(temporary, record);
   try {
     linkSync(temporary, pathOf(state));
+    writeSpareRecord(state, record);
     return true;
   } catch (error) {
     if (errorCode(error) === 'EEXIST') return false;
@@ -65,7 +86,12 @@ export function claimRun(state: StateFolder, record: RunRecord): boolean {
 }
 
 export function removeRunRecord(state: StateFolder): void {
-  rmSync(pathOf(state), { force: true });
+  removeSpareRecord(state);
+  try {
+    if (isInPlace(state)) rmSync(pathOf(state), { force: true });
+  } catch {
+    // The folder is not writable. The record that stays names only ended processes.
+  }
 }
 
 /** Record of a running launcher, or undefined. */

@@ -8,13 +8,16 @@ import { shrinkHeap } from './memory.js';
 /** A second signal within this time is the same Ctrl-C, forwarded by npm. */
 const sameSignalMs = 500;
 
-/** Starts a shop, keeps it running until a signal comes, and stops it in order. */
+/** Starts a shop, keeps it running until a signal comes or its state folder is lost, and stops it in order. */
 export async function runUntilStopped(
   launcher: Launcher,
   progress: Progress,
   onReady: (started: StartedLauncher) => void,
 ): Promise<void> {
-  const stopped = onSignal(launcher, progress);
+  const stopped = Promise.race([
+    onSignal(launcher, progress).then(() => ({ exitCode: 0 })),
+    launcher.folderLost.then(() => ({ exitCode: 1 })),
+  ]);
   // The terminal may be closed when the last lines are printed.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
   let outcome: { started: StartedLauncher } | undefined;
@@ -41,7 +44,7 @@ export async function runUntilStopped(
     launcher.kill();
     throw error;
   }
-  process.exit(0);
+  process.exit((await stopped).exitCode);
 }
 
 /** Resolves at the first signal. A later one kills all processes. */

@@ -6,7 +6,7 @@ import { Failure } from '#client/failure.js';
 import { killTree } from './freeze-tree.js';
 import { endProcess, isAlive, type ProcessId } from './process-table.js';
 import { ownProcessId } from './run-record.js';
-import { readJson, writeJson, type StateFolder } from './state-folder.js';
+import { isInPlace, readJson, writeJson, type StateFolder } from './state-folder.js';
 
 interface ShopUser extends ProcessId {
   readonly run: string;
@@ -49,7 +49,7 @@ export function lockShop(state: StateFolder, run: string): () => void {
 
 /** Ends the lab or load test that has reserved the shop. It first undoes its changes, for which it needs the shop. */
 export async function endShopUser(state: StateFolder, undoMs = 5_000): Promise<void> {
-  const user = findUser(pathOf(state));
+  const user = isInPlace(state) ? findUser(pathOf(state)) : undefined;
   // A change of the stage has reserved the shop for the launcher itself.
   if (user === undefined || user.pid === process.pid) return;
   if (!(await endProcess(user, 'SIGINT', undoMs))) killTree(user);

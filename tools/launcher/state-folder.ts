@@ -17,7 +17,7 @@ import { shellWord } from '#bootstrap/shell-word.mjs';
 import { stateFolder } from '#bootstrap/user-folders.mjs';
 import { errorCode } from '#client/error-code.js';
 import { Failure } from '#client/failure.js';
-import { findProblemOfNewFolder } from './folder-problem.js';
+import { findProblemOfNewFolder, findWriteProblem } from './folder-problem.js';
 import { currentName } from '#contract/former-names.js';
 import { keyFiles, keyFilesOf, publicKeyOf, signingKeyOf, type KeyLayout } from '#contract/key-files.js';
 import { serviceNames } from './topology.js';
@@ -60,7 +60,11 @@ const ownEntries = [
  * @param added services that need keys besides the built-in ones. They keep them in later runs.
  */
 export function openStateFolder(path: string, added: readonly string[] = []): StateFolder {
-  const folder = describeFolder(path, findStateFolder(path)?.id ?? createIdentity(path));
+  const existing = findStateFolder(path);
+  const problem = existing && findWriteProblem(path);
+  if (problem !== undefined)
+    throw new Failure(`${problem} Make it writable, or choose another folder with --state.`);
+  const folder = existing ?? describeFolder(path, createIdentity(path));
   mkdirSync(folder.logsFolder, { recursive: true });
   mkdirSync(folder.runsFolder, { recursive: true });
   mkdirSync(folder.secretsFolder, { recursive: true, mode: 0o700 });
@@ -131,7 +135,12 @@ export function findStateFolder(path: string): StateFolder | undefined {
   return identity && describeFolder(path, identity.id);
 }
 
-function describeFolder(given: string, id: string): StateFolder {
+/** Whether the folder is still at its path, and can be read. */
+export function isInPlace({ path, id }: StateFolder): boolean {
+  return readIdentity(path)?.id === id;
+}
+
+export function describeFolder(given: string, id: string): StateFolder {
   const path = resolve(given);
   return {
     path,
@@ -145,7 +154,12 @@ function describeFolder(given: string, id: string): StateFolder {
 }
 
 function readIdentity(path: string): Identity | undefined {
-  return readJson(join(path, 'identity.json')) as Identity | undefined;
+  try {
+    return readJson(join(path, 'identity.json')) as Identity | undefined;
+  } catch (error) {
+    if (errorCode(error) === 'EACCES') return undefined;
+    throw error;
+  }
 }
 
 function createIdentity(path: string): string {

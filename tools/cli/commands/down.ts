@@ -1,19 +1,15 @@
 import type { Command } from 'commander';
 
-import { Failure } from '#client/failure.js';
 import { deleteData } from '#launcher/data-folder.js';
-import { endLeftOvers, findLeftOvers } from '#launcher/left-overs.js';
-import { endProcess, isAlive } from '#launcher/process-table.js';
-import { readRunRecord, type RunRecord } from '#launcher/run-record.js';
+import { endLauncher, endLeftOvers, findLeftOvers } from '#launcher/left-overs.js';
+import { isAlive } from '#launcher/process-table.js';
+import { findLostStateFolder, readRunRecord } from '#launcher/run-record.js';
 import { deleteStateFolder, findStateFolder, type StateFolder } from '#launcher/state-folder.js';
 import { jsonOption, noUrlOption, printJson, stateOption, type CommonOptions } from '../options.js';
 
 interface DownOptions extends CommonOptions {
   readonly deleteData?: true;
 }
-
-/** Exceeds the time after which the launcher kills processes that do not stop. */
-const launcherStopMs = 25_000;
 
 export function addDown(program: Command): void {
   program
@@ -28,7 +24,13 @@ export function addDown(program: Command): void {
 
 async function down({ state: path, json, deleteData: withData }: DownOptions): Promise<void> {
   const state = findStateFolder(path);
-  const outcome = state ? await stopShop(state) : { stopped: false, text: `Nothing has run in ${path}.` };
+  const lost = findLostStateFolder(path);
+  const ofLost = lost && (await stopLostShop(lost));
+  const ofPresent = state && (await stopShop(state));
+  const outcome = (ofPresent?.stopped ? ofPresent : (ofLost ?? ofPresent)) ?? {
+    stopped: false,
+    text: `Nothing has run in ${path}.`,
+  };
   if (state && withData) {
     deleteData(state);
     deleteStateFolder(state);
@@ -46,10 +48,16 @@ interface Outcome {
   readonly text: string;
 }
 
+async function stopLostShop(state: StateFolder): Promise<Outcome> {
+  const { stopped } = await stopShop(state);
+  const what = `The state folder ${state.path} was deleted, moved or made unreadable while its shop was running.`;
+  return { stopped, text: `${what} The shop is stopped.` };
+}
+
 async function stopShop(state: StateFolder): Promise<Outcome> {
   const record = readRunRecord(state);
   if (record && isAlive(record.launcher)) {
-    await stopLauncher(record);
+    await endLauncher(record.launcher);
     // A launcher that is killed during its stop leaves processes behind.
     await endLeftOvers(state);
     return { stopped: true, text: `The shop at ${record.url} is stopped.` };
@@ -62,10 +70,4 @@ async function stopShop(state: StateFolder): Promise<Outcome> {
     stopped: ended > 0,
     text: `The launcher had already ended. ${ended} remaining processes were stopped.`,
   };
-}
-
-async function stopLauncher({ launcher }: RunRecord): Promise<void> {
-  if (await endProcess(launcher, 'SIGTERM', launcherStopMs)) return;
-  if (!(await endProcess(launcher, 'SIGKILL', 2_000)))
-    throw new Failure(`The launcher (pid ${launcher.pid}) does not end.`);
 }

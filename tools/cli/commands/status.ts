@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 
 import { inspectRemoteShop, type InspectedProcess } from '#client/inspect-remote-shop.js';
 import { inspectShop, nothingRuns, type ShopStatus } from '#launcher/inspect-shop.js';
-import { readRunRecord, type RunRecord } from '#launcher/run-record.js';
+import { findLostStateFolder, readRunRecord, type RunRecord } from '#launcher/run-record.js';
 import { findStateFolder } from '#launcher/state-folder.js';
 import { findShop } from '../find-shop.js';
 import { addShopOptions, printJson, type ShopOptions } from '../options.js';
@@ -22,8 +22,9 @@ async function status(options: ShopOptions): Promise<void> {
 }
 
 async function showLaunched({ state: path, json }: ShopOptions): Promise<boolean> {
-  const state = findStateFolder(path);
+  const state = findStateFolder(path) ?? findLostStateFolder(path);
   const record = state && readRunRecord(state);
+  if (record?.trouble !== undefined) process.stderr.write(`! ${record.trouble}\n`);
   const found = record ? await inspectShop(state, record) : nothingRuns;
   if (json) printJson(found);
   else process.stdout.write(record ? table(found, record) : 'Nothing is running.\n');

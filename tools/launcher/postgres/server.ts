@@ -8,6 +8,7 @@ import { postgresAnswers } from '../readiness.js';
 import type { ProcessPlan, StartReason } from '../process-supervisor.js';
 import { passwordFileName } from './roles.js';
 import { serverFolder } from './server-folder.js';
+import { removeSegment, segmentOf, type Segment } from './shared-memory.js';
 
 /** Name of the process, if there is no cluster. */
 export const aloneServer = 'postgres';
@@ -73,6 +74,8 @@ export function planServer(folders: DataFolders, plan: ServerPlan): ProcessPlan 
     // The minimum. Only SERIALIZABLE takes these locks, and each server fills their table at its start.
     max_pred_locks_per_transaction: 10,
     jit: 'off',
+    // Files in the server's folder. The default, POSIX shared memory, would outlast a killed server and its folder.
+    dynamic_shared_memory_type: 'mmap',
     // For one disk and two cores, workers for reading ahead use memory without a benefit.
     ...(folders.postgres.major >= 18 && { io_method: 'sync' }),
     max_parallel_workers_per_gather: 0,
@@ -81,6 +84,8 @@ export function planServer(folders: DataFolders, plan: ServerPlan): ProcessPlan 
     // A single server must not wait for the replicas of an earlier cluster.
     ...(plan.alone && { synchronous_standby_names: '', default_transaction_read_only: 'off' }),
   };
+  // Remembered, since the folder may be gone when the server ends.
+  let segment: Segment | undefined;
   return {
     name: plan.name,
     kind: 'postgres',
@@ -94,7 +99,12 @@ export function planServer(folders: DataFolders, plan: ServerPlan): ProcessPlan 
     stopSignal: 'SIGINT',
     inBackground: true,
     startAttempts: plan.startAttempts ?? 5,
-    isReady: () => postgresAnswers(plan.port),
+    isReady: async () => {
+      const answers = await postgresAnswers(plan.port);
+      segment = segmentOf(folder) ?? segment;
+      return answers;
+    },
+    afterEnd: () => removeSegment(segmentOf(folder) ?? segment),
     beforeStart: async (reason) => {
       await clearPredecessor(folder, reason === 'replaced' ? 0 : predecessorTimeoutMs);
       await plan.prepare?.(reason);
@@ -128,6 +138,7 @@ async function clearPredecessor(folder: string, politeMs: number): Promise<void>
     for (const pid of remaining()) kill(pid);
     await allGone(predecessorTimeoutMs);
   }
+  await removeSegment(segmentOf(folder));
   const pidFile = join(folder, 'postmaster.pid');
   if (!existsSync(pidFile)) return;
   const pid = Number(readFileSync(pidFile, 'utf8').split('\n')[0]);

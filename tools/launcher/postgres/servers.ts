@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 
 import type { DatabaseMember } from '#database/config.js';
@@ -72,9 +72,13 @@ export class Servers {
     });
   }
 
-  /** Current primary, or the one that is being promoted. */
+  /** Current primary, or the one that is being promoted. Without a readable record, the last known one. */
   get primary(): string {
-    return this.readRecord().primary;
+    try {
+      return this.readRecord().primary;
+    } catch {
+      return this.named.primary;
+    }
   }
 
   /** Whether a replica has no data yet: cloning it keeps the disk busy. */
@@ -88,13 +92,18 @@ export class Servers {
     let changedAtMs: number | undefined;
     let inspectedAtMs = -Infinity;
     while (!this.isClosed) {
-      const { mtimeMs } = statSync(recordPath);
-      if (mtimeMs !== changedAtMs || performance.now() - inspectedAtMs >= inspectEveryMs) {
-        changedAtMs = mtimeMs;
-        inspectedAtMs = performance.now();
-        const record = this.readRecord();
-        for (const { name } of members)
-          if (mustBeReplaced(name, record, inspectFolder(this.folderOf(name)))) replace(name);
+      try {
+        const { mtimeMs } = statSync(recordPath);
+        if (mtimeMs !== changedAtMs || performance.now() - inspectedAtMs >= inspectEveryMs) {
+          changedAtMs = mtimeMs;
+          inspectedAtMs = performance.now();
+          const record = this.readRecord();
+          for (const { name } of members)
+            if (mustBeReplaced(name, record, inspectFolder(this.folderOf(name)))) replace(name);
+        }
+      } catch (error) {
+        // All servers keep their roles meanwhile. The launcher reports a state folder that is gone.
+        if (existsSync(recordPath)) this.complain(recordPath, `cannot be followed: ${messageOf(error)}`);
       }
       await delay(watchEveryMs, undefined, { ref: false });
     }
@@ -107,7 +116,7 @@ export class Servers {
   async serveEachPrimary(work: PrimaryWork): Promise<void> {
     while (!this.isClosed) {
       try {
-        await this.servePrimary(work);
+        if (existsSync(this.options.recordPath)) await this.servePrimary(work);
       } catch (error) {
         this.complain(this.primary, `cannot be prepared yet: ${messageOf(error)}`);
       }

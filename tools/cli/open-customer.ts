@@ -18,7 +18,7 @@ export async function openCustomer(
   timeoutMs: number,
 ): Promise<CustomerSession> {
   if (launched === undefined) {
-    if (owner === undefined) return CustomerSession.open(frontDoor, { timeoutMs });
+    if (owner === undefined) return CustomerSession.open(frontDoor, { timeoutMs, setUpTimeoutMs: timeoutMs });
     throw new Failure(
       `--user needs a shop on this machine: the password of ${owner} at ${url} is unknown. Without --user, a new ` +
         'customer places the orders.',

@@ -78,7 +78,7 @@ describe('a customer', () => {
   it('gives up the login and the account at a shop that is silent', async () => {
     isSilent = true;
     const customer = { owner: 'ada', password: 'a password' };
-    const noAnswer = expect.stringContaining('no answer');
+    const noAnswer = expect.stringMatching(/no answer .* stop other programs, and try again/);
     await expect(openAccount(frontDoor, customer, 0, 100)).rejects.toMatchObject({ message: noAnswer });
     const session = new CustomerSession(frontDoor, customer, { timeoutMs: 100 });
     await expect(session.bearerToken()).rejects.toMatchObject({ message: noAnswer });

@@ -4,7 +4,7 @@ import { z } from 'zod';
 
 import { tokenSchema } from '#contract/account/schemas.js';
 import { Failure } from './failure.js';
-import { describeAnswer, type Answer, type Call, type FrontDoorClient } from './front-door-client.js';
+import { describeLastAnswer, type Answer, type Call, type FrontDoorClient } from './front-door-client.js';
 import { openAccount, type Account, type Credentials } from './open-account.js';
 import { callUntilAnswered } from './retry.js';
 import { isSessionLost, SessionClient } from './session-client.js';
@@ -68,6 +68,8 @@ const pollIntervalMs = 200;
 /** A token is valid for 15 minutes. */
 const renewTokenAfterMs = 8 * 60_000;
 const defaultTimeoutMs = 30_000;
+/** On a busy machine a password hash takes many seconds, and several attempts may end in a timeout. */
+const defaultSetUpTimeoutMs = 120_000;
 /** Sufficient for all orders of a run. */
 const defaultBalanceMinor = 100_000_000_000;
 
@@ -80,6 +82,8 @@ export interface NewCustomer extends SessionOptions {
   /** First part of the owner's name, followed by random characters. */
   readonly name?: string;
   readonly openingBalanceMinor?: number;
+  /** For the account and the first login, with all their retries; two minutes by default. */
+  readonly setUpTimeoutMs?: number;
 }
 
 /**
@@ -105,7 +109,7 @@ export class CustomerSession<Customer extends Credentials = Credentials> {
     frontDoor: FrontDoorClient,
     { name = 'customer', openingBalanceMinor = defaultBalanceMinor, ...options }: NewCustomer = {},
   ): Promise<CustomerSession<Account>> {
-    const { timeoutMs = defaultTimeoutMs } = options;
+    const deadlineMs = performance.now() + (options.setUpTimeoutMs ?? defaultSetUpTimeoutMs);
     let account: Account | undefined;
     // Uses another name after a timeout, because the shop returns the id of an account only once.
     while (account === undefined) {
@@ -113,10 +117,15 @@ export class CustomerSession<Customer extends Credentials = Credentials> {
         owner: `${name}-${randomBytes(6).toString('hex')}`,
         password: randomBytes(12).toString('base64url'),
       };
-      account = await openAccount(frontDoor, credentials, openingBalanceMinor, timeoutMs);
+      account = await openAccount(
+        frontDoor,
+        credentials,
+        openingBalanceMinor,
+        deadlineMs - performance.now(),
+      );
     }
     const session = new CustomerSession(frontDoor, account, options);
-    await session.bearerToken();
+    await session.bearerToken(deadlineMs - performance.now());
     return session;
   }
 
@@ -132,11 +141,11 @@ export class CustomerSession<Customer extends Credentials = Credentials> {
   }
 
   /** Token that is valid for some more minutes. @throws Failure if the customer cannot log in */
-  bearerToken(): Promise<string> {
+  bearerToken(timeoutMs = this.timeoutMs): Promise<string> {
     const { token } = this;
     if (token !== undefined && performance.now() - token.atMs < renewTokenAfterMs) return token.text;
     // Concurrent calls share one login.
-    const text = this.logIn().catch((error: unknown) => {
+    const text = this.logIn(timeoutMs).catch((error: unknown) => {
       this.token = undefined;
       throw error;
     });
@@ -150,16 +159,16 @@ export class CustomerSession<Customer extends Credentials = Credentials> {
     return z.object({ sub: z.string() }).parse(JSON.parse(Buffer.from(claims, 'base64url').toString())).sub;
   }
 
-  private async logIn(): Promise<string> {
+  private async logIn(timeoutMs: number): Promise<string> {
     const { owner, password } = this.customer;
     const call = { method: 'POST', path: '/api/tokens', body: { owner, password } } as const;
-    const deadlineMs = performance.now() + this.timeoutMs;
+    const deadlineMs = performance.now() + timeoutMs;
     const { answer } = await callUntilAnswered(
-      (timeoutMs) => this.frontDoor.call({ ...call, timeoutMs }),
+      (attemptMs) => this.frontDoor.call({ ...call, timeoutMs: attemptMs }),
       deadlineMs,
     );
     const body = answer.kind === 'answer' ? tokenSchema.safeParse(answer.body) : undefined;
-    if (!body?.success) throw new Failure(`${owner} could not log in: ${describeAnswer(answer)}`);
+    if (!body?.success) throw new Failure(`${owner} could not log in: ${describeLastAnswer(answer)}`);
     return body.data.token;
   }
 

@@ -133,6 +133,15 @@ function codeOf(answer: Answer): string | undefined {
   return answer.kind === 'unknown' ? answer.code : problemSchema.safeParse(answer.body).data?.code;
 }
 
+/** Describes the last response of a call that was retried, with advice if the shop was silent or overloaded. */
+export function describeLastAnswer(answer: Answer): string {
+  if (answer.kind === 'answer' && answer.retryAfterMs === undefined) return describeAnswer(answer);
+  return (
+    `${describeAnswer(answer)}. The shop is down, or its machine is too busy: check it with \`tristate status\`, ` +
+    'stop other programs, and try again.'
+  );
+}
+
 /** Describes an unexpected response in one line. */
 export function describeAnswer(answer: Answer): string {
   if (answer.kind === 'unknown') return `no answer (${answer.reason})`;

@@ -1,6 +1,6 @@
 import { accountSchema } from '#contract/account/schemas.js';
 import { Failure } from './failure.js';
-import { describeAnswer, type FrontDoorClient } from './front-door-client.js';
+import { describeLastAnswer, type FrontDoorClient } from './front-door-client.js';
 import { callUntilAnswered } from './retry.js';
 
 export interface Credentials {
@@ -30,6 +30,6 @@ export async function openAccount(
   );
   if (answer.kind === 'answer' && answer.status === conflict) return undefined;
   if (answer.kind === 'unknown' || answer.status >= 300)
-    throw new Failure(`The account of ${owner} could not be opened: ${describeAnswer(answer)}`);
+    throw new Failure(`The account of ${owner} could not be opened: ${describeLastAnswer(answer)}`);
   return { owner, password, id: accountSchema.parse(answer.body).id };
 }

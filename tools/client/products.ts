@@ -1,13 +1,13 @@
 import { productPageSchema, type Product } from '#contract/inventory/products.js';
 import { Failure } from './failure.js';
-import { describeAnswer, type FrontDoorClient } from './front-door-client.js';
+import { describeLastAnswer, type FrontDoorClient } from './front-door-client.js';
 import { callUntilAnswered } from './retry.js';
 
 export type { Product };
 
 /** The largest page that the shop returns. */
 const pageSize = 100;
-const pageTimeoutMs = 15_000;
+const pageTimeoutMs = 45_000;
 /** More than a run of a lab or benchmark sells of one product. */
 const plentyAvailable = 100_000;
 
@@ -19,7 +19,7 @@ export async function listProducts(frontDoor: FrontDoorClient, maxPages = Infini
     const deadlineMs = performance.now() + pageTimeoutMs;
     const { answer } = await callUntilAnswered(() => frontDoor.call(call), deadlineMs);
     if (answer.kind === 'unknown' || answer.status >= 300)
-      throw new Failure(`The products could not be listed: ${describeAnswer(answer)}`);
+      throw new Failure(`The products could not be listed: ${describeLastAnswer(answer)}`);
     const { items } = productPageSchema.parse(answer.body);
     products.push(...items);
     if (items.length < pageSize) break;

@@ -72,3 +72,26 @@ test('every second round runs backwards', () => {
       .join(''),
   ).toBe('abccbaabc');
 });
+
+const starved = { doubts: [{ code: 'starved' as const, text: 'The machine was starved.' }] };
+
+test.each([
+  ['{ figure: half-done-orders, max: 0 }', 'money', 'undecided'],
+  ['{ figure: lost-orders, max: 0 }', 'money', 'fails'],
+  ['{ invariants: hold }', 'order: no order is PENDING for more than 30 s (found: 2)', 'undecided'],
+  ['{ invariants: hold }', 'money', 'fails'],
+])('on a starved machine, %s with the broken invariant "%s" is: %s', (expectation, law, verdict) => {
+  const invariants = { ok: false, count: 1, broken: [law] };
+  const trial = newTrialForTest({ 'lost-orders': 1, 'half-done-orders': 2 }, { ...starved, invariants });
+  expect(newReportForTest(`question: q\nexpect: [${expectation}]`, { default: [trial] }).verdict).toBe(
+    verdict,
+  );
+});
+
+test('an expectation names the rounds that break it', () => {
+  const report = newReportForTest(fileWith('{ figure: p99, max: 20ms }'), {
+    a: rounds(10, 99),
+    b: rounds(1, 2),
+  });
+  expect(report.expectations.map(({ failedRounds }) => failedRounds)).toEqual([[2], undefined]);
+});

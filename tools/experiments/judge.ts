@@ -27,6 +27,7 @@ export function judge(
       line: source.lineOf(expectation.path),
       variant,
       ...check(expectation, trialsOf(variant), trialsOf),
+      ...findFailedRounds(expectation, trialsOf(variant)),
     })),
   );
   const has = (verdict: ExperimentVerdict): boolean => checked.some((one) => one.verdict === verdict);
@@ -100,13 +101,33 @@ function check(
   return { verdict: 'undecided', observed: `${found.observed}, in a doubtful trial` };
 }
 
-/** Lost money and lost orders are facts, whether or not the trial went as planned. */
+function findFailedRounds(
+  expectation: Expectation,
+  trials: readonly TrialReport[],
+): Pick<ExpectationReport, 'failedRounds'> {
+  if ('other' in expectation) return {};
+  const breaks = (trial: TrialReport): boolean =>
+    check(expectation, [{ ...trial, doubts: [] }], () => []).verdict === 'fails';
+  const failedRounds = trials.flatMap((trial, index) => (breaks(trial) ? index + 1 : []));
+  return failedRounds.length === 0 ? {} : { failedRounds };
+}
+
+/** The invariants that only set a deadline, such as `no order is PENDING for more than 30 s`. */
+const deadlineInvariant = / for more than [\d.]+ s\b/;
+
+/** Lost money and lost orders are facts in any trial. Unfinished work is not, on a machine that had no time for it. */
 function isDamage(expectation: Expectation, trials: readonly TrialReport[]): boolean {
-  if (expectation.kind === 'invariants') return expectation.hold;
-  if (expectation.kind !== 'bounds' || definitionOf(expectation.figure).source !== 'orders') return false;
-  return trials.some(
-    ({ figures }) => (figures[keyOf(expectation.figure)] ?? 0) > (expectation.max ?? Infinity),
-  );
+  return trials.some(({ figures, invariants, doubts }) => {
+    const hadTime = doubts.every(({ code }) => code !== 'starved');
+    if (expectation.kind === 'invariants')
+      return (
+        expectation.hold && invariants?.broken.some((law) => hadTime || !deadlineInvariant.test(law)) === true
+      );
+    if (expectation.kind !== 'bounds') return false;
+    const { figure, max = Infinity } = expectation;
+    const isFact = figure.figure === 'lost-orders' || (figure.figure === 'half-done-orders' && hadTime);
+    return isFact && (figures[keyOf(figure)] ?? 0) > max;
+  });
 }
 
 function checkInvariants(shouldHold: boolean, trials: readonly TrialReport[]): Finding {

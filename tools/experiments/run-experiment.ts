@@ -1,6 +1,5 @@
 import { availableParallelism, totalmem } from 'node:os';
 import { readVersion } from '#bootstrap/folders.mjs';
-import { Failure } from '#client/failure.js';
 import type {
   ExperimentEvent,
   ExperimentReport,
@@ -10,8 +9,7 @@ import type {
 import type { Experiment, Variant } from './file/experiment.js';
 import { judge } from './judge.js';
 import type { ShopProvider } from './shop/experiment-shop.js';
-import { awaitRecovery } from './trial/aftermath.js';
-import { runTrial } from './trial/run-trial.js';
+import { runTrialIn } from './trial/run-trial.js';
 
 export const settleMs = {
   /** The order service resumes the orders of a crashed instance within this time. */
@@ -48,11 +46,8 @@ export async function runExperiment(
   const done: { variant: Variant; stage: number; trial: TrialReport }[] = [];
   for (const { variant, round } of order) {
     emit({ kind: 'trial', number: done.length + 1, of: order.length, variant: variant.name, round });
-    const shop = await shops.open(variant, report);
-    if (!(await awaitRecovery(shop)))
-      throw new Failure('The shop is not healthy: `tristate members` shows its processes.');
-    const { report: trial } = await runTrial(shop, variant, options);
-    done.push({ variant, stage: shop.stage, trial });
+    const { report: trial, stage } = await runTrialIn(shops, variant, options);
+    done.push({ variant, stage, trial });
     if (isAsNew(variant, trial) && done.length < order.length) continue;
     report('stop', '');
     await shops.discard();

@@ -33,6 +33,11 @@ export interface ServicesContext {
 /** Set to `low`, it saves most of the CPU time of tests that open many accounts. */
 const passwordCost = process.env['TRISTATE_PASSWORD_COST'];
 
+/** The environment for the launcher of a shop whose passwords protect nothing. */
+export function withCheapPasswords(): NodeJS.ProcessEnv {
+  return { ...process.env, TRISTATE_PASSWORD_COST: passwordCost ?? 'low' };
+}
+
 export const stateMarker = 'TRISTATE_STATE_ID';
 
 /**

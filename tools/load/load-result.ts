@@ -30,6 +30,8 @@ export interface LoadResult {
   readonly total: LoadCounts;
   readonly seconds: readonly LoadCounts[];
   readonly sendDelay: Histogram;
+  /** The part of the delay that the load tester caused. */
+  readonly takeUpDelay: Histogram;
   readonly backEnds: ReadonlyMap<string, Histogram>;
   readonly kinds: ReadonlyMap<string, KindResult>;
   readonly clients: ClientCounts;
@@ -95,11 +97,8 @@ export interface TalliedLoad {
   readonly requests: readonly MeasuredRequest[];
 }
 
-export function toResult(
-  plan: LoadPlan,
-  { takeUpDelay, overLimit, rejections, ...tallied }: TalliedLoad,
-): LoadResult {
-  const { total, sendDelay } = tallied;
+export function toResult(plan: LoadPlan, { overLimit, rejections, ...tallied }: TalliedLoad): LoadResult {
+  const { total, sendDelay, takeUpDelay } = tallied;
   const inSecond = (count: number): number => (count / plan.durationMs) * 1000;
   const rates = {
     asked: plan.loop.kind === 'open' ? inSecond(total.due) : undefined,

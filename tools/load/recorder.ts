@@ -82,7 +82,10 @@ export class Recorder {
   }
 
   due(request: TimedRequest): void {
-    if (request.dueMs >= 0) this.secondOf(request).due += 1;
+    if (request.dueMs < 0) return;
+    const second = this.secondOf(request);
+    second.due += 1;
+    second.takeUpDelay.record((request.takenUpMs - request.dueMs) * 1000);
   }
 
   sent(request: TimedRequest): void {
@@ -91,7 +94,6 @@ export class Recorder {
     const second = this.secondOf(request);
     if (request.sentMs < this.durationMs) second.sent += 1;
     second.sendDelay.record((request.sentMs - request.dueMs) * 1000);
-    second.takeUpDelay.record((request.takenUpMs - request.dueMs) * 1000);
   }
 
   retried(request: TimedRequest): void {

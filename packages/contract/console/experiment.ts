@@ -68,7 +68,7 @@ export interface StepMark {
 }
 
 export interface Doubt {
-  readonly code: 'never-acted' | 'step-late' | 'load-late' | 'no-response' | 'unmeasured';
+  readonly code: 'starved' | 'never-acted' | 'step-late' | 'load-late' | 'no-response' | 'unmeasured';
   readonly text: string;
 }
 
@@ -99,6 +99,8 @@ export interface ExpectationReport {
   readonly variant: string;
   readonly verdict: ExperimentVerdict;
   readonly observed: string;
+  /** The rounds that break it, counted from 1, also if they are doubtful. Absent if no single round does. */
+  readonly failedRounds?: readonly number[];
 }
 
 /** The progress of `tristate run --events`, one JSON object on each line. */

@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { neverActed, newReportForTest, newTrialForTest } from '#experiments/report-for-test.js';
 import { renderExperiment } from './experiment-html.js';
 import { renderJunit } from './experiment-junit.js';
+import { describeExperiment } from './experiment-text.js';
 
 const markup = '</title></pre>]]><script>"&';
 const quoted = JSON.stringify(markup);
@@ -26,4 +27,15 @@ test('the page loads nothing', () => {
 
 test('JUnit counts a failed expectation as a failure, and all that is undecided as errors', () => {
   expect(renderJunit(report)).toContain('<testsuites tests="4" failures="1" errors="2">');
+});
+
+test('a report of a starved machine says so before its figures, and shows the round that failed', () => {
+  const doubts = [{ code: 'starved' as const, text: 'The machine was starved.' }];
+  const starved = newReportForTest('question: q\nrounds: 2\nexpect: [{ figure: p99, max: 20ms }]', {
+    default: [newTrialForTest({ p99: 1 }), newTrialForTest({ p99: 30 }, { doubts })],
+  });
+  expect(describeExperiment(starved)).toMatch(
+    /^q\n\n! This machine was too busy for 1 of 2 trials.*not met in round 2/s,
+  );
+  expect(renderExperiment(starved)).toMatch(/too busy.*<table.*<h2>Round 2 over time.*<summary>Round 1</s);
 });

@@ -9,9 +9,17 @@ import {
   maxRateOf,
 } from '#pictures/course.js';
 import { formatFigure, formatRange } from '#pictures/figure-text.js';
+import { notableRounds } from '#pictures/notable-rounds.js';
 import { toSvgText, type Shape } from '#pictures/shape.js';
 import { drawDiagram } from '#protocols/trace/diagram/diagram.js';
-import { describeMethod, describeVerdict, labelOf, listWarnings, verdictSigns } from './experiment-text.js';
+import {
+  describeMethod,
+  describeObserved,
+  describeVerdict,
+  labelOf,
+  listWarnings,
+  verdictSigns,
+} from './experiment-text.js';
 import { outcomesLegend, renderLegend, renderReportPage } from '#pictures/report-page.js';
 
 const style = `
@@ -98,8 +106,10 @@ function renderCells({ spreads, unit, winner }: FigureReport, names: readonly st
   return cells.join('');
 }
 
-/** The variants side by side, on common scales. Further rounds are folded. */
-function renderRounds({ variants, rounds }: ExperimentReport): string[] {
+/** The variants side by side, on common scales. Rounds without anything notable are folded. */
+function renderRounds(report: ExperimentReport): string[] {
+  const { variants, rounds } = report;
+  const shown = notableRounds(report);
   const courses = variants.flatMap(({ trials }) => trials.map(({ course }) => course));
   const [maxRate, maxMs] = [maxRateOf(courses), maxLatencyOf(courses)];
   const instances = [...new Set(courses.flatMap(({ servedBy }) => Object.keys(servedBy)))].sort();
@@ -115,16 +125,19 @@ function renderRounds({ variants, rounds }: ExperimentReport): string[] {
       ),
     ];
   };
-  return Array.from({ length: rounds }, (_, round) => {
+  const folded = Array.from({ length: rounds }, (_, index) => index + 1).filter(
+    (round) => !shown.includes(round),
+  );
+  return [...shown, ...folded].map((round) => {
     const cards = variants.flatMap((variant) => {
-      const course = variant.trials[round]?.course;
+      const course = variant.trials[round - 1]?.course;
       const plots = course === undefined ? [] : renderCourse(course);
       // A single variant has the room for its plots side by side.
       return variants.length === 1 ? plots : `<h3>${titleOf(variant)}</h3>${plots.join('\n')}`;
     });
     const grid = `<div class="variants">${cards.map((card) => `<article>${card}</article>`).join('\n')}</div>`;
-    if (round > 0) return `<details><summary>Round ${round + 1}</summary>${grid}</details>`;
-    return `<h2>${rounds > 1 ? 'Round 1 over time' : 'Over time'}</h2>${grid}`;
+    if (folded.includes(round)) return `<details><summary>Round ${round}</summary>${grid}</details>`;
+    return `<h2>${rounds > 1 ? `Round ${round} over time` : 'Over time'}</h2>${grid}`;
   });
 }
 
@@ -132,12 +145,16 @@ function titleOf({ name, stage }: VariantReport): string {
   return escapeHtml(name) + (name.endsWith(String(stage)) ? '' : ` <span>stage ${stage}</span>`);
 }
 
-function renderChecks({ expectations, variants }: ExperimentReport): string {
+function renderChecks(report: ExperimentReport): string {
+  const { expectations, variants } = report;
   if (expectations.length === 0) return '';
-  const rows = expectations.map(({ verdict, variant, text, observed }) => {
-    const cells = [...(variants.length > 1 ? [variant] : []), text, observed].map(
-      (cell) => `<td>${escapeHtml(cell)}</td>`,
-    );
+  const rows = expectations.map((expectation) => {
+    const { verdict, variant, text } = expectation;
+    const cells = [
+      ...(variants.length > 1 ? [variant] : []),
+      text,
+      describeObserved(expectation, report),
+    ].map((cell) => `<td>${escapeHtml(cell)}</td>`);
     return `<tr class="${verdict}"><td title="${verdict}">${verdictSigns[verdict]}</td>${cells.join('')}</tr>`;
   });
   return `<h2>Expectations</h2><div class="wide"><table class="checks">${rows.join('\n')}</table></div>`;

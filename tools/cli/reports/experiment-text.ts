@@ -1,4 +1,9 @@
-import type { ExperimentReport, ExperimentVerdict, FigureReport } from '#contract/console/experiment.js';
+import type {
+  ExpectationReport,
+  ExperimentReport,
+  ExperimentVerdict,
+  FigureReport,
+} from '#contract/console/experiment.js';
 import { formatSpread } from '#pictures/figure-text.js';
 import { alignColumns, renderTable } from '../text-table.js';
 
@@ -12,14 +17,14 @@ const maxColumns = 3;
 
 export function describeExperiment(report: ExperimentReport): string {
   const { question, expectations, variants } = report;
-  const checked = expectations.map(({ verdict, text, variant, observed }) => [
-    `${verdictSigns[verdict]} ${variants.length > 1 ? `${variant}: ` : ''}${text}`,
-    observed,
+  const checked = expectations.map((one) => [
+    `${verdictSigns[one.verdict]} ${variants.length > 1 ? `${one.variant}: ` : ''}${one.text}`,
+    describeObserved(one, report),
   ]);
   const parts = [
     [question],
+    listWarnings(report).map((text) => `! ${text}`),
     [...describeFigures(report), describeMethod(report)],
-    [...listWarnings(report).map((text) => `! ${text}`)],
     alignColumns(checked),
     [`${verdictSigns[report.verdict]} ${describeVerdict(report)}`],
   ];
@@ -27,6 +32,14 @@ export function describeExperiment(report: ExperimentReport): string {
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.join('\n'))
     .join('\n\n');
+}
+
+export function describeObserved(
+  { observed, failedRounds = [] }: ExpectationReport,
+  { rounds }: ExperimentReport,
+): string {
+  if (rounds === 1 || failedRounds.length === 0) return observed;
+  return `${observed}; not met in ${failedRounds.length === 1 ? 'round' : 'rounds'} ${failedRounds.join(', ')}`;
 }
 
 function describeFigures({ figures, variants }: ExperimentReport): string[] {
@@ -66,7 +79,16 @@ export function describeMethod({ rounds, variants }: ExperimentReport): string {
 }
 
 /** Doubts and broken invariants, also where no expectation asks for them. */
-export function listWarnings({ variants, rounds }: ExperimentReport): string[] {
+export function listWarnings(report: ExperimentReport): string[] {
+  const trials = report.variants.flatMap((variant) => variant.trials);
+  const starved = trials.filter(({ doubts }) => doubts.some(({ code }) => code === 'starved')).length;
+  const summary =
+    `This machine was too busy for ${trials.length === 1 ? 'the trial' : `${starved} of ${trials.length} trials`}, ` +
+    'so the figures may describe the machine instead of the shop. Stop other programs, and run the experiment again.';
+  return [...(starved === 0 ? [] : [summary]), ...listTrialWarnings(report)];
+}
+
+function listTrialWarnings({ variants, rounds }: ExperimentReport): string[] {
   return variants.flatMap(({ name, trials }) =>
     trials.flatMap(({ doubts, invariants }, index) => {
       const where = [

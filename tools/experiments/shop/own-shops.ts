@@ -6,6 +6,7 @@ import type { Cleanup } from '#hosts/cleanup.js';
 import { needsProxy, plannedTargets, proxyValues } from '#hosts/disturbance.js';
 import { openLocalHost } from '#hosts/open-host.js';
 import { publicPorts } from '#launcher/plan.js';
+import { withCheapPasswords } from '#launcher/services.js';
 import { shopValues } from '#launcher/shop-values.js';
 import { findStateFolder } from '#launcher/state-folder.js';
 import { defaultStage, type ChosenValues } from '#launcher/topology.js';
@@ -126,6 +127,8 @@ function startShop(
     detached: true,
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     execArgv: [],
+    // Its accounts have random passwords and live for minutes. No scenario of a load logs in.
+    env: withCheapPasswords(),
   });
   const exited = once(launcher, 'exit');
   const ready = new Promise<readonly string[]>((resolve, reject) => {

@@ -53,6 +53,6 @@ export class Adjustments {
     }
     const { frontDoor } = await control.balancing.change(merged);
     if (!(await waitForStrategy(shop.url, frontDoor)))
-      throw new Failure(`nginx did not change to ${frontDoor}.`);
+      throw new Failure(`nginx did not change to ${frontDoor} in time.`);
   }
 }

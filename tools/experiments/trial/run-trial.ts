@@ -1,6 +1,10 @@
-import type { Doubt, TrialPhase, TrialReport } from '#contract/console/experiment.js';
+import type { CustomerSession } from '#client/customer-session.js';
+import { Failure } from '#client/failure.js';
+import type { TrialPhase, TrialReport } from '#contract/console/experiment.js';
+import type { Target } from '#hosts/disturbance.js';
 import { besideLoad } from '#hosts/load/beside-load.js';
 import { planShopLoad, type ShopLoad } from '#hosts/load/shop-load.js';
+import type { CpuUse } from '#hosts/observe/cpu-use.js';
 import { checkInvariants } from '#hosts/observe/invariants.js';
 import type { LoadPlan } from '#load/load-plan.js';
 import type { LoadResult } from '#load/load-result.js';
@@ -13,10 +17,11 @@ import { courseOf } from '../figures/course.js';
 import { keyOf, type Figure } from '../figures/figure.js';
 import type { Observation } from '../figures/observation.js';
 import type { Load } from '../file/schema.js';
-import type { ExperimentShop } from '../shop/experiment-shop.js';
+import type { ExperimentShop, ShopProvider } from '../shop/experiment-shop.js';
 import { Adjustments } from './adjustments.js';
 import { awaitRecovery, measureSize, readSettledOrders } from './aftermath.js';
 import { watchDatabaseWork } from './database-work.js';
+import { doubtsOfLoad, probeCpu, watchCpu } from './doubts.js';
 import { findHitOrder } from './hit-order.js';
 import { prepareOwnReads } from './own-reads.js';
 import { runTimeline, type TimelineResult } from './timeline.js';
@@ -33,10 +38,95 @@ export interface Trial {
   readonly load: LoadResult;
 }
 
-/** The load is late if more than this share of its requests left with more than this delay. */
-const late = { share: 0.01, delayMs: 100 } as const;
 const shapeSteps = 5;
 const wavePeriods = 3;
+
+/** A failure before the first request of the load. Another attempt distorts no figure. */
+class SetUpFailure extends Failure {}
+
+const maxSetUps = 3;
+
+/** Opens the shop of a variant, and runs a trial. A set-up that fails is repeated, in a new shop if that is possible. */
+export async function runTrialIn(
+  shops: ShopProvider,
+  variant: Variant,
+  options: TrialOptions,
+): Promise<Trial & { readonly stage: number }> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      const shop = await asSetUp(openHealthy(shops, variant, options));
+      return { ...(await runTrial(shop, variant, options)), stage: shop.stage };
+    } catch (error) {
+      if (!(error instanceof SetUpFailure)) throw error;
+      if (attempt === maxSetUps) throw new Failure(describeSetUps(error, shops), { cause: error });
+      options.report('stop', `the set-up failed, and is repeated: ${error.message.split('\n')[0]}`);
+      await shops.discard();
+    }
+  }
+}
+
+function describeSetUps({ message }: Failure, { target }: ShopProvider): string {
+  const advice =
+    target === undefined
+      ? 'If this machine is busy, stop other programs and run it again. `tristate doctor` checks the installation.'
+      : `Check the shop at ${target} with \`tristate status\`, and run it again.`;
+  return `The set-up of a trial failed ${maxSetUps} times. ${advice}\nThe last failure: ${message}`;
+}
+
+async function asSetUp<T>(work: Promise<T>): Promise<T> {
+  try {
+    return await work;
+  } catch (error) {
+    throw error instanceof Failure ? new SetUpFailure(error.message, { cause: error }) : error;
+  }
+}
+
+async function openHealthy(
+  shops: ShopProvider,
+  variant: Variant,
+  { report }: TrialOptions,
+): Promise<ExperimentShop> {
+  const shop = await shops.open(variant, report);
+  if (await awaitRecovery(shop)) return shop;
+  throw new Failure('The shop did not become healthy within a minute.');
+}
+
+interface SetUp {
+  readonly plan: LoadPlan;
+  readonly customers: readonly CustomerSession[];
+  readonly adjustments: Adjustments;
+  readonly targets: readonly Target[];
+  readonly watchOwnReads: Awaited<ReturnType<typeof prepareOwnReads>> | undefined;
+}
+
+const needs = (figures: readonly Figure[], ...sources: FigureSource[]): boolean =>
+  figures.some((one) => sources.includes(definitionOf(one).source));
+
+async function setUp(
+  shop: ExperimentShop,
+  variant: Variant,
+  { figures, report }: TrialOptions,
+): Promise<SetUp> {
+  const { host } = shop;
+  const { strategy, consistency } = variant.load;
+  const adjustments = new Adjustments(host);
+  try {
+    for (const adjustment of variant.adjustments) await adjustments.add(adjustment);
+    // Without a control plane, the shop has started with the strategy.
+    if (strategy !== undefined && host.can.has('control-plane'))
+      await adjustments.add({ verb: 'balance', change: { frontDoor: strategy } });
+    report('visitors', '');
+    const visitors = await planShopLoad(host.shop, toShopLoad(variant.load, shop.otherUrls));
+    const watchOwnReads = needs(figures, 'own-reads')
+      ? await prepareOwnReads(host.shop, consistency)
+      : undefined;
+    return { ...visitors, adjustments, watchOwnReads, targets: await host.listTargets() };
+  } catch (error) {
+    // The next attempt would take these changes for the shop's own settings.
+    await adjustments.restore().catch(() => undefined);
+    throw error;
+  }
+}
 
 /** Runs the load and the timeline of a variant once, lets the shop settle, and computes the figures. */
 export async function runTrial(
@@ -46,15 +136,10 @@ export async function runTrial(
 ): Promise<Trial> {
   const { host } = shop;
   const { figures, settleMs, report } = options;
-  const adjustments = new Adjustments(host);
-  const { strategy } = variant.load;
-  for (const adjustment of variant.adjustments) await adjustments.add(adjustment);
-  // Without a control plane, the shop has started with the strategy.
-  if (strategy !== undefined && host.can.has('control-plane'))
-    await adjustments.add({ verb: 'balance', change: { frontDoor: strategy } });
-  report('visitors', '');
-  const { plan, customers } = await planShopLoad(host.shop, toShopLoad(variant.load, shop.otherUrls));
-  const { timeline, ...underLoad } = await observe(shop, variant, { plan, adjustments }, options);
+  const prepared = await asSetUp(setUp(shop, variant, options));
+  const { customers, adjustments } = prepared;
+  const cpuBefore = await probeCpu(shop);
+  const { timeline, cpu, ...underLoad } = await observe(shop, variant, prepared, options);
   const size = await measureSize(shop);
   report('settle', '');
   await awaitRecovery(shop);
@@ -63,6 +148,7 @@ export async function runTrial(
   const seen = { ...underLoad, size, orders };
   const order = await findHitOrder(host.control, seen, timeline.marks);
   const verdict = await checkInvariants(host.control);
+  const allCpu = [...cpuBefore, ...cpu, ...(await probeCpu(shop))];
   const broken =
     verdict?.laws.filter(({ ok }) => !ok).map(({ name, actual }) => `${name} (found: ${actual})`) ?? [];
   return {
@@ -71,7 +157,7 @@ export async function runTrial(
       figures: Object.fromEntries(figures.map((figure) => [keyOf(figure), measureFigure(figure, seen)])),
       course: courseOf(seen, timeline.marks),
       invariants: verdict === undefined ? null : { ok: verdict.ok, count: verdict.laws.length, broken },
-      doubts: [...timeline.doubts, ...doubtsOfLoad(seen.load)],
+      doubts: [...doubtsOfLoad(seen.load, allCpu), ...timeline.doubts],
       ...(order !== undefined && { order }),
     },
   };
@@ -105,19 +191,16 @@ function shapeOf({ shape: kind, rate, peak = rate, duration }: Load): RateShape 
 type UnderLoad = Pick<Observation, 'ownReads' | 'database'> & {
   readonly load: LoadResult;
   readonly timeline: TimelineResult;
+  readonly cpu: readonly CpuUse[];
 };
 
 /** Runs the load, and beside it the timeline and the observers that the figures need. */
 async function observe(
   shop: ExperimentShop,
-  { steps, load: { consistency, pods } }: Variant,
-  { plan, adjustments }: { readonly plan: LoadPlan; readonly adjustments: Adjustments },
+  { steps, load: { pods } }: Variant,
+  { plan, adjustments, targets, watchOwnReads }: SetUp,
   { figures, report }: TrialOptions,
 ): Promise<UnderLoad> {
-  const needs = (...sources: FigureSource[]): boolean =>
-    figures.some((one) => sources.includes(definitionOf(one).source));
-  const targets = await shop.host.listTargets();
-  const watchOwnReads = needs('own-reads') ? await prepareOwnReads(shop.host.shop, consistency) : undefined;
   const seconds = plan.durationMs / 1_000;
   const onProgress = ({ atMs }: LoadProgress): void =>
     report('load', atMs < 0 ? 'warm-up' : `${Math.min(seconds, Math.round(atMs / 1_000))} of ${seconds} s`);
@@ -129,25 +212,11 @@ async function observe(
       Promise.all([
         runTimeline(steps, { shop, targets, adjustments }, clock),
         watchOwnReads?.(clock),
-        needs('metrics', 'postgres') ? watchDatabaseWork(shop, targets, clock) : undefined,
+        needs(figures, 'metrics', 'postgres') ? watchDatabaseWork(shop, targets, clock) : undefined,
+        watchCpu(shop, clock),
       ]),
     { onProgress, send: pods === undefined ? undefined : shop.loadInCluster?.(pods) },
   );
-  const [timeline, ownReads, database] = done;
-  return { load, timeline, ownReads, database };
-}
-
-function doubtsOfLoad({ sendDelay, total }: LoadResult): Doubt[] {
-  const lateCount =
-    sendDelay.count * sendDelay.shareAbove(late.delayMs * 1_000) + (total.errors['not-sent'] ?? 0);
-  if (lateCount > late.share * total.due) {
-    const percent = Math.min(100, Math.round((lateCount / total.due) * 100));
-    const text =
-      `The load was late: ${percent} % of the requests left more than ${late.delayMs} ms after their time, or never. ` +
-      'Lower the rate, or stop other programs.';
-    return [{ code: 'load-late', text }];
-  }
-  return total.latency.count > 0
-    ? []
-    : [{ code: 'no-response', text: 'No request got its expected response.' }];
+  const [timeline, ownReads, database, cpu] = done;
+  return { load, timeline, ownReads, database, cpu };
 }

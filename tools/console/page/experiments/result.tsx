@@ -3,6 +3,7 @@ import type { JSX } from 'preact';
 import type { ExperimentReport, FigureReport } from '#contract/console/experiment.js';
 import type { RunSummary } from '#contract/console/runs.js';
 import { formatFigure, formatRange } from '#pictures/figure-text.js';
+import { notableRounds } from '#pictures/notable-rounds.js';
 import { Phrase } from './phrase.js';
 import { texts } from './texts.js';
 import { CoursePlots, Warnings } from './trial.js';
@@ -120,9 +121,10 @@ function Expectations({ report: { expectations, variants } }: ReportProps): JSX.
 }
 
 /** The variants of one round side by side, on common scales. */
-export function Plots({ report: { variants, rounds } }: ReportProps): JSX.Element {
+export function Plots({ report }: ReportProps): JSX.Element {
+  const { variants, rounds } = report;
   const t = texts();
-  const round = useSignal(0);
+  const round = useSignal((notableRounds(report)[0] ?? 1) - 1);
   const compared = variants.flatMap(({ trials }) => trials.map(({ course }) => course));
   return (
     <section class="experiment-plots">

@@ -14,6 +14,7 @@ import { inChinese } from '../shell/chinese-invariants.js';
 import { translations } from '../shell/language.js';
 
 const chineseDoubts: Readonly<Record<Doubt['code'], string>> = {
+  starved: '本机的 CPU 被其他程序占满。请停止这些程序，然后重新运行。',
   'never-acted': '时间线中的一个步骤没有生效。',
   'step-late': '时间线中的一个步骤开始得太晚。',
   'load-late': '负载发送得太晚。请降低速率，或停止其他程序。',

@@ -1,0 +1,25 @@
+import { expect, test } from '@jest/globals';
+import { newCounts } from '#load/load-result.js';
+import { Histogram } from '#protocols/histogram.js';
+import { doubtsOfLoad } from './doubts.js';
+
+const quiet = { cores: 2, idle: 1.5, loadTester: 0.1, shop: { monolith: 0.4 }, others: 0 };
+const starved = { ...quiet, idle: 0, others: 1.5 };
+const overloaded = { ...quiet, idle: 0, loadTester: 0.3, shop: { monolith: 1, postgres: 0.6 }, others: 0.1 };
+const testerAtLimit = { ...overloaded, loadTester: 0.95, shop: { monolith: 0.95 } };
+
+test.each([
+  ['a quiet machine', [quiet, quiet], 1, 1, []],
+  ['a starved machine, although the load was on time', [quiet, starved, starved], 1, 1, ['starved']],
+  ['one busy second', [quiet, starved, quiet], 1, 1, []],
+  ['an overload by the file that makes the load late', [overloaded, overloaded], 300, 1, []],
+  ['an overload by the file without any response', [overloaded, overloaded], 1, 0, []],
+  ['a load tester at its limit', [testerAtLimit, testerAtLimit], 300, 1, ['load-late']],
+  ['a late load without an explanation', [quiet, quiet], 300, 1, ['load-late']],
+  ['an idle shop without any response', [quiet, quiet], 1, 0, ['no-response']],
+])('%s', (_, cpu, lateMs, responses, codes) => {
+  const [takeUpDelay, total] = [new Histogram(), newCounts()];
+  takeUpDelay.record(lateMs * 1_000);
+  if (responses > 0) total.latency.record(1_000);
+  expect(doubtsOfLoad({ takeUpDelay, total }, cpu).map(({ code }) => code)).toEqual(codes);
+});

@@ -1,0 +1,66 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Doubt } from '#contract/console/experiment.js';
+import type { LoadClock } from '#hosts/load/beside-load.js';
+import { fullCore, isFull, isStarved, newCpuMeter, type CpuUse } from '#hosts/observe/cpu-use.js';
+import type { LoadResult } from '#load/load-result.js';
+import type { ExperimentShop } from '../shop/experiment-shop.js';
+
+const sampleMs = 1_000;
+/** A single second may be the start of a program. */
+const minStarvedSamples = 2;
+/** The load is late if the load tester took up more than this share of the requests with more than this delay. */
+const late = { share: 0.01, delayMs: 100 } as const;
+
+/** The use of the CPU in each second of the measurement. Empty for a shop whose processes are unknown. */
+export async function watchCpu({ state }: ExperimentShop, clock: LoadClock): Promise<CpuUse[]> {
+  if (state === undefined) return [];
+  await clock.until(-sampleMs);
+  const takeUse = newCpuMeter(state);
+  const samples: CpuUse[] = [];
+  while (clock.nowMs < clock.durationMs - sampleMs / 2 && (await clock.until(clock.nowMs + sampleMs)))
+    samples.push(takeUse());
+  return samples;
+}
+
+/** A shop of the user may run on this machine, and would look like another program. So it is measured at rest. */
+export async function probeCpu({ state }: ExperimentShop): Promise<CpuUse[]> {
+  if (state !== undefined) return [];
+  const takeUse = newCpuMeter(undefined);
+  await delay(sampleMs);
+  return [takeUse()];
+}
+
+/** Reasons to distrust the figures. An overload that the load itself causes is none: it is the result. */
+export function doubtsOfLoad(
+  { takeUpDelay, total }: Pick<LoadResult, 'takeUpDelay' | 'total'>,
+  cpu: readonly CpuUse[],
+): Doubt[] {
+  const starved = doubtsOfMachine(cpu);
+  if (starved.length > 0) return starved;
+  const isOverloaded = cpu.some(
+    (use) => isFull(use) || Object.values(use.shop).some((one) => one >= fullCore),
+  );
+  const isTesterBusy = cpu.some(({ loadTester }) => loadTester >= fullCore);
+  // Waiting for a connection is left out: the shop causes it.
+  const lateShare = takeUpDelay.shareAbove(late.delayMs * 1_000);
+  if (lateShare > late.share && (isTesterBusy || !cpu.some(isFull))) {
+    const text =
+      `The load was late: ${Math.round(lateShare * 100)} % of the requests left more than ${late.delayMs} ms after their time. ` +
+      'Lower the rate, or stop other programs.';
+    return [{ code: 'load-late', text }];
+  }
+  return total.latency.count > 0 || isOverloaded
+    ? []
+    : [{ code: 'no-response', text: 'No request got its expected response.' }];
+}
+
+export function doubtsOfMachine(cpu: readonly CpuUse[]): Doubt[] {
+  const starved = cpu.filter(isStarved);
+  const [first] = starved;
+  if (first === undefined || starved.length < Math.min(minStarvedSamples, cpu.length)) return [];
+  const others = starved.reduce((sum, use) => sum + use.others, 0) / starved.length;
+  const text =
+    `The machine was starved: other programs took ${others.toFixed(1)} of its ${first.cores} cores, ` +
+    `and left none idle, in ${starved.length} of ${cpu.length} measurements.`;
+  return [{ code: 'starved', text }];
+}

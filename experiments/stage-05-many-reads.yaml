@@ -5,7 +5,7 @@ about: >-
   order that was just confirmed. Set consistency to read-your-writes, and these stale reads disappear.
 zh:
   question: 副本能替主库分担读请求吗？
-  about: 收益：读请求由副本响应。代价：副本延迟时，以 eventual 级别读取的顾客看不到刚刚确认的订单。把 consistency 改为 read-your-writes，这些过期读就会消失。
+  about: 收益：读请求由副本响应。代价：副本延迟时，按最终一致性（eventual）读取的顾客看不到刚刚确认的订单。把 consistency 改为 read-your-writes，这些过期读就会消失。
 load: { rate: 100, duration: 5s, warm-up: 2s, scenario: { browse: 1, hot-sku: 1 }, consistency: eventual }
 variants:
   stage 4: { shop: { stage: 4 } }

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=experiment.schema.json
-question: How many SQL statements do hot and absent products cause?
+question: How many SQL statements do hot and missing products cause?
 about: >-
   Gain: the cache answers for the popular product, and knows which products do not exist. Price: one more server,
   which can be stale, slow or down. "tristate lab cache" attacks it.

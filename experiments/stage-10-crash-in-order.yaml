@@ -5,7 +5,7 @@ about: >-
   retries. Gain: the coordinator finishes each order from its log. Price: more processes, and a log write in each order.
 zh:
   question: 进程崩溃后，谁来完成它的订单？
-  about: 一次短暂的锁让订单停在付款这一步，此时所有接单实例都被杀死，而且没有顾客重试。收益：协调者依据日志完成每个订单。代价：进程更多，每个订单多一次日志写入。
+  about: 一次短暂的锁让订单停在付款这一步，此时所有接单实例都被强制终止，而且没有顾客重试。收益：协调者依据日志完成每个订单。代价：进程更多，每个订单多一次日志写入。
 load: { rate: 20, duration: 6s, warm-up: 2s, clients: 6, scenario: order }
 variants:
   stage 9: { shop: { stage: 9 } }

@@ -47,6 +47,15 @@ export function describeMatrix(console: () => ConsoleUnderTest, { theme, languag
       ).toEqual([]);
   });
 
+  itIfRecorded('shows all stages on a phone, without scrolling sideways', async () => {
+    const page = await open('');
+    await page.setViewportSize({ width: 390, height: 844 });
+    const edges = await page
+      .locator('[data-cell]')
+      .evaluateAll((all) => all.map((one) => one.getBoundingClientRect().right));
+    expect(Math.max(...edges)).toBeLessThanOrEqual(390);
+  });
+
   itIfRecorded('opens the run of a cell, and from there its experiment', async () => {
     const page = await open('');
     const { id, experiment, unit, cells } = recording.matrix[0]!;
@@ -56,6 +65,10 @@ export function describeMatrix(console: () => ConsoleUnderTest, { theme, languag
     const dialog = page.getByRole('dialog');
     await dialog.locator('.course').first().waitFor();
     expect(await dialog.locator('.cell-run > p > b').first().innerText()).toBe(formatFigure(value, unit));
+    expect(await dialog.locator('.row-plot .chosen text').allTextContents()).toEqual([
+      formatFigure(value, unit),
+      `${stage}`,
+    ]);
     expect(await dialog.locator('.step text').allTextContents()).toEqual(
       course.marks.map(({ label }) => label),
     );

@@ -58,6 +58,7 @@ export interface StartedShop {
   readonly url: string;
   /** URLs of the other instances, if clients choose one. */
   readonly otherUrls: readonly string[];
+  readonly stage: number;
   readonly stageName: string;
   readonly users: readonly SeededUser[];
 }
@@ -194,7 +195,8 @@ export class LocalShop {
     this.run.update({ phase: 'ready' });
     const [, ...otherPorts] = publicPorts(this.values, port);
     const otherUrls = otherPorts.map((other) => `http://localhost:${other}`);
-    return { url: this.url, otherUrls, stageName: this.values.stage.name, users };
+    const { number: stage, name: stageName } = this.values.stage;
+    return { url: this.url, otherUrls, stage, stageName, users };
   }
 
   private async plan(): Promise<ShopPlan> {

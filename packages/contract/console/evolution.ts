@@ -30,6 +30,8 @@ export interface MatrixRow {
   /** The shipped experiment whose load and timeline the runs have. */
   readonly experiment: string;
   readonly unit: FigureUnit;
+  /** A stage withstands the pressure up to this value. Absent for a price without a limit. */
+  readonly limit?: number;
   /** In the order of `stages`. */
   readonly cells: readonly MatrixCell[];
 }

@@ -194,7 +194,8 @@ function describeCrash(language: keyof typeof words) {
     await shown('.theatre .verdict:not(.live)');
     expect(await talk.screen.locator('.band').count()).toBe(3);
     expect(await textOf('.order-figures b')).toContain(committed);
-    const told: string[] = [];
+    await shown('.told .position');
+    const told: string[] = [await textOf('.told')];
     for (let step = await talk.screen.locator('.space-time .step').count(); step > 0; step -= 2) {
       await talk.screen.keyboard.press('ArrowRight');
       told.push(await textOf('.told'));

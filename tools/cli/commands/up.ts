@@ -192,38 +192,27 @@ function describeStart(started: StartedLauncher, state: StateFolder): unknown {
 }
 
 function welcome(
-  { url, otherUrls, stageName, users, consoleAddress }: StartedLauncher,
+  { url, otherUrls, stage, stageName, users, consoleAddress }: StartedLauncher,
   state: StateFolder,
   detached: boolean,
 ): string {
   const at = stateArgument(state.path);
-  const [first] = users;
-  const login = JSON.stringify({ owner: first?.owner, password: first?.password });
-  const order = '{"items":[{"sku":"\'$SKU\'","quantity":1}]}';
-  const json = "-H 'content-type: application/json'";
   const stop = `npx tristate down${at}`;
-  return `${consoleAddress === undefined ? '' : describeConsole(consoleAddress, at)}
-The shop (${stageName}) is open.
+  return `
+The shop is running at stage ${stage} (${stageName}).
 
   ${otherUrls.length === 0 ? 'front door' : 'instances '}     ${column([url, ...otherUrls])}
   API docs       ${url}/api/docs
   users          ${column(users.map(({ owner, password }) => `${owner} / ${password}`))}
   admin token    in ${state.adminTokenPath}
 
-Place an order:
-
-  TOKEN=$(curl --noproxy localhost -s ${url}/api/tokens ${json} -d '${login}' | sed 's/.*"token":"\\([^"]*\\)".*/\\1/')
-  SKU=$(curl --noproxy localhost -s '${url}/api/products?pageSize=1' | sed 's/.*"sku":"\\([^"]*\\)".*/\\1/')
-  curl --noproxy localhost -i ${url}/api/orders ${json} -H "Authorization: Bearer $TOKEN" -H "Idempotency-Key: $(date +%s)" \\
-    -d '${order}'
-
-or: npx tristate order${at} --count 5, npx tristate status${at}, npx tristate verify${at}
+Try: npx tristate order${at} --count 5, npx tristate status${at}, npx tristate verify${at}
 
 ${detached ? `Stop it with: ${stop}` : `Stop it with Ctrl-C here, or elsewhere with: ${stop}`}
-`;
+${consoleAddress === undefined ? '' : describeConsole(consoleAddress, at)}`;
 }
 
-/** The first and most visible lines: most users need nothing else. */
+/** The last and most visible lines: most users need nothing else. */
 function describeConsole(address: string, at: string): string {
   return `
 console  ${process.stdout.isTTY ? styleText('bold', address) : address}

@@ -48,7 +48,7 @@ export const gainRows: readonly RowDefinition[] = [
   {
     id: 'database-hangs',
     pressure: 'The database hangs for 10 s',
-    measure: 'time without an order',
+    measure: 'checkout downtime',
     run: 'database-hangs',
     figure: 0,
     limits: { good: 7_000, bad: 9_000 },
@@ -56,15 +56,15 @@ export const gainRows: readonly RowDefinition[] = [
   {
     id: 'searches',
     pressure: 'Searches',
-    measure: 'rows read for each',
+    measure: 'rows read per search',
     run: 'searches',
     figure: 0,
     limits: { good: 80, bad: 150 },
   },
   {
     id: 'hot-products',
-    pressure: 'Hot and absent products',
-    measure: 'SQL statements for each read',
+    pressure: 'Hot and missing products',
+    measure: 'SQL statements per read',
     run: 'hot-products',
     figure: 0,
     limits: { good: 0.4, bad: 0.8 },
@@ -79,7 +79,7 @@ export const gainRows: readonly RowDefinition[] = [
   },
   {
     id: 'orders-down',
-    pressure: 'All order takers die',
+    pressure: 'The order service is down',
     measure: 'product reads that fail',
     run: 'orders-down',
     figure: 0,
@@ -106,7 +106,7 @@ export const priceRows: readonly RowDefinition[] = [
   },
   {
     id: 'latency',
-    pressure: 'Time of an order',
+    pressure: 'Order latency',
     measure: 'median, without a fault',
     run: 'orders-down',
     figure: 1,

@@ -149,7 +149,7 @@ function toStageFigures(
 function toRow(row: RowDefinition, pressures: readonly Pressure[], runs: readonly MatrixRun[]): MatrixRow[] {
   const figure = pressures.find(({ name }) => name === row.run)?.figures[row.figure];
   if (figure === undefined) return [];
-  const { id, pressure, measure } = row;
+  const { id, pressure, measure, limits } = row;
   const experiment = experimentOf[row.run];
   const cells = runs
     .filter((run) => run.experiment === experiment)
@@ -165,6 +165,7 @@ function toRow(row: RowDefinition, pressures: readonly Pressure[], runs: readonl
       isGain: gainRows.includes(row),
       experiment,
       unit: definitionOf(figure).unit,
+      ...(limits !== undefined && { limit: limits.good }),
       cells,
     },
   ];

@@ -2,7 +2,7 @@ import { translations } from '../shell/language.js';
 import { Link } from '../shell/link.js';
 import type { AnyLabTexts } from './lab-texts.js';
 
-const texts = translations({ all: 'All labs' }, { all: '全部实验' });
+const texts = translations({ all: 'All labs' }, { all: '全部专题' });
 
 export function LabHeader({
   topic,

@@ -7,7 +7,7 @@ import { inOrder, viewOf } from './lab-views.js';
 
 const texts = translations(
   { heading: 'Labs on the running shop', running: 'runs now' },
-  { heading: '在运行中的商店上做实验', running: '正在运行' },
+  { heading: '在运行中的商店上演示各个专题', running: '正在运行' },
 );
 
 /** All labs with their questions. */

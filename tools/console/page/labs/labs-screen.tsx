@@ -8,7 +8,7 @@ import { LabPage } from './lab-page.js';
 
 const texts = translations(
   { loading: 'Loading the labs …', unknown: 'There is no lab of this name.' },
-  { loading: '正在加载实验……', unknown: '没有这个名称的实验。' },
+  { loading: '正在加载专题……', unknown: '没有这个名称的专题。' },
 );
 
 const HeartbeatCourse = lazy(async () => (await import('./heartbeat/heartbeat-course.js')).HeartbeatCourse);

@@ -5,8 +5,8 @@ import { frame } from '../shell/live.js';
 import { isOperator } from '../shell/session.js';
 
 const texts = translations(
-  { process: 'Process', kill: 'Kill', pause: 'Pause for 5 s', heal: 'End all faults' },
-  { process: '进程', kill: '杀死', pause: '暂停 5 秒', heal: '结束所有故障' },
+  { process: 'Choose a process', kill: 'Kill', pause: 'Pause for 5 s', heal: 'End all faults' },
+  { process: '选择进程', kill: '强制终止', pause: '暂停 5 秒', heal: '结束所有故障' },
 );
 
 const pauseMs = 5_000;
@@ -17,16 +17,17 @@ export function ProcessActs() {
   const chosen = useSignal('');
   if (!isOperator.value) return null;
   const names = frame.value?.nodes.map(({ name }) => name) ?? [];
-  const name = names.includes(chosen.value) ? chosen.value : (names[0] ?? '');
+  const name = names.includes(chosen.value) ? chosen.value : '';
   const act = (body: object): void =>
     void call('POST', `/api/processes/${name}`, body).catch(() => undefined);
   return (
-    <>
+    <section class="acts-on-shop">
       <select
         aria-label={t.process}
         value={name}
         onChange={(event) => (chosen.value = event.currentTarget.value)}
       >
+        <option value="">{t.process}</option>
         {names.map((one) => (
           <option key={one}>{one}</option>
         ))}
@@ -40,6 +41,6 @@ export function ProcessActs() {
       <button type="button" onClick={healAll}>
         {t.heal}
       </button>
-    </>
+    </section>
   );
 }

@@ -93,9 +93,9 @@ export function Screen() {
         <button type="button" aria-pressed={isBlack.value} onClick={() => blacken(!isBlack.value)}>
           {isBlack.value ? t.notBlack : t.black}
         </button>
-        <ProcessActs />
       </section>
       <Outline />
+      <ProcessActs />
       <OwnTalk />
     </div>
   );

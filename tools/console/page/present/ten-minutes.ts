@@ -26,7 +26,7 @@ The shop begins as one process with one database. An order is one local transact
 But the call of the customer is remote, and can still time out.
 
 /stages/4
-More customers need more instances, and a load balancer in front of them. Now an instance can die, and hardly anyone notices.
+A shop that must stay open needs more instances, and a load balancer in front of them. Now an instance can die, and hardly anyone notices.
 So why not stop at stage 4?
 
 /stages/all?focus=4
@@ -52,8 +52,8 @@ Its requests go to inventory-2.
 This order uses two-phase commit, and its coordinator crashes after the decision. Press "Buy".
 The customer waits longer, but the shop confirms the order.
 
-/orders/latest?fault=coordinator-crash
-The messages of this order: the key → shows them one by one.
+/orders/latest?fault=coordinator-crash&step=decision
+The messages of this order, at the moment of the decision. The key → shows what follows.
 The decision is on disk, and the coordinator crashes before it sends it. Three branches keep their locks.
 The standby takes over after a second, reads the log, and finishes the order.
 
@@ -70,11 +70,11 @@ Press "Check money and stock". After all these faults, every invariant holds.
 
 /
 ! heal
-每一次远程调用都有三种结果：成功、失败、超时。购物篮里有两个马克杯。点击“支付”，商店确认订单。
+每一次远程调用都有三种结果：成功、失败、超时。购物车里有两个马克杯。点击“支付”，商店确认订单。
 
 /?basket=MUG-BLU-1*2+SOLD-OUT
 ! heal
-现在购物篮里还有已售罄的月亮灯。点击“支付”。订单失败：钱和库存都没有变动。
+现在购物车里还有已售罄的月亮灯。点击“支付”。订单失败：钱和库存都没有变动。
 
 /?fault=lost-response&retry=manual
 ! heal
@@ -85,7 +85,7 @@ Press "Check money and stock". After all these faults, every invariant holds.
 商店最初是一个进程和一个数据库。订单是一个本地事务，不会只完成一半。但顾客的调用是远程的，仍然可能超时。
 
 /stages/4
-顾客增多，需要更多实例，前面还需要负载均衡。现在一个实例宕机，几乎没有人察觉。那么，为什么不停在阶段 4？
+商店要持续营业，就需要更多实例，前面还需要负载均衡。现在一个实例宕机，几乎没有人察觉。那么，为什么不停在阶段 4？
 
 /stages/all?focus=4
 每一行是一种压力，每一列是一个阶段，每一格是一次实测。请沿着阶段 4 这一列往下看。
@@ -94,7 +94,7 @@ Press "Check money and stock". After all these faults, every invariant holds.
 
 /stages/all
 沿着醒目的蓝色格子逐级往下看：之后的每一步都解决一种压力。只有阶段 2 看不出变化，它的收益需要第二台电脑。
-醒目的橙色是这一步引入的问题：副本带来过期读，拆分数据库带来半完成的订单。
+醒目的橙色是这一步带来的新问题：副本带来过期读，拆分数据库带来半完成的订单。
 最后几行是时间和内存上的代价。所以，遇到某种压力时再走那一步，不要提前。
 
 /stages/10
@@ -108,13 +108,13 @@ Press "Check money and stock". After all these faults, every invariant holds.
 ! heal
 这个订单使用两阶段提交，它的协调者会在决定后崩溃。点击“支付”。顾客等得更久，但商店确认了订单。
 
-/orders/latest?fault=coordinator-crash
-这是该订单的消息，按 → 键逐条显示。决定已写入磁盘，协调者在发送之前崩溃。三个分支仍持有锁。
+/orders/latest?fault=coordinator-crash&step=decision
+这是该订单的消息，停在做出决定的那一刻，按 → 键继续。决定已写入磁盘，协调者在发送之前崩溃。三个分支仍持有锁。
 备用协调者一秒后接管，读取日志，完成订单。
 
 /labs/cap
 ! heal
-CAP：一致还是可用？点击“运行”。副本被隔离，主库被杀死。
+CAP：一致还是可用？点击“运行”。副本被隔离，主库被强制终止。
 一种模式拒绝订单，另一种模式丢失已确认的订单。
 
 /

@@ -29,7 +29,7 @@ const texts = translations(
       orders: '剧场',
       stages: '演进',
       experiments: '实验',
-      labs: '实验室',
+      labs: '专题',
       load: '压测',
     },
     navigation: '页面',

@@ -16,7 +16,7 @@ const texts = translations(
   {
     visitor: '访客',
     operator: '操作员',
-    explanation: '操作员可以注入故障、运行实验、切换阶段。',
+    explanation: '操作员可以注入故障、运行实验和专题、切换阶段。',
     field: '登录码或管理员令牌',
     where: '以下命令会输出登录码：',
     open: '成为操作员',

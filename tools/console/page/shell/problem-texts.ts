@@ -37,7 +37,7 @@ const texts = translations<ProblemTexts>(
     'validation-failed': '缺少某个值，或值无效。',
     'not-found': '未找到。',
     'unknown-order': '商店没有此订单的事件，它只保留最近订单的事件。',
-    'run-in-progress': '有实验或压测正在运行，请先停止它。',
+    'run-in-progress': '有实验、专题或压测正在运行，请先停止它。',
     'switch-in-progress': '正在切换阶段，请等待商店就绪。',
     'unknown-run': '此次运行不存在。',
     'unknown-process': '商店没有这个名称的进程。',

@@ -6,6 +6,7 @@ import { OutcomeMark } from '../parts/outcome-mark.js';
 import { parameter, setParameters } from '../shell/address.js';
 import { brokenOf, checkInvariants, type CheckedInvariants } from '../shell/invariants.js';
 import { money } from '../shell/language.js';
+import { Link } from '../shell/link.js';
 import { shop } from '../shell/live.js';
 import { describeProblem } from '../shell/problem-texts.js';
 import { isOperator } from '../shell/session.js';
@@ -33,8 +34,12 @@ export function Screen() {
   const latest = orders.value.slice(0, shownCards).flatMap(cardsOf).slice(0, shownCards);
   return (
     <div class="shop">
-      <h1>{texts().heading}</h1>
+      <header>
+        <h1>{texts().heading}</h1>
+        <Link to="/stages">{texts().toStages}</Link>
+      </header>
       <section class="shelf">
+        {products.value.length === 0 && <p class="muted">{texts().loading}</p>}
         {products.value.map((product) => (
           <ProductTile key={product.sku} product={product} />
         ))}

@@ -6,6 +6,8 @@ type Names = Readonly<Record<string, string | undefined>>;
 export const texts = translations(
   {
     heading: 'Every remote call ends in one of three ways',
+    toStages: 'How this shop grows in ten stages →',
+    loading: 'Loading the products …',
     success: 'Success',
     failure: 'Failure',
     timeout: 'Timeout',
@@ -44,6 +46,8 @@ export const texts = translations(
   },
   {
     heading: '每一次远程调用都有三种结果',
+    toStages: '这家商店如何历经十个阶段 →',
+    loading: '正在加载商品……',
     success: '成功',
     failure: '失败',
     timeout: '超时',

@@ -3,8 +3,10 @@ import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import type { MatrixRow, MatrixRun } from '#contract/console/evolution.js';
 import { formatFigure } from '#pictures/figure-text.js';
+import { drawRow } from '#pictures/matrix.js';
 import { CoursePlots, Warnings } from '../experiments/trial.js';
 import { Dialog } from '../parts/dialog.js';
+import { Picture } from '../parts/picture.js';
 import { call, type ApiError } from '../shell/api.js';
 import { Link } from '../shell/link.js';
 import { describeProblem } from '../shell/problem-texts.js';
@@ -17,7 +19,7 @@ interface CellRunProps {
   readonly close: () => void;
 }
 
-/** The recorded run behind a cell. Its plots have the scales of the whole row. */
+/** The figure of a cell beside those of the other stages, and its recorded run in the scales of the whole row. */
 export function CellRun({ row, index, close }: CellRunProps): JSX.Element {
   const t = texts();
   const runs = useSignal<readonly MatrixRun[]>([]);
@@ -39,11 +41,17 @@ export function CellRun({ row, index, close }: CellRunProps): JSX.Element {
           <b>{formatFigure(value, row.unit)}</b> {measure}{' '}
           <span class="muted">{before && t.before(before.stage, formatFigure(before.value, row.unit))}</span>
         </p>
+        <Picture shape={drawRow(row, stage, t.atEachStage(measure))} />
+        <p class="muted">
+          {t.atEachStage(measure)} ·{' '}
+          {row.limit === undefined ? t.lowerIsBetter : t.limit(formatFigure(row.limit, row.unit))}
+        </p>
         {run === undefined ? (
           <p class="muted">{problem.value === undefined ? '…' : describeProblem(problem.value)}</p>
         ) : (
           <>
             <Warnings trial={run} />
+            <p class="muted requests">{t.requests}</p>
             <CoursePlots course={run.course} compared={runs.value.map(({ course }) => course)} />
           </>
         )}

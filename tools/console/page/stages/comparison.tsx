@@ -24,12 +24,14 @@ export function Comparison({ recording }: { readonly recording: Recording }): JS
         <h1>{t.heading}</h1>
         <p>
           <span class="rating good">{t.withstands}</span> <span class="rating bad">{t.suffers}</span>{' '}
-          <span class="muted">{t.lowerIsBetter}</span>
+          <span class="rating cured">{t.legend.cured}</span>{' '}
+          <span class="rating broken">{t.legend.broken}</span>
         </p>
       </header>
       <Matrix recording={recording} focus={Number(parameter('focus'))} />
       <p class="muted">
-        {t.stage2} {hasDoubts ? t.doubtful : t.opens}
+        {t.lowerIsBetter} {t.stage2}{' '}
+        <span class={hasDoubts ? undefined : 'hint'}>{hasDoubts ? t.doubtful : t.opens}</span>
       </p>
       <p class="muted origin">
         {t.recorded(date, machine.cores, Math.round(machine.memoryMb / mbPerGb))}{' '}

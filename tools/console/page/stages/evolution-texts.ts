@@ -26,10 +26,10 @@ export const texts = translations(
   {
     heading: '细看一种压力：一个实例宕机',
     load: (rate: number, orders: number, seconds: number) =>
-      `每秒 ${rate} 个请求，其中 ${orders} 个是订单，持续 ${seconds} 秒。中途杀死一个接收订单的实例。`,
+      `每秒 ${rate} 个请求，其中 ${orders} 个是订单，持续 ${seconds} 秒。中途强制终止一个接收订单的实例。`,
     stage: '阶段',
     confirmed: '随时间确认的订单',
-    outage: '无订单时间',
+    outage: '无法下单时长',
     outcomes: '请求',
     latency: 'p50 · p99',
     processes: '进程',

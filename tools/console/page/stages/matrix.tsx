@@ -69,7 +69,7 @@ function Row({ row, focus }: { readonly row: MatrixRow; readonly focus: number }
         const cell = `${row.id}-${stage}`;
         const classes = [rating, change, stage === focus && 'focus'].filter(Boolean);
         return (
-          <td key={stage} class={classes.join(' ')} style={cellStyleOf(row, index)}>
+          <td key={stage} data-stage={stage} class={classes.join(' ')} style={cellStyleOf(row, index)}>
             <button type="button" data-cell={cell} onClick={() => setParameters({ cell })}>
               {formatFigure(value, row.unit) + (rating === 'doubtful' ? ' ?' : '')}
               {change !== undefined && <small>{texts().changes[change]}</small>}

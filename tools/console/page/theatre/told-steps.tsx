@@ -1,3 +1,5 @@
+import { useEffect } from 'preact/hooks';
+import { parameter } from '../shell/address.js';
 import { duration } from '../shell/language.js';
 import { labelsOf } from './labels.js';
 import type { Picture, StepRow } from './picture.js';
@@ -7,6 +9,10 @@ import { labelWords, sentences, texts } from './texts.js';
 
 /** The selected step of each order in plain words. Without one, the steps that decide the order. */
 export function ToldSteps({ pictures }: { readonly pictures: readonly Picture[] }) {
+  const decision = parameter('step') === 'decision' ? pictures[0]?.steps.find(isDecision)?.number : undefined;
+  useEffect(() => {
+    if (decision !== undefined) select(decision);
+  }, [decision]);
   return (
     <div class="told" aria-live="polite">
       {pictures.map((picture, index) => (
@@ -68,6 +74,12 @@ function Summary({ picture, isAlone }: ToldStepProps) {
       )}
     </div>
   );
+}
+
+function isDecision({ entry: { step: entry } }: StepRow): boolean {
+  if (entry.kind !== 'local') return false;
+  const { what } = entry.event;
+  return what.kind === 'logged' && /^(commit|abort)/.test(what.record);
 }
 
 /** Steps after which the order goes on differently: decisions, faults and takeovers. */

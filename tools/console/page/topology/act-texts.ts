@@ -14,8 +14,8 @@ export const actTexts = translations<Readonly<Record<NodeAct['act'], readonly [s
     undrain: ['End drain', 'It gets requests again'],
   },
   {
-    kill: ['杀死', '立即结束，随后重新启动'],
-    keepDown: ['保持停止', '杀死该进程，30 秒内不重新启动'],
+    kill: ['强制终止', '立即结束，随后重新启动'],
+    keepDown: ['保持停止', '强制终止该进程，30 秒内不重新启动'],
     pause: ['暂停 5 秒', '停止运行，但连接保持打开'],
     slow: ['变慢', '30 秒内每个请求等待 200 毫秒，健康检查保持正常'],
     fail: ['出错', '30 秒内一半的请求被拒绝，健康检查保持正常'],

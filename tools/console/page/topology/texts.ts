@@ -104,7 +104,7 @@ export const texts = translations(
     unanswered: '无响应',
     requests: '打开本页以来的请求',
     scale: (calls: number) => `1 个点 = ${calls} 次调用`,
-    choose: '选择一个进程，查看其状态，或将其杀死、变慢。',
+    choose: '选择一个进程，查看其状态，或将其强制终止、变慢。',
     close: '关闭',
     controlPlane: (state: string) => `控制平面：${state}`,
     console: (state: string) => `控制台：${state}`,

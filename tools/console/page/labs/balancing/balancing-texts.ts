@@ -38,7 +38,7 @@ export const balancingTexts = labTexts<(typeof balancingLab)['params'], Balancin
   {
     topic: '负载均衡',
     question: '请求分给哪个实例？',
-    explanation: '每种策略都收到相同的请求，后面是实验自己启动的四个相同后端。',
+    explanation: '每种策略都收到相同的请求，后面是本专题自己启动的四个相同后端。',
     params: {
       scenario: '后端',
       strategies: '策略',

@@ -22,7 +22,7 @@ export const cacheTexts = labTexts<(typeof cacheLab)['params'], CacheEvent>(
     choices: {
       attack: {
         penetration: 'one absent product',
-        random: 'many absent products',
+        random: 'many missing products',
         breakdown: 'a popular product expires',
         avalanche: 'all products expire at once',
         'redis-down': 'Redis stops',

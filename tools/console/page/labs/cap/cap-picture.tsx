@@ -12,11 +12,13 @@ const texts = translations(
       timeout: 'unknown',
       lost: 'confirmed, lost',
     },
+    unchecked: { success: 'confirmed', lost: 'lost: checked later' },
     empty: 'Orders appear here while the replicas are cut off.',
   },
   {
     modes: { flush: '写入等待副本', none: '写入不等待' },
     kinds: { success: '已确认且保留', failure: '已拒绝', timeout: '未知', lost: '已确认但丢失' },
+    unchecked: { success: '已确认', lost: '丢失：稍后核对' },
     empty: '副本被隔离期间的订单会显示在这里。',
   },
 );
@@ -41,6 +43,12 @@ export function CapPicture(props: PictureProps) {
     <div class="acts two">
       {modes.map(([mode, name], index) => {
         const count = counts[index] ?? countOrders([], mode);
+        const has = (code: CapEvent['code']): boolean =>
+          events.some((event) => event.code === code && 'synchronous' in event && event.synchronous === mode);
+        const isChecked = has('mode');
+        const names = { ...t.kinds, ...(!isChecked && t.unchecked) };
+        // A zero would claim what the lab has not counted yet.
+        const isKnown = (kind: MarkKind): boolean => isChecked || (has('orders') && kind !== 'lost');
         return (
           <section key={mode} class="act">
             <h2>
@@ -49,7 +57,7 @@ export function CapPicture(props: PictureProps) {
             <ul class="counts pairs">
               {kinds.map((kind) => (
                 <li key={kind} class={kind}>
-                  <b>{count[kind]}</b> {t.kinds[kind]}
+                  <b>{isKnown(kind) ? count[kind] : '–'}</b> {names[kind]}
                 </li>
               ))}
             </ul>
@@ -58,7 +66,7 @@ export function CapPicture(props: PictureProps) {
               perMark={perMark}
               columns={columns}
             />
-            {events.length === 0 && <p class="muted">{t.empty}</p>}
+            {!isKnown('success') && <p class="muted">{t.empty}</p>}
           </section>
         );
       })}

@@ -36,7 +36,7 @@ export const capTexts = labTexts<(typeof capLab)['params'], CapEvent>(
       'wait-for-servers': () => '所有服务器就绪',
       'wait-for-orders': () => '顾客下单',
       'cut-replicas': () => '隔离副本',
-      'kill-primary': ({ server }) => (server === undefined ? '杀死主库' : `杀死 ${server}`),
+      'kill-primary': ({ server }) => (server === undefined ? '强制终止主库' : `强制终止 ${server}`),
       'wait-for-primary': () => '副本提升为主库',
       'wait-for-replicas': () => '所有副本跟上',
       'check-orders': () => '逐一查找订单',

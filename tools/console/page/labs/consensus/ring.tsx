@@ -4,6 +4,7 @@ import { parseActions, writeAction, type Action } from '#simulator/group/action.
 import { OutcomeMark } from '../../parts/outcome-mark.js';
 import { parameter, setParameters } from '../../shell/address.js';
 import { duration, language, translations } from '../../shell/language.js';
+import { run } from '../../shell/live.js';
 import type { PictureProps } from '../lab-view.js';
 import type { Choice, Course, Moment } from './course.js';
 import { memberName } from './member-name.js';
@@ -146,9 +147,20 @@ interface TimeProps {
 function Time({ atMs, untilMs, frameMs, isIdle }: TimeProps) {
   const t = texts();
   const isPlaying = usePlayer(atMs, untilMs, isIdle ? idlePace * frameMs : frameMs);
+  const button = useRef<HTMLButtonElement>(null);
+  const latestRun = run.value?.id;
+  const knownRun = useRef(latestRun);
+  // A run shows its course at once, also where the player is below the fold.
+  useEffect(() => {
+    if (latestRun === knownRun.current) return;
+    knownRun.current = latestRun;
+    setParameters({ at: '0' });
+    isPlaying.value = true;
+    button.current?.scrollIntoView({ block: 'nearest' });
+  }, [latestRun]);
   return (
     <>
-      <button type="button" onClick={() => (isPlaying.value = !isPlaying.value)}>
+      <button type="button" ref={button} onClick={() => (isPlaying.value = !isPlaying.value)}>
         {isPlaying.value ? t.pause : t.play}
       </button>
       <input

@@ -4,7 +4,7 @@ import { labTexts, whole } from '../lab-texts.js';
 export const failoverTexts = labTexts<(typeof failoverLab)['params'], FailoverEvent>(
   {
     topic: 'Database failover',
-    question: 'How long are orders impossible?',
+    question: 'How long is checkout down?',
     explanation: 'The primary database fails repeatedly while customers order.',
     params: { fault: 'Fault', rounds: 'Rounds', synchronous: 'A write waits for', clients: 'Customers' },
     choices: {

@@ -18,7 +18,7 @@ const texts = translations(
     chart: '租约的剩余时间，每四分之一秒一次',
     held: (remaining: string) => `租约还剩 ${remaining}。`,
     ahead: '还没有引用',
-    released: { release: '正常结束，释放用时', kill: '被杀死，释放用时' },
+    released: { release: '正常结束，释放用时', kill: '被强制终止，释放用时' },
     kept: '服务器仍持有引用。',
     empty: '每个客户端显示在这里：租约不断缩短，直到客户端续约。',
   },

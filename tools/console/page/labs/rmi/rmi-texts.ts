@@ -7,12 +7,12 @@ export const rmiTexts = labTexts<(typeof rmiLab)['params'], RmiEvent>(
     topic: 'Java RMI',
     question: 'When does a server release the objects of a crashed client?',
     explanation:
-      "Clients of Java's RMI lease their references. Half of them end regularly, the others are killed.",
+      "Clients of Java's RMI lease their references. Half of them end normally, the others are killed.",
     params: { clients: 'Clients', lease: 'Lease' },
     steps: {
       connect: ({ clients }) => (clients === undefined ? 'Connect clients' : `Connect ${clients} clients`),
       renew: () => 'Clients renew their leases',
-      release: ({ clients }) => (clients === undefined ? 'End regularly' : `${clients} end regularly`),
+      release: ({ clients }) => (clients === undefined ? 'End normally' : `${clients} end normally`),
       kill: ({ clients }) => (clients === undefined ? 'Kill the others' : `Kill ${clients}`),
     },
     verdicts: {
@@ -30,13 +30,13 @@ export const rmiTexts = labTexts<(typeof rmiLab)['params'], RmiEvent>(
   {
     topic: 'Java RMI',
     question: '客户端崩溃后，服务器何时释放它引用的对象？',
-    explanation: 'Java RMI 的客户端通过租约持有引用。一半客户端正常结束，其余被杀死。',
+    explanation: 'Java RMI 的客户端通过租约持有引用。一半客户端正常结束，其余被强制终止。',
     params: { clients: '客户端数', lease: '租约' },
     steps: {
       connect: ({ clients }) => (clients === undefined ? '连接客户端' : `连接 ${clients} 个客户端`),
       renew: () => '客户端续约',
       release: ({ clients }) => (clients === undefined ? '正常结束' : `${clients} 个正常结束`),
-      kill: ({ clients }) => (clients === undefined ? '杀死其余客户端' : `杀死 ${clients} 个`),
+      kill: ({ clients }) => (clients === undefined ? '强制终止其余客户端' : `强制终止 ${clients} 个`),
     },
     verdicts: {
       renewed: ({ clients, renewed }) => `${clients} 个客户端中有 ${renewed} 个完成续约。`,
@@ -46,8 +46,8 @@ export const rmiTexts = labTexts<(typeof rmiLab)['params'], RmiEvent>(
           : `客户端正常结束后，引用在 ${duration(maxMs)} 内释放。`,
       kill: ({ maxMs, leaseMs }) =>
         maxMs === null
-          ? `客户端被杀死后，服务器持有引用的时间超过 ${duration(leaseMs)} 的租约。`
-          : `客户端被杀死后，${duration(leaseMs)} 的租约到期，引用在 ${duration(maxMs)} 内释放。`,
+          ? `客户端被强制终止后，服务器持有引用的时间超过 ${duration(leaseMs)} 的租约。`
+          : `客户端被强制终止后，${duration(leaseMs)} 的租约到期，引用在 ${duration(maxMs)} 内释放。`,
     },
   },
 );

@@ -28,9 +28,9 @@ export const storeTexts = labTexts<(typeof storeLab)['params'], StoreLabEvent>(
     },
   },
   {
-    topic: '复制存储',
+    topic: '多副本存储',
     question: '领导者故障时，存储会丢失写入吗？',
-    explanation: '客户端读写时，复制存储的领导者反复发生故障。',
+    explanation: '客户端读写时，多副本存储的领导者反复发生故障。',
     params: { fault: '故障', rounds: '轮数', clients: '客户端数' },
     choices: { fault: { kill: '崩溃', pause: '暂停', cut: '断网', disk: '磁盘已满' } },
     steps: {

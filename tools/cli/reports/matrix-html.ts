@@ -2,7 +2,7 @@ import type { Evolution, MatrixRow, MatrixRun } from '#contract/console/evolutio
 import { escapeHtml } from '#pictures/escape-html.js';
 import { drawLatency, drawOutcomes, maxLatencyOf, maxRateOf } from '#pictures/course.js';
 import { formatFigure } from '#pictures/figure-text.js';
-import { cellStyleOf, changeAt } from '#pictures/matrix.js';
+import { cellStyleOf, changeAt, drawRow } from '#pictures/matrix.js';
 import { toSvgText } from '#pictures/shape.js';
 import { outcomesLegend } from '#pictures/report-page.js';
 
@@ -25,7 +25,9 @@ export function renderMatrix(
     return rows.length === 0 ? '' : `<tbody>${heading}${rows.join('\n')}</tbody>`;
   };
   return [
-    '<div class="wide" id="matrix"><table class="matrix">',
+    '<p id="matrix"><span class="rating good">withstands</span> <span class="rating bad">suffers</span>',
+    '<span class="rating cured">cured here</span> <span class="rating broken">broken here</span> Lower is better.</p>',
+    '<div class="wide"><table class="matrix">',
     `<thead><tr><th scope="col">Pressure</th>${head.join('')}</tr></thead>`,
     group('Pressure', true),
     group('Price', false),
@@ -38,7 +40,7 @@ function renderRow(row: MatrixRow): string {
     const change = changeAt(row, index);
     const text = `${formatFigure(value, row.unit)}${rating === 'doubtful' ? ' ?' : ''}`;
     const link = `<a href="#${anchorOf(row.experiment, stage)}">${text}${change === undefined ? '' : `<small>${change}</small>`}</a>`;
-    return `<td class="${rating} ${change ?? ''}" style="${cellStyleOf(row, index)}">${link}</td>`;
+    return `<td data-stage="${stage}" class="${rating} ${change ?? ''}" style="${cellStyleOf(row, index)}">${link}</td>`;
   });
   return `<tr><th scope="row">${escapeHtml(row.pressure)} <small>${escapeHtml(row.measure)}</small></th>${cells.join('')}</tr>`;
 }
@@ -68,6 +70,10 @@ function renderRun(
     `<div class="run" id="${anchorOf(experiment, stage)}"><article><a class="close" href="#matrix">Close</a>`,
     `<h3>Stage ${stage}: ${escapeHtml(rows[0]?.pressure ?? '')}</h3><p>${figures.join(' · ')}</p>`,
     ...doubts.map(({ text }) => `<p class="doubt">${escapeHtml(text)}</p>`),
+    ...rows.map(
+      (row) =>
+        `<p class="legend">At each stage: ${escapeHtml(row.measure)}</p>${toSvgText(drawRow(row, stage, row.measure))}`,
+    ),
     `<div class="plots"><figure>${outcomesLegend}${outcomes}</figure>`,
     `<figure><p class="legend">p99 latency</p>${latency}</figure></div>`,
     `<p class="muted">The load and the faults are those of <code>npx tristate run ${experiment}</code></p></article></div>`,

@@ -11,7 +11,8 @@
 #     TRISTATE_TRANSPORT=rpc docker compose up --detach     the services call each other over the RPC of this project
 #     docker compose down --volumes                         deletes containers and data
 #
-# Passwords and keys are generated at the first start, into volumes.
+# Passwords and keys are generated at the first start, into volumes. Mounts of this repository's files have the option z,
+# without which SELinux would keep the containers from reading them.
 
 x-hardened: &hardened
   read_only: true
@@ -242,8 +243,8 @@ services:
     volumes:
       - postgres-1:/var/lib/postgresql
       - secrets-postgres:/run/tristate:ro
-      - ./charts/tristate/files/postgres-server.sh:/opt/tristate/server.sh:ro
-      - ./deploy/postgres/databases:/opt/tristate/databases:ro
+      - ./charts/tristate/files/postgres-server.sh:/opt/tristate/server.sh:ro,z
+      - ./deploy/postgres/databases:/opt/tristate/databases:ro,z
 
   postgres-2:
     <<: *postgres
@@ -253,8 +254,8 @@ services:
     volumes:
       - postgres-2:/var/lib/postgresql
       - secrets-postgres:/run/tristate:ro
-      - ./charts/tristate/files/postgres-server.sh:/opt/tristate/server.sh:ro
-      - ./deploy/postgres/databases:/opt/tristate/databases:ro
+      - ./charts/tristate/files/postgres-server.sh:/opt/tristate/server.sh:ro,z
+      - ./deploy/postgres/databases:/opt/tristate/databases:ro,z
 
   postgres-3:
     <<: *postgres
@@ -264,8 +265,8 @@ services:
     volumes:
       - postgres-3:/var/lib/postgresql
       - secrets-postgres:/run/tristate:ro
-      - ./charts/tristate/files/postgres-server.sh:/opt/tristate/server.sh:ro
-      - ./deploy/postgres/databases:/opt/tristate/databases:ro
+      - ./charts/tristate/files/postgres-server.sh:/opt/tristate/server.sh:ro,z
+      - ./deploy/postgres/databases:/opt/tristate/databases:ro,z
 
   redis:
     <<: *hardened
@@ -655,7 +656,7 @@ services:
   # Like the console, it publishes its port on the loopback interface only.
   nginx:
     <<: *hardened
-    image: nginx:1.29
+    image: nginx:1.30
     user: '1000:1000'
     entrypoint: [bash, /opt/tristate/run.sh]
     ports:
@@ -671,7 +672,7 @@ services:
       retries: 20
     volumes:
       - nginx:/run/nginx
-      - ./deploy/nginx/run.sh:/opt/tristate/run.sh:ro
+      - ./deploy/nginx/run.sh:/opt/tristate/run.sh:ro,z
 
   # Writes the configuration of nginx after each change of the members. The container of nginx watches the file.
   front-door:
@@ -733,7 +734,7 @@ services:
     ports:
       - '127.0.0.1:${TRISTATE_PROMETHEUS_PORT:-9091}:9090'
     volumes:
-      - ./deploy/prometheus/prometheus.yml:/etc/prometheus/prometheus.yml:ro
+      - ./deploy/prometheus/prometheus.yml:/etc/prometheus/prometheus.yml:ro,z
       - prometheus:/prometheus
 
   # Collects the traces of all services in memory, and shows them.
@@ -764,9 +765,9 @@ services:
       - '127.0.0.1:${TRISTATE_GRAFANA_PORT:-3000}:3000'
     tmpfs: ['/tmp:size=64m']
     volumes:
-      - ./deploy/grafana/datasource.yml:/etc/grafana/provisioning/datasources/tristate.yml:ro
-      - ./deploy/grafana/dashboards.yml:/etc/grafana/provisioning/dashboards/tristate.yml:ro
-      - ./charts/tristate/files/dashboards:/etc/tristate/dashboards:ro
+      - ./deploy/grafana/datasource.yml:/etc/grafana/provisioning/datasources/tristate.yml:ro,z
+      - ./deploy/grafana/dashboards.yml:/etc/grafana/provisioning/dashboards/tristate.yml:ro,z
+      - ./charts/tristate/files/dashboards:/etc/tristate/dashboards:ro,z
       - grafana:/var/lib/grafana
 
 volumes:

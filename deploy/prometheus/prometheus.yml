@@ -15,4 +15,5 @@ scrape_configs:
           - order-2:8080
           - control-plane:8080
           - search:8080
-          - database-failover:8080
+          - database-failover-1:8080
+          - database-failover-2:8080

@@ -46,7 +46,7 @@ function saveImages(engine: Engine, file: string): void {
   buildFromOutput(engine, 'tristate:0.2.0');
   const pause = String.raw`FROM node:24-bookworm-slim\nUSER 65535\nENTRYPOINT ["sleep", "infinity"]\n`;
   run('bash', ['-c', `printf '${pause}' | docker build --quiet --tag tristate-pause -`], environment);
-  const images = ['tristate-pause', 'tristate:0.2.0', 'postgres:18', 'redis:8', 'nginx:1.29'];
+  const images = ['tristate-pause', 'tristate:0.2.0', 'postgres:18', 'redis:8', 'nginx:1.30'];
   run('docker', ['save', '--output', file, ...images], environment);
 }
 

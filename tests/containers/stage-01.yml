@@ -24,8 +24,8 @@ services:
     volumes:
       - postgres:/var/lib/postgresql
       - secrets-postgres:/run/tristate:ro
-      - ./charts/tristate/files/postgres-server.sh:/opt/tristate/server.sh:ro
-      - ./tests/containers/stage-01-databases:/opt/tristate/databases:ro
+      - ./charts/tristate/files/postgres-server.sh:/opt/tristate/server.sh:ro,z
+      - ./tests/containers/stage-01-databases:/opt/tristate/databases:ro,z
 
   monolith:
     image: tristate:${TRISTATE_VERSION:?}

@@ -20,7 +20,7 @@ annotations:
     - name: redis
       image: redis:8
     - name: nginx
-      image: nginx:1.29
+      image: nginx:1.30
   artifacthub.io/changes: |
     - kind: changed
       description: An additional instance restarts one workload, and a new version of the chart none.
@@ -28,6 +28,10 @@ annotations:
       description: TLS, replicas and Secrets of databases outside of the chart.
     - kind: added
       description: Alerts for Prometheus, and the timing of probes.
+    - kind: added
+      description: Global values, use as a dependency, blank keys, and user ids that OpenShift assigns.
+    - kind: security
+      description: nginx 1.30, the stable line.
     - kind: fixed
       description: The shop stays open after the drain of a node.
     - kind: fixed

@@ -1,5 +1,6 @@
 # Values of the complete shop (stage 10). Helm and the local launcher (`npm start`) both read them. The files
-# in stages/ are overlays for the earlier stages. values.schema.json rejects unknown keys.
+# in stages/ are overlays for the earlier stages. values.schema.json rejects unknown keys. A key left blank keeps
+# its default.
 
 stage:
   number: 10
@@ -228,7 +229,7 @@ image:
 images:
   postgres: postgres:18
   redis: redis:8
-  nginx: nginx:1.29
+  nginx: nginx:1.30
 
 imagePullSecrets: []
 
@@ -269,7 +270,11 @@ pods:
   # removal.
   preStopSeconds: 5
   terminationGracePeriodSeconds: 30
-  # Timing of the probes, as in Kubernetes. A pod that does not respond to `liveness` is restarted.
+  # User and group ids. fixed: those of the images. platform: none, so that the platform assigns them. auto: platform on
+  # OpenShift, unless the release already runs with fixed ids.
+  userIds: auto
+  # Timing of the probes, as in Kubernetes. A pod that does not respond to `liveness` is restarted. null or
+  # {enabled: false} removes a probe.
   probes:
     startup: { periodSeconds: 2, timeoutSeconds: 3, failureThreshold: 90 }
     liveness: { periodSeconds: 10, timeoutSeconds: 3, failureThreshold: 3 }

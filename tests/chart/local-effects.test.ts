@@ -10,6 +10,7 @@ import { openStateFolder } from '#launcher/state-folder.js';
 import { storeUrls } from '#launcher/store.js';
 import { contradictions, mergeValues, readValues, type Values } from '#launcher/topology.js';
 import { mappingOf, valueAt } from '#launcher/values/mapping.js';
+import { mainTypeOf } from '#launcher/values/schema.js';
 import { noticesWithoutEffect } from '#launcher/values/without-effect.js';
 import { chartFolder } from './tools.js';
 import { leaves, type Leaf } from './values-table.js';
@@ -55,8 +56,8 @@ function otherValue({ path, node }: Leaf, values: Values): unknown {
   if (node.enum !== undefined) return node.enum.find((choice) => choice !== value);
   if (typeof value === 'boolean') return !value;
   if (typeof value === 'number') return value + 1;
-  if (node.type === 'array') return ['other'];
-  return node.type === 'object' ? { other: 'other' } : 'other';
+  if (mainTypeOf(node) === 'array') return ['other'];
+  return mainTypeOf(node) === 'object' ? { other: 'other' } : 'other';
 }
 
 /** Arguments and environments of the services, and the settings of PostgreSQL and nginx. */

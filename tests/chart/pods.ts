@@ -20,6 +20,7 @@ export interface Container {
 export interface PodSpec {
   readonly containers: readonly Container[];
   readonly initContainers?: readonly Container[];
+  readonly imagePullSecrets?: readonly { readonly name: string }[];
   readonly affinity?: Record<string, unknown>;
   readonly nodeSelector?: Record<string, string>;
   readonly securityContext?: Record<string, unknown>;

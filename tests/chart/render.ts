@@ -13,7 +13,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { parseAllDocuments } from 'yaml';
+import { parse } from 'yaml';
 import { hashFiles, listFiles } from '#bootstrap/folders.mjs';
 import { chartFolder, findHelm, root } from './tools.js';
 
@@ -59,12 +59,15 @@ export function helm(...args: string[]): Outcome {
   return outcome;
 }
 
-function runHelm(args: readonly string[]): Outcome {
+function runHelm(args: readonly string[], input = ''): Outcome {
   const command = findHelm();
   if (command === undefined) throw new Error('there is no Helm for this machine: install Helm 4');
   const { status, stdout, stderr } = spawnSync(command, args, {
+    input,
     encoding: 'utf8',
     maxBuffer: 64 * 1024 * 1024,
+    // Helm ends within a second, and would spend a third of it on garbage collection.
+    env: { ...process.env, GOGC: 'off' },
   });
   return { status: status ?? -1, output: stdout, errors: stderr };
 }
@@ -90,13 +93,51 @@ export class ChartCopy {
     writeFileSync(place, change(existsSync(place) ? readFileSync(place, 'utf8') : ''));
   }
 
+  /** Makes `lookup` find these objects, as if they were in the cluster. */
+  install(...objects: readonly KubernetesObject[]): void {
+    const cluster = Object.fromEntries(objects.map((one) => [`${one.kind}/${one.metadata.name}`, one]));
+    this.write('files/cluster.json', () => JSON.stringify(cluster));
+    const lookup = /lookup "[^"]+" ("\w+") (\S*)\.Release\.Namespace (\((?:[^()]|\([^()]*\))*\)|[$.\w]+)/g;
+    for (const name of readdirSync(path.join(this.folder, 'templates')).filter((file) => file !== 'tests'))
+      this.write(`templates/${name}`, (text) =>
+        text.replace(lookup, 'get ($2.Files.Get "files/cluster.json" | fromJson) (print $1 "/" $3)'),
+      );
+  }
+
   template(...sets: string[]): Outcome {
-    const settings = sets.flatMap((set) => ['--set-json', set]);
-    return runHelm(['template', 'tristate', this.folder, '--namespace', 'shop', ...settings]);
+    return this.templateOf('tristate', ...sets.flatMap((set) => ['--set-json', set]));
+  }
+
+  templateOf(release: string, ...options: string[]): Outcome {
+    return runHelm(['template', release, this.folder, '--namespace', 'shop', ...options]);
   }
 
   remove(): void {
     rmSync(this.folder, { recursive: true });
+  }
+}
+
+/** Runs `helm template` with a file of these values, where blanks and numbers are read otherwise than in --set. */
+export function templateOf(release: string, values: object, ...options: string[]): Outcome {
+  return runHelm(['template', release, chartFolder, '--values', '-', ...options], JSON.stringify(values));
+}
+
+/** Renders a parent chart that has the chart as its dependencies, each with further keys such as `alias`. */
+export function templateOfParent(release: string, dependencies: readonly object[], values: object): Outcome {
+  const folder = mkdtempSync(path.join(tmpdir(), 'tristate-parent-'));
+  try {
+    cpSync(chartFolder, path.join(folder, 'charts/tristate'), { recursive: true });
+    const chart = {
+      apiVersion: 'v2',
+      name: 'classroom',
+      version: '1.0.0',
+      dependencies: dependencies.map((keys) => ({ name: 'tristate', version: '*', ...keys })),
+    };
+    writeFileSync(path.join(folder, 'Chart.yaml'), JSON.stringify(chart));
+    writeFileSync(path.join(folder, 'values.yaml'), JSON.stringify(values));
+    return runHelm(['template', release, folder]);
+  } finally {
+    rmSync(folder, { recursive: true });
   }
 }
 
@@ -107,16 +148,15 @@ export function render(file: string | undefined, ...sets: string[]): string {
   return withoutSecrets(output);
 }
 
-const parsed = new Map<string, readonly KubernetesObject[]>();
+/** By the text of one document: most of them are the same in all renderings. */
+const parsed = new Map<string, KubernetesObject | null>();
 
+/** Reads YAML 1.1 as Kubernetes does, for which `on` is a boolean. @throws Error for a duplicate key */
 export function objectsOf(rendered: string): readonly KubernetesObject[] {
-  const known = parsed.get(rendered);
-  if (known !== undefined) return known;
-  const objects = parseAllDocuments(rendered)
-    .map((document) => document.toJSON() as KubernetesObject | null)
-    .filter((object): object is KubernetesObject => object !== null);
-  parsed.set(rendered, objects);
-  return objects;
+  return rendered.split(/^---$/m).flatMap((text) => {
+    if (!parsed.has(text)) parsed.set(text, parse(text, { version: '1.1' }) as KubernetesObject | null);
+    return parsed.get(text) ?? [];
+  });
 }
 
 /** Replaces random values, which differ in each output, by a valid base64 text. */

@@ -1,13 +1,14 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { parse } from 'yaml';
+import { mainTypeOf } from '#launcher/values/schema.js';
 import { chartFolder } from './tools.js';
 
 export interface SchemaNode {
   readonly description?: string;
   /** A former name, which docs/upgrading.md lists. */
   readonly deprecated?: boolean;
-  readonly type?: string;
+  readonly type?: string | readonly string[];
   readonly maximum?: number;
   readonly enum?: readonly string[];
   readonly $ref?: string;
@@ -51,16 +52,14 @@ function leavesOf(node: SchemaNode, value: unknown, at: readonly string[]): Leaf
   )
     return [{ path: at.join('.'), node: resolved(node), value }];
   return Object.entries(properties).flatMap(([key, child]) =>
-    key === 'global' || child.deprecated
-      ? []
-      : leavesOf(child, (value as Mapping | undefined)?.[key], [...at, key]),
+    child.deprecated ? [] : leavesOf(child, (value as Mapping | undefined)?.[key], [...at, key]),
   );
 }
 
 /** The table of the chart's README. */
 export function valuesTable(): string {
   const rows = leaves().map(({ path: key, node, value }) => {
-    const kind = node.enum === undefined ? (node.type ?? '') : node.enum.join(', ');
+    const kind = node.enum === undefined ? (mainTypeOf(node) ?? '') : node.enum.join(', ');
     const shown =
       value === undefined ? '' : `\`${typeof value === 'string' ? value : JSON.stringify(value)}\``;
     return `| \`${key}\` | ${node.description ?? ''} | ${kind} | ${shown === '``' ? '' : shown} |`;

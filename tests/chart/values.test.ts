@@ -1,14 +1,26 @@
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from '@jest/globals';
+import { removableValues } from '#launcher/values/blanks.js';
 import { valuesWithOwnUnit } from '#launcher/values/former-values.js';
+import { mainTypeOf } from '#launcher/values/schema.js';
 import { sampleOf } from '../run/runs-all.js';
 import { render, template, withoutSecrets } from './render.js';
 import { chartFolder } from './tools.js';
-import { leaves, resolved, schema, valuesTable, type Leaf, type SchemaNode } from './values-table.js';
+import {
+  defaults,
+  leaves,
+  resolved,
+  schema,
+  valuesTable,
+  type Leaf,
+  type SchemaNode,
+} from './values-table.js';
 
 /** Values that no template uses: the description of the stage, and settings of the local launcher. */
 const readElsewhere = /^(stage\.(pressure|change|gain|newProblem)|postgres\.networkFaults$)/;
+/** They act only together with other values, with which customs.test.ts checks them. */
+const checkedElsewhere = /^global\./;
 
 const templates = readdirSync(path.join(chartFolder, 'templates'), { recursive: true, encoding: 'utf8' })
   .filter((name) => /\.(yaml|tpl|txt)$/.test(name))
@@ -32,14 +44,15 @@ describe('the values', () => {
   it('allow no unknown key', () => {
     const open: string[] = [];
     const look = (node: SchemaNode, at: string): void => {
-      const { properties, additionalProperties, type } = resolved(node);
+      const { properties, additionalProperties } = resolved(node);
       if (typeof additionalProperties === 'object' && at === 'values.services')
         look(additionalProperties, `${at}.*`);
-      else if (type === 'object' && properties !== undefined && additionalProperties !== false) open.push(at);
+      else if (properties !== undefined && additionalProperties !== false) open.push(at);
       for (const [key, child] of Object.entries(properties ?? {})) look(child, `${at}.${key}`);
     };
     look(schema, 'values');
-    expect(open).toEqual([]);
+    // Global values are shared with other charts.
+    expect(open).toEqual(['values.global']);
   });
 
   it('are in the schema if a template reads them', () => {
@@ -55,7 +68,10 @@ describe('the values', () => {
 
   it('all have an effect on a template', () => {
     const unnamed = leaves()
-      .filter(({ path: leaf, node }) => !readElsewhere.test(leaf) && !('const' in node))
+      .filter(
+        ({ path: leaf, node }) =>
+          !readElsewhere.test(leaf) && !checkedElsewhere.test(leaf) && !('const' in node),
+      )
       .filter(({ path: leaf }) => !isNamed(leaf));
     const unread = sampleOf(unnamed, 4)
       .filter((leaf) => !changesSomething(leaf))
@@ -63,13 +79,24 @@ describe('the values', () => {
     expect(unread).toEqual([]);
   });
 
-  it.each(
-    leaves()
-      .map(({ path: leaf }) => [leaf.split('.').slice(0, -1).join('.')] as const)
-      .filter(([at], index, all) => at !== '' && all.findIndex(([other]) => other === at) === index),
-  )('reject a misspelt key in %s', (at) => {
-    const complaint = schemaRefusal(at);
-    expect(complaint).toMatch(/additional properties|not allowed|property ?name/i);
+  const parents = [...new Set(leaves().map(({ path: leaf }) => leaf.replace(/\.?[^.]+$/, '')))].filter(
+    (at) => at !== '' && at !== 'global',
+  );
+  // Helm reports all violations of the schema at once.
+  const { errors } = template(undefined, ...parents.map((at) => `${at}.nobodyKnows=1`));
+
+  it.each(parents)('reject a misspelt key in %s', (at) => {
+    expect(errors).toContain(
+      `at '/${at.replaceAll('.', '/')}': additional properties 'nobodyKnows' not allowed`,
+    );
+  });
+
+  // UPDATE=1 rewrites the file.
+  it('are copied to files/defaults.json, from which the templates fill blanks', () => {
+    const file = path.join(chartFolder, 'files/defaults.json');
+    const expected = { removable: removableValues.source, values: defaults };
+    if (process.env['UPDATE'] === '1') writeFileSync(file, `${JSON.stringify(expected, undefined, 2)}\n`);
+    expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual(expected);
   });
 
   // UPDATE=1 rewrites the table; review the difference.
@@ -109,11 +136,11 @@ function renderedOnce(file: string): string {
 }
 
 function anotherValue(leaf: string, node: SchemaNode, value: unknown): unknown {
-  if (node.enum !== undefined) return node.enum.find((choice) => choice !== value);
+  if (node.enum !== undefined) return node.enum.findLast((choice) => choice !== value);
   if (leaf.endsWith('resources')) return { limits: { memory: '333Mi' } };
-  switch (node.type) {
+  switch (mainTypeOf(node)) {
     case 'boolean':
-      return value !== true;
+      return value === false;
     case 'integer':
       return Number(value) + (Number(value) === node.maximum ? -1 : 2);
     case 'array':
@@ -123,9 +150,4 @@ function anotherValue(leaf: string, node: SchemaNode, value: unknown): unknown {
     default:
       return 'other';
   }
-}
-
-function schemaRefusal(at: string): string {
-  const { status, errors } = template(undefined, `${at}.nobodyKnows=1`);
-  return status === 0 ? 'accepted' : errors;
 }

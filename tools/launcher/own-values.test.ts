@@ -81,11 +81,21 @@ describe('own values', () => {
     ['unknown key __proto__', { set: ['__proto__.a=3'] }],
     ['services.order.replicas is 0', { set: ['services.order.replicas=0'] }],
     ['which is reserved', { set: ['services.order.database=postgres'] }],
-    ['redis needs a value', { values: [file('redis:\n')] }],
+    ['services.search needs a value', { values: [file('services:\n  search:\n')] }],
     ['line 2', { values: [file('redis:\n\tenabled: false')] }],
     ['must contain keys and values', { values: [file('redis.enabled=false')] }],
   ])('are rejected with "%s"', async (message, options) => {
     await expect(choose(options)).rejects.toThrow(message);
+  });
+
+  test('keep their defaults where they are left blank', async () => {
+    const blank = file('redis:\nnameOverride:\norders:\n  protocol:\nservices:\n  order:\n    resources:');
+    expect(await choose({ values: [blank] })).toEqual(await choose({}));
+  });
+
+  test('have a number where Helm passes a fraction as text', async () => {
+    const { values } = await choose({ setString: ['postgres.patience=1.5'] });
+    expect(values.postgres.patience).toBe(1.5);
   });
 
   test('are reported where they have no effect', async () => {

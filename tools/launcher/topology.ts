@@ -2,6 +2,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { Failure } from '#client/failure.js';
+import { withBlanksFilled } from './values/blanks.js';
 import { contradictions } from './values/contradictions.js';
 import { servicesWithoutPlace } from './values/declared-services.js';
 import { withCurrentNames } from './values/former-values.js';
@@ -62,10 +63,8 @@ export function chooseValues(
   const defaults = withCurrentNames(chart.values, (notice) => notices.push(notice));
   const staged = stage === undefined ? undefined : readOverlay(stage);
   const ofStage = staged?.values ?? {};
-  const merged = mergeValues(
-    defaults,
-    stageWins ? overlay(own.values, ofStage) : overlay(ofStage, own.values),
-  );
+  const given = stageWins ? overlay(own.values, ofStage) : overlay(ofStage, own.values);
+  const merged = withBlanksFilled(mergeValues(defaults, given), defaults);
   const unknown = checkValues(merged, schema);
   // A service that the user has asked for together with this stage is a contradiction instead.
   const leftOut = (unknown.length > 0 ? [] : servicesWithoutPlace(merged as unknown as Values)).filter(

@@ -81,7 +81,7 @@ dist/bundle/services/{{ base $program }}/main.js
 {{- end -}}
 {{- end -}}
 {{- end -}}
-{{- $workloads := concat (keys $services | sortAlpha) (list "postgres" "store" "redis" "front-door" "console" "load" "traffic" "test") -}}
+{{- $workloads := keys .podSettings | sortAlpha -}}
 {{- range $name, $_ := .Values.pods.overrides -}}
 {{- if not (has $name $workloads) -}}
 {{- fail (printf "pods.overrides.%s names no workload: choose from %s" $name (join ", " $workloads)) -}}

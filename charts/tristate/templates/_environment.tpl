@@ -99,7 +99,7 @@ Environment of a process, in the order of tools/launcher/services.ts; a test com
 {{- end -}}
 {{- if has .service (list "monolith" (include "tristate.controlPlane" .root)) -}}
 {{- $plain = append $plain (list "TRISTATE_TOPOLOGY" (include "tristate.topology" .root)) -}}
-{{- $plain = append $plain (list "TRISTATE_ORDER_RETENTION" ($values.orders.retention | default "7d")) -}}
+{{- $plain = append $plain (list "TRISTATE_ORDER_RETENTION" $values.orders.retention) -}}
 {{- end -}}
 {{- with $values.monitoring.otlpEndpoint -}}
 {{- $plain = append $plain (list "TRISTATE_OTLP_ENDPOINT" .) -}}

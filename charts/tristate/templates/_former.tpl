@@ -1,14 +1,12 @@
 {{/* Names of earlier releases. files/former-names.json is generated from packages/contract/former-names.ts. */}}
 
 {{/*
-Moves values from their former names to the current ones, and collects notices in .formerNotices. Every template begins
-with this, since Helm promises no order among them.
+Moves values from their former names to the current ones, and collects notices in .formerNotices.
 
 A chart cannot see which file or option has set a value. If both names are set, the current one wins if it differs from
 its default. For services the former name wins, because the overlay of every stage sets the current one.
 */}}
 {{- define "tristate.adoptFormerValues" -}}
-{{- if not (hasKey . "formerNotices") -}}
 {{- $notices := list -}}
 {{- if eq (dig "registry" "replicas" 1 .Values.services | int) 0 -}}
 {{- /* These values describe a stage below 10, from a time when there was no store and only one database failover. */ -}}
@@ -36,7 +34,6 @@ its default. For services the former name wins, because the overlay of every sta
 {{- end -}}
 {{- end -}}
 {{- $_ := set . "formerNotices" $notices -}}
-{{- end -}}
 {{- end -}}
 
 {{/* Former name of a key in a Secret, or nothing. Takes (dict "root" $ "key" NAME). */}}

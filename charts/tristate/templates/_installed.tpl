@@ -5,8 +5,8 @@ Decisions that depend on what the cluster has already. Their parameters are obje
 
 {{/* Bytes of a quantity such as 2Gi. Takes the text. */}}
 {{- define "tristate.bytes" -}}
-{{- $factors := dict "" 1 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 -}}
-{{- mul (regexFind "^[0-9]+" . | int64) (get $factors (regexFind "[A-Za-z]*$" .) | int64) -}}
+{{- $factors := dict "" 1 "m" 1e-3 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 -}}
+{{- mulf (regexFind "^[0-9.]+" .) (get $factors (regexFind "[A-Za-z]*$" .)) | ceil | int64 -}}
 {{- end -}}
 
 {{/*
@@ -71,5 +71,23 @@ running service to one instance first. Takes (dict "minimum" N "installed" STATE
 {{- define "tristate.scaledReplicas" -}}
 {{- with dig "spec" "replicas" 0 .installed -}}
 {{ max (int .) (int $.minimum) }}
+{{- end -}}
+{{- end -}}
+
+{{/*
+`fixed` or `platform`, for pods.userIds=auto. A running release keeps fixed ids, which own the files in its volumes.
+Takes (dict "isOpenShift" ANY "installed" STATEFULSET).
+*/}}
+{{- define "tristate.userIds" -}}
+{{- $runsWithFixedIds := and (dig "status" "readyReplicas" 0 .installed) (dig "spec" "template" "spec" "securityContext" "runAsUser" 0 .installed) -}}
+{{- if and .isOpenShift (not $runsWithFixedIds) }}platform{{ else }}fixed{{ end -}}
+{{- end -}}
+
+{{/* Class of the volumes under a global one: existing volumes keep theirs. Takes (dict "global" CLASS "installed" STATEFULSET). */}}
+{{- define "tristate.storageClass" -}}
+{{- with dig "spec" "volumeClaimTemplates" list .installed | first -}}
+{{- dig "spec" "storageClassName" "" . -}}
+{{- else -}}
+{{- .global -}}
 {{- end -}}
 {{- end -}}

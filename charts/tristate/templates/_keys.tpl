@@ -13,6 +13,7 @@ all log-ins and sessions. Takes (dict "root" $ "found" DATA), with the data of t
 {{- end -}}
 
 {{- define "tristate.keyLayout" -}}
+{{- if not (hasKey . "keyLayout") -}}
 {{- $found := dig "data" dict (lookup "v1" "Secret" .Release.Namespace (include "tristate.keysSecret" .) | default dict) -}}
 {{- $layout := include "tristate.keyLayoutOf" (dict "root" . "found" $found) -}}
 {{- if and .Values.secrets.existingKeys $found (eq $layout "separate") -}}
@@ -22,7 +23,9 @@ all log-ins and sessions. Takes (dict "root" $ "found" DATA), with the data of t
 {{- end -}}
 {{- end -}}
 {{- end -}}
-{{- $layout -}}
+{{- $_ := set . "keyLayout" $layout -}}
+{{- end -}}
+{{- .keyLayout -}}
 {{- end -}}
 
 {{/*
@@ -56,7 +59,7 @@ The keys that a service uses beside its own, separated by commas, by the rules o
 name: secrets
 {{- if .isUsed }}
 secret:
-  secretName: {{ include "tristate.keysSecret" .root }}
+  secretName: {{ include "tristate.keysSecret" .root | quote }}
   defaultMode: 0440
   items:
     - key: admin-token

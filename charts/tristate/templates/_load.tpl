@@ -13,7 +13,7 @@ metadata:
 spec:
   {{- include "tristate.placement" . | nindent 2 }}
   securityContext:
-    {{- include "tristate.podSecurity" 1000 | nindent 4 }}
+    {{- include "tristate.podSecurity" (dict "root" .root "id" 1000) | nindent 4 }}
   containers:
     - name: {{ .component }}
       image: {{ include "tristate.image" .root }}

@@ -1,9 +1,11 @@
-{{/* Security context for the level `restricted` of Pod Security. Takes a user id. */}}
+{{/* Security context for the level `restricted` of Pod Security. Takes (dict "root" $ "id" USER_ID). */}}
 {{- define "tristate.podSecurity" -}}
 runAsNonRoot: true
-runAsUser: {{ . }}
-runAsGroup: {{ . }}
-fsGroup: {{ . }}
+{{- if eq .root.Values.pods.userIds "fixed" }}
+runAsUser: {{ .id }}
+runAsGroup: {{ .id }}
+fsGroup: {{ .id }}
+{{- end }}
 fsGroupChangePolicy: OnRootMismatch
 seccompProfile:
   type: RuntimeDefault
@@ -19,8 +21,8 @@ capabilities:
 
 {{/* Scheduling and service account of a pod. Takes (dict "root" $ "component" NAME). */}}
 {{- define "tristate.placement" -}}
-{{- $pods := include "tristate.pods" . | fromYaml -}}
-serviceAccountName: {{ include "tristate.serviceAccount" .root }}
+{{- $pods := get .root.podSettings .component -}}
+serviceAccountName: {{ include "tristate.serviceAccount" .root | quote }}
 automountServiceAccountToken: false
 enableServiceLinks: false
 terminationGracePeriodSeconds: {{ $pods.terminationGracePeriodSeconds }}
@@ -29,7 +31,7 @@ imagePullSecrets:
   {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- with $pods.priorityClassName }}
-priorityClassName: {{ . }}
+priorityClassName: {{ . | quote }}
 {{- end }}
 {{- with $pods.nodeSelector }}
 nodeSelector:
@@ -39,7 +41,7 @@ nodeSelector:
 tolerations:
   {{- toYaml . | nindent 2 }}
 {{- end }}
-{{- with mergeOverwrite (include "tristate.affinity" . | fromYaml) $pods.affinity }}
+{{- with mergeOverwrite (include "tristate.affinity" . | fromYaml) (deepCopy $pods.affinity) }}
 affinity:
   {{- toYaml . | nindent 2 }}
 {{- end }}
@@ -103,7 +105,7 @@ emptyDir:
 {{- define "tristate.keysVolume" -}}
 name: secrets
 secret:
-  secretName: {{ include "tristate.keysSecret" .root }}
+  secretName: {{ include "tristate.keysSecret" .root | quote }}
   defaultMode: 0440
   items:
     {{- range include "tristate.keyFiles" . | splitList "," }}
@@ -139,7 +141,7 @@ Passwords of a service's database roles. A service with several databases has a 
 name: database
 {{- if not $credentials }}
 secret:
-  secretName: {{ include "tristate.databaseSecret" $root }}
+  secretName: {{ include "tristate.databaseSecret" $root | quote }}
   defaultMode: 0440
   items:
     {{- range $role := $roles }}
@@ -161,9 +163,9 @@ projected:
     {{- range $role := $roles }}
     {{- $own := get $credentials $role | default (dict "secret" (include "tristate.databaseSecret" $root) "key" (printf "%s.password" $role)) }}
     - secret:
-        name: {{ $own.secret }}
+        name: {{ $own.secret | quote }}
         items:
-          - key: {{ default "password" $own.key }}
+          - key: {{ default "password" $own.key | quote }}
             path: {{ ternary (printf "%s.password" $role) "password" (ne $isSeveral "") }}
     {{- end }}
 {{- end }}
@@ -178,18 +180,18 @@ inventory uses Redis. Takes (dict "root" $ "service" NAME "role" ROLE).
 {{- $external := $values.postgres.external -}}
 {{- $usesRedis := and $values.redis.externalUrl (has .service (list "inventory" "monolith")) -}}
 {{- if and .role (not $values.postgres.enabled) $external.tls.caSecret }}
-- { name: database-ca, secret: {{ $external.tls.caSecret }}, mountPath: /run/tristate/database-ca }
+- { name: database-ca, secret: {{ $external.tls.caSecret | quote }}, mountPath: /run/tristate/database-ca }
 {{- end }}
 {{- if and $usesRedis $values.secrets.existingRedis }}
-- { name: redis, secret: {{ $values.secrets.existingRedis }}, mountPath: /run/tristate/redis }
+- { name: redis, secret: {{ $values.secrets.existingRedis | quote }}, mountPath: /run/tristate/redis }
 {{- end }}
 {{- if and $usesRedis $values.redis.caSecret }}
-- { name: redis-ca, secret: {{ $values.redis.caSecret }}, mountPath: /run/tristate/redis-ca }
+- { name: redis-ca, secret: {{ $values.redis.caSecret | quote }}, mountPath: /run/tristate/redis-ca }
 {{- end }}
 {{- if and $values.store.external (has .service (list "control-plane" "database-failover")) }}
 {{- range $name, $secret := dict "etcd" $values.secrets.existingStore "etcd-ca" $values.store.caSecret "etcd-client" $values.store.clientCertSecret }}
 {{- if $secret }}
-- { name: {{ $name }}, secret: {{ $secret }}, mountPath: /run/tristate/{{ $name }} }
+- { name: {{ $name }}, secret: {{ $secret | quote }}, mountPath: /run/tristate/{{ $name }} }
 {{- end }}
 {{- end }}
 {{- end }}

@@ -1,4 +1,4 @@
-{{- include "tristate.adoptFormerValues" . -}}
+{{- include "tristate.prepareValues" . -}}
 {{- if .Values.console.enabled }}
 {{- $context := dict "root" . "component" "console" }}
 {{- $name := printf "%s-console" (include "tristate.fullname" .) }}
@@ -44,7 +44,7 @@ spec:
     spec:
       {{- include "tristate.placement" $context | nindent 6 }}
       securityContext:
-        {{- include "tristate.podSecurity" 1000 | nindent 8 }}
+        {{- include "tristate.podSecurity" (dict "root" $ "id" 1000) | nindent 8 }}
       containers:
         - name: console
           image: {{ include "tristate.image" . }}
@@ -70,12 +70,8 @@ spec:
           ports:
             - name: http
               containerPort: 8080
-          livenessProbe:
-            httpGet: { path: /healthz, port: http }
-            {{- include "tristate.probe" (merge (dict "probe" "liveness") $context) | nindent 12 }}
-          readinessProbe:
-            httpGet: { path: /healthz, port: http }
-            {{- include "tristate.probe" (merge (dict "probe" "readiness") $context) | nindent 12 }}
+          {{- include "tristate.probe" (list $context "liveness" "httpGet: { path: /healthz, port: http }") | nindent 10 }}
+          {{- include "tristate.probe" (list $context "readiness" "httpGet: { path: /healthz, port: http }") | nindent 10 }}
           resources:
             {{- toYaml .Values.resources.console | nindent 12 }}
           securityContext:
@@ -89,7 +85,7 @@ spec:
       volumes:
         - name: secrets
           secret:
-            secretName: {{ include "tristate.keysSecret" . }}
+            secretName: {{ include "tristate.keysSecret" . | quote }}
             defaultMode: 0440
             items:
               - key: admin-token

@@ -1,4 +1,4 @@
-{{- include "tristate.adoptFormerValues" . -}}
+{{- include "tristate.prepareValues" . -}}
 {{- $context := dict "root" . "component" "front-door" }}
 {{- $name := printf "%s-front-door" (include "tristate.fullname" .) }}
 ---
@@ -54,7 +54,7 @@ spec:
       # This container writes the configuration of nginx, and signals nginx to reload it.
       shareProcessNamespace: true
       securityContext:
-        {{- include "tristate.podSecurity" 1000 | nindent 8 }}
+        {{- include "tristate.podSecurity" (dict "root" $ "id" 1000) | nindent 8 }}
       initContainers:
         # nginx does not start without a configuration.
         - name: first-configuration
@@ -70,12 +70,8 @@ spec:
           ports:
             - name: http
               containerPort: 8080
-          livenessProbe:
-            httpGet: { path: /healthz, port: http }
-            {{- include "tristate.probe" (merge (dict "probe" "liveness") $context) | nindent 12 }}
-          readinessProbe:
-            httpGet: { path: /healthz, port: http }
-            {{- include "tristate.probe" (merge (dict "probe" "readiness") $context) | nindent 12 }}
+          {{- include "tristate.probe" (list $context "liveness" "httpGet: { path: /healthz, port: http }") | nindent 10 }}
+          {{- include "tristate.probe" (list $context "readiness" "httpGet: { path: /healthz, port: http }") | nindent 10 }}
           lifecycle:
             preStop:
               sleep:
@@ -125,12 +121,12 @@ metadata:
   {{- end }}
 spec:
   {{- with .className }}
-  ingressClassName: {{ . }}
+  ingressClassName: {{ . | quote }}
   {{- end }}
   {{- with .tlsSecret }}
   tls:
     - hosts: [{{ $.Values.exposure.ingress.host | quote }}]
-      secretName: {{ . }}
+      secretName: {{ . | quote }}
   {{- end }}
   rules:
     - host: {{ .host | quote }}
@@ -162,9 +158,9 @@ metadata:
     {{- include "tristate.labels" $context | nindent 4 }}
 spec:
   parentRefs:
-    - name: {{ .gateway }}
+    - name: {{ .gateway | quote }}
       {{- with .gatewayNamespace }}
-      namespace: {{ . }}
+      namespace: {{ . | quote }}
       {{- end }}
   {{- with .hostnames }}
   hostnames:

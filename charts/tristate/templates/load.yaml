@@ -1,4 +1,4 @@
-{{- include "tristate.adoptFormerValues" . -}}
+{{- include "tristate.prepareValues" . -}}
 {{- $context := dict "root" . "component" "load" "args" (list "dist/packages/load/pod/main.js") }}
 ---
 # `tristate load --in-cluster` creates its Job from this, so that the pods have the settings of the release.

@@ -1,4 +1,4 @@
-{{- include "tristate.adoptFormerValues" . -}}
+{{- include "tristate.prepareValues" . -}}
 {{- if .Values.monitoring.serviceMonitor.enabled }}
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -6,10 +6,7 @@ kind: ServiceMonitor
 metadata:
   name: {{ include "tristate.fullname" . }}
   labels:
-    {{- include "tristate.labels" (dict "root" . "component" "") | nindent 4 }}
-    {{- with .Values.monitoring.serviceMonitor.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+    {{- include "tristate.labelsWith" (dict "root" . "labels" .Values.monitoring.serviceMonitor.labels) | nindent 4 }}
 spec:
   selector:
     matchLabels:
@@ -31,10 +28,7 @@ kind: PrometheusRule
 metadata:
   name: {{ include "tristate.fullname" . }}
   labels:
-    {{- include "tristate.labels" (dict "root" . "component" "") | nindent 4 }}
-    {{- with .Values.monitoring.prometheusRule.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+    {{- include "tristate.labelsWith" (dict "root" . "labels" .Values.monitoring.prometheusRule.labels) | nindent 4 }}
 spec:
   groups:
     - name: {{ include "tristate.fullname" . }}
@@ -77,10 +71,7 @@ kind: ConfigMap
 metadata:
   name: {{ include "tristate.fullname" . }}-dashboards
   labels:
-    {{- include "tristate.labels" (dict "root" . "component" "") | nindent 4 }}
-    {{- with .Values.monitoring.dashboards.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+    {{- include "tristate.labelsWith" (dict "root" . "labels" .Values.monitoring.dashboards.labels) | nindent 4 }}
 data:
   {{- range $path, $content := .Files.Glob "files/dashboards/*.json" }}
   {{ base $path }}: |

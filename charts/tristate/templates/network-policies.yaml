@@ -1,4 +1,4 @@
-{{- include "tristate.adoptFormerValues" . -}}
+{{- include "tristate.prepareValues" . -}}
 {{- if .Values.networkPolicy.enabled }}
 {{- $root := . }}
 {{- $fullname := include "tristate.fullname" . }}
@@ -20,6 +20,11 @@ spec:
     - ports:
         - { protocol: UDP, port: 53 }
         - { protocol: TCP, port: 53 }
+        {{- if include "tristate.isOpenShift" . }}
+        # A policy sees the port of the DNS pods, not that of their Service.
+        - { protocol: UDP, port: 5353 }
+        - { protocol: TCP, port: 5353 }
+        {{- end }}
 ---
 # The HTTP ports of the services: for nginx, probes and REST calls.
 apiVersion: networking.k8s.io/v1

@@ -1,4 +1,4 @@
-{{- include "tristate.adoptFormerValues" . -}}
+{{- include "tristate.prepareValues" . -}}
 {{- if .Values.postgres.enabled }}
 {{- $context := dict "root" . "component" "postgres" }}
 {{- $name := printf "%s-postgres" (include "tristate.fullname" .) }}
@@ -60,7 +60,7 @@ spec:
     spec:
       {{- include "tristate.placement" $context | nindent 6 }}
       securityContext:
-        {{- include "tristate.podSecurity" 999 | nindent 8 }}
+        {{- include "tristate.podSecurity" (dict "root" $ "id" 999) | nindent 8 }}
       containers:
         - name: postgres
           image: {{ .Values.images.postgres }}
@@ -88,16 +88,10 @@ spec:
             - name: postgres
               containerPort: 5432
           # Cloning a replica takes time, and a primary may wait for the promotion of another server.
-          startupProbe:
-            exec: { command: [pg_isready, -q, -h, /tmp] }
-            {{- include "tristate.probe" (merge (dict "probe" "startup") $context) | nindent 12 }}
+          {{- include "tristate.probe" (list $context "startup" "exec: { command: [pg_isready, -q, -h, /tmp] }") | nindent 10 }}
           # Restarts a server only if it runs and does not respond.
-          livenessProbe:
-            tcpSocket: { port: postgres }
-            {{- include "tristate.probe" (merge (dict "probe" "liveness") $context) | nindent 12 }}
-          readinessProbe:
-            exec: { command: [pg_isready, -q, -h, /tmp] }
-            {{- include "tristate.probe" (merge (dict "probe" "readiness") $context) | nindent 12 }}
+          {{- include "tristate.probe" (list $context "liveness" "tcpSocket: { port: postgres }") | nindent 10 }}
+          {{- include "tristate.probe" (list $context "readiness" "exec: { command: [pg_isready, -q, -h, /tmp] }") | nindent 10 }}
           {{- if include "tristate.isReplicated" . }}
           # A planned stop hands over first, so that less time passes without a primary than after a crash.
           lifecycle:
@@ -131,7 +125,7 @@ spec:
             name: {{ $name }}
         - name: database
           secret:
-            secretName: {{ include "tristate.databaseSecret" . }}
+            secretName: {{ include "tristate.databaseSecret" . | quote }}
             defaultMode: 0440
         {{- /*
         Only servers with replicas send the token. A single one that has it, or may have it under Argo CD, keeps it:
@@ -160,11 +154,11 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         {{- with .Values.persistence.storageClass }}
-        storageClassName: {{ . }}
+        storageClassName: {{ . | quote }}
         {{- end }}
         resources:
           requests:
-            storage: {{ .Values.persistence.size }}
+            storage: {{ .Values.persistence.size | quote }}
   {{- end }}
 {{- if and .Values.pods.disruptionBudget (gt (int .Values.postgres.replicas) 0) }}
 ---

@@ -1,4 +1,4 @@
-{{- include "tristate.adoptFormerValues" . -}}
+{{- include "tristate.prepareValues" . -}}
 {{- if and .Values.redis.enabled (not .Values.redis.externalUrl) }}
 {{- $context := dict "root" . "component" "redis" }}
 {{- $name := printf "%s-redis" (include "tristate.fullname" .) }}
@@ -44,7 +44,7 @@ spec:
     spec:
       {{- include "tristate.placement" $context | nindent 6 }}
       securityContext:
-        {{- include "tristate.podSecurity" 999 | nindent 8 }}
+        {{- include "tristate.podSecurity" (dict "root" $ "id" 999) | nindent 8 }}
       containers:
         - name: redis
           image: {{ .Values.images.redis }}
@@ -68,12 +68,8 @@ spec:
           ports:
             - name: redis
               containerPort: 6379
-          livenessProbe:
-            tcpSocket: { port: redis }
-            {{- include "tristate.probe" (merge (dict "probe" "liveness") $context) | nindent 12 }}
-          readinessProbe:
-            exec: { command: [redis-cli, ping] }
-            {{- include "tristate.probe" (merge (dict "probe" "readiness") $context) | nindent 12 }}
+          {{- include "tristate.probe" (list $context "liveness" "tcpSocket: { port: redis }") | nindent 10 }}
+          {{- include "tristate.probe" (list $context "readiness" "exec: { command: [redis-cli, ping] }") | nindent 10 }}
           resources:
             {{- toYaml .Values.resources.redis | nindent 12 }}
           securityContext:

@@ -1,4 +1,4 @@
-{{- include "tristate.adoptFormerValues" . -}}
+{{- include "tristate.prepareValues" . -}}
 {{/*
 Secrets are generated at the first install. An upgrade reads the existing Secrets from the cluster, and
 generates only missing keys. `helm template` and --dry-run have no access to the cluster, and generate all
@@ -65,7 +65,7 @@ data:
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  name: {{ include "tristate.serviceAccount" . }}
+  name: {{ include "tristate.serviceAccount" . | quote }}
   labels:
     {{- include "tristate.labels" $context | nindent 4 }}
   {{- with .Values.serviceAccount.annotations }}

@@ -1,4 +1,4 @@
-{{- include "tristate.adoptFormerValues" . -}}
+{{- include "tristate.prepareValues" . -}}
 {{- $root := . -}}
 {{- $callPort := ternary "rpc" "grpc" (eq .Values.transport "rpc") -}}
 {{- range $service, $values := .Values.services }}
@@ -43,7 +43,7 @@ spec:
   {{- if not (include "tristate.isScaled" $context) }}
   replicas: {{ $values.replicas }}
   {{- else }}
-  {{- $installed := lookup "apps/v1" "StatefulSet" $root.Release.Namespace $name | default dict }}
+  {{- $installed := lookup "apps/v1" "StatefulSet" $root.Release.Namespace (include "tristate.statefulSetName" $context) | default dict }}
   {{- with include "tristate.scaledReplicas" (dict "minimum" $values.replicas "installed" $installed) }}
   replicas: {{ . }}
   {{- end }}
@@ -68,9 +68,9 @@ spec:
     spec:
       {{- include "tristate.placement" $context | nindent 6 }}
       securityContext:
-        {{- include "tristate.podSecurity" 1000 | nindent 8 }}
+        {{- include "tristate.podSecurity" (dict "root" $ "id" 1000) | nindent 8 }}
       containers:
-        - name: {{ $service }}
+        - name: {{ $service | quote }}
           image: {{ $values.image | default (include "tristate.image" $root) }}
           imagePullPolicy: {{ $root.Values.image.pullPolicy }}
           args:
@@ -90,16 +90,10 @@ spec:
               containerPort: 9090
             {{- end }}
           # At the first start, the database may need minutes.
-          startupProbe:
-            httpGet: { path: /healthz, port: http }
-            {{- include "tristate.probe" (merge (dict "probe" "startup") $context) | nindent 12 }}
+          {{- include "tristate.probe" (list $context "startup" "httpGet: { path: /healthz, port: http }") | nindent 10 }}
           # Liveness checks only the process: a restart does not help if the database is unavailable.
-          livenessProbe:
-            httpGet: { path: /healthz, port: http }
-            {{- include "tristate.probe" (merge (dict "probe" "liveness") $context) | nindent 12 }}
-          readinessProbe:
-            httpGet: { path: /readyz, port: http }
-            {{- include "tristate.probe" (merge (dict "probe" "readiness") $context) | nindent 12 }}
+          {{- include "tristate.probe" (list $context "liveness" "httpGet: { path: /healthz, port: http }") | nindent 10 }}
+          {{- include "tristate.probe" (list $context "readiness" "httpGet: { path: /readyz, port: http }") | nindent 10 }}
           lifecycle:
             preStop:
               sleep:
@@ -139,7 +133,7 @@ spec:
         {{- range $externalSecrets }}
         - name: {{ .name }}
           secret:
-            secretName: {{ .secret }}
+            secretName: {{ .secret | quote }}
             defaultMode: 0440
         {{- end }}
         {{- with $root.Values.extraVolumes }}
@@ -162,11 +156,11 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         {{- with $root.Values.persistence.storageClass }}
-        storageClassName: {{ . }}
+        storageClassName: {{ . | quote }}
         {{- end }}
         resources:
           requests:
-            storage: {{ $root.Values.persistence.failoverSize | default "16Mi" }}
+            storage: {{ $root.Values.persistence.failoverSize | quote }}
   {{- end }}
 {{- if include "tristate.isScaled" $context }}
 ---
@@ -180,7 +174,7 @@ spec:
   scaleTargetRef:
     apiVersion: apps/v1
     kind: StatefulSet
-    name: {{ $name }}
+    name: {{ include "tristate.statefulSetName" $context }}
   minReplicas: {{ $values.replicas }}
   maxReplicas: {{ $root.Values.autoscaling.maxReplicas }}
   metrics:
@@ -193,7 +187,7 @@ spec:
           averageUtilization: {{ . }}
           {{- else }}
           type: AverageValue
-          averageValue: {{ $root.Values.autoscaling.targetCpu }}
+          averageValue: {{ $root.Values.autoscaling.targetCpu | quote }}
           {{- end }}
 {{- end }}
 {{- if and $root.Values.pods.disruptionBudget (gt (int $values.replicas) 1) }}

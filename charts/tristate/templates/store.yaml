@@ -1,4 +1,4 @@
-{{- include "tristate.adoptFormerValues" . -}}
+{{- include "tristate.prepareValues" . -}}
 {{- if gt (int .Values.store.replicas) 0 }}
 {{- $context := dict "root" . "component" "store" "service" "control-plane" }}
 {{- $name := printf "%s-store" (include "tristate.fullname" .) }}
@@ -55,7 +55,7 @@ spec:
     spec:
       {{- include "tristate.placement" $context | nindent 6 }}
       securityContext:
-        {{- include "tristate.podSecurity" 1000 | nindent 8 }}
+        {{- include "tristate.podSecurity" (dict "root" $ "id" 1000) | nindent 8 }}
       containers:
         - name: store
           image: {{ include "tristate.image" . }}
@@ -88,15 +88,9 @@ spec:
             - name: peer
               containerPort: 2380
           # The client port opens when the member has joined the others.
-          startupProbe:
-            tcpSocket: { port: peer }
-            {{- include "tristate.probe" (merge (dict "probe" "startup") $context) | nindent 12 }}
-          livenessProbe:
-            tcpSocket: { port: peer }
-            {{- include "tristate.probe" (merge (dict "probe" "liveness") $context) | nindent 12 }}
-          readinessProbe:
-            httpGet: { path: /readyz, port: client }
-            {{- include "tristate.probe" (merge (dict "probe" "readiness") $context) | nindent 12 }}
+          {{- include "tristate.probe" (list $context "startup" "tcpSocket: { port: peer }") | nindent 10 }}
+          {{- include "tristate.probe" (list $context "liveness" "tcpSocket: { port: peer }") | nindent 10 }}
+          {{- include "tristate.probe" (list $context "readiness" "httpGet: { path: /readyz, port: client }") | nindent 10 }}
           resources:
             {{- toYaml .Values.resources.store | nindent 12 }}
           securityContext:
@@ -110,7 +104,7 @@ spec:
       volumes:
         - name: secrets
           secret:
-            secretName: {{ include "tristate.keysSecret" . }}
+            secretName: {{ include "tristate.keysSecret" . | quote }}
             defaultMode: 0440
             items:
               - key: admin-token
@@ -130,11 +124,11 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         {{- with .Values.persistence.storageClass }}
-        storageClassName: {{ . }}
+        storageClassName: {{ . | quote }}
         {{- end }}
         resources:
           requests:
-            storage: {{ .Values.persistence.storeSize | default "512Mi" }}
+            storage: {{ .Values.persistence.storeSize | quote }}
   {{- end }}
 {{- if and .Values.pods.disruptionBudget (gt (int .Values.store.replicas) 1) }}
 ---

@@ -1,4 +1,4 @@
-{{- include "tristate.adoptFormerValues" . -}}
+{{- include "tristate.prepareValues" . -}}
 {{- if .Values.traffic.enabled }}
 {{- $args := list "dist/packages/load/traffic/main.js" (include "tristate.url" .) (toString .Values.traffic.rate) }}
 {{- $context := dict "root" . "component" "traffic" "args" $args }}

@@ -1,6 +1,10 @@
-{{- include "tristate.adoptFormerValues" . -}}
+{{- include "tristate.prepareValues" . -}}
 {{/* Combinations of values that values.schema.json cannot check. Each message contains the fix. */}}
 {{- include "tristate.checkDeclarations" . -}}
+{{- include "tristate.checkNames" . -}}
+{{- if eq (toJson .Values.enabled) "false" -}}
+{{- fail "enabled is false, but only a parent chart can leave out the shop: give its dependency a condition, such as tristate.enabled" -}}
+{{- end -}}
 {{- $services := .Values.services -}}
 {{- $serving := 0 -}}
 {{- range $service, $values := $services -}}

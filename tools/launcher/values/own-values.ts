@@ -46,8 +46,10 @@ export async function readOwnValues(options: ValuesOptions, schema: SchemaNode):
   for (const [option, all = []] of sets) {
     if (all.length > 0) sources.push(option);
     // `list[1]=x` changes one item of a list from an earlier file or option.
-    for (const argument of all)
-      values = overlay(values, current(applySet(listsOf(values), option, argument, schema)));
+    for (const argument of all) {
+      const changed = applySet(listsOf(values), option, argument, schema);
+      values = overlay(values, current(withSchemaTypes(changed, schema)));
+    }
   }
   if (valueAt(values, 'stage.number') !== undefined && values['services'] === undefined)
     notices.add('stage.number only labels the shop. --stage chooses the topology of a stage.');

@@ -6,7 +6,7 @@ import type { Mapping } from './mapping.js';
 
 export interface SchemaNode {
   readonly $ref?: string;
-  readonly type?: string;
+  readonly type?: string | readonly string[];
   readonly enum?: readonly unknown[];
   readonly properties?: Readonly<Record<string, SchemaNode>>;
   readonly additionalProperties?: boolean | SchemaNode;
@@ -27,7 +27,9 @@ const validators = new WeakMap<SchemaNode, ValidateFunction>();
 
 /** Errors of the values according to the schema, one sentence each. */
 export function checkValues(values: Mapping, schema: SchemaNode): string[] {
-  const validate = validators.get(schema) ?? new Ajv({ allErrors: true, strict: true }).compile(schema);
+  const validate =
+    validators.get(schema) ??
+    new Ajv({ allErrors: true, strict: true, allowUnionTypes: true }).compile(schema);
   validators.set(schema, validate);
   if (validate(values)) return [];
   const errors = validate.errors ?? [];
@@ -74,7 +76,16 @@ function describe(error: ErrorObject, schema: SchemaNode): string {
   if (error.keyword === 'enum') {
     return `${at} must be one of ${(parameters['allowedValues'] as unknown[]).join(', ')}`;
   }
+  if (error.keyword === 'type') {
+    const types = [parameters['type']].flat().filter((type) => type !== 'null');
+    return `${at} must be ${types.join(' or ')}`;
+  }
   return `${at} ${error.message ?? 'is invalid'}`;
+}
+
+/** The type that a value has as a rule. The schema lists it first, before other spellings and null. */
+export function mainTypeOf(node: Pick<SchemaNode, 'type'> | undefined): string | undefined {
+  return [node?.type].flat()[0];
 }
 
 export function schemaAt(schema: SchemaNode, path: readonly (string | number)[]): SchemaNode | undefined {

@@ -1,22 +1,23 @@
 import { parseDuration } from '#input/duration.js';
 import { findName } from '#input/names.js';
 import { isMapping, type Mapping } from './mapping.js';
-import { schemaAt, type SchemaNode } from './schema.js';
+import { mainTypeOf, schemaAt, type SchemaNode } from './schema.js';
 
 export type Path = readonly (string | number)[];
 
 /** Helm's types. Where the schema knows better, it also reads fractions, durations, and choices in any letter case. */
 export function typed(text: string, path: Path, schema: SchemaNode): unknown {
   const node = schemaAt(schema, path);
+  const type = mainTypeOf(node);
   const word = text.trim().toLowerCase();
   if (word === 'null') return null;
   const choice = findName(text, node?.enum?.filter((one) => typeof one === 'string') ?? []);
   if (choice !== undefined) return choice;
-  if (node?.type === 'string') return text;
+  if (type === 'string') return text;
   if (word === 'true' || word === 'false') return word === 'true';
   if (/^(0|-?[1-9]\d*)$/.test(word)) return Number(word);
-  if (node?.type === 'number' && /^\d*\.\d+$/.test(word)) return Number(word);
-  if (node?.type === 'integer' && String(path.at(-1)).endsWith('Ms')) return parseDuration(text) ?? text;
+  if (type === 'number' && /^\d*\.\d+$/.test(word)) return Number(word);
+  if (type === 'integer' && String(path.at(-1)).endsWith('Ms')) return parseDuration(text) ?? text;
   return text;
 }
 
@@ -27,7 +28,7 @@ export function withSchemaTypes(values: Mapping, schema: SchemaNode, at: Path = 
       const path = [...at, key];
       if (isMapping(value)) return [key, withSchemaTypes(value, schema, path)];
       const node = schemaAt(schema, path);
-      const isTyped = node?.enum !== undefined || (node?.type ?? 'string') !== 'string';
+      const isTyped = node?.enum !== undefined || (mainTypeOf(node) ?? 'string') !== 'string';
       return [key, typeof value === 'string' && isTyped ? typed(value, path, schema) : value];
     }),
   );

@@ -1,4 +1,4 @@
-{{- include "tristate.adoptFormerValues" . -}}
+{{- include "tristate.prepareValues" . -}}
 {{- $context := dict "root" . "component" "test" }}
 {{- $name := printf "%s-test" (include "tristate.fullname" .) }}
 # Not a hook: Helm does not delete the hooks of a test with the release. The suffix -script avoids a conflict
@@ -23,11 +23,14 @@ metadata:
     helm.sh/hook: test
     # A failed pod remains, so that its logs can be read.
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    {{- with include "tristate.podAnnotations" $context }}
+    {{- . | nindent 4 }}
+    {{- end }}
 spec:
   {{- include "tristate.placement" $context | nindent 2 }}
   restartPolicy: Never
   securityContext:
-    {{- include "tristate.podSecurity" 1000 | nindent 4 }}
+    {{- include "tristate.podSecurity" (dict "root" $ "id" 1000) | nindent 4 }}
   containers:
     - name: test
       image: {{ include "tristate.image" . }}
@@ -55,7 +58,7 @@ spec:
         name: {{ $name }}-script
     - name: secrets
       secret:
-        secretName: {{ include "tristate.keysSecret" . }}
+        secretName: {{ include "tristate.keysSecret" . | quote }}
         defaultMode: 0440
         items:
           - key: admin-token

@@ -15,8 +15,8 @@ stage:
     An order across three databases has one outcome, even if a process crashes midway. Each instance can be
     replaced while the shop is open.
   newProblem: >-
-    Each remote call has three possible outcomes: success, failure and timeout. After a timeout, the caller
-    does not know whether the work was done.
+    Every order depends on the coordinator, and waits while its standby takes over. There are more processes
+    to operate than at any other stage.
 
 # Processes of the shop. Each entry is the only declaration of its service: docs/add-a-service.md adds one.
 #   replicas          number of instances

@@ -56,3 +56,5 @@ export const accountService: ServiceDefinition = {
   extension: participation,
   modules: (config) => [AccountModule.register(config)],
 };
+
+export { debitAccount };

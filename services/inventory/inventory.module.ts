@@ -115,3 +115,5 @@ export const inventoryService: ServiceDefinition = {
   extension: participation,
   modules: (config) => [InventoryModule.register(config)],
 };
+
+export { reserveStock };

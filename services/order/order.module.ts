@@ -20,6 +20,7 @@ import { OrderAudit } from './adapters/audit.js';
 import { confirmOrder } from './adapters/confirm-order.js';
 import { openOrders } from './adapters/sharded-orders.js';
 import { OrdersController } from './api/orders.controller.js';
+import { ResumeController } from './api/resume.controller.js';
 import { OrderExecution } from './domain/order-execution.js';
 import { Orders, type Order } from './domain/orders.js';
 import { PlaceOrder } from './domain/place-order.js';
@@ -30,7 +31,7 @@ import { OrderAdapters } from './order-adapters.js';
 /** Places orders, and finishes those that stayed PENDING. */
 @Module({
   imports: [DocsModule],
-  controllers: [OrdersController],
+  controllers: [OrdersController, ResumeController],
   providers: [
     OrderAdapters,
     coordinatorClientProvider,
@@ -55,10 +56,14 @@ import { OrderAdapters } from './order-adapters.js';
       useFactory: (orders, prices, execution) => new PlaceOrder(orders, prices, execution),
     }),
     typedFactory({
-      provide: ResumeLoop,
+      provide: ResumeOrders,
       inject: [Orders, PriceList, OrderExecution, Logger],
-      useFactory: (orders, prices, execution, logger) =>
-        new ResumeLoop(new ResumeOrders(orders, prices, execution, logger), logger),
+      useFactory: (orders, prices, execution, logger) => new ResumeOrders(orders, prices, execution, logger),
+    }),
+    typedFactory({
+      provide: ResumeLoop,
+      inject: [ResumeOrders, Logger],
+      useFactory: (resumeOrders, logger) => new ResumeLoop(resumeOrders, logger),
     }),
   ],
 })
@@ -92,3 +97,5 @@ export const orderService: ServiceDefinition = {
   extension: participation,
   modules: () => [OrderModule],
 };
+
+export { settleOrder } from './adapters/settle-order.js';

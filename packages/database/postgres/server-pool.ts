@@ -293,9 +293,10 @@ export class ServerPool {
 
   private translate(cause: unknown, leaseDeadline: LeaseDeadline): Error {
     if (cause instanceof Problem) return cause;
-    // The server is a replica, or a fenced primary. It was the primary when the request chose it.
+    // The server is a replica, or a fenced primary. It was the primary when the request chose it. The hint is
+    // that of a write fence of `evolve`.
     if (hasSqlState(cause, sqlState.readOnlyTransaction))
-      return new Problem('no-primary', undefined, { cause });
+      return new Problem('no-primary', (cause as pg.DatabaseError).hint, { cause });
     // The server has started without its data. The readiness check of the process creates the tables again.
     if (hasSqlState(cause, sqlState.undefinedTable) || hasSqlState(cause, sqlState.invalidSchemaName))
       return new Problem('no-primary', 'The database has no tables yet. Nothing was written: retry.', {

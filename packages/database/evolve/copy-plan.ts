@@ -1,0 +1,141 @@
+import pg from 'pg';
+import type { Connections } from './connections.js';
+import { sourcesOf, targetsOf, type Move } from './moves.js';
+
+/** All names are quoted for SQL. */
+export interface Table {
+  /** With its schema. */
+  readonly name: string;
+  /** The columns that are copied. */
+  readonly columns: readonly { readonly name: string; readonly type: string }[];
+  readonly key: readonly string[];
+  /** Column with the id of an order, which names the row's shard. Without one, each shard has all rows. */
+  readonly shardKey: string | undefined;
+}
+
+/** The rows of a table that go from one database to another. */
+export interface Flow {
+  readonly table: Table;
+  readonly source: string;
+  readonly target: string;
+  /** Conditions that select these rows on each side. */
+  readonly inSource: string;
+  readonly inTarget: string;
+}
+
+export interface CopyPlan {
+  readonly sources: readonly string[];
+  readonly targets: readonly string[];
+  readonly flows: readonly Flow[];
+  /** The moving tables of each source and target. */
+  readonly tables: ReadonlyMap<string, readonly Table[]>;
+}
+
+interface TableRow {
+  name: string;
+  columns: { name: string; type: string }[];
+  key: string[] | null;
+  has_uuid_key: boolean;
+  has_sequence: boolean;
+}
+
+/**
+ * The migrations describe their own database, and participant_term its coordinator. The target computes generated
+ * columns. It also fills columns of type xid8, by which the search finds the rows that are new there.
+ */
+const catalogue = `
+  SELECT format('%I.%I', nspname, relname) AS name,
+    (SELECT json_agg(json_build_object('name', quote_ident(attname), 'type', format_type(atttypid, atttypmod)) ORDER BY attname)
+     FROM pg_attribute WHERE attrelid = class.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = ''
+       AND atttypid <> 'xid8'::regtype) AS columns,
+    (SELECT json_agg(quote_ident(attname) ORDER BY array_position(conkey, attnum))
+     FROM pg_attribute WHERE attrelid = class.oid AND attnum = ANY (conkey)) AS key,
+    EXISTS (SELECT FROM pg_attribute WHERE attrelid = class.oid AND attnum = conkey[1] AND atttypid = 'uuid'::regtype)
+      AS has_uuid_key,
+    EXISTS (SELECT FROM pg_depend JOIN pg_sequence ON seqrelid = objid
+            WHERE classid = 'pg_class'::regclass AND refobjid = class.oid) AS has_sequence
+  FROM pg_class AS class JOIN pg_namespace ON pg_namespace.oid = relnamespace
+    LEFT JOIN pg_constraint ON conrelid = class.oid AND contype = 'p'
+  WHERE nspname = $1 AND relkind = 'r' AND relname NOT LIKE '%migrations' AND relname <> 'participant_term'
+  ORDER BY relname`;
+
+/** The retention writes the same list to all shards. */
+const unsharded = new Set(['orders.retained']);
+
+/** Reads the tables from the catalogue. @throws Error if a target has other tables, or a table cannot be copied */
+export async function planCopy(connections: Connections, moves: readonly Move[]): Promise<CopyPlan> {
+  const tables = new Map<string, Table[]>();
+  const flows: Flow[] = [];
+  for (const move of moves) {
+    let expected: Table[] | undefined;
+    for (const database of [...move.from, ...move.to]) {
+      const found = (await connections.query<TableRow>(database, catalogue, [move.context])).map(toTable);
+      expected ??= found;
+      if (JSON.stringify(found) !== JSON.stringify(expected))
+        throw new Error(
+          `The schema ${move.context} of ${database} has other tables or columns than that of ${move.from[0]}.`,
+        );
+      tables.set(database, [...(tables.get(database) ?? []), ...found]);
+    }
+    flows.push(...(expected ?? []).flatMap((table) => flowsOf(table, move)));
+  }
+  return { sources: sourcesOf(moves), targets: targetsOf(moves), flows, tables };
+}
+
+export function tableList({ tables }: CopyPlan, database: string): string {
+  return (tables.get(database) ?? []).map(({ name }) => name).join(', ');
+}
+
+export function columnList({ columns }: Table): string {
+  return columns.map(({ name }) => name).join(', ');
+}
+
+/** Rows in the sources. Those that each shard has count once. */
+export async function countRows(connections: Connections, { flows }: CopyPlan): Promise<number> {
+  const counted = new Map(flows.map((flow) => [`${flow.source} ${flow.table.name}`, flow]));
+  let sum = 0;
+  for (const { source, table } of counted.values()) {
+    const [row] = await connections.query<{ rows: string }>(
+      source,
+      `SELECT count(*) AS rows FROM ${table.name}`,
+    );
+    sum += Number(row?.rows);
+  }
+  return sum;
+}
+
+/** Without statistics, the first queries on a large table would be planned as for an empty one. */
+export async function analyzeTargets(connections: Connections, plan: CopyPlan): Promise<void> {
+  for (const target of plan.targets) {
+    const names = (plan.tables.get(target) ?? []).map(({ name }) => pg.escapeLiteral(name));
+    const large = await connections.query<{ name: string }>(
+      target,
+      `SELECT name FROM unnest(ARRAY[${names.join()}]) AS name WHERE pg_relation_size(name::regclass) > 100000`,
+    );
+    for (const { name } of large) await connections.query(target, `ANALYZE ${name}`);
+  }
+}
+
+function toTable({ name, columns, key, has_uuid_key, has_sequence }: TableRow): Table {
+  if (key === null || has_sequence)
+    throw new Error(`The table ${name} cannot be copied: it needs a primary key, and must have no sequence.`);
+  return { name, columns, key, shardKey: has_uuid_key && !unsharded.has(name) ? key[0] : undefined };
+}
+
+function flowsOf(table: Table, { from, to }: Move): Flow[] {
+  const { shardKey } = table;
+  // The last byte of an order's id is its bucket, as in services/order/domain/order-shards.ts.
+  const inShard = (index: number, { length }: readonly string[]): string =>
+    shardKey === undefined || length === 1
+      ? 'true'
+      : `get_byte(uuid_send(${shardKey}), 15) % ${length} = ${index}`;
+  return (shardKey === undefined ? from.slice(0, 1) : from).flatMap((source, sourceIndex) =>
+    to.map((target, targetIndex) => ({
+      table,
+      source,
+      target,
+      inSource: inShard(targetIndex, to),
+      inTarget: inShard(sourceIndex, from),
+    })),
+  );
+}

@@ -45,7 +45,14 @@ export interface FrontDoor {
   readonly consoleUrl?: string | undefined;
   /** User of the workers; only if root starts nginx. */
   readonly workerUser?: string;
+  /** Counts the plans of a launcher, which can replace one by the next. /healthz returns it. */
+  readonly revision?: number;
 }
+
+export const revisionHeader = 'X-Front-Door-Revision';
+
+/** While this file exists in nginx's folder, each response closes its connection. Needs a `revision`. */
+export const closingFile = 'closing';
 
 export const viewHeader = 'X-Front-Door-View';
 
@@ -157,6 +164,7 @@ function serverLines(door: FrontDoor): string[] {
       'server_name _;',
       '',
       ...realAddressLines(door),
+      ...closingLines(door),
       ...pressureLines(door),
       ...proxyLines(),
       '',
@@ -171,6 +179,7 @@ function serverLines(door: FrontDoor): string[] {
       '  # Shows when a change of the strategy is in force.',
       `  add_header X-Balancing ${door.strategy} always;`,
       ...(door.viewStamp === undefined ? [] : [`  add_header ${viewHeader} ${door.viewStamp} always;`]),
+      ...(door.revision === undefined ? [] : [`  add_header ${revisionHeader} ${door.revision} always;`]),
       `  return 200 '{"status":"ok"}';`,
       '}',
       '',
@@ -197,6 +206,20 @@ function serverLines(door: FrontDoor): string[] {
       ]),
     ]),
     '}',
+  ];
+}
+
+function closingLines({ revision }: FrontDoor): string[] {
+  if (revision === undefined) return [];
+  return [
+    '# A reload closes idle connections, which fails a request that a client sends at that moment. So before planned',
+    '# reloads, requests pass through a location that ends the keep-alive of their connection.',
+    `if (-f ${closingFile}) { rewrite ^ /_closing$uri last; }`,
+    ...block('location ^~ /_closing/', [
+      'internal;',
+      'keepalive_timeout 0;',
+      'rewrite ^/_closing(.*) $1 last;',
+    ]),
   ];
 }
 

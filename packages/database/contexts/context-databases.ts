@@ -5,6 +5,9 @@ import type { Logger } from 'pino';
 import type { DatabaseMetrics } from '../database-metrics.js';
 import { Database } from '../postgres/database.js';
 
+const warmConnections = 3;
+const occupy = { name: 'warm-up', text: 'SELECT pg_sleep(0.005)' };
+
 /** A database, and the reader for requests. */
 export interface Store {
   readonly database: Database;
@@ -48,6 +51,13 @@ export class ContextDatabases {
     if (stores === undefined)
       throw new Error(`TRISTATE_DATABASE_CONTEXTS names no database of ${context}, whose data is kept here`);
     return stores;
+  }
+
+  /** Opens connections to each database on each server, so that the first requests need not wait for them. */
+  async warmUp(): Promise<void> {
+    for (const database of this.all)
+      for (const server of [database, ...database.members.replicas()])
+        await Promise.all(Array.from({ length: warmConnections }, () => server.run(occupy, [])));
   }
 
   /** Closes the first database last: the others use its cluster monitor. */

@@ -16,6 +16,7 @@ import { admitRequests } from './admission-hooks.js';
 import { countRequests } from './count-requests.js';
 import { requireDeclaredRoutes } from './declared-routes.js';
 import { disturbRequest } from './disturb-request.js';
+import type { Gate } from './gate.js';
 import { acceptJsonBodies, bodyLimitBytes } from './json-body.js';
 import { ProblemFilter, sendProblem } from './problem-filter.js';
 import { beginRequestReads, followRequestReads } from './reading-hooks.js';
@@ -35,12 +36,13 @@ interface HttpAppParts {
   readonly database: Database | undefined;
   readonly sessions: Sessions;
   readonly admission: Admission;
+  readonly gate: Gate;
 }
 
 /** The HTTP server of a process: Nest on Fastify, with problem details, correlation ids and metrics. */
 export async function createHttpApp(
   module: DynamicModule,
-  { config, logger, metrics, database, sessions, admission }: HttpAppParts,
+  { config, logger, metrics, database, sessions, admission, gate }: HttpAppParts,
 ): Promise<NestFastifyApplication> {
   const problems = new ProblemFilter(logger, (code) => metrics.problems.inc({ code }));
   const adapter = new FastifyAdapter({
@@ -58,6 +60,7 @@ export async function createHttpApp(
   });
   const fastify: FastifyInstance = adapter.getInstance<FastifyInstance>();
   requireDeclaredRoutes(fastify, config);
+  gate.guard(fastify);
   countRequests(fastify, metrics.traffic);
   observeRequests(fastify, config, metrics, problems, (request, reply) =>
     beginRequestReads(request, reply, sessions, problems),

@@ -1,5 +1,7 @@
-import { Body, Controller, Get, HttpCode, Post, Res, UseGuards } from '@nestjs/common';
+import { Body, Controller, Get, HttpCode, Optional, Post, Res, UseGuards } from '@nestjs/common';
 import type { FastifyReply } from 'fastify';
+import { ContextDatabases } from '#database/contexts/context-databases.js';
+import { gateChangeSchema, type GateChange } from '#contract/gate.js';
 import { selfActSchema, type Pulse, type SelfAct, type SelfReply } from '#contract/console/pulse.js';
 import { ProcessConfig } from '../config/process-config.js';
 import { requestFaults } from '../disturbances/request-faults.js';
@@ -7,6 +9,8 @@ import { actOnSelf } from '../faults/self-acts.js';
 import { Health } from '../health/health.js';
 import { Logger } from '../logging/logger.js';
 import { Metrics } from '../metrics/metrics.js';
+import { AdminGuard } from './admin-guard.js';
+import { Gate } from './gate.js';
 import { SelfGuard } from './self-guard.js';
 
 /** Routes of every process about its own state. */
@@ -17,6 +21,8 @@ export class OperationsController {
     private readonly metrics: Metrics,
     private readonly config: ProcessConfig,
     private readonly logger: Logger,
+    private readonly gate: Gate,
+    @Optional() private readonly databases?: ContextDatabases,
   ) {}
 
   /** Liveness: the process responds. This check does not use the database. */
@@ -44,6 +50,20 @@ export class OperationsController {
     const { name } = this.config;
     const pulse = this.metrics.traffic.pulse(name);
     return requestFaults.isActive ? { ...pulse, disturbances: requestFaults.list(name) } : pulse;
+  }
+
+  @Post('gate')
+  @HttpCode(200)
+  @UseGuards(AdminGuard)
+  async changeGate(@Body({ schema: gateChangeSchema }) body: GateChange): Promise<{ isInForce: boolean }> {
+    return { isInForce: await this.gate.change(body) };
+  }
+
+  @Post('warm-up')
+  @HttpCode(204)
+  @UseGuards(AdminGuard)
+  async warmUp(): Promise<void> {
+    await this.databases?.warmUp();
   }
 
   @Post('self')

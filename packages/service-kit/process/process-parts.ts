@@ -18,6 +18,7 @@ import { RpcServiceServer } from '../rpc/rpc-service-server.js';
 import { ServiceClients } from '../calls/service-clients.js';
 import { ServiceServer } from '../calls/service-server.js';
 import { Health } from '../health/health.js';
+import { Gate } from '../http/gate.js';
 import { OperationsController } from '../http/operations.controller.js';
 import { currentReading } from '../logging/correlation.js';
 import { createLogger, Logger } from '../logging/logger.js';
@@ -52,6 +53,7 @@ export interface ProcessParts {
   readonly control: ControlEndpoint;
   /** Decides which requests the process accepts. */
   readonly admission: Admission;
+  readonly gate: Gate;
   /** Permissions of the services that call this process. */
   readonly callers: Callers;
   /** Calls the other services, over gRPC or the RPC. */
@@ -123,6 +125,7 @@ export function createProcessParts(config: ProcessConfig): ProcessParts {
     settings,
     control: new ControlEndpoint(failpoints, recorder, settings, logger),
     admission,
+    gate: new Gate(() => metrics.traffic.inFlight),
     databases,
     database,
     callers,
@@ -200,6 +203,7 @@ export function processPartsModule(parts: ProcessParts, more: readonly Provider[
     provideValue(EventRecorder, parts.recorder),
     provideValue(Settings, parts.settings),
     provideValue(Admission, parts.admission),
+    provideValue(Gate, parts.gate),
     provideValue(Callers, parts.callers),
     provideValue(ServiceClients, parts.serviceClients),
     provideValue(RestClients, parts.restClients),

@@ -19,7 +19,8 @@ const maxCallees = 100;
 
 /** Counts the public requests and the calls of this process since its start, for `GET /pulse`. */
 export class Traffic {
-  private inFlight = 0;
+  /** Requests of the public API. */
+  inFlight = 0;
   private readonly requests: Tally = [0, 0, 0];
   private requestsMs = 0;
   private readonly calls = new Map<string, Tally>();

@@ -1,0 +1,61 @@
+import { request as sendRequest, type IncomingMessage, type ServerResponse } from 'node:http';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { FastifyInstance } from 'fastify';
+import type { GateChange } from '#contract/gate.js';
+
+/** Requests that read or change customers' data. Calls between the services pass, so that orders in flight can end. */
+const gatedPaths = /^\/(api\/|control\/products)/;
+const drainPollMs = 2;
+
+/** Holds requests before any of their work, while `tristate evolve` replaces this process. */
+export class Gate {
+  private current: GateChange = { state: 'open' };
+  private waiting: (() => void)[] = [];
+  private expiry: NodeJS.Timeout | undefined;
+
+  /** @param inFlight requests that have passed the gate, and have not ended */
+  constructor(private readonly inFlight: () => number) {}
+
+  /** Must be the first hook, so that a waiting request uses none of its deadline and of the limits. */
+  guard(fastify: FastifyInstance): void {
+    fastify.addHook('onRequest', (request, reply, next) => {
+      if (this.current.state === 'open' || !gatedPaths.test(request.url)) return next();
+      const decide = (): void => {
+        const { current } = this;
+        if (request.raw.socket.destroyed) return;
+        if (current.state === 'open') next();
+        else if (current.state === 'closed') this.waiting.push(decide);
+        else forward(request.raw, reply.hijack().raw, current.port);
+      };
+      decide();
+    });
+  }
+
+  /** @returns whether the gate is still in this state, and for `closed` also has no request in flight */
+  async change(change: GateChange): Promise<boolean> {
+    this.current = change;
+    clearTimeout(this.expiry);
+    for (const decide of this.waiting.splice(0)) decide();
+    if (change.state !== 'closed') return true;
+    // The launcher may crash. The write fence in the database does not depend on this gate.
+    this.expiry = setTimeout(() => void this.change({ state: 'open' }), change.forMs).unref();
+    while (this.current === change && this.inFlight() > 0) await delay(drainPollMs);
+    return this.current === change;
+  }
+}
+
+function forward(request: IncomingMessage, response: ServerResponse, port: number): void {
+  const { method, url: path } = request;
+  const headers = { ...request.headers, connection: 'close' };
+  const forwarded = sendRequest(
+    { host: '127.0.0.1', port, method, path, headers, agent: false },
+    (answer) => {
+      const { connection: _, ...answerHeaders } = answer.headers;
+      response.writeHead(answer.statusCode ?? 502, answerHeaders);
+      answer.on('error', () => response.destroy()).pipe(response);
+    },
+  );
+  // The outcome is unknown, and nginx reports it as such.
+  forwarded.on('error', () => response.destroy());
+  request.pipe(forwarded);
+}

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { declarationsSchema } from '#contract/declarations.js';
 import { checkDatabases } from '#launcher/existing-data.js';
-import { frontDoorOf } from '#launcher/local-shop.js';
+import { frontDoorOf } from '#launcher/local-front-door.js';
 import { planStage } from '#launcher/plan-stage.js';
 import { shopValues } from '#launcher/shop-values.js';
 import { chooseValues } from '#launcher/topology.js';

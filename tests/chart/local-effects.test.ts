@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
-import { frontDoorOf } from '#launcher/local-shop.js';
+import { frontDoorOf } from '#launcher/local-front-door.js';
 import { planShop, portsNeeded } from '#launcher/plan.js';
 import { settingsOf } from '#launcher/postgres/start-database.js';
 import { planService } from '#launcher/services.js';

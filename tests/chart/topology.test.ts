@@ -227,9 +227,12 @@ describe('the default topology', () => {
     const { maxPreparedTransactions, sharedBuffersMb } = values.postgres;
     const server = { maxConnections: 300, maxPreparedTransactions, sharedBuffersMb, alone: false };
     const { args } = planServer(folders, { ...server, name: 'postgres-1', member: 'postgres-1', port: 5432 });
-    const placed = /^(port|listen_addresses|unix_socket_directories|recovery_init_sync_method)=/;
+    const placed =
+      /^(port|listen_addresses|unix_socket_directories|recovery_init_sync_method|dynamic_shared_memory_type)=/;
+    // Only the launcher copies by logical replication.
+    const ofEvolve = /^(wal_level|max_\w*(wal|replication|worker_processes|subscription)\w*)=/;
     const settings = (list: readonly string[]): string[] =>
-      list.filter((argument) => /^\w+=/.test(argument) && !placed.test(argument));
+      list.filter((argument) => /^\w+=/.test(argument) && !placed.test(argument) && !ofEvolve.test(argument));
     const chart = workloadsOf(objects).find(({ component }) => component === 'postgres')?.pod.containers[0]
       ?.args;
     expect(settings(chart ?? [])).toEqual(settings(args));

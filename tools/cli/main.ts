@@ -8,6 +8,7 @@ import { addDoctor } from './commands/doctor.js';
 import { addDown } from './commands/down.js';
 import { addDrill } from './commands/drill.js';
 import { addEvolution } from './commands/evolution.js';
+import { addEvolve } from './commands/evolve.js';
 import { addFault } from './commands/fault.js';
 import { addLab } from './commands/lab.js';
 import { addLoad } from './commands/load.js';
@@ -69,6 +70,7 @@ export function newProgram(): Command {
     addStatus,
     addStages,
     addConsole,
+    addEvolve,
     addEvolution,
     addRun,
     addOrder,

@@ -10,7 +10,7 @@ import { logTail, openLog } from './process-log.js';
 import { openStateFolder } from './state-folder.js';
 import { noOwnValues, type OwnValues } from './values/own-values.js';
 
-interface DetachedOptions {
+export interface DetachedOptions {
   readonly stage?: number;
   readonly own?: OwnValues;
   readonly port: number;
@@ -63,6 +63,10 @@ export async function startDetached(options: DetachedOptions): Promise<unknown> 
   };
   let failure: string | undefined;
   let result: unknown;
+  // An interrupt of the wait also stops the shop.
+  const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+  const passOn = (name: NodeJS.Signals): void => void child.kill(name);
+  for (const name of signals) process.on(name, passOn);
   const ready = await new Promise<boolean>((resolve) => {
     child.on('message', (message: Message) => {
       if (message.kind === 'ready') resolve(true);
@@ -71,9 +75,8 @@ export async function startDetached(options: DetachedOptions): Promise<unknown> 
       else show(message.text);
     });
     child.once('exit', () => resolve(false));
-    // An interrupt of the wait also stops the shop.
-    for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(name, () => child.kill(name));
   });
+  for (const name of signals) process.off(name, passOn);
   if (!ready) {
     throw new Failure(failure ?? `The shop did not start. The end of ${logPath}:\n${logTail(logPath)}`);
   }

@@ -1,4 +1,12 @@
-import { listProcesses, processTree, signal, type ProcessEntry, type ProcessId } from './process-table.js';
+import { errorCode } from '#client/error-code.js';
+import {
+  isGone,
+  listProcesses,
+  processTree,
+  signal,
+  type ProcessEntry,
+  type ProcessId,
+} from './process-table.js';
 
 /**
  * Stops a process and all its descendants. PostgreSQL has a process for each session, which continues if only the
@@ -25,4 +33,13 @@ function signalTree(root: ProcessId, name: NodeJS.Signals): ProcessId[] {
   if (tree[0]?.startTime !== root.startTime) return [];
   for (const one of tree) signal(one, name);
   return tree;
+}
+
+export function killGroup(pid: number): void {
+  try {
+    process.kill(-pid, 'SIGKILL');
+  } catch (error) {
+    // macOS returns EPERM for a process group with only ended processes.
+    if (!isGone(error) && errorCode(error) !== 'EPERM') throw error;
+  }
 }

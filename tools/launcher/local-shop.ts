@@ -1,44 +1,32 @@
-import { readFileSync } from 'node:fs';
-
 import type { Progress } from '#bootstrap/progress.mjs';
-import type { FrontDoor } from '#nginx/front-door.js';
-import type { UpstreamServer } from '#nginx/upstream.js';
 import { readClusterRecord } from '#database/postgres/cluster-record.js';
-import { fullWeight } from '#protocols/balancing/strategy.js';
 
 import { Failure } from '#client/failure.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
 import { onLoopback } from '#client/on-loopback.js';
 import { seedUsers, type SeededUser } from './users.js';
-import { prepareDataFolders, type DataFolders } from './data-folder.js';
-import { prepareExternalStore } from './external-store.js';
-import { watchFrontDoor, type FrontDoorWatch } from './front-door-watch.js';
-import { planNginx } from './nginx.js';
-import {
-  memberNames,
-  planShop,
-  portsNeeded,
-  publicPorts,
-  type PlannedService,
-  type ShopPlan,
-} from './plan.js';
+import { prepareDataFolders } from './data-folder.js';
+import type { DetachedOptions } from './detach.js';
+import { readEvolveRecord } from './evolve/evolve-record.js';
+import { Evolver } from './evolve/evolver.js';
+import { endRecordedRun } from './evolve/failover-mode.js';
+import { describeOpenedData } from './evolve/opened-data.js';
+import { ShopDatabases } from './evolve/shop-databases.js';
+import { memberNames, planShop, portsNeeded, publicPorts, type ShopPlan } from './plan.js';
 import { findFreePorts, probePort } from './ports.js';
-import type { Servers } from './postgres/servers.js';
 import { startDatabase } from './postgres/start-database.js';
-import { planRedis } from './redis.js';
 import { OwnRun } from './own-run.js';
 import { serveActs, type ServedActs } from './serve-acts.js';
 import { ServerActs } from './server-acts.js';
-import { planService } from './services.js';
-import { planStoreMember, storeUrls } from './store.js';
-import { openStateFolder, type StateFolder } from './state-folder.js';
-import { ProcessSupervisor } from './process-supervisor.js';
+import { ShopParts } from './shop-parts.js';
+import { findStateFolder, openStateFolder, stateArgument, type StateFolder } from './state-folder.js';
+import { ProcessSupervisor, type ProcessPlan } from './process-supervisor.js';
 import { findSystemUser } from './system-user.js';
 import type { Values } from './topology.js';
-import { addedServices, declarationsOf } from './values/declared-services.js';
-import { checkDatabases, setAsideResizedStore } from './existing-data.js';
+import { addedServices } from './values/declared-services.js';
+import { checkDatabases } from './existing-data.js';
 import { existingRoles } from './postgres/roles.js';
-import { shopValues, type ShopValuesOptions } from './shop-values.js';
+import { atOtherStage, shopValues, type ShopValuesOptions } from './shop-values.js';
 import { applyStoredSettings } from './stored-settings.js';
 import { planTcpProxy } from './tcp-proxy/plan-tcp-proxy.js';
 import { ProxiedNetwork } from './tcp-proxy/proxied-network.js';
@@ -52,6 +40,10 @@ export interface LocalShopOptions extends ShopValuesOptions {
   readonly nodeOptions?: string;
   /** Record of a launcher whose run lasts longer than this shop. Absent: the shop has its own. */
   readonly run?: OwnRun;
+  /** Lets `evolve` use the method that loses orders. Only for the own shop of an experiment. */
+  readonly allowsUnfenced?: boolean;
+  /** The options of `up`, with which `evolve` starts the shop again after a crash of this process. */
+  readonly restart?: DetachedOptions;
 }
 
 export interface StartedShop {
@@ -78,16 +70,15 @@ const stopOrder = ['nginx', 'service', 'store', 'postgres', 'redis', 'tcp-proxy'
 /** Shop that runs on this machine, started by this process. */
 export class LocalShop {
   readonly state: StateFolder;
-  readonly stage: number;
+  /** Of the stage at the start. */
   private readonly values: Values;
   private readonly notices: readonly string[];
   private readonly supervisor: ProcessSupervisor;
   private readonly url: string;
   private readonly run: OwnRun;
   private consoleUrl: string | undefined;
-  /** Only for a database cluster, after its start. */
-  private servers: Servers | undefined;
-  private frontDoorWatch: FrontDoorWatch | undefined;
+  private parts: ShopParts | undefined;
+  private evolver: Evolver | undefined;
   /** Only with network faults. */
   private network: ProxiedNetwork | undefined;
   private acts: ServedActs | undefined;
@@ -95,10 +86,9 @@ export class LocalShop {
 
   constructor(private readonly options: LocalShopOptions) {
     const { port, stateFolder, progress } = options;
-    const { values, notices } = shopValues(options);
+    const { values, notices } = chooseStage(options);
     this.values = values;
     this.notices = notices;
-    this.stage = values.stage.number;
     this.state = openStateFolder(
       stateFolder,
       addedServices(values).map(([name]) => name),
@@ -143,6 +133,15 @@ export class LocalShop {
     return this.ending;
   }
 
+  /** The stage that serves the requests. */
+  get stage(): number {
+    return (this.parts?.current.values ?? this.values).stage.number;
+  }
+
+  get isEvolving(): boolean {
+    return this.evolver?.isBusy === true;
+  }
+
   get hasStopped(): boolean {
     return this.ending !== undefined;
   }
@@ -158,40 +157,39 @@ export class LocalShop {
   }
 
   private async startParts(): Promise<StartedShop> {
-    const { progress, port } = this.options;
+    const { progress, port, nodeOptions } = this.options;
     const folders = prepareDataFolders(this.state, findSystemUser());
     const plan = await this.plan();
-    const { state, values, supervisor } = this;
-    const { external, user, prefix } = values.store;
-    const storeEnvironment = await prepareExternalStore({ state, ...folders }, external, {
-      ...process.env,
-      ...(user !== '' && { TRISTATE_STORE_USER: user }),
-      ...(prefix !== '' && { TRISTATE_STORE_PREFIX: prefix }),
-    });
-    this.notify(checkDatabases(values, plan.databases, existingRoles(state)));
-    this.notify(setAsideResizedStore(folders.dataFolder, values.store.replicas));
+    const { state, values, supervisor, url, consoleUrl, network } = this;
+    const site = { state, folders, supervisor, progress, port, url, consoleUrl, nodeOptions, network };
+    const parts = new ShopParts(site, { values, plan });
+    const planned = parts.current;
+    this.parts = parts;
+    const storeEnvironment = await parts.prepareStore(values);
+    this.reportData(plan);
     await this.startTcpProxy(plan);
     // The members of the store need no database, and start beside it.
-    const store = this.startStore(folders, plan);
     const [cluster] = await Promise.all([
-      startDatabase({ state, folders, values, plan, supervisor, progress }),
-      store,
+      startDatabase(parts.databaseContext(planned)),
+      parts.startStore(planned),
     ]);
-    this.servers = cluster?.servers;
+    parts.servers = cluster?.servers;
+    await new ShopDatabases(parts).endRecordedStep();
     // Services write at their start, and a synchronous commit needs a replica. Otherwise the services start before
     // any clone, which keeps the disk busy.
     if (cluster?.isSynchronous) await progress.step('replicas', cluster.startReplicas);
     const later = cluster?.isSynchronous ? undefined : cluster;
     const replicas = later?.servers.mustClone === false ? later.startReplicas() : undefined;
-    await this.startRedis(folders, plan);
-    await this.startServices(plan, storeEnvironment);
-    await this.startNginx(folders, plan);
+    await parts.startRedis(planned);
+    await this.startServices(parts, storeEnvironment);
+    if (values.frontDoor.enabled) await progress.step('nginx', () => parts.frontDoor.serve(planned));
     if (later) await progress.step('replicas', () => replicas ?? later.startReplicas());
     const client = new FrontDoorClient(onLoopback(this.url));
     const users = await progress.step('users', () => seedUsers(this.state, client));
     const own = this.options.own?.values ?? {};
+    await endRecordedRun(parts);
     await applyStoredSettings(client, { state, values, own, onLine: (text) => progress.line(text) });
-    await this.acceptDisturbances(plan);
+    await this.acceptActs(parts);
     this.run.update({ phase: 'ready' });
     const [, ...otherPorts] = publicPorts(this.values, port);
     const otherUrls = otherPorts.map((other) => `http://localhost:${other}`);
@@ -209,17 +207,43 @@ export class LocalShop {
     return this.network.plan;
   }
 
-  private async acceptDisturbances({ services }: ShopPlan): Promise<void> {
-    const { supervisor, network } = this;
-    const adminToken = readFileSync(this.state.adminTokenPath, 'utf8').trim();
+  private async acceptActs(parts: ShopParts): Promise<void> {
+    const { supervisor, network, options } = this;
+    const { adminToken, frontDoor } = parts;
     const proxy = network && new TcpProxyClient(network.controlPort, adminToken);
-    const acts = new ServerActs({ supervisor, proxy, drains: this.frontDoorWatch?.drains });
-    this.acts = await serveActs(acts, adminToken);
-    const targets = supervisor.planned().flatMap(({ name, kind, port }) => {
-      const service = services.find((one) => one.name === name)?.service ?? kind;
+    const acts = new ServerActs({
+      supervisor,
+      proxy,
+      get drains() {
+        return frontDoor.drains;
+      },
+    });
+    this.evolver = new Evolver(parts, {
+      valuesOf: (stage) => shopValues(atOtherStage(options, stage)).values,
+      allowsUnfenced: options.allowsUnfenced === true,
+      restart: options.restart,
+      onChange: () => this.recordTargets(parts),
+    });
+    this.acts = await serveActs(acts, adminToken, this.evolver);
+    this.recordTargets(parts);
+  }
+
+  private recordTargets({ current }: ShopParts): void {
+    if (this.acts === undefined || this.hasStopped) return;
+    const targets = this.supervisor.planned().flatMap(({ name, kind, port }) => {
+      const service = current.plan.services.find((one) => one.name === name)?.service ?? kind;
       return kind === 'tcp-proxy' ? [] : [{ name, kind, port, service }];
     });
-    this.run.update({ acts: { port: this.acts.port, targets } });
+    this.run.update({ stage: this.stage, acts: { port: this.acts.port, targets } });
+  }
+
+  private reportData({ databases }: ShopPlan): void {
+    const { state, values, options } = this;
+    const existing = existingRoles(state);
+    this.notify(checkDatabases(values, databases, existing));
+    const others = existing.filter((name) => !databases.includes(name));
+    const lines = describeOpenedData(values, readEvolveRecord(state), others, stateArgument(state.path));
+    for (const line of lines) options.progress.line(line);
   }
 
   private notify(notices: readonly string[]): void {
@@ -240,88 +264,30 @@ export class LocalShop {
     await this.options.progress.step('tcp-proxy', () => this.supervisor.start([plan]));
   }
 
-  private async startStore(folders: DataFolders, { store }: ShopPlan): Promise<void> {
-    if (store.length === 0) return;
-    const { state, values } = this;
-    const plans = store.map((member) => planStoreMember(member, { state, folders, store, values }));
-    await this.supervisor.start(plans);
-    this.options.progress.line(`✓ store, ${plans.length} members`);
-  }
-
-  private async startRedis(folders: DataFolders, { redisPort }: ShopPlan): Promise<void> {
-    if (redisPort === undefined) return;
-    const settings = { port: redisPort, maxMemoryMb: this.values.redis.maxMemoryMb };
-    await this.options.progress.step('Redis', () => this.supervisor.start([planRedis(folders, settings)]));
-  }
-
-  private async startServices(plan: ShopPlan, storeEnvironment: Record<string, string>): Promise<void> {
-    const { services, members, postgresPort, redisPort, store } = plan;
-    const context = {
-      state: this.state,
-      values: this.values,
-      services,
-      url: this.url,
-      members,
-      postgresPort,
-      redisPort,
-      storeUrls: storeUrls(this.values, store),
-      storeEnvironment,
-      nodeOptions: this.options.nodeOptions,
-      consoleUrl: this.consoleUrl,
-    };
-    const start = async (chosen: readonly PlannedService[], title: string): Promise<void> => {
-      const plans = chosen
-        .map((service) => planService(service, context))
-        .map((one) => this.network?.redirect(one) ?? one);
-      await this.options.progress.step(title, (report) => this.supervisor.start(plans, report));
-    };
+  private async startServices(parts: ShopParts, storeEnvironment: Record<string, string>): Promise<void> {
+    const { services } = parts.current.plan;
+    const plans = parts.planServices(parts.current, storeEnvironment);
+    const start = (chosen: readonly ProcessPlan[], title: string): Promise<void> =>
+      this.options.progress.step(title, (report) => this.supervisor.start(chosen, report));
     // The database failover starts first. In parallel with all other services it would get too little CPU
     // time to monitor the primary.
-    const first = services.filter(({ service }) => service === 'database-failover');
+    const first = plans.filter((_, index) => services[index]?.service === 'database-failover');
     if (first.length > 0) await start(first, 'database-failover');
-    const rest = services.filter((service) => !first.includes(service));
+    const rest = plans.filter((plan) => !first.includes(plan));
     await start(rest, rest.length === 1 ? 'the shop, one process' : `services, ${rest.length} processes`);
-  }
-
-  private async startNginx(folders: DataFolders, { services }: ShopPlan): Promise<void> {
-    const { port, progress } = this.options;
-    if (!this.values.frontDoor.enabled) return;
-    const entranceOf = (address: string): string => this.network?.entranceOf(address) ?? address;
-    const upstreams = new Map<string, UpstreamServer[]>();
-    for (const { service, httpPort } of services) {
-      const server = { address: entranceOf(`127.0.0.1:${httpPort}`), weight: fullWeight };
-      upstreams.set(service, [...(upstreams.get(service) ?? []), server]);
-    }
-    const door = {
-      listen: `127.0.0.1:${port}`,
-      ...frontDoorOf(this.values),
-      consoleUrl: this.consoleUrl,
-      upstreams,
-    };
-    const nginx = planNginx(folders, port, door);
-    await progress.step('nginx', () => this.supervisor.start([nginx]));
-    this.frontDoorWatch = watchFrontDoor({
-      nginx,
-      planned: door,
-      keepShare: this.values.heartbeat.keepShare,
-      services,
-      entranceOf,
-      state: this.state,
-      reload: () => this.supervisor.signal(nginx.name, 'SIGHUP'),
-      onLine: (text) => this.options.progress.line(text),
-    });
   }
 
   private async stopParts(): Promise<void> {
     this.run.update({ phase: 'stopping', acts: undefined });
+    if (this.isEvolving) await this.evolver?.stop();
     this.supervisor.close();
-    this.servers?.close();
-    this.frontDoorWatch?.close();
+    this.parts?.servers?.close();
+    this.parts?.frontDoor.close();
     await this.acts?.close();
     const timer = setTimeout(() => this.kill(), wholeStopMs);
     for (const kind of stopOrder) {
       const names = this.supervisor.names(kind);
-      const first = names.filter((name) => name === this.servers?.primary);
+      const first = names.filter((name) => name === this.parts?.servers?.primary);
       // The primary ends first, so that the replicas receive its complete log.
       await this.supervisor.stop(first, gracefulStopMs[kind]);
       await this.supervisor.stop(names, gracefulStopMs[kind]);
@@ -331,27 +297,18 @@ export class LocalShop {
   }
 }
 
-/** The settings of nginx that come from the values. */
-export function frontDoorOf({
-  balancing,
-  frontDoor,
-  orders,
-  overload,
-  services,
-}: Values): Pick<
-  FrontDoor,
-  'services' | 'workers' | 'upstreamKeepAlive' | 'trustedProxies' | 'orderDeadlineMs' | 'strategy' | 'limits'
-> {
-  const { workers, upstreamKeepAlive, trustedProxies } = frontDoor;
-  return {
-    workers,
-    upstreamKeepAlive,
-    trustedProxies,
-    orderDeadlineMs: orders.deadlineMs,
-    strategy: balancing.frontDoor,
-    limits: overload,
-    services: declarationsOf({ services }),
-  };
+/** After an interrupted `evolve`, only the recorded stage is known to have the data. */
+function chooseStage(options: LocalShopOptions): ReturnType<typeof shopValues> {
+  const asked = shopValues(options);
+  const state = findStateFolder(options.stateFolder);
+  const run = state && readEvolveRecord(state).run;
+  if (run === undefined) return asked;
+  const { values, notices } =
+    run.stage === asked.values.stage.number ? asked : shopValues(atOtherStage(options, run.stage));
+  const notice =
+    `\`evolve\` was interrupted, so the shop starts at stage ${run.stage}, which has all data. ` +
+    `Continue with: npx tristate evolve${stateArgument(options.stateFolder)} --to ${run.to}`;
+  return { values, notices: [notice, ...notices] };
 }
 
 /** @param asked first of the ports, from --port */

@@ -1,4 +1,5 @@
 import type { ContextName } from '#database/config.js';
+import type { Placement } from '#database/evolve/moves.js';
 import { clusterDatabase, failoverRole } from '#database/postgres/replication-names.js';
 
 import type { ServiceName, Values } from './topology.js';
@@ -67,6 +68,12 @@ export interface ShopPlan {
   readonly redisPort: number | undefined;
   /** Absent without `--network-faults`. */
   readonly proxyControlPort: number | undefined;
+}
+
+/** The values of a stage, with the processes and ports that follow from them. */
+export interface PlannedStage {
+  readonly values: Values;
+  readonly plan: ShopPlan;
 }
 
 /**
@@ -171,15 +178,24 @@ function databaseOf(service: ServiceName, values: Values): ServiceDatabase {
   return { database: only, databaseRole: only, contexts, databasePoolSize };
 }
 
-function contextsOf(service: ServiceName, values: Values): ContextDatabaseNames | undefined {
+/** The databases in which a stage keeps accounts, products and orders. */
+export function placementOf(values: Values): Placement {
   const { services, postgres } = values;
-  if (service === 'order' && postgres.orderShards > 1) return { orders: orderDatabases(values) };
-  if (service !== 'monolith' || !postgres.split) return undefined;
+  if (services.monolith.replicas > 0 && !postgres.split) {
+    const shared = [databaseName(services.monolith)];
+    return { account: shared, inventory: shared, orders: shared };
+  }
   return {
     account: [databaseName(services.account)],
     inventory: [databaseName(services.inventory)],
     orders: orderDatabases(values),
   };
+}
+
+function contextsOf(service: ServiceName, values: Values): ContextDatabaseNames | undefined {
+  const { postgres } = values;
+  if (service === 'order' && postgres.orderShards > 1) return { orders: orderDatabases(values) };
+  return service === 'monolith' && postgres.split ? placementOf(values) : undefined;
 }
 
 function orderDatabases({ services, postgres: { orderShards } }: Values): string[] {

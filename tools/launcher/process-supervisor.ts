@@ -3,13 +3,12 @@ import { closeSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 
-import { errorCode } from '#client/error-code.js';
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
 import { Background } from './background.js';
-import { killTree } from './freeze-tree.js';
+import { killGroup, killTree } from './freeze-tree.js';
 import { logOffset, openLog } from './process-log.js';
-import { findProcess, isGone } from './process-table.js';
+import { findProcess } from './process-table.js';
 import type { ProcessKind, RunningProcess } from './run-record.js';
 import { firstCause, StartFailure, type UnreadyProcess } from './start-failure.js';
 import type { SystemUser } from './system-user.js';
@@ -47,7 +46,8 @@ export interface ProcessPlan {
 }
 
 interface Supervised extends Pick<UnreadyProcess, 'step' | 'logPath' | 'logOffset'> {
-  readonly plan: ProcessPlan;
+  plan: ProcessPlan;
+  isStopping: boolean;
   end: UnreadyProcess['end'];
   child: ChildProcess | undefined;
   running: RunningProcess | undefined;
@@ -94,7 +94,6 @@ export interface SupervisorEvents {
 /** Starts processes, restarts them after their end, and stops them in the given order. */
 export class ProcessSupervisor {
   private readonly supervised = new Map<string, Supervised>();
-  private readonly stopping = new Set<string>();
   private readonly background = new Background();
   private closed = false;
 
@@ -151,7 +150,7 @@ export class ProcessSupervisor {
   replace(name: string): void {
     const entry = this.supervised.get(name);
     const pid = entry?.child?.pid;
-    if (!entry || pid === undefined || entry.isReplaced || this.stopping.has(name)) return;
+    if (!entry || pid === undefined || entry.isReplaced || entry.isStopping) return;
     entry.isReplaced = true;
     killGroup(pid);
   }
@@ -205,22 +204,38 @@ export class ProcessSupervisor {
 
   /** Asks the processes to end, and kills the remaining ones after the timeout. */
   async stop(names: readonly string[], timeoutMs: number): Promise<void> {
-    for (const name of names) this.stopping.add(name);
     await Promise.all(names.map((name) => this.stopOne(name, timeoutMs)));
     for (const name of names) await this.supervised.get(name)?.cleanedUp;
+  }
+
+  /** Stops the processes for good, so that their names are free. */
+  async remove(names: readonly string[], timeoutMs: number): Promise<void> {
+    await this.stop(names, timeoutMs);
+    for (const name of names) this.supervised.delete(name);
+  }
+
+  /** A running process gets the name of `plan`, and restarts with that plan. */
+  rename(name: string, plan: ProcessPlan): void {
+    const entry = this.supervised.get(name);
+    if (entry === undefined) return;
+    this.supervised.delete(name);
+    this.supervised.set(plan.name, entry);
+    entry.plan = plan;
+    entry.running &&= { ...entry.running, name: plan.name };
+    this.events.onChange(this.running());
   }
 
   /** Kills all processes at once. */
   killAll(): void {
     this.close();
-    for (const [name, { child }] of this.supervised) {
-      this.stopping.add(name);
-      if (child?.pid !== undefined) killGroup(child.pid);
+    for (const entry of this.supervised.values()) {
+      entry.isStopping = true;
+      if (entry.child?.pid !== undefined) killGroup(entry.child.pid);
     }
   }
 
   private add(plan: ProcessPlan, step: number): Supervised {
-    const logPath = join(this.logsFolder, `${plan.name}.log`);
+    const logPath = join(this.logsFolder, `${plan.name.replace(/\.next$/, '')}.log`);
     const entry: Supervised = {
       plan,
       step,
@@ -232,6 +247,7 @@ export class ProcessSupervisor {
       wasReady: false,
       failedStarts: 0,
       quickDeaths: 0,
+      isStopping: false,
       isReplaced: false,
       isKilled: false,
       holds: new Set(),
@@ -252,7 +268,7 @@ export class ProcessSupervisor {
       async () => {
         if (entry.fault !== undefined) throw entry.fault;
         if (entry.failedStarts >= plan.startAttempts) return 'failed';
-        if (this.stopping.has(plan.name)) return 'stopped';
+        if (entry.isStopping) return 'stopped';
         return entry.child !== undefined && (await plan.isReady()) && 'ready';
       },
       { timeoutMs: readyTimeoutMs, intervalMs: plan.kind === 'service' ? servicePollMs : serverPollMs },
@@ -279,7 +295,7 @@ export class ProcessSupervisor {
       await plan.beforeStart?.(reason);
     } while (entry.holds.size > 0);
     entry.isKilled = false;
-    if (this.closed || this.stopping.has(plan.name)) return;
+    if (this.closed || entry.isStopping) return;
     const log = openLog(entry.logPath);
     const child = spawn(plan.command, plan.args, {
       cwd: plan.workingFolder,
@@ -298,7 +314,7 @@ export class ProcessSupervisor {
     entry.running =
       child.pid === undefined || startTime === undefined
         ? undefined
-        : { name: plan.name, kind: plan.kind, port: plan.port, pid: child.pid, startTime };
+        : { name: entry.plan.name, kind: plan.kind, port: plan.port, pid: child.pid, startTime };
     entry.ended = new Promise((resolve) => {
       child.once('error', () => resolve());
       child.once('exit', () => resolve());
@@ -320,7 +336,7 @@ export class ProcessSupervisor {
     }
     entry.cleanedUp = plan.afterEnd?.();
     this.events.onChange(this.running());
-    if (this.stopping.has(plan.name)) return;
+    if (entry.isStopping) return;
     if (entry.isReplaced) {
       entry.isReplaced = false;
       this.events.onLine(`! ${plan.name} restarts in a new role`);
@@ -343,7 +359,7 @@ export class ProcessSupervisor {
     const started = delay(delayMs).then(() => this.spawn(entry, reason));
     started.catch((error: unknown) => {
       const { name } = entry.plan;
-      if (this.closed || this.stopping.has(name)) return;
+      if (this.closed || entry.isStopping) return;
       const nextMs = restartDelayMs(++entry.quickDeaths);
       this.events.onLine(`! cannot start ${name}: ${String(error)}`);
       this.restart(entry, reason, nextMs);
@@ -352,6 +368,7 @@ export class ProcessSupervisor {
 
   private async stopOne(name: string, timeoutMs: number): Promise<void> {
     const entry = this.supervised.get(name);
+    if (entry !== undefined) entry.isStopping = true;
     const pid = entry?.child?.pid;
     if (!entry || pid === undefined) return;
     entry.child?.kill(entry.plan.stopSignal);
@@ -365,13 +382,4 @@ export class ProcessSupervisor {
 
 async function describe({ plan, step, end, logPath, logOffset }: Supervised): Promise<UnreadyProcess> {
   return { name: plan.name, step, end, logPath, logOffset, isWaiting: (await plan.isAlive?.()) ?? false };
-}
-
-function killGroup(pid: number): void {
-  try {
-    process.kill(-pid, 'SIGKILL');
-  } catch (error) {
-    // macOS returns EPERM for a process group with only ended processes.
-    if (!isGone(error) && errorCode(error) !== 'EPERM') throw error;
-  }
 }

@@ -7,8 +7,18 @@ const probeTimeoutMs = 2_000;
  * a service.
  */
 export function answersOk(port: number, path: string, host = '127.0.0.1'): Promise<boolean> {
-  const question = `GET ${path} HTTP/1.1\r\nHost: ${host}:${port}\r\nConnection: close\r\n\r\n`;
-  return exchanges(port, question, (answer) => answer.startsWith('HTTP/1.1 200 '), host);
+  return exchanges(port, getRequest(host, port, path), (answer) => answer.startsWith('HTTP/1.1 200 '), host);
+}
+
+/** Whether the response to GET has this line among its headers. */
+export function answersWith(port: number, path: string, header: string): Promise<boolean> {
+  return exchanges(port, getRequest('127.0.0.1', port, path), (answer) =>
+    answer.includes(`\r\n${header}\r\n`),
+  );
+}
+
+function getRequest(host: string, port: number, path: string): string {
+  return `GET ${path} HTTP/1.1\r\nHost: ${host}:${port}\r\nConnection: close\r\n\r\n`;
 }
 
 /** Whether Redis responds to PING. */

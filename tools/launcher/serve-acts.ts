@@ -1,7 +1,9 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 
+import { evolveRequestSchema } from '#contract/evolve.js';
 import { disturbanceSchema } from '#contract/faults/disturbance.js';
+import type { Evolver } from './evolve/evolver.js';
 import { newAdminServer } from './admin-server.js';
 import type { ServerActs } from './server-acts.js';
 
@@ -12,8 +14,16 @@ export interface ServedActs {
 }
 
 /** Offers the acts of the launcher to commands and to the console, on the loopback interface. `LauncherClient` calls them. */
-export async function serveActs(acts: ServerActs, adminToken: string): Promise<ServedActs> {
+export async function serveActs(
+  acts: ServerActs,
+  adminToken: string,
+  evolver?: Evolver,
+): Promise<ServedActs> {
   const server = newAdminServer(adminToken, async (call, body) => {
+    if (call === 'POST /evolve') return evolver?.begin(evolveRequestSchema.parse(body));
+    if (call === 'GET /evolve') return evolver?.read();
+    if (call === 'DELETE /evolve') return evolver?.cancel();
+    if (call === 'DELETE /old-databases') return evolver?.deleteOldDatabases();
     if (call === 'GET /disturbances') return acts.list();
     if (call === 'DELETE /disturbances') return { removed: await acts.endAll() };
     const [, id] = /^DELETE \/disturbances\/([\w-]+)$/.exec(call) ?? [];

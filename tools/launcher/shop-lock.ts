@@ -55,6 +55,11 @@ export async function endShopUser(state: StateFolder, undoMs = 5_000): Promise<v
   if (!(await endProcess(user, 'SIGINT', undoMs))) killTree(user);
 }
 
+/** The lab or load test that has reserved the shop. */
+export function findShopUser(state: StateFolder): ShopUser | undefined {
+  return findUser(pathOf(state));
+}
+
 function findUser(path: string): ShopUser | undefined {
   const user = readJson(path) as ShopUser | undefined;
   return user !== undefined && isAlive(user) ? user : undefined;

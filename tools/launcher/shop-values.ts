@@ -2,9 +2,9 @@ import { Failure } from '#client/failure.js';
 import type { RemoteTransport } from '#contract/choices.js';
 import { chartFolder } from './repository.js';
 import { withExternalStore } from './store.js';
-import { chooseValues, type ChosenValues, type Values, type ValuesChoice } from './topology.js';
+import { chooseValues, readValues, type ChosenValues, type Values, type ValuesChoice } from './topology.js';
 import { missingPrograms } from './values/declared-services.js';
-import { withTransport } from './with-transport.js';
+import { transportObjection, withTransport } from './with-transport.js';
 
 export interface ShopValuesOptions extends ValuesChoice {
   /** Leads all connections through TCP proxies, independent of the values. */
@@ -27,6 +27,14 @@ export function shopValues(options: ShopValuesOptions): ChosenValues {
   const missing = missingPrograms(chosen.values);
   if (missing.length > 0) throw new Failure(missing.join('\n'));
   return chosen;
+}
+
+/** The options of a shop that has left its first stage. Own values and --transport describe that one. */
+export function atOtherStage<Options extends ShopValuesOptions>(options: Options, stage: number): Options {
+  const { transport } = options;
+  const values = readValues(chartFolder, stage);
+  const keepsTransport = transport !== undefined && transportObjection(values, transport) === undefined;
+  return { ...options, stage, stageWins: true, transport: keepsTransport ? transport : undefined };
 }
 
 function withOptions(merged: Values, options: ShopValuesOptions): Values {

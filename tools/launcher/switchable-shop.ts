@@ -2,10 +2,8 @@ import type { StageSwitch } from '#contract/console/live.js';
 import { Failure } from '#client/failure.js';
 import { LocalShop, type LocalShopOptions, type StartedShop } from './local-shop.js';
 import type { OwnRun } from './own-run.js';
-import { chartFolder } from './repository.js';
 import { lockShop } from './shop-lock.js';
-import { readValues } from './topology.js';
-import { transportObjection } from './with-transport.js';
+import { atOtherStage, shopValues } from './shop-values.js';
 
 export interface SwitchableShopOptions extends LocalShopOptions {
   readonly run: OwnRun;
@@ -13,8 +11,8 @@ export interface SwitchableShopOptions extends LocalShopOptions {
 
 /** A shop that can change its stage. Its port and its state folder stay. */
 export class SwitchableShop {
-  /** The stage that was ready last. */
-  stage: number;
+  /** The shop that was ready last. */
+  private ready: LocalShop;
   private readonly firstStage: number;
   private shop: LocalShop;
   private consoleUrl: string | undefined;
@@ -23,8 +21,12 @@ export class SwitchableShop {
 
   constructor(private readonly options: SwitchableShopOptions) {
     this.shop = new LocalShop(options);
-    this.stage = this.shop.stage;
-    this.firstStage = this.stage;
+    this.ready = this.shop;
+    this.firstStage = shopValues(options).values.stage.number;
+  }
+
+  get stage(): number {
+    return this.ready.stage;
   }
 
   async start(consoleUrl: string | undefined): Promise<StartedShop> {
@@ -52,13 +54,14 @@ export class SwitchableShop {
     let unlock = (): void => undefined;
     try {
       if (!this.isStarted) throw new Failure('The shop is still starting.');
+      if (this.shop.isEvolving) throw new Failure('The shop is evolving.');
       unlock = lockShop(this.shop.state, `change to stage ${stage}`);
       const next = this.newShop(stage);
       enter('stopping');
       await progress.step(`stop stage ${this.stage}`, () => this.shop.stop());
       enter('starting');
       await this.replaceShop(next, stage);
-      this.stage = stage;
+      this.ready = next;
       return true;
     } catch (error) {
       if (this.isEnding) return false;
@@ -75,6 +78,7 @@ export class SwitchableShop {
     progress.line(`  stage ${this.stage} starts again`);
     try {
       await this.replaceShop(this.newShop(this.stage), this.stage);
+      this.ready = this.shop;
     } catch (error) {
       if (this.isEnding) return;
       progress.line(`! Stage ${this.stage} did not start again: ${messageOf(error)}`);
@@ -90,16 +94,7 @@ export class SwitchableShop {
   }
 
   private newShop(stage: number): LocalShop {
-    if (stage === this.firstStage) return new LocalShop(this.options);
-    const { transport, ...options } = this.options;
-    const values = readValues(chartFolder, stage);
-    const keepsTransport = transport !== undefined && transportObjection(values, transport) === undefined;
-    return new LocalShop({
-      ...options,
-      stage,
-      stageWins: true,
-      ...(keepsTransport && { transport }),
-    });
+    return new LocalShop(stage === this.firstStage ? this.options : atOtherStage(this.options, stage));
   }
 }
 

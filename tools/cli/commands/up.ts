@@ -150,6 +150,7 @@ async function up(given: UpOptions): Promise<void> {
   const launcher = new Launcher({
     ...options,
     stateFolder: options.state,
+    restart: options,
     progress,
     console: options.console ? { port: consolePort, listen } : undefined,
   });

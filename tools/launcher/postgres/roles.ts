@@ -1,4 +1,4 @@
-import { chownSync, readdirSync, writeFileSync } from 'node:fs';
+import { chownSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Client } from 'pg';
 
@@ -23,6 +23,11 @@ export function passwordOf(state: StateFolder, role: string): string {
   return readOrMakeSecret(passwordPath(state, role));
 }
 
+/** For the role of a dropped database. */
+export function forgetPassword(state: StateFolder, role: string): void {
+  rmSync(passwordPath(state, role), { force: true });
+}
+
 /** Roles of earlier runs. Each database has a role of the same name. */
 export function existingRoles(state: StateFolder): string[] {
   return readdirSync(state.secretsFolder).flatMap(
@@ -42,6 +47,20 @@ export async function asSuperuser<T>(
   work: (client: Client) => Promise<T>,
   database = 'postgres',
 ): Promise<T> {
+  const client = await connectAsSuperuser(state, port, database);
+  try {
+    return await work(client);
+  } finally {
+    await client.end();
+  }
+}
+
+/** A session as in `asSuperuser`, which the caller ends. */
+export async function connectAsSuperuser(
+  state: StateFolder,
+  port: number,
+  database = 'postgres',
+): Promise<Client> {
   const client = new Client({
     host: '127.0.0.1',
     port,
@@ -55,11 +74,7 @@ export async function asSuperuser<T>(
   // A broken connection also rejects its query. Without a listener, the event would end the process.
   client.on('error', () => undefined);
   await client.connect();
-  try {
-    return await work(client);
-  } finally {
-    await client.end();
-  }
+  return client;
 }
 
 /** Whether the server is a primary. */

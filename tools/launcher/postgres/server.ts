@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { waitFor } from '#client/wait-for.js';
@@ -39,12 +39,14 @@ export interface ServerPlan extends ServerSettings {
  * here: the command line overrides ALTER SYSTEM.
  */
 const replicationOptions = {
-  wal_level: 'replica',
-  max_wal_senders: 10,
-  max_replication_slots: 10,
-  // A slot keeps the WAL that a replica still needs. The limit prevents that a missing replica fills the
-  // disk. Such a replica is cloned.
-  max_slot_wal_keep_size: '1GB',
+  // `evolve` copies by logical replication, with two senders, slots and workers for each pair of databases. These
+  // options cannot change while the server runs.
+  wal_level: 'logical',
+  max_wal_senders: 32,
+  max_replication_slots: 32,
+  max_worker_processes: 28,
+  max_logical_replication_workers: 24,
+  max_sync_workers_per_subscription: 1,
   wal_receiver_status_interval: '1s',
   // Interval at which a replica tries to connect to its primary. The default of 5 s would dominate the
   // duration of a failover.
@@ -81,8 +83,7 @@ export function planServer(folders: DataFolders, plan: ServerPlan): ProcessPlan 
     max_parallel_workers_per_gather: 0,
     autovacuum_max_workers: 2,
     ...replicationOptions,
-    // A single server must not wait for the replicas of an earlier cluster.
-    ...(plan.alone && { synchronous_standby_names: '', default_transaction_read_only: 'off' }),
+    ...(folders.postgres.major >= 18 && { max_active_replication_origins: 32 }),
   };
   // Remembered, since the folder may be gone when the server ends.
   let segment: Segment | undefined;
@@ -108,8 +109,29 @@ export function planServer(folders: DataFolders, plan: ServerPlan): ProcessPlan 
     beforeStart: async (reason) => {
       await clearPredecessor(folder, reason === 'replaced' ? 0 : predecessorTimeoutMs);
       await plan.prepare?.(reason);
+      adjustSettingsFiles(folder, plan.alone);
     },
   };
+}
+
+/**
+ * A slot keeps the WAL that a replica still needs. The limit prevents that a missing replica fills the disk. Such a
+ * replica is cloned. `evolve` lifts the limit during a copy.
+ */
+const slotLimit = 'max_slot_wal_keep_size = 1GB';
+
+/** Settings that may change while the server runs, which those of the command line cannot. */
+function adjustSettingsFiles(folder: string, isAlone: boolean): void {
+  const edit = (name: string, change: (text: string) => string): void => {
+    const path = join(folder, name);
+    if (!existsSync(path)) return;
+    const text = readFileSync(path, 'utf8');
+    if (change(text) !== text) writeFileSync(path, change(text));
+  };
+  edit('postgresql.conf', (text) => (text.includes(`\n${slotLimit}\n`) ? text : `${text}\n${slotLimit}\n`));
+  // A single server must not wait for the replicas of an earlier cluster.
+  const ofCluster = /^(synchronous_standby_names|default_transaction_read_only)\b.*\n/gm;
+  if (isAlone) edit('postgresql.auto.conf', (text) => text.replace(ofCluster, ''));
 }
 
 export function serverEnvironment({ dataFolder }: DataFolders): Record<string, string> {

@@ -22,6 +22,8 @@ export interface DatabaseContext {
   readonly plan: ShopPlan;
   readonly supervisor: ProcessSupervisor;
   readonly progress: Progress;
+  /** Those of the stage that runs, which `evolve` may change. */
+  readonly currentDatabases: () => readonly string[];
 }
 
 /** Reason for the start of a primary. */
@@ -62,7 +64,12 @@ async function startAlone(context: DatabaseContext): Promise<void> {
   });
 }
 
-async function startCluster(context: DatabaseContext): Promise<StartedCluster> {
+/** Makes the running single server the primary of a cluster, without a restart. */
+export function growCluster(context: DatabaseContext): Promise<StartedCluster> {
+  return startCluster(context, true);
+}
+
+async function startCluster(context: DatabaseContext, isRunning = false): Promise<StartedCluster> {
   const { state, folders, values, plan, supervisor, progress } = context;
   const { mode, synchronous } = { mode: values.postgres.failover, synchronous: values.postgres.synchronous };
   const names = plan.members.map(({ name }) => name);
@@ -73,11 +80,14 @@ async function startCluster(context: DatabaseContext): Promise<StartedCluster> {
   await createMissing(context, primary.name);
   const servers = newServers(context);
   const makeRoles: PrimaryWork = async ({ port }) => {
-    await createDatabases(state, port, plan.databases);
-    await createClusterRoles(state, port, { services: plan.databases, members: names });
+    const databases = context.currentDatabases();
+    await createDatabases(state, port, databases);
+    await createClusterRoles(state, port, { services: databases, members: names });
   };
   await progress.step('PostgreSQL', async () => {
-    await supervisor.start([{ ...servers.plan(primary), startAttempts: primaryStartAttempts }]);
+    const planned = { ...servers.plan(primary), startAttempts: primaryStartAttempts };
+    if (isRunning) supervisor.rename(aloneServer, planned);
+    else await supervisor.start([planned]);
     await servers.servePrimary(makeRoles);
   });
   const replicas = plan.members.filter(({ name }) => name !== primary.name);
@@ -130,9 +140,10 @@ function newServers(context: DatabaseContext): Servers {
 const spareConnections = 80;
 
 /**
- * Further sessions in a cluster: one for the probes of each process. The number is the same at all stages.
+ * Also covers the probes of each process in a cluster. The number is the same at all stages, so that a running server
+ * can serve the next one.
  */
-const clusterConnections = 300;
+const minConnections = 300;
 
 export function settingsOf({
   values,
@@ -140,6 +151,6 @@ export function settingsOf({
 }: Pick<DatabaseContext, 'values' | 'plan'>): Omit<ServerSettings, 'alone'> {
   const { maxPreparedTransactions, sharedBuffersMb } = values.postgres;
   const needed = poolConnections(plan) + spareConnections;
-  const maxConnections = plan.members.length > 0 ? Math.max(needed, clusterConnections) : needed;
+  const maxConnections = Math.max(needed, minConnections);
   return { maxConnections, maxPreparedTransactions, sharedBuffersMb };
 }

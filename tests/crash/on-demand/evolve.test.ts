@@ -1,0 +1,73 @@
+import { describe, expect, it } from '@jest/globals';
+import { phasesOf } from '#protocols/evolve/phases.js';
+import { correctBooks, useEvolvingShop, type EvolvingShop } from '../../e2e/evolving-shop.js';
+import { waitUntil } from '../../e2e/wait-until.js';
+
+const phases = phasesOf('live', true);
+const beforeSwitch = phases.slice(0, phases.indexOf('switch'));
+const fromSwitch = phases.slice(phases.indexOf('switch'));
+
+async function expectWhole(evolving: EvolvingShop, stage: number, side: string): Promise<void> {
+  expect(await evolving.shop.status()).toMatchObject({ stage });
+  expect(await evolving.writableSides()).toEqual([side]);
+  expect(await evolving.leftOvers()).toEqual([]);
+  const { customers } = evolving;
+  const before = customers.confirmedOrders;
+  await waitUntil('a further order', 60_000, () => customers.confirmedOrders > before || undefined);
+}
+
+describe.each(['kill-launcher', 'kill-primary'])('%s before the switch', (action) => {
+  const evolving = useEvolvingShop(7);
+
+  it.each(beforeSwitch)('after %s leaves one side writable', async (phase) => {
+    const run = await evolving.evolve('--to', '8', '--fault', `evolve.${phase}.after=${action}`);
+    if (action === 'kill-launcher') {
+      expect(await evolving.writableSides()).toEqual(['shop']);
+      await evolving.up();
+    }
+    if (run.state !== 'done') return expectWhole(evolving, 7, 'shop');
+    // The primary has restarted before a phase needed it.
+    await expectWhole(evolving, 8, 'shop_account');
+    expect(await evolving.customers.audit()).toEqual(correctBooks);
+    await evolving.remove();
+    await evolving.start(7);
+  });
+
+  it('starts afresh, and has lost no order', async () => {
+    expect(await evolving.evolve('--to', '8')).toMatchObject({ state: 'done' });
+    await expectWhole(evolving, 8, 'shop_account');
+    expect(await evolving.customers.audit()).toEqual(correctBooks);
+  });
+});
+
+describe.each(
+  ['kill-launcher', 'kill-primary'].flatMap((action) => fromSwitch.map((phase) => [action, phase])),
+)('%s after %s', (action, phase) => {
+  const evolving = useEvolvingShop(7);
+
+  it('is completed by the same command', async () => {
+    await evolving.evolve('--to', '8', '--fault', `evolve.${phase}.after=${action}`);
+    expect(await evolving.evolve('--to', '8')).toMatchObject({ state: 'done', stage: 8 });
+    await expectWhole(evolving, 8, 'shop_account');
+    expect(await evolving.customers.audit()).toEqual(correctBooks);
+  });
+});
+
+describe('a copy that differs', () => {
+  const evolving = useEvolvingShop(7);
+
+  it('stops the step before the switch', async () => {
+    const run = evolving.evolve('--to', '8');
+    const damage = `WITH allowed AS (SELECT set_config('tristate.passes_fence', 'on', true))
+      UPDATE account.accounts SET balance_minor = 1 FROM allowed
+      WHERE owner = 'bob' AND EXISTS (SELECT FROM pg_subscription) RETURNING id`;
+    await waitUntil(
+      'the copy',
+      240_000,
+      async () => (await evolving.sql('shop_account', damage).catch(() => []))[0],
+    );
+    expect((await run).error).toContain('account.accounts has other values in shop_account than in shop');
+    await expectWhole(evolving, 7, 'shop');
+    expect(await evolving.customers.audit()).toEqual(correctBooks);
+  });
+});

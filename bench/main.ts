@@ -3,6 +3,7 @@ import { addCommitBench } from './commit/commit-command.js';
 import { addConsoleBench } from './console/console-command.js';
 import { addDataBench } from './data/data-command.js';
 import { addDbosBench } from './dbos/dbos-command.js';
+import { addEvolveBench } from './evolve/evolve-command.js';
 import { addIdleBench } from './idle/idle-command.js';
 import { addLoadTesterBench } from './load-tester/load-tester-command.js';
 import { addOrderBench } from './order/order-command.js';
@@ -28,6 +29,7 @@ export async function main(args: readonly string[]): Promise<void> {
   addTransportBench(program);
   addStoreBench(program);
   addVerifyBench(program);
+  addEvolveBench(program);
   addSoakBench(program);
   addIdleBench(program);
   addDocs(program);

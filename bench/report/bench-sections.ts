@@ -2,6 +2,7 @@ import { commitTable } from './commit-report.js';
 import { consoleTable } from './console-report.js';
 import { cacheTable, replicaTable, synchronousTable } from './data-report.js';
 import { dbosTable } from './dbos-report.js';
+import { evolveTable } from './evolve-report.js';
 import { closedLoopTable, openLoopTable } from './load-tester-report.js';
 import type { Machine } from './machine.js';
 import { orderTable } from './order-report.js';
@@ -33,6 +34,7 @@ export function benchSections(): Section[] {
     section('Schedule of the load tester', 'load', openLoopTable),
     section('Web console', 'console', consoleTable),
     section('Invariants of a month', 'verify', verifyTable),
+    section('Evolve', 'evolve', evolveTable),
     section('Soak', 'soak', soakTable),
   ];
 }

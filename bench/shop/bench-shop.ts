@@ -29,6 +29,8 @@ export interface BenchShopOptions {
   readonly replicas?: number;
   /** The value orders.retention. */
   readonly retention?: string;
+  /** Keeps the overload protection and the deadline of orders, which most benchmarks turn off. */
+  readonly sheds?: boolean;
   /** NODE_OPTIONS of the services. */
   readonly nodeOptions?: string;
 }
@@ -43,7 +45,7 @@ export class BenchShop {
 
   constructor(
     readonly port: number,
-    { stage, progress, transport, replicas, retention, nodeOptions }: BenchShopOptions,
+    { stage, progress, transport, replicas, retention, sheds, nodeOptions }: BenchShopOptions,
   ) {
     this.watcher = stopWhenOrphaned(this.folder);
     this.shop = new LocalShop({
@@ -52,7 +54,7 @@ export class BenchShop {
       stateFolder: this.folder,
       progress,
       // Rejected and unfinished orders would distort the measurement.
-      neverSheds: true,
+      neverSheds: sheds !== true,
       ...(transport !== undefined && { transport }),
       ...(replicas !== undefined && { replicas }),
       ...(retention !== undefined && {

@@ -40,7 +40,7 @@ export async function benchVerify(
   return { machine, stage, orders, days, cases };
 }
 
-async function addOrders(
+export async function addOrders(
   databasesOf: DatabasesOf,
   orders: number,
   days: number,

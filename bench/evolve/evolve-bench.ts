@@ -51,9 +51,12 @@ async function measure(shop: BenchShop, way: Way, progress: Progress): Promise<E
     );
   const customers = new SteadyCustomers(`http://127.0.0.1:${shop.port}`);
   await customers.start(requestsPerSecond);
-  const run = await progress
-    .step(`evolve from ${from} to ${to}`, (report) => evolve(shop, to, report))
-    .finally(() => customers.stop());
+  let run: EvolveRun;
+  try {
+    run = await progress.step(`evolve from ${from} to ${to}`, (report) => evolve(shop, to, report));
+  } finally {
+    await customers.stop();
+  }
   const audit = await progress.step('sums of the customers', () => customers.audit());
   if (Object.values(audit).some((difference) => difference !== 0))
     throw new Failure(`The shop differs from the books of its customers: ${JSON.stringify(audit)}`);

@@ -39,7 +39,7 @@ export class EvolvingShop {
   }
 
   /** The output of `evolve --json`, with the exit code. */
-  evolve(...options: string[]): Promise<Record<string, any>> {
+  evolve(...options: string[]): Promise<Record<string, unknown>> {
     const args = [cliPath, 'evolve', '--state', this.shop.stateFolder, '--json', ...options];
     return new Promise((resolve) => {
       this.command = execFile(process.execPath, args, (error, stdout, stderr) =>
@@ -49,7 +49,7 @@ export class EvolvingShop {
   }
 
   /** As the superuser, on the primary. */
-  sql(database: string, text: string): Promise<Record<string, any>[]> {
+  sql(database: string, text: string): Promise<Record<string, string>[]> {
     const state = findStateFolder(this.shop.stateFolder)!;
     const names = ['postgres', readClusterRecord(state.clusterRecordPath)?.primary];
     const { port } = readRunRecord(state)!.processes.find(({ name }) => names.includes(name))!;

@@ -19,13 +19,18 @@ type Side = 'source' | 'target';
  * end, for example with a crash of this process, the sources accept writes again.
  */
 export function blockWrites(holder: Connections, plan: CopyPlan, timeoutMs: number): Promise<void> {
-  return holder.inEach(
-    plan.sources,
-    (source) => `
-      BEGIN;
-      SET LOCAL lock_timeout = ${Math.max(1, Math.round(timeoutMs))};
-      LOCK TABLE ${tableList(plan, source)} IN SHARE ROW EXCLUSIVE MODE`,
-  );
+  return holder.inEach(plan.sources, (source) => lockSql(plan, source, 'SHARE ROW EXCLUSIVE', timeoutMs));
+}
+
+/** Takes the locks for `openTargets` while the switch can still be given up. A long read would delay them. */
+export function lockTargets(holder: Connections, plan: CopyPlan, timeoutMs: number): Promise<void> {
+  return holder.inEach(plan.targets, (target) => lockSql(plan, target, 'ACCESS EXCLUSIVE', timeoutMs));
+}
+
+/** Lifts the fences, and commits the transactions of `lockTargets`. */
+export async function openTargets(holder: Connections, targets: readonly string[]): Promise<void> {
+  await liftFences(holder, targets);
+  await holder.inEach(targets, () => 'COMMIT');
 }
 
 /** Makes the sources read-only for good, and commits the transactions of `blockWrites`. */
@@ -67,4 +72,8 @@ function fenceSql({ tables }: CopyPlan, database: string, side: Side, hint: stri
         USING ERRCODE = '${sqlState.readOnlyTransaction}', HINT = ${pg.escapeLiteral(hint)};
     END $$;
     ${triggers.join(';')}`;
+}
+
+function lockSql(plan: CopyPlan, database: string, mode: string, timeoutMs: number): string {
+  return `BEGIN; SET LOCAL lock_timeout = ${timeoutMs}; LOCK TABLE ${tableList(plan, database)} IN ${mode} MODE`;
 }

@@ -21,10 +21,8 @@ describe.each(['kill-launcher', 'kill-primary'])('%s before the switch', (action
 
   it.each(beforeSwitch)('after %s leaves one side writable', async (phase) => {
     const run = await evolving.evolve('--to', '8', '--fault', `evolve.${phase}.after=${action}`);
-    if (action === 'kill-launcher') {
-      expect(await evolving.writableSides()).toEqual(['shop']);
-      await evolving.up();
-    }
+    expect(await evolving.writableSides()).toHaveLength(1);
+    if (action === 'kill-launcher') await evolving.up();
     if (run.state !== 'done') return expectWhole(evolving, 7, 'shop');
     // The primary has restarted before a phase needed it.
     await expectWhole(evolving, 8, 'shop_account');

@@ -92,7 +92,7 @@ async function evolve(options: EvolveOptions, command: Command): Promise<void> {
     ...(dryRun && { dryRun }),
     ...(fault && { fault }),
   };
-  const run = accepted(await launcher.evolve(request), options);
+  const run = accepted(await launcher.evolve(request).catch(explainOldLauncher), options);
   const ended = dryRun ? run : await follow(launcher, run, options);
   if (json) printJson(ended);
   else if (!events) print(dryRun ? describePlan(ended) : describeEnd(ended, stateArgument(options.state)));
@@ -130,6 +130,13 @@ async function findLauncher({ state: path, dryRun, json, events }: EvolveOptions
   if (run.phase !== 'ready' || run.acts === undefined)
     throw new Failure(`The shop is ${run.phase}. It evolves only when it is ready.`);
   return new LauncherClient(run.acts.port, readFileSync(state.adminTokenPath, 'utf8').trim());
+}
+
+function explainOldLauncher(error: unknown): never {
+  if (!(error instanceof Failure) || error.code !== 'not-found') throw error;
+  throw new Failure(
+    'An earlier release has started this shop. Stop it, start the same stage with this release, and try again.',
+  );
 }
 
 function accepted(reply: EvolveReply, { events }: EvolveOptions): EvolveRun {

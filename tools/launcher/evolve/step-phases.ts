@@ -8,7 +8,14 @@ import { countSettled, findHalfDone, resumeAll } from '#database/evolve/half-don
 import { dropSubscriptions } from '#database/evolve/logical-replication.js';
 import { sourcesOf, targetsOf } from '#database/evolve/moves.js';
 import { copyRows } from '#database/evolve/stopped-copy.js';
-import { blockWrites, fenceSources, fenceTargets, liftFences } from '#database/evolve/write-fence.js';
+import {
+  blockWrites,
+  fenceSources,
+  fenceTargets,
+  liftFences,
+  lockTargets,
+  openTargets,
+} from '#database/evolve/write-fence.js';
 import { hasSqlState, sqlState } from '#database/postgres/sql-state.js';
 import type { EvolvePhase } from '#protocols/evolve/phases.js';
 import { placementOf, type PlannedStage } from '../plan.js';
@@ -88,9 +95,9 @@ export class StepPhases {
   /** Ends a pause without a switch. */
   async release(): Promise<void> {
     await this.holder.close();
-    if (this.pausedAtMs === undefined || this.step.method !== 'live') return;
+    if (this.pausedAtMs === undefined) return;
     await this.processes.changeGates({ state: 'open' }, gateTimeoutMs);
-    this.endPause();
+    if (this.step.method === 'live') this.endPause();
   }
 
   async undo(): Promise<void> {
@@ -187,6 +194,7 @@ export class StepPhases {
     if (copy !== undefined) {
       await this.blockAndCatchUp(plan, copy);
       await this.inTime('The comparison', requireEqual(copy.connections, plan, maxRecomparedRows));
+      await this.inTime('A reader of the copy', lockTargets(holder, plan, this.leftMs));
     }
     const left = this.settlesOrders ? await findHalfDone(holder, this.formerShards) : [];
     if (left.length > 0) throw new Late(`${left.length} orders stay half done, for example ${left[0]}.`);
@@ -211,13 +219,16 @@ export class StepPhases {
   }
 
   private async open(): Promise<void> {
-    const { shop, processes, step, turnFrontDoor, copy } = this;
-    // The first attempt has no time to connect. After a failure, those connections may be broken.
+    const { shop, processes, step, turnFrontDoor } = this;
+    // Only the first attempt of a live step has its locks and its tested configuration.
     const isFirst = turnFrontDoor !== undefined;
     this.turnFrontDoor = undefined;
     const targets = targetsOf(step.moves);
-    if (isFirst && copy !== undefined) await liftFences(copy.connections, targets);
-    else await this.databases.use((connections) => liftFences(connections, targets));
+    if (isFirst) await openTargets(this.holder, targets);
+    else {
+      await this.holder.close();
+      await this.databases.use((connections) => liftFences(connections, targets));
+    }
     if (isFirst) await turnFrontDoor();
     else if (step.to.frontDoor.enabled) await shop.frontDoor.serve(step.next);
     if (step.method === 'live')
@@ -252,7 +263,7 @@ export class StepPhases {
       this.isUnlimited = true;
     }
     if (copy === undefined || plan === undefined) return;
-    await this.holder.inEach(plan.sources, () => 'SELECT');
+    await this.holder.inEach([...plan.sources, ...plan.targets], () => 'SELECT');
     await copy.catchUp(performance.now() + catchUpTimeoutMs, signal);
   }
 

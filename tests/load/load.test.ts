@@ -7,9 +7,11 @@ import { describeLoad } from '#cli/reports/load-text.js';
 import { judgeLoad } from '#hosts/load/load-events.js';
 import { repositoryRoot } from '#launcher/repository.js';
 import type { LoadPlan } from '#load/load-plan.js';
-import { errorCount } from '#load/load-result.js';
+import { attemptCount, errorCount } from '#load/load-result.js';
+import { defaultRetry, type RetryPolicy } from '#load/retry-policy.js';
 import { runLoad } from '#load/run-load.js';
 import { kindOf } from '#load/scenarios.js';
+import { requestOfKey } from '#load/wire/request-writer.js';
 
 jest.setTimeout(60_000);
 
@@ -276,5 +278,62 @@ describe('on a system with one loopback address', () => {
     expect([...seen].sort()).toEqual(
       ['/old', '/s?q=%E8%8C%B6'].map((path) => `127.0.0.1 localhost:${port}${path}`),
     );
+  });
+});
+
+describe('clients that retry', () => {
+  const order = kindOf({ scenario: 'order', weight: 1 }, { skus: ['A'], words: [] });
+  const retrying = (port: number, retry: Partial<RetryPolicy>, changes: Partial<LoadPlan> = {}) =>
+    runLoad(
+      planFor(port, {
+        kinds: [order],
+        durationMs: 500,
+        warmUpMs: 0,
+        keepLog: true,
+        retry: { ...defaultRetry, ...retry },
+        ...changes,
+      }),
+    );
+
+  test.each([
+    ['same', 50],
+    ['new', 150],
+  ] as const)(
+    'with the %s key send %d keys, and count each request once from its first start',
+    async (key, keyCount) => {
+      const keys: string[] = [];
+      const port = await serve((request, response) => {
+        keys.push(String(request.headers['idempotency-key']));
+        const { id } = requestOfKey(keys.at(-1) ?? '');
+        const attempt = keys.filter((one) => requestOfKey(one).id === id).length;
+        answer(response, [503, 504, 201][attempt - 1], attempt === 1 ? { 'Retry-After': '1' } : {});
+      });
+      const { total, requests } = await retrying(port, { key });
+      expect([keys.length, new Set(keys).size]).toEqual([150, keyCount]);
+      expect(total).toMatchObject({ due: 50, outcomes: { success: 50 }, repeated: { 503: 50, 504: 50 } });
+      expect(Math.min(...requests.map(({ dueMs, doneMs }) => doneMs - dueMs))).toBeGreaterThan(990);
+    },
+  );
+
+  test('keep their budget, and never take an unknown outcome for a failure', async () => {
+    const keys = new Set<unknown>();
+    const port = await serve(({ headers: { 'idempotency-key': key } }, response) => {
+      answer(response, keys.has(key) ? 503 : 504);
+      keys.add(key);
+    });
+    const { total } = await retrying(port, { attempts: 2, budget: 0.25 });
+    expect(attemptCount(total)).toBe(50 + 12);
+    expect(total.outcomes).toEqual({ success: 0, failure: 0, timeout: 50 });
+  });
+
+  test('give each attempt its own timeout, and do not repeat a rejection', async () => {
+    const keys = new Set<unknown>();
+    const port = await serve(({ headers: { 'idempotency-key': key } }, response) => {
+      if (keys.has(key)) answer(response, 409);
+      keys.add(key);
+    });
+    const { total } = await retrying(port, { attempts: 10 }, { timeoutMs: 1_000, durationMs: 50 });
+    expect(total.outcomes).toEqual({ success: 0, failure: 5, timeout: 0 });
+    expect(Object.keys(total.repeated)).not.toContain('409');
   });
 });

@@ -3,9 +3,10 @@ import { availableParallelism } from 'node:os';
 import { Failure } from '#client/failure.js';
 import { maxRate, type LoadParams } from '#hosts/load/load-params.js';
 import { askIfTrustedProxy, hasClientAddresses } from '#load/client-addresses.js';
-import type { LoadPlan, RequestKind } from '#load/load-plan.js';
+import type { Arrivals, LoadPlan, RequestKind } from '#load/load-plan.js';
 import { reachTarget, requireTarget, toRequestTarget } from '#load/load-target.js';
 import { parseHeaders, toHeaderLines } from '#load/request-headers.js';
+import { defaultRetry, type RetryKey, type RetryPolicy } from '#load/retry-policy.js';
 import { toMix } from '#load/scenarios.js';
 import { maxRateOf, type RateShape } from '#load/schedule/rate-shape.js';
 import { prepareVisitors } from '#load/shop-visitors.js';
@@ -30,6 +31,12 @@ export interface LoadOptions extends ShopOptions, LoadParams {
   readonly workers?: number;
   readonly seed: number;
   readonly log?: string;
+  readonly arrivals?: Arrivals;
+  readonly attempts?: number;
+  readonly backoff?: number;
+  readonly retryBudget?: number;
+  readonly retryKey?: RetryKey;
+  readonly ignoreRetryAfter?: true;
 }
 
 const defaultConnections = { open: 1_024, closed: 64 };
@@ -111,10 +118,13 @@ function planFrom(options: LoadOptions, clients: number): Omit<LoadPlan, 'kinds'
       `A log of more than ${maxLogged} requests is not supported: reduce rate or duration, or leave --log out.`,
     );
   return {
-    loop: closed ? { kind: 'closed', connections } : { kind: 'open', shape, connections },
+    loop: closed
+      ? { kind: 'closed', connections }
+      : { kind: 'open', shape, arrivals: options.arrivals, connections },
     durationMs: Math.round(duration * 1000),
     warmUpMs: Math.round(options.warmUp * 1000),
     timeoutMs: options.timeout,
+    retry: retryFrom(options),
     seed: options.seed,
     clients,
     ...(hotClient !== undefined && { hotClientShare: hotClient / 100 }),
@@ -123,7 +133,25 @@ function planFrom(options: LoadOptions, clients: number): Omit<LoadPlan, 'kinds'
   };
 }
 
-function workersFor(rate: number): number {
+/** Each of these options makes the clients retry. */
+function retryFrom({
+  attempts,
+  backoff,
+  retryBudget,
+  retryKey,
+  ignoreRetryAfter,
+}: LoadOptions): RetryPolicy | undefined {
+  if ((attempts ?? backoff ?? retryBudget ?? retryKey ?? ignoreRetryAfter) === undefined) return undefined;
+  return {
+    attempts: attempts ?? defaultRetry.attempts,
+    backoffMs: backoff ?? defaultRetry.backoffMs,
+    budget: retryBudget === undefined ? undefined : retryBudget / 100,
+    key: retryKey ?? defaultRetry.key,
+    obeysRetryAfter: ignoreRetryAfter === undefined,
+  };
+}
+
+export function workersFor(rate: number): number {
   return Math.max(1, Math.min(availableParallelism(), Math.ceil(rate / rateOfOneWorker)));
 }
 

@@ -95,3 +95,22 @@ test('an expectation names the rounds that break it', () => {
   });
   expect(report.expectations.map(({ failedRounds }) => failedRounds)).toEqual([[2], undefined]);
 });
+
+test.each([
+  ['max: 10s', 'fails'],
+  ['max: 30s', 'undecided'],
+  ['min: 10s', 'holds'],
+  ['min: 30s', 'undecided'],
+])('a shop that has not recovered after 19 s: recovery-time with %s %s', (bound, verdict) => {
+  const trial = newTrialForTest({ 'recovery-time': 19_000 }, { lowerBounds: ['recovery-time'] });
+  const file = `question: q\ntimeline: [{ at: 1s, kill: primary }]\nexpect: [{ figure: recovery-time, ${bound} }]`;
+  expect(newReportForTest(file, { default: [trial] }).expectations).toMatchObject([
+    { verdict, observed: expect.stringContaining('≥ 19 s') },
+  ]);
+});
+
+test('a variant does not win in latency if its requests have failed', () => {
+  const b = rounds(1, 2).map((trial) => ({ ...trial, course: { ...trial.course, errors: [1] } }));
+  const { figures } = newReportForTest(fileWith(''), { a: rounds(10, 20), b });
+  expect(figures.find(({ key }) => key === 'p99')?.winner).toBeNull();
+});

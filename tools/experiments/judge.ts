@@ -7,10 +7,11 @@ import type {
   TrialReport,
   VariantReport,
 } from '#contract/console/experiment.js';
+import { hasManyErrors } from '#pictures/course.js';
 import { formatFigure, formatSpread } from '#pictures/figure-text.js';
 import type { Expectation, Experiment } from './file/experiment.js';
 import { definitionOf } from './figures/catalogue.js';
-import { keyOf, type Figure } from './figures/figure.js';
+import { keyOf, labelOf, type Figure } from './figures/figure.js';
 
 type Finding = Pick<ExpectationReport, 'verdict' | 'observed'>;
 
@@ -49,11 +50,27 @@ function spreadOf(figure: Figure, trials: readonly TrialReport[]): Spread | null
   if (values.length === 0 || values.length < trials.length) return null;
   const at = (index: number): number => values.at(index) ?? 0;
   const middle = (values.length - 1) / 2;
-  return { median: (at(Math.floor(middle)) + at(Math.ceil(middle))) / 2, min: at(0), max: at(-1) };
+  const isLowerBound = trials.some(({ lowerBounds }) => lowerBounds?.includes(keyOf(figure)));
+  const median = (at(Math.floor(middle)) + at(Math.ceil(middle))) / 2;
+  return { median, min: at(0), max: at(-1), ...(isLowerBound && { isLowerBound }) };
+}
+
+/** The highest value that a round may have had. */
+const ceilingOf = ({ max, isLowerBound }: Spread): number => (isLowerBound ? Infinity : max);
+
+/** A variant must not win in latency by failing. */
+function isFlattered(figure: Figure, { trials }: VariantReport): boolean {
+  const { fromMs = 0, toMs = Infinity } = figure.during ?? {};
+  return (
+    definitionOf(figure).omitsErrors === true &&
+    trials.some(({ course }) =>
+      hasManyErrors(course, Math.floor(fromMs / course.binMs), Math.ceil(toMs / course.binMs)),
+    )
+  );
 }
 
 function compare(figure: Figure, variants: readonly VariantReport[]): FigureReport {
-  const { unit, better } = definitionOf(figure);
+  const { title, unit, better } = definitionOf(figure);
   const spreads = variants.map(({ trials }) => spreadOf(figure, trials));
   // One round has no spread, so any difference could be chance.
   const isComparable =
@@ -62,12 +79,15 @@ function compare(figure: Figure, variants: readonly VariantReport[]): FigureRepo
     one !== null &&
     one !== undefined &&
     other !== null &&
-    (better === 'lower' ? one.max < other.min : one.min > other.max);
-  const winner = variants.find((_, index) =>
-    spreads.every((other, at) => at === index || beats(spreads[index], other)),
+    (better === 'lower' ? ceilingOf(one) < other.min : one.min > ceilingOf(other));
+  const winner = variants.find(
+    (variant, index) =>
+      !isFlattered(figure, variant) &&
+      spreads.every((other, at) => at === index || beats(spreads[index], other)),
   );
   return {
     key: keyOf(figure),
+    label: labelOf(title, figure),
     unit,
     ...(better !== undefined && { better }),
     spreads,
@@ -125,7 +145,10 @@ function isDamage(expectation: Expectation, trials: readonly TrialReport[]): boo
       );
     if (expectation.kind !== 'bounds') return false;
     const { figure, max = Infinity } = expectation;
-    const isFact = figure.figure === 'lost-orders' || (figure.figure === 'half-done-orders' && hadTime);
+    const isFact =
+      figure.figure === 'lost-orders' ||
+      figure.figure === 'double-charges' ||
+      (figure.figure === 'half-done-orders' && hadTime);
     return isFact && (figures[keyOf(figure)] ?? 0) > max;
   });
 }
@@ -156,14 +179,19 @@ function checkFigure(
     const measured = trials.filter(({ figures }) => typeof figures[keyOf(figure)] === 'number');
     const spread = spreadOf(figure, measured);
     const observed = formatSpread(spread, unit);
-    if (spread !== null && (spread.min < min || spread.max > max)) return { verdict: 'fails', observed };
-    return measured.length < trials.length ? unmeasured : { verdict: 'holds', observed };
+    const rounds = measured.flatMap((trial) => spreadOf(figure, [trial]) ?? []);
+    if (rounds.some((round) => ceilingOf(round) < min || round.max > max))
+      return { verdict: 'fails', observed };
+    if (measured.length < trials.length) return unmeasured;
+    if (rounds.every((round) => round.min >= min && ceilingOf(round) <= max))
+      return { verdict: 'holds', observed };
+    return { verdict: 'undecided', observed: `${observed}: the load ended before the recovery` };
   }
   const [own, other] = [spreadOf(figure, trials), spreadOf(figure, others)];
   if (own === null || other === null) return unmeasured;
   const observed = `${formatSpread(own, unit)} against ${formatSpread(other, unit)}`;
   const [lower, higher] = expectation.kind === 'below' ? [own, other] : [other, own];
-  if (lower.max < higher.min) return { verdict: 'holds', observed };
-  if (lower.min >= higher.max) return { verdict: 'fails', observed };
+  if (ceilingOf(lower) < higher.min) return { verdict: 'holds', observed };
+  if (lower.min >= ceilingOf(higher)) return { verdict: 'fails', observed };
   return { verdict: 'undecided', observed: `${observed}: the difference is within the spread` };
 }

@@ -7,8 +7,10 @@ import type {
   TrialReport,
 } from '#contract/console/experiment.js';
 import type { Experiment, Variant } from './file/experiment.js';
+import { withCapacity } from './file/read-variants.js';
 import { judge } from './judge.js';
 import type { ShopProvider } from './shop/experiment-shop.js';
+import { measureCapacity, type CapacitySearch } from './trial/capacity.js';
 import { runTrialIn } from './trial/run-trial.js';
 
 export const settleMs = {
@@ -44,10 +46,18 @@ export async function runExperiment(
   };
   const order = orderOfTrials(experiment.variants, rounds);
   const done: { variant: Variant; stage: number; trial: TrialReport }[] = [];
+  let search: CapacitySearch | undefined;
   for (const { variant, round } of order) {
     emit({ kind: 'trial', number: done.length + 1, of: order.length, variant: variant.name, round });
-    const { report: trial, stage } = await runTrialIn(shops, variant, options);
-    done.push({ variant, stage, trial });
+    if (done.length === 0) search = await measureReference(experiment, shops, emit);
+    const resolved = search === undefined ? variant : withCapacity(source, variant, search.capacity.rate);
+    const { report: trial, stage } = await runTrialIn(shops, resolved, options);
+    const inherited = variant.load.ofCapacity === undefined ? [] : (search?.doubts ?? []);
+    // A starved trial says so itself.
+    const doubts = trial.doubts.some(({ code }) => code === 'starved')
+      ? trial.doubts
+      : [...trial.doubts, ...inherited];
+    done.push({ variant, stage, trial: { ...trial, doubts } });
     if (isAsNew(variant, trial) && done.length < order.length) continue;
     report('stop', '');
     await shops.discard();
@@ -62,15 +72,35 @@ export async function runExperiment(
     file: { name: source.name, text: source.text },
     ...describeRecording(),
     ...(shops.target !== undefined && { target: shops.target }),
+    ...(search !== undefined && { capacity: search.capacity }),
     rounds,
     variants,
     ...judge(experiment, variants),
   };
 }
 
-function isAsNew({ steps }: Variant, { invariants, doubts, figures }: TrialReport): boolean {
+/** Measures once, for the first variant with a rate such as `45%`, so that all variants get the same load. */
+async function measureReference(
+  { variants, source }: Experiment,
+  shops: ShopProvider,
+  emit: (event: ExperimentEvent) => void,
+): Promise<CapacitySearch | undefined> {
+  const first = variants.find(({ load }) => load.ofCapacity !== undefined);
+  if (first === undefined) return undefined;
+  const search = await measureCapacity(shops, first, (phase, detail) =>
+    emit({ kind: 'phase', phase, detail }),
+  );
+  const { rate } = search.capacity;
+  emit({ kind: 'notice', text: `The capacity is ${rate} requests/s.` });
+  for (const variant of variants) withCapacity(source, variant, rate);
+  source.throwProblems();
+  return search;
+}
+
+function isAsNew({ steps, load }: Variant, { invariants, doubts, figures }: TrialReport): boolean {
   const isWhole = invariants?.ok === true && doubts.length === 0 && (figures['half-done-orders'] ?? 0) === 0;
-  return isWhole && steps.every(({ action }) => tracelessVerbs.has(action.verb));
+  // The queues of a storm may outlast it.
+  return isWhole && load.retry === undefined && steps.every(({ action }) => tracelessVerbs.has(action.verb));
 }
 
 export function describeRecording(): Pick<ExperimentReport, 'recordedAt' | 'version' | 'machine'> {

@@ -1,3 +1,4 @@
+import type { RetryPolicy } from './retry-policy.js';
 import type { RateShape } from './schedule/rate-shape.js';
 
 /** Kind of request, with its share of the load. */
@@ -15,9 +16,15 @@ export interface RequestKind {
   readonly expected: readonly number[];
 }
 
+/** `random`: a Poisson process, as of visitors who do not know of each other. */
+export const arrivalKinds = ['regular', 'random'] as const;
+export type Arrivals = (typeof arrivalKinds)[number];
+
 export interface OpenLoop {
   readonly kind: 'open';
   readonly shape: RateShape;
+  /** Regular by default. */
+  readonly arrivals?: Arrivals | undefined;
   /**
    * Maximum of connections, which are opened as needed. Further requests wait, and their waiting time counts.
    */
@@ -45,8 +52,10 @@ export interface LoadPlan {
   readonly durationMs: number;
   /** Duration of the warm-up, at the initial rate. It is not measured. */
   readonly warmUpMs: number;
-  /** Timeout from the scheduled start. A later response counts as an error. */
+  /** Timeout of an attempt, from its scheduled start. A later response counts as an error. */
   readonly timeoutMs: number;
+  /** Undefined: each request has one attempt. */
+  readonly retry?: RetryPolicy | undefined;
   readonly seed: number;
   /** Number of clients. Each has its own connections and, where possible, its own loopback address. */
   readonly clients: number;

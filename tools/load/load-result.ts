@@ -19,6 +19,8 @@ export interface LoadCounts {
   outcomes: OutcomeCounts;
   /** Retried after an idle connection was closed. */
   retries: number;
+  /** Attempts that their client has repeated, by reason. */
+  repeated: Record<string, number>;
   /** Latencies of expected responses, from the scheduled start, in microseconds. */
   latency: Histogram;
   /** Number of expected responses from each back end. */
@@ -74,6 +76,7 @@ export function newCounts(): LoadCounts {
     errors: {},
     outcomes: newOutcomes(),
     retries: 0,
+    repeated: {},
     latency: new Histogram(),
     backEndCounts: {},
   };
@@ -81,6 +84,11 @@ export function newCounts(): LoadCounts {
 
 export function errorCount({ errors }: Pick<LoadCounts, 'errors'>): number {
   return Object.values(errors).reduce((sum, count) => sum + count, 0);
+}
+
+/** First attempts and the retries of clients. */
+export function attemptCount({ due, repeated }: Pick<LoadCounts, 'due' | 'repeated'>): number {
+  return Object.values(repeated).reduce((sum, count) => sum + count, due);
 }
 
 export interface TalliedLoad {

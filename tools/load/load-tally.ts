@@ -68,6 +68,7 @@ export class LoadTally {
       counts.sent += report.sent;
       counts.inTime += report.inTime;
       counts.retries += report.retries;
+      addAll(counts.repeated, report.repeated ?? {});
       addAll(counts.errors, report.errors);
       addAll(counts.outcomes, report.outcomes);
       for (const latency of Object.values(report.kinds)) counts.latency.add(latency);

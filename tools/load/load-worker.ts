@@ -5,11 +5,16 @@ import type { WorkerPlan } from './load-plan.js';
 import { ClosedLoopRun } from './loop/closed-loop.js';
 import { OpenLoopRun } from './loop/open-loop.js';
 import { Pacer } from './loop/pacer.js';
+import { Retries } from './loop/retries.js';
 import { Recorder } from './recorder.js';
 import { RequestLog } from './request-log.js';
+import { describeFailure } from './request-outcome.js';
+import { isRetryable } from './retry-policy.js';
 import { shareOut } from './schedule/request-mix.js';
 import { ConnectionPool, type PoolEvents } from './wire/connection-pool.js';
 import { RequestWriter } from './wire/request-writer.js';
+import type { ResponseHead } from './wire/response-reader.js';
+import type { LossKind, TimedRequest } from './wire/timed-request.js';
 import type { WorkerMessage } from './worker-message.js';
 
 const sweepIntervalMs = 50;
@@ -21,12 +26,15 @@ class LoadWorker {
   private readonly pool: ConnectionPool;
   private readonly run: OpenLoopRun | ClosedLoopRun;
   private readonly log: RequestLog | undefined;
+  private readonly retries: Retries | undefined;
 
   constructor(private readonly plan: WorkerPlan) {
     this.pacer = new Pacer(plan.beginsAtEpochMs - performance.timeOrigin);
-    this.recorder = new Recorder(plan.kinds, plan.durationMs);
-    const readsDetails = plan.keepLog === true;
-    this.log = readsDetails ? new RequestLog() : undefined;
+    this.recorder = new Recorder(plan.kinds, plan.durationMs, plan.retry?.key);
+    this.retries =
+      plan.retry && new Retries(plan.retry, plan.seed, this.pacer, (one) => this.pool.submit(one));
+    const readsDetails = plan.keepLog === true || plan.retry !== undefined;
+    this.log = plan.keepLog === true ? new RequestLog() : undefined;
     const writer = new RequestWriter(plan);
     const { host, port, otherPorts = [], loop, timeoutMs, sharesAddress = false } = plan;
     this.pool = new ConnectionPool(
@@ -42,7 +50,10 @@ class LoadWorker {
       this.newEvents(),
       () => this.pacer.now(),
     );
-    const onDue = this.recorder.due.bind(this.recorder);
+    const onDue = (request: TimedRequest): void => {
+      this.recorder.due(request);
+      this.retries?.noteRequest();
+    };
     this.run =
       loop.kind === 'open'
         ? new OpenLoopRun(plan, loop, this.pool, onDue, this.pacer)
@@ -54,7 +65,8 @@ class LoadWorker {
     const reporter = setInterval(() => this.report(), reportIntervalMs);
     await delay(Math.max(0, this.plan.durationMs - this.pacer.now()));
     // Requests without a response end at their timeout, so this always completes.
-    while (!this.run.isOver || this.pool.inFlight > 0) await delay(sweepIntervalMs / 5);
+    while (!this.run.isOver || this.pool.inFlight > 0 || (this.retries?.waiting ?? 0) > 0)
+      await delay(sweepIntervalMs / 5);
     clearInterval(sweeper);
     clearInterval(reporter);
     this.pacer.stop();
@@ -69,17 +81,34 @@ class LoadWorker {
       onRetry: (request) => this.recorder.retried(request),
       onOverLimit: (request) => this.recorder.overLimit(request),
       onAnswer: (request, head, doneMs) => {
+        if (isRetryable(head.status) && this.repeat(request, head)) return;
         this.recorder.answered(request, head, doneMs);
         this.log?.answered(request, head, this.recorder.outcomeOf(request, head.status), doneMs);
         if (this.run instanceof OpenLoopRun) this.run.pump(doneMs);
         else this.run.answered(request, head);
       },
       onLoss: (request, kind) => {
+        if (this.repeat(request, kind)) return;
         this.recorder.lost(request, kind);
-        this.log?.lost(request, kind, this.pacer.now());
+        this.log?.lost(request, kind, this.recorder.outcomeOf(request, kind), this.pacer.now());
         if (this.run instanceof ClosedLoopRun) this.run.lost(request);
       },
     };
+  }
+
+  /** @returns whether the client will make another attempt */
+  private repeat(request: TimedRequest, end: ResponseHead | LossKind): boolean {
+    if (this.retries === undefined) return false;
+    const isLoss = typeof end === 'string';
+    const outcome = this.recorder.outcomeOfAttempt(request, isLoss ? end : end.status);
+    if (outcome === 'success') return false;
+    const failed = {
+      reason: describeFailure(isLoss ? { loss: end } : end),
+      isUnknown: outcome === 'timeout',
+    };
+    const isRepeated = this.retries.repeat(request, failed, isLoss ? 0 : end.retryAfterMs);
+    if (isRepeated) this.recorder.repeated(request, failed.reason);
+    return isRepeated;
   }
 
   private report(): void {

@@ -7,6 +7,7 @@ import {
   type Outcome,
   type OutcomeCounts,
 } from './request-outcome.js';
+import type { RetryKey } from './retry-policy.js';
 import { isRejection, type ResponseHead } from './wire/response-reader.js';
 import type { LossKind, TimedRequest } from './wire/timed-request.js';
 
@@ -20,6 +21,8 @@ export interface SecondReport {
   /** Expected responses before the end of the run. */
   readonly inTime: number;
   readonly retries: number;
+  /** Attempts that their client has repeated, by reason. */
+  readonly repeated?: Readonly<Record<string, number>>;
   readonly errors: Readonly<Record<string, number>>;
   /** Rejected orders, by reason. */
   readonly rejections?: Readonly<Record<string, number>>;
@@ -46,6 +49,7 @@ class Second {
   inTime = 0;
   retries = 0;
   overLimit = 0;
+  readonly repeated: Record<string, number> = {};
   readonly rejections: Record<string, number> = {};
   readonly errors: Record<string, number> = {};
   readonly outcomes = newOutcomes();
@@ -77,6 +81,7 @@ export class Recorder {
   constructor(
     private readonly kinds: readonly RequestKind[],
     private readonly durationMs: number,
+    private readonly key: RetryKey = 'same',
   ) {
     this.expected = kinds.map((kind) => new Set(kind.expected));
   }
@@ -90,7 +95,7 @@ export class Recorder {
 
   sent(request: TimedRequest): void {
     // A retry does not count: the first attempt was sent in time.
-    if (request.dueMs < 0 || request.isRetry) return;
+    if (request.dueMs < 0 || request.isRetry || request.earlier.length > 0) return;
     const second = this.secondOf(request);
     if (request.sentMs < this.durationMs) second.sent += 1;
     second.sendDelay.record((request.sentMs - request.dueMs) * 1000);
@@ -100,8 +105,12 @@ export class Recorder {
     if (request.dueMs >= 0) this.secondOf(request).retries += 1;
   }
 
+  repeated(request: TimedRequest, reason: string): void {
+    addTo(this.secondOf(request).repeated, reason);
+  }
+
   overLimit(request: TimedRequest): void {
-    if (request.dueMs >= 0) this.secondOf(request).overLimit += 1;
+    if (request.dueMs >= 0 && request.earlier.length === 0) this.secondOf(request).overLimit += 1;
   }
 
   answered(request: TimedRequest, { status, servedBy, code }: ResponseHead, doneMs: number): void {
@@ -128,14 +137,23 @@ export class Recorder {
   lost(request: TimedRequest, kind: LossKind): void {
     if (request.dueMs < 0) return;
     const second = this.secondOf(request);
-    second.outcomes[outcomeOfLoss(kind)] += 1;
+    second.outcomes[this.outcomeOf(request, kind)] += 1;
     addTo(second.errors, kind);
   }
 
-  outcomeOf({ kind }: TimedRequest, status: number): Outcome {
-    const isExpected = this.expected[kind]?.has(status) === true;
-    const isRead = this.kinds[kind]?.method === 'GET';
-    return isRead && isExpected ? 'success' : outcomeOfStatus(status, isExpected);
+  /** Of a request whose last attempt has ended with this status, or without a response. */
+  outcomeOf(request: TimedRequest, end: number | LossKind): Outcome {
+    const outcome = this.outcomeOfAttempt(request, end);
+    if (outcome !== 'failure' || !request.earlier.some(({ isUnknown }) => isUnknown)) return outcome;
+    // An earlier attempt may have had its effect, unless the shop has rejected that very order.
+    return this.key === 'same' && typeof end === 'number' && isRejection(end) ? 'failure' : 'timeout';
+  }
+
+  outcomeOfAttempt(request: TimedRequest, end: number | LossKind): Outcome {
+    if (typeof end !== 'number') return outcomeOfLoss(end);
+    const isExpected = this.expected[request.kind]?.has(end) === true;
+    const isRead = this.kinds[request.kind]?.method === 'GET';
+    return isRead && isExpected ? 'success' : outcomeOfStatus(end, isExpected);
   }
 
   /** Results since the previous call. */

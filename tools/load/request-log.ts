@@ -1,7 +1,7 @@
 import type { LoggedRequest } from './load-plan.js';
-import { outcomeOfLoss, type Outcome } from './request-outcome.js';
+import type { Outcome } from './request-outcome.js';
 import type { ResponseHead } from './wire/response-reader.js';
-import type { LossKind, TimedRequest } from './wire/timed-request.js';
+import type { FailedAttempt, LossKind, TimedRequest } from './wire/timed-request.js';
 
 /** A measured request, with or without a response. Its times are milliseconds since the start of the measurement. */
 export interface MeasuredRequest {
@@ -22,6 +22,8 @@ export interface MeasuredRequest {
   readonly code?: string;
   /** Of a confirmed or pending order. */
   readonly orderId?: string;
+  /** The attempts before the last one, if there were any. */
+  readonly earlier?: readonly FailedAttempt[];
 }
 
 /** Records each request of one process. The warm-up is excluded. */
@@ -30,7 +32,7 @@ export class RequestLog {
   private requests: MeasuredRequest[] = [];
 
   answered(request: TimedRequest, head: ResponseHead, outcome: Outcome, doneMs: number): void {
-    const { number, kind, client, dueMs, sentMs } = request;
+    const { number, kind, client, dueMs, sentMs, earlier } = request;
     if (dueMs < 0) return;
     const { status, servedBy, code, orderId } = head;
     this.answers.push({ number, kind, status, dueMs, sentMs, doneMs });
@@ -45,12 +47,27 @@ export class RequestLog {
       ...(servedBy !== '' && { servedBy }),
       ...(code !== undefined && { code }),
       ...(orderId !== undefined && { orderId }),
+      ...(earlier.length > 0 && { earlier }),
     });
   }
 
-  lost({ number, kind, client, dueMs }: TimedRequest, loss: LossKind, doneMs: number): void {
+  lost(
+    { number, kind, client, dueMs, earlier }: TimedRequest,
+    loss: LossKind,
+    outcome: Outcome,
+    doneMs: number,
+  ): void {
     if (dueMs >= 0)
-      this.requests.push({ number, kind, client, dueMs, doneMs, outcome: outcomeOfLoss(loss), loss });
+      this.requests.push({
+        number,
+        kind,
+        client,
+        dueMs,
+        doneMs,
+        outcome,
+        loss,
+        ...(earlier.length > 0 && { earlier }),
+      });
   }
 
   /** The requests that have ended since the previous call. */

@@ -20,3 +20,16 @@ export function outcomeOfStatus(status: number, isExpected: boolean): keyof Outc
 export function outcomeOfLoss(kind: LossKind): keyof OutcomeCounts {
   return kind === 'connect' || kind === 'not-sent' ? 'failure' : 'timeout';
 }
+
+/** `503 overloaded`, `504`, or the reason of a missing response. */
+export function describeFailure({
+  status,
+  code,
+  loss,
+}: {
+  readonly status?: number;
+  readonly code?: string;
+  readonly loss?: LossKind;
+}): string {
+  return loss ?? (code === undefined ? String(status) : `${status} ${code}`);
+}

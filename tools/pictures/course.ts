@@ -50,7 +50,38 @@ export function drawInstances(
   return frame(course, title, rateTicks(maxRate), drawStack(course, layers, maxRate));
 }
 
-/** The 99th percentile of each bin, on a logarithmic scale from 1 ms. */
+/** The most attempts per second in any bin of these courses. */
+export function maxAttemptRateOf(courses: readonly Course[]): number {
+  const rates = courses.flatMap(({ retries, binMs }) =>
+    [...(retries?.attempts ?? []), ...(retries?.successes ?? [])].map((count) => (count * 1_000) / binMs),
+  );
+  return Math.max(1, ...rates);
+}
+
+/** The attempts that the clients send as a line, over the successes that they get. */
+export function drawAttempts(course: Course, maxRate: number, title: string): Shape {
+  const { attempts = [], successes = [] } = course.retries ?? {};
+  return frame(course, title, rateTicks(maxRate), [
+    ...drawStack(course, [{ name: 'success', counts: successes }], maxRate),
+    drawLine(
+      course,
+      attempts.map((count) => (count * 1_000) / course.binMs / maxRate),
+    ),
+  ]);
+}
+
+/** Whether more than 1 % of the requests in these bins have no latency, so that a p99 of the others flatters. */
+export function hasManyErrors(
+  { errors = [], outcomes }: Course,
+  fromBin: number,
+  toBin = fromBin + 1,
+): boolean {
+  const sum = (counts: readonly number[]): number =>
+    counts.slice(fromBin, toBin).reduce((all, one) => all + one, 0);
+  return sum(errors) > 0.01 * (sum(outcomes.success) + sum(outcomes.failure) + sum(outcomes.timeout));
+}
+
+/** The 99th percentile of each bin, on a logarithmic scale from 1 ms. Where it is an error, a bar is at the top. */
 export function drawLatency(course: Course, maxMs: number, title: string): Shape {
   const decades = Math.max(1, Math.ceil(Math.log10(Math.max(1, maxMs))));
   const ticks = Array.from({ length: decades + 1 }, (_, power) => ({
@@ -58,13 +89,28 @@ export function drawLatency(course: Course, maxMs: number, title: string): Shape
     text: formatFigure(10 ** power, 'ms'),
   }));
   const { p99Ms, binMs } = course;
-  const path = p99Ms.map((ms, bin) => {
-    if (ms === null) return '';
-    const y = yOf(Math.log10(Math.max(1, ms)) / decades);
-    const start = `${(p99Ms[bin - 1] ?? null) === null ? 'M' : 'L'}${xOf(course, bin * binMs)} ${y}`;
+  const heights = p99Ms.map((ms, bin) =>
+    ms === null || hasManyErrors(course, bin) ? null : Math.log10(Math.max(1, ms)) / decades,
+  );
+  const errorBars = p99Ms.map((_, bin) => {
+    const [left, right] = [xOf(course, bin * binMs), xOf(course, (bin + 1) * binMs)];
+    return hasManyErrors(course, bin) ? `M${left} 1V${plot.top}H${right}V1z` : '';
+  });
+  return frame(course, title, ticks, [
+    drawLine(course, heights),
+    shape('path', { d: errorBars.join(''), class: 'failure' }),
+  ]);
+}
+
+/** @param heights of each bin from 0 to 1; null for a gap */
+function drawLine(course: Course, heights: readonly (number | null)[]): Shape {
+  const { binMs } = course;
+  const path = heights.map((height, bin) => {
+    if (height === null) return '';
+    const start = `${(heights[bin - 1] ?? null) === null ? 'M' : 'L'}${xOf(course, bin * binMs)} ${yOf(height)}`;
     return `${start}H${xOf(course, (bin + 1) * binMs)}`;
   });
-  return frame(course, title, ticks, [shape('path', { d: path.join(''), class: 'latency' })]);
+  return shape('path', { d: path.join(''), class: 'latency' });
 }
 
 interface Tick {

@@ -19,6 +19,8 @@ function partsOf(value: number, unit: FigureUnit, scale = value): [number: strin
       return [digits(value), ' MB'];
     case 'per-second':
       return [digits(value), '/s'];
+    case 'factor':
+      return [digits(value), '×'];
     case 'count':
     case 'per-request':
       return [digits(value), ''];
@@ -35,8 +37,13 @@ export function formatRange({ min, max }: Spread, unit: FigureUnit): string {
   return low === high ? '' : `${low}–${high}${sign}`;
 }
 
+/** `13 ms`, or `≥ 19 s` for a lower bound. */
+export function formatMedian(spread: Spread | null, unit: FigureUnit): string {
+  return (spread?.isLowerBound ? '≥ ' : '') + formatFigure(spread?.median ?? null, unit);
+}
+
 /** `13 ms (12–15 ms)` */
 export function formatSpread(spread: Spread | null, unit: FigureUnit): string {
   const range = spread === null ? '' : formatRange(spread, unit);
-  return formatFigure(spread?.median ?? null, unit) + (range === '' ? '' : ` (${range})`);
+  return formatMedian(spread, unit) + (range === '' ? '' : ` (${range})`);
 }

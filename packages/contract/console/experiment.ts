@@ -12,11 +12,19 @@ export interface ExperimentReport {
   readonly machine: { readonly cores: number; readonly memoryMb: number };
   /** The shop of `--url` or `--kube`. Absent: the experiment started its own shops. */
   readonly target?: string;
+  /** The capacity to which rates such as `45%` refer. */
+  readonly capacity?: CapacityReport;
   readonly rounds: number;
   readonly variants: readonly VariantReport[];
   readonly figures: readonly FigureReport[];
   readonly expectations: readonly ExpectationReport[];
   readonly verdict: ExperimentVerdict;
+}
+
+export interface CapacityReport {
+  /** Requests per second. */
+  readonly rate: number;
+  readonly bottleneck: string;
 }
 
 export type ExperimentVerdict = 'holds' | 'fails' | 'undecided';
@@ -32,7 +40,13 @@ export interface VariantReport {
 export interface TrialReport {
   /** By the key of each figure. null: there was nothing to measure, such as a latency without a response. */
   readonly figures: Readonly<Record<string, number | null>>;
+  /** The keys of the figures that may be higher: the shop had not recovered when the load ended. */
+  readonly lowerBounds?: readonly string[];
   readonly course: Course;
+  /** By status and code, or by the reason of a missing response: requests that ended so, and retried attempts. */
+  readonly failures?: Readonly<Record<string, { readonly final: number; readonly retried: number }>>;
+  /** Only with the figure `capacity`. */
+  readonly capacity?: CapacityReport;
   /** null: the shop did not respond to the check. */
   readonly invariants: {
     readonly ok: boolean;
@@ -51,6 +65,10 @@ export interface Course {
   readonly binMs: number;
   readonly outcomes: Readonly<Record<keyof Counts, readonly number[]>>;
   readonly p99Ms: readonly (number | null)[];
+  /** Requests without an expected response, which have no latency. */
+  readonly errors?: readonly number[];
+  /** Only if clients retry. Attempts count at their start, and successes at their response. */
+  readonly retries?: { readonly attempts: readonly number[]; readonly successes: readonly number[] };
   /** Responses of each instance. */
   readonly servedBy: Readonly<Record<string, readonly number[]>>;
   readonly marks: readonly StepMark[];
@@ -72,18 +90,22 @@ export interface Doubt {
   readonly text: string;
 }
 
-export type FigureUnit = 'count' | 'percent' | 'ms' | 'per-request' | 'per-second' | 'mb';
+export type FigureUnit = 'count' | 'factor' | 'percent' | 'ms' | 'per-request' | 'per-second' | 'mb';
 
 /** The values of all rounds. */
 export interface Spread {
   readonly median: number;
   readonly min: number;
   readonly max: number;
+  /** The true value of a round may be higher. */
+  readonly isLowerBound?: true;
 }
 
 export interface FigureReport {
   /** The figure with its qualifiers: `share of inventory-2 during 5s-15s`. */
   readonly key: string;
+  /** The same for a reader: `Share of inventory-2, 5 to 15 s`. */
+  readonly label?: string;
   readonly unit: FigureUnit;
   /** Absent for a figure that only describes. */
   readonly better?: 'lower' | 'higher';

@@ -11,9 +11,12 @@ export const maxSaved = 20;
 export class RetryBudget {
   private saved = 0;
 
+  /** @param share retries earned by each request */
+  constructor(private readonly share = earnedByRequest) {}
+
   /** Records the first attempt of a request. */
   earn(): void {
-    this.saved = Math.min(maxSaved, this.saved + earnedByRequest);
+    this.saved = Math.min(maxSaved, this.saved + this.share);
   }
 
   /** Whether the budget is empty. */

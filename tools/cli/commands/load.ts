@@ -5,24 +5,28 @@ import { Failure } from '#client/failure.js';
 import { consistencyLevels, protocolNames } from '#contract/choices.js';
 import { withCleanup, type Cleanup } from '#hosts/cleanup.js';
 import { lockShop } from '#launcher/shop-lock.js';
+import { findCapacity } from '#hosts/load/find-capacity.js';
 import { judgeLoad, SecondsReport, type LoadEvent } from '#hosts/load/load-events.js';
 import { loadInCluster, maxPods } from '#hosts/load/load-in-cluster.js';
-import { loadParams } from '#hosts/load/load-params.js';
+import { loadParams, maxRate } from '#hosts/load/load-params.js';
 import { useStrategy } from '#hosts/load/use-strategy.js';
 import { verdictOf, type RunEvent } from '#labs/run-lab.js';
-import { maxClients } from '#load/load-plan.js';
+import { defaultMaxP99Ms } from '#load/capacity-search.js';
+import { arrivalKinds, maxClients } from '#load/load-plan.js';
 import { errorCount, type LoadResult } from '#load/load-result.js';
 import { renderCsv, renderLog } from '#load/report/load-csv.js';
 import { renderLoadHtml } from '#load/report/load-html.js';
 import { summarizeLoad } from '#load/report/load-summary.js';
+import { defaultRetry, retryKeys, retryLimits } from '#load/retry-policy.js';
 import { runLoad, type LoadProgress } from '#load/run-load.js';
 import { scenarios } from '#load/scenarios.js';
 import { findServer, type FoundShop } from '../find-shop.js';
 import { labOptions } from '../lab-options.js';
 import { eventsOption, newEventOutput } from '../lab-output.js';
-import { planLoad, type LoadOptions } from '../load-options.js';
+import { planLoad, workersFor, type LoadOptions } from '../load-options.js';
 import { addShopOptions, duration, percent, printJson, wholeNumber } from '../options.js';
 import { prepareOutputFiles, writeOutputFile } from '../output-files.js';
+import { describeCapacity, renderCapacityHtml } from '../reports/capacity-report.js';
 import { describeLoad, loadTexts } from '../reports/load-text.js';
 import { clearStatus, showStatus } from '../status-line.js';
 
@@ -30,6 +34,8 @@ interface LoadCommandOptions extends LoadOptions {
   readonly csv?: string;
   readonly html?: string;
   readonly events?: true;
+  readonly findCapacity?: true;
+  readonly p99?: number;
 }
 
 const maxConnections = 10_000;
@@ -63,14 +69,16 @@ export function defineLoad(command: Command): Command {
       (line: string, earlier: readonly string[] | undefined) => [...(earlier ?? []), line],
     );
   return addShopOptions(
-    addSendingOptions(command)
+    addCapacityOptions(addRetryOptions(addSendingOptions(command)))
       .option('--csv <file>', 'file for the figures of each second')
       .option('--html <file>', 'file for a report with plots')
       .option('--log <file>', 'file for the times at which each request was due, sent and answered'),
   )
     .addOption(eventsOption())
     .addHelpText('after', loadHelp)
-    .action(load);
+    .action((options: LoadCommandOptions) =>
+      options.findCapacity ? searchCapacity(options) : load(options),
+    );
 }
 
 const loadHelp = `
@@ -80,7 +88,8 @@ ${Object.entries(scenarios)
   .join('\n')}
 
 A latency begins at the scheduled start of its request. Errors are counted separately. Exit code 1: requests failed,
-none was answered, or the load tester did not keep its schedule.
+none was answered, or the load tester did not keep its schedule. With --find-capacity: no rate was served, or the
+limit was the load tester or another program.
 `;
 
 function addSendingOptions(command: Command): Command {
@@ -95,13 +104,21 @@ function addSendingOptions(command: Command): Command {
       'number of customers that the clients share (default: one for each client)',
       wholeNumber(1, maxClients),
     )
+    .addOption(
+      new Option(
+        '--arrivals <name>',
+        'even gaps between requests, or those of a Poisson process (default: regular)',
+      )
+        .choices(arrivalKinds)
+        .conflicts('closed'),
+    )
     .option('--hot-client <percent>', 'share of the requests that come from one client', percent(1, 99))
     .option(
       '--connections <number>',
       'maximum number of connections (default: 1024, closed loop: 64)',
       wholeNumber(1, maxConnections),
     )
-    .option('--timeout <ms>', 'deadline of each request in ms', duration(1, 120_000), 10_000)
+    .option('--timeout <ms>', 'deadline of each attempt in ms', duration(1, 120_000), 10_000)
     .option(
       '--workers <number>',
       'number of sending processes (default: as many as the rate needs)',
@@ -121,6 +138,90 @@ function addSendingOptions(command: Command): Command {
       1,
     )
     .option('--i-own-this-target', 'confirmation for a target on another machine');
+}
+
+function addRetryOptions(command: Command): Command {
+  return command
+    .option(
+      '--attempts <number>',
+      `most attempts of a request (default: 1, or ${defaultRetry.attempts} with one of the next four options)`,
+      wholeNumber(1, retryLimits.maxAttempts),
+    )
+    .option(
+      '--backoff <ms>',
+      'longest random pause before the first retry; doubles with each (default: 0)',
+      duration(0, retryLimits.maxPauseMs),
+    )
+    .option(
+      '--retry-budget <percent>',
+      'most retries as a share of the requests (default: no limit)',
+      percent(1, 100),
+    )
+    .addOption(
+      new Option('--retry-key <name>', 'idempotency key of a retried order (default: same)').choices(
+        retryKeys,
+      ),
+    )
+    .option('--ignore-retry-after', 'retry without the wait that Retry-After asks for');
+}
+
+function addCapacityOptions(command: Command): Command {
+  const ofOneLoad = [
+    ...[
+      'rate',
+      'shape',
+      'peak',
+      'steps',
+      'period',
+      'duration',
+      'warmUp',
+      'closed',
+      'timeout',
+      'csv',
+      'log',
+      'events',
+    ],
+    ...['attempts', 'backoff', 'retryBudget', 'retryKey', 'ignoreRetryAfter'],
+  ];
+  return command
+    .addOption(
+      new Option(
+        '--find-capacity',
+        'find the highest rate that the shop serves, and its bottleneck',
+      ).conflicts(ofOneLoad),
+    )
+    .addOption(
+      new Option('--p99 <ms>', `bound of the p99 latency for --find-capacity (default: ${defaultMaxP99Ms})`)
+        .argParser(duration(1, 10_000))
+        .implies({ findCapacity: true })
+        .conflicts(ofOneLoad),
+    );
+}
+
+async function searchCapacity(options: LoadCommandOptions): Promise<void> {
+  const { html, strategy, workers, inCluster, p99: maxP99Ms = defaultMaxP99Ms } = options;
+  prepareOutputFiles({ html });
+  const shop = await findServer(options);
+  const capacity = await withCleanup(async (cleanup) => {
+    const send = chooseSenders(options, cleanup);
+    const state = shop.launched?.state;
+    if (state !== undefined) cleanup.defer(lockShop(state, 'load'));
+    if (strategy !== undefined) await useStrategy(shop, strategy, cleanup);
+    return findCapacity(cleanup, await planLoad(shop, options), {
+      maxP99Ms,
+      maxRate,
+      state,
+      send,
+      workersFor: workers === undefined && !inCluster ? workersFor : undefined,
+      report: (text) => showStatus(`finding the capacity: ${text}`),
+    });
+  });
+  clearStatus();
+  if (options.json) printJson(capacity);
+  else process.stdout.write(`\n${describeCapacity(capacity)}\n`);
+  if (html !== undefined) writeOutputFile(html, renderCapacityHtml(capacity, shop.url, new Date()));
+  const { kind } = capacity.bottleneck;
+  process.exitCode = capacity.rate === 0 || kind === 'generator' || kind === 'starved' ? 1 : 0;
 }
 
 async function load(options: LoadCommandOptions): Promise<void> {

@@ -1,22 +1,31 @@
-import type { Course, ExperimentReport, FigureReport, VariantReport } from '#contract/console/experiment.js';
+import type {
+  Course,
+  ExperimentReport,
+  FigureReport,
+  TrialReport,
+  VariantReport,
+} from '#contract/console/experiment.js';
 import { escapeHtml } from '#pictures/escape-html.js';
 import {
+  drawAttempts,
   drawInstances,
   drawLatency,
   drawOutcomes,
   instanceColours,
+  maxAttemptRateOf,
   maxLatencyOf,
   maxRateOf,
 } from '#pictures/course.js';
-import { formatFigure, formatRange } from '#pictures/figure-text.js';
+import { formatFigure, formatMedian, formatRange } from '#pictures/figure-text.js';
 import { notableRounds } from '#pictures/notable-rounds.js';
 import { toSvgText, type Shape } from '#pictures/shape.js';
 import { drawDiagram } from '#protocols/trace/diagram/diagram.js';
 import {
-  describeMethod,
   describeObserved,
   describeVerdict,
   labelOf,
+  listFailures,
+  listNotes,
   listWarnings,
   verdictSigns,
 } from './experiment-text.js';
@@ -47,6 +56,11 @@ h3 span { color: var(--muted); font-weight: 400; }
 .variants { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(21rem, 100%), 1fr)); gap: 1rem; margin-top: 0.8rem; }
 .variants article { max-width: 44rem; break-inside: avoid; }
 .variants article, pre { padding: 0.8rem 1rem; background: var(--card); border: 1.5px solid var(--rule); border-radius: 0.9rem; }
+.variants.single { grid-template-columns: repeat(auto-fit, minmax(min(30rem, 100%), 1fr)); }
+.legend i.line { height: 2px; vertical-align: middle; color: var(--ink); }
+.failures { margin-top: 0.6rem; }
+.failures :is(th, td) { white-space: normal; }
+.failures :is(th, td):not(:first-child) { padding: 0.35rem 0 0.35rem 0.8rem; text-align: right; }
 .variants .legend { margin-top: 0.6rem; }
 details { margin-top: 0.8rem; }
 summary { cursor: pointer; }
@@ -87,7 +101,7 @@ function renderFigures(report: ExperimentReport): string {
   );
   return [
     `<div class="wide"><table class="figures"><thead><tr><th></th>${head.join('')}</tr></thead>`,
-    `<tbody>${rows.join('\n')}</tbody></table></div><p class="legend">${describeMethod(report)}</p>`,
+    `<tbody>${rows.join('\n')}</tbody></table></div><p class="legend">${listNotes(report).map(escapeHtml).join('<br>')}</p>`,
   ].join('\n');
 }
 
@@ -97,7 +111,7 @@ function renderCells({ spreads, unit, winner }: FigureReport, names: readonly st
     const isWinner = names[index] === winner;
     const percent = max === 0 ? 0 : Math.round(((spread?.median ?? 0) / max) * 90);
     return [
-      `<td${isWinner ? ' class="winner"' : ''}>${isWinner ? '★ ' : ''}${formatFigure(spread?.median ?? null, unit)}`,
+      `<td${isWinner ? ' class="winner"' : ''}>${isWinner ? '★ ' : ''}${formatMedian(spread, unit)}`,
       spread === null ? '' : ` <small>${formatRange(spread, unit)}</small>`,
       names.length > 1 ? `<span class="bar" style="width: ${percent}%"></span>` : '',
       '</td>',
@@ -111,34 +125,72 @@ function renderRounds(report: ExperimentReport): string[] {
   const { variants, rounds } = report;
   const shown = notableRounds(report);
   const courses = variants.flatMap(({ trials }) => trials.map(({ course }) => course));
-  const [maxRate, maxMs] = [maxRateOf(courses), maxLatencyOf(courses)];
-  const instances = [...new Set(courses.flatMap(({ servedBy }) => Object.keys(servedBy)))].sort();
-  const plot = (legend: string, picture: Shape): string => `<figure>${legend}${toSvgText(picture)}</figure>`;
-  const renderCourse = (course: Course): string[] => {
-    const colours = instances.map((name, index) => [`instance-${index % instanceColours}`, name] as const);
-    return [
-      plot(outcomesLegend, drawOutcomes(course, maxRate, 'Requests by outcome')),
-      plot('<p class="legend">p99 latency</p>', drawLatency(course, maxMs, 'p99 latency')),
-      plot(
-        renderLegend(colours.filter(([, name]) => name in course.servedBy)),
-        drawInstances(course, maxRate, instances, 'Responses of each instance'),
-      ),
-    ];
-  };
+  const renderPlots = newPlotter(courses);
   const folded = Array.from({ length: rounds }, (_, index) => index + 1).filter(
     (round) => !shown.includes(round),
   );
   return [...shown, ...folded].map((round) => {
     const cards = variants.flatMap((variant) => {
-      const course = variant.trials[round - 1]?.course;
-      const plots = course === undefined ? [] : renderCourse(course);
-      // A single variant has the room for its plots side by side.
-      return variants.length === 1 ? plots : `<h3>${titleOf(variant)}</h3>${plots.join('\n')}`;
+      const trial = variant.trials[round - 1];
+      const parts = trial === undefined ? [] : [...renderPlots(trial.course), ...renderFailures(trial)];
+      // A single variant has the room for a card for each plot.
+      return variants.length === 1 ? parts : `<h3>${titleOf(variant)}</h3>${parts.join('\n')}`;
     });
-    const grid = `<div class="variants">${cards.map((card) => `<article>${card}</article>`).join('\n')}</div>`;
+    const articles = cards.map((card) => `<article>${card}</article>`).join('\n');
+    const grid = `<div class="variants${variants.length === 1 ? ' single' : ''}">${articles}</div>`;
     if (folded.includes(round)) return `<details><summary>Round ${round}</summary>${grid}</details>`;
     return `<h2>${rounds > 1 ? `Round ${round} over time` : 'Over time'}</h2>${grid}`;
   });
+}
+
+/** @param courses all that share the scales and the colours */
+function newPlotter(courses: readonly Course[]): (course: Course) => string[] {
+  const [maxRate, maxAttempts, maxMs] = [
+    maxRateOf(courses),
+    maxAttemptRateOf(courses),
+    maxLatencyOf(courses),
+  ];
+  const instances = [...new Set(courses.flatMap(({ servedBy }) => Object.keys(servedBy)))].sort();
+  const colours = instances.map((name, index) => [`instance-${index % instanceColours}`, name] as const);
+  const plot = (legend: string, picture: Shape): string => `<figure>${legend}${toSvgText(picture)}</figure>`;
+  const attemptsLegend = renderLegend([
+    ['line', 'attempts sent'],
+    ['success', 'successes received'],
+  ]);
+  const latencyLegend = renderLegend([
+    ['line', 'p99 latency'],
+    ['failure', 'more than 1 % errors'],
+  ]);
+  return (course) => [
+    plot(outcomesLegend, drawOutcomes(course, maxRate, 'Requests by outcome')),
+    ...(course.retries
+      ? [plot(attemptsLegend, drawAttempts(course, maxAttempts, 'Attempts against successes'))]
+      : []),
+    plot(latencyLegend, drawLatency(course, maxMs, 'p99 latency')),
+    ...(instances.length > 1
+      ? [
+          plot(
+            renderLegend(colours.filter(([, name]) => name in course.servedBy)),
+            drawInstances(course, maxRate, instances, 'Responses of each instance'),
+          ),
+        ]
+      : []),
+  ];
+}
+
+function renderFailures(trial: TrialReport): string[] {
+  const row = (tag: string, cells: readonly string[]): string =>
+    `<tr>${cells
+      .slice(0, trial.course.retries ? 3 : 2)
+      .map((cell) => `<${tag}>${escapeHtml(cell)}</${tag}>`)
+      .join('')}</tr>`;
+  const rows = listFailures([trial]).map(({ reason, final, retried }) =>
+    row('td', [reason, formatFigure(final, 'count'), formatFigure(retried, 'count')]),
+  );
+  if (rows.length === 0) return [];
+  return [
+    `<table class="failures">${row('th', ['Failures', 'requests', 'retried'])}${rows.join('')}</table>`,
+  ];
 }
 
 function titleOf({ name, stage }: VariantReport): string {

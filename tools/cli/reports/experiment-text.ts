@@ -3,8 +3,10 @@ import type {
   ExperimentReport,
   ExperimentVerdict,
   FigureReport,
+  TrialReport,
 } from '#contract/console/experiment.js';
-import { formatSpread } from '#pictures/figure-text.js';
+import { hasManyErrors } from '#pictures/course.js';
+import { formatFigure, formatSpread } from '#pictures/figure-text.js';
 import { alignColumns, renderTable } from '../text-table.js';
 
 export const verdictSigns: Readonly<Record<ExperimentVerdict, string>> = {
@@ -24,7 +26,8 @@ export function describeExperiment(report: ExperimentReport): string {
   const parts = [
     [question],
     listWarnings(report).map((text) => `! ${text}`),
-    [...describeFigures(report), describeMethod(report)],
+    [...describeFigures(report), ...listNotes(report)],
+    describeFailures(report),
     alignColumns(checked),
     [`${verdictSigns[report.verdict]} ${describeVerdict(report)}`],
   ];
@@ -65,11 +68,78 @@ function describeFigures({ figures, variants }: ExperimentReport): string[] {
   });
 }
 
-export function labelOf({ key, unit }: FigureReport): string {
-  return unit === 'per-request' ? `${key} per request` : key;
+export function labelOf({ key, label = key }: FigureReport): string {
+  return label;
 }
 
-export function describeMethod({ rounds, variants }: ExperimentReport): string {
+/** Explains the reasons of the load tester that are no status. */
+const reasonTexts: Readonly<Record<string, string>> = {
+  202: '202 still pending',
+  timeout: 'no response in time',
+  lost: 'connection lost',
+  connect: 'no connection',
+  'not-sent': 'no connection in time',
+  unreadable: 'invalid response',
+};
+
+/** Why the requests of these trials did not succeed, the most frequent reason first. */
+export function listFailures(
+  trials: readonly TrialReport[],
+): { reason: string; final: number; retried: number }[] {
+  const sums = new Map<string, { final: number; retried: number }>();
+  for (const [reason, { final, retried }] of trials.flatMap(({ failures = {} }) =>
+    Object.entries(failures),
+  )) {
+    const sum = sums.get(reason) ?? { final: 0, retried: 0 };
+    sums.set(reason, { final: sum.final + final, retried: sum.retried + retried });
+  }
+  return [...sums]
+    .map(([reason, sum]) => ({ reason: reasonTexts[reason] ?? reason, ...sum }))
+    .sort((one, other) => other.final + other.retried - one.final - one.retried);
+}
+
+function describeFailures({ variants, rounds }: ExperimentReport): string[] {
+  const rows = variants.flatMap(({ name, trials }) =>
+    listFailures(trials).map(({ reason, final, retried }) => [
+      variants.length > 1 ? `${name}: ${reason}` : reason,
+      ...[final, retried].map((count) => formatFigure(count, 'count')),
+    ]),
+  );
+  const header = [rounds > 1 ? 'Failures in all rounds' : 'Failures', 'requests', 'retried attempts'];
+  const columns = rows.some(([, , retried]) => retried !== '0') ? 3 : 2;
+  return rows.length === 0
+    ? []
+    : [
+        renderTable(
+          header.slice(0, columns),
+          rows.map((row) => row.slice(0, columns)),
+        ),
+      ];
+}
+
+/** What a reader needs to know beside the figures. */
+export function listNotes(report: ExperimentReport): string[] {
+  const { capacity, variants, figures } = report;
+  const hasErrors = variants.some(({ trials }) =>
+    trials.some(({ course }) => hasManyErrors(course, 0, Infinity)),
+  );
+  const isCutOff = figures.some(({ spreads }) => spreads.some((spread) => spread?.isLowerBound));
+  return [
+    describeMethod(report),
+    ...(hasErrors ? ['Latencies leave out the requests that ended in an error or a timeout.'] : []),
+    ...(isCutOff ? ['≥ means that the shop had not recovered when the load ended.'] : []),
+    ...(capacity
+      ? [`Rates in % refer to a capacity of ${capacity.rate} requests/s. Bottleneck: ${capacity.bottleneck}.`]
+      : []),
+    ...variants.flatMap(({ name, trials: [trial] }) =>
+      trial?.capacity
+        ? `Bottleneck${variants.length > 1 ? ` of ${name}` : ''}: ${trial.capacity.bottleneck}.`
+        : [],
+    ),
+  ];
+}
+
+function describeMethod({ rounds, variants }: ExperimentReport): string {
   const comparison = variants.length > 1;
   if (rounds === 1) return comparison ? 'One round has no spread, so it names no winner.' : 'One round.';
   const spread = `Median of ${rounds} rounds, with the lowest and the highest.`;

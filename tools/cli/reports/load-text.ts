@@ -3,7 +3,12 @@ import type { LoadEvent } from '#hosts/load/load-events.js';
 import type { LoadParams } from '#hosts/load/load-params.js';
 import { renderTable } from '../text-table.js';
 import { errorCount, sorted, type LoadResult } from '#load/load-result.js';
-import { describePlan, describeWarnings, summarizeLatency } from '#load/report/load-summary.js';
+import {
+  describeAttempts,
+  describePlan,
+  describeWarnings,
+  summarizeLatency,
+} from '#load/report/load-summary.js';
 
 type StepCode = Extract<LoadEvent, { readonly kind: 'step' }>['code'];
 
@@ -40,6 +45,7 @@ export function describeLoad(result: LoadResult): string {
       ? []
       : [schedule.kind === 'kept' ? schedule.text : `! ${schedule.text}`]),
     `${whole(rates.answered)} ${orders.rejected > 0 ? 'responses' : 'correct responses'}/s in the run. ${describeErrors(result)}`,
+    ...describeAttempts(result),
     ...describeWarnings(result).map((text) => `! ${text}`),
     '',
     renderTable(header, [

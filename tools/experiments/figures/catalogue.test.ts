@@ -1,5 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { measureFigure } from './catalogue.js';
+import { defaultRetry } from '#load/retry-policy.js';
+import { isLowerBound, measureFigure } from './catalogue.js';
+import { courseOf, failuresOf } from './course.js';
 import type { Figure } from './figure.js';
 import type { Observation, Request } from './observation.js';
 
@@ -56,4 +58,47 @@ test.each<[Figure, number | null]>([
   [{ figure: 'stale-reads' }, null],
 ])('%j is %j', (figure, value) => {
   expect(measureFigure(figure, seen)).toBe(value);
+});
+
+const earlier = [{ reason: 'timeout', isUnknown: true, retriedAtMs: 1_900 }];
+
+/** Ten requests a second, of which those from 1 s to `untilMs` need a second attempt. The fault ends at 2 s. */
+function storm(untilMs: number): Observation {
+  const requests = Array.from({ length: 100 }, (_, index) => index * 100).map((dueMs) =>
+    request(dueMs, 10, dueMs >= 1_000 && dueMs <= untilMs ? { earlier } : {}),
+  );
+  const mark = { verb: 'pause', label: '', targets: [], fromMs: 1_000, toMs: 2_000, acted: true };
+  return {
+    load: { plan: { ...seen.load.plan, durationMs: 10_000, retry: defaultRetry }, requests },
+    marks: [mark],
+  };
+}
+
+test.each([
+  [1_900, 0, false, 1.1],
+  [4_900, 2_900, false, 1.4],
+  [9_900, 7_900, true, 1.9],
+])(
+  'retries until %d ms: recovery after %d ms, as a lower bound: %s, amplification %d',
+  (untilMs, ...expected) => {
+    const figure = { figure: 'recovery-time' } as const;
+    const trial = storm(untilMs);
+    expect([
+      measureFigure(figure, trial),
+      isLowerBound(figure, trial),
+      measureFigure({ figure: 'amplification' }, trial),
+    ]).toEqual(expected);
+  },
+);
+
+test('a purchase is charged double if several of its keys are confirmed', () => {
+  const chargedKeys = ['a-1', 'a-2', 'a-2.2', 'a-2.3', 'a-3.2', 'a-3.4', 'a-4.5', 'b-1'];
+  expect(measureFigure({ figure: 'double-charges' }, { ...seen, chargedKeys })).toBe(2);
+  expect(measureFigure({ figure: 'double-charges' }, seen)).toBeNull();
+});
+
+test('a trial has its failures by reason, and its attempts at their own time', () => {
+  expect(failuresOf(seen)).toEqual({ 202: { final: 1, retried: 0 }, 503: { final: 1, retried: 0 } });
+  expect(failuresOf(storm(1_900))).toEqual({ timeout: { final: 0, retried: 10 } });
+  expect(courseOf(storm(1_900), []).retries?.attempts.slice(6, 9)).toEqual([3, 12, 3]);
 });

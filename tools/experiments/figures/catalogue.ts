@@ -1,7 +1,9 @@
 import type { FigureUnit } from '#contract/console/experiment.js';
 import { maxWriteGap, percentile } from '#hosts/observe/write-gap.js';
+import { requestOfKey } from '#load/wire/request-writer.js';
 import type { Figure, TimeWindow } from './figure.js';
 import type { Observation, Request } from './observation.js';
+import { findRecovery, type Recovery } from './recovery.js';
 
 /** The requests that the qualifiers of a figure select, with all else that the trial has seen. */
 interface Selection extends Observation {
@@ -11,14 +13,28 @@ interface Selection extends Observation {
 }
 
 /** Where a figure comes from. Only `requests` can be narrowed by `scenario` and `during`. */
-export type FigureSource = 'requests' | 'orders' | 'own-reads' | 'metrics' | 'postgres' | 'processes';
+export type FigureSource =
+  | 'requests'
+  | 'orders'
+  | 'keys'
+  | 'capacity'
+  | 'own-reads'
+  | 'metrics'
+  | 'postgres'
+  | 'processes';
 
 export interface FigureDefinition {
+  /** Its name for a reader. */
+  readonly title: string;
   readonly unit: FigureUnit;
   readonly source: FigureSource;
   readonly better?: 'lower' | 'higher';
   /** Undefined if there is nothing to measure. */
   readonly measure: (selection: Selection) => number | undefined;
+  /** Whether the true value may be higher. */
+  readonly isLowerBound?: (selection: Selection) => boolean;
+  /** Requests without an expected response do not count. */
+  readonly omitsErrors?: true;
 }
 
 const confirmedStatus = 201;
@@ -31,19 +47,20 @@ const withOutcome = (requests: readonly Request[], wanted: Request['outcome']): 
   requests.filter(({ outcome }) => outcome === wanted);
 const successes = ({ requests }: Selection): number => withOutcome(requests, 'success').length;
 
+export const isExpected = ({ load }: Observation, { kind, status = 0 }: Request): boolean =>
+  load.plan.kinds[kind]?.expected.includes(status) === true;
+
 /** Of the expected responses only, so that a server that rejects fast does not look fast. */
-export function latencyMs(
-  { load }: Observation,
-  requests: readonly Request[],
-  rank: number,
-): number | undefined {
+export function latencyMs(seen: Observation, requests: readonly Request[], rank: number): number | undefined {
   const times = requests
-    .filter(({ kind, status = 0 }) => load.plan.kinds[kind]?.expected.includes(status) === true)
+    .filter((request) => isExpected(seen, request))
     .map(({ dueMs, doneMs }) => doneMs - dueMs);
   return times.length === 0 ? undefined : percentile(times, rank);
 }
 
 const latency = (rank: number): FigureDefinition => ({
+  title: `Latency p${rank}`,
+  omitsErrors: true,
   unit: 'ms',
   source: 'requests',
   better: 'lower',
@@ -83,36 +100,54 @@ function lostOrders({ orders, load }: Selection): number | undefined {
   return confirmed.filter(({ orderId = '' }) => orders.get(orderId) !== 'CONFIRMED').length;
 }
 
+/** Purchases of the measurement for which the shop has confirmed, and so charged, more than one order. */
+function doubleCharges({ chargedKeys, requests }: Selection): number | undefined {
+  if (chargedKeys === undefined) return undefined;
+  const firstNumber = requests[0]?.number ?? 0;
+  const [charged, chargedAgain] = [new Set<string>(), new Set<string>()];
+  for (const { id, number } of chargedKeys.map(requestOfKey))
+    if (number >= firstNumber) (charged.has(id) ? chargedAgain : charged).add(id);
+  return chargedAgain.size;
+}
+
+const recoveryOf = ({ requests, marks = [], window }: Selection): Recovery | undefined =>
+  findRecovery(requests, marks, window);
+
 const ofRequests = { source: 'requests' } as const;
 
 /** docs/experiments.md defines each figure. */
 export const catalogue = {
-  requests: { ...ofRequests, unit: 'count', measure: ({ requests }) => requests.length },
+  requests: { title: 'Requests', ...ofRequests, unit: 'count', measure: ({ requests }) => requests.length },
   'success-rate': {
+    title: 'Success rate',
     ...ofRequests,
     unit: 'percent',
     better: 'higher',
     measure: (seen) => percent(successes(seen), seen.requests.length),
   },
   'failure-rate': {
+    title: 'Failure rate',
     ...ofRequests,
     unit: 'percent',
     better: 'lower',
     measure: (seen) => percent(seen.requests.length - successes(seen), seen.requests.length),
   },
   'failed-requests': {
+    title: 'Failed requests',
     ...ofRequests,
     unit: 'count',
     better: 'lower',
     measure: (seen) => seen.requests.length - successes(seen),
   },
   timeouts: {
+    title: 'Unknown outcomes',
     ...ofRequests,
     unit: 'count',
     better: 'lower',
     measure: ({ requests }) => withOutcome(requests, 'timeout').length,
   },
   throughput: {
+    title: 'Throughput',
     ...ofRequests,
     unit: 'per-second',
     better: 'higher',
@@ -121,48 +156,111 @@ export const catalogue = {
   p50: latency(50),
   p95: latency(95),
   p99: latency(99),
-  outage: { ...ofRequests, unit: 'ms', better: 'lower', measure: outageMs },
-  share: { ...ofRequests, unit: 'percent', measure: shareOf },
-  'busiest-share': { ...ofRequests, unit: 'percent', better: 'lower', measure: busiestShare },
+  outage: { title: 'Longest outage', ...ofRequests, unit: 'ms', better: 'lower', measure: outageMs },
+  'recovery-time': {
+    title: 'Recovery time',
+    ...ofRequests,
+    unit: 'ms',
+    better: 'lower',
+    measure: (seen) => recoveryOf(seen)?.ms,
+    isLowerBound: (seen) => recoveryOf(seen)?.isComplete === false,
+  },
+  amplification: {
+    title: 'Attempts per request',
+    ...ofRequests,
+    unit: 'factor',
+    better: 'lower',
+    measure: ({ requests }) =>
+      ratio(
+        requests.reduce((sum, { earlier = [] }) => sum + 1 + earlier.length, 0),
+        requests.length,
+      ),
+  },
+  share: { title: 'Share', ...ofRequests, unit: 'percent', measure: shareOf },
+  'busiest-share': {
+    title: 'Share of the busiest instance',
+    ...ofRequests,
+    unit: 'percent',
+    better: 'lower',
+    measure: busiestShare,
+  },
   'confirmed-orders': {
+    title: 'Confirmed orders',
     ...ofRequests,
     unit: 'count',
     better: 'higher',
     measure: ({ requests }) => requests.filter(({ status }) => status === confirmedStatus).length,
   },
-  'lost-orders': { source: 'orders', unit: 'count', better: 'lower', measure: lostOrders },
+  'lost-orders': {
+    title: 'Lost orders',
+    source: 'orders',
+    unit: 'count',
+    better: 'lower',
+    measure: lostOrders,
+  },
   'half-done-orders': {
+    title: 'Half-done orders',
     source: 'orders',
     unit: 'count',
     better: 'lower',
     measure: ({ orders }) => orders && [...orders.values()].filter((status) => status === 'PENDING').length,
   },
+  'double-charges': {
+    title: 'Double charges',
+    source: 'keys',
+    unit: 'count',
+    better: 'lower',
+    measure: doubleCharges,
+  },
+  capacity: {
+    title: 'Capacity',
+    source: 'capacity',
+    unit: 'per-second',
+    better: 'higher',
+    measure: ({ capacity }) => capacity,
+  },
   'stale-reads': {
+    title: 'Stale reads',
     source: 'own-reads',
     unit: 'percent',
     better: 'lower',
     measure: ({ ownReads }) => percent(ownReads?.stale, ownReads?.all),
   },
   'primary-reads': {
+    title: 'Reads from the primary',
     source: 'metrics',
     unit: 'percent',
     better: 'lower',
     measure: ({ database }) => percent(database?.primaryReads, database?.reads),
   },
   statements: {
+    title: 'SQL statements per request',
     source: 'metrics',
     unit: 'per-request',
     better: 'lower',
     measure: ({ database, requests }) => ratio(database?.statements, requests.length),
   },
   'rows-read': {
+    title: 'Rows read per request',
     source: 'postgres',
     unit: 'per-request',
     better: 'lower',
     measure: ({ database, requests }) => ratio(database?.rows, requests.length),
   },
-  processes: { source: 'processes', unit: 'count', better: 'lower', measure: ({ size }) => size?.processes },
-  memory: { source: 'processes', unit: 'mb', better: 'lower', measure: ({ size }) => size?.memoryMb },
+  processes: {
+    title: 'Processes',
+    source: 'processes',
+    unit: 'count',
+    better: 'lower',
+    measure: ({ size }) => size?.processes,
+  },
+  memory: {
+    title: 'Memory',
+    source: 'processes',
+    unit: 'mb',
+    better: 'lower',
+    measure: ({ size }) => size?.memoryMb,
+  },
 } as const satisfies Record<string, FigureDefinition>;
 
 export type FigureName = keyof typeof catalogue;
@@ -172,15 +270,28 @@ export function definitionOf({ figure }: Pick<Figure, 'figure'>): FigureDefiniti
   return catalogue[figure];
 }
 
-export function measureFigure(figure: Figure, seen: Observation): number | null {
+export function needs(figures: readonly Figure[], ...sources: FigureSource[]): boolean {
+  return figures.some((one) => sources.includes(definitionOf(one).source));
+}
+
+function select(figure: Figure, seen: Observation): Selection {
   const { kinds, durationMs } = seen.load.plan;
   const window = figure.during ?? { fromMs: 0, toMs: durationMs };
   const isChosen = kinds.map(({ name }) => figure.scenario?.some((one) => one === name) ?? true);
   const requests = seen.load.requests.filter(
     ({ kind, dueMs }) => isChosen[kind] === true && dueMs >= window.fromMs && dueMs < window.toMs,
   );
+  return { ...seen, requests, window, of: figure.of };
+}
+
+export function isLowerBound(figure: Figure, seen: Observation): boolean {
+  return definitionOf(figure).isLowerBound?.(select(figure, seen)) ?? false;
+}
+
+export function measureFigure(figure: Figure, seen: Observation): number | null {
+  const selection = select(figure, seen);
   // A window without a request must not pass as one without a failure.
-  if (requests.length === 0 && figure.figure !== 'requests') return null;
-  const value = definitionOf(figure).measure({ ...seen, requests, window, of: figure.of });
+  if (selection.requests.length === 0 && figure.figure !== 'requests') return null;
+  const value = definitionOf(figure).measure(selection);
   return value === undefined ? null : Math.round(value * 10_000) / 10_000;
 }

@@ -1,5 +1,6 @@
-import type { Course, StepMark } from '#contract/console/experiment.js';
-import { latencyMs } from './catalogue.js';
+import type { Course, StepMark, TrialReport } from '#contract/console/experiment.js';
+import { describeFailure } from '#load/request-outcome.js';
+import { isExpected, latencyMs } from './catalogue.js';
 import type { Observation, Request } from './observation.js';
 
 const binSizesMs = [250, 500, 1_000, 2_000, 5_000, 10_000];
@@ -14,6 +15,21 @@ export function courseOf(seen: Observation, marks: readonly StepMark[]): Course 
   for (const request of requests) bins[Math.floor(request.dueMs / binMs)]?.push(request);
   const count = (isCounted: (request: Request) => boolean): number[] =>
     bins.map((bin) => bin.filter(isCounted).length);
+  const countTimes = (times: readonly number[]): number[] => {
+    const counts = bins.map(() => 0);
+    for (const bin of times.map((atMs) => Math.floor(atMs / binMs)))
+      if (bin < counts.length) counts[bin] = (counts[bin] ?? 0) + 1;
+    return counts;
+  };
+  const retries = plan.retry && {
+    attempts: countTimes(
+      requests.flatMap(({ dueMs, earlier = [] }) => [
+        dueMs,
+        ...earlier.map(({ retriedAtMs }) => retriedAtMs),
+      ]),
+    ),
+    successes: countTimes(requests.flatMap(({ outcome, doneMs }) => (outcome === 'success' ? doneMs : []))),
+  };
   const instances = [...new Set(requests.flatMap(({ servedBy }) => servedBy ?? []))].sort();
   return {
     durationMs,
@@ -27,7 +43,21 @@ export function courseOf(seen: Observation, marks: readonly StepMark[]): Course 
       const ms = latencyMs(seen, bin, 99);
       return ms === undefined ? null : Math.round(ms * 10) / 10;
     }),
+    errors: count((request) => !isExpected(seen, request)),
+    ...(retries && { retries }),
     servedBy: Object.fromEntries(instances.map((name) => [name, count(({ servedBy }) => servedBy === name)])),
     marks,
   };
+}
+
+/** Why requests and their earlier attempts did not succeed. */
+export function failuresOf({ load }: Observation): NonNullable<TrialReport['failures']> {
+  const counts: Record<string, { final: number; retried: number }> = {};
+  const countsOf = (reason: string): { final: number; retried: number } =>
+    (counts[reason] ??= { final: 0, retried: 0 });
+  for (const request of load.requests) {
+    for (const { reason } of request.earlier ?? []) countsOf(reason).retried += 1;
+    if (request.outcome !== 'success') countsOf(describeFailure(request)).final += 1;
+  }
+  return counts;
 }

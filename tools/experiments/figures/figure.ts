@@ -25,6 +25,18 @@ export function keyOf({ figure, of, scenario, during }: Figure): string {
   ].join(' ');
 }
 
+/** Names a figure for a reader: `Share of inventory-2, 5 to 15 s`. */
+export function labelOf(title: string, { of, scenario, during }: Figure): string {
+  const what = [
+    title,
+    ...(of === undefined ? [] : [`of ${of}`]),
+    ...(scenario === undefined ? [] : [`(${scenario.join(', ')})`]),
+  ];
+  return (
+    what.join(' ') + (during === undefined ? '' : `, ${during.fromMs / 1_000} to ${during.toMs / 1_000} s`)
+  );
+}
+
 /** A time of the timeline: `0s`, `200ms`, `4.5s`. */
 export function formatTime(ms: number): string {
   return ms > 0 && ms < 1_000 ? formatDuration(ms) : `${ms / 1_000}s`;

@@ -1,3 +1,4 @@
+import type { StepMark } from '#contract/console/experiment.js';
 import type { LoadResult } from '#load/load-result.js';
 
 export type Request = LoadResult['requests'][number];
@@ -5,12 +6,17 @@ export type Request = LoadResult['requests'][number];
 /** All that a trial has seen. Optional parts are absent if no figure needs them, or if they could not be read. */
 export interface Observation {
   readonly load: Pick<LoadResult, 'requests'> & {
-    readonly plan: Pick<LoadResult['plan'], 'durationMs'> & {
+    readonly plan: Pick<LoadResult['plan'], 'durationMs' | 'retry'> & {
       readonly kinds: readonly { readonly name: string; readonly expected: readonly number[] }[];
     };
   };
   /** The status of each order of the trial's customers, by its id, after the shop has settled. */
   readonly orders?: ReadonlyMap<string, string> | undefined;
+  /** The idempotency keys of their confirmed orders, from the database. */
+  readonly chargedKeys?: readonly string[] | undefined;
+  readonly marks?: readonly StepMark[];
+  /** Requests per second, from a search before the load. */
+  readonly capacity?: number | undefined;
   readonly ownReads?: { readonly all: number; readonly stale: number } | undefined;
   readonly database?: DatabaseWork | undefined;
   readonly size?: { readonly processes: number; readonly memoryMb: number } | undefined;

@@ -122,3 +122,13 @@ export function oneOrMore<T>(item: z.ZodType<T>, maxItems: number): z.ZodType<T[
   const list = z.array(item).min(1, 'is empty').max(maxItems, `must have at most ${maxItems} entries`);
   return withShortForm(list, item, (input): unknown => (Array.isArray(input) ? input : [input]));
 }
+
+/** Also accepts the words of the command line, which YAML 1.2 reads as text. */
+export const flag = withShortForm(
+  z.boolean('must be true or false, or on or off'),
+  z.enum(['on', 'off']),
+  (input) => {
+    const word = typeof input === 'string' ? findName(input, ['on', 'off']) : undefined;
+    return word === undefined ? input : word === 'on';
+  },
+);

@@ -59,6 +59,8 @@ function readVariantName({ source, variants }: Context, path: Path, typed: strin
   return name === undefined ? [] : [name];
 }
 
+const unitSigns: Partial<Record<FigureUnit, RegExp>> = { mb: / *mi?b$/i, factor: / *[x×]$/i };
+
 function readBound(
   source: Source,
   path: Path,
@@ -67,7 +69,7 @@ function readBound(
 ): number | undefined {
   if (text === undefined) return undefined;
   const readNumber = (): number | undefined => {
-    const digits = text.replace(unit === 'mb' ? / *mi?b$/i : /\/s$/, '');
+    const digits = text.replace(unitSigns[unit] ?? /\/s$/, '');
     return /^\d+(\.\d+)?$/.test(digits) ? Number(digits) : undefined;
   };
   const [value, expected] =
@@ -102,6 +104,10 @@ function* problemsOf(
   for (const key of ['scenario', 'during'] as const)
     if (figure[key] !== undefined && source !== 'requests')
       yield [key, `${name} is measured over the whole trial, so it has no "${key}"`];
+  if (name === 'recovery-time' && variants.every(({ steps }) => steps.length === 0))
+    yield ['figure', 'recovery-time counts from the last step, and the timeline has none'];
+  if (name === 'double-charges' && variants.every(({ load }) => load.scenario.order === undefined))
+    yield ['figure', 'double-charges needs orders: add the scenario order'];
   for (const { load, steps } of variants) {
     if (during !== undefined && during.toMs > load.duration)
       yield ['during', `this span ends after the end of the load at ${formatTime(load.duration)}`];

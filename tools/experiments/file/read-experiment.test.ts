@@ -11,6 +11,7 @@ import { OwnShops } from '../shop/own-shops.js';
 import { roles } from '../shop/targets.js';
 import { experimentsFolder, listShipped, openExperiment, openShipped } from './find-file.js';
 import { readExperiment } from './read-experiment.js';
+import { withCapacity } from './read-variants.js';
 import { toJsonSchema, verbNames } from './schema.js';
 import { InvalidExperiment, Source } from './source.js';
 
@@ -57,6 +58,22 @@ describe('a valid file', () => {
     expect([one.variants, one.expectations]).toEqual([other.variants, other.expectations]);
   });
 
+  test('a share of the capacity becomes a rate, within the limits', async () => {
+    const text = 'question: q\nload: { rate: 45%, shape: spike, peak: 200 %, retry: { attempts: 5 } }';
+    const { source, variants } = await check(text);
+    expect(withCapacity(source, variants[0]!, 360).load).toMatchObject({ rate: 162, peak: 720 });
+    source.throwProblems();
+    withCapacity(source, variants[0]!, 3_000);
+    expect(() => source.throwProblems()).toThrow(/:2:9: the capacity is 3000\/s, and a trial sends at most/);
+  });
+
+  test('may switch with on and off, and the shedding at any stage', async () => {
+    const { variants } = await check(
+      'question: q\nshop: { stage: 1 }\nsettings: { overload: { enabled: Off } }',
+    );
+    expect(variants[0]?.adjustments).toMatchObject([{ change: { overload: { enabled: false } } }]);
+  });
+
   test.each(listShipped())('%s is valid, also by the JSON Schema', async (name) => {
     const { text } = openShipped(name);
     expect((await check(text)).expectations.length).toBeGreaterThan(0);
@@ -94,6 +111,15 @@ describe('an invalid file is refused with its line', () => {
     ['load: { url: "http://localhost:1" }', /unknown key "url"/],
     ['load: { rate: 20000, duration: 10m }', /at most 1000000 requests/],
     ['load: { duration: 10m }\nrounds: 10', /:3:1: all trials have .* the limit is 1h/],
+    [
+      'load: { rate: 5000, retry: { attempts: 5 } }',
+      /:2:9: .* per second, and each of the 5 attempts counts/,
+    ],
+    ['load: { rate: 1000, duration: 5m, retry: { attempts: 5 } }', /1000000 requests, and each of the 5/],
+    ['load: { retry: { key: nwe } }', /:2:18: unknown kind of key "nwe": did you mean new\?/],
+    ['load: { retry: { budget: 0.1 } }', /budget must be a share/],
+    ['load: { rate: 0.45 }', /:2:9: rate must be .* or a share of the capacity/],
+    ['figures: [recovery-time]', /the timeline has none/],
     ['load: { pods: 2 }', /pods need a cluster/],
     [`variants: { ${variants} }`, /at most 12 variants, not 13/],
     [
@@ -123,7 +149,7 @@ describe('an invalid file is refused with its line', () => {
     ['shop: { stage: 9 }\nload: { protocol: 2pc }', /:3:9: a protocol needs the coordinator/],
     ['shop: { stage: 3 }\nvariants:\n  a: { load: { strategy: ip-hash } }', /:4:16: a strategy needs nginx/],
     [
-      'shop: { stage: 9 }\nsettings: { overload: { enabled: false } }',
+      'shop: { stage: 9 }\nsettings: { cache: { nullMarker: false } }',
       /:3:1: settings needs the coordinator and the control plane/,
     ],
     ['balance: { weights: { order-7: 5 } }', /unknown instance "order-7"/],

@@ -63,5 +63,6 @@ function usualFigures(variants: readonly Variant[]): WrittenFigure[] {
   const hasOrders = variants.some(({ load }) => load.scenario.order !== undefined);
   const names: FigureName[] = ['success-rate', 'p50', 'p99'];
   if (hasOrders) names.push('confirmed-orders', 'lost-orders', 'half-done-orders');
+  if (variants.some(({ load }) => load.retry !== undefined)) names.push('amplification');
   return names.map((figure) => ({ figure, path: undefined }));
 }

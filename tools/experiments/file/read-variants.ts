@@ -1,17 +1,27 @@
 import type { SettingsChange } from '#contract/control/settings.js';
 import { overlay } from '#launcher/values/mapping.js';
 import { toHeaderLines } from '#load/request-headers.js';
+import { defaultRetry } from '#load/retry-policy.js';
 import { defaultWeights } from '#load/scenarios.js';
 import type { Variant } from './experiment.js';
 import { text } from './fields.js';
 import { readSteps, toBalancing } from './read-steps.js';
-import { defaultLoad, limits, type Load, type WrittenFile, type WrittenParts } from './schema.js';
+import {
+  defaultLoad,
+  limits,
+  type Load,
+  type WrittenFile,
+  type WrittenLoad,
+  type WrittenParts,
+} from './schema.js';
 import { readShopValues } from './shop-values.js';
 import type { Path, Source } from './source.js';
 
 /** The name of the only variant of a file that has none. */
 export const onlyVariant = 'default';
 const variantName = text(40).refine((name) => !/[\n\t]/.test(name), 'must be one line');
+/** The capacity is that of a warm shop. A new process needs this time to compile its code. */
+const relativeWarmUpMs = 10_000;
 
 /** The general part of a file, or the part of one variant. */
 interface Layer {
@@ -62,12 +72,38 @@ function readVariant(source: Source, name: string, layers: readonly Layer[]): Va
 /** Each key of a variant replaces the general one, also the whole mix of scenarios. */
 function readLoad(source: Source, layers: readonly Layer[]): Load {
   const written = layers.map(({ parts }) => parts.load);
-  const merged = Object.assign({ ...defaultLoad, scenario: defaultWeights }, ...written) as Load;
-  const scenario = Object.fromEntries(Object.entries(merged.scenario).filter(([, weight]) => weight !== 0));
-  const load = { ...merged, scenario };
-  const paths = layers.map(({ path }) => path);
-  for (const [key, problem] of problemsOf(load)) source.add(source.latest(paths, ['load', key]), problem);
+  const own = Object.assign({}, ...written) as WrittenLoad;
+  const { rate = defaultLoad.rate, peak, scenario: weights = defaultWeights, ...rest } = own;
+  const [shareOfRate, shareOfPeak] = [rate, peak].map((one) =>
+    typeof one === 'object' ? one.ofCapacity : undefined,
+  );
+  const isRelative = (shareOfRate ?? shareOfPeak) !== undefined;
+  const load = {
+    ...defaultLoad,
+    ...(isRelative && { 'warm-up': relativeWarmUpMs, ofCapacity: { rate: shareOfRate, peak: shareOfPeak } }),
+    ...rest,
+    rate: typeof rate === 'object' ? 1 : rate,
+    peak: typeof peak === 'object' ? 1 : peak,
+    scenario: Object.fromEntries(Object.entries(weights).filter(([, weight]) => weight !== 0)),
+  } as Load;
+  checkLoad(source, { load, paths: layers.map(({ path }) => path) });
   return load;
+}
+
+function checkLoad(source: Source, { load, paths }: Pick<Variant, 'load' | 'paths'>, context = ''): void {
+  for (const [key, problem] of problemsOf(load))
+    source.add(source.latest(paths, ['load', key]), context + problem);
+}
+
+/** Replaces the shares of the capacity by rates. Adds to the source the limits that these exceed. */
+export function withCapacity(source: Source, variant: Variant, capacity: number): Variant {
+  const { ofCapacity, ...load } = variant.load;
+  const rateOf = (share: number | undefined): number | undefined =>
+    share === undefined ? undefined : Math.max(1, Math.round(share * capacity));
+  const rates = { rate: rateOf(ofCapacity?.rate) ?? load.rate, peak: rateOf(ofCapacity?.peak) ?? load.peak };
+  const resolved = { ...variant, load: { ...load, ...rates } };
+  checkLoad(source, resolved, `the capacity is ${capacity}/s, and `);
+  return resolved;
 }
 
 function* problemsOf(load: Load): Generator<[key: string, problem: string]> {
@@ -77,8 +113,16 @@ function* problemsOf(load: Load): Generator<[key: string, problem: string]> {
   if (shape === 'constant' && peak !== undefined)
     yield ['peak', 'a constant rate has no peak: add shape: ramp'];
   if (shape !== 'constant' && peak === undefined) yield ['shape', `the shape ${shape} needs a peak rate`];
-  if ((Math.max(rate, peak ?? 0) * duration) / 1_000 > limits.maxRequests)
-    yield ['rate', `a trial sends at most ${limits.maxRequests} requests: lower the rate or the duration`];
+  const attempts = load.retry === undefined ? 1 : (load.retry.attempts ?? defaultRetry.attempts);
+  const maxRate = Math.max(rate, peak ?? 0) * attempts;
+  const counted = attempts === 1 ? '' : `, and each of the ${attempts} attempts counts`;
+  if (maxRate > limits.maxRate)
+    yield ['rate', `a trial sends at most ${limits.maxRate} requests per second${counted}: lower the rate`];
+  else if ((maxRate * duration) / 1_000 > limits.maxRequests)
+    yield [
+      'rate',
+      `a trial sends at most ${limits.maxRequests} requests${counted}: lower the rate or the duration`,
+    ];
   if (load['hot-client'] !== undefined && (clients < 2 || load['hot-client'] === 1))
     yield ['hot-client', 'a hot client needs other clients beside it, and a share below 100%'];
   if (load.protocol !== undefined && scenario.order === undefined)

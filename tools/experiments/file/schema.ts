@@ -4,7 +4,8 @@ import { cacheProtectionNames } from '#contract/control/settings.js';
 import { plainName } from '#input/names.js';
 import { parseFault } from '#labs/commit/fault-syntax.js';
 import { maxPods } from '#hosts/load/load-in-cluster.js';
-import { maxClients } from '#load/load-plan.js';
+import { arrivalKinds, maxClients } from '#load/load-plan.js';
+import { retryKeys, retryLimits } from '#load/retry-policy.js';
 import { maxWeight, scenarioNames, type ScenarioWeights } from '#load/scenarios.js';
 import { rateShapeKinds } from '#load/schedule/rate-shape.js';
 import * as balancing from '#protocols/balancing/strategy.js';
@@ -14,6 +15,7 @@ import type { TimeWindow } from '../figures/figure.js';
 import {
   choice,
   duration,
+  flag,
   oneOrMore,
   readDuration,
   scalar,
@@ -30,10 +32,12 @@ export const limits = {
   maxRounds: 10,
   maxSteps: 50,
   maxFigures: 50,
+  /** Of all attempts. */
   maxRate: 20_000,
+  maxPercentOfCapacity: 1_000,
   /** The token of a customer lives for 15 minutes. */
   maxDurationMs: 600_000,
-  /** Of one trial. Each of them is kept until the figures are computed. */
+  /** Of one trial, with all their attempts. Each of them is kept until the figures are computed. */
   maxRequests: 1_000_000,
   /** Of the warm-ups and loads of all trials. */
   maxTotalMs: 3_600_000,
@@ -51,7 +55,6 @@ const each = <Name extends string, T>(
     Name,
     z.ZodOptional<z.ZodType<T>>
   >;
-const flag = z.boolean('must be true or false');
 const name = scalar('a name', (typed) => typed.trim() || undefined);
 const strategy = choice('strategy', balancing.frontDoorStrategies);
 const scenario = choice('scenario', scenarioNames);
@@ -61,10 +64,41 @@ const shop = section({
   values: named(z.unknown()).optional().describe('Values of the chart, as in `tristate up --values`.'),
 });
 
+export type WrittenRate = number | { readonly ofCapacity: number };
+
+function readRate(typed: string): WrittenRate | undefined {
+  const [, digits, sign] = /^(\d+(?:\.\d+)?) *(%?)$/.exec(typed.normalize('NFKC').trim()) ?? [];
+  const value = Number(digits);
+  if (sign === '%')
+    return value >= 1 && value <= limits.maxPercentOfCapacity ? { ofCapacity: value / 100 } : undefined;
+  return Number.isInteger(value) && value >= 1 && value <= limits.maxRate ? value : undefined;
+}
+
+const rate = scalar(
+  `a whole number from 1 to ${limits.maxRate}, or a share of the capacity from 1% to ${limits.maxPercentOfCapacity}%`,
+  readRate,
+);
+
+const retry = section({
+  attempts: wholeNumber(1, retryLimits.maxAttempts).optional().describe('Including the first. Default: 3.'),
+  backoff: duration(0, retryLimits.maxPauseMs)
+    .optional()
+    .describe('Longest random pause before the first retry; doubles with each. Default: 0.'),
+  budget: share().optional().describe('Most retries as a share of the requests. Default: no limit.'),
+  key: choice('kind of key', retryKeys)
+    .optional()
+    .describe('Idempotency key of a retried order. Default: same.'),
+  'retry-after': flag
+    .optional()
+    .describe('Whether a client waits as long as Retry-After says. Default: true.'),
+});
+
 const load = section({
-  rate: wholeNumber(1, limits.maxRate).optional().describe('Requests per second. Default: 100.'),
+  rate: rate.optional().describe('Requests per second, or a share of the capacity: 45%. Default: 100.'),
   duration: duration(1_000, limits.maxDurationMs).optional().describe('Measured time. Default: 10s.'),
-  'warm-up': duration(0, 120_000).optional().describe('Load before the measurement. Default: 3s.'),
+  'warm-up': duration(0, 120_000)
+    .optional()
+    .describe('Load before the measurement. Default: 3s, or 10s with a share of the capacity.'),
   scenario: withShortForm(
     section(each(scenarioNames, wholeNumber(0, maxWeight)), 'scenario'),
     scenario,
@@ -73,11 +107,15 @@ const load = section({
     .optional()
     .describe('One scenario, or the weight of each.'),
   shape: choice('shape', rateShapeKinds).optional().describe('Course of the rate between rate and peak.'),
-  peak: wholeNumber(1, limits.maxRate).optional().describe('Highest rate of a shape.'),
+  peak: rate.optional().describe('Highest rate of a shape.'),
+  arrivals: choice('kind of arrivals', arrivalKinds)
+    .optional()
+    .describe('Gaps between requests. Default: regular.'),
   seed: wholeNumber(0, 0x7fffffff).optional().describe('The same seed sends the same requests. Default: 1.'),
   clients: wholeNumber(1, maxClients).optional().describe('Each has an address and an account. Default: 16.'),
   'hot-client': share().optional().describe('Share of the requests that come from one client.'),
-  timeout: duration(10, 30_000).optional().describe('Deadline of each request. Default: 5s.'),
+  timeout: duration(10, 30_000).optional().describe('Deadline of each attempt. Default: 5s.'),
+  retry: retry.optional().describe('How clients repeat a request that has failed. Default: never.'),
   strategy: strategy.optional().describe('Balancing strategy of nginx.'),
   protocol: choice('protocol', protocolNames).optional().describe('Commit protocol of the orders.'),
   consistency: choice('consistency level', consistencyLevels).optional().describe('Level of the reads.'),
@@ -204,7 +242,7 @@ export type WrittenParts = Pick<WrittenFile, keyof typeof parts>;
 export type WrittenStep = z.output<typeof step>;
 export type WrittenExpectation = z.output<typeof expectation>;
 export type FigureFields = z.output<typeof figure>;
-type WrittenLoad = z.output<typeof load>;
+export type WrittenLoad = z.output<typeof load>;
 
 export const defaultLoad = {
   rate: 100,
@@ -217,8 +255,14 @@ export const defaultLoad = {
 } as const satisfies WrittenLoad;
 
 /** Durations are in milliseconds. */
-export type Load = Omit<WrittenLoad, 'scenario'> & { readonly scenario: ScenarioWeights } & {
-  [Key in keyof typeof defaultLoad]-?: NonNullable<WrittenLoad[Key]>;
+export type Load = Omit<WrittenLoad, 'scenario' | 'rate' | 'peak'> & {
+  [Key in Exclude<keyof typeof defaultLoad, 'rate'>]-?: NonNullable<WrittenLoad[Key]>;
+} & {
+  readonly scenario: ScenarioWeights;
+  readonly rate: number;
+  readonly peak?: number | undefined;
+  /** The shares of the capacity that the file names instead of these rates, which are 1 until it is measured. */
+  readonly ofCapacity?: { readonly rate: number | undefined; readonly peak: number | undefined };
 };
 
 /** For editors. It has the usual spelling of each name. */

@@ -1,5 +1,5 @@
 import type { BalancingChange } from '#client/balancing-client.js';
-import type { Experiment, Step, Variant } from '../file/experiment.js';
+import type { Action, Experiment, Step, Variant } from '../file/experiment.js';
 import { definitionOf } from '../figures/catalogue.js';
 import { unknownWord } from '../file/fields.js';
 import type { Path } from '../file/source.js';
@@ -14,12 +14,17 @@ export function checkOffers(experiment: Experiment, offers: ReadonlyMap<Variant,
   for (const [variant, offer] of offers) {
     const problems = [...ofLoad(experiment, variant, offer), ...ofFigures(experiment, variant, offer)];
     for (const { path, ...action } of variant.adjustments)
-      problems.push(...ofStep({ path, action, isOptional: false }, offer));
+      if (!offer.isOwn || offer.hasControlPlane || !isShedding(action))
+        problems.push(...ofStep({ path, action, isOptional: false }, offer));
     for (const step of variant.steps) problems.push(...ofStep(step, offer));
     for (const [path, message] of problems) source.add(path, message);
   }
   checkOptionalSteps(experiment, offers);
 }
+
+/** Without a control plane, a shop of the experiment's own starts with this setting as a value. */
+export const isShedding = (action: Action): boolean =>
+  action.verb === 'settings' && Object.keys(action.change).every((key) => key === 'overload');
 
 const needsControlPlane = (what: string, { title }: ShopOffer): string =>
   `${what} needs the coordinator and the control plane of stage 10, which ${title} lacks`;
@@ -46,7 +51,11 @@ function* ofStep(
     if (verb === 'lock') {
       if (!offer.isOwn) yield [path, needsOwnShop(verb)];
     } else if (!offer.hasControlPlane) {
-      if (!isOptional) yield [path, needsControlPlane(verb, offer)];
+      const advice =
+        offer.isOwn && isShedding(action)
+          ? '. Outside the timeline, it sets the shedding for a whole trial'
+          : '';
+      if (!isOptional) yield [path, needsControlPlane(verb, offer) + advice];
     } else if (action.verb === 'balance') yield* ofWeights(path, action.change, offer);
     else if (action.verb === 'fault' && action.fault.process !== undefined)
       yield* ofName(path, action.fault.process, offer);
@@ -108,7 +117,8 @@ function* ofFigures(
   for (const { path = [], figure, of } of [...shown, ...expected]) {
     const { source } = definitionOf({ figure });
     if (of !== undefined) yield* ofName([...path, 'of'], of, offer);
-    if ((source === 'postgres' || source === 'processes') && !offer.isOwn) yield [path, needsOwnShop(figure)];
+    if (['postgres', 'keys', 'processes'].includes(source) && !offer.isOwn)
+      yield [path, needsOwnShop(figure)];
     if (source === 'metrics' && !offer.hasMetrics)
       yield [path, `${figure} needs the metrics of each instance, which ${offer.title} does not show`];
   }

@@ -12,7 +12,7 @@ import { findStateFolder } from '#launcher/state-folder.js';
 import { defaultStage, type ChosenValues } from '#launcher/topology.js';
 import { leavesOf, mappingOf, overlay, type Mapping } from '#launcher/values/mapping.js';
 import type { Experiment, Variant } from '../file/experiment.js';
-import { checkOffers } from './check-offer.js';
+import { checkOffers, isShedding } from './check-offer.js';
 import type { ExperimentShop, ShopOffer, ShopProvider } from './experiment-shop.js';
 import type { LauncherMessage, ShopOrder } from './launcher-process.js';
 import { newShopFolder, removeAbandonedShops, removeShop } from './shop-folders.js';
@@ -109,12 +109,14 @@ function offerOf({ values }: ChosenValues): ShopOffer {
   };
 }
 
-/** The values of the file, and the strategy of a shop that cannot change it while it runs. */
-function neededValues(stage: number, { values, load }: Variant): Mapping {
-  const { hasControlPlane } = offerOf(choose(stage, values));
-  const strategy =
-    load.strategy === undefined || hasControlPlane ? {} : mappingOf('balancing.frontDoor', load.strategy);
-  return overlay(values, strategy);
+/** The values of the file, and the strategy and settings of a shop that cannot change them while it runs. */
+function neededValues(stage: number, { values, load, adjustments }: Variant): Mapping {
+  if (offerOf(choose(stage, values)).hasControlPlane) return values;
+  const strategy = load.strategy === undefined ? {} : mappingOf('balancing.frontDoor', load.strategy);
+  return [strategy, ...adjustments.filter(isShedding).map(({ change }): Mapping => change)].reduce(
+    overlay,
+    values,
+  );
 }
 
 function startShop(

@@ -1,10 +1,12 @@
 import type { Client } from 'pg';
+import type { CustomerSession } from '#client/customer-session.js';
 import { Failure } from '#client/failure.js';
 import { clusterDatabase } from '#database/postgres/replication-names.js';
 import { asSuperuser } from '#launcher/postgres/roles.js';
 import { findLiveRun, type RunningProcess } from '#launcher/run-record.js';
 import type { StateFolder } from '#launcher/state-folder.js';
 import type { DataContext } from '../file/experiment.js';
+import type { ExperimentShop } from '../shop/experiment-shop.js';
 
 const schemaOf: Readonly<Record<DataContext, string>> = {
   account: 'account',
@@ -27,6 +29,40 @@ export async function countRowsRead(state: StateFolder): Promise<number> {
   return counts.reduce((sum, count) => sum + count, 0);
 }
 
+async function databasesOf(
+  state: StateFolder,
+  server: string,
+): Promise<{ port: number; databases: string[] }> {
+  const port = serversOf(state).find(({ name }) => name === server)?.port ?? 0;
+  const { rows } = await asSuperuser(state, port, (client) =>
+    client.query<{ datname: string }>(`SELECT datname FROM pg_database WHERE ${ofShop}`),
+  );
+  return { port, databases: rows.map(({ datname }) => datname) };
+}
+
+/** The idempotency keys of the confirmed orders of these customers, in all shards. Undefined without a primary. */
+export async function listChargedKeys(
+  { host, state }: ExperimentShop,
+  customers: readonly CustomerSession[],
+): Promise<string[] | undefined> {
+  const read = async (client: Client): Promise<string[]> => {
+    if ((await client.query(`SELECT FROM pg_namespace WHERE nspname = 'orders'`)).rowCount === 0) return [];
+    const { rows } = await client.query<{ key: string }>(
+      `SELECT idempotency_key AS key FROM orders.orders WHERE status = 'CONFIRMED' AND account_id = ANY($1)`,
+      [await Promise.all(customers.map((customer) => customer.accountId()))],
+    );
+    return rows.map(({ key }) => key);
+  };
+  try {
+    const primary = await host.findRole('primary');
+    if (state === undefined || primary === undefined) return undefined;
+    const { port, databases } = await databasesOf(state, primary);
+    return (await Promise.all(databases.map((name) => asSuperuser(state, port, read, name)))).flat();
+  } catch {
+    return undefined;
+  }
+}
+
 /**
  * Locks every table of each database that holds a context, as a restore or a long migration does. The locks belong to
  * sessions of this process, so they end with it at the latest.
@@ -38,10 +74,7 @@ export async function lockDatabase(
   primary: string,
   context: DataContext,
 ): Promise<() => Promise<void>> {
-  const port = serversOf(state).find(({ name }) => name === primary)?.port ?? 0;
-  const { rows } = await asSuperuser(state, port, (client) =>
-    client.query<{ datname: string }>(`SELECT datname FROM pg_database WHERE ${ofShop}`),
-  );
+  const { port, databases } = await databasesOf(state, primary);
   let release = (): void => undefined;
   const released = new Promise<void>((resolve) => (release = resolve));
   const sessions: Promise<void>[] = [];
@@ -59,7 +92,7 @@ export async function lockDatabase(
     await Promise.all(sessions);
   };
   try {
-    if ((await Promise.all(rows.map(({ datname }) => lockOne(datname)))).includes(true)) return end;
+    if ((await Promise.all(databases.map(lockOne))).includes(true)) return end;
     throw new Failure(`No database holds the context ${context}.`);
   } catch (error) {
     await end();

@@ -1,36 +1,27 @@
-import type { CustomerSession } from '#client/customer-session.js';
-import { Failure } from '#client/failure.js';
-import type { TrialPhase, TrialReport } from '#contract/console/experiment.js';
-import type { Target } from '#hosts/disturbance.js';
+import type { TrialReport } from '#contract/console/experiment.js';
 import { besideLoad } from '#hosts/load/beside-load.js';
-import { planShopLoad, type ShopLoad } from '#hosts/load/shop-load.js';
 import type { CpuUse } from '#hosts/observe/cpu-use.js';
 import { checkInvariants } from '#hosts/observe/invariants.js';
-import type { LoadPlan } from '#load/load-plan.js';
 import type { LoadResult } from '#load/load-result.js';
 import type { LoadProgress } from '#load/run-load.js';
-import { toMix } from '#load/scenarios.js';
-import type { RateShape } from '#load/schedule/rate-shape.js';
 import type { Variant } from '../file/experiment.js';
-import { definitionOf, measureFigure, type FigureSource } from '../figures/catalogue.js';
-import { courseOf } from '../figures/course.js';
-import { keyOf, type Figure } from '../figures/figure.js';
+import { isLowerBound, measureFigure, needs } from '../figures/catalogue.js';
+import { courseOf, failuresOf } from '../figures/course.js';
+import { keyOf } from '../figures/figure.js';
 import type { Observation } from '../figures/observation.js';
-import type { Load } from '../file/schema.js';
 import type { ExperimentShop, ShopProvider } from '../shop/experiment-shop.js';
-import { Adjustments } from './adjustments.js';
 import { awaitRecovery, measureSize, readSettledOrders } from './aftermath.js';
+import { searchCapacity } from './capacity.js';
 import { watchDatabaseWork } from './database-work.js';
 import { doubtsOfLoad, probeCpu, watchCpu } from './doubts.js';
 import { findHitOrder } from './hit-order.js';
-import { prepareOwnReads } from './own-reads.js';
+import { listChargedKeys } from './own-database.js';
+import { setUp, withShop, type SetUp, type SetUpOptions } from './set-up.js';
 import { runTimeline, type TimelineResult } from './timeline.js';
 
-export interface TrialOptions {
-  readonly figures: readonly Figure[];
+export interface TrialOptions extends SetUpOptions {
   /** The time after the load that pending orders get for their end. */
   readonly settleMs: number;
-  readonly report: (phase: TrialPhase, detail: string) => void;
 }
 
 export interface Trial {
@@ -38,94 +29,16 @@ export interface Trial {
   readonly load: LoadResult;
 }
 
-const shapeSteps = 5;
-const wavePeriods = 3;
-
-/** A failure before the first request of the load. Another attempt distorts no figure. */
-class SetUpFailure extends Failure {}
-
-const maxSetUps = 3;
-
-/** Opens the shop of a variant, and runs a trial. A set-up that fails is repeated, in a new shop if that is possible. */
-export async function runTrialIn(
+/** Opens the shop of a variant, and runs a trial in it. */
+export function runTrialIn(
   shops: ShopProvider,
   variant: Variant,
   options: TrialOptions,
 ): Promise<Trial & { readonly stage: number }> {
-  for (let attempt = 1; ; attempt++) {
-    try {
-      const shop = await asSetUp(openHealthy(shops, variant, options));
-      return { ...(await runTrial(shop, variant, options)), stage: shop.stage };
-    } catch (error) {
-      if (!(error instanceof SetUpFailure)) throw error;
-      if (attempt === maxSetUps) throw new Failure(describeSetUps(error, shops), { cause: error });
-      options.report('stop', `the set-up failed, and is repeated: ${error.message.split('\n')[0]}`);
-      await shops.discard();
-    }
-  }
-}
-
-function describeSetUps({ message }: Failure, { target }: ShopProvider): string {
-  const advice =
-    target === undefined
-      ? 'If this machine is busy, stop other programs and run it again. `tristate doctor` checks the installation.'
-      : `Check the shop at ${target} with \`tristate status\`, and run it again.`;
-  return `The set-up of a trial failed ${maxSetUps} times. ${advice}\nThe last failure: ${message}`;
-}
-
-async function asSetUp<T>(work: Promise<T>): Promise<T> {
-  try {
-    return await work;
-  } catch (error) {
-    throw error instanceof Failure ? new SetUpFailure(error.message, { cause: error }) : error;
-  }
-}
-
-async function openHealthy(
-  shops: ShopProvider,
-  variant: Variant,
-  { report }: TrialOptions,
-): Promise<ExperimentShop> {
-  const shop = await shops.open(variant, report);
-  if (await awaitRecovery(shop)) return shop;
-  throw new Failure('The shop did not become healthy within a minute.');
-}
-
-interface SetUp {
-  readonly plan: LoadPlan;
-  readonly customers: readonly CustomerSession[];
-  readonly adjustments: Adjustments;
-  readonly targets: readonly Target[];
-  readonly watchOwnReads: Awaited<ReturnType<typeof prepareOwnReads>> | undefined;
-}
-
-const needs = (figures: readonly Figure[], ...sources: FigureSource[]): boolean =>
-  figures.some((one) => sources.includes(definitionOf(one).source));
-
-async function setUp(
-  shop: ExperimentShop,
-  variant: Variant,
-  { figures, report }: TrialOptions,
-): Promise<SetUp> {
-  const { host } = shop;
-  const { strategy, consistency } = variant.load;
-  const adjustments = new Adjustments(host);
-  try {
-    for (const adjustment of variant.adjustments) await adjustments.add(adjustment);
-    // Without a control plane, the shop has started with the strategy.
-    if (strategy !== undefined && host.can.has('control-plane'))
-      await adjustments.add({ verb: 'balance', change: { frontDoor: strategy } });
-    report('visitors', '');
-    const visitors = await planShopLoad(host.shop, toShopLoad(variant.load, shop.otherUrls));
-    const watchOwnReads = needs(figures, 'own-reads')
-      ? await prepareOwnReads(host.shop, consistency)
-      : undefined;
-    return { ...visitors, adjustments, watchOwnReads, targets: await host.listTargets() };
-  } catch (error) {
-    // The next attempt would take these changes for the shop's own settings.
-    await adjustments.restore().catch(() => undefined);
-    throw error;
-  }
+  return withShop(shops, variant, options, async (shop) => ({
+    ...(await runTrial(shop, variant, options)),
+    stage: shop.stage,
+  }));
 }
 
 /** Runs the load and the timeline of a variant once, lets the shop settle, and computes the figures. */
@@ -136,8 +49,11 @@ export async function runTrial(
 ): Promise<Trial> {
   const { host } = shop;
   const { figures, settleMs, report } = options;
-  const prepared = await asSetUp(setUp(shop, variant, options));
+  const prepared = await setUp(shop, variant, options);
   const { customers, adjustments } = prepared;
+  const search = needs(figures, 'capacity')
+    ? await searchCapacity(shop, variant, prepared.plan, options)
+    : undefined;
   const cpuBefore = await probeCpu(shop);
   const { timeline, cpu, ...underLoad } = await observe(shop, variant, prepared, options);
   const size = await measureSize(shop);
@@ -145,9 +61,18 @@ export async function runTrial(
   await awaitRecovery(shop);
   await adjustments.restore();
   const orders = await readSettledOrders(customers, settleMs);
-  const seen = { ...underLoad, size, orders };
-  const order = await findHitOrder(host.control, seen, timeline.marks);
+  const order = await findHitOrder(host.control, { ...underLoad, orders }, timeline.marks);
   const verdict = await checkInvariants(host.control);
+  const chargedKeys = needs(figures, 'keys') ? await listChargedKeys(shop, customers) : undefined;
+  const seen = {
+    ...underLoad,
+    size,
+    orders,
+    chargedKeys,
+    marks: timeline.marks,
+    capacity: search?.capacity.rate,
+  };
+  const lowerBounds = figures.filter((figure) => isLowerBound(figure, seen)).map(keyOf);
   const allCpu = [...cpuBefore, ...cpu, ...(await probeCpu(shop))];
   const broken =
     verdict?.laws.filter(({ ok }) => !ok).map(({ name, actual }) => `${name} (found: ${actual})`) ?? [];
@@ -155,37 +80,15 @@ export async function runTrial(
     load: seen.load,
     report: {
       figures: Object.fromEntries(figures.map((figure) => [keyOf(figure), measureFigure(figure, seen)])),
+      ...(lowerBounds.length > 0 && { lowerBounds }),
       course: courseOf(seen, timeline.marks),
+      failures: failuresOf(seen),
+      ...(search && { capacity: search.capacity }),
       invariants: verdict === undefined ? null : { ok: verdict.ok, count: verdict.laws.length, broken },
-      doubts: [...doubtsOfLoad(seen.load, allCpu), ...timeline.doubts],
+      doubts: [...doubtsOfLoad(seen.load, allCpu), ...timeline.doubts, ...(search?.doubts ?? [])],
       ...(order !== undefined && { order }),
     },
   };
-}
-
-function toShopLoad(load: Load, otherUrls: readonly string[]): ShopLoad {
-  const { clients, seed, protocol, consistency, headers, 'hot-client': hotClientShare } = load;
-  return {
-    mix: toMix(load.scenario),
-    shape: shapeOf(load),
-    durationMs: load.duration,
-    warmUpMs: load['warm-up'],
-    timeoutMs: load.timeout,
-    otherPorts: otherUrls.map((url) => Number(new URL(url).port)),
-    keepLog: true,
-    seed,
-    clients,
-    protocol,
-    consistency,
-    headers,
-    ...(hotClientShare !== undefined && { hotClientShare }),
-  };
-}
-
-function shapeOf({ shape: kind, rate, peak = rate, duration }: Load): RateShape {
-  if (kind === 'constant') return { kind, rate };
-  if (kind === 'steps') return { kind, rate, peak, steps: shapeSteps };
-  return kind === 'wave' ? { kind, rate, peak, periodMs: duration / wavePeriods } : { kind, rate, peak };
 }
 
 type UnderLoad = Pick<Observation, 'ownReads' | 'database'> & {

@@ -5,6 +5,7 @@ import type { LoadPlan } from '#load/load-plan.js';
 import type { LoadResult } from '#load/load-result.js';
 import { requireTarget } from '#load/load-target.js';
 import { PodSender, senderCommand } from '#load/pod/pod-sender.js';
+import { maxRequestMs } from '#load/retry-policy.js';
 import { runWorkers, type runLoad, type RunOptions } from '#load/run-load.js';
 import type { StartWorker } from '#load/start-worker.js';
 import { invariant } from '#protocols/assert.js';
@@ -38,7 +39,9 @@ export function loadInCluster(
     cleanup.defer(remove);
     signal?.addEventListener('abort', closeSenders);
     try {
-      await cleanup.change(() => job.create(pods, asked.warmUpMs + asked.durationMs + asked.timeoutMs));
+      await cleanup.change(() =>
+        job.create(pods, asked.warmUpMs + asked.durationMs + maxRequestMs(asked.timeoutMs, asked.retry)),
+      );
       for (const pod of await job.waitForPods(pods, signal))
         senders.push(new PodSender(pod, job.exec(pod, senderCommand)));
       await Promise.all(senders.map((sender) => sender.prepare(job.shopUrl)));

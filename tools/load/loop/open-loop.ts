@@ -23,15 +23,15 @@ export class OpenLoopRun {
     private readonly onDue: (request: TimedRequest) => void,
     private readonly pacer: Pacer,
   ) {
-    this.schedule = new RunSchedule(loop.shape, plan.durationMs, plan.warmUpMs);
+    this.schedule = new RunSchedule(loop, plan);
     this.make = newRequestMaker(plan);
     this.next = plan.worker;
-    this.nextDueMs = this.dueOf(this.next);
-    pacer.wakeAt(this.nextDueMs, () => this.wake());
+    this.nextDueMs = this.schedule.dueMs(this.next);
+    if (!this.isOver) pacer.wakeAt(this.nextDueMs, () => this.wake());
   }
 
   get isOver(): boolean {
-    return this.next >= this.schedule.total;
+    return this.nextDueMs === Infinity;
   }
 
   /** Sends all due requests. Each response also calls this, which is more precise than a timer. */
@@ -44,7 +44,7 @@ export class OpenLoopRun {
       this.onDue(request);
       this.pool.submit(request);
       this.next += this.plan.workers;
-      this.nextDueMs = this.dueOf(this.next);
+      this.nextDueMs = this.schedule.dueMs(this.next);
     }
     this.isPumping = false;
   }
@@ -52,9 +52,5 @@ export class OpenLoopRun {
   private wake(): void {
     this.pump(this.pacer.now());
     if (!this.isOver) this.pacer.wakeAt(this.nextDueMs, () => this.wake());
-  }
-
-  private dueOf(number: number): number {
-    return number < this.schedule.total ? this.schedule.dueMs(number) : Infinity;
   }
 }

@@ -1,14 +1,15 @@
 import type { LoggedRequest } from '../load-plan.js';
-import { errorCount, sorted, type LoadResult } from '../load-result.js';
+import { attemptCount, errorCount, sorted, type LoadResult } from '../load-result.js';
 import { summarizeLatency } from './load-summary.js';
 
 /** One line for each second of the run, with a column for the responses of each back end. */
-export function renderCsv({ seconds, backEnds }: LoadResult): string {
+export function renderCsv({ plan, seconds, backEnds }: LoadResult): string {
   const names = sorted(backEnds).map(([name]) => name);
   const header = [
     ...['second', 'due', 'sent', 'answered', 'errors', 'retries'],
     ...['mean_ms', 'p50_ms', 'p90_ms', 'p95_ms', 'p99_ms', 'p999_ms', 'max_ms'],
     ...names.map((name) => `answers of ${name}`),
+    ...(plan.retry === undefined ? [] : ['attempts']),
   ];
   const rows = seconds.map((counts, second) => {
     const { meanMs, p50Ms, p90Ms, p95Ms, p99Ms, p999Ms, maxMs } = summarizeLatency(counts.latency);
@@ -16,6 +17,7 @@ export function renderCsv({ seconds, backEnds }: LoadResult): string {
       ...[second, counts.due, counts.sent, counts.latency.count, errorCount(counts), counts.retries],
       ...[meanMs, p50Ms, p90Ms, p95Ms, p99Ms, p999Ms, maxMs],
       ...names.map((name) => counts.backEndCounts[name] ?? 0),
+      ...(plan.retry === undefined ? [] : [attemptCount(counts)]),
     ];
   });
   return toLines([header, ...rows]);

@@ -1,8 +1,8 @@
 import { histogramRelativeError, type Histogram } from '#protocols/histogram.js';
 import { authorityOf } from '../load-plan.js';
-import { errorCount, sorted, type LoadResult } from '../load-result.js';
+import { attemptCount, errorCount, sorted, type LoadResult } from '../load-result.js';
 import { renderHtmlTable, renderPage, renderParagraph } from './html-page.js';
-import { describePlan, describeWarnings, summarizeLatency } from './load-summary.js';
+import { describeAttempts, describePlan, describeWarnings, summarizeLatency } from './load-summary.js';
 import { renderPlot, type PlotLine } from './svg-plot.js';
 
 /** The result as a self-contained page with plots. */
@@ -14,8 +14,9 @@ export function renderLoadHtml(result: LoadResult, madeAt: Date): string {
       ? []
       : [renderParagraph(schedule.text, schedule.kind === 'kept' ? 'plain' : 'warning')]),
     renderParagraph(
-      `${rates.answered.toFixed(0)} expected responses/s; ${errorCount(total)} errors; ${total.retries} retries.`,
+      `${rates.answered.toFixed(0)} expected responses/s; ${errorCount(total)} errors; ${total.retries} sent again on a new connection.`,
     ),
+    ...describeAttempts(result).map((text) => renderParagraph(text)),
     ...describeWarnings(result).map((text) => renderParagraph(text, 'warning')),
     renderHtmlTable(
       ['', 'answers', 'mean ms', 'p50', 'p90', 'p95', 'p99', 'p99.9', 'max'],
@@ -69,6 +70,11 @@ function rateOverTime(result: LoadResult): string {
   const { seconds, plan } = result;
   const lines = [
     ...(plan.loop.kind === 'open' ? [overTime(result, 'due', (second) => seconds[second]?.due ?? 0)] : []),
+    ...(plan.retry === undefined
+      ? []
+      : [
+          overTime(result, 'attempts', (second) => attemptCount(seconds[second] ?? { due: 0, repeated: {} })),
+        ]),
     overTime(result, 'right answers', (second) => seconds[second]?.latency.count ?? 0),
     overTime(result, 'errors', (second) => errorCount(seconds[second] ?? { errors: {} })),
   ];

@@ -1,6 +1,6 @@
 import { histogramRelativeError, type Histogram } from '#protocols/histogram.js';
 import type { LoadPlan } from '../load-plan.js';
-import { errorCount, type LoadCounts, type LoadResult } from '../load-result.js';
+import { attemptCount, errorCount, type LoadCounts, type LoadResult } from '../load-result.js';
 
 export interface LatencySummary {
   readonly count: number;
@@ -37,6 +37,11 @@ export function summarizeLoad(result: LoadResult): object {
     rates,
     schedule,
     requests: { due: total.due, sent: total.sent, inTime: total.inTime, retries: total.retries },
+    attempts: {
+      total: attemptCount(total),
+      amplification: round(attemptCount(total) / Math.max(1, total.due)),
+      repeatedByReason: total.repeated,
+    },
     outcomes: total.outcomes,
     orders: result.orders,
     errors: { total: errorCount(total), byKind: total.errors },
@@ -77,7 +82,7 @@ export function describePlan(plan: LoadPlan): string {
     shape.kind === 'constant'
       ? `${shape.rate} requests/s`
       : `${shape.kind} from ${shape.rate} to ${shape.peak} requests/s`;
-  return `Open loop, ${rate} for ${time}; ${from}; latencies are measured from the scheduled start.`;
+  return `Open loop, ${rate}${loop.arrivals === 'random' ? ' at random times' : ''} for ${time}; ${from}; latencies are measured from the scheduled start.`;
 }
 
 function describeSenders({ clients, sharesAddress, isTrustedProxy, workers, pods }: LoadPlan): string {
@@ -85,6 +90,18 @@ function describeSenders({ clients, sharesAddress, isTrustedProxy, workers, pods
     return `${clients === 1 ? 'one client' : `${clients} clients`} in ${pods === 1 ? 'one pod' : `${pods} pods`}`;
   const isOne = clients === 1 || (sharesAddress === true && isTrustedProxy !== true);
   return `${isOne ? 'one client address' : `${clients} client addresses`}, ${workers === 1 ? 'one process' : `${workers} processes`}`;
+}
+
+/** A sentence on the retries of the clients; none if they do not retry. */
+export function describeAttempts({ plan, total }: LoadResult): string[] {
+  if (plan.retry === undefined) return [];
+  const attempts = attemptCount(total);
+  if (attempts === total.due) return ['No client had to retry.'];
+  const reasons = Object.entries(total.repeated).map(([reason, count]) => `${count} × ${reason}`);
+  return [
+    `${total.due} requests took ${attempts} attempts, an amplification of ${(attempts / total.due).toFixed(2)}. ` +
+      `Clients retried after ${reasons.join(', ')}.`,
+  ];
 }
 
 /** Warnings that limit the meaning of the latencies. */

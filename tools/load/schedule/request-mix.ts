@@ -54,7 +54,7 @@ export function shareOut({ clients, hotClientShare }: Omit<RequestMix, 'weights'
  * Random number from 0 to below 1, by the finalizer of MurmurHash3 (Appleby): every input bit affects every
  * output bit.
  */
-function uniform(seed: number, number: number, purpose: number): number {
+export function uniform(seed: number, number: number, purpose: number): number {
   let hash = Math.imul(number, 0x9e3779b1) ^ Math.imul(seed, 0x85ebca6b) ^ Math.imul(purpose, 0xc2b2ae35);
   for (let round = 0; round < 2; round++) {
     hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);

@@ -94,10 +94,11 @@ export class ConnectionPool {
   sweep(): void {
     const oldest = this.now() - this.plan.timeoutMs;
     for (const connection of this.connections)
-      if (connection.request !== undefined && connection.request.dueMs < oldest) connection.close('timeout');
-    for (const [connection, { dueMs }] of this.firsts) if (dueMs < oldest) connection.close('connect');
+      if (connection.request !== undefined && connection.request.startMs < oldest)
+        connection.close('timeout');
+    for (const [connection, { startMs }] of this.firsts) if (startMs < oldest) connection.close('connect');
     for (const { line } of this.clients)
-      while (line.first !== undefined && line.first.dueMs < oldest) {
+      while (line.first !== undefined && line.first.startMs < oldest) {
         const request = line.shift();
         this.waiting -= 1;
         if (request !== undefined) this.events.onLoss(request, 'not-sent');
@@ -137,7 +138,7 @@ export class ConnectionPool {
         const doneMs = this.now();
         if (!head.closes) this.free(connection);
         // The deadline may have passed since the last sweep.
-        if (doneMs - request.dueMs > timeoutMs) this.events.onLoss(request, 'timeout');
+        if (doneMs - request.startMs > timeoutMs) this.events.onLoss(request, 'timeout');
         else this.events.onAnswer(request, head, doneMs);
       },
       onEnd: (_, end) => this.onEnd(connection, end),

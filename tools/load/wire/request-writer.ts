@@ -1,4 +1,5 @@
 import { authorityOf, forwardedAddress, type RequestKind } from '../load-plan.js';
+import type { RetryPolicy } from '../retry-policy.js';
 import type { TimedRequest } from './timed-request.js';
 
 interface Target {
@@ -10,6 +11,7 @@ interface Target {
   readonly clients: number;
   readonly clientHeaders?: readonly string[];
   readonly keyPrefix: string;
+  readonly retry?: RetryPolicy | undefined;
 }
 
 /** Formats requests for the network. Constant parts are formatted once. */
@@ -40,16 +42,23 @@ export class RequestWriter {
   }
 
   /** Must be written as latin1. */
-  render({ kind, client, choice, number }: TimedRequest): string {
+  render({ kind, client, choice, number, earlier }: TimedRequest): string {
     const requestLine = (this.heads[kind] && chosen(this.heads[kind], choice)) ?? '';
     const { hostLines, clientLines } = this;
     const head = requestLine + (hostLines[client % hostLines.length] ?? '');
     const line = clientLines[client] ?? '';
     const payloads = this.payloads[kind];
     if (payloads === undefined || payloads.length === 0) return `${head}${line}\r\n`;
-    const { keyPrefix } = this.target;
-    return `${head}${line}Idempotency-Key: ${keyPrefix}-${number}${chosen(payloads, choice) ?? ''}`;
+    const { keyPrefix, retry } = this.target;
+    const attempt = retry?.key === 'new' && earlier.length > 0 ? `.${earlier.length + 1}` : '';
+    return `${head}${line}Idempotency-Key: ${keyPrefix}-${number}${attempt}${chosen(payloads, choice) ?? ''}`;
   }
+}
+
+/** The request that has sent an idempotency key: the same for all its attempts, and with its number in its run. */
+export function requestOfKey(key: string): { readonly id: string; readonly number: number } {
+  const [id = ''] = key.split('.');
+  return { id, number: Number(id.split('-').at(-1)) };
 }
 
 /** A client names its address even if it has bound one: a tunnel or a container's published port hides that. */

@@ -12,10 +12,23 @@ export interface TimedRequest {
    * tester itself was late.
    */
   readonly takenUpMs: number;
+  /** Start of this attempt, from which its timeout counts. For the first attempt it is `dueMs`. */
+  readonly startMs: number;
+  /** The attempts that the client has repeated. */
+  readonly earlier: readonly FailedAttempt[];
   /** Time of writing to a connection; NaN before. */
   sentMs: number;
-  /** A retry: the first connection was closed without a byte of a response. */
+  /** This attempt is sent again: its first connection was closed without a byte of a response. */
   isRetry: boolean;
+}
+
+export interface FailedAttempt {
+  /** From `describeFailure()`. */
+  readonly reason: string;
+  /** Whether it may have had its effect. */
+  readonly isUnknown: boolean;
+  /** Start of the next attempt. */
+  readonly retriedAtMs: number;
 }
 
 /** Reasons for a missing response. */

@@ -2,7 +2,7 @@ import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import type { ExperimentReport, FigureReport } from '#contract/console/experiment.js';
 import type { RunSummary } from '#contract/console/runs.js';
-import { formatFigure, formatRange } from '#pictures/figure-text.js';
+import { formatMedian, formatRange } from '#pictures/figure-text.js';
 import { notableRounds } from '#pictures/notable-rounds.js';
 import { Phrase } from './phrase.js';
 import { texts } from './texts.js';
@@ -88,7 +88,7 @@ function FigureRow({ figure: { key, unit, spreads, winner }, names }: FigureRowP
         {unit === 'per-request' && texts().perRequest}
       </th>
       {spreads.map((spread, index) => {
-        const median = formatFigure(spread?.median ?? null, unit);
+        const median = formatMedian(spread, unit);
         return (
           <td key={index}>
             {names[index] === winner ? <b>★ {median}</b> : median}{' '}

@@ -1,10 +1,12 @@
 import type { ComponentChildren, JSX } from 'preact';
 import type { Course, Doubt, TrialReport } from '#contract/console/experiment.js';
 import {
+  drawAttempts,
   drawInstances,
   drawLatency,
   drawOutcomes,
   instanceColours,
+  maxAttemptRateOf,
   maxLatencyOf,
   maxRateOf,
 } from '#pictures/course.js';
@@ -26,7 +28,9 @@ const texts = translations(
   {
     outcomes: { success: 'success', failure: 'failure', timeout: 'timeout' },
     requests: 'Requests by outcome',
+    attempts: 'Attempts (line) against successes',
     latency: 'p99 latency',
+    errors: 'more than 1 % errors',
     instances: 'Responses of each instance',
     doubt: (_code: Doubt['code']): string => '',
     broken: (invariant: string) => `Broken invariant: ${invariant}`,
@@ -34,7 +38,9 @@ const texts = translations(
   {
     outcomes: { success: '成功', failure: '失败', timeout: '超时' },
     requests: '按结果统计的请求',
+    attempts: '尝试次数（折线）与成功次数',
     latency: 'p99 延迟',
+    errors: '错误超过 1 %',
     instances: '各实例的响应',
     doubt: (code) => chineseDoubts[code],
     broken: (invariant) => `不变量被破坏：${inChinese(invariant.replace(/ \(found: .*/, ''))}`,
@@ -59,7 +65,13 @@ export function CoursePlots({ course, compared }: PlotsProps): JSX.Element {
           <Key key={outcome} colour={`mark ${outcome}`} name={name} />
         ))}
       </Plot>
-      <Plot shape={drawLatency(course, maxLatencyOf(compared), t.latency)}>{t.latency}</Plot>
+      {course.retries && (
+        <Plot shape={drawAttempts(course, maxAttemptRateOf(compared), t.attempts)}>{t.attempts}</Plot>
+      )}
+      <Plot shape={drawLatency(course, maxLatencyOf(compared), t.latency)}>
+        <span>{t.latency}</span>
+        {course.errors?.some(Boolean) && <Key colour="mark failure" name={t.errors} />}
+      </Plot>
       {instances.length > 1 && (
         <Plot shape={drawInstances(course, maxRate, instances, t.instances)}>
           {instances.map(

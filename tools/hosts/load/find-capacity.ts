@@ -1,0 +1,98 @@
+import type { StateFolder } from '#launcher/state-folder.js';
+import { boundsOf, judgeProbe, nextRate, type Probe } from '#load/capacity-search.js';
+import type { LoadPlan } from '#load/load-plan.js';
+import type { LoadResult } from '#load/load-result.js';
+import type { runLoad } from '#load/run-load.js';
+import type { LabHost } from '../lab-host.js';
+import { newCpuMeter, type CpuUse } from '../observe/cpu-use.js';
+import { besideLoad, type LoadClock } from './beside-load.js';
+import { nameBottleneck, type Bottleneck } from './bottleneck.js';
+
+export interface CapacityOptions {
+  readonly maxP99Ms: number;
+  readonly maxRate: number;
+  /** Of a shop on this machine, whose processes then show the bottleneck. */
+  readonly state: StateFolder | undefined;
+  /** The number of sending processes for a rate; that of the plan by default. */
+  readonly workersFor?: ((rate: number) => number) | undefined;
+  readonly send?: typeof runLoad | undefined;
+  readonly report: (text: string) => void;
+}
+
+export interface MeasuredProbe extends Probe {
+  readonly cpu: CpuUse;
+}
+
+export interface Capacity {
+  /** Requests per second; 0 if no rate was served. */
+  readonly rate: number;
+  readonly maxP99Ms: number;
+  readonly bottleneck: Bottleneck;
+  /** By their rate. */
+  readonly probes: readonly MeasuredProbe[];
+}
+
+/** A closed loop warms the shop up without overloading it, and its throughput is near the capacity. */
+const estimate = { connections: 32, warmUpMs: 8_000, durationMs: 2_000 } as const;
+const probeTimes = { warmUpMs: 1_000, durationMs: 4_000 } as const;
+/** Shares of the capacity that only complete the curve. */
+const curve = { shares: [0.3, 0.6], warmUpMs: 0, durationMs: 2_000 } as const;
+/** A longer timeout would let an overloaded probe leave a queue to the next one. */
+const minTimeoutMs = 2_000;
+
+/** Searches for the highest rate of the plan's requests that the shop serves. Its clients do not retry. */
+export async function findCapacity(
+  host: Pick<LabHost, 'defer'>,
+  asked: LoadPlan,
+  { maxP99Ms, maxRate, state, workersFor, send, report }: CapacityOptions,
+): Promise<Capacity> {
+  const plan = {
+    ...asked,
+    retry: undefined,
+    keepLog: false,
+    timeoutMs: Math.max(minTimeoutMs, 2 * maxP99Ms),
+  };
+  const watchCpu = async (clock: LoadClock): Promise<CpuUse> => {
+    await clock.until(0);
+    const takeUse = newCpuMeter(state);
+    await clock.until(clock.durationMs);
+    return takeUse();
+  };
+  const run = (changes: Partial<LoadPlan>): Promise<{ load: LoadResult; done: CpuUse }> =>
+    besideLoad(host, { ...plan, ...changes }, watchCpu, { send });
+  const probe = async (
+    rate: number,
+    { warmUpMs, durationMs }: Pick<LoadPlan, 'warmUpMs' | 'durationMs'>,
+  ): Promise<MeasuredProbe> => {
+    report(`${rate} requests/s`);
+    const loop = { ...plan.loop, kind: 'open', shape: { kind: 'constant', rate } } as const;
+    const { load, done: cpu } = await run({
+      loop,
+      warmUpMs,
+      durationMs,
+      workers: workersFor?.(rate) ?? plan.workers,
+    });
+    return { ...judgeProbe(rate, load, maxP99Ms), cpu };
+  };
+  report('warm-up');
+  const { connections, ...times } = estimate;
+  const { load } = await run({
+    ...times,
+    loop: { kind: 'closed', connections: Math.max(connections, plan.clients) },
+  });
+  const probes: MeasuredProbe[] = [];
+  const next = (): number | undefined => nextRate(load.rates.answered, probes, maxRate);
+  for (let rate = next(); rate !== undefined; rate = next()) probes.push(await probe(rate, probeTimes));
+  const { served, unserved } = boundsOf(probes);
+  const rate = served?.rate ?? 0;
+  const lowest = Math.min(...probes.map((one) => one.rate));
+  for (const lower of new Set(curve.shares.map((share) => Math.round(share * rate))))
+    if (lower > 0 && lower < lowest) probes.push(await probe(lower, curve));
+  const workers = workersFor?.(rate) ?? plan.workers;
+  return {
+    rate,
+    maxP99Ms,
+    bottleneck: nameBottleneck(unserved?.cpu, workers),
+    probes: probes.toSorted((one, other) => one.rate - other.rate),
+  };
+}

@@ -1,0 +1,51 @@
+import { expect, test } from '@jest/globals';
+import { boundsOf, judgeProbe, nextRate } from './capacity-search.js';
+import { newCounts } from './load-result.js';
+
+function search(capacity: number, estimate: number, maxRate = 20_000) {
+  const probes: { rate: number; verdict: 'served' | 'slow' }[] = [];
+  for (
+    let rate = nextRate(estimate, probes, maxRate);
+    rate !== undefined;
+    rate = nextRate(estimate, probes, maxRate)
+  )
+    probes.push({ rate, verdict: rate <= capacity ? 'served' : 'slow' });
+  return { found: boundsOf(probes).served?.rate ?? 0, probes: probes.length };
+}
+
+test.each([
+  [360, 330, 4],
+  [360, 400, 4],
+  [360, 120, 9],
+  [360, 1_000, 10],
+  [3, 3, 2],
+])(
+  'a capacity of %d is found within 6 %% from the estimate %d, in at most %d probes',
+  (capacity, estimate, most) => {
+    const { found, probes } = search(capacity, estimate);
+    expect(found).toBeLessThanOrEqual(capacity);
+    expect(found).toBeGreaterThanOrEqual(capacity / 1.06);
+    expect(probes).toBeLessThanOrEqual(most);
+  },
+);
+
+test('the search ends at a shop that serves nothing, and at the highest rate', () => {
+  expect([search(0, 100).found, search(Infinity, 100, 200).found]).toEqual([0, 200]);
+});
+
+test.each([
+  [[10, 10, 10, 10], 1, 'served'],
+  [[10, 10, 10, 10], 2, 'failing'],
+  [[10, 600, 10, 10], 0, 'slow'],
+  [[50, 150, 250, 350], 0, 'queueing'],
+])('latencies of %j ms in successive seconds, with %d %% errors: %s', (latencies, errors, verdict) => {
+  const total = { ...newCounts(), due: 100, errors: { timeout: errors } };
+  const seconds = latencies.map((ms) => {
+    const second = newCounts();
+    for (const { latency } of [second, total]) latency.record(ms * 1_000);
+    return second;
+  });
+  const orders = { confirmed: 0, pending: 0, rejected: 0, rejectedByReason: {} };
+  const rates = { asked: 25, sent: 25, answered: 25 };
+  expect(judgeProbe(25, { total, seconds, rates, orders }, 500).verdict).toBe(verdict);
+});

@@ -1,0 +1,69 @@
+import { errorCount, type LoadResult } from './load-result.js';
+
+/**
+ * The capacity is the highest constant rate at which the p99 latency stays within a bound, at most 1 % of the requests
+ * fail, and no queue grows.
+ */
+export const defaultMaxP99Ms = 500;
+const maxFailedPercent = 1;
+/** In a short probe, a queue that grows for ever could still be within the bound. A share of the elapsed time. */
+const maxLatencyGrowth = 0.05;
+
+/** The factor between two probes. It is squared from the third step in one direction. */
+const stride = 1.25;
+/** The search ends when the rate that was not served is within this factor of the one that was. */
+const resolution = 1.06;
+export const maxProbes = 10;
+
+/** One constant load of a search. */
+export interface Probe {
+  readonly rate: number;
+  /** Expected responses per second. */
+  readonly answered: number;
+  readonly p50Ms: number;
+  readonly p99Ms: number;
+  readonly failedPercent: number;
+  readonly verdict: 'served' | 'failing' | 'slow' | 'queueing';
+}
+
+export function judgeProbe(
+  rate: number,
+  { total, seconds, rates, orders }: Pick<LoadResult, 'total' | 'seconds' | 'rates' | 'orders'>,
+  maxP99Ms: number,
+): Probe {
+  const inMs = (us: number): number => Math.round(us / 100) / 10;
+  const [p50Ms, p99Ms] = [inMs(total.latency.quantileUs(0.5)), inMs(total.latency.quantileUs(0.99))];
+  const failedPercent = ((errorCount(total) + orders.pending) * 100) / Math.max(1, total.due);
+  const medianMs = (second: number): number => inMs(seconds.at(second)?.latency.quantileUs(0.5) ?? 0);
+  const figures = { rate, answered: rates.answered, p50Ms, p99Ms, failedPercent };
+  if (failedPercent > maxFailedPercent || total.latency.count === 0)
+    return { ...figures, verdict: 'failing' };
+  if (p99Ms > maxP99Ms) return { ...figures, verdict: 'slow' };
+  const isGrowing = medianMs(-1) - medianMs(0) > maxLatencyGrowth * (seconds.length - 1) * 1_000;
+  return { ...figures, verdict: isGrowing ? 'queueing' : 'served' };
+}
+
+type Tried = Pick<Probe, 'rate' | 'verdict'>;
+
+/** The highest rate that was served, and the lowest one above it that was not. */
+export function boundsOf<One extends Tried>(
+  probes: readonly One[],
+): { served: One | undefined; unserved: One | undefined } {
+  const sorted = probes.toSorted((one, other) => one.rate - other.rate);
+  const at = sorted.findLastIndex(({ verdict }) => verdict === 'served');
+  return { served: sorted[at], unserved: sorted[at + 1] };
+}
+
+/** Strides away from the estimate until the capacity is enclosed, and then bisects. Undefined at the end. */
+export function nextRate(estimate: number, probes: readonly Tried[], maxRate: number): number | undefined {
+  const { served, unserved } = boundsOf(probes);
+  const factor = stride ** Math.max(1, 2 ** (probes.length - 2));
+  let wanted = estimate;
+  if (served && unserved) {
+    if (unserved.rate <= served.rate * resolution) return undefined;
+    wanted = Math.sqrt(served.rate * unserved.rate);
+  } else if (served) wanted = Math.ceil(served.rate * Math.min(factor, 2));
+  else if (unserved) wanted = Math.floor(unserved.rate / Math.min(factor, 4));
+  const rate = Math.min(maxRate, Math.max(1, Math.round(wanted)));
+  return probes.length >= maxProbes || probes.some((probe) => probe.rate === rate) ? undefined : rate;
+}

@@ -1,0 +1,51 @@
+/** How a client repeats a request that got no response, an error of the server, 429 or a pending order. */
+export interface RetryPolicy {
+  /** The most attempts of one request, including the first. */
+  readonly attempts: number;
+  /** The pause before the first retry is random, up to this time. The bound doubles with each retry. */
+  readonly backoffMs: number;
+  /** Retries as a share of the requests, from 0 to 1. Undefined: no limit. */
+  readonly budget?: number | undefined;
+  /** With `new`, each attempt of an order has an idempotency key of its own, so the shop may charge it again. */
+  readonly key: RetryKey;
+  /** Whether a client first waits as long as Retry-After says. */
+  readonly obeysRetryAfter: boolean;
+}
+
+export const retryKeys = ['same', 'new'] as const;
+export type RetryKey = (typeof retryKeys)[number];
+
+export const defaultRetry: RetryPolicy = { attempts: 3, backoffMs: 0, key: 'same', obeysRetryAfter: true };
+
+export const retryLimits = {
+  maxAttempts: 10,
+  /** The backoff stops growing here. A client that Retry-After tells to wait longer gives up. */
+  maxPauseMs: 10_000,
+} as const;
+
+export function isRetryable(status: number): boolean {
+  return status >= 500 || status === 429 || status === 202;
+}
+
+/**
+ * Exponential backoff with full jitter (Brooker, "Exponential Backoff And Jitter", 2015).
+ *
+ * @param failedAttempts from 1
+ * @param random from 0 to below 1
+ * @returns undefined if the client gives up
+ */
+export function pauseBeforeRetryMs(
+  { attempts, backoffMs, obeysRetryAfter }: RetryPolicy,
+  failedAttempts: number,
+  retryAfterMs: number,
+  random: number,
+): number | undefined {
+  const toldMs = obeysRetryAfter ? retryAfterMs : 0;
+  if (failedAttempts >= attempts || toldMs > retryLimits.maxPauseMs) return undefined;
+  return toldMs + random * Math.min(retryLimits.maxPauseMs, backoffMs * 2 ** (failedAttempts - 1));
+}
+
+/** The longest time from the scheduled start of a request to its end. */
+export function maxRequestMs(timeoutMs: number, { attempts = 1 }: Partial<RetryPolicy> = {}): number {
+  return attempts * timeoutMs + (attempts - 1) * 2 * retryLimits.maxPauseMs;
+}

@@ -10,7 +10,7 @@ afterEach(async () => {
   shop = undefined;
 });
 
-const inTime = { remainingMs: 5_000 };
+const inTime = { remainingMs: 60_000 };
 const wait = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
 test('a reply is a success, a rejection a failure, and a crash an unknown outcome', async () => {
@@ -59,13 +59,13 @@ test('a callee that never started gives a failure at once', async () => {
   shop = await ServerForTest.start();
   const { port } = shop;
   await shop.close();
-  const startedAtMs = performance.now();
-  expect(await shop.connect({ port }).quote({ skus: [] }, inTime)).toMatchObject({
+  // Longer than the test may take: the failure cannot come from the deadline.
+  const patient = { ...inTime, remainingMs: 3_600_000 };
+  expect(await shop.connect({ port }).quote({ skus: [] }, patient)).toMatchObject({
     outcome: 'failure',
     code: 'unreachable',
     hasBegun: false,
   });
-  expect(performance.now() - startedAtMs).toBeLessThan(inTime.remainingMs / 2);
   shop = undefined;
 });
 

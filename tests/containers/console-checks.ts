@@ -7,8 +7,6 @@ import { FrontDoorClient } from '#client/front-door-client.js';
 import { listPlentifulProducts } from '#client/products.js';
 import { waitUntil } from '../e2e/wait-until.js';
 
-const runDeadlineMs = 60_000;
-
 interface Addresses {
   readonly url: string;
   readonly consoleUrl: string;
@@ -24,14 +22,11 @@ export async function orderThroughConsole({ url, consoleUrl }: Addresses): Promi
   const call = await openSession(consoleUrl, {});
   const [product] = await listPlentifulProducts(new FrontDoorClient(url), 1);
   const items = [{ sku: product?.sku ?? '', quantity: 1 }];
-  const key = randomUUID();
-  // On a busy machine the outcome may be unknown. A visitor then retries with the same key.
-  const attempt = await waitUntil('the outcome of the order', runDeadlineMs, async () => {
-    const latest = (await call('POST', '/api/shop/orders', { items, key })) as Attempt;
-    return latest.ended === 'response' && latest.orderStatus !== 'PENDING' ? latest : undefined;
-  });
-  assert.equal(attempt.orderStatus, 'CONFIRMED');
+  const attempt = (await call('POST', '/api/shop/orders', { items, key: randomUUID() })) as Attempt;
+  assert.deepEqual([attempt.ended, attempt.orderStatus], ['response', 'CONFIRMED']);
 }
+
+const runDeadlineMs = 60_000;
 
 /** The console starts the command line in its own container. */
 export async function loadThroughConsole({ consoleUrl }: Addresses, adminToken: string): Promise<void> {

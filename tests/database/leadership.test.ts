@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest 
 import { InjectedFault, noFailpoints, type Failpoints } from '#service-kit/faults/failpoints.js';
 import type { Database, Sql, Statement } from '#database/postgres/database.js';
 import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
-import { Leadership, leaseMs } from '#services/coordinator/adapters/leadership.js';
+import { Leadership, leaseMs, renewMs } from '#services/coordinator/adapters/leadership.js';
 import { GroupCommitLog } from '#services/coordinator/adapters/transaction-log.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import {
@@ -18,20 +18,32 @@ jest.setTimeout(60_000);
 
 const deadlineMs = 30_000;
 
-/** Database connection of a process that can be paused as by SIGSTOP. */
+/** Database connection of a process that can be paused as by SIGSTOP. Its statements read the test's clock. */
 class PausableSql implements Sql {
   private goOn: Promise<void> = Promise.resolve();
+  private running: Promise<unknown> = Promise.resolve();
+  private completed = 0;
   resume: () => void = () => undefined;
 
   constructor(private readonly sql: Sql) {}
 
-  pause(): void {
+  async pause(): Promise<void> {
     this.goOn = new Promise((resolve) => (this.resume = resolve));
+    await this.running;
+  }
+
+  /** Resolves after statements that began after this call: enough for a renewal, or for a takeover. */
+  async nextRound(): Promise<void> {
+    const wanted = this.completed + 3;
+    await waitUntil('a round', deadlineMs, () => this.completed >= wanted || undefined);
   }
 
   async run<Row>(statement: Statement<Row>, values: readonly unknown[]): Promise<Row[]> {
     await this.goOn;
-    return this.sql.run(statement, values);
+    const text = statement.text.replaceAll('clock_timestamp()', '(SELECT now FROM coordinator.test_clock)');
+    const rows = this.sql.run<Row>({ ...statement, text }, values);
+    this.running = rows;
+    return rows.finally(() => (this.completed += 1));
   }
 }
 
@@ -50,6 +62,10 @@ describe('the leadership of the coordinators', () => {
   beforeAll(async () => {
     postgres = newPostgresForTest();
     database = await postgres.open('coordinator', ['coordinator']);
+    await database.run(
+      { name: 'new-clock', text: 'CREATE TABLE coordinator.test_clock AS SELECT now()' },
+      [],
+    );
   });
   beforeEach(() => {
     candidates = [];
@@ -62,6 +78,11 @@ describe('the leadership of the coordinators', () => {
   });
   afterAll(() => postgres.remove());
 
+  const advanceClock = (ms: number): Promise<unknown> =>
+    database.run(
+      { name: 'advance-clock', text: "UPDATE coordinator.test_clock SET now = now + $1 * interval '1 ms'" },
+      [ms],
+    );
   const newCandidate = (processName: string, failpoints: Failpoints = noFailpoints): Candidate => {
     const sql = new PausableSql(database);
     const left: number[] = [];
@@ -103,10 +124,10 @@ describe('the leadership of the coordinators', () => {
     const term = one.leadership.activeTerm;
     expect(term).toBeGreaterThan(0);
     await other.leadership.start();
-    const startedMs = Date.now();
-    await waitUntil('two leases are over', deadlineMs, () =>
-      Promise.resolve(Date.now() - startedMs > 2 * leaseMs ? true : undefined),
-    );
+    for (let lease = 0; lease < 2; lease += 1) {
+      await advanceClock(leaseMs);
+      await Promise.all([one.sql.nextRound(), other.sql.nextRound()]);
+    }
     expect([one.leadership.activeTerm, other.leadership.activeTerm]).toEqual([term, undefined]);
   });
 
@@ -121,10 +142,13 @@ describe('the leadership of the coordinators', () => {
     await one.leadership.start();
     const term = await active(one);
     await other.leadership.start();
-    one.sql.pause();
-    const silentSinceMs = Date.now();
+    await one.sql.pause();
+    await advanceClock(leaseMs);
+    await other.sql.nextRound();
+    expect(other.leadership.activeTerm).toBeUndefined();
+    // The standby notices this with its next check, one interval later at most.
+    await advanceClock(2_000 - renewMs - leaseMs);
     expect(await active(other)).toBe(term + 1);
-    expect(Date.now() - silentSinceMs).toBeLessThan(2_000);
 
     // The paused coordinator loses its term when it checks the lease.
     one.sql.resume();
@@ -139,10 +163,9 @@ describe('the leadership of the coordinators', () => {
     await one.leadership.start();
     const term = await active(one);
     await other.leadership.start();
-    const handedOverMs = Date.now();
+    // The clock stands still.
     await one.leadership.stop();
     expect(await active(other)).toBe(term + 1);
-    expect(Date.now() - handedOverMs).toBeLessThan(leaseMs);
   });
 
   it('does not pass if the takeover fails', async () => {

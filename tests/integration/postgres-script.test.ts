@@ -189,7 +189,10 @@ class FailoverForTest {
   }
 }
 
-describe('a database server of the chart', () => {
+// The script runs in a Linux container, and needs bash 4.3 and GNU's `timeout`.
+const describeOnLinux = process.platform === 'linux' ? describe : describe.skip;
+
+describeOnLinux('a database server of the chart (needs Linux)', () => {
   let server: ScriptForTest;
 
   beforeAll(async () => {
@@ -229,7 +232,7 @@ describe('a database server of the chart', () => {
   });
 });
 
-describe('a member of a cluster', () => {
+describeOnLinux('a member of a cluster (needs Linux)', () => {
   let server: ScriptForTest;
   let failover: FailoverForTest;
   let address: string;

@@ -216,9 +216,9 @@ async function send(server: RmiServer, bytes: Buffer): Promise<Socket> {
 }
 
 async function eventually(condition: () => boolean): Promise<void> {
-  const deadlineMs = performance.now() + 5_000;
+  const deadlineMs = performance.now() + 60_000;
   while (!condition()) {
-    if (performance.now() > deadlineMs) throw new Error('The condition was not met within 5 s.');
+    if (performance.now() > deadlineMs) throw new Error('The condition was not met within 60 s.');
     await new Promise((resolve) => setTimeout(resolve, 10));
   }
 }

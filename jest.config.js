@@ -1,28 +1,9 @@
 // Jest runs the compiled files in dist/: what is tested is what ships, and no transformer stands between.
-// Needs NODE_OPTIONS=--experimental-vm-modules, which `npm test` sets.
-
-const tests = '<rootDir>/dist/tests';
-
-/** Suites that use the PostgreSQL of the run, or none, and measure no time: two run at once. */
-const databaseSuites = [`${tests}/database/`];
-
-/** Suites that start shops or servers. */
-const processSuites = ['e2e', 'crash', 'integration', 'load'].map((folder) => `${tests}/${folder}/`);
+// Needs NODE_OPTIONS=--experimental-vm-modules, which the npm scripts set.
+import { projects } from './tests/jest/projects.mjs';
 
 /** Suites that take minutes and find little that others miss. `npm run test:all` runs them, and so does a path. */
 const onDemand = process.env.TRISTATE_TESTS === 'all' ? [] : ['/on-demand/'];
-
-/** @type {import('jest').Config} */
-const shared = {
-  rootDir: import.meta.dirname,
-  roots: ['<rootDir>/dist'],
-  testEnvironment: '<rootDir>/tests/jest/environment.mjs',
-  transform: {},
-  globalSetup: `${tests}/run/start.js`,
-  runner: '<rootDir>/tests/jest/lanes-runner.mjs',
-  // A running shop's state is no place to look for modules.
-  modulePathIgnorePatterns: ['<rootDir>/.tristate'],
-};
 
 /** @type {import('jest').Config} */
 export default {
@@ -31,32 +12,23 @@ export default {
   // The file watcher of another tool must not decide whether tests run.
   watchman: false,
   // A test ends by its conditions. This limit is for one that hangs, also on a busy machine.
-  testTimeout: 60_000,
+  testTimeout: 120_000,
   // Of this checkout alone.
   cacheDirectory: '<rootDir>/node_modules/.cache/jest',
-  projects: [
-    {
-      ...shared,
-      displayName: 'unit',
-      testMatch: ['<rootDir>/dist/**/*.test.js'],
-      testPathIgnorePatterns: ['/node_modules/', ...onDemand, ...processSuites, ...databaseSuites],
-      setupFiles: ['<rootDir>/tests/jest/low-priority.mjs'],
-    },
-    {
-      ...shared,
-      displayName: 'database',
-      runner: 'jest-runner',
-      testMatch: [`${tests}/database/**/*.test.js`],
-      globalSetup: `${tests}/run/start-postgres.js`,
-      globalTeardown: `${tests}/run/stop-postgres.js`,
-    },
-    {
-      ...shared,
-      displayName: 'processes',
-      testMatch: processSuites.map((folder) => `${folder}**/*.test.js`),
-      testPathIgnorePatterns: ['/node_modules/', ...onDemand, ...databaseSuites],
-    },
-  ],
-  testSequencer: '<rootDir>/tests/jest/simulations-first.mjs',
+  projects: projects.map(({ name, folders, setUp = 'start', tearDown }) => ({
+    displayName: name,
+    rootDir: import.meta.dirname,
+    roots: ['<rootDir>/dist'],
+    testMatch: folders.map((folder) => `<rootDir>/dist/${folder}/**/*.test.js`),
+    testPathIgnorePatterns: ['/node_modules/', '<rootDir>/dist/image/', ...onDemand],
+    testEnvironment: '<rootDir>/tests/jest/environment.mjs',
+    transform: {},
+    globalSetup: `<rootDir>/dist/tests/run/${setUp}.js`,
+    ...(tearDown && { globalTeardown: `<rootDir>/dist/tests/run/${tearDown}.js` }),
+    runner: '<rootDir>/tests/jest/lanes-runner.mjs',
+    // A running shop's state is no place to look for modules.
+    modulePathIgnorePatterns: ['<rootDir>/.tristate'],
+  })),
+  testSequencer: '<rootDir>/tests/jest/sequencer.mjs',
   reporters: ['default', '<rootDir>/dist/tests/jest/closing-line.js'],
 };

@@ -2,6 +2,37 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 
 import { root } from './folders.mjs';
+import { requireNode } from './node-version.mjs';
+
+/** Installs and builds what every test needs. The suites that need a browser or Helm install them. */
+export async function setUpTests({ usesParts = true } = {}) {
+  requireNode();
+  const { newProgress } = await import('./progress.mjs');
+  const { tell } = await import('./run-command.mjs');
+  const { setUp } = await import('./set-up.mjs');
+  const { ensureSystemParts, onDemandParts } = await import('./system-parts.mjs');
+  const progress = newProgress();
+  try {
+    await setUp(progress);
+    if (usesParts) await ensureSystemParts(progress);
+  } catch (error) {
+    tell(error);
+  }
+  if (usesParts && process.env.TRISTATE_TESTS === 'all')
+    await ensureSystemParts(progress, onDemandParts).catch((error) => progress.line(error.message));
+  return progress;
+}
+
+/** Jest's options that select the suites of these npm scripts. */
+export async function selectSuites(...scripts) {
+  const { projects } = await import('../tests/jest/projects.mjs');
+  return projects
+    .filter(({ script }) => scripts.includes(script))
+    .map(({ name }) => `--selectProjects=${name}`);
+}
+
+/** Jest's options for a line for each group of suites, and the failures at the end. */
+export const quietReport = ['--reporters=<rootDir>/dist/tests/jest/quiet-report.js'];
 
 /** Runs Jest on the build, in this terminal. Resolves to the exit code. */
 export async function runJest(args) {

@@ -1,7 +1,7 @@
 import { chromium, type Browser } from 'playwright-core';
 import { findBrowser } from '#bootstrap/system-parts.mjs';
 
-/** Starts the system's Chromium. `npm test` installs it where it can. */
+/** Starts the system's Chromium. `npm run test:system` installs it where it can. */
 export function startBrowser(): Promise<Browser> {
   const executablePath = findBrowser();
   if (executablePath === undefined)

@@ -8,7 +8,7 @@ import { openShop } from './running-shop.js';
 
 /**
  * A slice of what `npm run crash` goes through: of each protocol the moments around its decision, with each kind of
- * fault. Whatever happens there, every order ends, and no money and no goods are lost. `npm test` runs every second
+ * fault. Whatever happens there, every order ends, and no money and no goods are lost. A sample has every second
  * case; these have each protocol, each kind of fault, and a transfer.
  */
 const cases: readonly CrashCase[] = [

@@ -12,7 +12,8 @@ import { describeTransferFaults } from './transfers.js';
 
 /** One shop of stage 10 for all that it must survive. Each group ends with a whole shop, so that a failure names its group. */
 describe('a shop of stage 10', () => {
-  const shop = useShop(10);
+  // With the timeouts of production, since failover is a subject here.
+  const shop = useShop(10, { settings: [] });
 
   describe('with faults that are added and cleared', () => {
     describeFaults(shop);

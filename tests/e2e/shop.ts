@@ -16,9 +16,9 @@ export const repository = path.join(import.meta.dirname, '..', '..', '..');
 export const cliPath = path.join(repository, 'bootstrap', 'tristate.mjs');
 
 /** Time for a first start, which creates a database cluster, on a busy machine. */
-const COMMAND_DEADLINE_MS = 90_000;
+const COMMAND_DEADLINE_MS = 180_000;
 /** Longer than the timeout of a command, so that the test reports the message of the command. */
-export const START_DEADLINE_MS = 120_000;
+export const START_DEADLINE_MS = 210_000;
 const STOP_DEADLINE_MS = 120_000;
 const TEST_DEADLINE_MS = 180_000;
 
@@ -66,6 +66,9 @@ export function isRunning(pid: number): boolean {
   }
 }
 
+/** On a busy machine, a primary that is slow for three seconds must not cause a failover. */
+const patient = ['postgres.patience=3'];
+
 export interface TestShopOptions {
   readonly folderPrefix?: string | undefined;
   readonly hasConsole?: boolean;
@@ -74,6 +77,8 @@ export interface TestShopOptions {
   /** URLs of an etcd cluster. */
   readonly store?: string;
   readonly hasNetworkFaults?: boolean;
+  /** Further values, as for `--set`. The default is `patient`. */
+  readonly settings?: readonly string[];
   /** Further variables for `tristate up`. */
   readonly environment?: () => Record<string, string>;
 }
@@ -107,7 +112,13 @@ export class TestShop {
 
   /** The arguments of `tristate up` for this shop. */
   get upArguments(): string[] {
-    const { hasConsole, transport, store, hasNetworkFaults } = this.options;
+    const {
+      hasConsole,
+      transport,
+      store,
+      hasNetworkFaults,
+      settings = this.stage < 5 ? [] : patient,
+    } = this.options;
     return [
       'up',
       '--stage',
@@ -121,6 +132,7 @@ export class TestShop {
       ...(transport === undefined ? [] : ['--transport', transport]),
       ...(store === undefined ? [] : ['--store', store]),
       ...(hasNetworkFaults ? ['--network-faults'] : []),
+      ...settings.flatMap((setting) => ['--set', setting]),
     ];
   }
 

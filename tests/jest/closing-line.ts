@@ -8,7 +8,8 @@ interface SuiteResult {
   testResults: { fullName: string; duration?: number | null }[];
 }
 
-interface RunResults {
+export interface RunResults {
+  numTotalTestSuites: number;
   numPassedTests: number;
   numFailedTests: number;
   numPendingTests: number;
@@ -43,7 +44,7 @@ export default class ClosingLine {
   }
 }
 
-export function closingLine(results: Omit<RunResults, 'testResults'>): string {
+export function closingLine(results: Omit<RunResults, 'testResults' | 'numTotalTestSuites'>): string {
   // A suite that fails to load runs no test, and must not count as a success.
   const failed = results.numFailedTests + results.numRuntimeErrorTestSuites;
   const skipped = results.numPendingTests + results.numTodoTests;

@@ -1,6 +1,10 @@
 // Plain JavaScript, like the runner beside it.
+import { constants, setPriority } from 'node:os';
 import { runInContext } from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
+
+// lanes-runner.mjs names the lane of each worker.
+if (process.env.JEST_LANE === 'background') setPriority(constants.priority.PRIORITY_LOW);
 
 /** No test replaces these. `Date` and the timers are missing, because fake timers do. */
 const builtIns = [

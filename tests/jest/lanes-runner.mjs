@@ -1,31 +1,23 @@
 // Plain JavaScript: the types of jest-runner describe its CommonJS version, and Node loads the ESM one.
 import TestRunner from 'jest-runner';
 
-/**
- * Suites with a shop of stage 10: two at the same time are too much for two cores. Stages 1 and 8 are here so that both
- * lanes take as long.
- */
-const largeShops = /[\\/](contract\.stage-(01|08|10)|crash[\\/]shop)\.test\.js$/;
+import { projects } from './projects.mjs';
 
-/** Suites whose result depends on the time of single requests. */
-const timed = /[\\/]tests[\\/]load[\\/]/;
-
-function laneOf({ path, context }) {
-  if (timed.test(path)) return 'alone';
-  if (context.config.displayName.name === 'unit') return 'units';
-  return largeShops.test(path) ? 'shops' : 'servers';
-}
+const laneOf = ({ context }) => projects.find(({ name }) => name === context.config.displayName.name).lane;
 
 /**
- * Runs the suites in three lanes. Two of them start shops and servers, and often wait for these. The unit tests use the
- * processor meanwhile, with a low priority. The suites that measure time run alone at the end.
+ * Keeps the suites from starving each other on two cores. Each lane runs one suite at a time, except `pair`:
+ *
+ * 1. `pair`: two suites that start no shop.
+ * 2. `shops` beside `servers`. They often wait, and `background` uses the CPU meanwhile, at the lowest priority.
+ * 3. `last`: suites that have the machine to themselves.
  */
 export default class LanesRunner extends TestRunner {
   constructor(globalConfig, context) {
     super(globalConfig, context);
-    const newLane = (maxWorkers) => new TestRunner({ ...globalConfig, maxWorkers }, context);
-    const units = newLane(globalConfig.maxWorkers);
-    this.lanes = { units, shops: newLane(1), servers: newLane(1), alone: newLane(1) };
+    const newLane = (name) =>
+      new TestRunner({ ...globalConfig, maxWorkers: name === 'pair' ? globalConfig.maxWorkers : 1 }, context);
+    this.lanes = Object.fromEntries(projects.map(({ lane }) => [lane, newLane(lane)]));
   }
 
   on(eventName, listener) {
@@ -38,18 +30,19 @@ export default class LanesRunner extends TestRunner {
     // A single suite, or --runInBand.
     if (options.serial) return super.runTests(tests, watcher, options);
     const { TRISTATE_PORTS: ports } = process.env;
-    const run = async (lane, ownPorts) => {
+    const run = async (lane, ownPorts = ports) => {
       const suites = tests.filter((test) => laneOf(test) === lane);
       if (suites.length === 0) return;
       // The workers of a lane start at once, with the environment of this moment.
-      process.env.TRISTATE_PORTS = ownPorts;
+      Object.assign(process.env, { TRISTATE_PORTS: ownPorts, JEST_LANE: lane });
       const end = this.lanes[lane].runTests(suites, watcher, options);
       process.env.TRISTATE_PORTS = ports;
       await end;
     };
     const [first, second, third] = thirdsOf(ports);
-    await Promise.all([run('units', first), run('shops', second), run('servers', third)]);
-    await run('alone', ports);
+    await run('pair');
+    await Promise.all([run('background', first), run('shops', second), run('servers', third)]);
+    await run('last');
   }
 }
 

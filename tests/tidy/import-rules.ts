@@ -34,8 +34,8 @@ function judgeImport(
 ): string | undefined {
   if (target === undefined || /^(tests|bench)\//.test(file)) return undefined;
   if (isTest(file) && target.startsWith('tests/')) return undefined;
-  // The bootstrap loads the build after it has made it.
-  if (file.startsWith('bootstrap/') && target.startsWith('dist/')) return undefined;
+  // The bootstrap loads the build after it has made it, and starts the tests.
+  if (file.startsWith('bootstrap/') && /^(dist|tests)\//.test(target)) return undefined;
   // A folder with a row of its own has stricter rules than its package.
   const unit = [...rules.keys()].findLast((folder) => file.startsWith(`${folder}/`)) ?? packageOf(file);
   if (target.startsWith(`${unit}/`)) return undefined;

@@ -1,0 +1,43 @@
+/**
+ * A suite's folder decides how it runs: by which npm `script`, in which `lane` of lanes-runner.mjs, and after which
+ * `setUp` of tests/run/.
+ */
+export const projects = [
+  {
+    name: 'units',
+    script: 'test',
+    lane: 'pair',
+    folders: ['packages', 'services', 'tools', 'examples', 'bench', 'tests/jest', 'tests/scenarios'],
+  },
+  {
+    name: 'database',
+    script: 'test',
+    lane: 'pair',
+    folders: ['tests/database'],
+    setUp: 'start-postgres',
+    tearDown: 'stop-postgres',
+  },
+  { name: 'smoke', script: 'test', lane: 'last', folders: ['tests/smoke'] },
+  { name: 'shops', script: 'test:system', lane: 'shops', folders: ['tests/e2e'], setUp: 'install-browser' },
+  {
+    name: 'servers',
+    script: 'test:system',
+    lane: 'servers',
+    folders: ['tests/crash', 'tests/integration', 'tests/systems'],
+  },
+  {
+    name: 'chart',
+    script: 'test:system',
+    lane: 'background',
+    folders: ['tests/chart'],
+    setUp: 'install-helm',
+  },
+  {
+    name: 'checks',
+    script: 'test:system',
+    lane: 'background',
+    folders: ['tests/simulation', 'tests/mutations', 'tests/releases'],
+  },
+  { name: 'load', script: 'test:system', lane: 'last', folders: ['tests/load'] },
+  { name: 'lint', script: 'lint', lane: 'pair', folders: ['tests/tidy', 'tests/docs'] },
+];

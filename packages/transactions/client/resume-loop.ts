@@ -3,8 +3,10 @@ import type { Log } from '../runtime/observers.js';
 
 /** The request that began an older transaction has ended. */
 const abandonedAfterMs = 3_000;
-const everyMs = 1_000;
-const atOnce = 50;
+const pauseMs = 1_000;
+const maxResumedPerRound = 50;
+/** The rounds return to the oldest record after this many, since each round lists all records before its own. */
+const maxListed = 10_000;
 const deadlineMs = 2_000;
 
 /** A service's records of the transactions that it begins. */
@@ -17,10 +19,13 @@ export interface Resumable<Item> {
 
 /**
  * Finishes transactions whose outcome stayed unknown after a crash, or after the silence of a participant. Several
- * instances may do so at once, since every step is idempotent.
+ * instances may do so at once, since every step is idempotent. Each round continues behind the records of the previous
+ * one, so records that cannot be finished do not hold back later ones.
  */
 export class ResumeLoop<Item> {
   private cancelNext: (() => void) | undefined;
+  /** Number of the oldest records that the next round skips. */
+  private offset = 0;
 
   constructor(
     private readonly records: Resumable<Item>,
@@ -29,7 +34,7 @@ export class ResumeLoop<Item> {
   ) {}
 
   start(): void {
-    this.cancelNext = this.clock.after(everyMs, () => void this.round());
+    this.cancelNext = this.clock.after(pauseMs, () => void this.round());
   }
 
   stop(): void {
@@ -40,12 +45,23 @@ export class ResumeLoop<Item> {
   private async round(): Promise<void> {
     const { records, clock, logger } = this;
     try {
-      const unfinished = await records.unfinished(abandonedAfterMs, atOnce);
-      await Promise.all(unfinished.map((item) => records.resume(item, clock.nowMs() + deadlineMs)));
+      const resumed = (await this.nextRecords()).map((item) =>
+        records.resume(item, clock.nowMs() + deadlineMs),
+      );
+      const failed = (await Promise.allSettled(resumed)).find((result) => result.status === 'rejected');
+      if (failed !== undefined) throw failed.reason;
     } catch (error) {
       logger.warn({ err: error }, 'cannot resume unfinished transactions; retrying');
     } finally {
       if (this.cancelNext !== undefined) this.start();
     }
+  }
+
+  private async nextRecords(): Promise<readonly Item[]> {
+    const listed = await this.records.unfinished(abandonedAfterMs, this.offset + maxResumedPerRound);
+    const first = listed.length > this.offset ? this.offset : 0;
+    const end = first + maxResumedPerRound;
+    this.offset = listed.length >= end && end < maxListed ? end : 0;
+    return listed.slice(first, end);
   }
 }

@@ -24,7 +24,9 @@ interface OrderOptions extends OutcomeOptions {
 export function addOrder(program: Command): void {
   const command = program
     .command('order')
-    .description('place orders and print their outcomes; exit code 1 if one failed or is unknown')
+    .description(
+      'place orders and print their outcomes; exit code 1 if a call failed or got no response, and 0 for PENDING',
+    )
     .addOption(protocolOption())
     .option('--count <number>', 'number of orders', wholeNumber(1, 100_000), 1)
     .option('--concurrency <number>', 'number of orders in flight', wholeNumber(1, 64), 4)

@@ -20,7 +20,9 @@ interface TransferOptions extends OutcomeOptions {
 export function addTransfer(program: Command): void {
   const command = program
     .command('transfer')
-    .description('move money to another account; exit code 1 if the outcome is unknown or the call failed')
+    .description(
+      'move money to another account; exit code 1 if the call failed or got no response, and 0 for PENDING',
+    )
     .addOption(protocolOption())
     .option('--user <owner>', 'seeded user who sends (default: alice; with --url a new customer)')
     .option(

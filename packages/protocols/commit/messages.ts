@@ -114,7 +114,8 @@ export interface CommitProtocol<State> {
   readonly decidesAlone: boolean;
   /** Undefined if branches do not vote, and so never wait for a decision. */
   readonly voting: VotingPhases | undefined;
-  initial(branchCount: number): State;
+  /** @param isOrder whether the last branch only sets the status of an order. Default: true. */
+  initial(branchCount: number, isOrder?: boolean): State;
   step(state: State, event: Event): Step<State>;
 }
 

@@ -16,6 +16,12 @@ export function isLegacy({ participant, action }: Branch): boolean {
   return participantOf.get(action) === participant;
 }
 
+/** Every version of the order service learns an outcome through this branch, even under the protocol `none`. */
+export function endsWithOrder(branches: readonly Branch[]): boolean {
+  const last = branches.at(-1);
+  return last?.action === 'confirmOrder' && isLegacy(last);
+}
+
 export function fromLegacy(action: NonNullable<WireBranch['action']>): Branch {
   const { $case: name } = action;
   const payload = (action as Readonly<Record<string, unknown>>)[name];

@@ -6,6 +6,7 @@ import { InjectedFault, type Failpoints, type Hit } from '#service-kit/faults/fa
 import type { What } from '#protocols/trace/protocol-event.js';
 import type { Trace } from '#service-kit/trace/trace.js';
 import type { Branch } from '../branches/branch.js';
+import { endsWithOrder } from '../branches/legacy-branches.js';
 import { systemClock, type Clock } from './clock.js';
 import type { Count, Durations, Level, Log } from './observers.js';
 import { RecentTransactions } from './recent-transactions.js';
@@ -177,7 +178,7 @@ export class TransactionRuntime {
       timers: new Set(),
       events: [],
       messages: [],
-      state: protocol.initial(transaction.branches.length),
+      state: protocol.initial(transaction.branches.length, endsWithOrder(transaction.branches)),
       busy: false,
       dropped: false,
     };

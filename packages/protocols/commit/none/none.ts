@@ -12,6 +12,8 @@ export interface NoneState {
   readonly branchCount: number;
   /** Branch whose response is pending. */
   readonly branch: number;
+  /** The last branch, if it is the order's own record. */
+  readonly orderBranch: number | undefined;
 }
 
 export const answerTimeoutMs = 1_000;
@@ -23,7 +25,11 @@ export const none: CommitProtocol<NoneState> = {
   prepares: false,
   decidesAlone: false,
   voting: undefined,
-  initial: (branchCount) => ({ branchCount, branch: -1 }),
+  initial: (branchCount, isOrder = true) => ({
+    branchCount,
+    branch: -1,
+    orderBranch: isOrder ? branchCount - 1 : undefined,
+  }),
   step,
 };
 
@@ -59,11 +65,13 @@ function call(state: NoneState): Step<NoneState> {
   };
 }
 
-/** Notifies the last branch, the order itself, of the failure, and undoes nothing. */
+/** Undoes nothing. An order learns of the failure through its own branch, which takes back no work. */
 function giveUp(state: NoneState, code: AbortCode): Step<NoneState> {
-  const refuse: Effect = { type: 'send', branch: state.branchCount - 1, phase: 'cancel', attempt: 1, code };
+  const { orderBranch: branch } = state;
+  const reject: Effect[] =
+    branch === undefined ? [] : [{ type: 'send', branch, phase: 'cancel', attempt: 1, code }];
   return {
     state,
-    effects: [refuse, { type: 'reply', outcome: { outcome: 'aborted', code } }, { type: 'forget' }],
+    effects: [...reject, { type: 'reply', outcome: { outcome: 'aborted', code } }, { type: 'forget' }],
   };
 }

@@ -8,11 +8,11 @@ export function requireSchemaName(schema: string): void {
     );
 }
 
-/** The migrations of a participant: those of its own tables in `directory`, then those of the fence. */
-export function participantMigrations(schema: string, directory: string): SchemaMigrations[] {
+/** The migrations of a participant: those of its own tables in `directory`, if any, then those of the fence. */
+export function participantMigrations(schema: string, directory?: string): SchemaMigrations[] {
   requireSchemaName(schema);
   return [
-    { schema, directory },
+    ...(directory === undefined ? [] : [{ schema, directory }]),
     { schema, directory: 'packages/transactions/migrations', table: 'participant_migrations' },
   ];
 }

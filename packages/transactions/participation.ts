@@ -10,11 +10,16 @@ import { Participant } from './participant/participant.js';
 import { serveParticipant, serveSingleBranches } from './participant/participant-endpoint.js';
 import { requirePreparedTransactions } from './participant/prepared-transactions.js';
 
+export interface Participation extends Extension {
+  readonly participant: Participant;
+  readonly audit: Audit;
+}
+
 /**
  * Makes a process a participant of transactions. Its modules register their handlers with `Participant`. A service that
  * registers no books with `Audit` gets a `BranchBook`.
  */
-export async function participation(parts: ProcessParts): Promise<Extension> {
+export async function participation(parts: ProcessParts): Promise<Participation> {
   const { config, serviceServer, metrics, logger, failpoints, trace } = parts;
   const database = requireDatabase(parts.database);
   // A process with the modules of several services gets no messages.
@@ -29,6 +34,8 @@ export async function participation(parts: ProcessParts): Promise<Extension> {
   const participant = new Participant({ service, database, metrics, logger, failpoints, trace });
   const audit = new Audit();
   return {
+    participant,
+    audit,
     providers: [
       { provide: Participant, useValue: participant },
       { provide: Audit, useValue: audit },

@@ -49,6 +49,11 @@ class Gates implements Failpoints {
     );
   }
 
+  /** Removes a hold that no transaction has reached. */
+  forget(point: Failpoint): void {
+    this.holding.delete(point);
+  }
+
   hit(point: Failpoint, { gid }: { gid: string }): Promise<Hit> | undefined {
     const hold = this.holding.get(point);
     this.holding.delete(point);
@@ -74,13 +79,16 @@ export class CoordinatedShopForTest {
     private readonly moreOfAccount: readonly BranchHandler[] = [],
   ) {}
 
-  async start() {
+  /** @param added the databases and handlers of further participants, by service */
+  async start(added: Record<string, [Database, readonly BranchHandler[]]> = {}) {
     const [inventory, account, order] = [
       await this.startParticipant('inventory'),
       await this.startParticipant('account'),
       await this.startParticipant('order'),
     ];
     if (this.moreOfAccount.length > 0) await this.serve('account', account, [debitAccount]);
+    for (const [service, [database, handlers]] of Object.entries(added))
+      await this.serve(service, database, handlers);
     const orders = new PostgresOrders(order);
     const prices = new PriceList({ quote: async (skus) => new Map(skus.map((sku) => [sku, 100])) });
     /** Orders one piece for 100. Each request reaches another instance of the order service. */

@@ -159,6 +159,20 @@ describe('a transfer', () => {
     expect([await balances(), await brokenLaws()]).toEqual([[40, 60], []]);
   });
 
+  it('without a protocol keeps its deposit if only the reply to it is lost', async () => {
+    const withdrawn = services.gates.hold('account.apply.before-reply');
+    const sent = start(newTransfer('none'));
+    const first = await withdrawn;
+    const deposited = services.gates.hold('account.apply.before-reply');
+    const cancelled = services.gates.hold('coordinator.cancel.before-send');
+    first.release();
+    const second = await deposited;
+    const ended = await Promise.race([sent, cancelled.then(({ release }) => release())]);
+    second.release();
+    services.gates.forget('coordinator.cancel.before-send');
+    expect([ended, await balances()]).toMatchObject([{ code: 'participant-unavailable' }, [70, 30]]);
+  });
+
   it('is undone by a repair once its receiver has the amount, and is REJECTED then', async () => {
     const transfer = await start(newTransfer('3pc'));
     await start(newTransfer('saga', { fromAccountId: ben, toAccountId: ann }));
@@ -227,6 +241,27 @@ describe('the retention', () => {
     expect((await execution.resume(pending, inTime())).status).toBe('CONFIRMED');
     await expire();
     expect([await recordsOf(pending), await balances(), await brokenLaws()]).toEqual([[0, 0], [40, 60], []]);
+  });
+
+  it('deletes the records of many transfers in pages', async () => {
+    const prefix = uuidv7().slice(0, 24);
+    await query(`
+      INSERT INTO account.fence (gid, branch, state)
+      SELECT ('${prefix}' || lpad(to_hex(n), 12, '0'))::uuid, 0, 'refused' FROM generate_series(1, 12000) AS n`);
+    await start(newTransfer('saga'));
+    const countFences = async () =>
+      (await query(`SELECT FROM account.fence WHERE gid::text LIKE '${prefix}%'`)).length;
+    const { records } = books.account;
+    const retire = records.retire.bind(records);
+    const left = [12_000];
+    records.retire = async (request) => {
+      const reply = await retire(request);
+      left.push(await countFences());
+      return reply;
+    };
+    await expire().finally(() => (records.retire = retire));
+    const deleted = left.slice(1).map((count, page) => left[page]! - count);
+    expect([Math.max(...deleted), left.at(-1)]).toEqual([5_000, 0]);
   });
 
   it('keeps the records of a half-done transfer', async () => {

@@ -3,11 +3,15 @@ import path from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { listFiles, root } from '#bootstrap/folders.mjs';
 
-const page = path.join(root, 'docs/add-a-service.md');
 /** A link to a file of the example, and the block of code after it. */
 const listing = /^(\[[^\]]+\]\(\.\.\/(examples\/[^)]+)\)\n\n```\w+\n)[^]*?^```$/gm;
 
-describe('docs/add-a-service.md', () => {
+describe.each([
+  ['docs/add-a-service.md', 'examples/shipping'],
+  ['docs/coordinator.md', 'examples/tickets'],
+])('%s', (name, example) => {
+  const page = path.join(root, name);
+
   // UPDATE=1 copies the files into the page.
   it('shows every file of the example as it is', () => {
     const shown: string[] = [];
@@ -17,6 +21,6 @@ describe('docs/add-a-service.md', () => {
     });
     if (process.env['UPDATE'] === '1') writeFileSync(page, expected);
     expect(readFileSync(page, 'utf8')).toBe(expected);
-    expect(shown.sort()).toEqual(listFiles('examples/shipping', ''));
+    expect(shown.sort()).toEqual(listFiles(example, ''));
   });
 });

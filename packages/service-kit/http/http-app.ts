@@ -6,6 +6,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Sessions } from '#database/consistency/sessions.js';
 import type { ProcessConfig } from '../config/process-config.js';
 import { Problem } from '#contract/errors/problem.js';
+import { isBuiltIn } from '#contract/service-names.js';
 import { requestFaults } from '../disturbances/request-faults.js';
 import { acceptCorrelationId, runInScope } from '../logging/correlation.js';
 import { NestLogger, type Logger } from '../logging/logger.js';
@@ -21,7 +22,7 @@ import { acceptJsonBodies, bodyLimitBytes } from './json-body.js';
 import { ProblemFilter, sendProblem } from './problem-filter.js';
 import { beginRequestReads, followRequestReads } from './reading-hooks.js';
 import { validationPipe } from './validation.js';
-import { guardWrites } from './write-guard.js';
+import { guardWrites, withoutPromise } from './write-guard.js';
 import { startRequestSpan } from './request-span.js';
 
 /**
@@ -44,7 +45,11 @@ export async function createHttpApp(
   module: DynamicModule,
   { config, logger, metrics, database, sessions, admission, gate }: HttpAppParts,
 ): Promise<NestFastifyApplication> {
-  const problems = new ProblemFilter(logger, (code) => metrics.problems.inc({ code }));
+  const problems = new ProblemFilter(
+    logger,
+    (code) => metrics.problems.inc({ code }),
+    isBuiltIn(config.service) ? undefined : withoutPromise,
+  );
   const adapter = new FastifyAdapter({
     bodyLimit: bodyLimitBytes,
     // No module has middleware, and its hook would run for every request.

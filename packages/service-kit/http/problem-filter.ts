@@ -1,5 +1,5 @@
 import { Catch, HttpException, type ArgumentsHost, type ExceptionFilter } from '@nestjs/common';
-import type { FastifyReply } from 'fastify';
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { ErrorCode } from '#contract/errors/codes.js';
 import { Problem } from '#contract/errors/problem.js';
 import type { Logger } from '../logging/logger.js';
@@ -22,14 +22,20 @@ const counted: ReadonlySet<ErrorCode> = new Set(['overloaded', 'injected-failure
  */
 @Catch()
 export class ProblemFilter implements ExceptionFilter {
-  /** @param count counts the response by its code */
+  /**
+   * @param count counts the response by its code
+   * @param revise may replace a problem that a route has thrown
+   */
   constructor(
     private readonly logger: Logger,
     private readonly count: (code: ErrorCode) => void = () => undefined,
+    private readonly revise?: (problem: Problem, request: FastifyRequest) => Problem,
   ) {}
 
   catch(error: unknown, host: ArgumentsHost): void {
-    sendProblem(host.switchToHttp().getResponse<FastifyReply>(), this.toProblem(error));
+    const reply = host.switchToHttp().getResponse<FastifyReply>();
+    const revised = error instanceof Problem ? this.revise?.(error, reply.request) : undefined;
+    sendProblem(reply, this.toProblem(revised ?? error));
   }
 
   toProblem(error: unknown): Problem {

@@ -24,6 +24,19 @@ export function guardWrites(fastify: FastifyInstance, database: Database, metric
   });
 }
 
+/**
+ * `no-primary` promises that the request has written nothing, but the database only knows this of one statement. The
+ * built-in routes are tested for the difference. Those of an added service may have written before, so their outcome is
+ * unknown.
+ */
+export function withoutPromise(problem: Problem, request: FastifyRequest): Problem {
+  if (problem.code !== 'no-primary' || !writes(request)) return problem;
+  return new Problem(
+    'upstream-unavailable',
+    'The primary was lost during the request: its outcome is unknown',
+  );
+}
+
 function writes(request: FastifyRequest): boolean {
   const { url = '' } = request.routeOptions;
   return !readingMethods.has(request.method) && url.startsWith('/api/') && !readsByPost.has(url);

@@ -21,18 +21,18 @@ import {
 } from './audit.js';
 import { readPage } from './book-pages.js';
 import { readEntries } from './buckets.js';
+import { completedBranches, participantBook } from './participant-book.js';
 
 /** The books of a participant whose handlers come from `defineHandler`: what `verify` and the retention need of it. */
 export class BranchBook implements OwnBooks {
-  readonly records: PostgresRecords;
   private readonly undecided: Statement<{ count: number }>;
 
   constructor(
-    private readonly sql: Sql,
-    private readonly schema: string,
+    protected readonly sql: Sql,
+    protected readonly schema: string,
     private readonly invariants: readonly Invariant[] = [],
+    readonly records = new PostgresRecords([sql], fencedTables(schema)),
   ) {
-    this.records = new PostgresRecords([sql], fencedTables(schema));
     this.undecided = {
       name: `${schema}-undecided-branches`,
       text: `
@@ -50,7 +50,9 @@ export class BranchBook implements OwnBooks {
   }
 
   readPage(request: ReadPageRequest): Promise<ReadPageReply> {
-    return readPage([this.sql], this.bookOf(request.action), request);
+    const { schema } = this;
+    const books = { schema, ofOrders: this.bookOf(request.action), completed: completedBranches(schema) };
+    return readPage([this.sql], participantBook(books, request), request);
   }
 
   listEntries(_book: Book, prefixes: readonly string[]): Promise<ListEntriesReply> {

@@ -19,7 +19,15 @@ export interface Branch<Payload = unknown> {
   readonly payload: Payload;
   /** Empty for the gid. */
   readonly routingKey: string;
+  /** The added service that has begun the transaction, or `unauditedInitiator`. The coordinator's client sets it. */
+  readonly initiator?: string | undefined;
 }
+
+/** Stands for a service that calls `CoordinatorClient` itself. Neither `verify` nor the retention can read its records. */
+export const unauditedInitiator = '?';
+
+/** The coordinator does not respond to a request with more. */
+export const maxBranchesPerTransaction = 16;
 
 /** A UUID in lower case. */
 export const gidPattern = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;

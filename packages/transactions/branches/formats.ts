@@ -25,6 +25,7 @@ export interface TaggedAction {
 export interface LoggedBranch {
   readonly participant?: string;
   readonly routingKey?: string;
+  readonly initiator?: string | undefined;
   readonly action: TaggedAction;
 }
 
@@ -38,27 +39,35 @@ export function toTagged({ action, payload }: Branch): TaggedAction {
 }
 
 export function toLogged(branch: Branch): LoggedBranch {
-  return { participant: branch.participant, routingKey: branch.routingKey, action: toTagged(branch) };
+  const { participant, routingKey, initiator } = branch;
+  return { participant, routingKey, initiator, action: toTagged(branch) };
 }
 
-export function fromLogged({ participant, routingKey = '', action }: LoggedBranch): Branch {
+export function fromLogged({ participant, routingKey = '', initiator, action }: LoggedBranch): Branch {
   if (participant === undefined) return fromLegacy(action as LegacyAction);
-  return { participant, action: action.$case, payload: action[action.$case], routingKey };
+  return { participant, action: action.$case, payload: action[action.$case], routingKey, initiator };
 }
 
 /** @param mayBeForLegacy whether the receiver may be of version 0.1, which needs the action in its own form too */
 export function toWire(branch: Branch, mayBeForLegacy = true): WireBranch {
-  const { participant, action: actionName, payload, routingKey } = branch;
+  const { participant, action: actionName, payload, routingKey, initiator } = branch;
   const action = mayBeForLegacy && isLegacy(branch) ? (toTagged(branch) as LegacyAction) : undefined;
-  return { participant, actionName, payload: Buffer.from(JSON.stringify(payload)), routingKey, action };
+  return {
+    participant,
+    actionName,
+    payload: Buffer.from(JSON.stringify(payload)),
+    routingKey,
+    initiator,
+    action,
+  };
 }
 
 /** Undefined without an action. The payload is undefined if it is not JSON. */
 export function fromWire(wire: WireBranch | undefined): Branch | undefined {
   if (wire === undefined) return undefined;
-  const { participant, actionName, routingKey, action } = wire;
+  const { participant, actionName, routingKey, initiator, action } = wire;
   if (actionName === '') return action === undefined ? undefined : fromLegacy(action);
-  return { participant, action: actionName, payload: parsed(wire.payload), routingKey };
+  return { participant, action: actionName, payload: parsed(wire.payload), routingKey, initiator };
 }
 
 function parsed(json: Buffer): unknown {

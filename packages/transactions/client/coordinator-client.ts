@@ -6,8 +6,9 @@ import { ServiceClients } from '#service-kit/calls/service-clients.js';
 import { ProcessConfig } from '#service-kit/config/process-config.js';
 import { Logger } from '#service-kit/logging/logger.js';
 import { Metrics } from '#service-kit/metrics/metrics.js';
+import type { ProcessParts } from '#service-kit/process/process-parts.js';
 import { Trace } from '#service-kit/trace/trace.js';
-import type { Branch } from '../branches/branch.js';
+import { unauditedInitiator, type Branch } from '../branches/branch.js';
 import { toWire, wireProtocol } from '../branches/formats.js';
 import type { Log } from '../runtime/observers.js';
 import { CoordinatorChannels } from './coordinator-channels.js';
@@ -22,28 +23,35 @@ export interface TransactionRequest {
   readonly resumed: boolean;
   /** `database.members.epoch` before the gid was stored or read. A later failover may have lost that record. */
   readonly epoch: number;
+  /** Only `Initiator` sets it: the added service whose intents contain the gid, or `builtInInitiator`. */
+  readonly initiator?: string;
 }
+
+/** Stands for the services that begin orders and transfers. Their branches name no initiator. */
+export const builtInInitiator = '';
 
 /** `unknown`: the transaction may have run, or may still run. Ask again with `resumed`. */
 export type TransactionResult = Outcome | { readonly outcome: 'unknown' };
 
 /**
- * Runs transactions through the coordinator. After an abort whose code `isRefusal`, no branch may have got a message. A
- * caller that is a participant itself must then end its own branch.
+ * Runs transactions through the coordinator. `Initiator` adds the storage of intents and outcomes. After an abort whose
+ * code `isRefusal`, no branch may have got a message. A caller that is a participant itself must then end its own branch.
  */
 export class CoordinatorClient {
   constructor(
     private readonly channels: Pick<CoordinatorChannels, 'execute' | 'close'>,
-    private readonly logger: Log,
+    readonly logger: Log,
   ) {}
 
   /** Waits for the outcome until `deadlineAtMs` (epoch milliseconds). */
   async execute(request: TransactionRequest, deadlineAtMs: number): Promise<TransactionResult> {
-    const { gid, protocol, branches, resumed, epoch } = request;
+    const { gid, protocol, branches, resumed, epoch, initiator = unauditedInitiator } = request;
     const ask = {
       gid,
       protocol: wireProtocol[protocol],
-      branches: branches.map((branch) => toWire(branch)),
+      branches: branches.map((branch) =>
+        toWire(initiator === builtInInitiator ? branch : { ...branch, initiator }),
+      ),
       resumed,
       epoch,
     };
@@ -62,22 +70,28 @@ export class CoordinatorClient {
   }
 }
 
+type ClientParts = Pick<ProcessParts, 'config' | 'serviceClients' | 'trace' | 'metrics' | 'logger'>;
+
+/** Undefined in stages without a coordinator. */
+export function connectToCoordinator(parts: ClientParts): CoordinatorClient | undefined {
+  const { config, serviceClients: clients, trace, metrics, logger } = parts;
+  const addresses = config.peers.get('coordinator');
+  if (addresses === undefined) return undefined;
+  return new CoordinatorClient(
+    new CoordinatorChannels({ clients, addresses, trace, metrics, logger }),
+    logger,
+  );
+}
+
 /** Provides `CoordinatorClient`, or undefined in stages without a coordinator. */
 export const coordinatorClientProvider: Provider = {
   provide: CoordinatorClient,
   inject: [ProcessConfig, ServiceClients, Trace, Metrics, Logger],
   useFactory: (
     config: ProcessConfig,
-    clients: ServiceClients,
+    serviceClients: ServiceClients,
     trace: Trace,
     metrics: Metrics,
     logger: Logger,
-  ) => {
-    const addresses = config.peers.get('coordinator');
-    if (addresses === undefined) return undefined;
-    return new CoordinatorClient(
-      new CoordinatorChannels({ clients, addresses, trace, metrics, logger }),
-      logger,
-    );
-  },
+  ) => connectToCoordinator({ config, serviceClients, trace, metrics, logger }),
 };

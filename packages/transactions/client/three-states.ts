@@ -53,11 +53,12 @@ export function threeStates(member: string, view: View, reply: FastifyReply): ob
       return view;
     case 'REJECTED': {
       const { code = 'cancelled' } = view;
+      // The code of an added service's refusal is not in the table. It gets the status and title of `cancelled`.
       const problem = isErrorCode(code)
         ? new Problem(code)
         : new Problem('cancelled', `The reason is ${code}`);
       void reply.status(problem.httpStatus).header('Content-Type', 'application/problem+json; charset=utf-8');
-      return { ...problem.toDetails(), [member]: view };
+      return { ...problem.toDetails(), code, [member]: view };
     }
   }
 }

@@ -52,6 +52,8 @@ export interface Task {
   readonly handler: BranchHandler;
   /** May be undefined in a decision. */
   readonly action: string | undefined;
+  /** Undefined for orders and transfers. */
+  readonly initiator?: string | undefined;
   /** Undefined without an action, or if its schema has rejected it. */
   readonly payload: unknown;
   readonly attempt: number;
@@ -89,6 +91,7 @@ export class BranchExecutor {
   async perform(task: Task): Promise<Answer> {
     const { key, phase, code } = task;
     if (task.payload === undefined && !decisions.has(phase)) return this.refusePayload(task);
+    if (task.initiator !== undefined && !decisions.has(phase)) await this.noteInitiator(task);
     const handler = this.mayBelongToOther(task) ? await this.ownerOf(task) : task.handler;
     switch (phase) {
       case 'apply':
@@ -116,6 +119,15 @@ export class BranchExecutor {
       case 'undo':
         return cancelled({ result: await this.work.use(() => handler.undo(this.database, key)), setSize: 1 });
     }
+  }
+
+  /** Commits before the work, so that no check finds the work and expects an order for it. */
+  private async noteInitiator({ key, handler: { schema }, initiator }: Task): Promise<void> {
+    const statement = {
+      name: `${schema}-note-initiator`,
+      text: `INSERT INTO ${schema}.branch_initiators (gid, service) VALUES ($1, $2) ON CONFLICT DO NOTHING`,
+    };
+    await this.work.use(() => this.database.run(statement, [key.gid, initiator]));
   }
 
   /** An instance with another version of the schema may accept the payload. The fence decides which one was first. */

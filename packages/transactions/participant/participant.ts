@@ -246,7 +246,16 @@ export class Participant {
       this.options.logger.error(about, 'the payload of a branch does not match the schema of its action');
     }
     const { gid, branch, attempt, code } = request;
-    return { key: { gid, branch }, phase, handler, action: action?.action, payload, attempt, code };
+    return {
+      key: { gid, branch },
+      phase,
+      handler,
+      action: action?.action,
+      initiator: action?.initiator,
+      payload,
+      attempt,
+      code,
+    };
   }
 
   /** Undefined, the usual case, if no fault delays the caller. */

@@ -38,7 +38,9 @@ export class PostgresRecords implements WorkingRecords {
 
   async readProgress({ first }: ReadProgressRequest): Promise<ReadProgressReply> {
     const rows = await this.runOnAll(progressOf(this.tables), [first]);
+    const [nextPage] = firstGids(rows.flatMap((row) => row.nextPage ?? []));
     return {
+      ...(nextPage !== undefined && { nextPage }),
       horizon: minGid(rows.map(({ horizon }) => horizon)),
       retained: firstGids(rows.flatMap(({ retained }) => retained)),
     };
@@ -66,11 +68,22 @@ export class PostgresRecords implements WorkingRecords {
   }
 }
 
-function progressOf({ schema }: WorkingTables): Statement<ReadProgressReply> {
+/** Maximum number of transactions whose rows one statement deletes from a table. */
+const maxPageSize = 5_000;
+
+interface ProgressRow extends Pick<ReadProgressReply, 'horizon' | 'retained'> {
+  readonly nextPage: string | null;
+}
+
+function progressOf({ schema, deletable }: WorkingTables): Statement<ProgressRow> {
+  const nextPages = Object.keys(deletable).map(
+    (table) =>
+      `(SELECT DISTINCT gid FROM ${schema}.${table} WHERE gid >= $1 ORDER BY gid OFFSET ${maxPageSize} LIMIT 1)`,
+  );
   return {
     name: `${schema}-retention-progress`,
     text: `
-      SELECT horizon,
+      SELECT horizon, least(${nextPages.join(', ')}) AS "nextPage",
         ARRAY(SELECT gid FROM ${schema}.retained WHERE gid >= $1 ORDER BY gid LIMIT ${maxListedGids})::text[] AS retained
       FROM ${schema}.retention`,
   };

@@ -7,7 +7,12 @@ const gid = z.guid();
 const gids = z.array(gid).max(maxListedGids);
 
 export const progressRequestSchema = z.strictObject({ first: gid });
-export const progressSchema = z.object({ horizon: gid, retained: gids, latestBegun: gid.optional() });
+export const progressSchema = z.object({
+  horizon: gid,
+  retained: gids,
+  latestBegun: gid.optional(),
+  nextPage: gid.optional(),
+});
 
 export const unsettledRequestSchema = z.strictObject({
   first: gid,

@@ -17,8 +17,9 @@ interface Group {
 }
 
 /**
- * Starts work in groups, so that its next steps arrive together and fit into the same sets. Work waits until as much of
- * it waits as is in flight. If recent starts had more callers, it lingers a moment for them. A light load never waits.
+ * Starts work in groups, so that its next steps arrive together and fit into the same sets. The next group starts once
+ * the queue is as long as the work in flight. If recent starts had more callers, it lingers a moment for them. A light
+ * load never waits.
  */
 export class GroupStart {
   private groups: readonly Group[] = [];

@@ -16,8 +16,14 @@ import {
 } from '#transactions/audit/audit.js';
 import { readPage } from '#transactions/audit/book-pages.js';
 import { readBuckets, readEntries } from '#transactions/audit/buckets.js';
+import {
+  completedBranches,
+  isOfAddedService,
+  participantBook,
+} from '#transactions/audit/participant-book.js';
+import { InitiatorRecords } from '#transactions/retention/initiator-records.js';
 import type { Database, Statement } from '#database/postgres/database.js';
-import { AccountRecords, movements, transferInvariants } from '../transfers/adapters/transfer-books.js';
+import { movements, transferInvariants, transferTables } from '../transfers/adapters/transfer-books.js';
 
 /**
  * Amounts that transactions have debited and not refunded. It also shows a second debit of the same
@@ -36,6 +42,14 @@ const moneyBook: BookQuery = {
     GROUP BY gid`,
 };
 
+const books = {
+  schema: 'account',
+  ofOrders: moneyBook,
+  completed: `
+    SELECT gid, branch FROM account.entries GROUP BY gid, branch HAVING every(kind = 'debit')
+    UNION ALL ${completedBranches('account')}`,
+};
+
 /** A refund counts with the amount of its debit, so that a refund of another amount is found. */
 const refundedDebit = `
     SELECT amount_minor FROM account.entries WHERE gid = entry.gid AND branch = entry.branch AND kind = 'debit'`;
@@ -45,12 +59,17 @@ const inTransit = `
     SELECT coalesce(-sum(movement.amount_minor), 0)::bigint FROM account.transfers JOIN ${movements} ON gid = id
     WHERE status = 'PENDING' AND NOT is_tried`;
 
+/** Money that added services have withdrawn, less their deposits. */
+const takenByAdded = `
+    SELECT coalesce(-sum(amount_minor), 0)::bigint FROM ${movements}
+    WHERE NOT is_tried AND ${isOfAddedService('account', 'movement.gid')}`;
+
 const totals: Statement<{ opening: number; balances: number; taken: number }> = {
   name: 'account-totals',
   text: `
     SELECT coalesce(sum(opening_balance_minor), 0)::bigint AS opening, coalesce(sum(balance_minor), 0)::bigint AS balances,
            (SELECT coalesce(sum(CASE kind WHEN 'debit' THEN amount_minor ELSE -(${refundedDebit}) END), 0)::bigint
-            FROM account.entries AS entry) + (${inTransit}) AS taken
+            FROM account.entries AS entry) + (${inTransit}) + (${takenByAdded}) AS taken
     FROM account.accounts`,
 };
 
@@ -71,10 +90,10 @@ const holds: Statement<{ accounts: number; wrong: number; forgotten: number }> =
 };
 
 export class AccountAudit implements AuditSource {
-  readonly records: AccountRecords;
+  readonly records: InitiatorRecords;
 
   constructor(private readonly database: Database) {
-    this.records = new AccountRecords(database);
+    this.records = new InitiatorRecords(database, transferTables);
   }
 
   async summarize(request?: SummarizeRequest): Promise<SummarizeReply> {
@@ -114,7 +133,7 @@ export class AccountAudit implements AuditSource {
   }
 
   readPage(request: ReadPageRequest): Promise<ReadPageReply> {
-    return readPage([this.database], moneyBook, request);
+    return readPage([this.database], participantBook(books, request), request);
   }
 
   listEntries(_book: Book, prefixes: readonly string[]): Promise<ListEntriesReply> {

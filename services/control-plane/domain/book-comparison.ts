@@ -34,13 +34,13 @@ interface PagePair extends GidRange {
   readonly taken: ReadPageReply;
 }
 
-/** Compares a book of the order service with that of a participant. It has one page in memory at a time. */
+/** Compares a book of the order service, or of another initiator, with that of a participant. It has one page in memory at a time. */
 export class BookComparison {
   constructor(
     private readonly book: Book,
-    private readonly order: AuditSource,
+    private readonly order: Pick<AuditSource, 'readPage'>,
     private readonly participant: AuditSource,
-    private readonly selection: Pick<ReadPageRequest, 'participant' | 'action'> = {},
+    private readonly selection: Pick<ReadPageRequest, 'participant' | 'action' | 'initiator'> = {},
   ) {}
 
   /** Compares the checksums of a range. */

@@ -32,14 +32,45 @@ export interface AddedBooks {
   readonly orderBranch: string | undefined;
 }
 
-/** An invariant between the order service and a participant. */
+/** An invariant between a service that begins transactions and a participant. */
 export interface CrossCheck {
   readonly name: string;
+  /** What the first service calls its transactions. */
+  readonly noun: 'order' | 'transaction';
   readonly comparison: BookComparison;
 }
 
 /** Money comes first. */
-export function crossChecksOf({ order, account, inventory, added = [] }: Books): CrossCheck[] {
+export async function crossChecksOf(books: Books): Promise<CrossCheck[]> {
+  const { added = [] } = books;
+  const progress = await Promise.all(
+    added.map(({ source }) => source.records.readProgress({ first: allGids.last })),
+  );
+  const initiators = added.filter((_, index) => progress[index]?.hasIntents === true);
+  return [
+    ...checksOfOrders(books).map((check) => ({ ...check, noun: 'order' as const })),
+    ...initiators.flatMap((initiator) => checksOfIntents(initiator, books)),
+  ];
+}
+
+function checksOfIntents({ service: initiator, source }: AddedBooks, books: Books): CrossCheck[] {
+  const { account, inventory, added = [] } = books;
+  const intents: Pick<AuditSource, 'readPage'> = {
+    readPage: (request) => source.readPage({ ...request, book: Book.INTENTS }),
+  };
+  const participants = [
+    { service: 'account', source: account },
+    { service: 'inventory', source: inventory },
+    ...added,
+  ];
+  return participants.map(({ service: participant, source: branches }) => ({
+    name: `every CONFIRMED transaction of ${initiator} has done its branches at ${participant}, and no other has done any`,
+    noun: 'transaction',
+    comparison: new BookComparison(Book.BRANCHES, intents, branches, { participant, initiator }),
+  }));
+}
+
+function checksOfOrders({ order, account, inventory, added = [] }: Books): Omit<CrossCheck, 'noun'>[] {
   return [
     {
       name: 'every CONFIRMED order has exactly one debit of its total, and every debit such an order',
@@ -65,10 +96,11 @@ type Checked = CrossCheck & { readonly violations: Violations };
 /** Checks the invariants on the running shop. Repeats until all of them hold, or `waitMs` is over. */
 export async function checkInvariants(books: Books, waitMs: number): Promise<Verdict> {
   const giveUpAtMs = Date.now() + waitMs;
+  const checks = await crossChecksOf(books);
   let checked: readonly Checked[] = [];
   for (;;) {
     checked = await Promise.all(
-      crossChecksOf(books).map(async (check, index) => {
+      checks.map(async (check, index) => {
         const ranges = checked[index]?.violations.suspects ?? [allGids];
         return { ...check, violations: await findViolations(check.comparison, ranges) };
       }),
@@ -99,7 +131,7 @@ async function judge(
   }
   const laws = [
     moneyLaw(totals, checked[0]?.violations.unpaidMinor ?? 0),
-    ...checked.map(({ name, violations }) => crossLaw(name, violations)),
+    ...checked.map(crossLaw),
     ...ofServices,
   ];
   return { ok: laws.every(({ ok }) => ok), laws };
@@ -118,9 +150,9 @@ function moneyLaw(totals: readonly Total[], unpaidMinor: number): Law {
   };
 }
 
-function crossLaw(name: string, { count, examples }: Violations): Law {
+function crossLaw({ name, noun, violations: { count, examples } }: Checked): Law {
   const named = examples.map(({ gid, ordered, taken }) => {
-    if (ordered === undefined) return `${gid} was taken without a confirmed order`;
+    if (ordered === undefined) return `${gid} was taken without a confirmed ${noun}`;
     return taken === undefined ? `${gid} is confirmed but nothing was taken` : `${gid} took something else`;
   });
   const more = count > named.length ? [`and ${count - named.length} more`] : [];

@@ -1,5 +1,5 @@
 import { Book } from '#generated/tristate/audit/v1/audit.js';
-import { allGids, gidAfter, minGid, type GidRange } from '#transactions/retention/gid-range.js';
+import { allGids, gidAfter, gidBefore, minGid, type GidRange } from '#transactions/retention/gid-range.js';
 import { firstGids, maxListedGids, type WorkingRecords } from '#transactions/retention/working-records.js';
 import type { Log } from '#transactions/runtime/observers.js';
 import { crossChecksOf, type Books } from './check-invariants.js';
@@ -84,8 +84,8 @@ export class Retention {
   private async retirePage(range: GidRange): Promise<string | undefined> {
     if (this.isStopped) return undefined;
     const { first } = range;
-    const page = await this.parts.books.order.readPage({ ...range, book: Book.MONEY, slots: [] });
-    const retained = await this.findUnsettled({ first, last: page.last });
+    const page = await this.firstPageOf(range);
+    const retained = await this.findUnsettled(page);
     // Nothing is known about the gids after a full list.
     const last = retained[maxListedGids - 1] ?? page.last;
     for (const service of this.services) {
@@ -93,6 +93,15 @@ export class Retention {
       if (!done) return undefined;
     }
     return gidAfter(last);
+  }
+
+  /** The page ends where the first service has a full page, whoever has begun the transactions. */
+  private async firstPageOf(range: GidRange): Promise<GidRange> {
+    const { first } = range;
+    const orders = await this.parts.books.order.readPage({ ...range, book: Book.MONEY, slots: [] });
+    const progress = await Promise.all(this.services.map((one) => one.readProgress({ first })));
+    const ends = progress.flatMap(({ nextPage }) => (nextPage === undefined ? [] : gidBefore(nextPage)));
+    return { first, last: minGid([orders.last, ...ends]) };
   }
 
   /**
@@ -108,7 +117,7 @@ export class Retention {
     };
     for (const records of [books.order.records, ...otherParticipants(books)])
       add((await records.listUnsettled(request)).gids);
-    for (const { comparison } of crossChecksOf(books)) {
+    for (const { comparison } of await crossChecksOf(books)) {
       for await (const page of comparison.compare(range))
         for await (const { differences } of comparison.list(page)) add(differences.map(({ gid }) => gid));
     }

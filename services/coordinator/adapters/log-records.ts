@@ -9,7 +9,14 @@ const unsettled = `
       OR (bool_or(kind IN ('diverged', 'undoing')) AND NOT bool_or(kind = 'repaired'))
       OR max(logged_at) > (SELECT ended_before FROM asked)`;
 
+/** Only the end record of a kept outcome has a body. It stays, and so does the abort record that belongs to it. */
+const isDeletable = `CASE kind
+      WHEN 'end' THEN body IS NULL
+      WHEN 'abort' THEN (SELECT body FROM coordinator.log AS ended WHERE ended.gid = log.gid AND ended.kind = 'end') IS NULL
+      ELSE true
+    END`;
+
 /** The transaction log, as the retention sees it. */
 export function logRecords(sql: Sql): WorkingRecords {
-  return new PostgresRecords([sql], { schema: 'coordinator', deletable: { log: 'true' }, unsettled });
+  return new PostgresRecords([sql], { schema: 'coordinator', deletable: { log: isDeletable }, unsettled });
 }

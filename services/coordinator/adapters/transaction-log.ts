@@ -1,3 +1,4 @@
+import { unauditedInitiator } from '#transactions/branches/branch.js';
 import { fromLogged, toLogged, type LoggedBranch } from '#transactions/branches/formats.js';
 import { allGids } from '#transactions/retention/gid-range.js';
 import { systemClock, type Clock } from '#transactions/runtime/clock.js';
@@ -22,6 +23,8 @@ interface LogRow {
     code?: string;
     diverged?: readonly number[];
     repair?: string;
+    /** In an end record: the outcome outlives the retention. */
+    isKept?: true;
   } | null;
 }
 
@@ -230,13 +233,16 @@ export class GroupCommitLog implements CoordinatorLog {
    * Outcome of a transaction; undefined if it is open or unknown. An end record that is not on disk yet
    * counts too. Otherwise an ended transaction could start again, and be aborted.
    *
-   * @throws Error if the transaction is retired. Only the service that began it still has the outcome.
+   * @throws Error if the transaction is retired, and only the service that began it still has the outcome
    */
   async outcomeOf(gid: string): Promise<LoggedOutcome | undefined> {
     await this.flushed();
     const rows = await this.parts.sql.run(readOne, [gid]);
     if (!rows.every((row) => row.kind !== 'retired'))
-      throw new Error(`The transaction ${gid} has ended, and its records were deleted`);
+      return keptOutcome(
+        gid,
+        rows.filter((row) => row.kind !== 'retired'),
+      );
     const has = (wanted: LogRow['kind']): boolean => rows.some(({ kind }) => kind === wanted);
     const aborted = rows.find(({ kind }) => kind === 'abort');
     if (aborted === undefined) return has('end') ? { outcome: 'committed' } : undefined;
@@ -300,6 +306,15 @@ export class GroupCommitLog implements CoordinatorLog {
   }
 }
 
+function keptOutcome(gid: string, rows: readonly LogRow[]): LoggedOutcome {
+  if (!rows.some(({ body }) => body?.isKept === true))
+    throw new Error(`The transaction ${gid} has ended, and its records were deleted`);
+  const aborted = rows.find(({ kind }) => kind === 'abort');
+  return aborted === undefined
+    ? { outcome: 'committed' }
+    : { outcome: 'aborted', code: aborted.body?.code ?? '' };
+}
+
 function atOnce<Result>(_id: string, write: () => Promise<Result>): Promise<Result> {
   return write();
 }
@@ -337,6 +352,9 @@ export async function readLogOnDisk(
 function bodyOf({ protocol, branches, correlationId }: Transaction, record: LogRecord): string | null {
   if (record.kind === 'begin')
     return JSON.stringify({ protocol, branches: branches.map(toLogged), correlationId });
+  // The retention cannot ask this initiator whether it knows the outcome.
+  if (record.kind === 'end' && branches[0]?.initiator === unauditedInitiator)
+    return JSON.stringify({ isKept: true });
   if (record.kind === 'diverged') return JSON.stringify({ diverged: record.branches });
   return record.kind === 'abort' ? JSON.stringify({ code: record.code }) : null;
 }

@@ -10,7 +10,7 @@ import {
   type RepairReply,
   type RepairRequest,
 } from '#generated/tristate/coordinator/v1/coordinator.js';
-import { gidPattern } from '#transactions/branches/branch.js';
+import { gidPattern, maxBranchesPerTransaction as maxBranches } from '#transactions/branches/branch.js';
 import { fromWire, protocolOfWire } from '#transactions/branches/formats.js';
 import type { Failpoints } from '#service-kit/faults/failpoints.js';
 import { messageCopies } from '#service-kit/faults/message-copies.js';
@@ -24,8 +24,6 @@ import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
 import type { Trace } from '#service-kit/trace/trace.js';
 import type { ActiveCoordinator, Execution, RecordOnDisk } from '../domain/active-coordinator.js';
 import { runInSpan, tracer } from '#service-kit/spans/tracer.js';
-
-const maxBranches = 16;
 
 /** Delay before a rejected caller may retry. Most open transactions have ended by then. */
 const retryAfterMs = 1_000;

@@ -15,6 +15,7 @@ import {
 } from '#transactions/audit/audit.js';
 import { readPage } from '#transactions/audit/book-pages.js';
 import { readBuckets, readEntries } from '#transactions/audit/buckets.js';
+import { participantBook } from '#transactions/audit/participant-book.js';
 import type { Database, Statement } from '#database/postgres/database.js';
 import { fencedTables } from '#transactions/retention/participant-tables.js';
 import { PostgresRecords } from '#transactions/retention/postgres-records.js';
@@ -31,6 +32,12 @@ const stockBook: BookQuery = {
       FROM inventory.movements GROUP BY gid, branch, sku HAVING every(kind = 'taken')
     ) AS taken
     GROUP BY gid`,
+};
+
+const books = {
+  schema: 'inventory',
+  ofOrders: stockBook,
+  completed: `SELECT gid, branch FROM inventory.movements GROUP BY gid, branch HAVING every(kind = 'taken')`,
 };
 
 interface SkuRow {
@@ -102,7 +109,7 @@ export class InventoryAudit implements AuditSource {
   }
 
   readPage(request: ReadPageRequest): Promise<ReadPageReply> {
-    return readPage([this.database], stockBook, request);
+    return readPage([this.database], participantBook(books, request), request);
   }
 
   listEntries(_book: Book, prefixes: readonly string[]): Promise<ListEntriesReply> {

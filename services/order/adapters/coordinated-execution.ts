@@ -1,20 +1,21 @@
 import type { AddedBranches } from '#contract/declarations.js';
-import { isRefusal, overloadedCode } from '#protocols/commit/messages.js';
+import { overloadedCode } from '#protocols/commit/messages.js';
 import type { BranchDatabase } from '#transactions/participant/branch-database.js';
 import { wallClock, type Clock } from '#transactions/runtime/clock.js';
 import { GroupStart } from '#transactions/runtime/group-start.js';
-import type { CoordinatorClient } from '#transactions/client/coordinator-client.js';
+import { builtInInitiator, type CoordinatorClient } from '#transactions/client/coordinator-client.js';
+import { Initiator } from '#transactions/initiator/initiator.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
-import { branchesOf } from '../domain/branches.js';
 import {
   overloadRetryMs,
   type ExecutionResult,
   type OrderExecution,
   type PricedOrder,
 } from '../domain/order-execution.js';
-import { isCoordinated, type Order } from '../domain/orders.js';
-import { OrderInserts } from './order-inserts.js';
-import { confirmOrder } from './confirm-order.js';
+import type { Order } from '../domain/orders.js';
+import { OrderIntents, type NotStored } from './order-intents.js';
+
+const overloaded: ExecutionResult = { outcome: 'overloaded', retryAfterMs: overloadRetryMs };
 
 /**
  * Execution in stages with a database for each service. The order is stored as PENDING, and the coordinator
@@ -22,16 +23,17 @@ import { confirmOrder } from './confirm-order.js';
  * retry in another process may have started its transaction.
  */
 export class CoordinatedExecution implements OrderExecution {
-  private readonly inserts: OrderInserts;
+  private readonly initiator: Initiator<PricedOrder, Order, NotStored>;
   private readonly starts: GroupStart;
 
   constructor(
-    private readonly database: BranchDatabase,
-    private readonly coordinator: CoordinatorClient,
+    database: BranchDatabase,
+    coordinator: CoordinatorClient,
     clock: Clock = wallClock,
     readonly addedBranches?: AddedBranches,
   ) {
-    this.inserts = new OrderInserts(database, clock);
+    const parts = { name: builtInInitiator, coordinator, members: database.members };
+    this.initiator = new Initiator<PricedOrder, Order, NotStored>(new OrderIntents(database, clock), parts);
     this.starts = new GroupStart(clock);
   }
 
@@ -40,44 +42,17 @@ export class CoordinatedExecution implements OrderExecution {
   }
 
   place(order: PricedOrder, deadlineAtMs: number): Promise<ExecutionResult> {
-    return this.starts.run(() => this.placeNow(order, deadlineAtMs));
-  }
-
-  private async placeNow(order: PricedOrder, deadlineAtMs: number): Promise<ExecutionResult> {
-    const { epoch } = this.database.members;
-    const inserted = await this.inserts.add(order, deadlineAtMs);
-    if (inserted === 'late') return { outcome: 'overloaded', retryAfterMs: overloadRetryMs };
-    if (inserted === 'duplicate') return { outcome: 'duplicate' };
-    return this.execute(order, { resumed: false, epoch }, deadlineAtMs);
+    return this.starts.run(() => this.initiator.start(order, deadlineAtMs).then(resultOf));
   }
 
   resume(order: Order, deadlineAtMs: number): Promise<ExecutionResult> {
-    return this.execute(order, { resumed: true, epoch: this.database.members.epoch }, deadlineAtMs);
+    return this.initiator.resume(order, deadlineAtMs).then(resultOf);
   }
+}
 
-  private async execute(
-    order: Order | PricedOrder,
-    asked: { readonly resumed: boolean; readonly epoch: number },
-    deadlineAtMs: number,
-  ): Promise<ExecutionResult> {
-    if (!isCoordinated(order.protocol))
-      throw new Error(`An order whose protocol is ${order.protocol} has no coordinator`);
-    const request = {
-      gid: order.id,
-      protocol: order.protocol,
-      branches: branchesOf(order),
-      ...asked,
-    };
-    const result = await this.coordinator.execute(request, deadlineAtMs);
-    if (result.outcome !== 'aborted') return result;
-    const { code } = result;
-    if (!isRefusal(code)) return { outcome: 'rejected', code };
-    // The coordinator logs a refusal, but sends no messages. The order's own branch, the last one, ends here.
-    const ownBranch = { gid: order.id, branch: request.branches.length - 1, code };
-    const { fence } = await confirmOrder.forbid(this.database, ownBranch);
-    if (fence?.state !== 'cancelled') return { outcome: 'unknown' };
-    return code === overloadedCode
-      ? { outcome: 'overloaded', retryAfterMs: overloadRetryMs }
-      : { outcome: 'rejected', code };
-  }
+function resultOf(order: Order | NotStored): ExecutionResult {
+  if (order === 'duplicate') return { outcome: 'duplicate' };
+  if (order === 'late' || order.code === overloadedCode) return overloaded;
+  if (order.status === 'REJECTED') return { outcome: 'rejected', code: order.code ?? 'cancelled' };
+  return { outcome: order.status === 'CONFIRMED' ? 'committed' : 'unknown' };
 }

@@ -81,8 +81,14 @@ export class BestEffortExecution implements OrderExecution {
       this.logger.error({ gid, branch, result }, 'cannot undo a branch, and will not retry');
       return { outcome: 'unknown' };
     }
-    await this.orders.reject(order.id, code);
-    return { outcome: 'rejected', code };
+    try {
+      await this.orders.reject(order.id, code);
+      return { outcome: 'rejected', code };
+    } catch (error) {
+      // The error may say that nothing was written, but the order is stored.
+      this.logger.warn({ err: error, gid: order.id }, 'cannot record the rejection; the order stays PENDING');
+      return { outcome: 'unknown' };
+    }
   }
 }
 

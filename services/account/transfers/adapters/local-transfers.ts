@@ -1,4 +1,5 @@
 import type { Database, Sql } from '#database/postgres/database.js';
+import type { Outcome } from '#protocols/commit/messages.js';
 import type { What } from '#protocols/trace/protocol-event.js';
 import { currentScope } from '#service-kit/logging/correlation.js';
 import type { Trace } from '#service-kit/trace/trace.js';
@@ -29,7 +30,8 @@ export class LocalTransfers implements TransferExecution {
       const added = await transfers.add(transfer);
       if (added === 'duplicate') return added;
       this.record(added, { kind: 'began', protocol: 'local' });
-      return added.status === 'PENDING' ? transfers.end(added.id, await this.applyAll(sql, added)) : added;
+      if (added.status !== 'PENDING') return added;
+      return (await transfers.end(added, await this.applyAll(sql, added))) ?? added;
     });
     if (result === 'duplicate') return result;
     const { code } = result;
@@ -43,8 +45,8 @@ export class LocalTransfers implements TransferExecution {
     return Promise.resolve(transfer);
   }
 
-  /** Applies both branches, or neither. @returns the code of a refusal */
-  private async applyAll(sql: Sql, transfer: Transfer): Promise<string | undefined> {
+  /** Applies both branches, or neither. */
+  private async applyAll(sql: Sql, transfer: Transfer): Promise<Outcome> {
     await sql.run(saveBranches, []);
     for (const [branch, { action, payload }] of branchesOf(transfer, true).entries()) {
       const handler = action === withdraw.action.name ? withdraw : deposit;
@@ -52,9 +54,9 @@ export class LocalTransfers implements TransferExecution {
       this.record(transfer, { kind: 'did', branch, state: stateAfter('apply', answer), action });
       if (answer.outcome === 'done') continue;
       await sql.run(dropBranches, []);
-      return answer.code;
+      return { outcome: 'aborted', code: answer.code };
     }
-    return undefined;
+    return { outcome: 'committed' };
   }
 
   private record({ id }: Transfer, what: What): void {

@@ -1,5 +1,5 @@
-import { overloadedCode } from '#protocols/commit/messages.js';
 import { newGid } from '#transactions/branches/new-gid.js';
+import { beginOnce } from '#transactions/initiator/initiator.js';
 import type { NewTransfer, Transfer, TransferExecution, Transfers } from './transfers.js';
 
 export interface TransferRequest extends Omit<NewTransfer, 'id' | 'protocol'> {
@@ -28,18 +28,15 @@ export class SendTransfer {
   async send(request: TransferRequest, deadlineAtMs: number): Promise<SendTransferResult> {
     const { fromAccountId, toAccountId, idempotencyKey, askedProtocol } = request;
     if (toAccountId === fromAccountId) return { result: 'own-account' };
-    // Read first: an insert under a used key would wait for a prepared deposit, which has locked that row.
-    let known = await this.transfers.byKey(fromAccountId, idempotencyKey);
-    if (known === undefined) {
-      const transfer = { ...request, id: this.newId(), protocol: this.execution.protocolOf(askedProtocol) };
-      const started = await this.execution.start(transfer, deadlineAtMs);
-      if (started !== 'duplicate') return resultOf(started);
-      known = await this.transfers.byKey(fromAccountId, idempotencyKey);
-    }
-    // A full coordinator has refused the transfer with this key in the meantime, which has released the key.
-    if (known === undefined) return { result: 'overloaded' };
-    if (!isRetryOf(known, request)) return { result: 'key-reused' };
-    return resultOf(known.status === 'PENDING' ? await this.execution.resume(known, deadlineAtMs) : known);
+    const { transfers, execution } = this;
+    const protocol = execution.protocolOf(askedProtocol);
+    const begun = await beginOnce({
+      find: () => transfers.byKey(fromAccountId, idempotencyKey),
+      isRetryOf: (known) => isRetryOf(known, request),
+      start: () => execution.start({ ...request, id: this.newId(), protocol }, deadlineAtMs),
+      resume: (known) => execution.resume(known, deadlineAtMs),
+    });
+    return begun.result === 'begun' ? { result: 'sent', transfer: begun.intent } : begun;
   }
 }
 
@@ -49,8 +46,4 @@ function isRetryOf(known: Transfer, request: TransferRequest): boolean {
     known.amountMinor === request.amountMinor &&
     (request.isDefaultProtocol || known.askedProtocol === request.askedProtocol)
   );
-}
-
-function resultOf(transfer: Transfer): SendTransferResult {
-  return transfer.code === overloadedCode ? { result: 'overloaded' } : { result: 'sent', transfer };
 }

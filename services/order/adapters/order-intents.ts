@@ -1,0 +1,48 @@
+import { isRefusal, type Outcome } from '#protocols/commit/messages.js';
+import type { TransactionRequest } from '#transactions/client/coordinator-client.js';
+import type { Intents } from '#transactions/initiator/initiator.js';
+import type { BranchDatabase } from '#transactions/participant/branch-database.js';
+import type { Clock } from '#transactions/runtime/clock.js';
+import { branchesOf } from '../domain/branches.js';
+import type { PricedOrder } from '../domain/order-execution.js';
+import { isCoordinated, type Order } from '../domain/orders.js';
+import { confirmOrder } from './confirm-order.js';
+import { OrderInserts, type Inserted } from './order-inserts.js';
+
+export type NotStored = Exclude<Inserted, 'added'>;
+
+/** Orders as intents. For speed, they are inserted in sets, and their own branch records the outcome. */
+export class OrderIntents implements Intents<PricedOrder, Order, NotStored> {
+  private readonly inserts: OrderInserts;
+
+  constructor(
+    private readonly database: BranchDatabase,
+    clock: Clock,
+  ) {
+    this.inserts = new OrderInserts(database, clock);
+  }
+
+  async add(order: PricedOrder, deadlineAtMs: number): Promise<Order | NotStored> {
+    const inserted = await this.inserts.add(order, deadlineAtMs);
+    return inserted === 'added' ? order : inserted;
+  }
+
+  transactionOf(order: Order): Pick<TransactionRequest, 'protocol' | 'branches'> {
+    const { protocol } = order;
+    if (!isCoordinated(protocol))
+      throw new Error(`An order whose protocol is ${protocol} has no coordinator`);
+    return { protocol, branches: branchesOf(order) };
+  }
+
+  async end(order: Order, outcome: Outcome): Promise<Order> {
+    if (outcome.outcome === 'committed') return { ...order, status: 'CONFIRMED' };
+    const { code } = outcome;
+    if (isRefusal(code)) {
+      // The coordinator logs a refusal, but sends no messages. The order's own branch, the last one, ends here.
+      const ownBranch = { gid: order.id, branch: branchesOf(order).length - 1, code };
+      const { fence } = await confirmOrder.forbid(this.database, ownBranch);
+      if (fence?.state !== 'cancelled') return order;
+    }
+    return { ...order, status: 'REJECTED', code };
+  }
+}

@@ -1,0 +1,89 @@
+import { randomUUID } from 'node:crypto';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { ControlClient } from '#client/control-client.js';
+import { FrontDoorClient } from '#client/front-door-client.js';
+import { TestShop, tristate } from '../shop.js';
+import { Customer } from '../shop-client.js';
+import { waitUntil } from '../wait-until.js';
+
+jest.setTimeout(300_000);
+
+const options = [
+  ...['--values', 'examples/tickets/values.yaml', '--set'],
+  'postgres.replicas=0,services.database-failover.replicas=0,store.replicas=0,services.search.replicas=0,' +
+    'services.order.replicas=1,services.inventory.replicas=1,services.account.replicas=1,' +
+    'services.coordinator.replicas=1,services.tickets.replicas=1,orders.retention=10s',
+];
+const priceMinor = 2_500;
+
+describe('the tickets service', () => {
+  let shop: TestShop;
+  let control: ControlClient;
+
+  const buy = (customer: Customer, body: object, key: string = randomUUID()) =>
+    customer.call('POST', '/api/tickets', { body, headers: { 'idempotency-key': key } });
+  const buyUntilFinal = (customer: Customer, body: object, key: string = randomUUID()) =>
+    waitUntil('the outcome', 60_000, async () => {
+      const answer = await buy(customer, body, key);
+      return answer.status === 202 ? undefined : answer;
+    });
+  const violated = async () => (await shop.verify('--wait', '30')).laws.filter(({ ok }) => !ok);
+
+  beforeAll(async () => {
+    shop = await TestShop.create(10);
+    const { exitCode, stdout, stderr } = await tristate([...shop.upArguments, ...options]);
+    if (exitCode !== 0) throw new Error(stdout + stderr);
+    control = new ControlClient(new FrontDoorClient(shop.url), shop.adminToken);
+  });
+  afterAll(() => shop.remove());
+
+  it('sells a ticket once for each key under every protocol, and verify holds', async () => {
+    const customer = await Customer.open(shop.url, 5 * priceMinor);
+    for (const protocol of ['saga', 'tcc', '2pc', '3pc', 'none']) {
+      const first = await buyUntilFinal(customer, { show: 'hamlet', protocol }, protocol);
+      expect([first.status, first.body]).toMatchObject([201, { protocol, input: { show: 'hamlet' } }]);
+      expect((await buy(customer, { show: 'hamlet', protocol }, protocol)).body).toEqual(first.body);
+    }
+    expect((await buyUntilFinal(customer, { show: 'hamlet' })).body).toMatchObject({
+      code: 'insufficient-funds',
+    });
+    expect((await buyUntilFinal(customer, { show: 'cats' })).body).toMatchObject({
+      status: 409,
+      code: 'no-free-seat',
+    });
+    expect(await customer.balanceMinor()).toBe(0);
+    const { ok, laws } = await shop.verify();
+    expect([ok, laws.filter(({ name }) => name.includes('transaction of tickets')).length]).toEqual([
+      true,
+      3,
+    ]);
+  });
+
+  it('learns all outcomes after a crash, although replies were lost for longer than the retention', async () => {
+    const [customer, count] = [await Customer.open(shop.url, 100 * priceMinor), 60];
+    const { id: retired } = (await buyUntilFinal(customer, { show: 'hamlet' })).body as { id: string };
+    await control.faults.add({
+      point: 'coordinator.execute.before-reply',
+      action: 'drop-reply',
+      ttlMs: 200_000,
+    });
+    const answers = await Promise.all(Array.from({ length: count }, () => buy(customer, { show: 'hamlet' })));
+    expect(answers.map(({ status }) => status)).toEqual(Array(count).fill(202));
+    // An order ends without its reply. When its log is deleted, the horizon has passed the tickets.
+    const { body } = await customer.postOrder({ items: [{ sku: 'RARE-3', quantity: 4 }] });
+    for (const gid of [retired, (body as { id: string }).id]) {
+      const logLength = async () => (await control.transaction(gid).catch(() => undefined))?.log.length;
+      if (gid !== retired)
+        await waitUntil('the log of the order', 60_000, async () => (await logLength()) || undefined);
+      await waitUntil('the retention', 120_000, async () => !(await logLength()) || undefined);
+    }
+    process.kill(await shop.pidOf('tickets-1').catch(() => shop.pidOf('tickets')), 'SIGKILL');
+    await control.faults.clearAll();
+    for (const { headers } of answers)
+      await waitUntil('a confirmed ticket', 90_000, async () => {
+        const read = await customer.get(headers.get('location') ?? '').catch(() => undefined);
+        return (read?.body as { status?: unknown } | undefined)?.status === 'CONFIRMED' || undefined;
+      });
+    expect([await customer.balanceMinor(), await violated()]).toEqual([(99 - count) * priceMinor, []]);
+  });
+});

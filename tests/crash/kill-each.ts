@@ -1,4 +1,4 @@
-import { beforeAll, expect, it } from '@jest/globals';
+import { afterEach, beforeAll, expect, it } from '@jest/globals';
 import { ControlClient } from '#client/control-client.js';
 import type { SynchronousMode } from '#client/database-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
@@ -7,6 +7,7 @@ import type { TestShop } from '../e2e/shop.js';
 import { Customer, listProducts, type Product, ShopClient } from '../e2e/shop-client.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { FINAL_DEADLINE_MS, OrderStream } from './order-stream.js';
+import { WriteStream } from './write-stream.js';
 
 const ORDERS = 60;
 const KILL_AFTER = 15;
@@ -18,6 +19,13 @@ const RESTART_DEADLINE_MS = 60_000;
  */
 export function describeKills(shop: () => TestShop, victims: readonly string[]): void {
   let products: Product[];
+  /** Requests to all routes that write, while the primary is lost. */
+  let writes: WriteStream | undefined;
+
+  afterEach(async () => {
+    await writes?.stop();
+    writes = undefined;
+  });
 
   beforeAll(async () => {
     products = (await listProducts(new ShopClient(shop().url))).filter(
@@ -48,6 +56,8 @@ export function describeKills(shop: () => TestShop, victims: readonly string[]):
     const stream = await OrderStream.open(shop().url, { products });
     if (victim === 'the primary') await waitForReplicas();
     const { name, pid } = await find(victim);
+    if (victim === 'the primary')
+      writes = await WriteStream.start(shop().url, shop().adminToken, products[0]?.sku ?? '');
 
     await stream.place(ORDERS, (placed) => {
       if (placed === KILL_AFTER) process.kill(pid, 'SIGKILL');
@@ -60,6 +70,8 @@ export function describeKills(shop: () => TestShop, victims: readonly string[]):
       // Another one is the primary now.
       return victim !== 'the primary' || back.role?.startsWith('replica') === true ? true : undefined;
     });
+    await writes?.stop();
+    expect((await writes?.check())?.violations ?? []).toEqual([]);
     const orders = await stream.settle();
     expect(orders.filter((order) => order.status === 'CONFIRMED').length).toBeGreaterThan(0);
     const { expected, actual } = await stream.balances();

@@ -1,4 +1,6 @@
 import { overloadedCode } from '#protocols/commit/messages.js';
+import type { Sql } from '#database/postgres/sql.js';
+import { Initiator, type Intent } from '#transactions/initiator/initiator.js';
 import { RecentTransactions } from '#transactions/runtime/recent-transactions.js';
 import { TransactionRuntime } from '#transactions/runtime/transaction-runtime.js';
 import { InDoubt } from '#services/coordinator/domain/in-doubt.js';
@@ -34,6 +36,19 @@ export const answersBeforeReading = replace<InDoubt['answer']>(InDoubt.prototype
     return original.call(this, inquiry);
   };
 });
+
+/** An order is read again after its transaction, and an error of that statement reaches the customer. */
+export const readsAfterOutcome = replace<(...args: unknown[]) => Promise<Intent>>(
+  Initiator.prototype,
+  'execute',
+  (original) => {
+    return async function (this: { intents: { database: Sql } }, ...args) {
+      const order = await original.apply(this, args);
+      await this.intents.database.run({ name: 'order-by-id', text: '' }, [order.id]);
+      return order;
+    };
+  },
+);
 
 /** The table of orders has no unique index on the idempotency key. */
 export const keyIsNotUnique = replace<() => number[]>(OrderDatabase.prototype, 'withKey', () => () => []);

@@ -34,6 +34,12 @@ const one: Law = 'one decision';
 
 export const mutations: readonly Mutation[] = [
   {
+    bug: 'a paid order is answered with "nothing was written"',
+    of: 'saga',
+    plant: surroundings.readsAfterOutcome,
+    breaks: ['a promise of no effect is true'],
+  },
+  {
     bug: 'a message is sent before its record',
     of: 'saga',
     plant: core('saga', cores.sentBeforeLogged(saga)),

@@ -98,6 +98,7 @@ function playOrders(
     repairAll(world, shop, faults);
     requireEnd(shop);
     shop.laws.checkAllRows();
+    shop.checkPromises();
   };
   const count = (): ScheduleCounts => {
     const { committed, aborted, diverged } = shop.laws;

@@ -15,6 +15,7 @@ export type Law =
   | 'a rejection has a reason'
   | 'an outcome stays'
   | 'a key pays once'
+  | 'a promise of no effect is true'
   | 'a divergence is known'
   | 'a repair ends with one outcome'
   | 'every order ends'

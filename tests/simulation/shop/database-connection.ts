@@ -1,3 +1,4 @@
+import { Problem } from '#contract/errors/problem.js';
 import type { Sql, Statement } from '#database/postgres/sql.js';
 import { sqlState } from '#database/postgres/sql-state.js';
 import type { ProcessLife } from '#simulator/kernel/process-life.js';
@@ -33,7 +34,9 @@ export class SqlError extends Error {
 export const deadlock = new SqlError('40P01', 'deadlock detected');
 export const lockTimeout = new SqlError(sqlState.lockNotAvailable, 'canceling statement due to lock timeout');
 /** The caller does not know whether the statement had an effect. */
-const lostConnection = new Error('Connection terminated unexpectedly');
+const lostConnection = new Problem('upstream-unavailable', 'The database is unavailable');
+/** The process has lost the primary after its previous statement, and has not sent this one. */
+const noPrimary = new Problem('no-primary');
 
 /** Time until a process notices that a partition has cut it off from its database. */
 const cutOffMs = 300;
@@ -113,8 +116,11 @@ class OneStatement implements LockOwner {
     if (this.isGone) return;
     const { tables, life } = this.connection;
     const { random } = life.world;
-    const failure = life.world.failsStatement() ? random.pick([deadlock, lostConnection]) : undefined;
-    if (failure !== undefined && (failure === deadlock || random.chance(0.5))) return this.answer(failure);
+    const failure = life.world.failsStatement()
+      ? random.pick([deadlock, lostConnection, noPrimary])
+      : undefined;
+    if (failure !== undefined && (failure !== lostConnection || random.chance(0.5)))
+      return this.answer(failure);
     try {
       const rows = tables.execute(this.statement, this.values);
       this.answer(failure ?? rows);

@@ -13,6 +13,7 @@ import { ProcessLife } from '#simulator/kernel/process-life.js';
 import type { SimulatedProcess } from '#simulator/kernel/simulated-process.js';
 import type { World } from '#simulator/kernel/world.js';
 import type { Laws } from '../laws/laws.js';
+import { WatchedRequest, type NoEffectPromises } from '../laws/no-effect-promises.js';
 import { newCoordinatorClient } from './coordinator-calls.js';
 import type { CoordinatorProcess } from './coordinator-process.js';
 import type { Desk, Response } from './customers.js';
@@ -27,6 +28,7 @@ interface DeskParts {
   readonly database: OrderDatabase;
   readonly coordinators: readonly CoordinatorProcess[];
   readonly laws: Laws;
+  readonly promises: NoEffectPromises;
   readonly newId: () => string;
 }
 
@@ -35,7 +37,9 @@ const inventoryIsSilent = new Problem('upstream-unavailable');
 
 /** The shop's order service in a simulated process. Only its calls to other services are replaced. */
 export class OrderDesk implements Desk {
-  private running: { placeOrder: PlaceOrder; connection: ParticipantConnection } | undefined;
+  private running:
+    | { placeOrder: (watched: WatchedRequest) => PlaceOrder; connection: ParticipantConnection }
+    | undefined;
 
   constructor(
     readonly process: SimulatedProcess,
@@ -52,7 +56,9 @@ export class OrderDesk implements Desk {
   ask(wish: Wish, answer: (response: Response) => void): void {
     if (this.running === undefined) return;
     const { life } = this.running.connection;
-    this.running.placeOrder.place(requestOf(wish), life.nowMs() + deadlineMs).then(
+    const watched = new WatchedRequest();
+    const placed = this.running.placeOrder(watched).place(requestOf(wish), life.nowMs() + deadlineMs);
+    this.parts.promises.note(watched, placed).then(
       (result) => life.act(() => answer(this.responseOf(wish, result))),
       (error: unknown) => newLog(life).warn({ err: error }, 'a request failed'),
     );
@@ -76,7 +82,9 @@ export class OrderDesk implements Desk {
     const coordinator = newCoordinatorClient(life, this.parts.coordinators);
     const execution = new CoordinatedExecution(connection, coordinator, life);
     new ResumeLoop(new ResumeOrders(orders, prices, execution, newLog(life)), newLog(life), life).start();
-    this.running = { connection, placeOrder: new PlaceOrder(orders, prices, execution, nowMs, newId) };
+    const placeOrder = (watched: WatchedRequest): PlaceOrder =>
+      new PlaceOrder(orders, prices, watched.watch(execution), nowMs, watched.ids(newId));
+    this.running = { connection, placeOrder };
   }
 
   /** Under faults inventory may be silent, or may not know the products yet. */

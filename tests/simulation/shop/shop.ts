@@ -3,6 +3,7 @@ import { toPhase } from '#transactions/participant/branch-message.js';
 import type { Random } from '#simulator/kernel/random.js';
 import type { World } from '#simulator/kernel/world.js';
 import { Laws } from '../laws/laws.js';
+import { NoEffectPromises } from '../laws/no-effect-promises.js';
 import type { BranchChannels } from './branch-channels.js';
 import { CoordinatorDatabase } from './coordinator-database.js';
 import { CoordinatorProcess } from './coordinator-process.js';
@@ -28,6 +29,7 @@ export class Shop {
   readonly databases: ParticipantDatabase[];
   private readonly participants: ParticipantProcess[][];
   readonly customers: Customers;
+  private readonly promises = new NoEffectPromises();
   private nextGid = 0;
 
   constructor(
@@ -59,6 +61,7 @@ export class Shop {
       database: orders,
       coordinators: this.coordinators,
       laws: this.laws,
+      promises: this.promises,
       newId: () => gidOf(this.nextGid++),
     };
     const desks = (this.participants[orderBranch] ?? []).map(({ process }) => new OrderDesk(process, parts));
@@ -92,6 +95,13 @@ export class Shop {
       if (locks.held > 0) return `${name} has ${locks.held} rows locked`;
     }
     return undefined;
+  }
+
+  checkPromises(): void {
+    this.promises.check(
+      (gid) => this.transactions[indexOfGid(gid)] !== undefined,
+      (gid) => this.laws.statesOf(indexOfGid(gid)).includes('applied'),
+    );
   }
 
   /** Transactions whose log contains a divergence without a repair. */

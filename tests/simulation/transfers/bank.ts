@@ -67,7 +67,13 @@ export class Bank {
       (_, index) => new ParticipantProcess(world, service, `account-${index + 1}`, report),
     );
     let nextGid = 0;
-    const parts = { world, database: this.accounts, coordinators, newId: () => gidOf(nextGid++) };
+    const parts = {
+      world,
+      database: this.accounts,
+      coordinators,
+      promises: this.laws.promises,
+      newId: () => gidOf(nextGid++),
+    };
     const desks = this.instances.map(({ process }) => this.deskOf(new TransferDesk(process, parts)));
     this.customers = new Customers(world, random, desks);
   }

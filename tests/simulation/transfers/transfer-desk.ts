@@ -10,6 +10,7 @@ import { ProcessLife } from '#simulator/kernel/process-life.js';
 import type { SimulatedProcess } from '#simulator/kernel/simulated-process.js';
 import type { World } from '#simulator/kernel/world.js';
 import { ResumeLoop } from '#transactions/client/resume-loop.js';
+import { WatchedRequest, type NoEffectPromises } from '../laws/no-effect-promises.js';
 import { newCoordinatorClient } from '../shop/coordinator-calls.js';
 import type { CoordinatorProcess } from '../shop/coordinator-process.js';
 import { newLog } from '../shop/observation.js';
@@ -23,20 +24,23 @@ export function accountService(database: AccountDatabase): ParticipantService {
   return { name: 'account', handlers: [withdraw, deposit], tables: database };
 }
 
+type Send = (request: TransferRequest, deadlineAtMs: number) => Promise<SendTransferResult>;
+
 interface DeskParts {
   readonly world: World;
   readonly database: AccountDatabase;
   readonly coordinators: readonly CoordinatorProcess[];
   readonly newId: () => string;
+  readonly promises: NoEffectPromises;
 }
 
 /** The part of the account service that begins and resumes transfers. */
 export class TransferDesk {
-  private running: { sendTransfer: SendTransfer; connection: ParticipantConnection } | undefined;
+  private running: { send: Send; connection: ParticipantConnection } | undefined;
 
   constructor(
     readonly process: SimulatedProcess,
-    { world, database, coordinators, newId }: DeskParts,
+    { world, database, coordinators, newId, promises }: DeskParts,
   ) {
     process.whenStarted.push(() => {
       const life = new ProcessLife(world, process);
@@ -45,7 +49,12 @@ export class TransferDesk {
       const coordinator = newCoordinatorClient(life, coordinators);
       const execution = new CoordinatedTransfers(transfers, coordinator, connection.members);
       new ResumeLoop(execution, newLog(life), life).start();
-      this.running = { connection, sendTransfer: new SendTransfer(transfers, execution, newId) };
+      const send: Send = (request, deadlineAtMs) => {
+        const watched = new WatchedRequest();
+        const sendTransfer = new SendTransfer(transfers, watched.watch(execution), watched.ids(newId));
+        return promises.note(watched, sendTransfer.send(request, deadlineAtMs));
+      };
+      this.running = { connection, send };
     });
     process.whenCrashed.push(() => {
       this.running?.connection.crash();
@@ -57,7 +66,7 @@ export class TransferDesk {
   send(request: TransferRequest, answer: (result: SendTransferResult) => void): void {
     if (this.running === undefined) return;
     const { life } = this.running.connection;
-    this.running.sendTransfer.send(request, life.nowMs() + deadlineMs).then(
+    this.running.send(request, life.nowMs() + deadlineMs).then(
       (result) => life.act(() => answer(result)),
       (error: unknown) => newLog(life).warn({ err: error }, 'a request failed'),
     );

@@ -1,5 +1,6 @@
 import { maxAmountMinor } from '#contract/account/schemas.js';
 import type { Transfer } from '#services/account/transfers/domain/transfers.js';
+import { NoEffectPromises } from '../laws/no-effect-promises.js';
 import { Violation, type Law } from '../laws/violation.js';
 import type { CoordinatorDatabase } from '../shop/coordinator-database.js';
 import { indexOfGid } from '../shop/orders-to-place.js';
@@ -7,6 +8,7 @@ import { withStatus, type AccountDatabase, type StoredTransfer } from './account
 
 /** Checks the invariants of transfers against the committed rows. Without a protocol, only some of them hold. */
 export class TransferLaws {
+  readonly promises = new NoEffectPromises();
   private readonly told = new Map<string, Transfer['status']>();
   private readonly credited = new Set<string>();
 
@@ -42,6 +44,10 @@ export class TransferLaws {
 
   /** When all transactions and repairs have ended. */
   checkEnd(): void {
+    this.promises.check(
+      (gid) => this.accounts.get('transfer', gid) !== undefined,
+      (gid) => this.doneOf(gid).length > 0,
+    );
     const transfers = this.accounts.all('transfer').filter(({ protocol }) => protocol !== 'none');
     for (const transfer of transfers) {
       const gid = indexOfGid(transfer.id);

@@ -75,5 +75,6 @@ test('the page describes every stage, and has the figures of those that ran', ()
 test('the page needs nothing but itself, in both themes', () => {
   const page = renderEvolution(evolution, listStages(chartFolder).map(planStage));
   expect(page).not.toMatch(/<script|url\(|@import|https?:/);
-  expect(page).toMatch(/prefers-color-scheme: dark\) \{ :root \{\s+--success: #/);
+  expect(page).toContain('<html lang="en" class="report">');
+  expect(page).toMatch(/prefers-color-scheme: dark\) \{[^{]*\.report,[^{]*\{\s+--success: #/);
 });

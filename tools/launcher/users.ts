@@ -13,7 +13,8 @@ export type SeededUser = z.infer<typeof usersSchema>[number];
 
 const owners = ['alice', 'bob'];
 const openingBalanceMinor = 10_000_000;
-const seedTimeoutMs = 20_000;
+/** Includes the retries. On a busy machine, a password hash takes many seconds. */
+const seedTimeoutMs = 120_000;
 
 const usersPath = (state: StateFolder): string => join(state.secretsFolder, 'users.json');
 

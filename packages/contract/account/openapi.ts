@@ -8,7 +8,7 @@ export const accountPaths: PathItems = {
       summary: 'Create an account',
       body: newAccountSchema,
       answers: { 201: { description: 'The new account', schema: accountSchema } },
-      problems: ['validation-failed', 'owner-taken'],
+      problems: ['validation-failed', 'owner-taken', 'overloaded'],
     },
   },
   '/api/accounts/{id}': {
@@ -25,7 +25,7 @@ export const accountPaths: PathItems = {
       summary: 'Log in: returns a bearer token, valid for 15 minutes',
       body: credentialsSchema,
       answers: { 201: { description: 'The token', schema: tokenSchema } },
-      problems: ['validation-failed', 'wrong-credentials'],
+      problems: ['validation-failed', 'wrong-credentials', 'overloaded'],
     },
   },
   ...transferPaths,

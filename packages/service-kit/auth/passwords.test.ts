@@ -1,5 +1,5 @@
 import { describe, expect, it, jest } from '@jest/globals';
-import { hashPassword, verifyPassword } from './passwords.js';
+import { hashOfNobody, hashPassword, verifyPassword } from './passwords.js';
 
 /** A password hash is slow by design, and slower on a busy machine. */
 jest.setTimeout(60_000);
@@ -22,6 +22,18 @@ describe('passwords', () => {
   it('match for any Unicode composition of their letters', async () => {
     const stored = await hashPassword('caf\u00e9-caf\u00e9');
     expect(await verifyPassword('cafe\u0301-cafe\u0301', stored)).toBe(true);
+  });
+
+  it('of an unknown owner are checked against a hash of the same cost', () => {
+    expect(hashOfNobody('full')).toMatch(/^scrypt\$16384\$8\$5\$[\w-]{22}\$[\w-]{43}$/);
+  });
+
+  it('are not hashed for a caller who has left', async () => {
+    const overloaded = { code: 'overloaded' };
+    await expect(hashPassword('a password', 'low', AbortSignal.abort())).rejects.toMatchObject(overloaded);
+    await expect(
+      verifyPassword('a password', hashOfNobody('low'), AbortSignal.abort()),
+    ).rejects.toMatchObject(overloaded);
   });
 
   it.each(['', 'plain', 'md5$1$1$1$AAAA$BBBB', 'scrypt$16384$8$5$AAAA$', 'scrypt$16384$8$5$$AAAA'])(

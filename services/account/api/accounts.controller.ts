@@ -4,6 +4,7 @@ import type { z } from 'zod';
 import { Tokens, type Principal } from '#service-kit/auth/tokens.js';
 import { ProcessConfig } from '#service-kit/config/process-config.js';
 import { Problem } from '#contract/errors/problem.js';
+import { callerLeft } from '#service-kit/http/caller-left.js';
 import { CurrentUser } from '#service-kit/http/principal.js';
 import { UserGuard } from '#service-kit/http/user-guard.js';
 import { logIn } from '../domain/log-in.js';
@@ -31,7 +32,7 @@ export class AccountsController {
     @Body({ schema: newAccountSchema }) body: z.infer<typeof newAccountSchema>,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<AccountView> {
-    const opened = await openAccount(this.accounts, body, this.config.passwordCost);
+    const opened = await openAccount(this.accounts, body, this.config.passwordCost, callerLeft(reply));
     if (opened.result === 'owner-taken')
       throw new Problem('owner-taken', `An account with the owner ${body.owner} exists`);
     void reply.header('Location', `/api/accounts/${opened.account.id}`);
@@ -42,8 +43,9 @@ export class AccountsController {
   @HttpCode(201)
   async logIn(
     @Body({ schema: credentialsSchema }) body: z.infer<typeof credentialsSchema>,
+    @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<{ token: string }> {
-    const principal = await logIn(this.accounts, body, this.config.passwordCost);
+    const principal = await logIn(this.accounts, body, this.config.passwordCost, callerLeft(reply));
     if (principal === 'wrong-credentials') throw new Problem('wrong-credentials');
     return { token: this.tokens.issue(principal) };
   }

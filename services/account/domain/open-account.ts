@@ -1,5 +1,5 @@
 import { v7 as uuidv7 } from 'uuid';
-import { hashPassword } from '#service-kit/auth/passwords.js';
+import { hashPassword, refuseIfHashWouldBeLate } from '#service-kit/auth/passwords.js';
 import type { PasswordCost } from '#service-kit/config/process-config.js';
 import type { Accounts } from './accounts.js';
 
@@ -18,8 +18,10 @@ export async function openAccount(
   accounts: Accounts,
   request: OpenAccountRequest,
   passwordCost: PasswordCost,
+  callerLeft?: AbortSignal,
 ): Promise<OpenAccountResult> {
   const { owner, password, openingBalanceMinor } = request;
+  refuseIfHashWouldBeLate();
   // Checked before the slow hash. For concurrent requests, the insert decides.
   if ((await accounts.byOwner(owner)) !== undefined) return { result: 'owner-taken' };
   const id = uuidv7();
@@ -27,7 +29,7 @@ export async function openAccount(
     id,
     owner,
     openingBalanceMinor,
-    passwordHash: await hashPassword(password, passwordCost),
+    passwordHash: await hashPassword(password, passwordCost, callerLeft),
   });
   if (added === 'owner-taken') return { result: 'owner-taken' };
   return { result: 'opened', account: { id, owner, balanceMinor: openingBalanceMinor } };

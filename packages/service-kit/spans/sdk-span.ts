@@ -13,6 +13,7 @@ const kinds = {
 export class SdkSpan implements Span {
   private readonly span: otel.Span;
   private readonly parent: SdkSpan | undefined;
+  private readonly kind: SpanDescription['kind'];
   private endedAtMs: number | undefined;
 
   /** @param from the parent in this process, or the headers of the caller */
@@ -22,6 +23,7 @@ export class SdkSpan implements Span {
     from: SdkSpan | TraceHeaders,
     startTime = nowMs(),
   ) {
+    this.kind = kind;
     this.parent = from instanceof SdkSpan ? from : undefined;
     this.span = request.tracer.startSpan(
       name,
@@ -66,7 +68,9 @@ export class SdkSpan implements Span {
     this.endedAtMs = nowMs();
     this.span.setAttributes({ ...attributes, 'tristate.outcome': outcome });
     // An unknown outcome keeps the status UNSET: the work may have succeeded.
-    if (outcome === 'failure') this.span.setStatus({ code: otel.SpanStatusCode.ERROR });
+    // So does a 4xx at the server, as OpenTelemetry's conventions for HTTP require: it is an error of the client.
+    const isClientError = this.kind === 'server' && Number(attributes?.['http.response.status_code']) < 500;
+    if (outcome === 'failure' && !isClientError) this.span.setStatus({ code: otel.SpanStatusCode.ERROR });
     this.span.end(this.endedAtMs);
   }
 

@@ -71,6 +71,12 @@ test('only a failure has the status ERROR', async () => {
   expect(Object.fromEntries(statuses)).toEqual({ success: 0, failure: 2, timeout: 0 });
 });
 
+test('a response with 4xx is a failure, but no error of the server', async () => {
+  for (const status of [404, 503]) request().end('failure', { 'http.response.status_code': status });
+  await tracer.close();
+  expect(collector.spans.map(({ status }) => status.code)).toEqual([0, 2]);
+});
+
 test('the spans of an order link to its diagram', async () => {
   const span = request();
   runInScope({ correlationId, span }, () => note({ kind: 'began', protocol: 'local' }));

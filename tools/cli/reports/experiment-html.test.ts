@@ -26,7 +26,15 @@ test('the page loads nothing', () => {
 });
 
 test('JUnit counts a failed expectation as a failure, and all that is undecided as errors', () => {
-  expect(renderJunit(report)).toContain('<testsuites tests="4" failures="1" errors="2">');
+  expect(renderJunit(report)).toContain('<testsuites tests="4" failures="1" errors="2" time="');
+});
+
+test('JUnit has the reason of a failure as its text, and the duration of the trials', () => {
+  const junit = renderJunit(report);
+  expect(junit).toMatch(/<failure message="([^"]+)" type="fails">\1<\/failure>/);
+  expect(junit).toContain(
+    `name="the trials go as planned" time="${(trial.course.durationMs / 1_000).toFixed(3)}"`,
+  );
 });
 
 test('a report of a starved machine says so before its figures, and shows the round that failed', () => {

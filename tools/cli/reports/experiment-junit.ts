@@ -6,14 +6,23 @@ import { describeExperiment } from './experiment-text.js';
 const escapeXml = (text: string): string =>
   escapeHtml(text.replace(/(?![\n\t])[\p{Cc}\p{Cs}\ufffe\uffff]/gu, '\ufffd'));
 
-type TestCase = Pick<ExpectationReport, 'text' | 'variant' | 'verdict' | 'observed'>;
+type TestCase = Pick<ExpectationReport, 'text' | 'variant' | 'verdict' | 'observed'> & {
+  readonly durationMs?: number;
+};
 
 /** A test case for each expectation and variant. An undecided one is an error, so that no CI system takes it as passed. */
 export function renderJunit(report: ExperimentReport): string {
   const planned = report.variants.map(({ name, trials }): TestCase => {
     const doubts = trials.flatMap((trial) => trial.doubts.map(({ text }) => text));
     const verdict = doubts.length === 0 ? 'holds' : 'undecided';
-    return { text: 'the trials go as planned', variant: name, verdict, observed: doubts.join(' ') };
+    const durationMs = trials.reduce((sum, { course }) => sum + course.durationMs, 0);
+    return {
+      text: 'the trials go as planned',
+      variant: name,
+      verdict,
+      observed: doubts.join(' '),
+      durationMs,
+    };
   });
   return renderSuite(report.question, [...planned, ...report.expectations], describeExperiment(report));
 }
@@ -30,11 +39,16 @@ export function renderUnfinishedJunit(name: string, error: string): string {
 function renderSuite(name: string, cases: readonly TestCase[], output: string): string {
   const count = (wanted: TestCase['verdict']): number =>
     cases.filter(({ verdict }) => verdict === wanted).length;
-  const counts = `tests="${cases.length}" failures="${count('fails')}" errors="${count('undecided')}"`;
-  const rendered = cases.map(({ text, variant, verdict, observed }) => {
+  const time = (ms: number): string => `time="${(ms / 1_000).toFixed(3)}"`;
+  const totalMs = cases.reduce((sum, { durationMs = 0 }) => sum + durationMs, 0);
+  const counts = `tests="${cases.length}" failures="${count('fails')}" errors="${count('undecided')}" ${time(totalMs)}`;
+  const rendered = cases.map(({ text, variant, verdict, observed, durationMs = 0 }) => {
     const tag = verdict === 'fails' ? 'failure' : 'error';
-    const content = verdict === 'holds' ? '' : `<${tag} message="${escapeXml(observed)}" type="${verdict}"/>`;
-    return `    <testcase classname="${escapeXml(variant)}" name="${escapeXml(text)}">${content}</testcase>`;
+    // Some CI systems show the attribute, and GitLab shows the text.
+    const message = escapeXml(observed);
+    const content =
+      verdict === 'holds' ? '' : `<${tag} message="${message}" type="${verdict}">${message}</${tag}>`;
+    return `    <testcase classname="${escapeXml(variant)}" name="${escapeXml(text)}" ${time(durationMs)}>${content}</testcase>`;
   });
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',

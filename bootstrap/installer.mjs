@@ -20,18 +20,36 @@ const APT_SCRIPT = join(root, 'bootstrap/install-with-apt.sh');
 const PROXY_VARIABLES = ['http_proxy', 'https_proxy', 'no_proxy'];
 
 /**
- * @param {readonly {apt: string, brew: string}[]} parts
+ * @param {readonly import('./system-parts.mjs').SystemPart[]} parts
+ * @param {(program: string) => unknown} has whether this system has a package tool
  * @returns {Installer}
  */
-export function findInstaller(parts) {
-  if (process.platform === 'linux' && findProgram('apt-get'))
-    return aptInstaller(parts.flatMap(({ apt }) => apt.split(' ')));
+export function findInstaller(parts, has = findProgram) {
+  const isLinux = process.platform === 'linux';
+  if (isLinux && has('apt-get')) return aptInstaller(parts.flatMap(({ apt }) => apt.split(' ')));
+  const command = isLinux ? findManualCommand(parts, has) : undefined;
+  if (command) return { shown: command, authorize: () => false };
   const formulas = [...new Set(parts.map(({ brew }) => brew))];
   const shown = `brew install ${formulas.join(' ')}`;
   const brew = findProgram('brew');
   if (brew) return { shown, authorize: () => true, run: () => runCommand(brew, ['install', ...formulas]) };
   const note = "This needs Homebrew (https://brew.sh). Your system's own packages work too.";
   return { shown, note, authorize: () => false };
+}
+
+/** Package tools of Fedora and Arch Linux, whose command the user runs. */
+const MANUAL_COMMANDS = { dnf: 'dnf install', pacman: 'pacman -S --needed' };
+
+/**
+ * @param {readonly import('./system-parts.mjs').SystemPart[]} parts
+ * @param {(program: string) => unknown} has
+ * @returns {string | undefined} undefined unless one of these tools has packages for all parts
+ */
+function findManualCommand(parts, has) {
+  const tool = Object.keys(MANUAL_COMMANDS).find((name) => has(name));
+  const packages = parts.map((part) => part[tool]);
+  if (tool === undefined || packages.includes(undefined)) return undefined;
+  return `${process.getuid() === 0 ? '' : 'sudo '}${MANUAL_COMMANDS[tool]} ${packages.join(' ')}`;
 }
 
 /**

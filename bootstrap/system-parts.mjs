@@ -9,8 +9,15 @@ export { findBrowser };
 
 /** Programs that the shop runs. */
 export const shopParts = [
-  { program: 'nginx', apt: 'nginx', brew: 'nginx' },
-  { program: 'redis-server', apt: 'redis-server', brew: 'redis' },
+  { program: 'nginx', apt: 'nginx', brew: 'nginx', dnf: 'nginx', pacman: 'nginx' },
+  // Fedora and Arch Linux have replaced Redis by Valkey, which also installs itself as redis-server.
+  {
+    program: 'redis-server',
+    apt: 'redis-server',
+    brew: 'redis',
+    dnf: 'valkey-compat-redis',
+    pacman: 'valkey',
+  },
   {
     program: 'postgres',
     find: () => listPostgres()[0],
@@ -18,6 +25,8 @@ export const shopParts = [
     explain: explainMissingPostgres,
     apt: 'postgresql',
     brew: 'postgresql@18',
+    dnf: 'postgresql-server',
+    pacman: 'postgresql',
   },
 ];
 
@@ -40,6 +49,8 @@ export const browserParts = [
     prefer: preferBrowserWithoutSnap,
     apt: 'chromium fonts-wqy-microhei',
     brew: 'google-chrome',
+    dnf: 'chromium wqy-microhei-fonts',
+    pacman: 'chromium wqy-microhei',
   },
 ];
 

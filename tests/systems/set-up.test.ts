@@ -100,6 +100,19 @@ describe('a sudo that needs a password', () => {
   });
 });
 
+it.each([
+  ['dnf', 'sudo dnf install nginx valkey-compat-redis postgresql-server'],
+  ['pacman', 'sudo pacman -S --needed nginx valkey postgresql'],
+])('prints the command of %s where apt is missing', (tool, command) => {
+  const { stdout } = evaluate(`
+    Object.defineProperty(process, 'platform', { value: 'linux' });
+    process.getuid = () => 1000;
+    const { findInstaller } = await import('#bootstrap/installer.mjs');
+    const { shopParts } = await import('#bootstrap/system-parts.mjs');
+    console.log(findInstaller(shopParts, (name) => name === '${tool}').shown);`);
+  expect(stdout.trim()).toBe(command);
+});
+
 it("passes over Ubuntu's Chromium, which is a snap", () => {
   for (const name of ['chromium', 'chromium-browser']) addProgram(`bin/${name}`, 'exec /snap/bin/chromium');
   addProgram('bin/google-chrome');

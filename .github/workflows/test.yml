@@ -11,11 +11,10 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          # The oldest supported Node on the oldest supported system, and the newest Node.
-          - { runner: ubuntu-22.04, node: 20.19.0 }
+          # The oldest supported Node, and the newest.
+          - { runner: ubuntu-24.04, node: 20.19.0 }
           - { runner: ubuntu-24.04, node: latest }
           - { runner: ubuntu-24.04-arm, node: 24 }
-          - { runner: macos-15, node: 24 }
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 90
     steps:

@@ -13,9 +13,9 @@ const { setUp } = await import('./set-up.mjs');
 // In a global installation from git, npm passes `--global` on to its temporary clone. That links the clone into the
 // folder which npm is filling at the same time, and both end with errors that explain nothing.
 const isTemporaryClone = process.env._PACOTE_NO_PREPARE_ !== undefined;
-const globalFolder = join(process.env.npm_config_global_prefix ?? '', 'lib/node_modules/tristate');
+const globalFolder = join(process.env.npm_config_global_prefix ?? '', 'lib/node_modules/tristate-shop');
 if (isTemporaryClone && existsSync(globalFolder) && realpathSync(globalFolder) === root) {
-  const fix = 'npm install --global "./$(npm pack --silent GIT_URL)"';
+  const fix = 'npm install --global "./$(npm pack --silent --allow-git=all GIT_URL)"';
   tell(new Failure(`npm cannot build a global package from git in one step. Use:\n  ${fix}`));
 }
 

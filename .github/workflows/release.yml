@@ -65,11 +65,11 @@ jobs:
         run: |
           helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
           helm push dist/release/tristate-*.tgz "oci://ghcr.io/${GITHUB_REPOSITORY_OWNER,,}/charts"
-          gh release create "$GITHUB_REF_NAME" ./tristate-*.tgz --verify-tag --generate-notes --notes "Image: $IMAGE"
+          gh release create "$GITHUB_REF_NAME" ./tristate-shop-*.tgz --verify-tag --generate-notes --notes "Image: $IMAGE"
       - name: Publish the package to npm, if the repository has a token
         env: { NPM_TOKEN: '${{ secrets.NPM_TOKEN }}' }
         run: |
           [ -n "$NPM_TOKEN" ] || { echo '::notice::Without the secret NPM_TOKEN, the package is not sent to npm.'; exit; }
           registry=$(npm config get registry)
           npm config set "${registry#https:}:_authToken" "$NPM_TOKEN"
-          npm publish ./tristate-*.tgz
+          npm publish ./tristate-shop-*.tgz

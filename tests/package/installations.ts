@@ -1,3 +1,4 @@
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { root } from '../chart/tools.js';
@@ -14,7 +15,9 @@ export interface Installation {
 export const ways = {
   tarball: (user: NewUser) => installLocally(user, pack(user)),
   global: (user: NewUser) => installGlobally(user, pack(user)),
-  git: (user: NewUser) => installLocally(user, clone(user)),
+  // npm 12 refuses git without this option, and earlier versions accept it.
+  git: (user: NewUser) => installLocally(user, '--allow-git=all', clone(user)),
+  'former-name': (user: NewUser) => installUnderFormerName(user, pack(user)),
 };
 
 export type Way = keyof typeof ways;
@@ -33,16 +36,24 @@ function clone(user: NewUser): string {
   return `git+${pathToFileURL(copy).href}`;
 }
 
-function installLocally(user: NewUser, source: string): Installation {
-  user.run('npm', 'install', '--prefix', '.', source);
+function installLocally(user: NewUser, ...args: string[]): Installation {
+  user.run('npm', 'install', '--prefix', '.', ...args);
   const modules = path.join(user.folder, 'node_modules');
-  return { folder: path.join(modules, 'tristate'), program: path.join(modules, '.bin/tristate') };
+  return { folder: path.join(modules, 'tristate-shop'), program: path.join(modules, '.bin/tristate') };
+}
+
+/** A project whose dependency has the name that the package had before. */
+function installUnderFormerName(user: NewUser, tarball: string): Installation {
+  const project = { dependencies: { tristate: `file:${tarball}` } };
+  writeFileSync(path.join(user.folder, 'package.json'), JSON.stringify(project));
+  user.takeHome();
+  return { ...installLocally(user), folder: path.join(user.folder, 'node_modules/tristate') };
 }
 
 function installGlobally(user: NewUser, source: string): Installation {
   user.run('npm', 'install', '--global', source);
   return {
-    folder: path.join(user.prefix, 'lib/node_modules/tristate'),
+    folder: path.join(user.prefix, 'lib/node_modules/tristate-shop'),
     program: path.join(user.prefix, 'bin/tristate'),
   };
 }

@@ -9,6 +9,7 @@ import { Background } from './background.js';
 import { killGroup, killTree } from './freeze-tree.js';
 import { logOffset, openLog } from './process-log.js';
 import { findProcess } from './process-table.js';
+import { busyMachineAdvice } from './retry-set-up.js';
 import type { ProcessKind, RunningProcess } from './run-record.js';
 import { firstCause, StartFailure, type UnreadyProcess } from './start-failure.js';
 import type { SystemUser } from './system-user.js';
@@ -279,7 +280,7 @@ export class ProcessSupervisor {
         outcome === 'failed'
           ? `ended at its start with ${entry.end?.how}`
           : `was not ready after ${readyTimeoutMs / 1000} s`;
-      throw new StartFailure(await describe(entry), what);
+      throw new StartFailure(await describe(entry), what, outcome === 'failed' ? '' : busyMachineAdvice);
     }
     entry.wasReady = true;
     entry.end = undefined;

@@ -45,7 +45,7 @@ const pathOf = (state: StateFolder): string => join(state.path, 'run.json');
 
 export function readRunRecord(state: StateFolder): RunRecord | undefined {
   const spare = readSpareRecord(state.path);
-  const fromSpare = spare?.stateId === state.id ? spare.record : undefined;
+  const fromSpare = spare?.stateId === state.id ? (spare.record as RunRecord) : undefined;
   // During trouble, run.json is out of date.
   if (fromSpare?.trouble !== undefined || !isInPlace(state)) return fromSpare;
   return readJson(pathOf(state)) as RunRecord | undefined;

@@ -3,13 +3,12 @@ import { lstatSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 
-import type { RunRecord } from './run-record.js';
 import type { StateFolder } from './state-folder.js';
 
 /** Copy of run.json in the system's temporary folder. By it, `down` finds a shop whose state folder is gone. */
 interface SpareRecord {
   readonly stateId: string;
-  readonly record: RunRecord;
+  readonly record: object;
 }
 
 function pathOf(statePath: string): string {
@@ -28,7 +27,7 @@ export function readSpareRecord(statePath: string): SpareRecord | undefined {
   }
 }
 
-export function writeSpareRecord(state: StateFolder, record: RunRecord): void {
+export function writeSpareRecord(state: StateFolder, record: object): void {
   const path = pathOf(state.path);
   const temporary = `${path}.${process.pid}`;
   const spare: SpareRecord = { stateId: state.id, record };

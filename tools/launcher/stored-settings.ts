@@ -1,15 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 
 import { ControlClient } from '#client/control-client.js';
 import type { FrontDoorClient } from '#client/front-door-client.js';
+import { retrySetUp } from './retry-set-up.js';
 import { dataFolderOf, readJson, writeJson, type StateFolder } from './state-folder.js';
 import { valueAt, type Mapping } from './values/mapping.js';
 import type { Values } from './values/values.js';
-
-const maxWaitMs = 30_000;
-const retryMs = 200;
 
 /** A value that an operator can also change at run time, and that the shop then keeps in its data. */
 interface StoredSetting {
@@ -33,16 +30,8 @@ interface StartedWith {
  * changed since the last start. Otherwise the operator's setting stays, and a notice says so.
  */
 export async function applyStoredSettings(client: FrontDoorClient, started: StartedWith): Promise<void> {
-  const deadlineMs = performance.now() + maxWaitMs;
-  for (;;) {
-    try {
-      return await applyOnce(client, started);
-    } catch (error) {
-      // After a crash, no database failover is active until the lease of the earlier one has expired.
-      if (performance.now() > deadlineMs) throw error;
-      await delay(retryMs);
-    }
-  }
+  // After a crash, no database failover is active until the lease of the earlier one has expired.
+  await retrySetUp(() => applyOnce(client, started));
 }
 
 async function applyOnce(

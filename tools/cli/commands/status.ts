@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 
 import { inspectRemoteShop, type InspectedProcess } from '#client/inspect-remote-shop.js';
 import { inspectShop, nothingRuns, type ShopStatus } from '#launcher/inspect-shop.js';
+import { isAlive } from '#launcher/process-table.js';
 import { findLostStateFolder, readRunRecord, type RunRecord } from '#launcher/run-record.js';
 import { findStateFolder } from '#launcher/state-folder.js';
 import { findShop } from '../find-shop.js';
@@ -23,9 +24,13 @@ async function status(options: ShopOptions): Promise<void> {
 
 async function showLaunched({ state: path, json }: ShopOptions): Promise<boolean> {
   const state = findStateFolder(path) ?? findLostStateFolder(path);
-  const record = state && readRunRecord(state);
-  if (record?.trouble !== undefined) process.stderr.write(`! ${record.trouble}\n`);
-  const found = record ? await inspectShop(state, record) : nothingRuns;
+  const recorded = state && readRunRecord(state);
+  if (recorded?.trouble !== undefined) process.stderr.write(`! ${recorded.trouble}\n`);
+  // The record of a shop that has stopped because of trouble remains only for that message.
+  const hasStopped =
+    recorded?.trouble !== undefined && ![recorded.launcher, ...recorded.processes].some(isAlive);
+  const record = hasStopped ? undefined : recorded;
+  const found = state && record ? await inspectShop(state, record) : nothingRuns;
   if (json) printJson(found);
   else process.stdout.write(record ? table(found, record) : 'Nothing is running.\n');
   return record?.phase === 'ready' && found.processes.every(isReady);

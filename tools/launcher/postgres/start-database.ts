@@ -5,6 +5,7 @@ import { Failure } from '#client/failure.js';
 import type { DataFolders } from '../data-folder.js';
 import { poolConnections, type PlannedMember, type ShopPlan } from '../plan.js';
 import { postgresAnswers } from '../readiness.js';
+import { retrySetUp } from '../retry-set-up.js';
 import type { StateFolder } from '../state-folder.js';
 import type { ProcessSupervisor } from '../process-supervisor.js';
 import type { Values } from '../topology.js';
@@ -60,7 +61,7 @@ async function startAlone(context: DatabaseContext): Promise<void> {
   const server = { ...settingsOf(context), alone: true, name: aloneServer, member, port };
   await progress.step('PostgreSQL', async () => {
     await supervisor.start([planServer(folders, server)]);
-    await createDatabases(state, port, plan.databases);
+    await retrySetUp(() => createDatabases(state, port, plan.databases));
   });
 }
 
@@ -88,7 +89,7 @@ async function startCluster(context: DatabaseContext, isRunning = false): Promis
     const planned = { ...servers.plan(primary), startAttempts: primaryStartAttempts };
     if (isRunning) supervisor.rename(aloneServer, planned);
     else await supervisor.start([planned]);
-    await servers.servePrimary(makeRoles);
+    await retrySetUp(() => servers.servePrimary(makeRoles));
   });
   const replicas = plan.members.filter(({ name }) => name !== primary.name);
   const isSynchronous = record.synchronous !== 'none' || synchronous !== 'none';

@@ -6,7 +6,11 @@ import { pino } from 'pino';
 import { migrate } from '#database/postgres/migrations.js';
 import { Schemas } from '#service-kit/process/schemas.js';
 import { waitUntil } from '../e2e/wait-until.js';
-import { newPostgresForTest, type PostgresForTest } from '../integration/postgres-for-test.js';
+import {
+  migrateParticipant,
+  newPostgresForTest,
+  type PostgresForTest,
+} from '../integration/postgres-for-test.js';
 
 /** Real servers are slow on a busy machine. */
 jest.setTimeout(60_000);
@@ -68,6 +72,30 @@ describe('migrations', () => {
       );
     await waitUntil('the process is ready again', 30_000, isReady, () => '');
     expect(await database.run(products, [])).toEqual([before]);
+  });
+
+  it('add the initiators of branches to the tables of a release, also while a prepared transaction locks them', async () => {
+    const database = await postgres.open('released', ['account']);
+    await database.command(
+      'release',
+      `DROP TABLE account.branch_initiators;
+       DELETE FROM account.participant_migrations WHERE name <> '0001_participant';
+       INSERT INTO account.transfers (id, from_account_id, to_account_id, amount_minor, idempotency_key, asked_protocol, protocol)
+       VALUES (gen_random_uuid(), gen_random_uuid(), gen_random_uuid(), 30, 'K', '2pc', '2pc')`,
+    );
+    const read = (table: string) => database.run({ name: table, text: `SELECT * FROM account.${table}` }, []);
+    const before = await read('transfers');
+    const tables = ['accounts', 'transfers', 'entries', 'fence', 'branches'].map((name) => `account.${name}`);
+    await database.command(
+      'crash',
+      `BEGIN; LOCK ${tables.join()} IN ROW EXCLUSIVE MODE; PREPARE TRANSACTION 'released'`,
+    );
+    try {
+      await migrateParticipant(database, 'account', 'services/account/adapters/migrations');
+    } finally {
+      await database.command('end', `ROLLBACK PREPARED 'released'`);
+    }
+    expect([await read('transfers'), await read('branch_initiators')]).toEqual([before, []]);
   });
 
   it('stop the start of a service if they fail', async () => {

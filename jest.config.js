@@ -15,7 +15,7 @@ export default {
   testTimeout: 120_000,
   // Of this checkout alone.
   cacheDirectory: '<rootDir>/node_modules/.cache/jest',
-  projects: projects.map(({ name, folders, setUp = 'start', tearDown }) => ({
+  projects: projects.map(({ name, folders, setUp = 'start.js', tearDown }) => ({
     displayName: name,
     rootDir: import.meta.dirname,
     roots: ['<rootDir>/dist'],
@@ -23,8 +23,8 @@ export default {
     testPathIgnorePatterns: ['/node_modules/', '<rootDir>/dist/image/', ...onDemand],
     testEnvironment: '<rootDir>/tests/jest/environment.mjs',
     transform: {},
-    globalSetup: `<rootDir>/dist/tests/run/${setUp}.js`,
-    ...(tearDown && { globalTeardown: `<rootDir>/dist/tests/run/${tearDown}.js` }),
+    globalSetup: `<rootDir>/dist/tests/run/${setUp}`,
+    ...(tearDown && { globalTeardown: `<rootDir>/dist/tests/run/${tearDown}` }),
     runner: '<rootDir>/tests/jest/lanes-runner.mjs',
     // A running shop's state is no place to look for modules.
     modulePathIgnorePatterns: ['<rootDir>/.tristate'],

@@ -26,6 +26,6 @@ export function admitRequests(fastify: FastifyInstance, admission: Admission, me
 
 function kindOf({ method, routeOptions }: FastifyRequest): 'order' | 'read' | undefined {
   const { url = '' } = routeOptions;
-  if (method === 'POST' && url === '/api/orders') return 'order';
+  if (method === 'POST' && (url === '/api/orders' || url === '/api/transfers')) return 'order';
   return method === 'GET' && url.startsWith('/api/') ? 'read' : undefined;
 }

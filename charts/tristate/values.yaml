@@ -207,6 +207,8 @@ redis:
   # URL of your own Redis instead of the bundled one, for example redis://redis.example:6379.
   # Its password belongs into the Secret secrets.existingRedis.
   externalUrl: ''
+  # HOST:PORT of each Sentinel that watches your Redis. The host of externalUrl is then the master name: redis://mymaster.
+  sentinels: []
   # Secret with the certificate of your own certificate authority (ca.crt), for a rediss:// URL.
   caSecret: ''
 

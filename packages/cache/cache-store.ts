@@ -1,21 +1,16 @@
-import { readFileSync } from 'node:fs';
-import { isIP } from 'node:net';
-import type { ConnectionOptions } from 'node:tls';
-import { Redis } from 'ioredis';
 import type { RedisConfig } from '#service-kit/config/process-config.js';
 import type { Logger } from '#service-kit/logging/logger.js';
 import { startTimer, type Metrics } from '#service-kit/metrics/metrics.js';
-import { isRefusedWrite, probeWrite, whyUnsupported } from './redis-checks.js';
-import { scripts, type Scripts } from './scripts.js';
+import { isRefusedWrite, probeWrite, readPromotion, whyUnsupported } from './redis-checks.js';
+import { newScriptedRedis, type ScriptedRedis } from './redis-client.js';
 
-export type ScriptedRedis = Redis & Scripts;
+export type { ScriptedRedis };
 
 /**
  * Timeout of a command, as a multiple of the silence after which readers stop waiting (2 s in all). It
  * removes commands that block the ones behind them.
  */
 const silencesOfACommand = 8;
-const maxReconnectMs = 1_000;
 /** Interval of the probes while Redis is silent. */
 const probeMs = 200;
 /**
@@ -34,6 +29,9 @@ export class CacheStore {
   private readonly redis: ScriptedRedis;
   private answers = false;
   private refuses = false;
+  /** The latest failover of Redis that this process has seen, and whether it has yet to act on it. */
+  private promotion: string | undefined;
+  private isPromotionNew = false;
   private unsupported: string | undefined;
   private uselessSinceMs: number | undefined;
   private isOutageLogged = false;
@@ -64,7 +62,7 @@ export class CacheStore {
   /**
    * Waits for the first contact. A Redis that is down does not prevent the start.
    *
-   * @throws Error for a Redis Sentinel or a Redis Cluster
+   * @throws Error if the address leads to a Sentinel or to a Redis Cluster
    */
   async requireSupported(): Promise<void> {
     const timer = setTimeout(() => this.endFirstContact?.(), maxStartMs);
@@ -76,6 +74,14 @@ export class CacheStore {
   /** True from a refused write until Redis is in use again. Its entries miss the invalidations of that time. */
   get refusesWrites(): boolean {
     return this.refuses;
+  }
+
+  /**
+   * For listeners: Redis may lack invalidations of any process. It has refused them, or it is a promoted replica, which
+   * lacks the latest writes of its former primary.
+   */
+  get missesInvalidations(): boolean {
+    return this.refuses || this.isPromotionNew;
   }
 
   /** Whether Redis responded to the latest command. */
@@ -161,7 +167,12 @@ export class CacheStore {
   private async comeBack(): Promise<void> {
     if (this.closed || this.returning || this.answers || this.unsupported !== undefined) return;
     this.returning = true;
-    const answer = await this.attempt('ping', probeWrite);
+    const answer = await this.attempt('ping', (redis) =>
+      Promise.all([probeWrite(redis), readPromotion(redis)]),
+    );
+    const promotion = answer?.[1] ?? this.promotion;
+    this.isPromotionNew ||= promotion !== this.promotion;
+    this.promotion = promotion;
     // Invalidations are sent before this process reads from Redis again.
     if (answer !== undefined) await Promise.all(this.listeners.map((listener) => listener()));
     if (!this.returning) return;
@@ -169,43 +180,13 @@ export class CacheStore {
     if (answer === undefined) return this.probeLater();
     this.answers = true;
     this.refuses = false;
+    this.isPromotionNew = false;
     this.isOutageLogged = false;
     this.uselessSinceMs = undefined;
     this.metrics.redisUp.set(1);
     this.metrics.traffic.noteServer('redis', 'responding');
     this.logger.info('Redis answers');
   }
-}
-
-function newScriptedRedis({ url, passwordFile, caFile }: RedisConfig, commandTimeout: number): ScriptedRedis {
-  const password = (): string | undefined =>
-    passwordFile === undefined ? undefined : readFileSync(passwordFile, 'utf8').trim();
-  const redis = new Redis(url, {
-    commandTimeout,
-    ...(passwordFile !== undefined && { password: password() }),
-    ...((caFile !== undefined || new URL(url).protocol === 'rediss:') && { tls: tlsOptions(url, caFile) }),
-    connectTimeout: 1_000,
-    // Without a connection, commands fail at once instead of queueing.
-    enableOfflineQueue: false,
-    maxRetriesPerRequest: 0,
-    retryStrategy: (attempt) => {
-      redis.options.password = password() ?? redis.options.password;
-      return Math.min(maxReconnectMs, 50 * 2 ** Math.min(attempt, 10));
-    },
-  });
-  for (const [name, { lua, numberOfKeys }] of Object.entries(scripts)) {
-    redis.defineCommand(name, numberOfKeys === undefined ? { lua } : { lua, numberOfKeys });
-  }
-  return redis as ScriptedRedis;
-}
-
-/** Providers choose the database by the server name (SNI), which ioredis does not send by itself. */
-function tlsOptions(url: string, caFile: string | undefined): ConnectionOptions {
-  const host = new URL(url).hostname.replace(/^\[|\]$/g, '');
-  return {
-    ...(isIP(host) === 0 && { servername: host }),
-    ...(caFile !== undefined && { ca: readFileSync(caFile, 'utf8') }),
-  };
 }
 
 /** Number of turns of the event loop without a response that count as silence, and their minimum distance. */

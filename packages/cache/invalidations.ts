@@ -47,8 +47,8 @@ export class Invalidations {
 
   private async catchUp(): Promise<void> {
     await this.running;
-    // Other processes may not have sent their refused invalidations again yet.
-    this.everything ||= this.store.refusesWrites;
+    // Other processes may not have sent their refused invalidations again yet, and nobody knows which ones a failover lost.
+    this.everything ||= this.store.missesInvalidations;
     await this.sendInvalidations(true);
   }
 
@@ -78,6 +78,7 @@ export class Invalidations {
       return await this.entries.invalidate(ids, floor, returning);
     } catch {
       // Without a primary there is no floor. The cached values can still be deleted.
+      if (everything) await this.entries.dropGeneration();
       if (!returning && ids.length > 0) await this.entries.dropBlindly(ids);
       return false;
     }

@@ -150,6 +150,11 @@ export class SharedEntries {
     return dropped !== undefined && (await this.settle(floor, true)) !== undefined;
   }
 
+  /** Invalidates all entries and the filter without a floor: the next load creates a new generation. */
+  async dropGeneration(): Promise<void> {
+    await this.store.attempt('del', (redis) => redis.del(this.spaceKey, this.knownKey));
+  }
+
   /** Creates the generation if it is missing; `raise` raises the floor of an existing one. */
   async settle(floor: PositionKey, raise: boolean): Promise<CacheGeneration | undefined> {
     const answer = await this.store.attempt('cacheSpace', (redis) =>

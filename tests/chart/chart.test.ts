@@ -186,6 +186,7 @@ describe('the chart', () => {
       ],
     ],
     ['begin with rediss://', ['redis.externalUrl="redis://redis"', 'redis.caSecret="ca"']],
+    ['such as redis://mymaster', ['redis.sentinels=["sentinel:26379"]']],
     ['networkPolicy.metricsFrom', ['monitoring.serviceMonitor.enabled=true']],
     ['podSelektor', ['networkPolicy.metricsFrom=[{"podSelektor":{}}]']],
     ['postgrse', ['pods.overrides={"postgrse":{}}']],
@@ -213,6 +214,15 @@ describe('the chart', () => {
     ]);
     expect(Object.fromEntries(placed)).toMatchObject({ postgres: { disk: 'ssd' }, order: undefined });
     expect(rendered.match(/name: HTTPS_PROXY/g)).toHaveLength(7);
+  });
+
+  it('tells the services the Sentinels of Redis, and lets them reach their ports', () => {
+    const rendered = render(
+      undefined,
+      'redis={"externalUrl":"redis://mymaster","sentinels":["a:26379","b:26379"]}',
+    );
+    expect(rendered).toMatch(/TRISTATE_REDIS_SENTINELS\s+value: "a:26379,b:26379"/);
+    expect(rendered).toMatch(/port: 6379 }\s+- { protocol: TCP, port: 26379 }\n---/);
   });
 
   it('names all its images for registries', () => {

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { Cache } from '#cache/cache.js';
 import type { CacheRequirement, CacheOptions, CacheSource, Found, Loaded } from '#cache/cache-options.js';
 import { CacheStore, SilenceWatch } from '#cache/cache-store.js';
+import type { RedisConfig } from '#service-kit/config/process-config.js';
 import type { Metrics } from '#service-kit/metrics/metrics.js';
 import { startPosition, type Position } from '#database/postgres/position.js';
 import type { CacheProtection, CacheProtections } from '#contract/control/settings.js';
@@ -144,12 +145,12 @@ type Parts = ConstructorParameters<typeof Cache>[0];
 const patientTurns = 100;
 
 export async function newCachingProcess<Value>(
-  redisUrl: string,
+  redis: string | RedisConfig,
   makeCache: (parts: Parts) => Cache<Value>,
   watch = new SilenceWatch(patientTurns),
 ): Promise<ProcessForTest<Value>> {
   const metrics = newMetricsForTest();
-  const store = new CacheStore({ url: redisUrl }, metrics, silent, watch);
+  const store = new CacheStore(typeof redis === 'string' ? { url: redis } : redis, metrics, silent, watch);
   const switches = allOn();
   let aheadMs = 0;
   const cache = makeCache({

@@ -38,12 +38,13 @@ interface Server {
 async function withRedis(
   work: (server: Server) => Promise<void>,
   args: readonly string[] = [],
+  lines: readonly string[] = [],
 ): Promise<void> {
   const [port = 0, unusedPort = 0] = await findFreePorts(2);
   // A node of a cluster also listens 10,000 ports higher.
   if (args.includes('--cluster-enabled') && (await probePort(port + 10_000)) !== 'free')
     return withRedis(work, args);
-  const configuration = ['bind 127.0.0.1', `port ${port}`];
+  const configuration = ['bind 127.0.0.1', `port ${port}`, ...lines];
   await withProgram({ program: 'redis-server', port, configuration, args }, async (folder) => {
     const direct = new Redis(port, '127.0.0.1', { lazyConnect: true });
     await work({ port, unusedPort, folder, direct }).finally(() => direct.disconnect());
@@ -131,6 +132,86 @@ describe('a Redis that refuses writes', () => {
   );
 });
 
+/** A primary, its replica, and a Sentinel that watches them. */
+function withSentinel(work: (servers: Record<'primary' | 'replica' | 'sentinel', Server>) => Promise<void>) {
+  const withoutDelay = ['repl-diskless-sync-delay 0'];
+  const withReplica = (primary: Server) =>
+    withRedis(async (replica) => {
+      await replica.direct.replicaof('127.0.0.1', primary.port);
+      await waitUntil(
+        'a replica',
+        deadlineMs,
+        async () => (await primary.direct.info()).includes('state=online') || undefined,
+      );
+      const watch = [
+        `sentinel monitor shop 127.0.0.1 ${primary.port} 1`,
+        'sentinel down-after-milliseconds shop 2000',
+      ];
+      await withRedis((sentinel) => work({ primary, replica, sentinel }), ['--sentinel'], watch);
+    });
+  return withRedis(withReplica, [], withoutDelay);
+}
+
+describe('Redis under Sentinel', () => {
+  /** A Sentinel that got no CPU time for 2 s waits for 30 s. */
+  const failoverMs = 100_000;
+  const kill: Change = async ({ direct }) => {
+    process.kill(Number(/process_id:(\d+)/.exec(await direct.info('server'))?.[1]), 'SIGKILL');
+    direct.disconnect();
+  };
+
+  it.each(['is killed', 'hands over while the database is down'])(
+    'hides no write if the primary %s, and its replica lacks the invalidations',
+    (fate) =>
+      withSentinel(async ({ primary, replica, sentinel }) => {
+        const source = new SourceWithFilter();
+        source.write('MUG', 990);
+        const config = {
+          url: 'redis://shop',
+          sentinels: [sentinel.unusedPort, sentinel.port].map((port) => `127.0.0.1:${port}`),
+        };
+        const newProcess = () => newCachingProcess(config, (parts) => new Cache(parts, options, source));
+        const [reader, writer] = await Promise.all([newProcess(), newProcess()]);
+        opened.push(reader, writer);
+        await Promise.all([writer.read('MUG'), writer.read('ABSENT')]);
+        await waitUntil(
+          'a replica with the entry and the filter, which the Sentinel knows',
+          deadlineMs,
+          async () => {
+            const known = String(await sentinel.direct.call('SENTINEL', 'replicas', 'shop')).includes(
+              'master-link-status,ok',
+            );
+            const hasFilter = await replica.direct.hexists(`${options.name}@known`, '@complete');
+            return (known && hasFilter && (await replica.direct.get('product:MUG'))) || undefined;
+          },
+        );
+
+        // The replica cannot log in any more.
+        await replica.direct.config('SET', 'masteruser', 'nobody', 'masterauth', 'wrong');
+        await primary.direct.call('CLIENT', 'KILL', 'TYPE', 'replica');
+        await writer.cache.announce(['ABSENT', 'NEW']);
+        for (const sku of ['MUG', 'ABSENT', 'NEW']) source.write(sku, 1);
+        await writer.cache.invalidate(['MUG', 'ABSENT', 'NEW']);
+        writer.close();
+        expect(await replica.direct.get('product:MUG')).toMatch(/^V.*990/);
+
+        if (fate === 'is killed') await kill(primary);
+        else {
+          source.failure = new Error('no primary');
+          await sentinel.direct.call('SENTINEL', 'failover', 'shop');
+        }
+        await waitUntil('the new primary', failoverMs, async () => {
+          const info = await reader.store.run('info', (redis) => redis.info('server'));
+          return info?.includes(`tcp_port:${replica.port}`) || undefined;
+        });
+        source.failure = undefined;
+        expect(await pricesAt(reader)).toEqual([1, 1, 1]);
+        expect(await reader.read('MUG')).toMatchObject({ from: 'cache', value: { priceMinor: 1 } });
+      }),
+    2 * failoverMs,
+  );
+});
+
 describe('an external Redis', () => {
   it.each(['has vanished', 'is a replica'])('is followed to its new primary if the old one %s', (fate) =>
     withRedis((old) =>
@@ -154,7 +235,7 @@ describe('an external Redis', () => {
   ])('is refused at the start if it is a %s', (kind, args) =>
     withRedis(async ({ port }) => {
       const store = openStore(`redis://127.0.0.1:${port}`);
-      await expect(store.requireSupported()).rejects.toThrow(`${kind}, which is not supported`);
+      await expect(store.requireSupported()).rejects.toThrow(`${kind}, which`);
       expect(store.up).toBe(false);
     }, args),
   );

@@ -83,6 +83,9 @@ Environment of a process, in the order of tools/launcher/services.ts; a test com
 {{- with include "tristate.redisUrl" .root -}}
 {{- $plain = append $plain (list "TRISTATE_REDIS_URL" .) -}}
 {{- end -}}
+{{- with $values.redis.sentinels -}}
+{{- $plain = append $plain (list "TRISTATE_REDIS_SENTINELS" (join "," .)) -}}
+{{- end -}}
 {{- if and $values.redis.externalUrl $values.secrets.existingRedis -}}
 {{- $plain = append $plain (list "TRISTATE_REDIS_PASSWORD_FILE" "/run/tristate/redis/password") -}}
 {{- end -}}

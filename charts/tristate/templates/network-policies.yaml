@@ -85,6 +85,9 @@ spec:
     # The address of an external Redis is unknown here, so only its port is restricted.
     - ports:
         - { protocol: TCP, port: {{ (urlParse .Values.redis.externalUrl).host | splitList ":" | last | int | default 6379 }} }
+        {{- range regexFindAll ":[0-9]+" (join "," .Values.redis.sentinels) -1 | uniq }}
+        - { protocol: TCP, port: {{ trimPrefix ":" . }} }
+        {{- end }}
     {{- end }}
     {{- range include "tristate.collectorPorts" . | splitList "," | compact }}
     # As for Redis.

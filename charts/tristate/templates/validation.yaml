@@ -79,6 +79,9 @@
 {{- fail "postgres.enabled is false: set postgres.replicas and services.database-failover.replicas to 0, since an external database has its own failover" -}}
 {{- end -}}
 {{- end -}}
+{{- if and .Values.redis.sentinels (not .Values.redis.externalUrl) -}}
+{{- fail "redis.sentinels is set: set redis.externalUrl to the master name that they know, such as redis://mymaster" -}}
+{{- end -}}
 {{- if and .Values.redis.caSecret (not (hasPrefix "rediss://" .Values.redis.externalUrl)) -}}
 {{- fail "redis.caSecret is set, but redis.externalUrl does not begin with rediss://, which encrypts the connection" -}}
 {{- end -}}

@@ -124,7 +124,10 @@ export interface HeartbeatConfig {
 }
 
 export interface RedisConfig {
+  /** With Sentinels, its host is the name under which they know the primary. */
   readonly url: string;
+  /** HOST:PORT of each Sentinel. */
+  readonly sentinels?: readonly string[] | undefined;
   /** Read for each connection, so that a new password needs no restart. */
   readonly passwordFile?: string | undefined;
   /** Certificate of the authority that has signed that of the server; a public one by default. */
@@ -200,8 +203,14 @@ const environmentSchema = z.object({
   TRISTATE_REDIS_URL: z
     .url({
       protocol: /^rediss?$/,
-      error: 'must be the redis:// or rediss:// URL of one server; Sentinel and Cluster are not supported',
+      error:
+        'must be the redis:// or rediss:// URL of one server, or of the master name that TRISTATE_REDIS_SENTINELS know',
     })
+    .optional(),
+  TRISTATE_REDIS_SENTINELS: z
+    .string()
+    .transform((text) => text.split(/[\s,]+/).filter((part) => part !== ''))
+    .pipe(z.array(z.string().regex(/^[\w.-]+:\d{1,5}$/, 'must be HOST:PORT,HOST:PORT')))
     .optional(),
   TRISTATE_REDIS_PASSWORD_FILE: z.string().min(1).optional(),
   TRISTATE_REDIS_CA_FILE: z.string().min(1).optional(),
@@ -304,9 +313,14 @@ export function readProcessConfig(
 }
 
 function redisConfig(env: z.infer<typeof environmentSchema>): RedisConfig | undefined {
-  const { TRISTATE_REDIS_URL: url } = env;
+  const { TRISTATE_REDIS_URL: url, TRISTATE_REDIS_SENTINELS: sentinels } = env;
   if (url === undefined) return undefined;
-  return { url, passwordFile: env.TRISTATE_REDIS_PASSWORD_FILE, caFile: env.TRISTATE_REDIS_CA_FILE };
+  return {
+    url,
+    sentinels,
+    passwordFile: env.TRISTATE_REDIS_PASSWORD_FILE,
+    caFile: env.TRISTATE_REDIS_CA_FILE,
+  };
 }
 
 function databaseFailoverConfig(env: z.infer<typeof environmentSchema>): DatabaseFailoverConfig | undefined {

@@ -68,7 +68,7 @@ const localValues: readonly (readonly [RegExp, Obstacle])[] = [
     /^postgres\.(enabled$|external\.)/,
     () => 'a shop on this machine keeps its data in a PostgreSQL of its own',
   ],
-  [/^redis\.(externalUrl|caSecret)$/, () => 'a shop on this machine uses only a Redis of its own'],
+  [/^redis\.(externalUrl|sentinels|caSecret)$/, () => 'a shop on this machine uses only a Redis of its own'],
   [
     /^(store\.(user|prefix|caSecret|clientCertSecret)|secrets\.existingStore)$/,
     () => 'the variables TRISTATE_STORE_* configure etcd on this machine (docs/store.md)',

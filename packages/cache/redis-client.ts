@@ -1,0 +1,63 @@
+import { readFileSync } from 'node:fs';
+import { isIP } from 'node:net';
+import type { ConnectionOptions } from 'node:tls';
+import { Redis, type RedisOptions } from 'ioredis';
+import type { RedisConfig } from '#service-kit/config/process-config.js';
+import { scripts, type Scripts } from './scripts.js';
+
+export type ScriptedRedis = Redis & Scripts;
+
+const connectTimeoutMs = 1_000;
+const maxReconnectMs = 1_000;
+
+/** A client with the cache's scripts, which reconnects without end. */
+export function newScriptedRedis(config: RedisConfig, commandTimeout: number): ScriptedRedis {
+  const { passwordFile, caFile, sentinels = [] } = config;
+  const url = new URL(config.url);
+  const readPassword = (): string =>
+    passwordFile === undefined ? decodeURIComponent(url.password) : readFileSync(passwordFile, 'utf8').trim();
+  const isEncrypted = caFile !== undefined || url.protocol === 'rediss:';
+  const tls = isEncrypted ? { ...(caFile !== undefined && { ca: readFileSync(caFile, 'utf8') }) } : undefined;
+  const prepareRetry = (attempt: number): number => {
+    if (passwordFile !== undefined) redis.options.password = redis.options.sentinelPassword = readPassword();
+    return Math.min(maxReconnectMs, 50 * 2 ** Math.min(attempt, 10));
+  };
+  const redis: Redis = new Redis(config.url, {
+    commandTimeout,
+    password: readPassword(),
+    sentinelPassword: readPassword(),
+    ...(sentinels.length > 0
+      ? sentinelOptions(url, sentinels, tls)
+      : tls && { tls: withServerName(tls, url) }),
+    connectTimeout: connectTimeoutMs,
+    // Without a connection, commands fail at once instead of queueing.
+    enableOfflineQueue: false,
+    maxRetriesPerRequest: 0,
+    retryStrategy: prepareRetry,
+    sentinelRetryStrategy: prepareRetry,
+  });
+  for (const [name, { lua, numberOfKeys }] of Object.entries(scripts)) {
+    redis.defineCommand(name, numberOfKeys === undefined ? { lua } : { lua, numberOfKeys });
+  }
+  return redis as ScriptedRedis;
+}
+
+function sentinelOptions(url: URL, addresses: readonly string[], tls: ConnectionOptions | undefined) {
+  return {
+    name: url.hostname,
+    sentinels: addresses.map((address) => {
+      const [host = '', port] = address.split(':');
+      return { host, port: Number(port) };
+    }),
+    sentinelCommandTimeout: connectTimeoutMs,
+    // A former primary accepts writes until a Sentinel demotes it. This leaves it as soon as they announce its successor.
+    failoverDetector: true,
+    ...(tls && { tls, sentinelTLS: tls, enableTLSForSentinelMode: true }),
+  } satisfies RedisOptions;
+}
+
+/** Providers choose the database by the server name (SNI), which ioredis does not send by itself. */
+function withServerName(tls: ConnectionOptions, url: URL): ConnectionOptions {
+  const host = url.hostname.replace(/^\[|\]$/g, '');
+  return { ...tls, ...(isIP(host) === 0 && { servername: host }) };
+}

@@ -30,6 +30,8 @@ annotations:
       description: Alerts for Prometheus, and the timing of probes.
     - kind: added
       description: Global values, use as a dependency, blank keys, and user ids that OpenShift assigns.
+    - kind: added
+      description: With evolve.enabled, an upgrade to a later stage carries the data.
     - kind: security
       description: nginx 1.30, the stable line.
     - kind: fixed

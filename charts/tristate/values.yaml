@@ -344,6 +344,13 @@ persistence:
   # true: `helm uninstall` keeps the volumes.
   retainOnUninstall: true
 
+# true: an upgrade to a later stage carries the data to the databases of that stage, in a Job. Writes fail meanwhile, and
+# the former databases stay read-only. false: stages 8 and 10 open databases of their own.
+evolve:
+  enabled: false
+  # Stage before the upgrade, for tools that cannot look into the cluster, such as Argo CD. 0: none.
+  fromStage: 0
+
 # Web console. It observes the shop, and is none of its services. `kubectl port-forward` opens it: no Ingress and
 # no HTTPRoute leads to it.
 console:

@@ -8,6 +8,7 @@ import { waitUntil } from '../e2e/wait-until.js';
 import { helm, kubectl, namespace, run, tristate } from './commands.js';
 import { loadChecks } from './load-checks.js';
 import { useOperatorDatabase } from './operator-database.js';
+import { RegularCustomer } from './regular-customer.js';
 import { Visitors } from './visitors.js';
 
 const ofShop = 'app.kubernetes.io/instance=shop';
@@ -33,10 +34,11 @@ const nodesSchema = z.object({
 const databaseSchema = z.object({ primary: z.string().nullable() });
 
 type Pod = z.infer<typeof podSchema>;
-type Check = [name: string, check: () => Promise<string | void>];
+type Check = [name: string, check: () => Promise<string | void>, needs?: { installation: false }];
 
 const upgrade = (chart: string, ...args: string[]): Promise<string> =>
   helm('upgrade', 'shop', chart, '--reset-then-reuse-values', '--wait', '--timeout', '10m', ...args);
+const overlayOf = (stage: string): string[] => ['--values', path.join(chartFolder, `stages/${stage}.yaml`)];
 const rollback = (): Promise<string> => helm('rollback', 'shop', '--wait', '--timeout', '10m');
 
 /** The chart in a namespace of its own, where Pod Security `restricted` is enforced. */
@@ -61,6 +63,7 @@ export class ChartChecks {
       ['new database passwords are used without a restart', () => this.changePasswords()],
       ['all invariants hold', () => tristate('verify').then(() => undefined)],
       ['only volumes remain of a removed release', () => this.uninstall()],
+      ['an order of stage 4 is carried to stages 8 and 10', () => this.evolve(), { installation: false }],
       ['a second sync of the rendered chart replaces no pod', () => this.sync()],
       ['a PostgreSQL like that of CloudNativePG keeps the data', () => useOperatorDatabase()],
     ];
@@ -75,12 +78,22 @@ export class ChartChecks {
     await run('kubectl', 'delete', 'namespace', namespace, '--ignore-not-found');
   }
 
-  private async install(): Promise<string> {
+  async createNamespace(): Promise<void> {
     await this.remove();
     await run('kubectl', 'create', 'namespace', namespace);
     await run('kubectl', 'label', 'namespace', namespace, 'pod-security.kubernetes.io/enforce=restricted');
+  }
+
+  private async install(): Promise<string> {
+    const seconds = await this.installRelease();
+    await helm('test', 'shop');
+    return `${(await pods()).length} pods are ready after ${seconds} s`;
+  }
+
+  /** @returns the seconds until all pods are ready */
+  private async installRelease(...options: string[]): Promise<number> {
     // A forwarded port would end with the pod of the front door.
-    const values = ['--set', 'exposure.serviceType=NodePort'];
+    const values = ['--set', 'exposure.serviceType=NodePort', ...options];
     const startedAtMs = performance.now();
     await helm('install', 'shop', chartFolder, ...values, '--wait', '--timeout', '10m');
     const seconds = Math.round((performance.now() - startedAtMs) / 1_000);
@@ -97,8 +110,7 @@ export class ChartChecks {
       'jsonpath={.spec.ports[0].nodePort}',
     );
     this.url = `http://${host}:${port}`;
-    await helm('test', 'shop');
-    return `${(await pods()).length} pods are ready after ${seconds} s`;
+    return seconds;
   }
 
   /** Needs a network that enforces NetworkPolicies. */
@@ -214,7 +226,7 @@ export class ChartChecks {
 
   private async changeStages(): Promise<void> {
     for (const stage of ['08-database-split', '04-load-balancer']) {
-      await upgrade(chartFolder, '--values', path.join(chartFolder, `stages/${stage}.yaml`));
+      await upgrade(chartFolder, ...overlayOf(stage));
       await tristate('order');
       await rollback();
       await tristate('order');
@@ -222,7 +234,7 @@ export class ChartChecks {
   }
 
   private async uninstall(): Promise<void> {
-    await helm('uninstall', 'shop', '--wait');
+    await helm('uninstall', 'shop', '--wait', '--ignore-not-found');
     const objects = ['all,secrets,configmaps,networkpolicies', '--selector', ofShop];
     let left = '';
     // Helm does not wait for the pods of a StatefulSet.
@@ -235,6 +247,22 @@ export class ChartChecks {
       },
       () => left,
     );
+  }
+
+  /** In a release of its own, since the later stages must have no data yet. */
+  private async evolve(): Promise<string> {
+    await this.uninstall();
+    await this.installRelease(...overlayOf('04-load-balancer'), '--set', 'evolve.enabled=true');
+    const customer = await RegularCustomer.open(this.url);
+    const figures: string[] = [];
+    for (const stage of ['08-database-split', '10-services']) {
+      const stop = await customer.orderDuring(() => upgrade(chartFolder, ...overlayOf(stage)));
+      await customer.requireAllOrders();
+      await tristate('verify');
+      figures.push(`to ${stage}, ${stop}`);
+    }
+    await this.uninstall();
+    return figures.join('; ');
   }
 
   /** As Argo CD does, with the Secrets and values of docs/kubernetes.md. */

@@ -15,7 +15,7 @@ export async function main(args: readonly string[]): Promise<void> {
     .description(
       'Installs the chart on Kubernetes, crashes, upgrades and drains it, and counts failed requests.',
     )
-    .argument('[pattern]', 'run only the checks whose name matches, after the installation')
+    .argument('[pattern]', 'run only the checks whose name matches, after the installation if they need it')
     .option('--context <name>', 'context of kubectl, whose nodes have the image tristate:0.2.0')
     .option('--keep', 'keep the new cluster until Ctrl-C, instead of any check')
     .addHelpText(
@@ -54,7 +54,11 @@ async function testCluster(pattern = '', { context, keep = false }: Options): Pr
     steps.containers = checks;
     const [install, ...others] = checks.all();
     const chosen = others.filter(([name]) => new RegExp(pattern, 'i').test(name));
-    for (const [name, check] of [install, ...chosen]) await steps.run(name, check);
+    const needsInstallation =
+      chosen.length === 0 || chosen.some(([, , needs]) => needs?.installation !== false);
+    await checks.createNamespace();
+    for (const [name, check] of needsInstallation ? [install, ...chosen] : chosen)
+      await steps.run(name, check);
     await checks.remove();
     steps.printCount();
   } finally {

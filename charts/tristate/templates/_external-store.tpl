@@ -28,12 +28,7 @@ a new database failover are active together. Version 0.1 used /tristate/, withou
 secrets.existingKeys, never sees what is installed. Takes (dict "root" $ "installed" STATEFULSET).
 */}}
 {{- define "tristate.storePrefix" -}}
-{{- $variables := dict -}}
-{{- range $container := dig "spec" "template" "spec" "containers" list .installed -}}
-{{- range $container.env -}}
-{{- $_ := set $variables .name .value -}}
-{{- end -}}
-{{- end -}}
+{{- $variables := include "tristate.variablesOf" .installed | fromJson -}}
 {{- $urls := get $variables "TRISTATE_STORE_URLS" -}}
 {{- $usesEtcd := and $urls (not (contains (printf "//%s-store-1." (include "tristate.fullname" .root)) $urls)) -}}
 {{- $default := printf "/tristate/shops/%s/%s/" .root.Release.Namespace .root.Release.Name -}}

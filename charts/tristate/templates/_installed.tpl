@@ -91,3 +91,14 @@ Takes (dict "isOpenShift" ANY "installed" STATEFULSET).
 {{- .global -}}
 {{- end -}}
 {{- end -}}
+
+{{/* Variables of a workload's containers, as a JSON object. Takes a StatefulSet. */}}
+{{- define "tristate.variablesOf" -}}
+{{- $variables := dict -}}
+{{- range $container := dig "spec" "template" "spec" "containers" list . -}}
+{{- range $container.env -}}
+{{- $_ := set $variables .name .value -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $variables -}}
+{{- end -}}

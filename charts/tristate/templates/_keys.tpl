@@ -69,3 +69,19 @@ emptyDir:
   sizeLimit: 1Mi
 {{- end }}
 {{- end -}}
+
+{{/*
+Password of a database role, in base64: the installed one, or a new one that is the same in all templates. Takes (dict
+"root" $ "role" NAME).
+*/}}
+{{- define "tristate.password" -}}
+{{- if not (hasKey .root "passwords") -}}
+{{- $secret := lookup "v1" "Secret" .root.Release.Namespace (include "tristate.databaseSecret" .root) | default dict -}}
+{{- $_ := set .root "passwords" (dig "data" dict $secret) -}}
+{{- end -}}
+{{- $key := printf "%s.password" .role -}}
+{{- if not (get .root.passwords $key) -}}
+{{- $_ := set .root.passwords $key (randAlphaNum 40 | b64enc) -}}
+{{- end -}}
+{{- get .root.passwords $key -}}
+{{- end -}}

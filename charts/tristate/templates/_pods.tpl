@@ -196,3 +196,15 @@ inventory uses Redis. Takes (dict "root" $ "service" NAME "role" ROLE).
 {{- end }}
 {{- end }}
 {{- end -}}
+
+{{/* Egress rule of a NetworkPolicy. Takes $. */}}
+{{- define "tristate.dnsRule" -}}
+ports:
+  - { protocol: UDP, port: 53 }
+  - { protocol: TCP, port: 53 }
+  {{- if include "tristate.isOpenShift" . }}
+  # A policy sees the port of the DNS pods, not that of their Service.
+  - { protocol: UDP, port: 5353 }
+  - { protocol: TCP, port: 5353 }
+  {{- end }}
+{{- end -}}

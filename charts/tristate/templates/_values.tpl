@@ -18,7 +18,7 @@ workload. Every template begins with this, since Helm promises no order among th
 {{- end -}}
 {{- $common := omit $pods "overrides" -}}
 {{- $settings := dict -}}
-{{- range $workload := concat (keys .Values.services) (list "postgres" "store" "redis" "front-door" "console" "load" "traffic" "test") -}}
+{{- range $workload := concat (keys .Values.services) (list "postgres" "store" "redis" "front-door" "console" "load" "traffic" "test" "evolve") -}}
 {{- $_ := set $settings $workload $common -}}
 {{- with get $pods.overrides $workload -}}
 {{- $_ := set $settings $workload (mergeOverwrite (deepCopy $common) .) -}}

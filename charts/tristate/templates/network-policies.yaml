@@ -17,14 +17,7 @@ spec:
       {{- include "tristate.selector" (dict "root" . "component" "") | nindent 6 }}
   policyTypes: [Ingress, Egress]
   egress:
-    - ports:
-        - { protocol: UDP, port: 53 }
-        - { protocol: TCP, port: 53 }
-        {{- if include "tristate.isOpenShift" . }}
-        # A policy sees the port of the DNS pods, not that of their Service.
-        - { protocol: UDP, port: 5353 }
-        - { protocol: TCP, port: 5353 }
-        {{- end }}
+    - {{- include "tristate.dnsRule" . | nindent 6 }}
 ---
 # The HTTP ports of the services: for nginx, probes and REST calls.
 apiVersion: networking.k8s.io/v1

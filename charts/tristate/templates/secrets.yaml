@@ -39,7 +39,6 @@ data:
   callers.json: {{ $callers | toJson | b64enc | quote }}
 {{- end }}
 {{- if not .Values.secrets.existingDatabase }}
-{{- $found := dig "data" dict (lookup "v1" "Secret" .Release.Namespace (printf "%s-database" $fullname) | default dict) }}
 {{- $roles := concat (list "postgres" "replicator" "failover") (splitList "," (include "tristate.orderDatabases" .)) }}
 {{- range $values := .Values.services }}
 {{- with $values.database }}
@@ -56,7 +55,7 @@ metadata:
 type: Opaque
 data:
   {{- range $role := $roles | uniq | sortAlpha }}
-  {{ $role }}.password: {{ default (randAlphaNum 40 | b64enc) (get $found (printf "%s.password" $role)) | quote }}
+  {{ $role }}.password: {{ include "tristate.password" (dict "root" $root "role" $role) | quote }}
   {{- end }}
 {{- end }}
 {{- if .Values.serviceAccount.create }}

@@ -1,0 +1,72 @@
+{{/*
+The stage of a shop and the databases of its contexts, as JSON:
+{"stage": 7, "databases": {"account": ["shop"], "inventory": ["shop"], "orders": ["shop"]}}. Takes the values.
+*/}}
+{{- define "tristate.dataOfValues" -}}
+{{- $services := .services -}}
+{{- $shared := list $services.monolith.database -}}
+{{- $databases := dict "account" $shared "inventory" $shared "orders" $shared -}}
+{{- if or (eq (int $services.monolith.replicas) 0) .postgres.split -}}
+{{- $orders := splitList "," (include "tristate.orderDatabases" (dict "Values" .)) -}}
+{{- $databases = dict "account" (list $services.account.database) "inventory" (list $services.inventory.database) "orders" $orders -}}
+{{- end -}}
+{{- dict "stage" (int .stage.number) "databases" $databases | toJson -}}
+{{- end -}}
+
+{{/* The same of the installed release, from the variables of its services; {} without access to the cluster. Takes $. */}}
+{{- define "tristate.installedData" -}}
+{{- $data := dict -}}
+{{- range $context, $service := dict "account" "account" "inventory" "inventory" "orders" "order" -}}
+{{- $installed := dict -}}
+{{- range $name := list "monolith" $service -}}
+{{- $name = include "tristate.statefulSetName" (dict "root" $ "service" $name) -}}
+{{- $installed = $installed | default (lookup "apps/v1" "StatefulSet" $.Release.Namespace $name) -}}
+{{- end -}}
+{{- with include "tristate.variablesOf" ($installed | default dict) | fromJson -}}
+{{- $listed := regexFind (printf "%s=[^;]+" $context) (get . "TRISTATE_DATABASE_CONTEXTS") | trimPrefix (print $context "=") -}}
+{{- $names := $listed | default (.TRISTATE_DATABASE_URL | splitList "?" | first | base) | splitList "," -}}
+{{- $data = merge $data (dict "stage" (int .TRISTATE_STAGE) "databases" (dict $context $names)) -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $data -}}
+{{- end -}}
+
+{{/* The same of the shop before this upgrade; {} if it is unknown. Takes $. */}}
+{{- define "tristate.formerData" -}}
+{{- $installed := include "tristate.installedData" . -}}
+{{- if or (fromJson $installed) (not .Values.evolve.fromStage) -}}
+{{- $installed -}}
+{{- else -}}
+{{- range .Files.Glob (printf "stages/%02d-*.yaml" (int .Values.evolve.fromStage)) -}}
+{{- include "tristate.dataOfValues" (mergeOverwrite (deepCopy (omit $.Values "global")) (toString . | fromYaml)) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Fails for an upgrade that would leave data behind, although evolve.enabled asks for it. Takes (dict "root" $ "from" DATA "to" DATA). */}}
+{{- define "tristate.checkEvolve" -}}
+{{- $values := .root.Values -}}
+{{- if hasKey $values.services "evolve" -}}
+{{- fail "evolve.enabled is true, and its Job would share the labels of services.evolve: give that service another name" -}}
+{{- end -}}
+{{- if and (gt (int .from.stage) (int .to.stage)) (not (deepEqual .from.databases .to.databases)) -}}
+{{- fail (printf "evolve.enabled is true, but data cannot move back from stage %d to stage %d: set evolve.enabled to false to open the databases of stage %[2]d as they are" (int .from.stage) (int .to.stage)) -}}
+{{- end -}}
+{{- $leavesNode := and (eq (int .from.stage) 1) (eq $values.postgres.placement "apart") (eq (int $values.postgres.replicas) 0) -}}
+{{- if and $leavesNode $values.postgres.enabled (not $values.persistence.enabled) -}}
+{{- fail "evolve.enabled is true, but the PostgreSQL server of stage 1 has no volume, and would lose its data when its pod is replaced: install stage 1 with persistence.enabled, or go to a stage with replicas" -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Metadata of the hooks. Takes (dict "root" $ "weight" N): a lower weight is created first. */}}
+{{- define "tristate.evolveHook" -}}
+name: {{ include "tristate.fullname" .root }}-evolve
+labels:
+  {{- include "tristate.labels" (dict "root" .root "component" "evolve") | nindent 2 }}
+annotations:
+  helm.sh/hook: pre-upgrade
+  helm.sh/hook-weight: {{ quote .weight }}
+  # A failed Job remains, so that its logs can be read.
+  helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+  helm.sh/hook-output-log-policy: hook-succeeded,hook-failed
+{{- end -}}

@@ -1,0 +1,26 @@
+/**
+ * The Job with which `helm upgrade` carries the data to a later stage, while the former stage still runs.
+ *
+ * main.js PLAN
+ *
+ * PLAN is JSON, which charts/tristate/templates/evolve.yaml writes.
+ */
+import { createLogger } from '#service-kit/logging/logger.js';
+import { carryData } from '#services/monolith/carry-data.module.js';
+import { planSchema, urlOf } from './plan.js';
+import { createDatabases, findPrimary } from './primary.js';
+
+const logger = createLogger({ name: 'evolve', service: 'evolve', logLevel: 'info' });
+try {
+  const plan = planSchema.parse(JSON.parse(process.argv[2] ?? '{}'));
+  const primary = await findPrimary(plan);
+  await createDatabases(plan, primary);
+  const { from, to, toStage } = plan;
+  const startedAtMs = performance.now();
+  const carried = await carryData({ from, to, toStage, logger, urlOf: (name) => urlOf(plan, primary, name) });
+  const durationMs = Math.round(performance.now() - startedAtMs);
+  logger.info({ ...carried, durationMs }, `the data is in the databases of stage ${toStage}`);
+} catch (error) {
+  logger.fatal({ err: error }, error instanceof Error ? error.message : String(error));
+  process.exitCode = 1;
+}

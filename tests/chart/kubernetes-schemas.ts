@@ -50,6 +50,8 @@ export function unknownFields(objects: readonly KubernetesObject[]): string[] {
     noEmit: true,
     skipLibCheck: true,
     types: [],
+    // The default library has the types of browsers, which take longer to read than all objects.
+    lib: ['lib.es2020.d.ts'],
   };
   const host = ts.createCompilerHost(options);
   const files = ts.createCompilerHost(options);

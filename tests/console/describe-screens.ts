@@ -16,6 +16,7 @@ const screens = [
   '/orders/ORDER',
   '/stages',
   '/stages/STAGE',
+  '/grow/8',
   '/experiments',
   '/experiments/slow-instance',
   '/labs',

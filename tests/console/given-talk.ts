@@ -13,8 +13,8 @@ export class GivenTalk {
   ) {}
 
   /** @param operatorUrl the address that the launcher prints */
-  static async begin(browser: Browser, operatorUrl: string, language: string): Promise<GivenTalk> {
-    const speaker = await WatchedPage.open(browser, operatorUrl.replace('/#', `/talk?lang=${language}#`));
+  static async begin(browser: Browser, operatorUrl: string, language: string, name = 'outcomes'): Promise<GivenTalk> {
+    const speaker = await WatchedPage.open(browser, operatorUrl.replace('/#', `/talk?talk=${name}&lang=${language}#`));
     const projector = await speaker.openedWindow(() => speaker.page.locator('.talk > p button').click());
     projector.page.setDefaultTimeout(waitMs);
     const talk = new GivenTalk(speaker, projector);
@@ -30,7 +30,7 @@ export class GivenTalk {
   /** Turns the page with a remote control. */
   async next(): Promise<void> {
     const notes = this.speaker.page.locator('.notes');
-    const before = await notes.innerText();
+    const [before = ''] = (await notes.innerText()).split('\n');
     await this.screen.keyboard.press('PageDown');
     await notes.filter({ hasNotText: before }).waitFor();
     await this.readNotes();

@@ -1,5 +1,7 @@
 import type { FastifyInstance } from 'fastify';
-import type { ConsoleCapability } from '#contract/console/live.js';
+import { LauncherClient } from '#client/launcher-client.js';
+import type { ConsoleCapability, StageSwitch } from '#contract/console/live.js';
+import type { PlannedNode } from '#contract/console/stage-plans.js';
 import type { ConsoleConfig } from '#service-kit/config/console-config.js';
 import type { Logger } from '#service-kit/logging/logger.js';
 import { ExperimentFiles } from './runs/experiment-files.js';
@@ -22,10 +24,12 @@ import { Runs } from './runs/runs.js';
 import { Customers } from './shop/customers.js';
 import type { FaultParts } from './shop/order-faults.js';
 import { RunningShop } from './shop/running-shop.js';
+import { SalesTally } from './shop/sales-tally.js';
 import { serveShop } from './shop/shop-routes.js';
 import { OrderEvents } from './theatre/order-events.js';
 import { PlacedOrders } from './shop/placed-orders.js';
 import { serveTheatre } from './theatre/theatre-routes.js';
+import { Growth } from './stages/growth.js';
 import { serveRecording } from './stages/recording-routes.js';
 import { readStagePlans } from './stages/stage-plans.js';
 import { serveStages } from './stages/stage-routes.js';
@@ -35,11 +39,13 @@ import { serveStages } from './stages/stage-routes.js';
  * @param parent the launcher, if it has started this process
  */
 export function newConsole(config: ConsoleConfig, logger: Logger, parent: ParentChannel): FastifyInstance {
-  const sessions = new Sessions(config.adminToken);
-  const shop = new RunningShop(config.shopUrl, config.adminToken);
+  const { adminToken } = config;
+  const sessions = new Sessions(adminToken);
+  const shop = new RunningShop(config.shopUrl, adminToken);
   const customers = new Customers(shop.frontDoor, sessions);
   const placed = new PlacedOrders();
   const hub = new LiveHub();
+  const sales = newSalesTally(shop, hub);
   const app = newConsoleServer({ sessions, logger, publicUrl: config.publicUrl });
   app.get('/healthz', { config: { access: 'open' } }, () => ({ status: 'alive' }));
   serveSessions(app, sessions);
@@ -55,7 +61,7 @@ export function newConsole(config: ConsoleConfig, logger: Logger, parent: Parent
   const pauses = new OrderedPauses();
   const observer = new ShopObserver({
     shop,
-    adminToken: config.adminToken,
+    adminToken,
     hub,
     plans,
     pauses,
@@ -69,37 +75,49 @@ export function newConsole(config: ConsoleConfig, logger: Logger, parent: Parent
       if (shop.topology !== undefined) kinds.read().catch(() => undefined);
     },
   });
-  const launcher = new LauncherChannel(parent, (change) => {
-    const hasEnded = change.state === 'ready' || change.state === 'failed';
-    // A page that connects later must not show an old result. One that was hidden may still show the start.
-    const snapshot = { kind: 'stage-switch', ...(!hasEnded && { change }) } as const;
-    hub.publish({ kind: 'stage-switch', change }, () => snapshot);
+  const launcher: LauncherChannel = new LauncherChannel(parent, (change) => {
+    publishSwitch(hub, change);
+    if (change.state === 'ready') sales.reset();
     // After a failure, the former stage runs again, on other ports.
-    if (hasEnded) void observer.readTopology();
+    if (!launcher.isChanging) void observer.readTopology();
   });
   const runs = new Runs({ folder: config.runsFolder, commandLine, kinds, hub, shop, launcher, logger });
   serveRuns(app, runs, kinds);
   serveExperiments(app, new ExperimentFiles(commandLine, config.runsFolder), runs);
   serveRecording(app);
-  serveStages(app, { plans, shop, launcher, runs });
-  const { adminToken } = config;
-  const acts: ProcessActs = new ProcessActs({
-    shop,
-    pauses,
-    servers: () => observer.plannedServers,
-    launcher,
-    adminToken,
+  const growth = new Growth({
+    launcher: () => launcher.acts && new LauncherClient(launcher.acts.port, adminToken),
+    hub,
+    onSwitch: () => void observer.readTopology(),
   });
+  serveStages(app, { plans, shop, launcher, runs, growth });
+  const servers = (): readonly PlannedNode[] => observer.plannedServers;
+  const acts: ProcessActs = new ProcessActs({ shop, pauses, servers, launcher, adminToken });
   serveProcesses(app, acts);
-  serveShop(app, { shop, customers, placed, ...faultsBy(acts) });
+  serveShop(app, { shop, customers, placed, sales, ...faultsBy(acts) });
   serveTheatre(app, new OrderEvents(shop), placed);
   servePage(app);
   observer.start();
   app.addHook('onClose', () => {
     observer.close();
     runs.close();
+    growth.close();
   });
   return app;
+}
+
+function newSalesTally(shop: RunningShop, hub: LiveHub): SalesTally {
+  return new SalesTally(
+    () => shop.topology?.stage,
+    (sales) => hub.publish({ kind: 'sales', sales }),
+  );
+}
+
+function publishSwitch(hub: LiveHub, change: StageSwitch): void {
+  const hasEnded = change.state === 'ready' || change.state === 'failed';
+  // A page that connects later must not show an old result. One that was hidden may still show the start.
+  const snapshot = { kind: 'stage-switch', ...(!hasEnded && { change }) } as const;
+  hub.publish({ kind: 'stage-switch', change }, () => snapshot);
 }
 
 function faultsBy(acts: ProcessActs): Omit<FaultParts, 'shop'> {

@@ -1,3 +1,5 @@
+import type { EvolveRun } from '../evolve.js';
+import type { Outcome } from './attempt-outcome.js';
 import type { Counts, NodeState } from './pulse.js';
 import type { RunState } from './runs.js';
 
@@ -89,11 +91,32 @@ export interface StageSwitch {
   readonly lines: readonly string[];
 }
 
+/** The first order that a person placed in this console, as its customer last read it. */
+export interface FirstOrder {
+  readonly id: string;
+  readonly placedAtStage: number;
+  readonly state: 'confirmed' | 'lost' | 'unanswered';
+  readonly readAtStage: number;
+}
+
+/** What the console's visitors, real and simulated, have seen since the shop was started. */
+export interface Sales {
+  readonly confirmedOrders: number;
+  /** Requests of simulated visitors that ended in a failure or a timeout. */
+  readonly failedRequests: number;
+  /** Their requests in each of the latest seconds. */
+  readonly seconds: ReadonlyArray<Readonly<Record<Outcome, number>>>;
+  readonly firstOrder?: FirstOrder;
+}
+
 /** Events of `GET /api/live`. */
 export type LiveEvent =
   | { readonly kind: 'shop'; readonly shop: ShopDescription }
   | { readonly kind: 'frame'; readonly frame: Frame }
   | { readonly kind: 'faults'; readonly faults: readonly ActiveFault[] }
   | { readonly kind: 'run'; readonly run: RunState }
+  | { readonly kind: 'sales'; readonly sales: Sales }
+  /** The current or latest run of `evolve`, if there is one. */
+  | { readonly kind: 'evolve'; readonly run?: EvolveRun }
   /** Without a change, none is in progress. */
   | { readonly kind: 'stage-switch'; readonly change?: StageSwitch };

@@ -60,6 +60,8 @@ export function servePage(app: FastifyInstance): void {
     '/orders/:id',
     '/stages',
     '/stages/:number',
+    '/grow',
+    '/grow/:number',
     '/experiments',
     '/experiments/:name',
     '/labs',

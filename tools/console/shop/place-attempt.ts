@@ -35,7 +35,7 @@ export async function placeAttempt(
   return { ...describeAttempt(answer), afterMs: Math.round(performance.now() - startedAtMs) };
 }
 
-function describeAttempt(answer: Answer): Omit<Attempt, 'afterMs'> {
+export function describeAttempt(answer: Answer): Omit<Attempt, 'afterMs'> {
   if (answer.kind === 'unknown') {
     const ended = answer.reason.includes('ECONNREFUSED') ? 'unreachable' : 'no-response';
     return { ended, ...(answer.code !== undefined && { code: answer.code }) };

@@ -30,14 +30,16 @@ export class PlacedOrders {
     });
   }
 
-  attemptEnded(key: string, attempt: Attempt): void {
+  /** @returns whether this attempt is the first to find the order confirmed */
+  attemptEnded(key: string, attempt: Attempt): boolean {
     // `get()` would move the order to the top of the list.
     const order = this.orders.peek(key);
-    if (order === undefined) return;
+    if (order === undefined) return false;
     if (attempt.orderId !== undefined) order.gid = attempt.orderId;
-    if (order.waitedMs !== undefined) return;
+    if (order.waitedMs !== undefined) return false;
     order.outcome = outcomeOf(attempt, order.outcome);
     if (order.outcome !== 'timeout') order.waitedMs = this.nowMs() - order.atMs;
+    return order.outcome === 'success';
   }
 
   find(gid: string): PlacedOrder | undefined {

@@ -12,6 +12,7 @@ import { Sessions } from '../sessions/sessions.js';
 import { Customers } from './customers.js';
 import { PlacedOrders } from './placed-orders.js';
 import { RunningShop } from './running-shop.js';
+import { SalesTally } from './sales-tally.js';
 import { serveShop } from './shop-routes.js';
 
 /** Responses of the front door. A control plane that is paused gives none. */
@@ -43,7 +44,17 @@ beforeEach(async () => {
   paused = [];
   const pause = async (name: string): Promise<void> => void paused.push(name);
   const customers = new Customers(shop.frontDoor, sessions);
-  serveShop(console, { shop, customers, placed: new PlacedOrders(), pause, keepDown: pause });
+  serveShop(console, {
+    shop,
+    customers,
+    placed: new PlacedOrders(),
+    sales: new SalesTally(
+      () => 10,
+      () => undefined,
+    ),
+    pause,
+    keepDown: pause,
+  });
   url = await console.listen({ host: '127.0.0.1', port: 0 });
 });
 

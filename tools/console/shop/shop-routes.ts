@@ -11,6 +11,7 @@ import type { Customers } from './customers.js';
 import { causeFault, type FaultParts } from './order-faults.js';
 import { placeAttempt } from './place-attempt.js';
 import type { RunningShop } from './running-shop.js';
+import type { SalesTally } from './sales-tally.js';
 import { SimulatedVisitors } from './simulated-visitors.js';
 
 /** One product of each kind, one that is scarce, and one that is sold out. */
@@ -25,11 +26,12 @@ const invariantsWaitMs = 5_000;
 export interface ShopParts extends FaultParts {
   readonly customers: Customers;
   readonly placed: PlacedOrders;
+  readonly sales: SalesTally;
 }
 
 /** Routes with which a visitor shops, and with which an operator adds simulated visitors. */
 export function serveShop(app: FastifyInstance, parts: ShopParts): void {
-  const { shop, customers, placed } = parts;
+  const { shop, customers, placed, sales } = parts;
   const config = { access: 'visitor' } as const;
 
   app.get('/api/shop/products', { config }, async (request): Promise<Product[]> => {
@@ -55,11 +57,20 @@ export function serveShop(app: FastifyInstance, parts: ShopParts): void {
     placed.begin(order, shop.topology?.stage);
     // Fails only without a login, so that no order was sent.
     const attempt = await orUnavailable(placeAttempt(customer, order, correlationId));
-    placed.attemptEnded(order.key, attempt);
+    const { orderId = '' } = attempt;
+    if (placed.attemptEnded(order.key, attempt))
+      sales.countOrder(orderId, async () =>
+        (await customers.of(session)).call({
+          method: 'GET',
+          path: `/api/orders/${orderId}`,
+          // A replica that lags must not make the order look lost.
+          headers: { 'x-consistency': 'strong' },
+        }),
+      );
     return attempt;
   });
 
-  const visitors = new SimulatedVisitors(shop.frontDoor, customers);
+  const visitors = new SimulatedVisitors(shop.frontDoor, customers, sales);
   app.addHook('onClose', () => visitors.stop());
   app.post('/api/shop/traffic', (_request, reply) => {
     visitors.renew();

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { SalesTally } from './sales-tally.js';
 import { SimulatedVisitors } from './simulated-visitors.js';
 
 beforeEach(() => void jest.useFakeTimers());
@@ -10,7 +11,17 @@ function newVisitors(respond: () => Promise<never>) {
     sent.requests += 1;
     return respond();
   };
-  return { sent, visitors: new SimulatedVisitors({ call: send }, { of: send }) };
+  return {
+    sent,
+    visitors: new SimulatedVisitors(
+      { call: send },
+      { of: send },
+      new SalesTally(
+        () => 1,
+        () => undefined,
+      ),
+    ),
+  };
 }
 
 it('has one rate for any number of pages, and ends 3 s after the last one', async () => {

@@ -1,6 +1,7 @@
 import { useSignal } from '@preact/signals';
 import type { RunKind } from '#contract/console/run-kinds.js';
 import type { RunState } from '#contract/console/runs.js';
+import { RecordingButton, RecordingMark } from '../parts/recording.js';
 import { EarlierRuns } from '../runs/earlier-runs.js';
 import { RunControls } from '../runs/run-controls.js';
 import { latestRunOf, runOf } from '../runs/run-store.js';
@@ -8,25 +9,35 @@ import { LabHeader } from './lab-header.js';
 import type { LabView } from './lab-view.js';
 import { viewOf } from './lab-views.js';
 import { Steps } from './steps.js';
+import { hasRecording, useRecordedRun } from './use-recorded-run.js';
 import { Verdicts } from './verdicts.js';
 
 /** One lab: its question, its form, its steps, and its figures as they arrive. */
 export function LabPage({ kind }: { readonly kind: RunKind }) {
   const view = viewOf(kind);
   const t = view.texts();
-  const run = latestRunOf(kind.id);
+  const recorded = useRecordedRun(kind.id);
+  const run = recorded?.run ?? latestRunOf(kind.id);
   const beside = useSignal<string | undefined>(undefined);
   const other = runOf(beside.value);
   return (
     <div class="lab">
       <LabHeader {...t} />
-      <RunControls kind={kind} names={t} />
+      <RunControls kind={kind} names={t}>
+        {hasRecording(kind.id) && <RecordingButton />}
+      </RunControls>
+      {recorded !== undefined && (
+        <RecordingMark
+          recordedAt={new Date(recorded.run.startedAtMs).toISOString()}
+          reason={recorded.reason}
+        />
+      )}
       <Steps codes={kind.steps} run={run} texts={t.steps} />
       <div class={other === undefined ? 'results' : 'results compared'}>
         <Result view={view} run={run} />
         {other !== undefined && <Result view={view} run={other} />}
       </div>
-      <EarlierRuns kind={kind} latest={run} beside={beside} />
+      <EarlierRuns kind={kind} latest={latestRunOf(kind.id)} beside={beside} />
     </div>
   );
 }

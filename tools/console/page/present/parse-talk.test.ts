@@ -13,6 +13,10 @@ describe('a talk in a text file', () => {
     });
   });
 
+  it('begins a paragraph of the notes after an empty line', () => {
+    expect(parseTalk('/\nPressure.\n\n\nStep.\n\n')?.steps[0]?.notes).toBe('Pressure.\nStep.');
+  });
+
   it('marks the steps that begin without faults', () => {
     expect(parseTalk('/topology\n! heal\nAll is well.')?.steps).toEqual([
       { address: '/topology', notes: 'All is well.', heals: true },

@@ -13,7 +13,8 @@ export interface Talk {
 
 /**
  * Reads a talk from a text file. A line that begins with `/` is the address of a screen, the lines below it are the
- * notes. The line `! heal` is no note: it ends the faults of earlier steps. The first line that begins with `#` is the title. Undefined if the text has no address.
+ * notes, in which an empty line begins a paragraph. The line `! heal` is no note: it ends the faults of earlier steps.
+ * The first line that begins with `#` is the title. Undefined if the text has no address.
  */
 export function parseTalk(text: string): Talk | undefined {
   const steps: { address: string; notes: string[]; heals?: boolean }[] = [];
@@ -23,8 +24,8 @@ export function parseTalk(text: string): Talk | undefined {
     if (/^\/\S*$/.test(line)) steps.push({ address: line, notes: [] });
     else if (line.startsWith('#') && step === undefined) title ||= line.replace(/^#+\s*/, '');
     else if (step !== undefined && /^!\s*heal$/.test(line)) step.heals = true;
-    else if (step !== undefined && line !== '') step.notes.push(line);
+    else if (step !== undefined) step.notes.push(line === '' ? '\n' : line);
   }
   if (steps.length === 0) return undefined;
-  return { title, steps: steps.map((step) => ({ ...step, notes: step.notes.join(' ') })) };
+  return { title, steps: steps.map((step) => ({ ...step, notes: step.notes.join(' ').trim().replaceAll(/\s*\n\s*/g, '\n') })) };
 }

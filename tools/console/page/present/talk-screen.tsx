@@ -1,12 +1,24 @@
 import { useEffect } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
+import { newShopCommand } from '../grow/texts.js';
 import { addressOf, setParameters } from '../shell/address.js';
 import { translations } from '../shell/language.js';
-import { shop } from '../shell/live.js';
+import { evolveRun, shop } from '../shell/live.js';
 import { isOperator } from '../shell/session.js';
+import { useTraffic } from '../topology/use-traffic.js';
 import { blacken, isBlack, shownAddress } from './projector.js';
 import { ProcessActs } from './process-acts.js';
-import { current, goTo, isBuiltIn, openTalk, startedAtMs, talk } from './talk.js';
+import {
+  builtInName,
+  builtInTalk,
+  chooseTalk,
+  current,
+  goTo,
+  openTalk,
+  startedAtMs,
+  talk,
+  talkNames,
+} from './talk.js';
 
 const texts = translations(
   {
@@ -24,7 +36,11 @@ const texts = translations(
     unreadable: 'This file has no line with the address of a screen, such as /stages/4.',
     shows: 'The projector shows',
     needsStage: 'This talk needs stage 10:',
-    needsOperator: 'This talk injects faults. Open the address that this command prints:',
+    needsNewShop:
+      'This talk needs a new shop at stage 1, and otherwise plays recordings. Run this, and open the address that it prints:',
+    stepFailed: 'The live step failed. The projector plays its recording; go on as planned.',
+    talks: 'Talks',
+    needsOperator: 'This talk needs an operator. Open the address that this command prints:',
   },
   {
     explanation: '此窗口供演讲者使用。请在投影仪上打开另一个窗口，它与讲稿同步。',
@@ -41,7 +57,10 @@ const texts = translations(
     unreadable: '文件中没有页面地址，例如 /stages/4。',
     shows: '投影仪显示',
     needsStage: '此讲稿需要阶段 10：',
-    needsOperator: '此讲稿会注入故障。请打开以下命令输出的地址：',
+    needsNewShop: '此讲稿需要一家处于阶段 1 的新商店，否则只播放录像。请运行以下命令，并打开它输出的地址：',
+    stepFailed: '实时演进失败。投影仪正在播放录像，请照常继续。',
+    talks: '讲稿',
+    needsOperator: '此讲稿需要操作员会话。请打开以下命令输出的地址：',
   },
 );
 
@@ -51,7 +70,10 @@ export function Screen() {
   const { title, steps } = talk.value;
   const index = current.value;
   // A reload continues here.
-  useEffect(() => setParameters({ step: String(index + 1) }), [index]);
+  const name = builtInName.value;
+  useEffect(() => setParameters({ talk: name, step: String(index + 1) }), [name, index]);
+  // The counter keeps running, whatever the projector shows.
+  useTraffic(name === 'growth' && index > 0 && isOperator.value);
   const open = (): void => {
     const address = new URL(addressOf(steps[index]?.address ?? '/'), location.href);
     address.searchParams.set('present', '');
@@ -61,6 +83,7 @@ export function Screen() {
   const following = steps[index + 1];
   return (
     <div class="talk">
+      {index === 0 && <TalkChoice />}
       <h1>{title}</h1>
       <p class="muted">
         {t.explanation}{' '}
@@ -69,15 +92,6 @@ export function Screen() {
         </button>
       </p>
       <Needs />
-      <section class="now">
-        <p class="muted">
-          <Clock /> · {t.step(index + 1, steps.length)}
-          {shop.value?.stage !== undefined && ` · ${t.stage(shop.value.stage)}`}
-          {shownAddress.value !== undefined && ` · ${t.shows} ${shownAddress.value}`}
-        </p>
-        <p class="notes">{steps[index]?.notes}</p>
-        <p class="muted">{following === undefined ? t.end : t.following(following.notes)}</p>
-      </section>
       <section class="buttons">
         <button type="button" disabled={index === 0} onClick={() => goTo(index - 1)}>
           {t.back}
@@ -94,6 +108,15 @@ export function Screen() {
           {isBlack.value ? t.notBlack : t.black}
         </button>
       </section>
+      <section class="now">
+        <p class="muted">
+          <Clock /> · {t.step(index + 1, steps.length)}
+          {shop.value?.stage !== undefined && ` · ${t.stage(shop.value.stage)}`}
+          {shownAddress.value !== undefined && ` · ${t.shows} ${shownAddress.value}`}
+        </p>
+        <p class="notes">{steps[index]?.notes}</p>
+        <p class="muted">{following === undefined ? t.end : t.following(following.notes)}</p>
+      </section>
       <Outline />
       <ProcessActs />
       <OwnTalk />
@@ -101,13 +124,41 @@ export function Screen() {
   );
 }
 
-/** What the built-in talk lacks here. The speaker should learn it before the audience does. */
+function TalkChoice() {
+  return (
+    <div class="talk-choice" role="group" aria-label={texts().talks}>
+      {talkNames.map((name) => (
+        <button
+          key={name}
+          type="button"
+          aria-pressed={name === builtInName.value}
+          onClick={() => chooseTalk(name)}
+        >
+          {builtInTalk(name).title}
+        </button>
+      ))}
+    </div>
+  );
+}
+
+/** What a built-in talk lacks here. The speaker should learn it before the audience does. */
 function Needs() {
   const t = texts();
-  if (!isBuiltIn.value || shop.value === undefined) return null;
+  const name = builtInName.value;
+  if (name === undefined || shop.value === undefined) return null;
   return (
     <>
-      {shop.value.stage !== 10 && (
+      {name === 'growth' && current.value === 0 && shop.value.stage !== 1 && (
+        <p class="need" role="status">
+          {t.needsNewShop} <code>{newShopCommand}</code>
+        </p>
+      )}
+      {name === 'growth' && evolveRun.value?.state === 'failed' && (
+        <p class="need" role="status">
+          {t.stepFailed} <code>{evolveRun.value.error}</code>
+        </p>
+      )}
+      {name === 'outcomes' && shop.value.stage !== 10 && (
         <p class="need" role="status">
           {t.needsStage} <code>npx tristate up --stage 10</code>
         </p>

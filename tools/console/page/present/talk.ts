@@ -1,8 +1,9 @@
-import { computed, signal } from '@preact/signals';
+import { computed, effect, signal } from '@preact/signals';
 import { parameter } from '../shell/address.js';
 import { healAll } from '../shell/api.js';
-import { activeRun } from '../shell/live.js';
+import { activeRun, shop } from '../shell/live.js';
 import { isOperator } from '../shell/session.js';
+import { fifteenMinutes } from './fifteen-minutes.js';
 import { parseTalk, type Talk } from './parse-talk.js';
 import { onTurn, showOnProjector } from './projector.js';
 import { tenMinutes } from './ten-minutes.js';
@@ -12,9 +13,33 @@ const own = signal<Talk | undefined>(undefined);
 const step = signal(Number(parameter('step')) || 1);
 export const startedAtMs = performance.now();
 
-export const talk = computed((): Talk => own.value ?? parseTalk(tenMinutes()) ?? { title: '', steps: [] });
+const builtInTexts = { outcomes: tenMinutes, growth: fifteenMinutes } as const;
+export type TalkName = keyof typeof builtInTexts;
+export const talkNames = Object.keys(builtInTexts) as TalkName[];
 
-export const isBuiltIn = computed(() => own.value === undefined);
+const chosen = signal(talkNames.find((name) => name === parameter('talk')));
+
+// A shop that was started at stage 1 is there to grow.
+effect(() => {
+  if (shop.value?.stage === 1 && chosen.peek() === undefined) chosen.value = 'growth';
+});
+
+/** Undefined for a talk from a file. */
+export const builtInName = computed(() =>
+  own.value === undefined ? (chosen.value ?? 'outcomes') : undefined,
+);
+
+export function builtInTalk(name: TalkName): Talk {
+  return parseTalk(builtInTexts[name]()) ?? { title: '', steps: [] };
+}
+
+export const talk = computed((): Talk => own.value ?? builtInTalk(chosen.value ?? 'outcomes'));
+
+export function chooseTalk(name: TalkName): void {
+  own.value = undefined;
+  chosen.value = name;
+  goTo(0);
+}
 
 /** Index of the present step. */
 export const current = computed(() => Math.min(Math.max(step.value, 1), talk.value.steps.length) - 1);

@@ -65,10 +65,12 @@ export function describeNeed({ missing }: Pick<RunKind, 'missing'>): string | un
 interface ControlsProps {
   readonly kind: RunKind;
   readonly names: ParameterNames;
+  /** Further buttons. */
+  readonly children?: ComponentChildren;
 }
 
 /** The parameters of a run, and its start and stop. A disabled button has its reason beside it. */
-export function RunControls({ kind, names }: ControlsProps) {
+export function RunControls({ kind, names, children }: ControlsProps) {
   const t = texts();
   const isStarting = useSignal(false);
   const problem = useSignal<ApiError | undefined>(undefined);
@@ -107,6 +109,7 @@ export function RunControls({ kind, names }: ControlsProps) {
           {isStarting.value ? t.starting : t.run}
         </button>
       )}
+      {children}
       <div class="equivalent">
         <Command text={commandOf(kind, valuesOf(fields))} />
         <p role="status">

@@ -3,7 +3,7 @@ import { parameter, path } from './address.js';
 import { FaultBar } from './fault-bar.js';
 import { Header } from './header.js';
 import { language, translations } from './language.js';
-import { isConnected, shop, stageSwitch } from './live.js';
+import { evolveRun, isConnected, shop, stageSwitch } from './live.js';
 import { KeyHelp } from '../present/key-help.js';
 import { blacken, isBlack } from '../present/projector.js';
 import { screenName, screens } from './screens.js';
@@ -50,6 +50,7 @@ function Notices() {
   const t = texts();
   const change = stageSwitch.value;
   const isChanging = change !== undefined && change.state !== 'ready';
+  const isEvolving = evolveRun.value?.state === 'running';
   if (shop.value === undefined) return null;
   return (
     <>
@@ -59,7 +60,7 @@ function Notices() {
         </p>
       )}
       {isChanging && <StageSwitchNotice change={change} />}
-      {!isChanging && isConnected.value && shop.value.stage === undefined && (
+      {!isChanging && !isEvolving && isConnected.value && shop.value.stage === undefined && (
         <p class="notice" role="status">
           {t.noShop} <code>npx tristate up</code>
         </p>

@@ -44,7 +44,8 @@ const names = ['', 'topology', 'orders', 'stages', 'experiments', 'labs', 'load'
 
 export function Header() {
   const t = texts();
-  const current = screenName(path.value);
+  const screen = screenName(path.value);
+  const current = screen === 'grow' ? 'stages' : screen;
   const stage = shop.value?.stage;
   return (
     <header class="top">

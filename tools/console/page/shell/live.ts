@@ -1,6 +1,14 @@
 import { computed, signal } from '@preact/signals';
-import type { ActiveFault, Frame, LiveEvent, ShopDescription, StageSwitch } from '#contract/console/live.js';
+import type {
+  ActiveFault,
+  Frame,
+  LiveEvent,
+  Sales,
+  ShopDescription,
+  StageSwitch,
+} from '#contract/console/live.js';
 import type { RunState, RunSummary } from '#contract/console/runs.js';
+import type { EvolveRun } from '#contract/evolve.js';
 import { openVisitorSession, session } from './session.js';
 
 /** False while the console does not respond. The page then shows the last state, and says so. */
@@ -10,6 +18,8 @@ export const frame = signal<Frame | undefined>(undefined);
 export const faults = signal<readonly ActiveFault[]>([]);
 export const run = signal<RunState | undefined>(undefined);
 export const stageSwitch = signal<StageSwitch | undefined>(undefined);
+export const sales = signal<Sales | undefined>(undefined);
+export const evolveRun = signal<EvolveRun | undefined>(undefined);
 
 /** The lab, load test or experiment in progress. */
 export const activeRun = computed(() =>
@@ -78,6 +88,12 @@ function accept(event: LiveEvent): void {
       break;
     case 'run':
       run.value = joinRun(run.value, event.run);
+      break;
+    case 'sales':
+      sales.value = event.sales;
+      break;
+    case 'evolve':
+      evolveRun.value = event.run;
       break;
     case 'stage-switch':
       acceptSwitch(event.change);

@@ -13,6 +13,7 @@ export const screens = {
   topology: newScreen(() => import('../topology/topology-screen.js')),
   orders: newScreen(() => import('../theatre/theatre-screen.js')),
   stages: newScreen(() => import('../stages/stages-screen.js')),
+  grow: newScreen(() => import('../grow/grow-screen.js')),
   experiments: newScreen(() => import('../experiments/experiments-screen.js')),
   labs: newScreen(() => import('../labs/labs-screen.js')),
   load: newScreen(() => import('../load/load-screen.js')),

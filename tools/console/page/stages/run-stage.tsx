@@ -1,6 +1,10 @@
 import { useSignal } from '@preact/signals';
 import type { StagePlan } from '#contract/console/stage-plans.js';
+import { startGrowth } from '../grow/start-growth.js';
+import { texts as growTexts } from '../grow/texts.js';
 import { Command } from '../parts/command.js';
+import { navigate } from '../shell/address.js';
+import { Link } from '../shell/link.js';
 import { ApiError, call } from '../shell/api.js';
 import { activeRun, shop, stageSwitch } from '../shell/live.js';
 import { describeProblem } from '../shell/problem-texts.js';
@@ -8,7 +12,7 @@ import { isOperator } from '../shell/session.js';
 import { planOf } from './chosen-stage.js';
 import { texts } from './texts.js';
 
-/** Starts a stage in place of the running one, where the console can. */
+/** Evolves the running shop to a stage, or starts the stage in its place, where the console can. */
 export function RunStage({ plan }: { readonly plan: StagePlan }) {
   const t = texts();
   const problem = useSignal<string | undefined>(undefined);
@@ -24,11 +28,23 @@ export function RunStage({ plan }: { readonly plan: StagePlan }) {
       problem.value = describeProblem(error.code);
     }
   };
+  const canGrow = obstacle === undefined && plan.number > (shop.value?.stage ?? Infinity);
+  const grow = (): void => {
+    void startGrowth(plan.number);
+    navigate(`/grow/${plan.number}`);
+  };
   return (
     <div class="run-stage">
+      {canGrow ? (
+        <button type="button" class="primary" disabled={isSwitching} onClick={grow}>
+          {growTexts().grow(plan.number)}
+        </button>
+      ) : (
+        plan.number > 1 && <Link to={`/grow/${plan.number}?recording`}>{t.recordedStep}</Link>
+      )}
       <button
         type="button"
-        class="primary"
+        class={canGrow ? undefined : 'primary'}
         disabled={obstacle !== undefined || isSwitching}
         onClick={() => void start()}
       >
@@ -62,5 +78,6 @@ function describeData(to: StagePlan): string {
   const t = texts();
   const from = planOf(shop.value?.stage ?? 0);
   if (from === undefined) return t.noShop;
-  return from.databases.join() === to.databases.join() ? t.sameData : t.otherData(from.number);
+  const data = from.databases.join() === to.databases.join() ? t.sameData : t.otherData(from.number);
+  return t.closes + data;
 }

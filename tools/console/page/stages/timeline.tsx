@@ -5,7 +5,7 @@ import { storyOf } from './story-texts.js';
 import { texts } from './texts.js';
 
 /** All stages in a row, with a mark at the running one. */
-export function Timeline() {
+export function Timeline({ screen = 'stages' }: { readonly screen?: 'stages' | 'grow' }) {
   const t = texts();
   const running = shop.value?.stage;
   return (
@@ -13,7 +13,7 @@ export function Timeline() {
       <ol>
         {plans.value.map((plan) => (
           <li key={plan.number}>
-            <Link to={`/stages/${plan.number}`} isCurrent={plan === chosen.value}>
+            <Link to={`/${screen}/${plan.number}`} isCurrent={plan === chosen.value}>
               <b>{plan.number}</b>
               <span class="name">{storyOf(plan).name}</span>
               {plan.number === running && <span class="running">{t.running}</span>}

@@ -1,0 +1,126 @@
+import { useSignal } from '@preact/signals';
+import type { JSX } from 'preact';
+import { useEffect } from 'preact/hooks';
+import type { StagePlan } from '#contract/console/stage-plans.js';
+import { Command } from '../parts/command.js';
+import { RecordingButton, RecordingMark } from '../parts/recording.js';
+import { parameter } from '../shell/address.js';
+import { shop } from '../shell/live.js';
+import { Link } from '../shell/link.js';
+import { isOperator } from '../shell/session.js';
+import { Change } from '../stages/change.js';
+import { chosen, loadPlans, planOf } from '../stages/chosen-stage.js';
+import { storyOf } from '../stages/story-texts.js';
+import { texts as stageTexts } from '../stages/texts.js';
+import { Timeline } from '../stages/timeline.js';
+import { useTraffic } from '../topology/use-traffic.js';
+import { Progress } from './progress.js';
+import { SalesPanel } from './sales.js';
+import { cancelGrowth, startGrowth } from './start-growth.js';
+import { newShopCommand, texts } from './texts.js';
+import { recording, useScene, type ShownScene } from './use-scene.js';
+
+/** `/grow/8`: the running shop evolves to a stage, while visitors keep buying. */
+export function Screen(): JSX.Element {
+  const hasFailed = useSignal(false);
+  useEffect(() => void loadPlans().catch(() => (hasFailed.value = true)), []);
+  useTraffic(isOperator.value);
+  const plan = chosen.value;
+  if (plan === undefined) return <p class="muted">{hasFailed.value ? stageTexts().unavailable : '…'}</p>;
+  return <Way key={plan.number} target={plan} />;
+}
+
+const sentences = ['pressure', 'change', 'gain', 'newProblem'] as const;
+
+function Way({ target }: { readonly target: StagePlan }): JSX.Element {
+  const t = texts();
+  const to = target.number;
+  const scene = useScene(to);
+  const { state, stage, step, recordingReason } = scene;
+  // A run of several steps tells the story of the present one.
+  const told = planOf(step?.to ?? to) ?? target;
+  const story = storyOf(told);
+  return (
+    <div class="stages grow" data-state={state}>
+      <Timeline screen="grow" />
+      <header>
+        <h1>
+          <span class="muted">{told.number === 1 ? 1 : `${step?.from ?? stage} → ${told.number}`}</span>{' '}
+          {story.name}
+        </h1>
+        <Buttons to={to} scene={scene} />
+      </header>
+      <Problem to={to} scene={scene} />
+      <div class={recordingReason === undefined ? 'scene' : 'scene recorded'}>
+        {recordingReason !== undefined && (
+          <RecordingMark recordedAt={recording.recordedAt} reason={recordingReason} />
+        )}
+        <Change plan={planOf(stage) ?? target} />
+        <Progress scene={scene} to={to} />
+      </div>
+      <dl class={stage < told.number ? 'story before-step' : 'story'}>
+        {sentences.map((name) => (
+          <div key={name}>
+            <dt>{t.story[name]}</dt>
+            <dd>{story[name]}</dd>
+          </div>
+        ))}
+      </dl>
+      <SalesPanel />
+    </div>
+  );
+}
+
+interface SceneProps {
+  readonly to: number;
+  readonly scene: ShownScene;
+}
+
+function Buttons({ to, scene: { state, isBusy, recordingReason } }: SceneProps): JSX.Element {
+  const t = texts();
+  const isAsked = recordingReason === 'asked';
+  const isDone = state === 'done' && recordingReason === undefined;
+  const isPast = (shop.value?.stage ?? 0) >= to;
+  // In a presentation, the recording follows a refusal.
+  const canAsk = parameter('present') !== undefined || (isOperator.value && !isPast);
+  return (
+    <div class="grow-buttons">
+      {to > 1 && !isDone && <RecordingButton />}
+      {isBusy && isOperator.value && (
+        <button type="button" class="cancel" onClick={cancelGrowth}>
+          {t.cancel}
+        </button>
+      )}
+      {!isDone && !isAsked && (
+        <button
+          type="button"
+          class="primary"
+          disabled={isBusy || !canAsk}
+          onClick={() => void startGrowth(to)}
+        >
+          {isBusy ? t.growing : t.grow(to)}
+        </button>
+      )}
+      {isDone && planOf(to + 1) !== undefined && <Link to={`/grow/${to + 1}`}>{t.next(to + 1)}</Link>}
+    </div>
+  );
+}
+
+/** Why the shop does not grow. */
+function Problem({ to, scene: { state, problem } }: SceneProps): JSX.Element | null {
+  const stage = shop.value?.stage ?? 0;
+  if (problem !== undefined)
+    return (
+      <p class="obstacle" role="alert">
+        <code>{problem}</code>
+      </p>
+    );
+  if (state !== 'ready') return null;
+  if (stage >= to)
+    return (
+      <p class="obstacle">
+        {texts().passed(stage)} <Command text={newShopCommand} />
+      </p>
+    );
+  return isOperator.value ? null : <p class="obstacle">{stageTexts().operatorOnly}</p>;
+}

@@ -1,0 +1,41 @@
+import type { JSX } from 'preact';
+import type { EvolveStepView } from '#contract/evolve.js';
+import { count, duration } from '../shell/language.js';
+import { durationOf, type Scene } from './scene.js';
+import { texts } from './texts.js';
+
+const firstBalancedStage = 4;
+
+/** The phases of a step as a bar, and below it the present phase or the result. */
+export function Progress({ scene, to }: { readonly scene: Scene; readonly to: number }): JSX.Element {
+  const t = texts();
+  return (
+    <div class="phases">
+      <ol aria-hidden="true">
+        {scene.step?.phases.map(({ name, state }) => (
+          <li key={name} class={state} title={t.phases[name]} />
+        ))}
+      </ol>
+      <p role="status">{describeScene(scene, to)}</p>
+    </div>
+  );
+}
+
+function describeScene({ state, stage, step }: Scene, to: number): string {
+  const t = texts();
+  if (to === 1) return t.first;
+  if (step === undefined) return stage < firstBalancedStage ? t.closes : t.staysOpen;
+  if (state === 'failed') return t.failed(stage);
+  if (state === 'done') return describeResult(step);
+  const phase = step.phases.find((one) => one.state !== 'done');
+  return `${phase === undefined ? t.checking : t.phases[phase.name]} …`;
+}
+
+function describeResult(step: EvolveStepView): string {
+  const t = texts();
+  return [
+    (step.method === 'stop-and-copy' ? t.closed : t.waited)(duration(step.pauseMs)),
+    ...(step.rowsMoved > 0 ? [t.rows(count(step.rowsMoved))] : []),
+    t.took(duration(durationOf(step))),
+  ].join(' · ');
+}

@@ -1,0 +1,38 @@
+import { effect, signal } from '@preact/signals';
+import type { EvolveReply, EvolveRun } from '#contract/evolve.js';
+import { ApiError, call } from '../shell/api.js';
+import { evolveRun } from '../shell/live.js';
+import { describeProblem } from '../shell/problem-texts.js';
+
+interface Request {
+  readonly to: number;
+  /** Absent while the launcher checks the shop. */
+  readonly refusal?: string;
+}
+
+/** The latest request of this page, unless a run has come of it. */
+export const request = signal<Request | undefined>(undefined);
+
+/** The runs that this page has seen, the latest first, so that a speaker can go back. One for each target. */
+export const seenRuns = signal<readonly EvolveRun[]>([]);
+effect(() => {
+  const run = evolveRun.value;
+  seenRuns.value = run === undefined ? [] : [run, ...seenRuns.peek().filter(({ to }) => to !== run.to)];
+});
+
+export async function startGrowth(to: number): Promise<void> {
+  request.value = { to };
+  try {
+    const reply = await call<EvolveReply>('POST', '/api/stages/evolve', { stage: to });
+    if (!('refused' in reply)) evolveRun.value = reply;
+    request.value = 'refused' in reply ? { to, refusal: reply.refused } : undefined;
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+    request.value = { to, refusal: describeProblem(error.code) };
+  }
+}
+
+/** The run shows whether it worked. */
+export function cancelGrowth(): void {
+  void call('DELETE', '/api/stages/evolve').catch(() => undefined);
+}

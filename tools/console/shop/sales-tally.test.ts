@@ -1,0 +1,43 @@
+import { expect, it } from '@jest/globals';
+import { SalesTally } from './sales-tally.js';
+
+const confirmed = { kind: 'answer', status: 200, body: { status: 'CONFIRMED' } };
+
+function newTally() {
+  const shop = { stage: 1, answer: confirmed, sales: undefined };
+  const tally = new SalesTally(
+    () => shop.stage,
+    (sales) => (shop.sales = sales),
+  );
+  const nextReading = async () => {
+    tally.endSecond();
+    await new Promise(setImmediate);
+    tally.endSecond();
+    await new Promise(setImmediate);
+    return shop.sales.firstOrder;
+  };
+  tally.countOrder('first', async () => shop.answer);
+  return { shop, tally, nextReading };
+}
+
+it('keeps counting, and finds the first order, at a later stage', async () => {
+  const { shop, tally, nextReading } = newTally();
+  shop.stage = 10;
+  tally.countSimulatedOrder();
+  tally.countOrder('second', async () => confirmed);
+  for (const outcome of ['success', 'failure', 'timeout']) tally.countRequest(outcome);
+  expect(await nextReading()).toEqual({ id: 'first', placedAtStage: 1, state: 'confirmed', readAtStage: 10 });
+  expect(shop.sales).toMatchObject({ confirmedOrders: 3, failedRequests: 2 });
+  expect(shop.sales.seconds[0]).toEqual({ success: 1, failure: 1, timeout: 1 });
+});
+
+it.each([
+  ['lost', { kind: 'answer', status: 404, body: { status: 404 } }],
+  ['lost', { kind: 'answer', status: 200, body: { status: 'REJECTED' } }],
+  ['unanswered', { kind: 'answer', status: 503, body: { status: 503 } }],
+  ['unanswered', { kind: 'unknown', reason: 'ECONNREFUSED' }],
+])('reports the first order as %s after %j', async (state, answer) => {
+  const { shop, nextReading } = newTally();
+  shop.answer = answer;
+  expect(await nextReading()).toMatchObject({ state });
+});

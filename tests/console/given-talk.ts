@@ -13,8 +13,16 @@ export class GivenTalk {
   ) {}
 
   /** @param operatorUrl the address that the launcher prints */
-  static async begin(browser: Browser, operatorUrl: string, language: string, name = 'outcomes'): Promise<GivenTalk> {
-    const speaker = await WatchedPage.open(browser, operatorUrl.replace('/#', `/talk?talk=${name}&lang=${language}#`));
+  static async begin(
+    browser: Browser,
+    operatorUrl: string,
+    language: string,
+    name = 'outcomes',
+  ): Promise<GivenTalk> {
+    const speaker = await WatchedPage.open(
+      browser,
+      operatorUrl.replace('/#', `/talk?talk=${name}&lang=${language}#`),
+    );
     const projector = await speaker.openedWindow(() => speaker.page.locator('.talk > p button').click());
     projector.page.setDefaultTimeout(waitMs);
     const talk = new GivenTalk(speaker, projector);

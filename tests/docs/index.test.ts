@@ -2,10 +2,15 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { repositoryRoot } from '#launcher/repository.js';
+import { commandsOf } from './shell-commands.js';
 
 test.each(['docs', 'docs/labs'])('%s/README.md links to each page of its folder', (name) => {
   const folder = join(repositoryRoot, name);
   const index = readFileSync(join(folder, 'README.md'), 'utf8');
   const pages = readdirSync(folder).filter((page) => page.endsWith('.md') && page !== 'README.md');
   expect(pages.filter((page) => !index.includes(`](${page}`))).toEqual([]);
+});
+
+test("the architect's tutorial has the same commands in Chinese", () => {
+  expect(commandsOf('architect.zh-CN')).toEqual(commandsOf('architect'));
 });

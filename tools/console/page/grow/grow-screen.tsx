@@ -4,8 +4,8 @@ import { useEffect } from 'preact/hooks';
 import type { StagePlan } from '#contract/console/stage-plans.js';
 import { Command } from '../parts/command.js';
 import { RecordingButton, RecordingMark } from '../parts/recording.js';
-import { parameter } from '../shell/address.js';
-import { shop } from '../shell/live.js';
+import { parameter, path } from '../shell/address.js';
+import { evolveRun, shop } from '../shell/live.js';
 import { Link } from '../shell/link.js';
 import { isOperator } from '../shell/session.js';
 import { Change } from '../stages/change.js';
@@ -25,7 +25,10 @@ export function Screen(): JSX.Element {
   const hasFailed = useSignal(false);
   useEffect(() => void loadPlans().catch(() => (hasFailed.value = true)), []);
   useTraffic(isOperator.value);
-  const plan = chosen.value;
+  const run = evolveRun.value;
+  // Without a stage in the address, the page follows a run of any page or terminal.
+  const isFollowing = !/\d/.test(path.value) && run !== undefined;
+  const plan = isFollowing ? planOf(run.to) : chosen.value;
   if (plan === undefined) return <p class="muted">{hasFailed.value ? stageTexts().unavailable : '…'}</p>;
   return <Way key={plan.number} target={plan} />;
 }

@@ -27,5 +27,14 @@ export function parseTalk(text: string): Talk | undefined {
     else if (step !== undefined) step.notes.push(line === '' ? '\n' : line);
   }
   if (steps.length === 0) return undefined;
-  return { title, steps: steps.map((step) => ({ ...step, notes: step.notes.join(' ').trim().replaceAll(/\s*\n\s*/g, '\n') })) };
+  return {
+    title,
+    steps: steps.map((step) => ({
+      ...step,
+      notes: step.notes
+        .join(' ')
+        .trim()
+        .replaceAll(/\s*\n\s*/g, '\n'),
+    })),
+  };
 }

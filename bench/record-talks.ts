@@ -48,7 +48,7 @@ export async function main(args: string[]): Promise<void> {
     await delay(warmUpMs);
     const run = JSON.parse(await tristate('evolve', '--to', '10', '--json')) as EvolveRun;
     clearInterval(traffic);
-    save('evolve', { recordedAt: new Date().toISOString(), run });
+    save('evolve', { recordedAt: new Date().toISOString(), steps: run.steps });
     save('cap', await runLab(call, 'cap'));
   });
 }

@@ -53,13 +53,8 @@ export function newConsole(config: ConsoleConfig, logger: Logger, parent: Parent
   const plans = readStagePlans();
   const commandLine = new CommandLine(config);
   const kinds = new RunKinds(commandLine, shop);
-  const can = (): ConsoleCapability[] => [
-    ...(commandLine.isInstalled ? (['run-labs'] as const) : []),
-    ...(parent.connected === true ? (['switch-stage', 'signal-servers'] as const) : []),
-    ...(launcher.acts?.hasNetworkFaults === true ? (['network-faults'] as const) : []),
-  ];
   const pauses = new OrderedPauses();
-  const observer = new ShopObserver({
+  const observer: ShopObserver = new ShopObserver({
     shop,
     adminToken,
     hub,
@@ -67,17 +62,22 @@ export function newConsole(config: ConsoleConfig, logger: Logger, parent: Parent
     pauses,
     listDisturbances: () => acts.listDisturbances(),
     where: config.where,
-    can,
+    can: () => capabilitiesOf(commandLine, parent, launcher),
     onOtherStage: () => {
-      customers.forgetAll();
       pauses.removeAll();
+      // A shop that evolves keeps its customers and their tokens, and needs the CPU time itself.
+      if (growth.hasRun) return;
+      customers.forgetAll();
       // Reading the labs takes a second. They are there when a visitor opens their page.
       if (shop.topology !== undefined) kinds.read().catch(() => undefined);
     },
   });
   const launcher: LauncherChannel = new LauncherChannel(parent, (change) => {
     publishSwitch(hub, change);
-    if (change.state === 'ready') sales.reset();
+    if (change.state === 'ready') {
+      sales.reset();
+      customers.forgetAll();
+    }
     // After a failure, the former stage runs again, on other ports.
     if (!launcher.isChanging) void observer.readTopology();
   });
@@ -85,7 +85,7 @@ export function newConsole(config: ConsoleConfig, logger: Logger, parent: Parent
   serveRuns(app, runs, kinds);
   serveExperiments(app, new ExperimentFiles(commandLine, config.runsFolder), runs);
   serveRecording(app);
-  const growth = new Growth({
+  const growth: Growth = new Growth({
     launcher: () => launcher.acts && new LauncherClient(launcher.acts.port, adminToken),
     hub,
     onSwitch: () => void observer.readTopology(),
@@ -104,6 +104,18 @@ export function newConsole(config: ConsoleConfig, logger: Logger, parent: Parent
     growth.close();
   });
   return app;
+}
+
+function capabilitiesOf(
+  commandLine: CommandLine,
+  parent: ParentChannel,
+  launcher: LauncherChannel,
+): ConsoleCapability[] {
+  return [
+    ...(commandLine.isInstalled ? (['run-labs'] as const) : []),
+    ...(parent.connected === true ? (['switch-stage', 'signal-servers'] as const) : []),
+    ...(launcher.acts?.hasNetworkFaults === true ? (['network-faults'] as const) : []),
+  ];
 }
 
 function newSalesTally(shop: RunningShop, hub: LiveHub): SalesTally {

@@ -30,6 +30,11 @@ export class Growth {
     return this.run?.state === 'running';
   }
 
+  /** Whether the running shop has evolved, or has tried to. */
+  get hasRun(): boolean {
+    return this.run !== undefined;
+  }
+
   /** A refusal is a reply: its text names the way forward. */
   start(to: number): Promise<EvolveReply> {
     return this.request((launcher) => launcher.evolve({ to }));

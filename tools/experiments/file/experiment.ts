@@ -3,6 +3,7 @@ import type { SettingsChange } from '#contract/control/settings.js';
 import type { WrittenFault } from '#labs/commit/fault-syntax.js';
 import type { Disturbance } from '#hosts/disturbance.js';
 import type { Mapping } from '#launcher/values/mapping.js';
+import type { EvolveMethod } from '#protocols/evolve/phases.js';
 import type { Figure } from '../figures/figure.js';
 import type { Load } from './schema.js';
 import type { Path, Source } from './source.js';
@@ -42,6 +43,7 @@ export type Action =
   | (Disturbance & { readonly targets: readonly string[] })
   | { readonly verb: 'lag'; readonly targets: readonly string[]; readonly byMs: number }
   | { readonly verb: 'lock'; readonly context: DataContext }
+  | { readonly verb: 'evolve'; readonly to: number; readonly method: EvolveMethod }
   | { readonly verb: 'fault'; readonly fault: WrittenFault; readonly share: number }
   | Adjustment;
 

@@ -7,9 +7,10 @@ import { formatTime } from '../figures/figure.js';
 import { verbNames, type Verb, type WrittenStep } from './schema.js';
 import type { Path, Source } from './source.js';
 
-const verbsWith: Readonly<Record<'by' | 'share', readonly Verb[]>> = {
+const verbsWith: Readonly<Record<'by' | 'share' | 'method', readonly Verb[]>> = {
   by: ['slow', 'delay', 'lag'],
   share: ['slow', 'fail', 'fault'],
+  method: ['evolve'],
 };
 
 /** Checks the steps of one timeline against the duration of a variant's load. */
@@ -46,11 +47,13 @@ function* problemsOf(
   if (step.at >= durationMs) yield ['at', `this step begins at ${formatTime(step.at)}, not before ${end}`];
   else if (endsAtMs > durationMs)
     yield ['for', `this step lasts until ${formatTime(endsAtMs)}, after ${end}`];
-  for (const key of ['by', 'share'] as const)
+  for (const key of ['by', 'share', 'method'] as const)
     if (step[key] !== undefined && !verbsWith[key].includes(verb))
       yield [key, `${verb} has no "${key}": it belongs to ${verbsWith[key].join(', ')}`];
   if (step.by === undefined && verbsWith.by.includes(verb))
     yield [verb, `${verb} needs the time that it adds, such as by: 200ms`];
+  if (verb === 'evolve' && step.for !== undefined)
+    yield ['for', 'evolve has no duration: it lasts until the shop is at that stage'];
   if (verb === 'restart' && step.for !== undefined)
     yield ['for', 'a restart has no duration: kill with "for" keeps a process down'];
 }
@@ -78,6 +81,9 @@ function toAction(step: WrittenStep, verb: Verb, durationMs: number): Action {
     case 'lock':
       invariant(step.lock !== undefined, 'the step has its verb');
       return { verb, context: step.lock };
+    case 'evolve':
+      invariant(step.evolve !== undefined, 'the step has its verb');
+      return { verb, to: step.evolve, method: step.method ?? 'live' };
     case 'fault':
       invariant(step.fault !== undefined, 'the step has its verb');
       return { verb, fault: step.fault, share };

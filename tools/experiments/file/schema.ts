@@ -9,6 +9,7 @@ import { retryKeys, retryLimits } from '#load/retry-policy.js';
 import { maxWeight, scenarioNames, type ScenarioWeights } from '#load/scenarios.js';
 import { rateShapeKinds } from '#load/schedule/rate-shape.js';
 import * as balancing from '#protocols/balancing/strategy.js';
+import { evolveMethods } from '#protocols/evolve/phases.js';
 import { dataContexts } from './experiment.js';
 import { figureNames } from '../figures/catalogue.js';
 import type { TimeWindow } from '../figures/figure.js';
@@ -161,6 +162,7 @@ const verbs = {
   fail: targets.describe('Rejects a `share` of the requests of instances. Probes stay healthy.'),
   lag: targets.describe('Lets database replicas lag `by` a time.'),
   lock: choice('context', dataContexts).optional().describe('Locks the database that holds this context.'),
+  evolve: wholeNumber(2, 10).optional().describe('Takes the shop to this later stage, with its data.'),
   fault: fault.optional().describe('A fault at a failpoint: POINT=ACTION[:DURATION][@PROCESS].'),
   settings: settings.optional(),
   balance: balance.optional(),
@@ -174,6 +176,7 @@ const step = section({
   ...verbs,
   by: duration(1, 30_000).optional().describe('The time that slow, delay and lag add.'),
   share: share().optional().describe('Share of the requests that slow, fail and fault hit. Default: 100%.'),
+  method: choice('method', evolveMethods).optional().describe('How evolve moves the data. Default: live.'),
   optional: flag.optional().describe('true: a variant without the target skips this step.'),
 });
 

@@ -3,6 +3,7 @@ import type { Action, Experiment, Step, Variant } from '../file/experiment.js';
 import { definitionOf } from '../figures/catalogue.js';
 import { unknownWord } from '../file/fields.js';
 import type { Path } from '../file/source.js';
+import { checkEvolve } from './check-evolve.js';
 import type { ShopOffer } from './experiment-shop.js';
 import { candidatesOf, roles, targetWords } from './targets.js';
 
@@ -18,6 +19,7 @@ export function checkOffers(experiment: Experiment, offers: ReadonlyMap<Variant,
         problems.push(...ofStep({ path, action, isOptional: false }, offer));
     for (const step of variant.steps) problems.push(...ofStep(step, offer));
     for (const [path, message] of problems) source.add(path, message);
+    if (offer.isOwn) checkEvolve(experiment, variant);
   }
   checkOptionalSteps(experiment, offers);
 }
@@ -48,7 +50,7 @@ function* ofStep(
 ): Generator<Problem> {
   const { verb } = action;
   if (!('targets' in action)) {
-    if (verb === 'lock') {
+    if (verb === 'lock' || verb === 'evolve') {
       if (!offer.isOwn) yield [path, needsOwnShop(verb)];
     } else if (!offer.hasControlPlane) {
       const advice =
@@ -142,5 +144,5 @@ function checkOptionalSteps({ source }: Experiment, offers: ReadonlyMap<Variant,
 export function canTake({ action }: Step, offer: Pick<ShopOffer, 'targets' | 'hasControlPlane'>): boolean {
   if ('targets' in action)
     return action.targets.every((word) => candidatesOf(word, offer.targets).length > 0);
-  return action.verb === 'lock' || offer.hasControlPlane;
+  return action.verb === 'lock' || action.verb === 'evolve' || offer.hasControlPlane;
 }

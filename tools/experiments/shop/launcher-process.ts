@@ -34,6 +34,7 @@ async function serve({ stage, values, stateFolder, ports }: ShopOrder): Promise<
       own: { values, sources: [], notices: [] },
       port: await findPorts(ports),
       stateFolder,
+      allowsUnfenced: true,
       progress: {
         step: async (text, work) => {
           tell({ kind: 'progress', text });

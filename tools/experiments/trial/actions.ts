@@ -1,12 +1,16 @@
+import { readFileSync } from 'node:fs';
 import { Failure } from '#client/failure.js';
+import { LauncherClient } from '#client/launcher-client.js';
 import { faultLimits } from '#contract/faults/fault.js';
 import type { Target } from '#hosts/disturbance.js';
 import type { LabHost } from '#hosts/lab-host.js';
+import { findLiveRun } from '#launcher/run-record.js';
 import { leavesOf } from '#launcher/values/mapping.js';
 import type { Action } from '../file/experiment.js';
 import { formatTime } from '../figures/figure.js';
 import type { ExperimentShop } from '../shop/experiment-shop.js';
 import type { Adjustments } from './adjustments.js';
+import { beginEvolve } from './evolve-shop.js';
 import { lockDatabase } from './own-database.js';
 
 export interface ActionContext {
@@ -43,6 +47,17 @@ export async function beginAction(
       if (state === undefined || primary === undefined)
         throw new Failure('the shop had no primary at that time');
       return alwaysActs(await lockDatabase(state, primary, action.context));
+    }
+    case 'evolve': {
+      const acts = state && findLiveRun(state)?.acts;
+      if (state === undefined || acts === undefined)
+        throw new Failure('the shop had no launcher at that time');
+      return alwaysActs(
+        await beginEvolve(
+          new LauncherClient(acts.port, readFileSync(state.adminTokenPath, 'utf8').trim()),
+          action,
+        ),
+      );
     }
     case 'lag': {
       const { database } = host.control;
@@ -95,6 +110,7 @@ export function describeAction(action: Action, targets: readonly string[]): stri
   const words: string[] = [action.verb];
   if ('targets' in action) words.push(targets.join(', '));
   if (action.verb === 'lock') words.push(`the database of ${action.context}`);
+  if (action.verb === 'evolve') words.push(`to stage ${action.to} (${action.method})`);
   if (action.verb === 'fault') words.push(`${action.fault.point}=${action.fault.action}`);
   if ('change' in action)
     words.push([...leavesOf(action.change)].map(([name, value]) => `${name}=${String(value)}`).join(', '));

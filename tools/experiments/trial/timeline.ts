@@ -61,6 +61,8 @@ async function runStep(
     mark = { ...mark, fromMs, toMs, acted };
     if (!acted)
       return { mark, doubt: doubt('never-acted', 'never acted: no request of the load reached it') };
+    if (verb === 'evolve' && toMs >= clock.durationMs)
+      return { mark, doubt: doubt('step-late', 'ended after the load: give the load a longer duration') };
     const lateMs = fromMs - atMs;
     return lateMs > maxStepDelayMs
       ? { mark, doubt: doubt('step-late', `began ${formatTime(lateMs)} late`) }
@@ -93,11 +95,12 @@ async function awaitEnd(
   fromMs: number,
   clock: LoadClock,
 ): Promise<{ acted: boolean; toMs: number }> {
-  const isInstant = forMs === undefined && (verb === 'kill' || verb === 'restart');
+  // These last until the successors are ready.
+  const endsByItself = verb === 'restart' || verb === 'evolve';
+  const isInstant = forMs === undefined && (verb === 'kill' || endsByItself);
   if (!isInstant) await clock.until(forMs === undefined ? clock.durationMs : fromMs + forMs);
   const endingAtMs = clock.nowMs;
   const acted = await effect.end();
-  // A restart lasts until the successor is ready.
-  const toMs = verb === 'restart' ? clock.nowMs : isInstant ? fromMs : endingAtMs;
+  const toMs = endsByItself ? clock.nowMs : isInstant ? fromMs : endingAtMs;
   return { acted, toMs: Math.round(Math.min(toMs, clock.durationMs)) };
 }

@@ -1,6 +1,6 @@
 import { useEffect } from 'preact/hooks';
 import { useElapsedMs, type RecordingReason } from '../parts/recording.js';
-import type { EvolveRun } from '#contract/evolve.js';
+import type { EvolveStepView } from '#contract/evolve.js';
 import recorded from '../recorded/evolve.json' with { type: 'json' };
 import { parameter } from '../shell/address.js';
 import { shop } from '../shell/live.js';
@@ -11,7 +11,10 @@ import { request, seenRuns } from './start-growth.js';
 const maxStepMs = 45_000;
 
 /** Written by `npm run record-talks`. */
-export const recording = recorded as { readonly recordedAt: string; readonly run: EvolveRun };
+export const recording = recorded as {
+  readonly recordedAt: string;
+  readonly steps: readonly EvolveStepView[];
+};
 
 export interface ShownScene extends Scene {
   /** Defined while the scene comes from the recording. */
@@ -39,7 +42,7 @@ export function useScene(to: number): ShownScene {
   );
   const isBusy = live.state === 'running' || (asked !== undefined && asked.refusal === undefined);
   const isSlow = useElapsedMs(isBusy, maxStepMs) >= maxStepMs;
-  const step = recording.run.steps.find((one) => one.to === to);
+  const step = recording.steps.find((one) => one.to === to);
   const recordingReason = step && reasonFor(live, asked?.refusal !== undefined, isSlow);
   const atMs = useElapsedMs(recordingReason !== undefined, step === undefined ? 0 : durationOf(step));
   const scene = step !== undefined && recordingReason !== undefined ? recordedScene(step, atMs) : live;

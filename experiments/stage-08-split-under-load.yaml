@@ -1,0 +1,27 @@
+# yaml-language-server: $schema=experiment.schema.json
+question: How do we split the database while customers order?
+about: >-
+  Three ways from stage 7 to stage 8, under the same load. Stop and copy loses nothing, but closes the shop. A switch
+  without a fence keeps it open, but the old database still confirms orders after the copy has ended, and those are
+  lost. The live way holds new requests for a moment, fences the old database, and lets the copy catch up: no outage,
+  and no lost order.
+zh:
+  question: 顾客还在下单，怎样拆分数据库？
+  about: 在同样的负载下，用三种方法从阶段 7 走到阶段 8。停机复制不丢数据，但商店要停业。不隔离旧库就切换，商店不停业，但复制结束后旧库仍在确认订单，这些订单就丢了。在线迁移先暂缓新请求，隔离旧库，再等复制追平：既不停业，也不丢订单。
+shop: { stage: 7 }
+load: { rate: 50, duration: 30s, warm-up: 2s, clients: 6, scenario: { browse: 1, order: 1 } }
+variants:
+  stop and copy: { timeline: [{ at: 2s, evolve: 8, method: stop-and-copy }] }
+  switch without a fence: { timeline: [{ at: 2s, evolve: 8, method: unfenced }] }
+  live: { timeline: [{ at: 2s, evolve: 8, method: live }] }
+figures:
+  - failed-requests
+  - lost-orders
+  - outage
+expect:
+  - { figure: failed-requests, variant: stop and copy, min: 1 }
+  - { figure: lost-orders, variant: switch without a fence, min: 1 }
+  - { figure: lost-orders, variant: [stop and copy, live], max: 0 }
+  - { figure: failed-requests, variant: live, max: 0 }
+  - { figure: outage, variant: live, max: 2s }
+  - { invariants: hold, variant: [stop and copy, live] }

@@ -1,0 +1,23 @@
+import { needsProxy } from '#hosts/disturbance.js';
+import { defaultStage } from '#launcher/topology.js';
+import type { Experiment, Variant } from '../file/experiment.js';
+
+/** Adds to the source of an experiment each `evolve` that the launcher would refuse. */
+export function checkEvolve(
+  { source, variants }: Experiment,
+  { stage = defaultStage, steps }: Variant,
+): void {
+  const hasProxy = variants
+    .flatMap((variant) => variant.steps)
+    .some(({ action }) => 'targets' in action && action.verb !== 'lag' && needsProxy(action.verb));
+  let count = 0;
+  for (const { path, action } of steps) {
+    if (action.verb !== 'evolve') continue;
+    count += 1;
+    if (count > 1) source.add(path, 'a variant evolves once: name the last stage, and it takes every step');
+    else if (action.to <= stage)
+      source.add(path, `the shop begins at stage ${stage}, and can only evolve to a later one`);
+    else if (hasProxy)
+      source.add(path, 'a file with cut or delay has proxies, with which a shop cannot evolve');
+  }
+}

@@ -88,7 +88,7 @@ function Buttons({ to, scene: { state, isBusy, recordingReason } }: SceneProps):
   const canAsk = parameter('present') !== undefined || (isOperator.value && !isPast);
   return (
     <div class="grow-buttons">
-      {to > 1 && !isDone && <RecordingButton />}
+      {recording.steps.some((step) => step.to === to) && !isDone && <RecordingButton />}
       {isBusy && isOperator.value && (
         <button type="button" class="cancel" onClick={cancelGrowth}>
           {t.cancel}

@@ -1,4 +1,3 @@
-import type { EvolveRun } from '../evolve.js';
 import type { Outcome } from './attempt-outcome.js';
 import type { Counts, NodeState } from './pulse.js';
 import type { RunState } from './runs.js';
@@ -116,7 +115,7 @@ export type LiveEvent =
   | { readonly kind: 'faults'; readonly faults: readonly ActiveFault[] }
   | { readonly kind: 'run'; readonly run: RunState }
   | { readonly kind: 'sales'; readonly sales: Sales }
-  /** The current or latest run of `evolve`, if there is one. */
-  | { readonly kind: 'evolve'; readonly run?: EvolveRun }
+  /** The current or latest `EvolveRun`, if there is one. Importing that type here would close a cycle. */
+  | { readonly kind: 'evolve'; readonly run?: object }
   /** Without a change, none is in progress. */
   | { readonly kind: 'stage-switch'; readonly change?: StageSwitch };

@@ -1,6 +1,6 @@
 import { useEffect } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
-import { newShopCommand } from '../grow/texts.js';
+import { newShopCommand } from '../stages/grow/texts.js';
 import { addressOf, setParameters } from '../shell/address.js';
 import { translations } from '../shell/language.js';
 import { evolveRun, shop } from '../shell/live.js';

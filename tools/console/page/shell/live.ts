@@ -93,7 +93,7 @@ function accept(event: LiveEvent): void {
       sales.value = event.sales;
       break;
     case 'evolve':
-      evolveRun.value = event.run;
+      evolveRun.value = event.run as EvolveRun | undefined;
       break;
     case 'stage-switch':
       acceptSwitch(event.change);

@@ -1,7 +1,7 @@
 import { useSignal } from '@preact/signals';
 import type { StagePlan } from '#contract/console/stage-plans.js';
-import { startGrowth } from '../grow/start-growth.js';
-import { texts as growTexts } from '../grow/texts.js';
+import { startGrowth } from './grow/start-growth.js';
+import { texts as growTexts } from './grow/texts.js';
 import { Command } from '../parts/command.js';
 import { navigate } from '../shell/address.js';
 import { Link } from '../shell/link.js';

@@ -1,10 +1,10 @@
 import type { JSX } from 'preact';
 import type { FirstOrder, Sales } from '#contract/console/live.js';
-import { OutcomeMark } from '../parts/outcome-mark.js';
-import { count } from '../shell/language.js';
-import { sales, shop } from '../shell/live.js';
-import { defaultItems } from '../shop/basket.js';
-import { placeOrder } from '../shop/orders.js';
+import { OutcomeMark } from '../../parts/outcome-mark.js';
+import { count } from '../../shell/language.js';
+import { sales, shop } from '../../shell/live.js';
+import { defaultItems } from '../../shop/basket.js';
+import { placeOrder } from '../../shop/orders.js';
 import { texts } from './texts.js';
 
 const outcomes = ['success', 'timeout', 'failure'] as const;

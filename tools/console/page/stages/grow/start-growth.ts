@@ -1,8 +1,8 @@
 import { effect, signal } from '@preact/signals';
 import type { EvolveReply, EvolveRun } from '#contract/evolve.js';
-import { ApiError, call } from '../shell/api.js';
-import { evolveRun } from '../shell/live.js';
-import { describeProblem } from '../shell/problem-texts.js';
+import { ApiError, call } from '../../shell/api.js';
+import { evolveRun } from '../../shell/live.js';
+import { describeProblem } from '../../shell/problem-texts.js';
 
 interface Request {
   readonly to: number;

@@ -1,5 +1,5 @@
 import type { EvolvePhase } from '#protocols/evolve/phases.js';
-import { translations } from '../shell/language.js';
+import { translations } from '../../shell/language.js';
 
 export const texts = translations(
   {

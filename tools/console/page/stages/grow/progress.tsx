@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import type { EvolveStepView } from '#contract/evolve.js';
-import { count, duration } from '../shell/language.js';
+import { count, duration } from '../../shell/language.js';
 import { durationOf, type Scene } from './scene.js';
 import { texts } from './texts.js';
 

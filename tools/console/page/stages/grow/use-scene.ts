@@ -1,9 +1,9 @@
 import { useEffect } from 'preact/hooks';
-import { useElapsedMs, type RecordingReason } from '../parts/recording.js';
+import { useElapsedMs, type RecordingReason } from '../../parts/recording.js';
 import type { EvolveStepView } from '#contract/evolve.js';
-import recorded from '../recorded/evolve.json' with { type: 'json' };
-import { parameter } from '../shell/address.js';
-import { shop } from '../shell/live.js';
+import recorded from '../../recorded/evolve.json' with { type: 'json' };
+import { parameter } from '../../shell/address.js';
+import { shop } from '../../shell/live.js';
 import { durationOf, liveScene, recordedScene, type Scene } from './scene.js';
 import { request, seenRuns } from './start-growth.js';
 

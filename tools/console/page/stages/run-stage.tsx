@@ -2,6 +2,7 @@ import { useSignal } from '@preact/signals';
 import type { StagePlan } from '#contract/console/stage-plans.js';
 import { startGrowth } from './grow/start-growth.js';
 import { texts as growTexts } from './grow/texts.js';
+import { hasRecording } from './grow/use-scene.js';
 import { Command } from '../parts/command.js';
 import { navigate } from '../shell/address.js';
 import { Link } from '../shell/link.js';
@@ -40,7 +41,7 @@ export function RunStage({ plan }: { readonly plan: StagePlan }) {
           {growTexts().grow(plan.number)}
         </button>
       ) : (
-        plan.number > 1 && <Link to={`/grow/${plan.number}?recording`}>{t.recordedStep}</Link>
+        hasRecording(plan.number) && <Link to={`/grow/${plan.number}?recording`}>{t.recordedStep}</Link>
       )}
       <button
         type="button"

@@ -18,7 +18,7 @@ import { Progress } from './progress.js';
 import { SalesPanel } from './sales.js';
 import { cancelGrowth, startGrowth } from './start-growth.js';
 import { newShopCommand, texts } from './texts.js';
-import { recording, useScene, type ShownScene } from './use-scene.js';
+import { hasRecording, recording, useScene, type ShownScene } from './use-scene.js';
 
 /** `/grow/8`: the running shop evolves to a stage, while visitors keep buying. */
 export function Screen(): JSX.Element {
@@ -88,7 +88,7 @@ function Buttons({ to, scene: { state, isBusy, recordingReason } }: SceneProps):
   const canAsk = parameter('present') !== undefined || (isOperator.value && !isPast);
   return (
     <div class="grow-buttons">
-      {recording.steps.some((step) => step.to === to) && !isDone && <RecordingButton />}
+      {hasRecording(to) && !isDone && <RecordingButton />}
       {isBusy && isOperator.value && (
         <button type="button" class="cancel" onClick={cancelGrowth}>
           {t.cancel}

@@ -16,6 +16,8 @@ export const recording = recorded as {
   readonly steps: readonly EvolveStepView[];
 };
 
+export const hasRecording = (to: number): boolean => recording.steps.some((step) => step.to === to);
+
 export interface ShownScene extends Scene {
   /** Defined while the scene comes from the recording. */
   readonly recordingReason: RecordingReason | undefined;

@@ -1,4 +1,3 @@
-import { Failure } from '#client/failure.js';
 import type { Evolution, MatrixRow, MatrixRun, StageFigures } from '#contract/console/evolution.js';
 import type { TrialPhase } from '#contract/console/experiment.js';
 import { withCleanup } from '#hosts/cleanup.js';
@@ -11,8 +10,7 @@ import { openShipped } from '../file/find-file.js';
 import { readExperiment } from '../file/read-experiment.js';
 import { describeRecording, settleMs } from '../run-experiment.js';
 import { OwnShops } from '../shop/own-shops.js';
-import { awaitRecovery } from '../trial/aftermath.js';
-import { runTrial, type Trial } from '../trial/run-trial.js';
+import { runTrialIn, type Trial } from '../trial/run-trial.js';
 import {
   experimentOf,
   gainRows,
@@ -114,10 +112,7 @@ async function measureStage(
   for (const { name, figures, ...pressure } of pressures) {
     const report = (phase: TrialPhase, detail: string): void => tell(`${name}, ${phase} ${detail}`.trimEnd());
     const variant = { ...pressure.variant, stage };
-    const shop = await shops.open(variant, report);
-    if (!(await awaitRecovery(shop)))
-      throw new Failure(`Stage ${stage} did not become healthy before ${name}.`);
-    const trial = await runTrial(shop, variant, { figures, settleMs: settleMs.usual, report });
+    const trial = await runTrialIn(shops, variant, { figures, settleMs: settleMs.usual, report });
     const { order: _order, course, ...kept } = trial.report;
     trials.push(trial);
     runs.push({ experiment: experimentOf[name], stage, ...kept, course: { ...course, servedBy: {} } });

@@ -110,6 +110,8 @@ balancing:
   grpc: round-robin
   # true: weights follow the load that the instances report.
   adaptive: false
+  # true: an instance that fails requests leaves the traffic for a while.
+  eject: false
 
 postgres:
   # false: use the server at postgres.external, without replicas and database failover.

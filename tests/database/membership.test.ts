@@ -69,7 +69,7 @@ class MemberForTest {
     const address = { httpAddress: `${name}:80`, grpcAddress: `${name}:81`, rpcAddress: '', version: '1' };
     const load = { load: 0.5, inFlight: 2, eventLoopLagMs: 0 };
     const service = name.replace(/-\d+$/, '');
-    const calm = { leaving: false, overloaded: false };
+    const calm = { leaving: false, overloaded: false, served: 0, failed: 0 };
     const heartbeat = { name, service, incarnation: 1, ...calm, ...address, ...load, ...change };
     this.heartbeat = heartbeat;
     const open = (): ReturnType<typeof client.join> => {
@@ -150,6 +150,27 @@ describe('the stream of heartbeats', () => {
     await shows('order-1', { overloaded: true });
     join(keys.order, 'order-2');
     await expect(shows('order-2', { slowStartShare: 1 })).resolves.toBe(true);
+  });
+
+  it('takes a member that fails requests out of the traffic, as long as ejection is on', async () => {
+    const balancing = { frontDoor: '', grpc: '', adaptive: false, eject: true };
+    controlPlane.members.balanceBy({ view: () => balancing, weightOf: () => 100 });
+    const { view } = join(keys.order, 'order-1', { served: 10 });
+    join(keys.order, 'order-2', { failed: 10 });
+    const serve = (names: string): Promise<true> =>
+      waitUntil(`${names} serve`, deadlineMs, () => {
+        const serving = view
+          .members('order')
+          .map(({ name }) => name)
+          .sort();
+        return (view.current()?.members.length === 2 && serving.join() === names) || undefined;
+      });
+    await serve('order-1');
+    expect(controlPlane.members.report()).toContainEqual(
+      expect.objectContaining({ name: 'order-2', ejected: true }),
+    );
+    balancing.eject = false;
+    await serve('order-1,order-2');
   });
 
   it.each<Partial<Heartbeat>>([

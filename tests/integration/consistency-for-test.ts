@@ -185,7 +185,7 @@ function configOf(database: DatabaseConfig, grpcPort: number): ProcessConfig {
     database,
     consistency: { level: 'read-your-writes', readYourWrites: 'token', windowMs: 60_000, waitMs: 100 },
     overload: { enabled: false, ordersInFlight: 64, readsInFlight: 512 },
-    balancing: { frontDoor: 'round-robin', grpc: 'round-robin', adaptive: false },
+    balancing: { frontDoor: 'round-robin', grpc: 'round-robin', adaptive: false, eject: false },
     advertisedHost: '127.0.0.1',
     heartbeat: { intervalMs: 200, detector: 'phi-accrual', keepShare: 0.5, slowStartMs: 3_000 },
     version: 'test',

@@ -140,6 +140,7 @@ function balancingSettings({ balancing }: Values): Record<string, string> {
     TRISTATE_BALANCING_FRONT_DOOR: balancing.frontDoor,
     TRISTATE_BALANCING_GRPC: balancing.grpc,
     TRISTATE_BALANCING_ADAPTIVE: balancing.adaptive ? 'on' : 'off',
+    ...(balancing.eject && { TRISTATE_BALANCING_EJECT: 'on' }),
   };
 }
 

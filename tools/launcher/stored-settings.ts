@@ -82,10 +82,10 @@ async function ofControlPlane(control: ControlClient, values: Values): Promise<S
   const [balancing, { settings }] = await Promise.all([control.balancing.read(), control.settings.read()]);
   const { overload, ...otherSettings } = settings;
   return [
-    ...(['frontDoor', 'grpc', 'adaptive'] as const).map((key) => ({
+    ...(['frontDoor', 'grpc', 'adaptive', 'eject'] as const).map((key) => ({
       path: `balancing.${key}`,
-      running: balancing[key],
-      initial: key === 'adaptive' ? false : 'round-robin',
+      running: balancing[key] ?? false,
+      initial: key === 'adaptive' || key === 'eject' ? false : 'round-robin',
       apply: () => control.balancing.change({ [key]: values.balancing[key] }),
     })),
     {

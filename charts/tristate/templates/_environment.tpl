@@ -99,6 +99,9 @@ Environment of a process, in the order of tools/launcher/services.ts; a test com
   (list "TRISTATE_BALANCING_GRPC" $values.balancing.grpc)
   (list "TRISTATE_BALANCING_ADAPTIVE" (ternary "on" "off" $values.balancing.adaptive))
 ) -}}
+{{- if $values.balancing.eject -}}
+{{- $plain = append $plain (list "TRISTATE_BALANCING_EJECT" "on") -}}
+{{- end -}}
 {{- end -}}
 {{- if has .service (list "monolith" (include "tristate.controlPlane" .root)) -}}
 {{- $plain = append $plain (list "TRISTATE_TOPOLOGY" (include "tristate.topology" .root)) -}}

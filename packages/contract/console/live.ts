@@ -31,6 +31,8 @@ export interface ShopNode {
   /** Suspicion of the failure detector. */
   readonly phi?: number;
   readonly draining?: boolean;
+  /** The control plane has taken it out of the traffic, because it fails requests. */
+  readonly ejected?: true;
   /** Share of the recent reads that Redis has answered. */
   readonly hitPercent?: number;
 }

@@ -8,6 +8,7 @@ export const balancingChangeSchema = z
     frontDoor: z.string(),
     grpc: z.string(),
     adaptive: z.boolean(),
+    eject: z.boolean(),
     weights: z.record(z.string(), z.number()),
   })
   .partial()
@@ -18,6 +19,10 @@ export const balancingSchema = z
     frontDoor: z.enum(frontDoorStrategies),
     grpc: z.enum(clientStrategies),
     adaptive: z.boolean(),
+    eject: z
+      .boolean()
+      .optional()
+      .meta({ description: 'Whether an instance that fails requests leaves the traffic' }),
     weights: z.record(z.string(), z.int()),
   })
   .meta({ id: 'Balancing' });

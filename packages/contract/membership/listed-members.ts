@@ -17,6 +17,7 @@ const memberSchema = z.object({
   /** 0 to 1: share of the weight during the slow start. */
   slowStartShare: z.number(),
   overloaded: z.boolean(),
+  ejected: z.boolean().optional(),
 });
 
 /** The part of the response that followers of the view need. The rest is ignored. */

@@ -7,6 +7,8 @@ import type { MemberView as CoreMember } from '#protocols/failure-detector/membe
 export interface MemberView extends CoreMember {
   /** 100 is full weight. The value is configured, or follows the load. */
   readonly weight: number;
+  /** It fails requests that others serve, and gets none for some time. */
+  readonly ejected?: boolean | undefined;
 }
 
 /** Settings from /control/balancing; an empty strategy stands for the configured one. */
@@ -36,7 +38,10 @@ export interface View {
 export const asConfigured: BalancingView = { frontDoor: '', grpc: '', adaptive: false };
 
 export function toWire(view: View): WireView {
-  return { ...view, members: [...view.members] };
+  return {
+    ...view,
+    members: view.members.map((member) => ({ ...member, ejected: member.ejected === true })),
+  };
 }
 
 /** An unknown state, from a control plane of a later version, counts as alive. */

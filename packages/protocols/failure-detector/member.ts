@@ -31,6 +31,9 @@ export interface Heartbeat {
   readonly leaving: boolean;
   /** The process gets more requests than it can complete in time. */
   readonly overloaded: boolean;
+  /** Requests since the previous heartbeat. Shed load is in neither count. */
+  readonly served?: number;
+  readonly failed?: number;
 }
 
 export interface DetectorOptions {

@@ -4,6 +4,8 @@ import type { MemberState } from './member.js';
 export interface Usable {
   readonly state: MemberState;
   readonly draining: boolean;
+  /** It fails requests that others serve. */
+  readonly ejected?: boolean | undefined;
 }
 
 /**
@@ -21,5 +23,7 @@ export function usableMembers<Member extends Usable>(
   const staying = members.filter(({ state, draining }) => state !== 'leaving' && !draining);
   if (staying.length === 0) return members;
   const living = staying.filter(({ state }) => state !== 'dead');
-  return living.length >= Math.max(1, keepShare * staying.length) ? living : staying;
+  const usable = living.length >= Math.max(1, keepShare * staying.length) ? living : staying;
+  const serving = usable.filter(({ ejected }) => ejected !== true);
+  return serving.length > 0 ? serving : usable;
 }

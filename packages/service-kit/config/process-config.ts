@@ -104,6 +104,8 @@ export interface BalancingConfig {
   readonly grpc: ClientStrategy;
   /** Whether weights follow the load that the instances report. */
   readonly adaptive: boolean;
+  /** Whether an instance that fails requests leaves the traffic for some time. */
+  readonly eject: boolean;
 }
 
 /** Limits of the requests in flight in one process. Requests beyond them are rejected without any effect. */
@@ -195,6 +197,7 @@ const environmentSchema = z.object({
   TRISTATE_BALANCING_FRONT_DOOR: z.enum(frontDoorStrategies).default('round-robin'),
   TRISTATE_BALANCING_GRPC: z.enum(clientStrategies).default('round-robin'),
   TRISTATE_BALANCING_ADAPTIVE: onOff.default(false),
+  TRISTATE_BALANCING_EJECT: onOff.default(false),
   TRISTATE_HEARTBEAT_INTERVAL_MS: z.coerce.number().int().min(20).max(10_000).default(200),
   TRISTATE_HEARTBEAT_DETECTOR: z.enum(detectorNames).default('phi-accrual'),
   TRISTATE_HEARTBEAT_KEEP_SHARE: z.coerce.number().min(0).max(1).default(0.5),
@@ -288,6 +291,7 @@ export function readProcessConfig(
       frontDoor: env.TRISTATE_BALANCING_FRONT_DOOR,
       grpc: env.TRISTATE_BALANCING_GRPC,
       adaptive: env.TRISTATE_BALANCING_ADAPTIVE,
+      eject: env.TRISTATE_BALANCING_EJECT,
     },
     databaseFailover: databaseFailoverConfig(env),
     redis: redisConfig(env),

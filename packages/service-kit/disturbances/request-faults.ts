@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { RequestAct } from '#contract/console/pulse.js';
 import { Problem } from '#contract/errors/problem.js';
 import type { ListedDisturbance } from '#contract/faults/disturbance.js';
+import { workTally } from '../traffic/work-tally.js';
 import { TimedFaults } from './timed-faults.js';
 
 interface RequestFault {
@@ -68,7 +69,7 @@ export class RequestFaults {
 /** Those of this process, for all its servers. */
 export const requestFaults = new RequestFaults();
 
-/** Subjects the handler of a call to the faults of this process. */
+/** Subjects the handler of a call to the faults of this process, and counts its results. */
 export function withRequestFaults<Request, Reply>(
   handle: (request: Request) => Promise<Reply>,
 ): (request: Request) => Promise<Reply> {
@@ -76,5 +77,5 @@ export function withRequestFaults<Request, Reply>(
     if (!(await requestFaults.admit())) throw injectedFailure;
     return handle(request);
   };
-  return (request) => (requestFaults.isActive ? admitFirst(request) : handle(request));
+  return (request) => workTally.watch(requestFaults.isActive ? admitFirst(request) : handle(request));
 }

@@ -4,7 +4,10 @@ import { injectedFailure, requestFaults } from '../disturbances/request-faults.j
 import { sendProblem, type ProblemFilter } from './problem-filter.js';
 
 /** The work for customers. Probes, metrics, audits and /control stay healthy. */
-const disturbedPrefixes = ['/api/', branchPrefix, pricesPath];
+const workPrefixes = ['/api/', branchPrefix, pricesPath];
+
+export const isWorkForCustomers = ({ url }: FastifyRequest): boolean =>
+  workPrefixes.some((prefix) => url.startsWith(prefix));
 
 /** Delays or rejects a request if `slow` or `fail` hits it, and otherwise continues with `next`. */
 export async function disturbRequest(
@@ -13,7 +16,7 @@ export async function disturbRequest(
   problems: ProblemFilter,
   next: () => void,
 ): Promise<void> {
-  if (!disturbedPrefixes.some((prefix) => request.url.startsWith(prefix))) return next();
+  if (!isWorkForCustomers(request)) return next();
   const isAdmitted = await requestFaults.admit();
   // The caller has left. Later hooks would wait for the end of the connection, and never release their place.
   if (request.raw.socket.destroyed) return;

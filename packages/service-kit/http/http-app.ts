@@ -14,12 +14,13 @@ import type { Metrics } from '../metrics/metrics.js';
 import type { Admission } from '../overload/admission.js';
 import type { Database } from '#database/postgres/database.js';
 import { admitRequests } from './admission-hooks.js';
+import { workTally } from '../traffic/work-tally.js';
 import { countRequests } from './count-requests.js';
 import { requireDeclaredRoutes } from './declared-routes.js';
-import { disturbRequest } from './disturb-request.js';
+import { disturbRequest, isWorkForCustomers } from './disturb-request.js';
 import type { Gate } from './gate.js';
 import { acceptJsonBodies, bodyLimitBytes } from './json-body.js';
-import { ProblemFilter, sendProblem } from './problem-filter.js';
+import { ProblemFilter, sendProblem, shedReplies } from './problem-filter.js';
 import { beginRequestReads, followRequestReads } from './reading-hooks.js';
 import { validationPipe } from './validation.js';
 import { guardWrites, withoutPromise } from './write-guard.js';
@@ -113,6 +114,7 @@ function observeRequests(
       status: String(reply.statusCode),
     };
     metrics.httpServer.observe(labels, reply.elapsedTime / 1000);
+    if (isWorkForCustomers(request) && !shedReplies.has(reply)) workTally.countStatus(reply.statusCode);
     next();
   });
 }

@@ -48,7 +48,11 @@ export class ProblemFilter implements ExceptionFilter {
   }
 }
 
+/** Replies that shed load, which is no failure of this instance. */
+export const shedReplies = new WeakSet<FastifyReply>();
+
 export function sendProblem(reply: FastifyReply, problem: Problem): void {
+  if (problem.code === 'overloaded') shedReplies.add(reply);
   if (problem.code === 'unauthenticated') void reply.header('WWW-Authenticate', 'Bearer');
   if (problem.retryAfterMs !== undefined)
     void reply.header('Retry-After', String(Math.ceil(problem.retryAfterMs / 1_000)));

@@ -9,6 +9,7 @@ import type { ProcessConfig } from '../config/process-config.js';
 import type { ServiceClients } from '../calls/service-clients.js';
 import { StreamChannel } from '../grpc/stream-channel.js';
 import type { Logger } from '../logging/logger.js';
+import { workTally } from '../traffic/work-tally.js';
 import type { MembershipView } from './members-view.js';
 import { fromWire } from '#contract/membership/view.js';
 
@@ -99,6 +100,7 @@ export class HeartbeatSender {
       eventLoopLagMs: Math.round(takeMaxDelayMs() * 10) / 10,
       leaving: this.leaving,
       overloaded: isOverloaded(),
+      ...workTally.take(),
     });
   }
 

@@ -19,6 +19,7 @@ const member = (name: string, change: Partial<MemberView> = {}): MemberView => (
   draining: false,
   slowStartShare: 1,
   overloaded: false,
+  ejected: false,
   weight: 100,
   ...change,
 });

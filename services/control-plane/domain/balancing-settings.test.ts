@@ -4,7 +4,7 @@ import { AuditLog } from './audit-log.js';
 import { BalancingSettings, type BalancedMember } from './balancing-settings.js';
 
 const silent = createLogger({ name: 'test', service: 'control-plane', logLevel: 'silent' });
-const configured = { frontDoor: 'round-robin', grpc: 'ewma', adaptive: false } as const;
+const configured = { frontDoor: 'round-robin', grpc: 'ewma', adaptive: false, eject: false } as const;
 
 const member = (name: string, load = 0.5, isSettled = true): BalancedMember => ({
   name,

@@ -35,6 +35,7 @@ export interface BalancingChange {
   readonly frontDoor?: string | undefined;
   readonly grpc?: string | undefined;
   readonly adaptive?: boolean | undefined;
+  readonly eject?: boolean | undefined;
   /** Weights by member; 100 is a full share. */
   readonly weights?: Readonly<Record<string, number>> | undefined;
 }
@@ -74,11 +75,12 @@ export class BalancingSettings {
 
   /** Takes over the settings of an earlier run. Its members may not have reported yet. */
   restore(chosen: BalancingChange): void {
-    const { frontDoor, grpc, adaptive } = this.state;
+    const { frontDoor, grpc, adaptive, eject } = this.state;
     this.state = {
       frontDoor: frontDoorStrategies.find((name) => name === chosen.frontDoor) ?? frontDoor,
       grpc: clientStrategies.find((name) => name === chosen.grpc) ?? grpc,
       adaptive: chosen.adaptive ?? adaptive,
+      eject: chosen.eject ?? eject,
     };
     for (const [name, weight] of Object.entries(chosen.weights ?? {})) this.set.set(name, weight);
     this.options.changed();
@@ -123,6 +125,7 @@ export class BalancingSettings {
       frontDoor: chosen.frontDoor,
       grpc: chosen.grpc,
       adaptive: change.adaptive ?? this.state.adaptive,
+      eject: change.eject ?? this.state.eject,
     };
     // Adaptation starts from the configured weights.
     if (!this.state.adaptive) this.factors.clear();

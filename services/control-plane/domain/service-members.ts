@@ -1,6 +1,7 @@
 import type { HeartbeatConfig } from '#service-kit/config/process-config.js';
 import type { Logger } from '#service-kit/logging/logger.js';
 import { asConfigured, type BalancingView, type Shedding, type View } from '#contract/membership/view.js';
+import { OutlierDetector } from '#protocols/balancing/outlier-detector.js';
 import { fullWeight } from '#protocols/balancing/strategy.js';
 import { defaultMembership, membershipFor, tickMs } from '#protocols/failure-detector/defaults.js';
 import type { DetectorName } from '#protocols/failure-detector/detector.js';
@@ -17,7 +18,7 @@ import type { BalancedMember } from './balancing-settings.js';
 
 /** Source of weights. Without it, all members get a full share. */
 export interface BalancingSource {
-  view(): BalancingView;
+  view(): BalancingView & { readonly eject?: boolean };
   /** 100 is a full share. */
   weightOf(member: string): number;
 }
@@ -52,6 +53,7 @@ export interface MemberReport {
   /** Time in the current state. */
   readonly sinceMs: number;
   readonly draining: boolean;
+  readonly ejected?: boolean | undefined;
   readonly weight: number;
   readonly slowStartShare: number;
   readonly overloaded: boolean;
@@ -72,6 +74,7 @@ export interface MemberReport {
 export class ServiceMembers {
   readonly epoch: number;
   private readonly membership: Membership;
+  private readonly outliers = new OutlierDetector();
   private readonly nowMs: () => number;
   private readonly timer: NodeJS.Timeout;
   private readonly listeners = new Set<() => void>();
@@ -111,6 +114,7 @@ export class ServiceMembers {
   beat(heartbeat: Heartbeat): void {
     this.isChanging ||= this.membership.changesView(heartbeat);
     this.handle({ kind: 'beat', atMs: this.nowMs(), heartbeat });
+    this.ejectOutliers(heartbeat);
   }
 
   streamLost(name: string, incarnation: number): void {
@@ -141,6 +145,7 @@ export class ServiceMembers {
     const members = this.membership.view(nowMs).map((member) => ({
       ...member,
       weight: this.balancing.weightOf(member.name),
+      ejected: this.outliers.isEjected(member.name),
     }));
     const settled = this.membership.isSettled(nowMs);
     const { epoch, version, detector } = this;
@@ -148,14 +153,14 @@ export class ServiceMembers {
     return { epoch, version, settled, members, detector, balancing: this.balancing.view(), shedding };
   }
 
-  /** Members as input for the weights. The load of dead, drained or starting members does not count. */
+  /** Members as input for the weights. The load of dead, drained, ejected or starting members does not count. */
   balanced(): BalancedMember[] {
     const shares = new Map(this.membership.view(this.nowMs()).map((one) => [one.name, one.slowStartShare]));
     return this.membership.list().map(({ latest: { name, service, load }, state, draining }) => ({
       name,
       service,
       load,
-      isSettled: state === 'alive' && !draining && shares.get(name) === 1,
+      isSettled: state === 'alive' && !draining && !this.outliers.isEjected(name) && shares.get(name) === 1,
     }));
   }
 
@@ -201,6 +206,21 @@ export class ServiceMembers {
     this.published = content;
     this.version += 1;
     for (const listener of this.listeners) listener();
+  }
+
+  private ejectOutliers({ name, served = 0, failed = 0 }: Heartbeat): void {
+    const isOn = this.balancing.view().eject === true;
+    if (isOn) this.outliers.record(name, { served, failed }, this.nowMs());
+    const candidates = (isOn ? this.membership.list() : [])
+      .filter(({ state, draining }) => (state === 'alive' || state === 'suspect') && !draining)
+      .map(({ latest }) => latest);
+    const changes = this.outliers.evaluate(candidates, this.nowMs());
+    for (const { name: member, isEjected, why } of changes)
+      this.options.logger.warn(
+        { member, why },
+        isEjected ? 'a member was ejected' : 'a member is back in the traffic',
+      );
+    if (changes.length > 0) this.publish();
   }
 
   private handle(event: MembershipEvent): void {

@@ -18,6 +18,7 @@ import { addLabAlias } from './lab.js';
 interface SetOptions extends ShopOptions {
   readonly grpc?: ClientStrategy;
   readonly adaptive?: 'on' | 'off';
+  readonly eject?: 'on' | 'off';
   readonly weight?: Record<string, number>;
 }
 
@@ -40,6 +41,12 @@ export function addBalance(program: Command): void {
       .addOption(new Option('--adaptive <on|off>', 'weights that follow the load').choices(['on', 'off']))
       .addOption(
         new Option(
+          '--eject <on|off>',
+          'an instance that fails requests leaves the traffic for a while',
+        ).choices(['on', 'off']),
+      )
+      .addOption(
+        new Option(
           '--weight <name=weight>',
           'weight of an instance, 100 is a full share; can be repeated',
         ).argParser(addWeight),
@@ -56,7 +63,7 @@ export function addBalance(program: Command): void {
 async function set(frontDoor: FrontDoorStrategy | undefined, options: SetOptions): Promise<void> {
   const change = changeOf(frontDoor, options);
   if (Object.keys(change).length === 0)
-    throw new Failure('Name the change: a strategy, --grpc, --adaptive or --weight.');
+    throw new Failure('Name the change: a strategy, --grpc, --adaptive, --eject or --weight.');
   const { url, control } = await findShop(options);
   const balancing = await control.balancing.change(change);
   const follows = await waitForStrategy(url, balancing.frontDoor);
@@ -68,11 +75,12 @@ async function set(frontDoor: FrontDoorStrategy | undefined, options: SetOptions
 }
 
 function changeOf(frontDoor: FrontDoorStrategy | undefined, options: SetOptions): BalancingChange {
-  const { grpc, adaptive, weight } = options;
+  const { grpc, adaptive, eject, weight } = options;
   return {
     ...(frontDoor !== undefined && { frontDoor }),
     ...(grpc !== undefined && { grpc }),
     ...(adaptive !== undefined && { adaptive: adaptive === 'on' }),
+    ...(eject !== undefined && { eject: eject === 'on' }),
     ...(weight !== undefined && { weights: weight }),
   };
 }
@@ -97,7 +105,7 @@ function show(balancing: Balancing, json: true | undefined): void {
   process.stdout.write(`${describeBalancing(balancing).join('\n')}\n`);
 }
 
-export function describeBalancing({ frontDoor, grpc, adaptive, weights }: Balancing): string[] {
+export function describeBalancing({ frontDoor, grpc, adaptive, eject, weights }: Balancing): string[] {
   const names = Object.keys(weights);
   const width = Math.max(...names.map((name) => name.length), 'between services'.length);
   const isBlind = frontDoor === 'round-robin' && grpc === 'round-robin';
@@ -106,5 +114,6 @@ export function describeBalancing({ frontDoor, grpc, adaptive, weights }: Balanc
     `${'between services'.padEnd(width)}  ${grpc}`,
     `${'weights'.padEnd(width)}  ${adaptive ? 'follow the load' : 'as they were set'}${isBlind ? '; round-robin ignores them' : ''}`,
     ...names.map((name) => `${`  ${name}`.padEnd(width)}  ${weights[name]}`),
+    ...(eject === true ? [`${'outliers'.padEnd(width)}  are ejected`] : []),
   ];
 }

@@ -3,7 +3,11 @@ import { alignColumns } from '../text-table.js';
 
 const columns: readonly [title: string, of: (member: ListedMember) => string][] = [
   ['name', ({ name }) => name],
-  ['state', ({ state, draining }) => (draining ? `${state}, draining` : state)],
+  [
+    'state',
+    ({ state, draining, ejected }) =>
+      state + (draining ? ', draining' : '') + (ejected === true ? ', ejected' : ''),
+  ],
   ['for', ({ sinceMs }) => describeDuration(sinceMs)],
   ['share', ({ weight, slowStartShare }) => `${Math.round(weight * slowStartShare)} %`],
   ['φ', ({ phi }) => phi.toFixed(1)],

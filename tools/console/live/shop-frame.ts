@@ -91,6 +91,7 @@ function describeProcess(process: Observation, { members }: ShopView): ShopNode 
       member: member.state,
       phi: Math.round(member.phi * 10) / 10,
       draining: member.draining,
+      ...(member.ejected === true && { ejected: true }),
     }),
   };
 }

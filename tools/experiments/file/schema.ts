@@ -136,6 +136,7 @@ const balance = withShortForm(
     frontDoor: strategy.optional(),
     grpc: choice('strategy', balancing.clientStrategies).optional(),
     adaptive: flag.optional(),
+    eject: flag.optional(),
     weights: named(wholeNumber(balancing.minWeight, balancing.maxWeight)).optional(),
   }),
   strategy,

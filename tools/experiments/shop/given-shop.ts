@@ -80,11 +80,12 @@ export class GivenShop implements ShopProvider {
   }: ShopOffer): Promise<(name: string) => string | number | boolean | undefined> {
     const { balancing, database } = this.host.control;
     const cluster = await database.poll();
-    const { frontDoor, grpc, adaptive } = hasControlPlane ? await balancing.read() : {};
+    const { frontDoor, grpc, adaptive, eject } = hasControlPlane ? await balancing.read() : {};
     const shown: Record<string, string | number | boolean | undefined> = {
       'balancing.frontDoor': frontDoor,
       'balancing.grpc': grpc,
       'balancing.adaptive': adaptive,
+      'balancing.eject': eject,
       'postgres.replicas': cluster && cluster.members.length - 1,
       'postgres.synchronous': cluster?.synchronous,
       'postgres.failover': cluster?.mode,

@@ -36,6 +36,7 @@ export interface Values {
     readonly frontDoor: FrontDoorStrategy;
     readonly grpc: ClientStrategy;
     readonly adaptive: boolean;
+    readonly eject: boolean;
   };
   readonly postgres: {
     readonly split: boolean;

@@ -45,7 +45,7 @@ const localValues: readonly (readonly [RegExp, Obstacle])[] = [
   [/^orders\.(protocol|maxInFlight)$/, needsService('coordinator')],
   [/^(frontDoor\.(workers|upstreamKeepAlive|trustedProxies)|balancing\.frontDoor)$/, needsNginx],
   [
-    /^(balancing\.adaptive|heartbeat\.(intervalMs|detector|keepShare|slowStartMs))$/,
+    /^(balancing\.(adaptive|eject)|heartbeat\.(intervalMs|detector|keepShare|slowStartMs))$/,
     needsService('control-plane'),
   ],
   [/^postgres\.(orderShards|maxPreparedTransactions|sharedBuffersMb|networkFaults)$/, none],

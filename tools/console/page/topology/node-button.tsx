@@ -39,7 +39,8 @@ export function NodeButton({ node, box, isActive }: NodeButtonProps) {
   const fault = faults.value.find(
     ({ what, where }) => where === name && /^(slow|fail|delay|cut)\b/.test(what),
   );
-  const text = state === 'responding' && fault !== undefined ? fault.what : describeNode(node, figures);
+  const text =
+    state === 'responding' && fault !== undefined && !node.ejected ? fault.what : describeNode(node, figures);
   const style = box && {
     left: `${box.x}px`,
     top: `${box.y}px`,
@@ -53,7 +54,7 @@ export function NodeButton({ node, box, isActive }: NodeButtonProps) {
       aria-pressed={isSelected}
       data-node={name}
       data-state={state}
-      data-disturbed={fault && ''}
+      data-disturbed={(fault ?? node.ejected) && ''}
       data-leader={role && (isNew ? 'new' : 'known')}
       onClick={() => setParameters({ select: isSelected ? undefined : name })}
       {...(style !== undefined && { style })}

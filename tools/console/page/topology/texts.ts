@@ -13,6 +13,7 @@ export const texts = translations(
     down: (time: string) => `✕ down ${time}`,
     silent: (time: string) => `? silent ${time}`,
     drained: 'drained',
+    ejected: 'ejected',
     cpu: (percent: number) => `CPU ${percent} %`,
     hits: (percent: number) => `${percent} % hits`,
     term: (term: number) =>
@@ -75,6 +76,7 @@ export const texts = translations(
     down: (time: string) => `✕ 已停止 ${time}`,
     silent: (time: string) => `? 无响应 ${time}`,
     drained: '已摘除流量',
+    ejected: '已被剔除',
     cpu: (percent: number) => `CPU ${percent} %`,
     hits: (percent: number) => `命中率 ${percent} %`,
     term: (term: number) =>
@@ -141,6 +143,7 @@ export function describeNode(
   if (state === 'down') return t.down(duration(silentMs));
   if (state === 'silent') return t.silent(duration(silentMs));
   if (node.draining === true) return t.drained;
+  if (node.ejected) return t.ejected;
   if (role === 'replica' && lagMs !== undefined) return t.lag(duration(lagMs));
   if (role !== undefined) return t.roles[role];
   if (hitPercent !== undefined) return t.hits(hitPercent);

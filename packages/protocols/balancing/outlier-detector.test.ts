@@ -1,0 +1,60 @@
+import { expect, test } from '@jest/globals';
+import { OutlierDetector } from './outlier-detector.js';
+
+type Work = (atMs: number) => [served: number, failed: number];
+const healthy: Work = () => [10, 0];
+const idle: Work = () => [0, 0];
+const failsFrom =
+  (fromMs: number, untilMs = Infinity, failed = 10): Work =>
+  (atMs) =>
+    atMs > fromMs && atMs <= untilMs ? [10 - failed, failed] : [10, 0];
+
+/** Heartbeats every 200 ms, each evaluated on its own. An ejected instance has no work. @returns the changes */
+function run(works: Work[], forMs: number, overloaded = false) {
+  const detector = new OutlierDetector();
+  const candidates = works.map((_, index) => ({
+    name: 'abc'.charAt(index),
+    service: 'inventory',
+    overloaded,
+  }));
+  const changes: string[] = [];
+  for (let beatMs = 200; beatMs <= forMs; beatMs += 200)
+    for (const [index, { name }] of candidates.entries()) {
+      const [served, failed] = detector.isEjected(name) ? [0, 0] : works[index]!(beatMs);
+      detector.record(name, { served, failed }, beatMs + index);
+      for (const change of detector.evaluate(candidates, beatMs + index))
+        changes.push(`${change.name} ${change.isEjected ? 'out' : 'in'} ${beatMs / 1_000}`);
+    }
+  return changes;
+}
+
+test.each<[string, Work[], string[]]>([
+  ['one fails for a while', [failsFrom(1_000, 5_000), healthy, healthy], ['a out 1.2', 'a in 11.2']],
+  ['one fails half of its requests', [failsFrom(1_000, 5_000, 5), healthy], ['a out 1.2', 'a in 11.2']],
+  ['one fails a tenth', [failsFrom(0, Infinity, 1), healthy], []],
+  ['all fail', [failsFrom(1_000), failsFrom(1_000), failsFrom(1_000)], []],
+  ['the only one fails', [failsFrom(0)], []],
+  [
+    'two of three fail',
+    [failsFrom(1_000, 5_000), failsFrom(1_000, 5_000), healthy],
+    ['a out 1.2', 'a in 11.2'],
+  ],
+  ['the only one with requests fails', [failsFrom(1_000, 5_000), idle, idle], ['a out 1.2', 'a in 11.2']],
+  ['the others begin to fail too', [failsFrom(1_000), failsFrom(3_000)], ['a out 1.2', 'a in 3.2']],
+])('%s', (_, works, changes) => {
+  expect(run(works, 15_000)).toEqual(changes);
+});
+
+test('the time of an ejection doubles', () => {
+  expect(run([failsFrom(0), healthy], 40_000)).toEqual([
+    'a out 0.2',
+    'a in 10.2',
+    'a out 10.4',
+    'a in 30.4',
+    'a out 30.6',
+  ]);
+});
+
+test('nobody is ejected during an overload', () => {
+  expect(run([failsFrom(0), healthy], 5_000, true)).toEqual([]);
+});

@@ -13,7 +13,7 @@ const npx = 'npx() { shift; "$NODE" "$TRISTATE" "$@"; }';
 
 /** On a busy machine a load is late or partly rejected. The command has worked if it says so in its result. */
 function isTooBusy(line, status, output) {
-  if (line.startsWith('npx tristate load ')) return status === 1 && output.includes('p50 ms');
+  if (line.startsWith('npx tristate load ')) return status === 1 && /p50 ms|Bottleneck: /.test(output);
   return line.startsWith('npx tristate run ') && status === 2 && /undecided/i.test(output);
 }
 

@@ -31,7 +31,7 @@ export const loadTester = 'load tester';
 export const fullCore = 0.85;
 /** Shares of the machine. */
 const maxIdleWhenFull = 0.1;
-const minOthersWhenStarved = 0.4;
+const minOthersWhenStarved = 0.3;
 /** Ends the search for an ancestor, also if a reused pid has made a cycle. */
 const maxDepth = 32;
 

@@ -1,3 +1,4 @@
+import { targetsOf } from '#database/evolve/moves.js';
 import { clusterDatabase, failoverRole, replicatorRole } from '#database/postgres/replication-names.js';
 import { placementOf } from '../plan.js';
 import { superuser } from '../postgres/roles.js';
@@ -13,7 +14,7 @@ const withoutShopData = [superuser, clusterDatabase, failoverRole, replicatorRol
  */
 export function describeOpenedData(
   values: Values,
-  { readOnly, reachedStage }: EvolveRecord,
+  { readOnly, reachedStage, run }: EvolveRecord,
   others: readonly string[],
   at: string,
 ): string[] {
@@ -25,7 +26,9 @@ export function describeOpenedData(
       `! ${opens}, read-only: \`evolve\` has moved this data to stage ${reachedStage}.`,
       `  To order, start that stage. There, \`npx tristate evolve${at} --delete-old\` deletes the old databases.`,
     ];
-  const separate = others.filter((name) => !withoutShopData.includes(name) && !readOnly.includes(name));
+  // The start drops the targets of an interrupted copy.
+  const ignored = [...withoutShopData, ...readOnly, ...targetsOf(run?.step?.moves ?? [])];
+  const separate = others.filter((name) => !ignored.includes(name));
   if (separate.length > 0)
     return [
       `! ${opens}. The data of other stages (${separate.join(', ')}) stays separate.`,

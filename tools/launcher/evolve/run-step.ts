@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
+import { errorCode } from '#client/error-code.js';
 import { Failure } from '#client/failure.js';
 import type { EvolveStepView } from '#contract/evolve.js';
 import type { EvolveFailpoint } from '#protocols/evolve/phases.js';
@@ -30,11 +31,7 @@ export async function runStep(parts: StepParts): Promise<StepState> {
     try {
       for (const effect of effects) await execute(effect, parts);
     } catch (error) {
-      const text = parts.signal.aborted
-        ? 'Cancelled.'
-        : error instanceof Error
-          ? error.message
-          : String(error);
+      const text = parts.signal.aborted ? 'Cancelled.' : describeFailure(error, state);
       event = { kind: 'failed', error: text, isLate: error instanceof Late, isSwitched: parts.isSwitched() };
     }
     ({ state, effects } = step(state, event));
@@ -60,4 +57,11 @@ async function execute(effect: StepEffect, parts: StepParts): Promise<void> {
   } finally {
     shown.durationMs += Math.round(performance.now() - beganAtMs);
   }
+}
+
+function describeFailure(error: unknown, { phase }: StepState): string {
+  if (error instanceof Failure) return error.message;
+  const isDisconnected = /^(ECONN|EPIPE|57P0)/.test(String(errorCode(error)));
+  const cause = error instanceof Error ? error.message : String(error);
+  return `The phase ${phase} has failed. ${isDisconnected ? `PostgreSQL was unavailable: ${cause}.` : cause}`;
 }

@@ -14,9 +14,11 @@ const inlineCode = (text: string): string[] =>
   [...text.replaceAll(/^```.*?^```/gms, '').matchAll(/`([^`]+)`/g)].map(([, code = '']) => code);
 const headings = (text: string): string[] =>
   [...text.replaceAll(/^```.*?^```/gms, '').matchAll(/^#+ /gm)].map(([level]) => level);
-/** Without the links between both files. */
+/** Without the links between both files. A link may lead to the translation of a page. */
 const links = (text: string): string[] =>
-  [...text.matchAll(/\]\(([^)]+)\)/g)].flatMap(([, to = '']) => (to.startsWith('README') ? [] : [to]));
+  [...text.matchAll(/\]\(([^)]+)\)/g)].flatMap(([, to = '']) =>
+    to.startsWith('README') ? [] : [to.replace('.zh-CN', '')],
+  );
 
 describe('README.md and README.zh-CN.md', () => {
   it.each([

@@ -119,7 +119,7 @@ export class Operator {
     await this.remember({ mode });
   }
 
-  /** @throws Problem `no-primary` if the mode was stored, but no primary could apply it */
+  /** @throws Problem `upstream-unavailable` if the mode was stored, but no primary could apply it */
   async setSynchronous(synchronous: SynchronousMode): Promise<void> {
     const { controller } = this.options;
     this.audit('synchronous-set', { synchronous });
@@ -133,7 +133,7 @@ export class Operator {
     }, inForceTimeoutMs);
     if (done === undefined)
       throw new Problem(
-        'no-primary',
+        'upstream-unavailable',
         'The setting is stored, and applies as soon as a primary accepts writes',
       );
   }

@@ -75,7 +75,7 @@ export const databasePaths: PathItems = {
       admin: true,
       body: synchronousSchema,
       answers: { 200: { description: 'In force', schema: synchronousSchema } },
-      problems: [...admin, 'validation-failed', 'no-primary'],
+      problems: [...admin, 'validation-failed', 'upstream-unavailable'],
     },
   },
   '/control/database/lags': {

@@ -9,6 +9,12 @@ const prefix = 'evolve_';
 /** Each source publishes a counter. When a target has its latest value, it has all earlier commits too. */
 const marks = 'evolve_copy.marks';
 
+/** A subscription is silent while it waits for the copy of a large table. Its sender must not give it up. */
+const withoutTimeout = `options='-c wal_sender_timeout=0'`;
+
+/** A subscription retries after each error. More errors than this show a lasting one, such as a duplicate key. */
+const maxErrors = 20;
+
 /** A source with one of its targets. */
 function pairsOf({ flows }: CopyPlan): { source: string; target: string }[] {
   return [
@@ -41,8 +47,8 @@ export async function startReplication(
     await connections.query(target, 'SET log_min_error_statement = panic');
     await connections.query(
       target,
-      `CREATE SUBSCRIPTION ${name} CONNECTION ${pg.escapeLiteral(conninfoOf(source))} PUBLICATION ${name}
-       WITH (create_slot = false, streaming = off, disable_on_error = true)`,
+      `CREATE SUBSCRIPTION ${name} CONNECTION ${pg.escapeLiteral(`${conninfoOf(source)} ${withoutTimeout}`)} PUBLICATION ${name}
+       WITH (create_slot = false, streaming = off)`,
     );
   }
 }
@@ -61,9 +67,9 @@ export async function readCopyProgress(
   { targets }: CopyPlan,
 ): Promise<CopyProgress> {
   const text = `
-    SELECT count(*)::int AS tables, count(*) FILTER (WHERE srsubstate = 'r')::int AS ready, every(subenabled) AS is_enabled,
+    SELECT count(*)::int AS tables, count(*) FILTER (WHERE srsubstate = 'r')::int AS ready, every(subenabled AND apply_error_count + sync_error_count <= ${maxErrors}) AS is_enabled,
       (SELECT coalesce(sum(tuples_processed), 0)::int FROM pg_stat_progress_copy WHERE datname = current_database()) AS rows
-    FROM pg_subscription_rel JOIN pg_subscription ON oid = srsubid`;
+    FROM pg_subscription_rel JOIN pg_subscription ON oid = srsubid JOIN pg_stat_subscription_stats ON subid = oid`;
   const progress = { tables: 0, readyTables: 0, rowsInProgress: 0 };
   for (const target of targets) {
     const [row] = await connections.query<{

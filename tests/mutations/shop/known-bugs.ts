@@ -15,7 +15,7 @@ export const knownBugs: readonly KnownBug[] = [
     file: 'services/inventory/adapters/stock-statements.ts',
     search: 'WHEN available < quantity THEN 3',
     replacement: 'WHEN available + 1 < quantity THEN 3',
-    suite: 'tests/database/participant.test',
+    suite: 'tests/engine/participant.test',
   },
   {
     bug: 'several databases: a rejected order keeps its stock',
@@ -36,14 +36,14 @@ export const knownBugs: readonly KnownBug[] = [
     file: 'packages/transactions/client/coordinator-channels.ts',
     search: 'ask.resumed || sentBefore',
     replacement: 'ask.resumed',
-    suite: 'tests/database/coordinator-channels.test',
+    suite: 'tests/engine/coordinator-channels.test',
   },
   {
     bug: '2PC: a prepared set of an earlier release ends before all of its decisions',
     file: 'packages/transactions/participant/legacy-sets.ts',
     search: 'decisions.length < set.branches.length',
     replacement: 'decisions.length === 0',
-    suite: 'tests/database/participant-two-phase.test',
+    suite: 'tests/engine/participant-two-phase.test',
   },
   {
     bug: 'coordinator: a branch in doubt is aborted before the log is read',
@@ -57,7 +57,7 @@ export const knownBugs: readonly KnownBug[] = [
     file: 'services/coordinator/domain/active-coordinator.ts',
     search: 'gid <= this.maxEarlierGid',
     replacement: 'false',
-    suite: 'tests/database/coordinated-orders.test',
+    suite: 'tests/engine/coordinated-orders.test',
   },
   {
     bug: 'replicas: a session reads what is older than its own write',

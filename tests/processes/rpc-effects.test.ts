@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { InventoryService } from '#generated/tristate/inventory/v1/inventory.js';
-import type { Outcome } from './outcome.js';
-import type { RecordingPlan } from './recording-server-for-test.js';
-import { RpcClient } from './rpc-client.js';
+import type { Outcome } from '#rpc/outcome.js';
+import type { RecordingPlan } from '#rpc/recording-server-for-test.js';
+import { RpcClient } from '#rpc/rpc-client.js';
 
 const maxRunning = 8;
 /** Some calls wait for others, and some exceed the queue. */
@@ -37,9 +37,13 @@ afterEach(() => {
 /** Starts the server again at the same port. */
 async function start(): Promise<void> {
   const plan: RecordingPlan = { port, effectsPath: path.join(folder, 'effects'), maxRunning };
-  server = fork(path.join(import.meta.dirname, 'recording-server-for-test.js'), [JSON.stringify(plan)], {
-    execArgv: [],
-  });
+  server = fork(
+    path.join(import.meta.dirname, '../../packages/rpc/recording-server-for-test.js'),
+    [JSON.stringify(plan)],
+    {
+      execArgv: [],
+    },
+  );
   [port] = (await once(server, 'message')) as [number];
 }
 

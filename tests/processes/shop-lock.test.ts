@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 
 import { newProgress } from '#bootstrap/progress.mjs';
-import { Launcher } from './launcher.js';
-import { findProcess } from './process-table.js';
-import { ownProcessId } from './run-record.js';
-import { openStateFolder, writeJson, type StateFolder } from './state-folder.js';
-import { endShopUser, lockShop } from './shop-lock.js';
+import { Launcher } from '#launcher/launcher.js';
+import { findProcess } from '#launcher/process-table.js';
+import { ownProcessId } from '#launcher/run-record.js';
+import { openStateFolder, writeJson, type StateFolder } from '#launcher/state-folder.js';
+import { endShopUser, lockShop } from '#launcher/shop-lock.js';
 
 let folder = '';
 let lab: ChildProcess | undefined;

@@ -6,10 +6,10 @@ import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 
 import { LauncherClient } from '#client/launcher-client.js';
 import { waitFor } from '#client/wait-for.js';
-import { ProcessSupervisor } from './process-supervisor.js';
-import { isAlive, listProcesses, processTree } from './process-table.js';
-import { serveActs, type ServedActs } from './serve-acts.js';
-import { ServerActs } from './server-acts.js';
+import { ProcessSupervisor } from '#launcher/process-supervisor.js';
+import { isAlive, listProcesses, processTree } from '#launcher/process-table.js';
+import { serveActs, type ServedActs } from '#launcher/serve-acts.js';
+import { ServerActs } from '#launcher/server-acts.js';
 
 jest.setTimeout(60_000);
 const forMs = 50_000;

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, afterEach, describe, expect, test } from '@jest/globals';
 
 import { waitFor } from '#client/wait-for.js';
-import { listProcesses } from './process-table.js';
-import type { RunningProcess } from './run-record.js';
-import { restartDelayMs, ProcessSupervisor, type ProcessPlan } from './process-supervisor.js';
+import { listProcesses } from '#launcher/process-table.js';
+import type { RunningProcess } from '#launcher/run-record.js';
+import { restartDelayMs, ProcessSupervisor, type ProcessPlan } from '#launcher/process-supervisor.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'tristate-supervisor-'));
 const sleeper = 'setInterval(() => undefined, 1000)';

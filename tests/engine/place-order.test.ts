@@ -6,7 +6,7 @@ import type { Order } from '#services/order/domain/orders.js';
 import type { PlaceOrderResult } from '#services/order/domain/place-order.js';
 import { balanceOf, newAccount, newProduct, stockOf } from '../integration/branch-fixtures.js';
 import { newPostgresForTest, type PostgresForTest } from '../integration/postgres-for-test.js';
-import { newShopForTest, type ShopForTest } from './shop-for-test.js';
+import { newShopForTest, type ShopForTest } from '../database/shop-for-test.js';
 
 /** Real servers are slow on a busy machine. */
 jest.setTimeout(60_000);

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { maxExperimentBytes } from '#contract/console/experiment-runs.js';
-import { newConsoleForTest, type ConsoleForTest } from '../console-for-test.js';
+import { newConsoleForTest, type ConsoleForTest } from '#console/console-for-test.js';
 
 /** A check starts the command line. */
 jest.setTimeout(120_000);

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { RouteOptions } from 'fastify';
-import { rawCall } from '../../../tests/e2e/raw-call.js';
-import { adminTokenForTest, newConsoleForTest, type ConsoleForTest } from '../console-for-test.js';
+import { rawCall } from '../e2e/raw-call.js';
+import { adminTokenForTest, newConsoleForTest, type ConsoleForTest } from '#console/console-for-test.js';
 
 /** Everything that can be changed without an operator session. Extend this list only with a reason. */
 const changesByVisitors = ['POST /api/session', 'POST /api/codes', 'POST /api/shop/orders'];

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { LabHost } from '#hosts/lab-host.js';
-import { ioLab, type IoEvent } from './io-lab.js';
-import { modelNames, type ModelName } from './io-models.js';
+import { ioLab, type IoEvent } from '#labs/io/io-lab.js';
+import { modelNames, type ModelName } from '#labs/io/io-models.js';
 
 const host = { defer: () => undefined } as unknown as LabHost;
 

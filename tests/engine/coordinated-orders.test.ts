@@ -4,7 +4,7 @@ import { reserveStock } from '#services/inventory/adapters/reserve-stock.js';
 import { branchesOf } from '#services/order/domain/branches.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { balanceOf, newAccount, newProduct, stockOf } from '../integration/branch-fixtures.js';
-import { CoordinatedShopForTest } from './coordinated-shop-for-test.js';
+import { CoordinatedShopForTest } from '../database/coordinated-shop-for-test.js';
 import { newPostgresForTest } from '../integration/postgres-for-test.js';
 
 const postgres = newPostgresForTest();

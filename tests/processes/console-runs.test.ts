@@ -7,13 +7,13 @@ import type { LiveEvent } from '#contract/console/live.js';
 import type { NodeState } from '#contract/console/pulse.js';
 import type { RunEvent, RunState } from '#contract/console/runs.js';
 import { createLogger } from '#service-kit/logging/logger.js';
-import { LiveHub } from '../live/live-hub.js';
-import { RunningShop } from '../shop/running-shop.js';
-import { CommandLine } from './command-line.js';
-import { recordLoadRun } from './load-run-for-test.js';
-import { RunKinds } from './run-kinds.js';
-import { endOf } from './run.js';
-import { Runs } from './runs.js';
+import { LiveHub } from '#console/live/live-hub.js';
+import { RunningShop } from '#console/shop/running-shop.js';
+import { CommandLine } from '#console/runs/command-line.js';
+import { recordLoadRun } from '#console/runs/load-run-for-test.js';
+import { RunKinds } from '#console/runs/run-kinds.js';
+import { endOf } from '#console/runs/run.js';
+import { Runs } from '#console/runs/runs.js';
 
 /** Each run starts the command line. */
 jest.setTimeout(120_000);

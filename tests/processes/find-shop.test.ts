@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 
-import { findShop } from './find-shop.js';
-import { newProgram } from './main.js';
+import { findShop } from '#cli/find-shop.js';
+import { newProgram } from '#cli/main.js';
 
 const adminToken = 'the-admin-token';
 

@@ -13,6 +13,7 @@ describe('command line', () => {
       'status',
       'stages',
       'console',
+      'evolve',
       'evolution',
       'run',
       'order',

@@ -13,8 +13,8 @@ export default {
   watchman: false,
   // A test ends by its conditions. This limit is for one that hangs, also on a busy machine.
   testTimeout: 120_000,
-  // Of this checkout alone.
-  cacheDirectory: '<rootDir>/node_modules/.cache/jest',
+  // A worker with a large heap needs more than Jest's half second to exit.
+  workerGracefulExitTimeout: 5_000,
   projects: projects.map(({ name, folders, setUp = 'start.js', tearDown }) => ({
     displayName: name,
     rootDir: import.meta.dirname,
@@ -23,6 +23,8 @@ export default {
     testPathIgnorePatterns: ['/node_modules/', '<rootDir>/dist/image/', ...onDemand],
     testEnvironment: '<rootDir>/tests/jest/environment.mjs',
     transform: {},
+    // Of this checkout alone.
+    cacheDirectory: '<rootDir>/node_modules/.cache/jest',
     globalSetup: `<rootDir>/dist/tests/run/${setUp}`,
     ...(tearDown && { globalTeardown: `<rootDir>/dist/tests/run/${tearDown}` }),
     runner: '<rootDir>/tests/jest/lanes-runner.mjs',

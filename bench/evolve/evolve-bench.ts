@@ -67,7 +67,7 @@ async function measure(shop: BenchShop, way: Way, progress: Progress): Promise<E
     ...way,
     seconds: run.durationMs / 1_000,
     rowsMoved: run.rowsMoved,
-    longestPauseMs: run.longestPauseMs,
+    maxPauseMs: run.maxPauseMs,
     maxLatencyMs: Math.round(customers.maxLatencyMs),
     requests,
     failedRequests: failures.length,

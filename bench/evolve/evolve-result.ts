@@ -8,7 +8,7 @@ export interface EvolveCase {
   readonly seconds: number;
   readonly rowsMoved: number;
   /** As the launcher has measured it. */
-  readonly longestPauseMs: number;
+  readonly maxPauseMs: number;
   readonly maxLatencyMs: number;
   readonly requests: number;
   readonly failedRequests: number;

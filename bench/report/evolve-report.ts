@@ -27,7 +27,7 @@ function rowOf(runs: readonly EvolveCase[], { from, to, pastOrders }: EvolveCase
     whole(pastOrders),
     whole(median(runs.map(({ rowsMoved }) => rowsMoved))),
     spread(({ seconds }) => seconds),
-    spread(({ longestPauseMs }) => longestPauseMs),
+    spread(({ maxPauseMs }) => maxPauseMs),
     spread(({ maxLatencyMs }) => maxLatencyMs),
     `${sum(({ failedRequests }) => failedRequests)} of ${sum(({ requests }) => requests)}`,
   ];

@@ -47,7 +47,7 @@ export class Invalidations {
 
   private async catchUp(): Promise<void> {
     await this.running;
-    // Other processes may not have sent their refused invalidations again yet, and nobody knows which ones a failover lost.
+    // Other processes may not have sent their refused invalidations again yet, and it is unknown which ones a failover lost.
     this.everything ||= this.store.missesInvalidations;
     await this.sendInvalidations(true);
   }

@@ -57,7 +57,7 @@ export const evolveRunSchema = z.object({
   stage: stageSchema,
   steps: z.array(stepSchema),
   rowsMoved: z.int(),
-  longestPauseMs: z.number(),
+  maxPauseMs: z.number(),
   durationMs: z.number(),
   /** Former databases, which stay read-only. */
   readOnlyDatabases: z.array(z.string()),

@@ -7,7 +7,7 @@ export const serviceName = /^[a-z]([a-z0-9-]{0,61}[a-z0-9])?$/;
 /** The label controller-revision-hash adds 11 characters to it. */
 const maxStatefulSetName = 52;
 
-/** What the API server or a controller refuses although it matches the schemas, and references that lead nowhere. */
+/** Objects that the API server or a controller refuses although they match the schemas, and references that lead nowhere. */
 export function brokenRules(objects: readonly KubernetesObject[]): string[] {
   const names = objects.map(({ kind, metadata }) => `${kind} ${metadata.name}`);
   const ofObjects = objects.flatMap((object, index) => {

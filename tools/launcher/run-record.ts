@@ -37,7 +37,7 @@ export interface RunRecord {
   /** Port on which the launcher accepts disturbances, and their possible targets, also those that are down. */
   readonly acts?: { readonly port: number; readonly targets: readonly RecordedTarget[] } | undefined;
   readonly console?: RunningConsole | undefined;
-  /** What has happened to the state folder, in one sentence. */
+  /** The problem with the state folder, in one sentence. */
   readonly trouble?: string | undefined;
 }
 

@@ -16,7 +16,7 @@ import { planStoreMember, storeUrls } from './store.js';
 import type { ProxiedNetwork } from './tcp-proxy/proxied-network.js';
 import type { Values } from './topology.js';
 
-/** What stays the same from the start of a shop to its stop. */
+/** The parts that stay the same from the start of a shop to its stop. */
 export interface ShopSite {
   readonly state: StateFolder;
   readonly folders: DataFolders;

@@ -3,7 +3,7 @@ import { accessSync, closeSync, constants, existsSync, fstatSync, openSync } fro
 import { errorCode } from '#client/error-code.js';
 import { findStateFolder, stateArgument, type StateFolder } from './state-folder.js';
 
-/** What has happened to the state folder of a running shop. */
+/** A problem with the state folder of a running shop. */
 export interface FolderTrouble {
   /** `replaced`: the path is now the state folder of another shop. */
   readonly kind: 'deleted' | 'replaced' | 'moved' | 'unwritable';

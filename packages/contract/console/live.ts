@@ -100,7 +100,7 @@ export interface FirstOrder {
   readonly readAtStage: number;
 }
 
-/** What the console's visitors, real and simulated, have seen since the shop was started. */
+/** The outcomes that the console's visitors, real and simulated, have seen since the shop was started. */
 export interface Sales {
   readonly confirmedOrders: number;
   /** Requests of simulated visitors that ended in a failure or a timeout. */

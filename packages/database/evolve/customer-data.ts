@@ -16,7 +16,7 @@ const signs = [
   },
 ];
 
-/** What these databases contain beyond the data of a new shop, for example `orders in shop_order_1`. */
+/** The data in these databases that a new shop does not have, for example `orders in shop_order_1`. */
 export async function findCustomerData(
   connections: Connections,
   databases: readonly string[],

@@ -55,6 +55,6 @@ test('the time of an ejection doubles', () => {
   ]);
 });
 
-test('nobody is ejected during an overload', () => {
+test('no instance is ejected during an overload', () => {
   expect(run([failsFrom(0), healthy], 5_000, true)).toEqual([]);
 });

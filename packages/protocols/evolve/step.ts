@@ -63,7 +63,7 @@ export function step(state: StepState, event: StepEvent): Transition {
   }
 }
 
-/** What a start of the shop does with a step that was interrupted. */
+/** Decides how a start of the shop ends an interrupted step. */
 export function recovery({ isSwitched }: { readonly isSwitched: boolean }): 'complete' | 'undo' {
   return isSwitched ? 'complete' : 'undo';
 }

@@ -29,7 +29,7 @@ it('holds requests of customers, lets calls of services pass, and forwards what 
   expect(await held).toEqual({ status: 201, name: 'next', body: 'kettle' });
 });
 
-it('opens by itself if nobody changes it again', async () => {
+it('opens by itself if no further change arrives', async () => {
   const { gate, post } = await serve('former');
   await gate.change({ state: 'closed', forMs: 1 });
   expect(await post('/api/orders')).toMatchObject({ name: 'former' });

@@ -13,7 +13,7 @@ export type IntentRow<Stored> = Omit<Stored, 'code' | 'createdAt'> & {
 };
 
 interface TableDefinition {
-  /** What the service calls an intent. The names of the statements begin with it. */
+  /** The service's word for an intent. The names of the statements begin with it. */
   readonly noun: string;
   /** With its schema. It has the columns of initiator/migrations/0001_intents.sql that describe the state. */
   readonly table: string;

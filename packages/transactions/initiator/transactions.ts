@@ -11,7 +11,7 @@ export interface BeginRequest<Input> {
   /** Who asks, usually the id of an account. Each owner has idempotency keys of its own. */
   readonly owner: string;
   readonly idempotencyKey: string;
-  /** What the client has asked for, as JSON. A request with the same key and another input is rejected. */
+  /** The client's request, as JSON. A request with the same key and another input is rejected. */
   readonly input: Input;
   /** Name of a commit protocol. Default: `orders.protocol` of the values. */
   readonly protocol?: string | undefined;

@@ -35,7 +35,7 @@ export interface AddedBooks {
 /** An invariant between a service that begins transactions and a participant. */
 export interface CrossCheck {
   readonly name: string;
-  /** What the first service calls its transactions. */
+  /** The first service's word for its transactions. */
   readonly noun: 'order' | 'transaction';
   readonly comparison: BookComparison;
 }

@@ -95,7 +95,7 @@ export class Retention {
     return gidAfter(last);
   }
 
-  /** The page ends where the first service has a full page, whoever has begun the transactions. */
+  /** The page ends where the first service has a full page, whichever service has begun the transactions. */
   private async firstPageOf(range: GidRange): Promise<GidRange> {
     const { first } = range;
     const orders = await this.parts.books.order.readPage({ ...range, book: Book.MONEY, slots: [] });

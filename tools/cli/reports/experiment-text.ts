@@ -117,7 +117,7 @@ function describeFailures({ variants, rounds }: ExperimentReport): string[] {
       ];
 }
 
-/** What a reader needs to know beside the figures. */
+/** Notes that a reader needs beside the figures. */
 export function listNotes(report: ExperimentReport): string[] {
   const { capacity, variants, figures } = report;
   const hasErrors = variants.some(({ trials }) =>

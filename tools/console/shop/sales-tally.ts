@@ -11,7 +11,7 @@ type Second = Record<Outcome, number>;
 const emptySecond = (): Second => ({ success: 0, failure: 0, timeout: 0 });
 
 /**
- * What the visitors of this console have seen. It is counted outside the shop, so it continues through every step of
+ * The outcomes that the visitors of this console have seen. The count is kept outside the shop, so it continues through every step of
  * `evolve`, and does not depend on what the shop says about itself.
  */
 export class SalesTally {

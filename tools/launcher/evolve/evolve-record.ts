@@ -23,7 +23,7 @@ export interface RecordedRun {
   readonly step?: RecordedStep | undefined;
 }
 
-/** What `evolve` keeps in the data folder. It writes each change before it acts. */
+/** The record that `evolve` keeps in the data folder. It writes each change before it acts. */
 export interface EvolveRecord {
   /** Present from the beginning of a run until all its traces are removed. */
   readonly run?: RecordedRun | undefined;

@@ -59,7 +59,7 @@ export class Evolver {
     try {
       const steps = await this.check(request);
       const from = this.stage;
-      const totals = { rowsMoved: 0, longestPauseMs: 0, durationMs: 0, readOnlyDatabases: [] };
+      const totals = { rowsMoved: 0, maxPauseMs: 0, durationMs: 0, readOnlyDatabases: [] };
       const run: EvolveRun = {
         state: 'planned',
         from,
@@ -89,7 +89,7 @@ export class Evolver {
       ...run,
       stage: this.stage,
       rowsMoved: run.steps.reduce((sum, { rowsMoved }) => sum + rowsMoved, 0),
-      longestPauseMs: Math.max(0, ...run.steps.map(({ pauseMs }) => pauseMs)),
+      maxPauseMs: Math.max(0, ...run.steps.map(({ pauseMs }) => pauseMs)),
       durationMs: run.state === 'running' ? Math.round(performance.now() - this.beganAtMs) : run.durationMs,
     };
   }

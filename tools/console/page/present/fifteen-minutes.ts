@@ -90,7 +90,7 @@ Gain: customers can browse while the order service is down.
 Price: calls between them can time out, and half-done orders remain.
 
 /grow/10
-Pressure: nobody finishes a half-done order.
+Pressure: half-done orders stay unfinished.
 
 Step: a coordinator logs each decision. Press "Grow to stage 10". The data moves once more, and half-done orders are settled first.
 

@@ -89,6 +89,11 @@ orders:
   # forever. The orders themselves stay.
   retention: 7d
 
+catalogue:
+  # Number of products, from the standard 194 to 50000. The shop adds the missing ones at its start, and removes none.
+  # Without the search service, each list and each search reads all of them.
+  products: 194
+
 # nginx in front of all instances. If disabled, only instances of the monolith can serve; on one machine they
 # use the shop's port and the next ones.
 frontDoor:

@@ -13,7 +13,7 @@ import { BooksController } from '#transactions/audit/books.controller.js';
 import { Cache } from '#cache/cache.js';
 import { CacheStore } from '#cache/cache-store.js';
 import { PriceSource } from '#contract/inventory/price-source.js';
-import type { ProcessConfig, RedisConfig } from '#service-kit/config/process-config.js';
+import { ProcessConfig, type RedisConfig } from '#service-kit/config/process-config.js';
 import { ContextDatabases } from '#database/contexts/context-databases.js';
 import { ServiceServer } from '#service-kit/calls/service-server.js';
 import { Logger } from '#service-kit/logging/logger.js';
@@ -30,6 +30,7 @@ import { ProductAdminController } from './api/product-admin.controller.js';
 import { inventoryPaths } from '#contract/inventory/openapi.js';
 import { PricesController } from './api/prices.controller.js';
 import { ProductsController } from './api/products.controller.js';
+import { fillCatalogue } from './domain/fill-catalogue.js';
 import type { Product } from './domain/products.js';
 import { InventoryAudit } from './adapters/audit.js';
 import { newProductCache } from './adapters/product-cache.js';
@@ -56,7 +57,9 @@ export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplica
 
   constructor(
     private readonly databases: ContextDatabases,
-    private readonly prices: PriceSource,
+    private readonly config: ProcessConfig,
+    private readonly logger: Logger,
+    private readonly products: PostgresProducts,
     private readonly participant: Participant,
     private readonly audit: Audit,
     @Optional() private readonly cache?: Cache<Product>,
@@ -75,8 +78,12 @@ export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplica
   async onModuleInit(): Promise<void> {
     this.participant.register(reserveStock((skus) => void this.cache?.invalidate(skus)));
     this.audit.register('inventory', new InventoryAudit(this.databases.inventory.database));
-    if (this.serviceServer !== undefined) serveInventory(this.serviceServer, this.prices);
+    if (this.serviceServer !== undefined) serveInventory(this.serviceServer, this.products);
     await this.cacheStore?.requireSupported();
+    // An instance must also start while its database is read-only, as during a step of `evolve`.
+    await fillCatalogue(this.products, this.cache, this.config.catalogueProducts ?? 0).catch((err: unknown) =>
+      this.logger.warn({ err }, 'the catalogue could not be filled; the next start tries again'),
+    );
   }
 
   onModuleDestroy(): void {

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 
 import type { RemoteTransport } from '#contract/choices.js';
+import { standardProductCount } from '#contract/inventory/products.js';
 
 import { leanAllocator } from './memory.js';
 import { otelEnvironment } from './otel-environment.js';
@@ -98,6 +99,10 @@ function serviceEnvironment(service: PlannedService, context: ServicesContext): 
     ...(watches && storeUrls !== '' && { TRISTATE_STORE_URLS: storeUrls, ...context.storeEnvironment }),
     ...(!watches && orderSettings(context)),
     ...(service.service !== 'database-failover' && balancingSettings(values)),
+    ...(['monolith', 'inventory'].includes(service.service) &&
+      values.catalogue.products > standardProductCount && {
+        TRISTATE_CATALOGUE_PRODUCTS: String(values.catalogue.products),
+      }),
     TRISTATE_HEARTBEAT_INTERVAL_MS: String(values.heartbeat.intervalMs),
     TRISTATE_HEARTBEAT_DETECTOR: values.heartbeat.detector,
     TRISTATE_HEARTBEAT_KEEP_SHARE: String(values.heartbeat.keepShare),

@@ -107,6 +107,9 @@ Environment of a process, in the order of tools/launcher/services.ts; a test com
 {{- $plain = append $plain (list "TRISTATE_TOPOLOGY" (include "tristate.topology" .root)) -}}
 {{- $plain = append $plain (list "TRISTATE_ORDER_RETENTION" $values.orders.retention) -}}
 {{- end -}}
+{{- if and (has .service (list "monolith" "inventory")) (gt (int $values.catalogue.products) 194) -}}
+{{- $plain = append $plain (list "TRISTATE_CATALOGUE_PRODUCTS" ($values.catalogue.products | int | toString)) -}}
+{{- end -}}
 {{- with $values.monitoring.otlpEndpoint -}}
 {{- $plain = append $plain (list "TRISTATE_OTLP_ENDPOINT" .) -}}
 {{- end -}}

@@ -33,3 +33,6 @@ export const productQuerySchema = z.strictObject({
     .default(''),
   ...paging,
 });
+
+/** The products that the migrations create. */
+export const standardProductCount = 194;

@@ -82,6 +82,8 @@ export abstract class ProcessConfig {
   abstract readonly transactions: { readonly defaultProtocol: ProtocolName; readonly maxOpen: number };
   /** Time for which the working records of an ended transaction are kept. Absent or Infinity: for ever. */
   abstract readonly retentionMs?: number;
+  /** The inventory adds products at its start until the catalogue has this size. Absent: the standard catalogue. */
+  abstract readonly catalogueProducts?: number;
   abstract readonly topology: Topology | undefined;
   /** Address of the console for browsers, to which `/` leads. */
   abstract readonly consoleUrl: string | undefined;
@@ -223,6 +225,7 @@ const environmentSchema = z.object({
   TRISTATE_ORDER_DEADLINE_MS: z.coerce.number().int().min(50).max(60_000).default(2000),
   TRISTATE_ORDER_RETENTION: retention.prefault('7d'),
   TRISTATE_ORDER_MAX_IN_FLIGHT: z.coerce.number().int().min(1).max(100_000).default(4096),
+  TRISTATE_CATALOGUE_PRODUCTS: z.coerce.number().int().min(194).max(50_000).default(194),
   TRISTATE_TOPOLOGY: json.pipe(topologySchema).optional(),
   TRISTATE_CONSOLE_URL: consoleUrl,
   TRISTATE_PASSWORD_COST: z.enum(passwordCosts).default('full'),
@@ -307,6 +310,7 @@ export function readProcessConfig(
     order: { deadlineMs: env.TRISTATE_ORDER_DEADLINE_MS },
     transactions: { defaultProtocol: env.TRISTATE_ORDER_PROTOCOL, maxOpen: env.TRISTATE_ORDER_MAX_IN_FLIGHT },
     retentionMs: env.TRISTATE_ORDER_RETENTION,
+    catalogueProducts: env.TRISTATE_CATALOGUE_PRODUCTS,
     topology: env.TRISTATE_TOPOLOGY,
     consoleUrl: env.TRISTATE_CONSOLE_URL,
     tracing: readTracingConfig(environment),

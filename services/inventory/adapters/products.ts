@@ -52,6 +52,15 @@ const insert: Statement<never> = {
     INSERT INTO inventory.products (sku, name, price_minor, initial, available) VALUES ($1, $2, $3, $4, $4)`,
 };
 
+const insertMissing: Statement<never> = {
+  name: 'product-insert-missing',
+  text: `
+    INSERT INTO inventory.products (sku, name, price_minor, initial, available)
+    SELECT sku, name, price_minor, available, available
+    FROM unnest($1::text[], $2::text[], $3::bigint[], $4::integer[]) AS added (sku, name, price_minor, available)
+    ON CONFLICT DO NOTHING`,
+};
+
 const prices: Statement<{ sku: string; price_minor: number }> = {
   name: 'product-prices',
   text: 'SELECT sku, price_minor FROM inventory.products WHERE sku = ANY ($1)',
@@ -94,6 +103,14 @@ export class PostgresProducts implements Products, PriceSource {
       if (hasSqlState(error, sqlState.uniqueViolation)) return 'sku-taken';
       throw error;
     }
+  }
+
+  async addMissing(products: readonly Product[]): Promise<void> {
+    const fields = ['sku', 'name', 'priceMinor', 'available'] as const;
+    await this.primary.run(
+      insertMissing,
+      fields.map((field) => products.map((product) => product[field])),
+    );
   }
 
   async quote(skus: readonly string[]): Promise<ReadonlyMap<string, number>> {

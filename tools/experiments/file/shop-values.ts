@@ -14,7 +14,7 @@ import type { Path, Source } from './source.js';
  */
 const allowed = [
   /^services\.[a-z-]+\.(replicas|databasePoolSize)$/,
-  /^(transport|log\.level|store\.replicas)$/,
+  /^(transport|log\.level|store\.replicas|catalogue\.products)$/,
   /^orders\.(protocol|deadlineMs|maxInFlight|retention)$/,
   /^frontDoor\.(enabled|workers|upstreamKeepAlive)$/,
   /^(balancing|consistency|overload|heartbeat|node)\.\w+$/,

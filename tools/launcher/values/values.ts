@@ -26,6 +26,7 @@ export interface Values {
     readonly maxInFlight: number;
     readonly retention?: string;
   };
+  readonly catalogue: { readonly products: number };
   readonly frontDoor: {
     readonly enabled: boolean;
     readonly workers: number;

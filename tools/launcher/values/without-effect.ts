@@ -41,7 +41,7 @@ const localValues: readonly (readonly [RegExp, Obstacle])[] = [
   [/^services\.[\w-]+\.(program|database|databasePoolSize|calls|participant|orderBranch)$/, none],
   [/^services\.[\w-]+\.routes$/, needsNginx],
   [/^(transport|balancing\.grpc)$/, needsCalls],
-  [/^orders\.(deadlineMs|retention)$/, none],
+  [/^(orders\.(deadlineMs|retention)|catalogue\.products)$/, none],
   [/^orders\.(protocol|maxInFlight)$/, needsService('coordinator')],
   [/^(frontDoor\.(workers|upstreamKeepAlive|trustedProxies)|balancing\.frontDoor)$/, needsNginx],
   [

@@ -152,6 +152,10 @@ describe('an invalid file is refused with its line', () => {
       'shop: { stage: 9 }\nsettings: { cache: { nullMarker: false } }',
       /:3:1: settings needs the coordinator and the control plane/,
     ],
+    ['shop: { stage: 4 }\nbalance: { eject: true }', /:3:1: ejection needs stage 10, .* stage 4 has none/],
+    ['shop: { stage: 9, values: { balancing: { eject: true } } }', /:2:29: ejection needs stage 10/],
+    ['shop: { stage: 4 }\nbalance: least-conn', /load.strategy sets the strategy/],
+    ['shop: { values: { catalogue: { products: 10 } } }', /catalogue.products must be .*194/],
     ['balance: { weights: { order-7: 5 } }', /unknown instance "order-7"/],
     [
       'shop:\n  values:\n    services: { order: { replica: 3 } }',

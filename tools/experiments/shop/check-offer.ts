@@ -1,4 +1,5 @@
 import type { BalancingChange } from '#client/balancing-client.js';
+import { valueAt } from '#launcher/values/mapping.js';
 import type { Action, Experiment, Step, Variant } from '../file/experiment.js';
 import { definitionOf } from '../figures/catalogue.js';
 import { unknownWord } from '../file/fields.js';
@@ -17,6 +18,8 @@ export function checkOffers(experiment: Experiment, offers: ReadonlyMap<Variant,
     for (const { path, ...action } of variant.adjustments)
       if (!offer.isOwn || offer.hasControlPlane || !isShedding(action))
         problems.push(...ofStep({ path, action, isOptional: false }, offer));
+    if (valueAt(variant.values, 'balancing.eject') === true && !offer.hasControlPlane)
+      problems.push([source.latest(variant.paths, ['shop', 'values', 'balancing']), refuseEjection(offer)]);
     for (const step of variant.steps) problems.push(...ofStep(step, offer));
     for (const [path, message] of problems) source.add(path, message);
     if (offer.isOwn) checkEvolve(experiment, variant);
@@ -30,6 +33,8 @@ export const isShedding = (action: Action): boolean =>
 
 const needsControlPlane = (what: string, { title }: ShopOffer): string =>
   `${what} needs the coordinator and the control plane of stage 10, which ${title} lacks`;
+const refuseEjection = ({ title }: ShopOffer): string =>
+  `ejection needs stage 10, whose control plane compares the failures of the instances: ${title} has none`;
 const needsOwnShop = (what: string): string =>
   `${what} needs a shop that the experiment starts on this machine: leave out --url and --kube`;
 
@@ -53,11 +58,7 @@ function* ofStep(
     if (verb === 'lock' || verb === 'evolve') {
       if (!offer.isOwn) yield [path, needsOwnShop(verb)];
     } else if (!offer.hasControlPlane) {
-      const advice =
-        offer.isOwn && isShedding(action)
-          ? '. Outside the timeline, it sets the shedding for a whole trial'
-          : '';
-      if (!isOptional) yield [path, needsControlPlane(verb, offer) + advice];
+      if (!isOptional) yield [path, refuseWithoutControlPlane(action, offer)];
     } else if (action.verb === 'balance') yield* ofWeights(path, action.change, offer);
     else if (action.verb === 'fault' && action.fault.process !== undefined)
       yield* ofName(path, action.fault.process, offer);
@@ -81,6 +82,16 @@ function* ofStep(
       unable.verbs.length === 0 ? 'no verb reaches it' : `it allows ${unable.verbs.join(', ')}`;
     yield [path, `${verb} cannot act on ${unable.name} of ${offer.title}: ${possible}`];
   }
+}
+
+function refuseWithoutControlPlane(action: Action, offer: ShopOffer): string {
+  if (action.verb === 'balance' && action.change.eject !== undefined) return refuseEjection(offer);
+  const refusal = needsControlPlane(action.verb, offer);
+  if (!offer.isOwn) return refusal;
+  if (isShedding(action)) return `${refusal}. Outside the timeline, it sets the shedding for a whole trial`;
+  return action.verb === 'balance' && action.change.frontDoor !== undefined
+    ? `${refusal}. From stage 4, load.strategy sets the strategy for a whole trial`
+    : refusal;
 }
 
 function describeMissing(word: string, { title, targets }: ShopOffer): string {

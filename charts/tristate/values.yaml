@@ -141,7 +141,7 @@ postgres:
   # Replicas with a larger lag get no reads.
   maxReplicaLagMs: 10000
   # Node of the PostgreSQL servers in a cluster. beside: the node of the monolith. apart: another node, if
-  # there is one.
+  # there is one. With `machines`, beside also means that both share the CPU of one machine.
   placement: apart
   # true: all connections pass a TCP proxy, which can cut or delay them. It adds latency to every call.
   networkFaults: false
@@ -226,6 +226,17 @@ log:
 node:
   maxOldSpaceMb: 192
   maxSemiSpaceMb: 4
+
+# CPU of the machines in the stage's picture: each instance, each PostgreSQL server, Redis and nginx. The launcher
+# enforces it on Linux, and in a cluster it becomes CPU limits (docs/machines.md).
+machines:
+  # Cores of each machine, such as 0.2 or 200m. 0: no limit.
+  cpu: 0
+  # Other sizes for a service or a server, and locally also for one instance: {postgres: 0.5, monolith-2: 0.1}.
+  overrides: {}
+  # How the launcher limits. cgroup: the kernel's quota. signals: a stand-in that stops and continues the processes.
+  # auto: the kernel's quota where it is allowed.
+  method: auto
 
 # Only the chart uses the values below; the local launcher ignores them.
 

@@ -1,5 +1,6 @@
 import { expect, it } from '@jest/globals';
-import { objectsOf, render } from './render.js';
+import { workloadsOf } from './pods.js';
+import { objectsOf, render, template } from './render.js';
 
 it('a long release name gives StatefulSets that can have pods, and addresses that lead to them', () => {
   const fullname = 'x'.repeat(40);
@@ -17,3 +18,33 @@ it('all volumes can have the minimum size of a storage class', () => {
   const rendered = render(undefined, 'persistence.enabled=true', ...sizes);
   expect(rendered.match(/(?<= storage: ")\w+/g)).toEqual(['20Gi', '20Gi', '20Gi']);
 });
+
+const cpuOf = (file: string | undefined, ...sets: string[]) =>
+  Object.fromEntries(
+    workloadsOf(objectsOf(render(file, ...sets))).map(({ component, pod }) => {
+      const [{ resources }] = pod.containers;
+      return [component, `${resources.requests.cpu} to ${resources.limits.cpu}`];
+    }),
+  );
+
+it('machines become CPU limits, which no request exceeds', () => {
+  expect(
+    cpuOf(undefined, 'machines.cpu="0.2"', 'machines.overrides={"postgres":"80m","redis":0,"order":1.5}'),
+  ).toMatchObject({
+    inventory: '30m to 200m',
+    order: '30m to 1500m',
+    postgres: '80m to 80m',
+    redis: '15m to undefined',
+    'database-failover': '30m to undefined',
+  });
+  expect(cpuOf('stages/01-single.yaml', 'machines.cpu=0.5')).toMatchObject({
+    monolith: '30m to 250m',
+    postgres: '100m to 250m',
+  });
+});
+
+it.each([
+  ['machines.overrides={"order-2":0.1}', 'use machines.overrides.order'],
+  ['machines.overrides={"odrer":0.1}', 'names no service or server'],
+  ['machines.cpu=0.01', 'at least 0.05 core'],
+])('%s is refused', (set, message) => expect(template(undefined, set).errors).toContain(message));

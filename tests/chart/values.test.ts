@@ -18,7 +18,8 @@ import {
 } from './values-table.js';
 
 /** Values that no template uses: the description of the stage, and settings of the local launcher. */
-const readElsewhere = /^(stage\.(pressure|change|gain|newProblem)|postgres\.networkFaults$)/;
+const readElsewhere =
+  /^(stage\.(pressure|change|gain|newProblem)|postgres\.networkFaults$|machines\.method$)/;
 /** They act only together with other values, with which customs.test.ts checks them. */
 const checkedElsewhere = /^global\./;
 

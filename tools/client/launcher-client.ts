@@ -10,6 +10,7 @@ import {
   type DisturbanceEnd,
   type ListedDisturbance,
 } from '#contract/faults/disturbance.js';
+import { machineLoadsSchema, type MachineLoads } from '#contract/machines.js';
 import { AdminCalls } from './admin-calls.js';
 import { FrontDoorClient } from './front-door-client.js';
 
@@ -50,6 +51,19 @@ export class LauncherClient {
       z.array(listedDisturbanceSchema),
       'The launcher could not list its faults',
     );
+  }
+
+  /** The load of each machine during the last second; undefined for a shop without machines. */
+  async machineLoads(): Promise<MachineLoads | undefined> {
+    const call = { method: 'GET', path: '/machines' } as const;
+    const failure = 'The launcher could not report the load of its machines';
+    return (await this.admin.request(call, machineLoadsSchema.nullable(), failure)) ?? undefined;
+  }
+
+  /** Suspends the CPU quotas of all machines for `forMs`; 0 restores them. */
+  async suspendQuotas(forMs: number): Promise<void> {
+    const call = { method: 'POST', path: '/machines/suspension', body: { forMs } } as const;
+    await this.admin.request(call, z.object({}), 'The launcher could not change the CPU quotas');
   }
 
   /** Begins a run, and returns at once. The launcher continues it without the caller. */

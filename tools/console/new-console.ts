@@ -54,6 +54,8 @@ export function newConsole(config: ConsoleConfig, logger: Logger, parent: Parent
   const commandLine = new CommandLine(config);
   const kinds = new RunKinds(commandLine, shop);
   const pauses = new OrderedPauses();
+  const launcherClient = (): LauncherClient | undefined =>
+    launcher.acts && new LauncherClient(launcher.acts.port, adminToken);
   const observer: ShopObserver = new ShopObserver({
     shop,
     adminToken,
@@ -61,6 +63,7 @@ export function newConsole(config: ConsoleConfig, logger: Logger, parent: Parent
     plans,
     pauses,
     listDisturbances: () => acts.listDisturbances(),
+    readMachines: async () => launcherClient()?.machineLoads(),
     where: config.where,
     can: () => capabilitiesOf(commandLine, parent, launcher),
     onOtherStage: () => {
@@ -86,7 +89,7 @@ export function newConsole(config: ConsoleConfig, logger: Logger, parent: Parent
   serveExperiments(app, new ExperimentFiles(commandLine, config.runsFolder), runs);
   serveRecording(app);
   const growth: Growth = new Growth({
-    launcher: () => launcher.acts && new LauncherClient(launcher.acts.port, adminToken),
+    launcher: launcherClient,
     hub,
     onSwitch: () => void observer.readTopology(),
   });

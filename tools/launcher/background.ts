@@ -1,7 +1,8 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { constants, getPriority, setPriority } from 'node:os';
 
 import { errorCode } from '#client/error-code.js';
+import { childrenOf } from './process-table.js';
 
 /** Niceness of background processes. They get a third of the CPU time of the others if both need it. */
 const niceness = 5;
@@ -54,13 +55,5 @@ export class Background {
     }
     this.told.add(pid);
     return true;
-  }
-}
-
-function childrenOf(pid: number): number[] {
-  try {
-    return readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean).map(Number);
-  } catch {
-    return [];
   }
 }

@@ -1,6 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
 
+import { childrenOf } from './process-table.js';
+
 export interface CpuTime {
   readonly pid: number;
   readonly parentPid: number;
@@ -18,6 +20,30 @@ const msPerTick = 10;
 export function listCpuTimes(): CpuTime[] {
   if (process.platform !== 'linux') return listWithPs();
   return readdirSync('/proc').flatMap((name) => (/^\d+$/.test(name) ? readFromProc(Number(name)) : []));
+}
+
+/** Measures a few processes with their children, without reading all processes. Only on Linux. */
+export class TreeCpuMeter {
+  private totalsMs = new Map<number, number>();
+
+  /** @returns the CPU time since the previous call. A process counts from the call that names it first. */
+  takeMs(pids: readonly number[]): number {
+    const before = this.totalsMs;
+    this.totalsMs = new Map();
+    let usedMs = 0;
+    for (const pid of pids) {
+      const tree = [pid, ...childrenOf(pid)].flatMap(readFromProc);
+      if (tree.length === 0) continue;
+      // The time of a child that ends during the reading is missing until the next one finds it in the parent.
+      const totalMs = Math.max(
+        before.get(pid) ?? 0,
+        tree.reduce((sum, { cpuMs }) => sum + cpuMs, 0),
+      );
+      usedMs += totalMs - (before.get(pid) ?? totalMs);
+      this.totalsMs.set(pid, totalMs);
+    }
+    return usedMs;
+  }
 }
 
 function readFromProc(pid: number): CpuTime[] {

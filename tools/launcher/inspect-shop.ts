@@ -1,3 +1,7 @@
+import { readFileSync } from 'node:fs';
+
+import { LauncherClient } from '#client/launcher-client.js';
+import type { MachineLoads } from '#contract/machines.js';
 import { treeMemoryBytes } from './memory.js';
 import { aloneServer } from './postgres/server.js';
 import { serverRole } from './postgres/server-role.js';
@@ -23,12 +27,16 @@ export interface ShopStatus {
   readonly url: string | null;
   readonly processes: readonly ProcessStatus[];
   readonly totalMemoryBytes: number;
+  /** Only of a ready shop with CPU quotas. */
+  readonly machines?: MachineLoads;
 }
 
 export const nothingRuns: ShopStatus = { stage: null, url: null, processes: [], totalMemoryBytes: 0 };
 
 /** Queries the state of every process of a running shop. */
 export async function inspectShop(state: StateFolder, record: RunRecord): Promise<ShopStatus> {
+  // The checks below use CPU time of the machines.
+  const machines = await readMachines(state, record).catch(() => undefined);
   const all = listProcesses();
   const { launcher, console } = record;
   const recorded = console === undefined ? record.processes : [...record.processes, console];
@@ -45,7 +53,21 @@ export async function inspectShop(state: StateFolder, record: RunRecord): Promis
   };
   const listed = [...processes, own];
   const totalMemoryBytes = listed.reduce((sum, { memoryBytes }) => sum + memoryBytes, 0);
-  return { stage: record.stage, url: record.url, processes: listed, totalMemoryBytes };
+  return {
+    stage: record.stage,
+    url: record.url,
+    processes: listed,
+    totalMemoryBytes,
+    ...(machines && { machines }),
+  };
+}
+
+async function readMachines(
+  state: StateFolder,
+  { machines, acts, launcher }: RunRecord,
+): Promise<MachineLoads | undefined> {
+  if (machines === undefined || acts === undefined || !isAlive(launcher)) return undefined;
+  return new LauncherClient(acts.port, readFileSync(state.adminTokenPath, 'utf8').trim()).machineLoads();
 }
 
 async function inspectProcess(

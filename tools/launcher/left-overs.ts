@@ -3,6 +3,7 @@ import { join } from 'node:path';
 
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
+import { removeCgroup } from './cpu-quota/cgroup-quota.js';
 import { removeSegment, segmentOf } from './postgres/shared-memory.js';
 import { dataFolderOf, type StateFolder } from './state-folder.js';
 import {
@@ -38,12 +39,20 @@ export function findLeftOvers(state: StateFolder): ProcessEntry[] {
   });
 }
 
+/** Continues the processes that a crashed launcher has left stopped, and ends their CPU quotas. */
+export function releaseLeftOvers(state: StateFolder, cgroup: string | undefined): ProcessEntry[] {
+  if (cgroup !== undefined) removeCgroup(cgroup);
+  const found = findLeftOvers(state);
+  for (const one of found) signal(one, 'SIGCONT');
+  return found;
+}
+
 const politeStopMs = 8_000;
 const killMs = 5_000;
 
 /** Ends the processes that a crashed launcher has left. Returns their number without child processes. */
 export async function endLeftOvers(state: StateFolder): Promise<number> {
-  const found = findLeftOvers(state);
+  const found = releaseLeftOvers(state, readRunRecord(state)?.machines?.cgroup);
   const pids = new Set(found.map(({ pid }) => pid));
   const parents = found.filter(({ parentPid }) => !pids.has(parentPid));
   // After SIGTERM, PostgreSQL would wait for its sessions.

@@ -1,4 +1,5 @@
 import type { Progress } from '#bootstrap/progress.mjs';
+import { describeMachines } from '#contract/machines.js';
 import { readClusterRecord } from '#database/postgres/cluster-record.js';
 
 import { Failure } from '#client/failure.js';
@@ -12,6 +13,8 @@ import { Evolver } from './evolve/evolver.js';
 import { endRecordedRun } from './evolve/failover-mode.js';
 import { describeOpenedData } from './evolve/opened-data.js';
 import { ShopDatabases } from './evolve/shop-databases.js';
+import { LocalMachines } from './local-machines.js';
+import { hasMachines } from './values/plan-machines.js';
 import { memberNames, planShop, portsNeeded, publicPorts, type ShopPlan } from './plan.js';
 import { findFreePorts, probePort } from './ports.js';
 import { startDatabase } from './postgres/start-database.js';
@@ -82,6 +85,9 @@ export class LocalShop {
   /** Only with network faults. */
   private network: ProxiedNetwork | undefined;
   private acts: ServedActs | undefined;
+  private serverActs: ServerActs | undefined;
+  /** Only with CPU quotas. */
+  private machines: LocalMachines | undefined;
   private ending: Promise<void> | undefined;
 
   constructor(private readonly options: LocalShopOptions) {
@@ -119,6 +125,7 @@ export class LocalShop {
           `The instances need the ports ${port} to ${doors.at(-1)}. Choose a --console-port outside of them.`,
         );
       for (const one of doors) await refuseTakenPort(one, port);
+      if (hasMachines(this.values)) this.machines = this.openMachines();
       return await this.startParts();
     } catch (error) {
       const cause = await this.supervisor.findFirstCause(error);
@@ -190,6 +197,7 @@ export class LocalShop {
     await endRecordedRun(parts);
     await applyStoredSettings(client, { state, values, own, onLine: (text) => progress.line(text) });
     await this.acceptActs(parts);
+    this.startMachines();
     this.run.update({ phase: 'ready' });
     const [, ...otherPorts] = publicPorts(this.values, port);
     const otherUrls = otherPorts.map((other) => `http://localhost:${other}`);
@@ -207,6 +215,24 @@ export class LocalShop {
     return this.network.plan;
   }
 
+  private openMachines(): LocalMachines {
+    return new LocalMachines({
+      state: this.state,
+      supervisor: this.supervisor,
+      values: () => this.parts?.current.values ?? this.values,
+      isPaused: (pid) => this.serverActs?.isPaused(pid) === true,
+      onChange: (machines) => this.run.update({ machines }),
+      onLine: (text) => this.options.progress.line(text),
+    });
+  }
+
+  private startMachines(): void {
+    if (this.hasStopped) return;
+    this.machines?.start();
+    const text = describeMachines(this.machines?.record);
+    if (text !== undefined) this.options.progress.line(`✓ ${text}`);
+  }
+
   private async acceptActs(parts: ShopParts): Promise<void> {
     const { supervisor, network, options } = this;
     const { adminToken, frontDoor } = parts;
@@ -218,13 +244,14 @@ export class LocalShop {
         return frontDoor.drains;
       },
     });
+    this.serverActs = acts;
     this.evolver = new Evolver(parts, {
       valuesOf: (stage) => shopValues(atOtherStage(options, stage)).values,
       allowsUnfenced: options.allowsUnfenced === true,
       restart: options.restart,
       onChange: () => this.recordTargets(parts),
     });
-    this.acts = await serveActs(acts, adminToken, this.evolver);
+    this.acts = await serveActs(acts, adminToken, this.evolver, this.machines);
     this.recordTargets(parts);
   }
 
@@ -279,6 +306,7 @@ export class LocalShop {
 
   private async stopParts(): Promise<void> {
     this.run.update({ phase: 'stopping', acts: undefined });
+    this.machines?.close();
     if (this.isEvolving) await this.evolver?.stop();
     this.supervisor.close();
     this.parts?.servers?.close();

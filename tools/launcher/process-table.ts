@@ -66,6 +66,15 @@ export function processTree(rootPid: number, all: readonly ProcessEntry[]): Proc
   return tree;
 }
 
+/** Much cheaper than `processTree`, but only on Linux, and without grandchildren. */
+export function childrenOf(pid: number): number[] {
+  try {
+    return readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean).map(Number);
+  } catch {
+    return [];
+  }
+}
+
 /** Working directory of a process; undefined if the system does not provide it. */
 export function workingFolder(pid: number): string | undefined {
   if (!onLinux) return undefined;

@@ -2,6 +2,7 @@ import { linkSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { errorCode } from '#client/error-code.js';
+import type { ShopMachines } from '#contract/machines.js';
 import { findProcess, isAlive, type ProcessId } from './process-table.js';
 import { readSpareRecord, removeSpareRecord, writeSpareRecord } from './spare-record.js';
 import { describeFolder, isInPlace, readJson, writeJson, type StateFolder } from './state-folder.js';
@@ -26,6 +27,11 @@ export interface RecordedTarget extends Pick<RunningProcess, 'name' | 'kind' | '
   readonly service: string;
 }
 
+export interface RecordedMachines extends ShopMachines {
+  /** The control group that the launcher has made. */
+  readonly cgroup?: string | undefined;
+}
+
 /** Running processes, as written to run.json by the launcher. */
 export interface RunRecord {
   readonly launcher: ProcessId;
@@ -36,6 +42,8 @@ export interface RunRecord {
   readonly processes: readonly RunningProcess[];
   /** Port on which the launcher accepts disturbances, and their possible targets, also those that are down. */
   readonly acts?: { readonly port: number; readonly targets: readonly RecordedTarget[] } | undefined;
+  /** Absent without CPU quotas. */
+  readonly machines?: RecordedMachines | undefined;
   readonly console?: RunningConsole | undefined;
   /** The problem with the state folder, in one sentence. */
   readonly trouble?: string | undefined;

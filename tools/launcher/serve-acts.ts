@@ -3,8 +3,10 @@ import type { AddressInfo } from 'node:net';
 
 import { evolveRequestSchema } from '#contract/evolve.js';
 import { disturbanceSchema } from '#contract/faults/disturbance.js';
+import { quotaSuspensionSchema } from '#contract/machines.js';
 import type { Evolver } from './evolve/evolver.js';
 import { newAdminServer } from './admin-server.js';
+import type { LocalMachines } from './local-machines.js';
 import type { ServerActs } from './server-acts.js';
 
 export interface ServedActs {
@@ -18,12 +20,18 @@ export async function serveActs(
   acts: ServerActs,
   adminToken: string,
   evolver?: Evolver,
+  machines?: LocalMachines,
 ): Promise<ServedActs> {
   const server = newAdminServer(adminToken, async (call, body) => {
     if (call === 'POST /evolve') return evolver?.begin(evolveRequestSchema.parse(body));
     if (call === 'GET /evolve') return evolver?.read();
     if (call === 'DELETE /evolve') return evolver?.cancel();
     if (call === 'DELETE /old-databases') return evolver?.deleteOldDatabases();
+    if (call === 'GET /machines') return machines?.loads ?? null;
+    if (call === 'POST /machines/suspension') {
+      machines?.suspend(quotaSuspensionSchema.parse(body).forMs);
+      return {};
+    }
     if (call === 'GET /disturbances') return acts.list();
     if (call === 'DELETE /disturbances') return { removed: await acts.endAll() };
     const [, id] = /^DELETE \/disturbances\/([\w-]+)$/.exec(call) ?? [];

@@ -66,6 +66,10 @@ export class ServerActs {
     return ended.length;
   }
 
+  isPaused(pid: number): boolean {
+    return this.acts.active.some(({ pausedPid }) => pausedPid === pid);
+  }
+
   list(): ListedDisturbance[] {
     return this.acts.list().map(({ id, fault: { name, disturbance }, leftMs }) => ({
       id,
@@ -116,7 +120,7 @@ export class ServerActs {
     const frozen = freezeTree(process);
     act.pausedPid = process.pid;
     act.undo = () => {
-      if (!this.acts.active.some(({ pausedPid }) => pausedPid === process.pid)) thaw(frozen);
+      if (!this.isPaused(process.pid)) thaw(frozen);
       return frozen.length > 0;
     };
   }

@@ -77,7 +77,7 @@ spec:
               sleep:
                 seconds: {{ .Values.pods.preStopSeconds }}
           resources:
-            {{- toYaml .Values.resources.nginx | nindent 12 }}
+            {{- include "tristate.machineResources" (dict "root" $ "machine" "nginx" "resources" .Values.resources.nginx) | nindent 12 }}
           securityContext:
             {{- include "tristate.containerSecurity" . | nindent 12 }}
           volumeMounts:

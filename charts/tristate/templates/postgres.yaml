@@ -100,7 +100,7 @@ spec:
                 command: [bash, /run/tristate/postgres/server.sh, hand-over, {{ div .Values.pods.terminationGracePeriodSeconds 2 | quote }}]
           {{- end }}
           resources:
-            {{- toYaml .Values.resources.postgres | nindent 12 }}
+            {{- include "tristate.machineResources" (dict "root" $ "machine" "postgres" "resources" .Values.resources.postgres) | nindent 12 }}
           securityContext:
             {{- include "tristate.containerSecurity" . | nindent 12 }}
           volumeMounts:

@@ -71,7 +71,7 @@ spec:
           {{- include "tristate.probe" (list $context "liveness" "tcpSocket: { port: redis }") | nindent 10 }}
           {{- include "tristate.probe" (list $context "readiness" "exec: { command: [redis-cli, ping] }") | nindent 10 }}
           resources:
-            {{- toYaml .Values.resources.redis | nindent 12 }}
+            {{- include "tristate.machineResources" (dict "root" $ "machine" "redis" "resources" .Values.resources.redis) | nindent 12 }}
           securityContext:
             {{- include "tristate.containerSecurity" . | nindent 12 }}
           volumeMounts:

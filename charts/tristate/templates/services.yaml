@@ -99,7 +99,7 @@ spec:
               sleep:
                 seconds: {{ $root.Values.pods.preStopSeconds }}
           resources:
-            {{- toYaml (default $root.Values.resources.service $values.resources) | nindent 12 }}
+            {{- include "tristate.machineResources" (dict "root" $root "machine" $service "resources" (default $root.Values.resources.service $values.resources)) | nindent 12 }}
           securityContext:
             {{- include "tristate.containerSecurity" $root | nindent 12 }}
           volumeMounts:

@@ -92,7 +92,7 @@ spec:
           {{- include "tristate.probe" (list $context "liveness" "tcpSocket: { port: peer }") | nindent 10 }}
           {{- include "tristate.probe" (list $context "readiness" "httpGet: { path: /readyz, port: client }") | nindent 10 }}
           resources:
-            {{- toYaml .Values.resources.store | nindent 12 }}
+            {{- include "tristate.machineResources" (dict "root" $ "machine" "store" "resources" .Values.resources.store) | nindent 12 }}
           securityContext:
             {{- include "tristate.containerSecurity" . | nindent 12 }}
           volumeMounts:

@@ -2,6 +2,7 @@
 {{/* Combinations of values that values.schema.json cannot check. Each message contains the fix. */}}
 {{- include "tristate.checkDeclarations" . -}}
 {{- include "tristate.checkNames" . -}}
+{{- include "tristate.checkMachines" . -}}
 {{- if eq (toJson .Values.enabled) "false" -}}
 {{- fail "enabled is false, but only a parent chart can leave out the shop: give its dependency a condition, such as tristate.enabled" -}}
 {{- end -}}

@@ -1,3 +1,4 @@
+import type { MachineLoad, QuotaMethod } from '../machines.js';
 import type { Outcome } from './attempt-outcome.js';
 import type { Counts, NodeState } from './pulse.js';
 import type { RunState } from './runs.js';
@@ -21,6 +22,8 @@ export interface ShopNode {
   readonly latencyMs?: number;
   /** CPU time since the last frame, in percent of a core. */
   readonly cpuPercent?: number;
+  /** Its machine during the last second. Absent without a CPU quota. */
+  readonly machine?: MachineLoad & { readonly method: QuotaMethod };
   readonly role?: NodeRole;
   /** Term of an active coordinator. */
   readonly term?: number;

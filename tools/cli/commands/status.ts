@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 
 import { inspectRemoteShop, type InspectedProcess } from '#client/inspect-remote-shop.js';
+import { busyPercent, formatCores, quotaMethodTexts, type MachineLoads } from '#contract/machines.js';
 import { inspectShop, nothingRuns, type ShopStatus } from '#launcher/inspect-shop.js';
 import { isAlive } from '#launcher/process-table.js';
 import { findLostStateFolder, readRunRecord, type RunRecord } from '#launcher/run-record.js';
@@ -63,7 +64,10 @@ function describeRemote(place: string, processes: readonly InspectedProcess[]): 
   return `Shop ${place}\n\n${alignColumns([['name', 'kind', 'state', ''], ...rows]).join('\n')}`;
 }
 
-function table({ processes, totalMemoryBytes }: ShopStatus, { stage, url, phase }: RunRecord): string {
+function table(
+  { processes, totalMemoryBytes, machines }: ShopStatus,
+  { stage, url, phase }: RunRecord,
+): string {
   const rows = processes.map(({ name, kind, pid, port, state, memoryBytes, role = '' }) => [
     name,
     kind,
@@ -78,7 +82,23 @@ function table({ processes, totalMemoryBytes }: ShopStatus, { stage, url, phase 
     ...rows,
     ['', '', '', '', 'sum', megabytes(totalMemoryBytes)],
   ];
-  return `Stage ${stage} at ${url}, ${phase}\n\n${alignColumns(lines).join('\n')}\n`;
+  return `Stage ${stage} at ${url}, ${phase}\n\n${alignColumns(lines).join('\n')}\n${machines ? machineTable(machines) : ''}`;
+}
+
+const gaugeColumns = 20;
+
+function machineTable({ method, loads }: MachineLoads): string {
+  const rows = loads.map((load) => {
+    const percent = busyPercent(load);
+    const gauge = '█'.repeat(Math.round((percent * gaugeColumns) / 100)).padEnd(gaugeColumns, '·');
+    return [
+      load.processes.toSorted().join(' + '),
+      formatCores(load.cores),
+      `${gauge} ${String(percent).padStart(3)} %`,
+    ];
+  });
+  const lines = alignColumns([['machine', 'CPU', 'busy in the last second'], ...rows]);
+  return `\n${lines.join('\n')}\n\nThe machines are limited by ${quotaMethodTexts[method]}.\n`;
 }
 
 function megabytes(bytes: number): string {

@@ -9,6 +9,7 @@ import {
 import type { Counts, Pulse } from '#contract/console/pulse.js';
 import type { PlannedNode } from '#contract/console/stage-plans.js';
 import type { Topology } from '#contract/control/schemas.js';
+import type { MachineLoads } from '#contract/machines.js';
 import type { ListedMembers } from '#contract/membership/listed-members.js';
 import type { Observation } from './observed-process.js';
 import type { ServerState } from './server-states.js';
@@ -28,6 +29,8 @@ export interface ShopView {
   /** Undefined where one server stands alone. */
   readonly cluster: Cluster | undefined;
   readonly hitPercent: number | undefined;
+  /** Only of a shop whose launcher limits the CPU time of its machines. */
+  readonly machines?: MachineLoads | undefined;
 }
 
 type Tally = readonly [success: number, failure: number, timeout: number];
@@ -41,10 +44,17 @@ export function buildFrame(view: ShopView): Frame {
       ...(nginx === undefined ? [] : [describeNginx(nginx)]),
       ...processes.map((process) => describeProcess(process, view)),
       ...view.plannedServers.flatMap((server) => describeServer(server, view)),
-    ],
+    ].map((node) => withMachine(node, view)),
     calls: [...publicCalls(view), ...callersIn(view).flatMap((process) => callsOf(process, view))],
     links: linksOf(view),
   };
+}
+
+function withMachine(node: ShopNode, { machines }: ShopView): ShopNode {
+  const load = machines?.loads.find(({ processes }) => processes.includes(node.name));
+  return machines === undefined || load === undefined
+    ? node
+    : { ...node, machine: { ...load, method: machines.method } };
 }
 
 /** The control plane calls the others for operators only, which is no traffic of the shop. */

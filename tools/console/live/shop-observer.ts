@@ -5,6 +5,7 @@ import type { ConsoleCapability, ShopDescription, Surroundings } from '#contract
 import type { PlannedNode, StagePlan } from '#contract/console/stage-plans.js';
 import type { Topology } from '#contract/control/schemas.js';
 import type { ListedDisturbance } from '#contract/faults/disturbance.js';
+import type { MachineLoads } from '#contract/machines.js';
 import type { OrderedPauses } from '../processes/ordered-pauses.js';
 import type { RunningShop } from '../shop/running-shop.js';
 import { listFaults } from './active-faults.js';
@@ -20,6 +21,7 @@ const frameEveryMs = 500;
 const maxWaitMs = 150;
 const topologyEveryMs = 10_000;
 const clusterEveryMs = 2_000;
+const machinesEveryMs = 900;
 const faultsEveryMs = 2_500;
 /** The launcher restarts a process within this time. Then the shop still runs. */
 const endedAfterMs = 5_000;
@@ -32,6 +34,7 @@ interface ObserverParts {
   readonly pauses: OrderedPauses;
   /** Those that the launcher makes. */
   readonly listDisturbances: () => Promise<readonly ListedDisturbance[]>;
+  readonly readMachines: () => Promise<MachineLoads | undefined>;
   readonly where: Surroundings;
   /** Without its launcher, the console can do less. */
   readonly can: () => readonly ConsoleCapability[];
@@ -50,6 +53,7 @@ export class ShopObserver {
   private readonly cluster: RepeatedRead<Cluster | undefined>;
   private readonly faults: RepeatedRead<FaultList>;
   private readonly disturbances: RepeatedRead<readonly ListedDisturbance[]>;
+  private readonly machines: RepeatedRead<MachineLoads | undefined>;
   private processes: ShopProcesses | undefined;
   private hits = new RecentHits();
   /** Time at which any process last responded, or was silent. */
@@ -64,6 +68,7 @@ export class ShopObserver {
     this.cluster = new RepeatedRead(() => control.database.poll(), clusterEveryMs);
     this.faults = new RepeatedRead(() => control.faults.list(), faultsEveryMs);
     this.disturbances = new RepeatedRead(parts.listDisturbances, 0);
+    this.machines = new RepeatedRead(parts.readMachines, machinesEveryMs);
   }
 
   /** An unexpected error ends the console, which then starts again. Without frames it would be useless. */
@@ -168,6 +173,7 @@ export class ShopObserver {
       members,
       cluster,
       hitPercent: this.hits.add(observed),
+      machines: this.machines.latest(),
     });
     // A page that connects later must not show old calls as new ones.
     hub.publish({ kind: 'frame', frame }, () => ({ kind: 'frame', frame: { ...frame, calls: [] } }));

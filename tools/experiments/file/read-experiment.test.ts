@@ -155,6 +155,7 @@ describe('an invalid file is refused with its line', () => {
     ['shop: { stage: 4 }\nbalance: { eject: true }', /:3:1: ejection needs stage 10, .* stage 4 has none/],
     ['shop: { stage: 9, values: { balancing: { eject: true } } }', /:2:29: ejection needs stage 10/],
     ['shop: { stage: 4 }\nbalance: least-conn', /load.strategy sets the strategy/],
+    ['shop: { values: { machines: { overrides: { rediss: 1 } } } }', /did you mean redis\?/],
     ['shop: { values: { catalogue: { products: 10 } } }', /catalogue.products must be .*194/],
     ['balance: { weights: { order-7: 5 } }', /unknown instance "order-7"/],
     [

@@ -1,10 +1,12 @@
 import { findName } from '#input/names.js';
+import { ofMachines } from '#launcher/values/plan-machines.js';
 import { chartFolder } from '#launcher/repository.js';
 import { withCurrentNames } from '#launcher/values/former-values.js';
 import { leavesOf, mappingOf, overlay, valueAt, type Mapping } from '#launcher/values/mapping.js';
 import { checkValues, readSchema } from '#launcher/values/schema.js';
 import { withSchemaTypes } from '#launcher/values/typed-values.js';
 import { readValuesFile } from '#launcher/values/values-file.js';
+import type { Values } from '#launcher/values/values.js';
 import { unknownWord } from './fields.js';
 import type { Path, Source } from './source.js';
 
@@ -21,7 +23,10 @@ const allowed = [
   /^postgres\.(split|orderShards|replicas|synchronous|failover|patience|maxReplicaLagMs|networkFaults)$/,
   /^postgres\.(maxPreparedTransactions|sharedBuffersMb)$/,
   /^redis\.(enabled|maxMemoryMb)$/,
+  /^machines\.(cpu|method)$/,
 ];
+/** Its keys have no defaults. */
+const machineOverride = /^machines\.overrides\.[^.]+$/;
 
 let chartValues: Mapping | undefined;
 
@@ -35,13 +40,14 @@ export function readShopValues(source: Source, path: Path, written: Mapping): Ma
   let values: Mapping = {};
   for (const [typed, value] of leavesOf(withCurrentNames(written, () => undefined))) {
     const at = [...path, ...typed.split('.')];
-    const name = findName(typed, settable);
+    const name = machineOverride.test(typed) ? typed : findName(typed, settable);
     if (name === undefined) {
       source.add(at, explainRefusal(typed, defaults, settable));
       continue;
     }
     const one = withSchemaTypes(mappingOf(name, value), schema);
-    const [problem] = checkValues(overlay(defaults, one), schema);
+    const merged = overlay(defaults, one);
+    const problem = checkValues(merged, schema)[0] ?? ofMachines(merged as unknown as Values)[0];
     if (problem === undefined) values = overlay(values, one);
     else source.add(at, problem);
   }

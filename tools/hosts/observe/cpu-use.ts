@@ -1,4 +1,5 @@
 import { cpus } from 'node:os';
+import type { MachineLoad, MachineLoads, ShopMachines } from '#contract/machines.js';
 import { includesEndedChildren, listCpuTimes, type CpuTime } from '#launcher/cpu-times.js';
 import { findLiveRun } from '#launcher/run-record.js';
 import type { StateFolder } from '#launcher/state-folder.js';
@@ -13,6 +14,8 @@ export interface CpuUse {
   readonly shop: Readonly<Record<string, number>>;
   /** All other programs. */
   readonly others: number;
+  /** Absent for a shop without CPU quotas. */
+  readonly machines?: MachineLoads;
 }
 
 export interface CpuReading {
@@ -24,6 +27,7 @@ export interface CpuReading {
   readonly processes: readonly CpuTime[];
   /** The name of each process of the shop, and `loadTester` for this one. */
   readonly names: ReadonlyMap<number, string>;
+  readonly machines?: ShopMachines | undefined;
 }
 
 export const loadTester = 'load tester';
@@ -36,6 +40,10 @@ const minOthersWhenStarved = 0.3;
 const maxDepth = 32;
 
 export const isFull = ({ idle, cores }: CpuUse): boolean => idle < maxIdleWhenFull * cores;
+
+/** By the used share of their quota, the busiest first. */
+export const busiestMachines = ({ machines }: CpuUse): MachineLoad[] =>
+  (machines?.loads ?? []).toSorted((one, other) => other.usedCores / other.cores - one.usedCores / one.cores);
 
 /** No CPU time was left, and other programs took much of it. A machine that the shop itself fills is not starved. */
 export const isStarved = (use: CpuUse): boolean =>
@@ -62,6 +70,7 @@ function read(state: StateFolder | undefined): CpuReading {
     idleMs: times.reduce((sum, { idle }) => sum + idle, 0),
     processes: listCpuTimes(),
     names: new Map([[process.pid, loadTester], ...shop.map(({ pid, name }) => [pid, name] as const)]),
+    machines: run?.machines,
   };
 }
 
@@ -83,7 +92,15 @@ export function useBetween(before: CpuReading, after: CpuReading, inherits = inc
   const inCores = (ms: number): number => Math.max(0, ms) / Math.max(1, after.atMs - before.atMs);
   const own = [...usedMs].map(([name, ms]) => [name, inCores(ms)] as const);
   const busy = inCores(after.busyMs - before.busyMs);
+  const machines = after.machines && {
+    method: after.machines.method,
+    loads: after.machines.machines.map((machine) => ({
+      ...machine,
+      usedCores: inCores(machine.processes.reduce((sum, name) => sum + (usedMs.get(name) ?? 0), 0)),
+    })),
+  };
   return {
+    ...(machines && { machines }),
     cores: after.cores,
     idle: inCores(after.idleMs - before.idleMs),
     loadTester: inCores(usedMs.get(loadTester) ?? 0),

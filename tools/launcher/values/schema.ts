@@ -76,6 +76,8 @@ function describe(error: ErrorObject, schema: SchemaNode): string {
   if (error.keyword === 'enum') {
     return `${at} must be one of ${(parameters['allowedValues'] as unknown[]).join(', ')}`;
   }
+  if (error.schemaPath.startsWith('#/definitions/cores/') && ['type', 'pattern'].includes(error.keyword))
+    return `${at} must be a number of cores, such as 0.2 or 200m`;
   if (error.keyword === 'type') {
     const types = [parameters['type']].flat().filter((type) => type !== 'null');
     return `${at} must be ${types.join(' or ')}`;

@@ -5,7 +5,7 @@ import { mainTypeOf, schemaAt, type SchemaNode } from './schema.js';
 
 export type Path = readonly (string | number)[];
 
-/** Helm's types. Where the schema knows better, it also reads fractions, durations, and choices in any letter case. */
+/** Helm's types. Where the schema knows better, it also reads fractions, millicores, durations, and choices in any letter case. */
 export function typed(text: string, path: Path, schema: SchemaNode): unknown {
   const node = schemaAt(schema, path);
   const type = mainTypeOf(node);
@@ -17,6 +17,7 @@ export function typed(text: string, path: Path, schema: SchemaNode): unknown {
   if (word === 'true' || word === 'false') return word === 'true';
   if (/^(0|-?[1-9]\d*)$/.test(word)) return Number(word);
   if (type === 'number' && /^\d*\.\d+$/.test(word)) return Number(word);
+  if (path[0] === 'machines' && /^\d+m$/.test(word)) return Number.parseInt(word) / 1_000;
   if (type === 'integer' && String(path.at(-1)).endsWith('Ms')) return parseDuration(text) ?? text;
   return text;
 }

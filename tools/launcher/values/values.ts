@@ -1,5 +1,6 @@
 import type { ProtocolName, FailoverMode, RemoteTransport, SynchronousMode } from '#contract/choices.js';
 import type { Declaration } from '#contract/declarations.js';
+import type { QuotaMethod } from '#contract/machines.js';
 import type { BuiltInService, ServiceName } from '#contract/service-names.js';
 import type { ClientStrategy, FrontDoorStrategy } from '#protocols/balancing/strategy.js';
 import type { DetectorName } from '#protocols/failure-detector/detector.js';
@@ -47,7 +48,7 @@ export interface Values {
     readonly failover: FailoverMode;
     readonly patience: number;
     readonly maxReplicaLagMs: number;
-    /** `beside`: on the machine of the monolith. Only the chart acts on it. */
+    /** `beside`: on the machine of the monolith. */
     readonly placement: 'beside' | 'apart';
     readonly networkFaults: boolean;
     readonly maxPreparedTransactions: number;
@@ -77,6 +78,13 @@ export interface Values {
     readonly prefix: string;
   };
   readonly redis: { readonly enabled: boolean; readonly maxMemoryMb: number };
+  readonly machines: {
+    /** Cores of each machine; 0 for no limit. */
+    readonly cpu: number;
+    /** Cores by the name of a service, a server or an instance. */
+    readonly overrides: Readonly<Record<string, number>>;
+    readonly method: QuotaMethod | 'auto';
+  };
   readonly monitoring: { readonly otlpEndpoint: string };
   readonly console: { readonly enabled: boolean };
   readonly log: { readonly level: string };

@@ -1,8 +1,9 @@
 import { serviceNames, type ServiceName } from '#contract/service-names.js';
+import { hasMachines, missingMachine } from './plan-machines.js';
 import type { Values } from './values.js';
 
 /** Why a value has no effect in this topology; undefined if it has one. */
-type Obstacle = (values: Values) => string | undefined;
+type Obstacle = (values: Values, path: string) => string | undefined;
 
 const none: Obstacle = () => undefined;
 const needs =
@@ -22,10 +23,10 @@ const needsCalls = needs(
 const contexts: readonly ServiceName[] = ['order', 'inventory', 'account'];
 
 function needsDatabase(service: ServiceName): Obstacle {
-  return (values) => {
+  return (values, path) => {
     const isSplit = values.services.monolith.replicas > 0 && values.postgres.split;
     if (isSplit && service === 'monolith') return 'postgres.split is true';
-    return isSplit && contexts.includes(service) ? undefined : needsService(service)(values);
+    return isSplit && contexts.includes(service) ? undefined : needsService(service)(values, path);
   };
 }
 
@@ -51,13 +52,19 @@ const localValues: readonly (readonly [RegExp, Obstacle])[] = [
   [/^postgres\.(orderShards|maxPreparedTransactions|sharedBuffersMb|networkFaults)$/, none],
   [/^postgres\.split$/, needsService('monolith')],
   [/^postgres\.(synchronous|failover|maxReplicaLagMs)$/, needsReplicas],
-  [/^postgres\.patience$/, (values) => (values.store.replicas > 0 ? undefined : needsReplicas(values))],
+  [
+    /^postgres\.patience$/,
+    (values, path) => (values.store.replicas > 0 ? undefined : needsReplicas(values, path)),
+  ],
   [/^consistency\.(default|readYourWrites|windowMs|waitMs)$/, none],
   [
     /^overload\.(orders|reads)InFlight$/,
     needs(({ overload }) => overload.enabled, 'overload.enabled is false'),
   ],
-  [/^store\.external$/, (values) => needsReplicas(values) && needsService('control-plane')(values)],
+  [
+    /^store\.external$/,
+    (values, path) => needsReplicas(values, path) && needsService('control-plane')(values, path),
+  ],
   [/^store\.(user|prefix)$/, needs(({ store }) => store.external !== '', 'store.external is empty')],
   [
     /^(store\.\w+Secret|secrets\.existingStore)$/,
@@ -73,6 +80,10 @@ const localValues: readonly (readonly [RegExp, Obstacle])[] = [
     /^(store\.(user|prefix|caSecret|clientCertSecret)|secrets\.existingStore)$/,
     () => 'the variables TRISTATE_STORE_* configure etcd on this machine (docs/store.md)',
   ],
+  [/^machines\.(cpu|overrides)$/, none],
+  [/^machines\.overrides\./, (values, path) => missingMachine(path.split('.').at(-1) ?? '', values)],
+  [/^machines\.method$/, needs(hasMachines, 'machines.cpu is 0')],
+  [/^postgres\.placement$/, needs(hasMachines, 'this shop has no machines, and does not run in Kubernetes')],
   [/^(exposure|console)\.port$/, () => '--port and --console-port choose the ports on this machine'],
 ];
 
@@ -81,7 +92,7 @@ export function noticesWithoutEffect(paths: readonly string[], values: Values): 
   const byReason = new Map<string, string[]>();
   for (const path of paths) {
     const [, obstacle] = localValues.find(([pattern]) => pattern.test(path)) ?? [];
-    const reason = obstacle === undefined ? 'this shop does not run in Kubernetes' : obstacle(values);
+    const reason = obstacle === undefined ? 'this shop does not run in Kubernetes' : obstacle(values, path);
     if (reason !== undefined) byReason.set(reason, [...(byReason.get(reason) ?? []), path]);
   }
   return [...byReason].map(([reason, all]) => `No effect, because ${reason}: ${all.join(', ')}`);

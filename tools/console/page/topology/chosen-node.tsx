@@ -10,7 +10,7 @@ import { describeProblem } from '../shell/problem-texts.js';
 import { isOperator } from '../shell/session.js';
 import { actTexts } from './act-texts.js';
 import { actsOn, type NodeAct } from './node-acts.js';
-import { memberStates, texts } from './texts.js';
+import { describeMachine, memberStates, texts } from './texts.js';
 
 const keys: Readonly<Record<NodeAct['act'], string>> = {
   kill: 'k',
@@ -95,14 +95,16 @@ export function ChosenNode({ node }: { readonly node: ShopNode }) {
 }
 
 /** The console and the control plane can disagree: the page shows both states. */
-function describeObservations({ member, term, state, silentMs, inFlight, cpuPercent }: ShopNode): string {
+function describeObservations(node: ShopNode): string {
+  const { member, term, state, silentMs, inFlight, cpuPercent, machine } = node;
   const t = texts();
+  const cpu = cpuPercent === undefined ? [] : [t.cpu(cpuPercent)];
   const own = state === 'responding' ? t.responding : t[state](duration(silentMs));
   return [
     ...(term === undefined ? [] : [t.term(term)]),
     t.console(own),
     ...(member === undefined ? [] : [t.controlPlane(memberStates()[member] ?? member)]),
     ...(inFlight === undefined || inFlight === 0 ? [] : [t.inFlight(inFlight)]),
-    ...(cpuPercent === undefined ? [] : [t.cpu(cpuPercent)]),
+    ...(machine === undefined ? cpu : [describeMachine(machine)]),
   ].join(' · ');
 }

@@ -1,11 +1,12 @@
 import type { ShopNode } from '#contract/console/live.js';
 import type { Outcome } from '#contract/console/attempt-outcome.js';
 import type { NodeState } from '#contract/console/pulse.js';
+import { busyPercent, isMachineFull } from '#contract/machines.js';
 import { setParameters } from '../shell/address.js';
 import { faults } from '../shell/live.js';
 import type { Box } from './place-nodes.js';
 import { leadingRoleOf } from './takeovers.js';
-import { describeNode, texts } from './texts.js';
+import { describeMachine, describeNode, texts } from './texts.js';
 import { selectedName, takeovers, traffic } from './traffic.js';
 import { recentMean } from './traffic-counts.js';
 
@@ -55,12 +56,19 @@ export function NodeButton({ node, box, isActive }: NodeButtonProps) {
       data-node={name}
       data-state={state}
       data-disturbed={(fault ?? node.ejected) && ''}
+      data-full={node.machine && state === 'responding' && isMachineFull(node.machine) ? '' : undefined}
+      title={node.machine && describeMachine(node.machine)}
       data-leader={role && (isNew ? 'new' : 'known')}
       onClick={() => setParameters({ select: isSelected ? undefined : name })}
       {...(style !== undefined && { style })}
     >
       <b>{name}</b>
       <span>{isNew ? texts().newRoles[role] : text}</span>
+      {node.machine && state !== 'down' && <MachineGauge machine={node.machine} />}
     </button>
   );
+}
+
+function MachineGauge({ machine }: { readonly machine: NonNullable<ShopNode['machine']> }) {
+  return <i class="machine-gauge" style={{ '--busy': `${busyPercent(machine)}%` }} />;
 }

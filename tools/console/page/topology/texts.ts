@@ -1,4 +1,5 @@
 import type { NodeRole, ShopNode } from '#contract/console/live.js';
+import { busyPercent, formatCores, isMachineFull } from '#contract/machines.js';
 import { count, duration, translations } from '../shell/language.js';
 import { hasJumped } from '../theatre/words/words.js';
 import type { LeadingRole } from './takeovers.js';
@@ -15,6 +16,10 @@ export const texts = translations(
     drained: 'drained',
     ejected: 'ejected',
     cpu: (percent: number) => `CPU ${percent} %`,
+    machine: (percent: number, cores: number) => `machine: ${percent} % of ${formatCores(cores)}`,
+    sharedWith: (names: string) => `shared by ${names}`,
+    standIn: 'limited by signals',
+    gauge: 'machine load',
     hits: (percent: number) => `${percent} % hits`,
     term: (term: number) =>
       `term ${count(term)}: +1 with each takeover${hasJumped(term) ? ', a million with each new primary' : ''}`,
@@ -78,6 +83,10 @@ export const texts = translations(
     drained: '已摘除流量',
     ejected: '已被剔除',
     cpu: (percent: number) => `CPU ${percent} %`,
+    machine: (percent: number, cores: number) => `机器：${cores} 核，已用 ${percent} %`,
+    sharedWith: (names: string) => `由 ${names} 共用`,
+    standIn: '通过信号限制',
+    gauge: '机器负载',
     hits: (percent: number) => `命中率 ${percent} %`,
     term: (term: number) =>
       `任期 ${count(term)}：每次接管加一${hasJumped(term) ? '，每换一次主库跳增一百万' : ''}`,
@@ -139,16 +148,29 @@ export function describeNode(
   { latencyMs, cpuPercent }: Pick<ShopNode, 'latencyMs' | 'cpuPercent'>,
 ): string {
   const t = texts();
-  const { state, silentMs, role, lagMs, hitPercent } = node;
+  const { state, silentMs, role, lagMs, hitPercent, machine } = node;
   if (state === 'down') return t.down(duration(silentMs));
   if (state === 'silent') return t.silent(duration(silentMs));
   if (node.draining === true) return t.drained;
   if (node.ejected) return t.ejected;
+  // A full machine matters more than a latency, which it explains.
+  if (machine && isMachineFull(machine) && role === undefined) return t.cpu(busyPercent(machine));
   if (role === 'replica' && lagMs !== undefined) return t.lag(duration(lagMs));
   if (role !== undefined) return t.roles[role];
   if (hitPercent !== undefined) return t.hits(hitPercent);
   if (latencyMs !== undefined) return t.latency(duration(latencyMs));
+  if (machine) return t.cpu(busyPercent(machine));
   return cpuPercent === undefined ? '' : t.cpu(Math.round(cpuPercent));
+}
+
+export function describeMachine(machine: NonNullable<ShopNode['machine']>): string {
+  const t = texts();
+  const { cores, processes, method } = machine;
+  return [
+    t.machine(busyPercent(machine), cores),
+    ...(processes.length > 1 ? [t.sharedWith(processes.join(' + '))] : []),
+    ...(method === 'signals' ? [t.standIn] : []),
+  ].join(' · ');
 }
 
 /** States of a process in the control plane. */

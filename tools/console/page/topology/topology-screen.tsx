@@ -91,7 +91,7 @@ function ShopPicture({ frame: { nodes, links }, size, minHeight }: ShopPicturePr
         <TrafficCanvas ribbons={ribbons} width={width} height={placement.height} rem={rem} />
       )}
       <Corner />
-      <Legend ribbons={ribbons} />
+      <Legend ribbons={ribbons} hasMachines={nodes.some(({ machine }) => machine !== undefined)} />
       <Visitors box={boxOf(visitors)} />
       {nodes.map((node) => (
         <NodeButton key={node.name} node={node} box={boxOf(node.name)} isActive={isInStep(node)} />
@@ -122,11 +122,19 @@ function Corner() {
   );
 }
 
-function Legend({ ribbons }: { readonly ribbons: readonly Ribbon[] }) {
-  if (ribbons.every(({ kind }) => kind === 'call')) return null;
+function Legend({
+  ribbons,
+  hasMachines,
+}: {
+  readonly ribbons: readonly Ribbon[];
+  readonly hasMachines: boolean;
+}) {
+  const hasWatchers = ribbons.some(({ kind }) => kind !== 'call');
+  if (!hasWatchers && !hasMachines) return null;
   return (
     <ul class="line-legend">
-      {Object.entries(texts().lines).map(([kind, name]) => (
+      {hasMachines && <li class="gauge">{texts().gauge}</li>}
+      {Object.entries(hasWatchers ? texts().lines : {}).map(([kind, name]) => (
         <li key={kind} class={kind}>
           {name}
         </li>

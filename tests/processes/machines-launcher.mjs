@@ -1,0 +1,39 @@
+// A launcher with one machine, whose process has a child that never rests. Arguments: state folder, machines.method.
+import { LocalMachines } from '#launcher/local-machines.js';
+import { ProcessSupervisor } from '#launcher/process-supervisor.js';
+import { serveActs } from '#launcher/serve-acts.js';
+import { ServerActs } from '#launcher/server-acts.js';
+import { stateMarker } from '#launcher/services.js';
+import { openStateFolder } from '#launcher/state-folder.js';
+
+const [folder, method] = process.argv.slice(2);
+const state = openStateFolder(folder);
+const ignore = () => undefined;
+const supervisor = new ProcessSupervisor(state.logsFolder, { onChange: ignore, onLine: ignore });
+const acts = new ServerActs({ supervisor });
+const machines = new LocalMachines({
+  state,
+  supervisor,
+  values: () => ({ machines: { cpu: 0.05, overrides: {}, method }, postgres: {} }),
+  isPaused: (pid) => acts.isPaused(pid),
+  onChange: ignore,
+  onLine: ignore,
+});
+await supervisor.start([
+  {
+    name: 'nginx',
+    kind: 'nginx',
+    port: 0,
+    command: '/bin/sh',
+    args: ['-c', 'ulimit -t 30; (while :; do :; done) & wait'],
+    environment: { [stateMarker]: state.id },
+    workingFolder: folder,
+    stopSignal: 'SIGTERM',
+    startAttempts: 1,
+    isReady: async () => true,
+  },
+]);
+machines.start();
+const { port } = await serveActs(acts, 'token', undefined, machines);
+process.on('disconnect', () => process.exit());
+process.send({ port, cgroup: machines.record.cgroup });

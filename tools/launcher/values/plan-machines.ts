@@ -1,0 +1,81 @@
+import type { Machine } from '#contract/machines.js';
+import { closest } from './schema.js';
+import type { Values } from './values.js';
+
+interface PlannedProcess {
+  readonly name: string;
+  readonly kind: string;
+}
+
+/** An idle instance needs almost this much for its heartbeats and checks. */
+const minCores = 0.05;
+
+const servers = ['postgres', 'redis', 'nginx', 'store'];
+
+/** They serve no customer, and a small quota would make them miss heartbeats and leases. Only an override limits them. */
+const watchers: ReadonlySet<string> = new Set(['control-plane', 'database-failover', 'store']);
+
+/** `order` for `order-2`. */
+const serviceOf = (name: string): string => name.replace(/-\d+$/, '');
+
+export const hasMachines = ({ machines: { cpu, overrides } }: Values): boolean =>
+  [cpu, ...Object.values(overrides)].some((cores) => cores > 0);
+
+/** The machines with a quota. During `evolve`, NAME.next and NAME.old are on none. */
+export function planMachines(values: Values, planned: readonly PlannedProcess[]): Machine[] {
+  const processes = planned.filter(({ name, kind }) => kind !== 'tcp-proxy' && !name.includes('.'));
+  const monolith = processes.find(({ name }) => serviceOf(name) === 'monolith');
+  const isBeside = values.postgres.placement === 'beside' && monolith !== undefined;
+  const machineOf = (name: string): string => (isBeside && name === 'postgres' ? monolith.name : name);
+  return [...new Set(processes.map(({ name }) => machineOf(name)))]
+    .map((machine) => ({
+      name: machine,
+      cores: coresOf(machine, values),
+      processes: processes.map(({ name }) => name).filter((name) => machineOf(name) === machine),
+    }))
+    .filter(({ cores }) => cores > 0);
+}
+
+function coresOf(name: string, { machines: { cpu, overrides } }: Values): number {
+  const service = serviceOf(name);
+  // The only instance of a service has no number, and becomes NAME-1 at a later stage.
+  return overrides[name] ?? overrides[`${name}-1`] ?? overrides[service] ?? (watchers.has(service) ? 0 : cpu);
+}
+
+/** Why the override of that name has no effect at this stage; undefined if it has one. */
+export function missingMachine(name: string, values: Values): string | undefined {
+  const { services, postgres, redis, frontDoor, store } = values;
+  const service = serviceOf(name);
+  if (service === 'postgres' && postgres.placement === 'beside' && postgres.replicas === 0)
+    return "PostgreSQL shares the monolith's machine";
+  const counts: Readonly<Record<string, number>> = {
+    postgres: 1 + postgres.replicas,
+    redis: Number(redis.enabled),
+    nginx: Number(frontDoor.enabled),
+    store: store.replicas,
+  };
+  const number = name === service ? 1 : Number(name.slice(service.length + 1));
+  const count = counts[service] ?? services[service]?.replicas ?? 0;
+  return number >= 1 && number <= count ? undefined : 'this stage has no such machine';
+}
+
+/** Mistakes in `machines`, each with its fix. _machines.tpl has the checks of the chart. */
+export function ofMachines({ machines: { cpu, overrides }, services }: Values): string[] {
+  const known = [...Object.keys(services), ...servers];
+  const unknown = Object.keys(overrides)
+    .filter((name) => !known.includes(serviceOf(name)))
+    .map((name) => {
+      const near = closest(serviceOf(name), known);
+      const number = name.slice(serviceOf(name).length);
+      const advice =
+        near === undefined ? `name one of ${known.join(', ')}` : `did you mean ${near}${number}?`;
+      return `machines.overrides.${name} names no service, server or instance (${advice})`;
+    });
+  const sizes = Object.entries(overrides).map(([name, cores]) => [`overrides.${name}`, cores] as const);
+  const tooSmall = [['cpu', cpu] as const, ...sizes]
+    .filter(([, cores]) => cores > 0 && cores < minCores)
+    .map(
+      ([key, cores]) => `machines.${key} is ${cores}: give it at least ${minCores} core, or 0 for no limit`,
+    );
+  return [...unknown, ...tooSmall];
+}

@@ -7,6 +7,7 @@ import { addEvolveBench } from './evolve/evolve-command.js';
 import { addIdleBench } from './idle/idle-command.js';
 import { addLoadTesterBench } from './load-tester/load-tester-command.js';
 import { addOrderBench } from './order/order-command.js';
+import { addScalingBenches } from './scaling/scaling-command.js';
 import { addStoreBench } from './store/store-command.js';
 import { addDocs } from './report/results-page.js';
 import { addTransportBench } from './transport/transport-command.js';
@@ -24,6 +25,7 @@ export async function main(args: readonly string[]): Promise<void> {
   addDbosBench(program);
   addCommitBench(program);
   addDataBench(program);
+  addScalingBenches(program);
   addLoadTesterBench(program);
   addConsoleBench(program);
   addTransportBench(program);

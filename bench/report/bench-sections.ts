@@ -8,6 +8,7 @@ import type { Machine } from './machine.js';
 import { orderTable } from './order-report.js';
 import { profileTable } from './profile-report.js';
 import { readResult } from './results-folder.js';
+import { scalingTable, splitTable } from './scaling-report.js';
 import { originOf, type Section, type Table } from './section.js';
 import { soakTable } from './soak-report.js';
 import { storeTable } from './store-report.js';
@@ -26,6 +27,8 @@ export function benchSections(): Section[] {
     section('CPU time of an order', 'order --profile', profileTable),
     section('Transports', 'transport', transportTable),
     section('Single calls', 'transport', callTable),
+    section('Scaling', 'scaling', scalingTable),
+    section('Stage 5 beside stage 4', 'split', splitTable),
     section('Reads from replicas', 'data', replicaTable),
     section('Cache hit', 'data', cacheTable),
     section('Synchronous replication', 'data', synchronousTable),

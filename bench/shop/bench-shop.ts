@@ -12,6 +12,7 @@ import { LocalShop } from '#launcher/local-shop.js';
 import { findFreePorts } from '#launcher/ports.js';
 import { findLiveRun, type RunningProcess } from '#launcher/run-record.js';
 import { repositoryRoot } from '#launcher/repository.js';
+import type { Mapping } from '#launcher/values/mapping.js';
 
 const verdictSchema = z.object({
   ok: z.boolean(),
@@ -29,6 +30,8 @@ export interface BenchShopOptions {
   readonly replicas?: number;
   /** The value orders.retention. */
   readonly retention?: string;
+  /** Other values of the chart. */
+  readonly values?: Mapping;
   /** Keeps the overload protection and the deadline of orders, which most benchmarks turn off. */
   readonly sheds?: boolean;
   /** NODE_OPTIONS of the services. */
@@ -45,7 +48,7 @@ export class BenchShop {
 
   constructor(
     readonly port: number,
-    { stage, progress, transport, replicas, retention, sheds, nodeOptions }: BenchShopOptions,
+    { stage, progress, transport, replicas, retention, values, sheds, nodeOptions }: BenchShopOptions,
   ) {
     this.watcher = stopWhenOrphaned(this.folder);
     this.shop = new LocalShop({
@@ -57,9 +60,11 @@ export class BenchShop {
       neverSheds: sheds !== true,
       ...(transport !== undefined && { transport }),
       ...(replicas !== undefined && { replicas }),
-      ...(retention !== undefined && {
-        own: { values: { orders: { retention } }, sources: ['--retention'], notices: [] },
-      }),
+      own: {
+        values: { ...values, ...(retention !== undefined && { orders: { retention } }) },
+        sources: ['the options of the benchmark'],
+        notices: [],
+      },
       ...(nodeOptions !== undefined && { nodeOptions }),
     });
   }

@@ -1,0 +1,86 @@
+import { busyPercent, formatCores, quotaMethodTexts } from '#contract/machines.js';
+import { median } from '#load/median.js';
+import type { ScalingPlan, ScalingResult, SplitResult, Throughput } from '../scaling/scaling-result.js';
+import type { Table } from './section.js';
+
+const whole = (value: number): string => Math.round(value).toLocaleString('en-US');
+
+function spread(values: readonly number[], unit = ''): string {
+  const range = values.length > 1 ? ` (${whole(Math.min(...values))} to ${whole(Math.max(...values))})` : '';
+  return `${whole(median(values))}${unit}${range}`;
+}
+
+const rates = (runs: readonly Throughput[]): number[] => runs.map(({ perSecond }) => perSecond);
+
+/** The busiest machine of each service or server, by its median over the runs. */
+function busiest(runs: readonly Throughput[], count: number): string {
+  const serviceOf = (name: string): string => name.replace(/-\d+$/, '');
+  const services = new Set(runs.flatMap(({ loads }) => loads.map(({ name }) => serviceOf(name))));
+  const percentOf = (service: string, { loads }: Throughput): number =>
+    Math.max(...loads.filter(({ name }) => serviceOf(name) === service).map(busyPercent));
+  return [...services]
+    .map((service) => ({ service, percent: median(runs.map((run) => percentOf(service, run))) }))
+    .sort((one, other) => other.percent - one.percent)
+    .slice(0, count)
+    .map(({ service, percent }) => `${service} ${whole(percent)} %`)
+    .join(', ');
+}
+
+function describePlan({ runs, seconds, cores }: ScalingPlan, one: Throughput | undefined): string {
+  return (
+    `Each machine has ${formatCores(cores)}, limited by ${quotaMethodTexts[one?.method ?? 'cgroup']}. ` +
+    `Closed loop, after a warm-up without the quotas; median and range of ${runs} runs of ${seconds} s.`
+  );
+}
+
+export function scalingTable({ plan, cases }: ScalingResult): Table {
+  const runsOf = (load: string, instances: number): Throughput[] =>
+    cases.filter((one) => one.load === load && one.instances === instances);
+  const counts = [...new Set(cases.map(({ instances }) => instances))].sort((one, other) => one - other);
+  const rows = ['reads', 'orders'].flatMap((load) =>
+    counts.map((instances) => {
+      const runs = runsOf(load, instances);
+      const ofOne = rates(runsOf(load, 1));
+      const shares = rates(runs).map((rate, run) => (100 * rate) / (instances * (ofOne[run] ?? NaN)));
+      const idle = median(runs.map(({ idleCores }) => idleCores)).toFixed(1);
+      return [
+        load,
+        String(instances),
+        spread(rates(runs)),
+        instances === 1 ? '' : spread(shares, ' %'),
+        busiest(runs, 3),
+        idle,
+      ];
+    }),
+  );
+  return {
+    method:
+      'Stage 10. Reads of one product with 1 to 4 inventory instances, and sagas with 1 to 4 instances each of order, ' +
+      `inventory and account. ${describePlan(plan, cases[0])} Each run has new shops. The aim for reads is 80 % of linear.`,
+    columns: ['load', 'instances', 'per second', 'of linear', 'busiest machines', 'idle cores'],
+    rows,
+  };
+}
+
+export function splitTable({ plan, cases }: SplitResult): Table {
+  const rows = [...new Set(cases.map(({ load }) => load))].map((load) => {
+    const runs = cases.filter((one) => one.load === load);
+    const [before, after] = [runs.map(({ stage4 }) => stage4), runs.map(({ stage5 }) => stage5)];
+    const shares = runs.map(({ stage4, stage5 }) => (100 * stage5.perSecond) / stage4.perSecond);
+    return [
+      load,
+      spread(rates(before)),
+      busiest(before, 2),
+      spread(rates(after)),
+      busiest(after, 2),
+      spread(shares, ' %'),
+    ];
+  });
+  return {
+    method:
+      'Requests per second with the standard catalogue, without and with two replicas. The shops run side by side, and are ' +
+      `measured alternately. ${describePlan(plan, cases[0]?.stage4)} The aim is at least 90 %.`,
+    columns: ['load', 'stage 4', 'busiest machines', 'stage 5', 'busiest machines', 'stage 5 of stage 4'],
+    rows,
+  };
+}

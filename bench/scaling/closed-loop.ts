@@ -1,0 +1,77 @@
+import { Failure } from '#client/failure.js';
+import { FrontDoorClient } from '#client/front-door-client.js';
+import { besideLoad } from '#hosts/load/beside-load.js';
+import { planShopLoad } from '#hosts/load/shop-load.js';
+import { withoutQuotas } from '#hosts/load/without-quotas.js';
+import { busiestMachines, newCpuMeter } from '#hosts/observe/cpu-use.js';
+import type { LoadPlan } from '#load/load-plan.js';
+import { errorCount } from '#load/load-result.js';
+import { runLoad } from '#load/run-load.js';
+import { toMix, type ScenarioWeights } from '#load/scenarios.js';
+import type { BenchShop } from '../shop/bench-shop.js';
+import type { Throughput } from './scaling-result.js';
+
+const customers = 32;
+/** The queues fill during this time. */
+const rampUpMs = 1_000;
+const timeoutMs = 10_000;
+const maxSuspensionMs = 120_000;
+
+/** Requests against a shop with machines. Each connection sends the next one after a response. */
+export class ClosedLoop {
+  private constructor(
+    private readonly shop: BenchShop,
+    private readonly plan: LoadPlan,
+  ) {}
+
+  static async open(
+    shop: BenchShop,
+    weights: ScenarioWeights,
+    headers?: Record<string, string>,
+  ): Promise<ClosedLoop> {
+    const { plan } = await withoutQuotas(shop.shop.state, maxSuspensionMs, () =>
+      planShopLoad(new FrontDoorClient(`http://127.0.0.1:${shop.port}`), {
+        mix: toMix(weights),
+        shape: { kind: 'constant', rate: 1 },
+        durationMs: 0,
+        warmUpMs: 0,
+        timeoutMs,
+        seed: 1,
+        clients: customers,
+        headers,
+      }),
+    );
+    return new ClosedLoop(shop, plan);
+  }
+
+  async warmUp(seconds: number): Promise<void> {
+    await withoutQuotas(this.shop.shop.state, maxSuspensionMs, () =>
+      runLoad(this.planOf(customers, seconds)),
+    );
+  }
+
+  /** @throws Failure if a request fails */
+  async measure(connections: number, seconds: number): Promise<Throughput> {
+    const plan = { ...this.planOf(connections, seconds), warmUpMs: rampUpMs };
+    const { load, done: cpu } = await besideLoad({ defer: () => undefined }, plan, async (clock) => {
+      await clock.until(0);
+      const takeUse = newCpuMeter(this.shop.shop.state);
+      await clock.until(clock.durationMs);
+      return takeUse();
+    });
+    if (errorCount(load.total) > 0)
+      throw new Failure(`Requests failed: ${JSON.stringify(load.total.errors)}`);
+    if (cpu.machines === undefined) throw new Failure('The shop has no machines.');
+    const rounded = (cores: number): number => Math.round(cores * 1_000) / 1_000;
+    return {
+      perSecond: Math.round(load.rates.answered),
+      method: cpu.machines.method,
+      loads: busiestMachines(cpu).map((one) => ({ ...one, usedCores: rounded(one.usedCores) })),
+      idleCores: rounded(cpu.idle),
+    };
+  }
+
+  private planOf(connections: number, seconds: number): LoadPlan {
+    return { ...this.plan, loop: { kind: 'closed', connections }, durationMs: seconds * 1_000 };
+  }
+}

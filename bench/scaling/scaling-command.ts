@@ -1,0 +1,42 @@
+import type { Command } from 'commander';
+import { newProgress } from '#bootstrap/progress.mjs';
+import { jsonOption, wholeNumber } from '#cli/options.js';
+import { saveAndPrint } from '../report/print-table.js';
+import { scalingTable, splitTable } from '../report/scaling-report.js';
+import { benchScaling } from './scaling-bench.js';
+import type { ScalingPlan } from './scaling-result.js';
+import { benchSplit } from './split-bench.js';
+
+interface ScalingOptions extends Omit<ScalingPlan, 'cores'> {
+  readonly millicores: number;
+  readonly json?: boolean;
+}
+
+export function addScalingBenches(program: Command): void {
+  const progress = () => newProgress({ stream: process.stderr });
+  withOptions(program.command('scaling'), 150)
+    .description('reads and orders with 1 to 4 instances, on machines with a CPU quota')
+    .action(async (options: ScalingOptions) => {
+      const result = await benchScaling(planOf(options), progress());
+      saveAndPrint('scaling', result, scalingTable(result), options.json);
+    });
+  withOptions(program.command('split'), 200)
+    .description('stage 5 beside stage 4, on machines with a CPU quota: the cost and the gain of replicas')
+    .action(async (options: ScalingOptions) => {
+      const result = await benchSplit(planOf(options), progress());
+      saveAndPrint('split', result, splitTable(result), options.json);
+    });
+}
+
+function withOptions(command: Command, millicores: number): Command {
+  return command
+    .option('--runs <number>', 'repetitions of each measurement', wholeNumber(1, 10), 3)
+    .option('--seconds <number>', 'duration of a measurement', wholeNumber(1, 60), 4)
+    .option('--warm-up-seconds <number>', 'warm-up of a service, without the quotas', wholeNumber(1, 40), 12)
+    .option('--millicores <number>', 'CPU of each machine', wholeNumber(50, 8_000), millicores)
+    .addOption(jsonOption());
+}
+
+function planOf({ runs, seconds, warmUpSeconds, millicores }: ScalingOptions): ScalingPlan {
+  return { runs, seconds, warmUpSeconds, cores: millicores / 1_000 };
+}

@@ -1,0 +1,37 @@
+import type { MachineLoad, QuotaMethod } from '#contract/machines.js';
+import type { Machine } from '../report/machine.js';
+
+export interface ScalingPlan {
+  readonly runs: number;
+  readonly seconds: number;
+  /** Of each service, without the quotas. */
+  readonly warmUpSeconds: number;
+  /** Of each machine. */
+  readonly cores: number;
+}
+
+/** One closed loop against a shop with machines. */
+export interface Throughput {
+  readonly perSecond: number;
+  readonly method: QuotaMethod;
+  /** The busiest first. */
+  readonly loads: readonly MachineLoad[];
+  /** Of this computer. Without idle cores, the machines are not the only limit. */
+  readonly idleCores: number;
+}
+
+export interface ScalingResult {
+  readonly machine: Machine;
+  readonly plan: ScalingPlan;
+  readonly cases: readonly (Throughput & { readonly load: 'reads' | 'orders'; readonly instances: number })[];
+}
+
+export interface SplitResult {
+  readonly machine: Machine;
+  readonly plan: ScalingPlan;
+  readonly cases: readonly {
+    readonly load: string;
+    readonly stage4: Throughput;
+    readonly stage5: Throughput;
+  }[];
+}

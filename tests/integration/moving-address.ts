@@ -24,8 +24,13 @@ export class MovingAddress {
     for (const socket of this.sockets) socket.unpipe();
   }
 
+  /** Ends the open connections, as a proxy does when their server loses its role. */
+  disconnect(): void {
+    for (const socket of this.sockets.splice(0)) socket.destroy();
+  }
+
   close(): void {
-    for (const socket of this.sockets) socket.destroy();
+    this.disconnect();
     this.server.close();
   }
 }

@@ -196,16 +196,17 @@ export class ConsistentReader implements Sql {
   ): Promise<PositionedRows<Row>> {
     const { database } = this;
     const name = database.members.primaryName() ?? loneServer;
+    const { epoch } = this.wal;
     let result: PositionedRows<Row>;
     if (positioned) {
-      const { epoch } = this.wal;
       const [before, rows, after] = await database.session((session) =>
         Promise.all([session.run(flushed, []), session.run(statement, values), session.run(flushed, [])]),
       );
       result = { rows, ...this.bounds(epoch, toLsn(before), toLsn(after)) };
     } else {
       const rows = await database.run(statement, values);
-      result = { rows, atLeast: startPosition, atMost: startPosition };
+      // A cache drops the values of earlier epochs, also where reads have no positions.
+      result = { rows, atLeast: { ...startPosition, epoch }, atMost: startPosition };
     }
     this.recordRead(requestReads, name, 0, result);
     return result;

@@ -14,6 +14,7 @@ import { clusterDatabase } from './replication-names.js';
 import type { ServerPool } from './server-pool.js';
 import { ServerPools } from './server-pools.js';
 import { judge, lagMsOf, type Judgement, type ServerStatus } from './server-status.js';
+import { endOfEpoch } from './timelines.js';
 import { waitForStart } from './wait-for-start.js';
 
 /** Interval of the probes while requests read replicas, or while writes wait for a replica. */
@@ -108,11 +109,7 @@ export class ClusterMonitor implements PrimarySource, Members {
   }
 
   endOf(epoch: number): bigint | undefined {
-    let end: bigint | undefined;
-    // A later promotion may have cut off more of the log, if its replica lagged in the epochs between.
-    for (const [later, beganAt] of this.starts)
-      if (later > epoch && (end === undefined || beganAt < end)) end = beganAt;
-    return end;
+    return endOfEpoch(this.starts, epoch);
   }
 
   onEpoch(listener: (epoch: number) => void): void {

@@ -10,13 +10,15 @@ const pollMs = 3;
 /** Minimum timeout of one query, even if the caller has less time left. */
 const minWaitMs = 25;
 
+const clusterEpoch = `shobj_description((SELECT oid FROM pg_database WHERE datname = '${clusterDatabase}'), 'pg_database')`;
+
 /** A server that was promoted in the meantime reports its flushed position. It shows no later writes. */
-const where: Statement<{ lsn: string; epoch: string | null }> = {
+const positionWith = (epoch: string): Statement<{ lsn: string; epoch: string | null }> => ({
   name: 'replayed',
   text: `
     SELECT (CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_flush_lsn() END)::text AS lsn,
-           shobj_description((SELECT oid FROM pg_database WHERE datname = '${clusterDatabase}'), 'pg_database') AS epoch`,
-};
+           ${epoch} AS epoch`,
+});
 
 interface Waiter {
   readonly position: Position;
@@ -26,6 +28,8 @@ interface Waiter {
 export interface MemberReplicaParts {
   readonly name: string;
   readonly pool: () => ServerPool;
+  /** SQL for the epoch of the server. Default: the one that the database failover writes. */
+  readonly epochSql?: string;
 }
 
 /** One server in the role of a replica. The cluster monitor decides whether it is one. */
@@ -36,6 +40,7 @@ export class MemberReplica implements Replica {
   heard: { readonly replica: ServerStatus; readonly primary: ServerStatus | undefined } | undefined;
   replayed: Position = startPosition;
   private readonly waiters = new Set<Waiter>();
+  private readonly where: ReturnType<typeof positionWith>;
   private isPolling = false;
   /**
    * Number of times that the server was lost. An earlier position says nothing about its state after that.
@@ -44,6 +49,7 @@ export class MemberReplica implements Replica {
 
   constructor(private readonly parts: MemberReplicaParts) {
     this.name = parts.name;
+    this.where = positionWith(parts.epochSql ?? clusterEpoch);
   }
 
   maxLagMs(): number {
@@ -75,7 +81,7 @@ export class MemberReplica implements Replica {
   ): Promise<PositionedRows<Row>> {
     const { life } = this;
     const { epoch } = this.replayed;
-    const { before, rows, after } = await pool.between(where, statement, values);
+    const { before, rows, after } = await pool.between(this.where, statement, values);
     const positions = { before: toPosition(before, epoch), after: toPosition(after, epoch) };
     if (this.life === life) this.learn(positions.before);
     return { rows, ...positions };
@@ -105,7 +111,7 @@ export class MemberReplica implements Replica {
       const { life } = this;
       const { epoch } = this.replayed;
       try {
-        const rows = await this.parts.pool().run(where, [], noLeaseDeadline);
+        const rows = await this.parts.pool().run(this.where, [], noLeaseDeadline);
         if (this.life === life) this.learn(toPosition(rows, epoch));
       } catch {
         this.settleAll(false);

@@ -4,7 +4,7 @@ import type { Sql, Statement } from './sql.js';
 
 /** The servers of the cluster, from the view of this process. */
 export interface Members {
-  /** The latest epoch that any server has reported; 0 for a single server. */
+  /** The latest epoch that any server has reported; 0 for a single server that was never promoted. */
   readonly epoch: number;
   /** Synchronous mode in force, which the database failover writes beside the lease. */
   readonly synchronous: SynchronousMode;
@@ -48,7 +48,7 @@ export interface PositionedRows<Row> {
   readonly after: Position;
 }
 
-/** A server without replicas and without the database failover. */
+/** For a process without a database. */
 export const standAlone: Members = {
   epoch: 0,
   synchronous: 'none',

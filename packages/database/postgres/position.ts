@@ -4,7 +4,7 @@
  * lost.
  */
 export interface Position {
-  /** 0 in stages without the database failover. */
+  /** 0 without the database failover, until the server is replaced by a replica. */
   readonly epoch: number;
   readonly lsn: bigint;
 }

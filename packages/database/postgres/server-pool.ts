@@ -31,6 +31,8 @@ export interface ServerPoolParts {
   readonly applicationName: string;
   readonly metrics: DatabaseMetrics;
   readonly logger: Logger;
+  /** Examines each new connection before its first statement, and throws to refuse it. */
+  readonly admit?: (client: pg.ClientBase) => Promise<void>;
 }
 
 /** Time by this process's monotonic clock after which responses of the server are discarded. */
@@ -58,7 +60,7 @@ export class ServerPool {
   private readonly server: string;
   private readonly metrics: DatabaseMetrics;
 
-  constructor({ server, connectionString, size, applicationName, metrics, logger }: ServerPoolParts) {
+  constructor({ server, connectionString, size, applicationName, metrics, logger, admit }: ServerPoolParts) {
     this.server = server;
     this.metrics = metrics;
     this.pool = new pg.Pool({
@@ -69,6 +71,8 @@ export class ServerPool {
       idleTimeoutMillis: 30_000,
       keepAlive: true,
       pipeline: true,
+      // oxlint-disable-next-line typescript/no-misused-promises -- pg-pool awaits the hook, although its type says void
+      ...(admit && { onConnect: (client: pg.ClientBase) => admitInTime(client, admit) }),
       options: [
         plannerOptions,
         `-c lock_timeout=${lockTimeoutMs}`,
@@ -315,6 +319,15 @@ export class ServerPool {
       return performance.now() > leaseDeadline.untilMs ? this.leaseExpired() : cause;
     return new Problem('upstream-unavailable', 'The database is unavailable', { cause });
   }
+}
+
+/** The pool's own timeout ends with the login. */
+async function admitInTime(
+  client: pg.ClientBase,
+  admit: NonNullable<ServerPoolParts['admit']>,
+): Promise<void> {
+  const timer = setTimeout(() => destroySocket(client), connectTimeoutMs);
+  await admit(client).finally(() => clearTimeout(timer));
 }
 
 /** An error of a statement is a response. Without one, the outcome is unknown, unless there was no connection. */

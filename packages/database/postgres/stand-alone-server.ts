@@ -1,12 +1,15 @@
+import type pg from 'pg';
+import { Problem } from '#contract/errors/problem.js';
 import type { DatabaseConfig } from '../config.js';
 import type { Logger } from 'pino';
 import type { DatabaseMetrics } from '../database-metrics.js';
-import { standAlone, type Members } from './members.js';
+import type { Members, Replica } from './members.js';
 import type { Primary, PrimarySource } from './primary-source.js';
 import { ReadEndpoint } from './read-endpoint.js';
 import { PoolerRefusal, refusePooler } from './refuse-pooler.js';
-import { ServerPool, noLeaseDeadline } from './server-pool.js';
-import { isTimeout } from './server-probe.js';
+import { ServerPool, noLeaseDeadline, type ServerPoolParts } from './server-pool.js';
+import { isTimeout, type EpochStarts } from './server-probe.js';
+import { endOfEpoch, readTimeline, recordEpoch, type Timeline } from './timelines.js';
 import { waitForStart } from './wait-for-start.js';
 
 /** Interval of connection attempts during the start. */
@@ -17,12 +20,21 @@ const observeMs = 500;
 const silentAfterMs = 1_000;
 
 /**
- * A server without the database failover: the only one, or one that somebody else manages. It is always the primary, even
- * while it is unavailable.
+ * A server without the database failover: the only one, or the address of a primary that another program manages. All
+ * connections of a pool lead to one timeline. The first connection to a later one begins a new epoch with a new pool, so
+ * no statement that was meant for one epoch runs in another.
  */
-export class StandAloneServer implements PrimarySource {
-  readonly members: Members;
-  private readonly primary: Primary;
+export class StandAloneServer implements PrimarySource, Members {
+  readonly members = this;
+  /** The mode of another program's servers is unknown, so strong reads use the primary. */
+  readonly synchronous = 'none';
+  private readonly poolParts: ServerPoolParts;
+  private readonly listeners: ((epoch: number) => void)[] = [];
+  private primary: Primary;
+  /** Undefined before the first connection. */
+  private timeline: Timeline | undefined;
+  private starts: EpochStarts = [];
+  private isClosed = false;
   private readonly reads: ReadEndpoint | undefined;
   private observing: NodeJS.Timeout | undefined;
 
@@ -33,18 +45,30 @@ export class StandAloneServer implements PrimarySource {
     private readonly logger: Logger,
   ) {
     const { connectionString, poolSize: size } = config;
-    const server = 'postgres';
-    const parts = { connectionString, size, applicationName, metrics, logger };
-    const reads = config.readAddress === undefined ? undefined : new ReadEndpoint(config, parts);
-    this.reads = reads;
-    this.members = reads === undefined ? standAlone : { ...standAlone, replicas: () => reads.replicas() };
-    this.primary = {
-      name: server,
-      epoch: 0,
-      pool: new ServerPool({ server, ...parts }),
-      leaseDeadline: noLeaseDeadline,
-      connectionString,
-    };
+    const name = 'postgres';
+    this.poolParts = { server: name, connectionString, size, applicationName, metrics, logger };
+    this.reads = config.readAddress && new ReadEndpoint(config, this.poolParts, () => this.epoch);
+    this.primary = { name, epoch: 0, pool: this.newPool(), leaseDeadline: noLeaseDeadline, connectionString };
+  }
+
+  get epoch(): number {
+    return this.primary.epoch;
+  }
+
+  replicas(): readonly Replica[] {
+    return this.reads?.replicas() ?? [];
+  }
+
+  primaryName(): string {
+    return this.primary.name;
+  }
+
+  endOf(epoch: number): bigint | undefined {
+    return endOfEpoch(this.starts, epoch);
+  }
+
+  onEpoch(listener: (epoch: number) => void): void {
+    this.listeners.push(listener);
   }
 
   current(): Primary {
@@ -62,7 +86,7 @@ export class StandAloneServer implements PrimarySource {
   }
 
   async ping(): Promise<void> {
-    await this.primary.pool.run({ name: 'ping', text: 'SELECT 1' }, [], noLeaseDeadline);
+    if (this.replicas().length === 0) await this.pingPrimary();
   }
 
   openDatabase(config: DatabaseConfig): StandAloneServer {
@@ -70,9 +94,56 @@ export class StandAloneServer implements PrimarySource {
   }
 
   async close(): Promise<void> {
+    this.isClosed = true;
     clearTimeout(this.observing);
     this.observing = undefined;
     await Promise.all([this.primary.pool.close(), this.reads?.close()]);
+  }
+
+  private newPool(): ServerPool {
+    const pool: ServerPool = new ServerPool({
+      ...this.poolParts,
+      admit: (client) => this.admit(client, pool),
+    });
+    return pool;
+  }
+
+  /** @throws Problem `no-primary` unless the connection leads to the primary of the pool's epoch */
+  private async admit(client: pg.ClientBase, pool: ServerPool): Promise<void> {
+    const timeline = await readTimeline(client);
+    if (timeline !== undefined && this.isNew(timeline)) {
+      // Only sessions that read from replicas have positions.
+      const starts = this.reads === undefined ? [] : await recordEpoch(client, timeline.epoch);
+      // Another connection may have been faster.
+      if (this.isNew(timeline) && !this.isClosed) this.enter(timeline, starts);
+    }
+    if (pool !== this.primary.pool) throw new Problem('no-primary');
+  }
+
+  /** @throws Problem `no-primary` for a primary that has been replaced, and does not know it yet */
+  private isNew({ system, epoch }: Timeline): boolean {
+    if (system !== this.timeline?.system) return true;
+    if (epoch < this.epoch)
+      throw new Problem('no-primary', 'The address leads to a former primary. Nothing was written.');
+    return epoch > this.epoch;
+  }
+
+  private enter(timeline: Timeline, starts: EpochStarts): void {
+    const { epoch } = timeline;
+    const before = this.primary;
+    const isFirst = this.timeline === undefined;
+    this.timeline = timeline;
+    this.starts = starts;
+    if (epoch === before.epoch) return;
+    this.logger.info({ epoch, before: before.epoch }, 'the database is in a new epoch');
+    this.metrics.databaseEpoch.set(epoch);
+    this.primary = { ...before, epoch, pool: isFirst ? before.pool : this.newPool() };
+    if (!isFirst) before.pool.destroy('no-primary');
+    for (const listener of this.listeners) listener(epoch);
+  }
+
+  private async pingPrimary(): Promise<void> {
+    await this.primary.pool.run({ name: 'ping', text: 'SELECT 1' }, [], noLeaseDeadline);
   }
 
   /** @throws PoolerRefusal, since waiting does not help against it */
@@ -92,7 +163,7 @@ export class StandAloneServer implements PrimarySource {
     const { name } = this.primary;
     const silence = setTimeout(() => traffic.noteServer(name, 'silent'), silentAfterMs);
     try {
-      await this.ping();
+      await this.pingPrimary();
       traffic.noteServer(name, 'responding');
     } catch (error) {
       traffic.noteServer(name, error instanceof Error && isTimeout(error.cause) ? 'silent' : 'down');

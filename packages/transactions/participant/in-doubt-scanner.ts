@@ -17,6 +17,11 @@ import type { Terms } from './terms.js';
 const betweenLooksMs = 500;
 /** Time that a branch may be prepared (2PC) or tried (TCC) before the participant asks the coordinator. */
 const inDoubtAfterMs = 3_000;
+/**
+ * Time after a failover of the database in which no branch of 3PC decides alone. All their timeouts have expired during
+ * the outage, in which the coordinator could not act either. It needs a new term, and for that a synchronous replica.
+ */
+export const afterFailoverMs = 15_000;
 /** Maximum number of branches for each scan. */
 const maxBranches = 100;
 
@@ -59,9 +64,13 @@ export class InDoubtScanner {
   private cancelNext = (): void => undefined;
   private looking: Promise<void> | undefined;
   private stopped = false;
+  private decidesAloneFromMs = -Infinity;
 
   constructor(private readonly parts: InDoubtScannerParts) {
     this.find = findWaiting(parts.handlers);
+    parts.database.members.onEpoch(() => {
+      this.decidesAloneFromMs = parts.clock.nowMs() + afterFailoverMs;
+    });
   }
 
   start(): void {
@@ -105,7 +114,8 @@ export class InDoubtScanner {
   }
 
   private async decideAlone(key: BranchKey): Promise<void> {
-    const { handlers, threePhase, trace, logger } = this.parts;
+    const { handlers, threePhase, trace, logger, clock } = this.parts;
+    if (clock.nowMs() < this.decidesAloneFromMs) return;
     let decision: DecidedAlone | undefined;
     try {
       decision = await threePhase.decideAlone(key, handlers[0]);

@@ -23,6 +23,8 @@ describe('an error is converted to problem details', () => {
     ['a body that is too long', fromFastify(413), 413, 'body-too-large'],
     ['a media type', fromFastify(415), 415, 'unsupported-media-type'],
     ['an internal error of the framework', fromFastify(500), 500, 'internal'],
+    ['a lock timeout', Object.assign(new Error(), { code: '55P03' }), 503, 'upstream-unavailable'],
+    ['a statement timeout', Object.assign(new Error(), { code: '57014' }), 503, 'upstream-unavailable'],
     ['a bug', new TypeError('x is not a function'), 500, 'internal'],
     ['a string', 'thrown by a library', 500, 'internal'],
     ['nothing', undefined, 500, 'internal'],

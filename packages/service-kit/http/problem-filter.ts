@@ -2,6 +2,7 @@ import { Catch, HttpException, type ArgumentsHost, type ExceptionFilter } from '
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { ErrorCode } from '#contract/errors/codes.js';
 import { Problem } from '#contract/errors/problem.js';
+import { hasSqlState, sqlState } from '#database/postgres/sql-state.js';
 import type { Logger } from '../logging/logger.js';
 
 const codeOfStatus: Record<number, ErrorCode> = {
@@ -39,7 +40,7 @@ export class ProblemFilter implements ExceptionFilter {
   }
 
   toProblem(error: unknown): Problem {
-    const problem = error instanceof Problem ? error : fromFramework(error);
+    const problem = error instanceof Problem ? error : (fromDatabase(error) ?? fromFramework(error));
     if (problem === undefined || (problem.httpStatus >= 500 && !counted.has(problem.code)))
       this.logger.error({ err: error }, 'a request failed');
     const answered = problem ?? new Problem('internal');
@@ -60,6 +61,13 @@ export function sendProblem(reply: FastifyReply, problem: Problem): void {
     .status(problem.httpStatus)
     .header('Content-Type', 'application/problem+json; charset=utf-8')
     .send(JSON.stringify(problem.toDetails()));
+}
+
+/** A timeout is no fault of the code. A retry meets one while its first attempt waits for a replica, and holds the key. */
+function fromDatabase(error: unknown): Problem | undefined {
+  if (!hasSqlState(error, sqlState.lockNotAvailable) && !hasSqlState(error, sqlState.queryCanceled))
+    return undefined;
+  return new Problem('upstream-unavailable', 'The database did not finish in time', { cause: error });
 }
 
 /** Nest and Fastify throw errors with a status. Those below 500 are caused by the caller. */

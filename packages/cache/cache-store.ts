@@ -57,6 +57,8 @@ export class CacheStore {
       this.endFirstContact?.();
       this.goAway();
     });
+    // ioredis gives up for good if a Sentinel announces the new primary during an attempt to connect.
+    this.redis.on('end', () => setTimeout(() => this.connectAgain(), probeMs).unref());
   }
 
   /**
@@ -125,6 +127,10 @@ export class CacheStore {
     clearTimeout(this.probe);
     this.watch.stop();
     this.redis.disconnect();
+  }
+
+  private connectAgain(): void {
+    if (!this.closed) this.redis.connect().catch(() => undefined);
   }
 
   private async inspect(): Promise<void> {

@@ -2,6 +2,7 @@ import {
   parseEntry,
   EntryReader,
   covers,
+  epochOf,
   positionKeyOf,
   positionOf,
   startPositionKey,
@@ -62,7 +63,7 @@ export class Cache<Value> {
   constructor(
     parts: CacheParts,
     private readonly options: CacheOptions<Value>,
-    source: CacheSource<Value>,
+    private readonly source: CacheSource<Value>,
   ) {
     this.parts = { now: Date.now, random: Math.random, ...parts };
     const { store, logger, metrics, now } = this.parts;
@@ -129,7 +130,9 @@ export class Cache<Value> {
     const held = await this.entries.lookUp(id);
     const shared = held?.text === null || held === undefined ? undefined : parseEntry(held.text);
     for (const entry of [shared, this.fallback.last(id)]) {
-      if (entry === undefined || entry.payload === '') continue;
+      // A failover may have lost the value of an earlier epoch.
+      if (entry === undefined || entry.payload === '' || epochOf(entry.atLeast) < this.source.epoch())
+        continue;
       const value = this.reader.valueOf(entry);
       const ageMs = this.parts.now() - entry.loadedAtMs;
       if (value !== undefined && ageMs <= this.options.maxStaleMs)

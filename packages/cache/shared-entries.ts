@@ -36,6 +36,7 @@ export type StoreOutcome = 'stored' | 'lease-lost' | 'below-floor' | 'older' | '
 
 /** Keys invalidated by one script. Redis runs no other command meanwhile. */
 const maxBatchSize = 100;
+const keysPerScan = 1_000;
 
 /** The entries of one cache in Redis. Methods return undefined while Redis is unavailable. */
 export class SharedEntries {
@@ -147,7 +148,26 @@ export class SharedEntries {
   /** Invalidates all entries, and the filter, which may lack new ids. False if Redis has not received it. */
   async invalidateAll(floor: PositionKey): Promise<boolean> {
     const dropped = await this.store.attempt('del', (redis) => redis.del(this.knownKey));
-    return dropped !== undefined && (await this.settle(floor, true)) !== undefined;
+    if (dropped === undefined) return false;
+    // The entries of a database without replicas have no positions, so no floor is above them.
+    if (floor === startPositionKey && !(await this.dropEntries())) return false;
+    return (await this.settle(floor, true)) !== undefined;
+  }
+
+  /** Also ends the leases. The generation stays, since a new one would let processes use their own copies. */
+  private async dropEntries(): Promise<boolean> {
+    let cursor = '0';
+    do {
+      const next = await this.store.attempt('scan', async (redis) => {
+        const [after, keys] = await redis.scan(cursor, 'MATCH', `${this.name}[:@]*`, 'COUNT', keysPerScan);
+        const outdated = keys.filter((key) => key !== this.spaceKey);
+        if (outdated.length > 0) await redis.del(outdated);
+        return after;
+      });
+      if (next === undefined) return false;
+      cursor = next;
+    } while (cursor !== '0');
+    return true;
   }
 
   /** Invalidates all entries and the filter without a floor: the next load creates a new generation. */

@@ -87,6 +87,12 @@ describe('a cache', () => {
     expect(await priceOf('MUG')).toBe(1_090);
   });
 
+  it('serves no value from before a failover, not even as a stale one', async () => {
+    await priceOf('MUG');
+    source.failOver();
+    expect(await shop.cache.peek('MUG')).toBeUndefined();
+  });
+
   it('serves a stale value to readers that accept one', async () => {
     expect(await shop.cache.peek('MUG')).toBeUndefined();
     await priceOf('MUG');

@@ -8,7 +8,7 @@ import { pino } from 'pino';
 import { CacheStore } from '#cache/cache-store.js';
 import { Cache } from '#cache/cache.js';
 import type { AllIds } from '#cache/cache-options.js';
-import type { Position } from '#database/postgres/position.js';
+import { startPosition, type Position } from '#database/postgres/position.js';
 import { findFreePorts, probePort } from '#launcher/ports.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { runsAll } from '../run/runs-all.js';
@@ -85,6 +85,25 @@ class SourceWithFilter extends SourceForTest {
 
   async allIds(): Promise<AllIds> {
     return { ids: [...this.ids], atLeast: await this.position() };
+  }
+}
+
+/** As a database without replicas. */
+class SourceWithoutPositions extends SourceWithFilter {
+  override async load(sku: string) {
+    return { ...(await super.load(sku)), atLeast: startPosition, atMost: startPosition };
+  }
+
+  override loadLatest(sku: string) {
+    return this.load(sku);
+  }
+
+  override position(): Promise<Position> {
+    return Promise.resolve(startPosition);
+  }
+
+  override epoch(): number {
+    return 0;
   }
 }
 
@@ -165,11 +184,15 @@ describe('Redis under Sentinel', () => {
   };
 
   // After a kill, Sentinel's own timers decide whether it promotes the replica, so that case runs on demand.
-  it.each([...(runsAll ? ['is killed'] : []), 'hands over while the database is down'])(
+  it.each([
+    ...(runsAll ? ['is killed'] : []),
+    'hands over while the database is down',
+    'hands over without positions',
+  ])(
     'hides no write if the primary %s, and its replica lacks the invalidations',
     (fate) =>
       withSentinel(async ({ primary, replica, sentinel }) => {
-        const source = new SourceWithFilter();
+        const source = fate.endsWith('positions') ? new SourceWithoutPositions() : new SourceWithFilter();
         source.write('MUG', 990);
         const config = {
           url: 'redis://shop',
@@ -202,7 +225,7 @@ describe('Redis under Sentinel', () => {
 
         if (fate === 'is killed') await kill(primary);
         else {
-          source.failure = new Error('no primary');
+          if (fate.endsWith('down')) source.failure = new Error('no primary');
           await sentinel.direct.call('SENTINEL', 'failover', 'shop');
         }
         await waitUntil(
@@ -249,6 +272,15 @@ describe('an external Redis', () => {
       expect(store.up).toBe(false);
     }, args),
   );
+
+  it('is connected again after the client has given up, as it can during a failover of Sentinel', () =>
+    withRedis(async ({ port }) => {
+      const store = openStore(`redis://127.0.0.1:${port}`);
+      const clientId = () => store.run('client', (redis) => redis.client('ID'));
+      const first = await waitUntil('Redis responds', deadlineMs, clientId);
+      await store.run('end', (redis) => Promise.resolve(redis.disconnect()));
+      expect(await waitUntil('a new connection', deadlineMs, clientId)).not.toBe(first);
+    }));
 
   it('does not prevent the start while it is down, and the log has the cause', async () => {
     const [port = 0] = await findFreePorts(1);

@@ -1,3 +1,5 @@
+import type { Progress } from './progress.mjs';
+
 /** A program, with the names of its packages. */
 export interface SystemPart {
   readonly program: string;
@@ -7,4 +9,6 @@ export interface SystemPart {
   readonly pacman?: string;
 }
 export const shopParts: readonly SystemPart[];
+export const engineParts: readonly SystemPart[];
+export function ensureSystemParts(progress: Progress, parts?: readonly SystemPart[]): Promise<void>;
 export function findBrowser(): string | undefined;

@@ -30,15 +30,26 @@ export const shopParts = [
   },
 ];
 
+const etcd = { program: 'etcd', apt: 'etcd-server', brew: 'etcd' };
+const patroni = { program: 'patroni', apt: 'patroni', brew: 'patroni' };
+
+/** Programs of `npm run test:engines`. */
+export const engineParts = [
+  etcd,
+  patroni,
+  { program: 'haproxy', apt: 'haproxy', brew: 'haproxy' },
+  { program: 'redis-sentinel', apt: 'redis-sentinel', brew: 'redis' },
+];
+
 /** Programs that only the tests on demand need. */
 export const onDemandParts = [
   ...(process.platform === 'linux' ? [{ program: 'strace', apt: 'strace', brew: 'strace' }] : []),
   { program: 'javac', apt: 'default-jdk-headless', brew: 'openjdk' },
-  { program: 'etcd', apt: 'etcd-server', brew: 'etcd' },
+  etcd,
   { program: 'etcdctl', apt: 'etcd-client', brew: 'etcd' },
   { program: 'pgbouncer', apt: 'pgbouncer', brew: 'pgbouncer' },
   { program: 'cc', apt: 'build-essential', brew: 'gcc' },
-  { program: 'patroni', apt: 'patroni', brew: 'patroni' },
+  patroni,
 ];
 
 /** Programs for the tests of the web console. Without it, only they fail. The page uses the system's Chinese font. */

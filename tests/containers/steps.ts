@@ -26,6 +26,10 @@ export class Steps {
       process.stdout.write(`${error.message}\n${(await this.containers?.logs()) ?? ''}`);
   }
 
+  get hasFailed(): boolean {
+    return this.failed > 0;
+  }
+
   printCount(): void {
     process.stdout.write(`${this.passed} passed, ${this.failed} failed\n`);
     if (this.failed > 0) process.exitCode = 1;

@@ -1,12 +1,16 @@
-import { spawn, type ChildProcess } from 'node:child_process';
-import { chownSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { Client } from 'pg';
+import { parse } from 'yaml';
 import { listPostgres } from '#bootstrap/find-postgres.mjs';
-import { findServer } from '#launcher/find-server.js';
-import { findSystemUser } from '#launcher/system-user.js';
+import { freezeTree, killTree, thaw } from '#launcher/freeze-tree.js';
+import { endProcess, findProcess, workingFolder, type ProcessId } from '#launcher/process-table.js';
+import { repositoryRoot } from '#launcher/repository.js';
+import { mergeValues, type Mapping } from '#launcher/values/mapping.js';
+import { EngineProcess } from './engine-process.js';
 
 const password = 'secret';
+const stopMs = 10_000;
 
 interface PatroniOptions {
   readonly name: string;
@@ -14,52 +18,61 @@ interface PatroniOptions {
   readonly folder: string;
   /** HOST:PORT of each member of the store. */
   readonly store: readonly string[];
-  readonly storePassword: string;
+  readonly storePassword?: string;
   readonly ports: { readonly postgres: number; readonly rest: number };
+  /** Replaces settings of deploy/engines/patroni.yaml under `bootstrap.dcs`. */
+  readonly settings?: Mapping;
 }
 
 /** Debian's Patroni with a PostgreSQL server: `apt-get install patroni postgresql`. */
 export class PatroniForTest {
-  private readonly data: string;
-  private child: ChildProcess | undefined;
+  readonly agent: EngineProcess;
+  readonly name: string;
+  readonly ports: PatroniOptions['ports'];
+  private frozen: ProcessId[] = [];
 
   constructor(private readonly options: PatroniOptions) {
-    this.data = path.join(options.folder, options.name);
+    this.name = options.name;
+    this.ports = options.ports;
+    this.agent = new EngineProcess('patroni', options.folder, options.name);
+  }
+
+  get configurationFile(): string {
+    return path.join(this.agent.folder, 'patroni.json');
   }
 
   start(): void {
-    const { folder, name } = this.options;
-    const file = path.join(folder, `${name}.json`);
+    const shared = parse(readFileSync(path.join(repositoryRoot, 'deploy/engines/patroni.yaml'), 'utf8'));
     // JSON is YAML too.
-    writeFileSync(file, JSON.stringify(this.configuration()));
-    mkdirSync(this.data, { recursive: true, mode: 0o700 });
-    const user = findSystemUser();
-    if (user !== undefined) chownSync(this.data, user.uid, user.gid);
-    this.child = spawn(findServer('patroni'), [file], {
-      cwd: this.data,
-      env: { PATH: process.env['PATH'], HOME: this.data },
-      stdio: 'ignore',
-      ...(user === undefined ? {} : { uid: user.uid, gid: user.gid }),
-    });
+    writeFileSync(this.configurationFile, JSON.stringify(mergeValues(shared, this.configuration())));
+    this.agent.start([this.configurationFile]);
+  }
+
+  /** A call of Patroni's REST API; undefined without a response. */
+  call(route: string, method = 'GET', body?: object, timeoutMs = 2_000): Promise<Response | undefined> {
+    const request = {
+      method,
+      ...(body && { body: JSON.stringify(body) }),
+      signal: AbortSignal.timeout(timeoutMs),
+    };
+    return fetch(`http://127.0.0.1:${this.ports.rest}${route}`, request).catch(() => undefined);
   }
 
   /** `leader`, `replica` or `sync_standby`, once the server runs; undefined before that. */
   async role(): Promise<string | undefined> {
-    const url = `http://127.0.0.1:${this.options.ports.rest}/cluster`;
-    const response = await fetch(url, { signal: AbortSignal.timeout(2_000) }).catch(() => undefined);
+    const response = await this.call('/cluster');
     if (response?.ok !== true) return undefined;
     const { members } = (await response.json()) as {
       members: { name: string; role: string; state: string }[];
     };
-    const self = members.find(({ name }) => name === this.options.name);
-    return self?.state === 'running' ? self.role : undefined;
+    const self = members.find(({ name }) => name === this.name);
+    return self?.state === 'running' || self?.state === 'streaming' ? self.role : undefined;
   }
 
   async query(statement: string): Promise<Record<string, unknown>[]> {
-    const { postgres } = this.options.ports;
     const client = new Client({
       host: '127.0.0.1',
-      port: postgres,
+      port: this.ports.postgres,
       user: 'postgres',
       password,
       database: 'postgres',
@@ -75,45 +88,69 @@ export class PatroniForTest {
     }
   }
 
-  /** As a power failure of its machine. */
-  kill(): void {
-    this.child?.kill('SIGKILL');
-    const file = path.join(this.data, 'server', 'postmaster.pid');
-    if (!existsSync(file)) return;
-    const pid = Number(readFileSync(file, 'utf8').split('\n')[0]);
-    try {
-      process.kill(pid, 'SIGKILL');
-    } catch {
-      // The server has ended by itself.
-    }
+  /** The processes of the member's machine. PostgreSQL is no child of Patroni. */
+  get processes(): ProcessId[] {
+    return [this.agent.id, this.findServer()].filter((one) => one !== undefined);
   }
 
-  private configuration(): object {
-    const { name, store, storePassword, ports } = this.options;
+  /** As a power failure of its machine. */
+  kill(): void {
+    for (const one of this.processes) killTree(one);
+  }
+
+  /** As a machine that hangs. */
+  pause(): void {
+    this.frozen = this.processes.flatMap(freezeTree);
+  }
+
+  resume(): void {
+    thaw(this.frozen.splice(0));
+  }
+
+  /** Unlike `kill`, this lets PostgreSQL release its shared memory. */
+  async stop(): Promise<void> {
+    this.agent.kill();
+    this.resume();
+    const server = this.findServer();
+    if (server !== undefined && !(await endProcess(server, 'SIGQUIT', stopMs))) killTree(server);
+  }
+
+  private findServer(): ProcessId | undefined {
+    const file = path.join(this.agent.folder, 'server', 'postmaster.pid');
+    if (!existsSync(file)) return undefined;
+    const server = findProcess(Number(readFileSync(file, 'utf8').split('\n')[0]));
+    // The file outlives a killed server, whose id another process may have by now.
+    const place = server && (workingFolder(server.pid) ?? server.command);
+    return place?.includes(this.agent.folder) ? server : undefined;
+  }
+
+  private configuration(): Mapping {
+    const { name, store, storePassword, ports, settings = {} } = this.options;
+    const { folder } = this.agent;
     const rest = `127.0.0.1:${ports.rest}`;
     const postgres = `127.0.0.1:${ports.postgres}`;
     return {
-      scope: 'test',
       name,
       restapi: { listen: rest, connect_address: rest },
-      etcd3: { hosts: store, username: 'root', password: storePassword },
-      bootstrap: {
-        // 20 s is Patroni's shortest time to live.
-        dcs: { ttl: 20, loop_wait: 1, retry_timeout: 5, synchronous_mode: true },
-        initdb: [{ encoding: 'UTF8' }, 'data-checksums'],
+      etcd3: {
+        hosts: store,
+        ...(storePassword !== undefined && { username: 'root', password: storePassword }),
       },
+      bootstrap: { dcs: settings },
+      watchdog: { mode: 'off' },
       postgresql: {
         listen: postgres,
         connect_address: postgres,
-        data_dir: path.join(this.data, 'server'),
+        data_dir: path.join(folder, 'server'),
         bin_dir: path.join(listPostgres()[0]?.folder ?? '', 'bin'),
-        pgpass: path.join(this.data, 'passwords'),
+        pgpass: path.join(folder, 'passwords'),
         authentication: {
           superuser: { username: 'postgres', password },
           replication: { username: 'replication', password },
         },
-        parameters: { unix_socket_directories: this.data, fsync: 'off' },
-        use_pg_rewind: true,
+        parameters: { unix_socket_directories: folder, shared_buffers: '32MB' },
+        basebackup: { checkpoint: 'fast' },
+        remove_data_directory_on_rewind_failure: true,
         pg_hba: ['local all all trust', 'host all,replication all 127.0.0.1/32 md5'],
       },
     };

@@ -23,6 +23,7 @@ export interface DetachedOptions {
   readonly listen: string;
   readonly otlpEndpoint?: string;
   readonly store?: string;
+  readonly external?: true;
 }
 
 type Message =
@@ -89,7 +90,7 @@ function upArguments(
   { console: hasConsole, consolePort, ...options }: DetachedOptions,
   state: string,
 ): string[] {
-  const { stage, port, json, transport, networkFaults, listen, otlpEndpoint, store } = options;
+  const { stage, port, json, transport, networkFaults, listen, otlpEndpoint, store, external } = options;
   return [
     // After the start, the launcher has little to do. By default, V8 would keep its large young generation.
     '--max-semi-space-size=1',
@@ -103,6 +104,7 @@ function upArguments(
     ...(networkFaults ? ['--network-faults'] : []),
     ...(otlpEndpoint === undefined ? [] : ['--otlp-endpoint', otlpEndpoint]),
     ...(store === undefined ? [] : ['--store', store]),
+    ...(external ? ['--external'] : []),
     ...(hasConsole ? [] : ['--no-console']),
     ...(consolePort === undefined ? [] : ['--console-port', String(consolePort)]),
   ];

@@ -15,6 +15,7 @@ import { describeOpenedData } from './evolve/opened-data.js';
 import { ShopDatabases } from './evolve/shop-databases.js';
 import { LocalMachines } from './local-machines.js';
 import { hasMachines } from './values/plan-machines.js';
+import type { ExternalServers } from './external-servers.js';
 import { memberNames, planShop, portsNeeded, publicPorts, type ShopPlan } from './plan.js';
 import { findFreePorts, probePort } from './ports.js';
 import { startDatabase } from './postgres/start-database.js';
@@ -76,6 +77,7 @@ export class LocalShop {
   /** Of the stage at the start. */
   private readonly values: Values;
   private readonly notices: readonly string[];
+  private readonly external: ExternalServers | undefined;
   private readonly supervisor: ProcessSupervisor;
   private readonly url: string;
   private readonly run: OwnRun;
@@ -92,7 +94,8 @@ export class LocalShop {
 
   constructor(private readonly options: LocalShopOptions) {
     const { port, stateFolder, progress } = options;
-    const { values, notices } = chooseStage(options);
+    const { values, notices, external } = chooseStage(options);
+    this.external = external;
     this.values = values;
     this.notices = notices;
     this.state = openStateFolder(
@@ -167,8 +170,19 @@ export class LocalShop {
     const { progress, port, nodeOptions } = this.options;
     const folders = prepareDataFolders(this.state, findSystemUser());
     const plan = await this.plan();
-    const { state, values, supervisor, url, consoleUrl, network } = this;
-    const site = { state, folders, supervisor, progress, port, url, consoleUrl, nodeOptions, network };
+    const { state, values, supervisor, url, consoleUrl, network, external } = this;
+    const site = {
+      state,
+      folders,
+      supervisor,
+      progress,
+      port,
+      url,
+      consoleUrl,
+      nodeOptions,
+      network,
+      external,
+    };
     const parts = new ShopParts(site, { values, plan });
     const planned = parts.current;
     this.parts = parts;
@@ -177,7 +191,11 @@ export class LocalShop {
     await this.startTcpProxy(plan);
     // The members of the store need no database, and start beside it.
     const [cluster] = await Promise.all([
-      startDatabase(parts.databaseContext(planned)),
+      external?.hasDatabase
+        ? progress
+            .step('your PostgreSQL', () => external.checkDatabases(plan.databases))
+            .then(() => undefined)
+        : startDatabase(parts.databaseContext(planned)),
       parts.startStore(planned),
     ]);
     parts.servers = cluster?.servers;
@@ -331,6 +349,8 @@ function chooseStage(options: LocalShopOptions): ReturnType<typeof shopValues> {
   const state = findStateFolder(options.stateFolder);
   const run = state && readEvolveRecord(state).run;
   if (run === undefined) return asked;
+  if (asked.external !== undefined)
+    throw new Failure('`evolve` was interrupted in this state folder. Use another --state with --external.');
   const { values, notices } =
     run.stage === asked.values.stage.number ? asked : shopValues(atOtherStage(options, run.stage));
   const notice =

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { Progress } from '#bootstrap/progress.mjs';
 import type { DataFolders } from './data-folder.js';
 import { setAsideResizedStore } from './existing-data.js';
+import type { ExternalServers } from './external-servers.js';
 import { prepareExternalStore } from './external-store.js';
 import { LocalFrontDoor } from './local-front-door.js';
 import type { PlannedStage } from './plan.js';
@@ -29,6 +30,8 @@ export interface ShopSite {
   readonly nodeOptions: string | undefined;
   /** Only with network faults. */
   readonly network: ProxiedNetwork | undefined;
+  /** Only with --external. */
+  readonly external?: ExternalServers | undefined;
 }
 
 /** Starts the parts of a stage: all at the start of a shop, and during `evolve` those that the next stage adds. */
@@ -83,7 +86,7 @@ export class ShopParts {
   }
 
   async startRedis({ values, plan: { redisPort } }: PlannedStage): Promise<void> {
-    if (redisPort === undefined) return;
+    if (redisPort === undefined || this.site.external?.hasRedis) return;
     const { folders, supervisor, progress } = this.site;
     const settings = { port: redisPort, maxMemoryMb: values.redis.maxMemoryMb };
     await progress.step('Redis', () => supervisor.start([planRedis(folders, settings)]));
@@ -95,6 +98,6 @@ export class ShopParts {
     const context = { ...site, ...plan, values, storeUrls: storeUrls(values, plan.store), storeEnvironment };
     return plan.services
       .map((one) => planService(one, context))
-      .map((one) => site.network?.redirect(one) ?? one);
+      .map((one) => (site.network ?? site.external)?.redirect(one) ?? one);
   }
 }

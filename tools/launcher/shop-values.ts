@@ -1,5 +1,6 @@
 import { Failure } from '#client/failure.js';
 import type { RemoteTransport } from '#contract/choices.js';
+import { ExternalServers } from './external-servers.js';
 import { chartFolder } from './repository.js';
 import { withExternalStore } from './store.js';
 import { chooseValues, readValues, type ChosenValues, type Values, type ValuesChoice } from './topology.js';
@@ -22,11 +23,13 @@ export interface ShopValuesOptions extends ValuesChoice {
 }
 
 /** The values of a shop on this machine. Options such as --transport have precedence over all files. */
-export function shopValues(options: ShopValuesOptions): ChosenValues {
+export function shopValues(
+  options: ShopValuesOptions,
+): ChosenValues & { readonly external?: ExternalServers } {
   const chosen = chooseValues(chartFolder, { ...options, adjust: (values) => withOptions(values, options) });
   const missing = missingPrograms(chosen.values);
   if (missing.length > 0) throw new Failure(missing.join('\n'));
-  return chosen;
+  return options.external === true ? { ...chosen, external: new ExternalServers(chosen.values) } : chosen;
 }
 
 /** The options of a shop that has left its first stage. Own values and --transport describe that one. */

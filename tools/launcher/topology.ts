@@ -19,7 +19,7 @@ import { noOwnValues, type OwnValues } from './values/own-values.js';
 import { checkValues, readSchema } from './values/schema.js';
 import { readValuesFile } from './values/values-file.js';
 import type { Values } from './values/values.js';
-import { noticesWithoutEffect } from './values/without-effect.js';
+import { externalValues, noticesWithoutEffect } from './values/without-effect.js';
 
 export { serviceNames, type ServiceName } from '#contract/service-names.js';
 export { closest } from './values/schema.js';
@@ -35,6 +35,8 @@ export interface ValuesChoice {
   readonly own?: OwnValues | undefined;
   /** True after a change of the stage: its overlay then replaces own values, which describe another stage. */
   readonly stageWins?: boolean;
+  /** Uses the PostgreSQL and Redis that the values name, instead of starting them. */
+  readonly external?: boolean;
   /** Last change of the checked values, for options such as --transport. */
   readonly adjust?: (values: Values) => Values;
 }
@@ -53,7 +55,7 @@ export function readValues(chartFolder: string, stage: number, schema = readSche
 /** Merges values.yaml, the overlay of the stage and the user's own values. @throws Failure with every mistake in them */
 export function chooseValues(
   chartFolder: string,
-  { stage, own = noOwnValues, stageWins = false, adjust }: ValuesChoice,
+  { stage, own = noOwnValues, stageWins = false, external = false, adjust }: ValuesChoice,
   schema = readSchema(chartFolder),
 ): ChosenValues {
   const notices = [...own.notices];
@@ -90,7 +92,13 @@ export function chooseValues(
     if (replaced.length > 0) notices.push(`Stage ${stage} replaces ${what}: ${replaced.join(', ')}`);
   }
   const adjusted = adjust?.(values) ?? values;
-  notices.push(...noticesWithoutEffect(differences(merged, mergeValues(defaults, ofStage)), adjusted));
+  const changed = differences(merged, mergeValues(defaults, ofStage));
+  notices.push(
+    ...noticesWithoutEffect(
+      changed.filter((path) => !(external && externalValues.test(path))),
+      adjusted,
+    ),
+  );
   return { values: adjusted, notices };
 }
 

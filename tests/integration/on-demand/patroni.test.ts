@@ -29,14 +29,16 @@ describe('Patroni on the store', () => {
           folder,
           store: store.urls.map((url) => url.replace('http://', '')),
           storePassword,
+          // The only replica is promoted, and has to write alone.
+          settings: { retry_timeout: 5, synchronous_mode_strict: false },
           ports: { postgres: ports[2 * index] ?? 0, rest: ports[2 * index + 1] ?? 0 },
         }),
       );
     for (const server of servers) server.start();
   }, testMs);
 
-  afterAll(() => {
-    for (const server of servers) server.kill();
+  afterAll(async () => {
+    await Promise.all(servers.map((server) => server.stop()));
     store.stop();
     rmSync(folder, { recursive: true, force: true });
   });

@@ -40,6 +40,7 @@ export interface UpOptions extends CommonOptions, ValuesOptions {
   readonly listen: string;
   readonly otlpEndpoint?: string;
   readonly store?: string;
+  readonly external?: true;
 }
 
 const defaultPort = 8080;
@@ -121,6 +122,10 @@ function addValuesOptions(command: Command): Command {
     )
     .option('--set-string <key=text>', 'like --set, but the value is always a text', collect)
     .option('--set-json <key=json>', 'like --set, with a value in JSON', collect)
+    .option(
+      '--external',
+      'use the PostgreSQL and Redis that the values name, instead of starting them; see docs/standard-engines.md',
+    )
     .option('--dry-run', 'check the values and print the result of their merge, without starting anything')
     .addOption(new Option('--values-of-starter').hideHelp());
 }

@@ -57,6 +57,8 @@ export class Evolver {
     if (this.isBusy) return this.join(request);
     this.isBusy = true;
     try {
+      if (this.shop.site.external !== undefined)
+        return { refused: 'A shop with --external cannot evolve. The chart can: see docs/kubernetes.md.' };
       const steps = await this.check(request);
       const from = this.stage;
       const totals = { rowsMoved: 0, maxPauseMs: 0, durationMs: 0, readOnlyDatabases: [] };

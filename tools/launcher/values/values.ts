@@ -41,6 +41,15 @@ export interface Values {
     readonly eject: boolean;
   };
   readonly postgres: {
+    /** false: `external` names the server. The launcher follows this only with --external. */
+    readonly enabled: boolean;
+    readonly external: {
+      readonly host: string;
+      readonly port: number;
+      readonly readHost: string;
+      readonly readPort: number;
+      readonly tls: { readonly mode: string };
+    };
     readonly split: boolean;
     readonly orderShards: number;
     readonly replicas: number;
@@ -77,7 +86,12 @@ export interface Values {
     readonly user: string;
     readonly prefix: string;
   };
-  readonly redis: { readonly enabled: boolean; readonly maxMemoryMb: number };
+  readonly redis: {
+    readonly enabled: boolean;
+    readonly maxMemoryMb: number;
+    readonly externalUrl: string;
+    readonly sentinels: readonly string[];
+  };
   readonly machines: {
     /** Cores of each machine; 0 for no limit. */
     readonly cpu: number;

@@ -30,6 +30,10 @@ function needsDatabase(service: ServiceName): Obstacle {
   };
 }
 
+/** Values that name the user's own PostgreSQL and Redis. */
+export const externalValues =
+  /^(postgres\.(enabled|external\.(host|port|readHost|readPort|tls\.mode))|redis\.(externalUrl|sentinels))$/;
+
 /** The values that the launcher knows. Any other value is reported, so that a new one cannot be ignored silently. */
 const localValues: readonly (readonly [RegExp, Obstacle])[] = [
   [/^(stage\.\w+|log\.level|node\.max(Old|Semi)SpaceMb|monitoring\.otlpEndpoint)$/, none],
@@ -71,11 +75,11 @@ const localValues: readonly (readonly [RegExp, Obstacle])[] = [
     () => 'this machine has no Secrets (docs/store.md has variables that name files)',
   ],
   [/^redis\.maxMemoryMb$/, needs(({ redis }) => redis.enabled, 'redis.enabled is false')],
+  [externalValues, () => 'without --external the shop starts a PostgreSQL and a Redis of its own'],
   [
-    /^postgres\.(enabled$|external\.)/,
-    () => 'a shop on this machine keeps its data in a PostgreSQL of its own',
+    /^(postgres\.external\.|redis\.caSecret$|secrets\.existing(Database|Redis)$)/,
+    () => 'this machine has no Secrets (docs/standard-engines.md has variables that name files)',
   ],
-  [/^redis\.(externalUrl|sentinels|caSecret)$/, () => 'a shop on this machine uses only a Redis of its own'],
   [
     /^(store\.(user|prefix|caSecret|clientCertSecret)|secrets\.existingStore)$/,
     () => 'the variables TRISTATE_STORE_* configure etcd on this machine (docs/store.md)',

@@ -45,8 +45,40 @@ describe.each(
 
   it('is completed by the same command', async () => {
     await evolving.evolve('--to', '8', '--fault', `evolve.${phase}.after=${action}`);
+    expect(await evolving.writableSides()).toEqual(['shop_account']);
     expect(await evolving.evolve('--to', '8')).toMatchObject({ state: 'done', stage: 8 });
     await expectWhole(evolving, 8, 'shop_account');
+    expect(await evolving.customers.audit()).toEqual(correctBooks);
+  });
+});
+
+describe('other steps', () => {
+  const evolving = useEvolvingShop(4);
+
+  it('undoes the step at Ctrl-C', async () => {
+    const run = evolving.evolve('--to', '5');
+    const cloning = () => evolving.sql('postgres', 'SELECT FROM pg_replication_slots');
+    await waitUntil('the first replica', 120_000, async () => (await cloning())[0]);
+    evolving.command.kill('SIGINT');
+    expect(await run).toMatchObject({ exitCode: 1, state: 'failed', error: 'Cancelled.' });
+    await expectWhole(evolving, 4, 'shop');
+  });
+
+  it.each([
+    [5, 'start.after=kill-launcher', 'shop'],
+    [6, 'switch.after=kill-launcher', 'shop'],
+    [7, 'pause.after=kill-primary', 'shop'],
+    [8, 'open.before=kill-launcher', 'shop_account'],
+    [9, 'pause.after=kill-launcher', 'shop_account'],
+    [10, 'fence.after=kill-primary', 'account'],
+  ])('reaches stage %i after %s', async (stage, fault, side) => {
+    await evolving.evolve('--to', String(stage), '--fault', `evolve.${fault}`);
+    expect(await evolving.writableSides()).toHaveLength(1);
+    expect(await evolving.evolve('--to', String(stage))).toMatchObject({ state: 'done', stage });
+    await expectWhole(evolving, stage, side);
+  });
+
+  it('has lost no order', async () => {
     expect(await evolving.customers.audit()).toEqual(correctBooks);
   });
 });

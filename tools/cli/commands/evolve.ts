@@ -4,6 +4,7 @@ import { InvalidArgumentError, Option, type Command } from 'commander';
 
 import { Failure } from '#client/failure.js';
 import { LauncherClient } from '#client/launcher-client.js';
+import { waitFor } from '#client/wait-for.js';
 import {
   evolveFaultActions,
   evolveRequestSchema,
@@ -13,7 +14,7 @@ import {
 } from '#contract/evolve.js';
 import { startDetached } from '#launcher/detach.js';
 import { readEvolveRecord } from '#launcher/evolve/evolve-record.js';
-import { findLiveRun, ownProcessId } from '#launcher/run-record.js';
+import { findLiveRun, ownProcessId, readRunRecord } from '#launcher/run-record.js';
 import { findStateFolder, stateArgument } from '#launcher/state-folder.js';
 import { evolveMethods, type EvolveMethod } from '#protocols/evolve/phases.js';
 import {
@@ -43,6 +44,8 @@ interface EvolveOptions extends CommonOptions {
 }
 
 const pollMs = 200;
+/** The connections of a killed process close just before it leaves the list of processes. */
+const exitTimeoutMs = 1_000;
 
 export function addEvolve(program: Command): void {
   program
@@ -81,9 +84,18 @@ export function addEvolve(program: Command): void {
 }
 
 async function evolve(options: EvolveOptions, command: Command): Promise<void> {
-  const { to, method, dryRun, fault, json, events } = options;
+  const { to, dryRun, json, events } = options;
   if (options.deleteOld) return deleteOld(options);
   if (to === undefined) return command.error('error: name the stage to reach, for example --to 10');
+  const ended = await runTo(to, options);
+  if (json) printJson(ended);
+  else if (!events) print(dryRun ? describePlan(ended) : describeEnd(ended, stateArgument(options.state)));
+  else if (dryRun) print([JSON.stringify(ended)]);
+  process.exitCode = ended.state === 'failed' || ended.invariants?.ok === false ? 1 : 0;
+}
+
+async function runTo(to: number, options: EvolveOptions): Promise<EvolveRun> {
+  const { method, dryRun, fault } = options;
   const launcher = await findLauncher(options);
   const request = {
     to,
@@ -93,11 +105,27 @@ async function evolve(options: EvolveOptions, command: Command): Promise<void> {
     ...(fault && { fault }),
   };
   const run = accepted(await launcher.evolve(request).catch(explainOldLauncher), options);
-  const ended = dryRun ? run : await follow(launcher, run, options);
-  if (json) printJson(ended);
-  else if (!events) print(dryRun ? describePlan(ended) : describeEnd(ended, stateArgument(options.state)));
-  else if (dryRun) print([JSON.stringify(ended)]);
-  process.exitCode = ended.state === 'failed' || ended.invariants?.ok === false ? 1 : 0;
+  const last = dryRun ? run : await follow(launcher, run, options);
+  if (last.state !== 'running') return last;
+  if (await wasKilledAtSwitch(last, options)) return runTo(to, { ...options, fault: undefined });
+  const refused =
+    'The launcher has ended, or does not respond. No confirmed order is lost. Run the command again to continue.';
+  return accepted({ refused }, options);
+}
+
+/**
+ * Between the switch and the reload of nginx, the old side is read-only, and the new one gets no requests. Only a
+ * launcher can end that state, so the command does not leave the restart to the user.
+ */
+async function wasKilledAtSwitch({ steps }: EvolveRun, options: EvolveOptions): Promise<boolean> {
+  const state = findStateFolder(options.state);
+  const step = state && readEvolveRecord(state).run?.step;
+  if (state === undefined || step?.isSwitched !== true) return false;
+  const phases = steps.find(({ to }) => to === step.to)?.phases ?? [];
+  if (phases.some(({ name, state: reached }) => name === 'open' && reached === 'done')) return false;
+  const hasEnded = await waitFor(() => findLiveRun(state) === undefined, { timeoutMs: exitTimeoutMs });
+  // A shop that was stopped with `down` has no record of its run.
+  return hasEnded === true && readRunRecord(state) !== undefined;
 }
 
 async function deleteOld(options: EvolveOptions): Promise<void> {
@@ -117,7 +145,7 @@ async function findLauncher({ state: path, dryRun, json, events }: EvolveOptions
     state && findLiveRun(state) === undefined ? readEvolveRecord(state).run?.restart : undefined;
   if (state !== undefined && restart !== undefined && !dryRun) {
     process.stderr.write(
-      '! The launcher has ended during an earlier run. The shop starts again, in the background.\n',
+      '! The launcher has ended in the middle of a run. The shop starts again, in the background.\n',
     );
     const { json: _, ...others } = restart;
     await startDetached({ ...others, state: state.path, ...((json ?? events) && { json: true }) });
@@ -145,6 +173,7 @@ function accepted(reply: EvolveReply, { events }: EvolveOptions): EvolveRun {
   throw new Failure(reply.refused);
 }
 
+/** @returns the last state seen, which is `running` if the launcher has stopped responding */
 async function follow(
   launcher: LauncherClient,
   first: EvolveRun,
@@ -158,16 +187,16 @@ async function follow(
   const show = options.events
     ? eventPrinter()
     : progressPrinter(options.json ? process.stderr : process.stdout);
-  for (let run = first; ;) {
-    show(run);
-    if (run.state !== 'running') return run;
+  let run = first;
+  for (show(run); run.state === 'running'; show(run)) {
     await delay(pollMs);
-    const reply = await launcher.readEvolve().catch(() => ({
-      refused:
-        'The launcher has ended, or does not respond. No confirmed order is lost. Run the command again to continue.',
-    }));
+    const reply = await launcher.readEvolve().catch(() => undefined);
+    if (reply === undefined) break;
     run = accepted(reply, options);
   }
+  clearStatus();
+  process.off('SIGINT', cancel).off('SIGTERM', cancel);
+  return run;
 }
 
 function eventPrinter(): (run: EvolveRun) => void {

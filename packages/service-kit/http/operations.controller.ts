@@ -9,6 +9,7 @@ import { actOnSelf } from '../faults/self-acts.js';
 import { Health } from '../health/health.js';
 import { Logger } from '../logging/logger.js';
 import { Metrics } from '../metrics/metrics.js';
+import { RestClients } from '../rest/rest-client.js';
 import { AdminGuard } from './admin-guard.js';
 import { Gate } from './gate.js';
 import { SelfGuard } from './self-guard.js';
@@ -22,6 +23,7 @@ export class OperationsController {
     private readonly config: ProcessConfig,
     private readonly logger: Logger,
     private readonly gate: Gate,
+    private readonly rest: RestClients,
     @Optional() private readonly databases?: ContextDatabases,
   ) {}
 
@@ -63,7 +65,9 @@ export class OperationsController {
   @HttpCode(204)
   @UseGuards(AdminGuard)
   async warmUp(): Promise<void> {
+    const { service, transport, peers } = this.config;
     await this.databases?.warmUp();
+    if (service === 'order' && transport === 'rest') await this.rest.warmUp([...peers.keys()]);
   }
 
   @Post('self')

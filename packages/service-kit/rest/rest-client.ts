@@ -34,6 +34,7 @@ export interface RestCall<Reply> extends RestRequest {
 
 /** A silent instance leaves half of the time for another one. */
 const firstTryShare = 0.5;
+const warmUpTimeoutMs = 2_000;
 
 /**
  * Calls the other services over REST. All calls are idempotent. After a call without a response, the client
@@ -46,7 +47,7 @@ export class RestClients {
   constructor(
     private readonly serviceKey: string,
     private readonly metrics: Metrics,
-    callees: Callees,
+    private readonly callees: Callees,
     self: string,
   ) {
     this.balancer = new Balancer(callees, self, metrics);
@@ -57,6 +58,13 @@ export class RestClients {
     const result = await traceCall('rest', call.name, () => this.try(call));
     this.metrics.restClient.observe({ call: call.name, outcome: result.outcome }, elapsed());
     return result;
+  }
+
+  /** Connects to each instance. The first `fetch` of a process also loads and compiles its HTTP client. */
+  async warmUp(services: readonly ServiceName[]): Promise<void> {
+    const probe = { method: 'GET', path: '/healthz' } as const;
+    for (const address of services.flatMap((service) => this.callees.addresses(service)))
+      await send(address, probe, { headers: {}, endsAtMs: Date.now() + warmUpTimeoutMs });
   }
 
   private async try<Reply>(call: RestCall<Reply>): Promise<RestResult<Reply>> {

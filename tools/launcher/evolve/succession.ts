@@ -80,6 +80,9 @@ export class Succession {
       await client.call({ method: 'POST', path: '/warm-up', token });
       if (['monolith', 'inventory', 'search'].includes(service))
         await client.call({ method: 'GET', path: '/api/products?pageSize=1' });
+      // Without a token, this order is rejected before it has any effect.
+      if (['monolith', 'order'].includes(service))
+        await client.call({ method: 'POST', path: '/api/orders', body: {} });
     }
   }
 

@@ -35,13 +35,14 @@ export class GivenTalk {
     return this.projector.page;
   }
 
-  /** Turns the page with a remote control. */
-  async next(): Promise<void> {
+  /** Turns the page with a remote control. @param isDone the work of its buttons was done before the talk */
+  async next({ isDone = false } = {}): Promise<void> {
     const notes = this.speaker.page.locator('.notes');
     const [before = ''] = (await notes.innerText()).split('\n');
     await this.screen.keyboard.press('PageDown');
     await notes.filter({ hasNotText: before }).waitFor();
     await this.readNotes();
+    if (isDone) this.buttons = [];
   }
 
   /** Presses the next button that the notes name. */

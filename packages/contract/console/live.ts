@@ -108,6 +108,8 @@ export interface Sales {
   readonly confirmedOrders: number;
   /** Requests of simulated visitors that ended in a failure or a timeout. */
   readonly failedRequests: number;
+  /** The stage at which the latest of them ended. */
+  readonly lastFailureStage?: number | undefined;
   /** Their requests in each of the latest seconds. */
   readonly seconds: ReadonlyArray<Readonly<Record<Outcome, number>>>;
   readonly firstOrder?: FirstOrder;

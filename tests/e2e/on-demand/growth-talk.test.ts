@@ -81,11 +81,16 @@ describe('the same talk in Chinese, in the shop that cannot grow any more', () =
     expect(await textOf('.first-order')).toContain('下于阶段 1');
   });
 
-  it.each(stages)('falls back on the recording of stage %i, and marks it', async () => {
+  it.each(stages.slice(0, -1))('falls back on the recording of stage %i, and marks it', async () => {
     await talk.next();
     await talk.press();
     await shown('.scene.recorded .phases .running');
     expect(await textOf('.recording-mark')).toMatch(/^录像.*无法运行/s);
     expect(await textOf('.sales .legend')).toContain('实时：阶段 10');
+  });
+
+  it('shows the result of the latest real step', async () => {
+    await talk.next({ isDone: true });
+    await shown('.grow[data-state=done] .scene:not(.recorded)');
   });
 });

@@ -31,6 +31,16 @@ it('keeps counting, and finds the first order, at a later stage', async () => {
   expect(shop.sales.seconds[0]).toEqual({ success: 1, failure: 1, timeout: 1 });
 });
 
+it('remembers the stage of the latest failure', () => {
+  const { shop, tally } = newTally();
+  shop.stage = 3;
+  tally.countRequest('timeout');
+  shop.stage = 5;
+  tally.countRequest('success');
+  tally.endSecond();
+  expect(shop.sales.lastFailureStage).toBe(3);
+});
+
 it.each([
   ['lost', { kind: 'answer', status: 404, body: { status: 404 } }],
   ['lost', { kind: 'answer', status: 200, body: { status: 'REJECTED' } }],

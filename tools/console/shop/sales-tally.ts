@@ -11,12 +11,13 @@ type Second = Record<Outcome, number>;
 const emptySecond = (): Second => ({ success: 0, failure: 0, timeout: 0 });
 
 /**
- * The outcomes that the visitors of this console have seen. The count is kept outside the shop, so it continues through every step of
- * `evolve`, and does not depend on what the shop says about itself.
+ * The outcomes that the visitors of this console have seen. The count is kept outside the shop, so it continues through
+ * every step of `evolve`, and does not depend on what the shop says about itself.
  */
 export class SalesTally {
   private confirmedOrders = 0;
   private failedRequests = 0;
+  private lastFailureStage: number | undefined;
   private seconds: Second[] = [];
   private second = emptySecond();
   private first: { order: FirstOrder; readonly read: () => Promise<Answer> } | undefined;
@@ -29,7 +30,9 @@ export class SalesTally {
 
   countRequest(outcome: Outcome): void {
     this.second[outcome] += 1;
-    if (outcome !== 'success') this.failedRequests += 1;
+    if (outcome === 'success') return;
+    this.failedRequests += 1;
+    this.lastFailureStage = this.stage();
   }
 
   countSimulatedOrder(): void {
@@ -56,6 +59,7 @@ export class SalesTally {
   reset(): void {
     this.confirmedOrders = 0;
     this.failedRequests = 0;
+    this.lastFailureStage = undefined;
     this.seconds = [];
     this.first = undefined;
     this.send();
@@ -72,8 +76,9 @@ export class SalesTally {
   }
 
   private send(): void {
-    const { confirmedOrders, failedRequests, seconds, first } = this;
-    this.publish({ confirmedOrders, failedRequests, seconds, ...(first && { firstOrder: first.order }) });
+    const { confirmedOrders, failedRequests, lastFailureStage, seconds, first } = this;
+    const counts = { confirmedOrders, failedRequests, lastFailureStage, seconds };
+    this.publish({ ...counts, ...(first && { firstOrder: first.order }) });
   }
 }
 

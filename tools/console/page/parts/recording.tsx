@@ -16,7 +16,7 @@ const texts = translations(
     },
   },
   {
-    mark: (date: string) => `录像，录制于 ${date}`,
+    mark: (date: string) => `录像 · ${date}`,
     play: '播放录像',
     end: '回到实时画面',
     reasons: {

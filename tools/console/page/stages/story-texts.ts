@@ -85,6 +85,6 @@ const chinese: Readonly<Record<StageNumber, Story>> = {
 
 export function storyOf(plan: StagePlan): Story {
   if (language.value === 'zh') return chinese[plan.number as StageNumber];
-  const name = plan.name.replaceAll('-', ' ');
+  const name = plan.name.replace('read-write', 'read/write').replaceAll('-', ' ');
   return { ...plan, name: name.charAt(0).toUpperCase() + name.slice(1) };
 }

@@ -17,15 +17,18 @@ const shownIdLength = 6;
 export function SalesPanel(): JSX.Element {
   const t = texts();
   const { confirmedOrders = 0, failedRequests = 0, seconds = [], firstOrder } = sales.value ?? {};
+  const stage = shop.value?.stage;
+  const lastFailureStage = sales.value?.lastFailureStage ?? Infinity;
   return (
     <section class="sales">
       <p class="counter">
         <b data-count="confirmed">{count(confirmedOrders)}</b> {t.confirmed}
       </p>
       <p class="legend">
-        <span>{t.live(shop.value?.stage)}</span>
+        <span>{t.live(stage)}</span>
         <span data-count="failed">
           <OutcomeMark outcome="failure" /> {t.failedRequests(count(failedRequests))}
+          {lastFailureStage < (stage ?? 0) && t.lastFailure(lastFailureStage)}
         </span>
       </p>
       <Requests seconds={seconds} />

@@ -8,7 +8,7 @@ import { durationOf, liveScene, recordedScene, type Scene } from './scene.js';
 import { request, seenRuns } from './start-growth.js';
 
 /** An audience does not wait longer for one step. */
-const maxStepMs = 45_000;
+const maxStepMs = 60_000;
 
 /** Written by `npm run record-talks`. */
 export const recording = recorded as {

@@ -9,7 +9,7 @@ zh:
   question: 顾客还在下单，怎样拆分数据库？
   about: 在同样的负载下，用三种方法从阶段 7 走到阶段 8。停机复制不丢数据，但商店要停业。不隔离旧库就切换，商店不停业，但复制结束后旧库仍在确认订单，这些订单就丢了。在线迁移先暂缓新请求，隔离旧库，再等复制追平：既不停业，也不丢订单。
 shop: { stage: 7 }
-load: { rate: 50, duration: 30s, warm-up: 2s, clients: 6, scenario: { browse: 1, order: 1 } }
+load: { rate: 50, duration: 40s, warm-up: 2s, clients: 6, scenario: { browse: 2, order: 1 } }
 variants:
   stop and copy: { timeline: [{ at: 2s, evolve: 8, method: stop-and-copy }] }
   switch without a fence: { timeline: [{ at: 2s, evolve: 8, method: unfenced }] }

@@ -74,7 +74,7 @@ export class StepPhases {
     const work: Record<EvolvePhase, () => Promise<void>> = {
       prepare: () => this.prepare(),
       stop: () => this.stop(report),
-      start: () => this.processes.startNext(report, this.signal),
+      start: () => this.start(report),
       copy: () => this.copyData(report),
       compare: () => this.compare(report),
       pause: () => this.pauseForSwitch(),
@@ -136,6 +136,12 @@ export class StepPhases {
     }
     await this.processes.stopFormer();
     report('the shop is closed');
+  }
+
+  private async start(report: Report): Promise<void> {
+    await this.processes.startNext(report, this.signal);
+    // A live step does this just before its pause, since idle connections close during a long copy.
+    if (this.step.method !== 'live') await this.processes.warmUpNext();
   }
 
   private async copyData(report: Report): Promise<void> {

@@ -4,6 +4,7 @@ import pg from 'pg';
 import { requireEqual } from '#database/evolve/compare.js';
 import { Connections } from '#database/evolve/connections.js';
 import { planCopy } from '#database/evolve/copy-plan.js';
+import { findCustomerData } from '#database/evolve/customer-data.js';
 import { movesBetween } from '#database/evolve/moves.js';
 import { passFence } from '#database/evolve/write-fence.js';
 import { carryData } from '#services/monolith/carry-data.module.js';
@@ -58,6 +59,16 @@ it("refuses a target with customers' data, and leaves both sides writable", asyn
   await expect(carry(stage7, stage10, 10)).rejects.toThrow('data of its own (orders in last)');
   expect(await sql.query('last', 'DELETE FROM orders.orders RETURNING id')).toHaveLength(1);
   await addOrder('shop', accounts[0], 'REJECTED');
+});
+
+it('counts an added product as data of the target, but not the filling of a larger catalogue', async () => {
+  const insert = `INSERT INTO inventory.products (sku, name, price_minor, initial, available)
+    VALUES ($1, 'Lamp', 1, 1, 1)`;
+  await sql.query('last', insert, ['XTRA-00001']);
+  expect(await findCustomerData(sql, ['last'], [])).toEqual([]);
+  await sql.query('last', insert, ['OWN-1']);
+  expect(await findCustomerData(sql, ['last'], [])).toEqual(['added products in last']);
+  await sql.query('last', `DELETE FROM inventory.products WHERE name = 'Lamp'`);
 });
 
 it('puts each order into the shard of its account, and makes the source read-only', async () => {

@@ -36,3 +36,5 @@ export const productQuerySchema = z.strictObject({
 
 /** The products that the migrations create. */
 export const standardProductCount = 194;
+/** The skus of the further products that `catalogue.products` asks for have this prefix, and five digits. */
+export const extraSkuPrefix = 'XTRA-';

@@ -1,3 +1,4 @@
+import { extraSkuPrefix } from '#contract/inventory/products.js';
 import type { Connections } from './connections.js';
 
 /** $1: owners of the accounts that every new shop gets. The migrations add all their products in one transaction. */
@@ -12,7 +13,8 @@ const signs = [
   {
     table: 'inventory.products',
     what: 'added products',
-    query: 'SELECT FROM inventory.products HAVING count(DISTINCT added_by::text) > 1',
+    query: `SELECT FROM inventory.products WHERE sku !~ '^${extraSkuPrefix}[0-9]{5}$'
+      HAVING count(DISTINCT added_by::text) > 1`,
   },
 ];
 

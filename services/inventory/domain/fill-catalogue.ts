@@ -1,5 +1,5 @@
 import type { Cache } from '#cache/cache.js';
-import { standardProductCount } from '#contract/inventory/products.js';
+import { extraSkuPrefix, standardProductCount } from '#contract/inventory/products.js';
 import type { Product, Products } from './products.js';
 
 const kinds = ['Kettle', 'Lamp', 'Mug', 'Notebook', 'Pillow', 'Rucksack', 'Teapot', 'Umbrella'];
@@ -18,7 +18,7 @@ function extraProduct(index: number): Product {
   const kind = kinds[index % kinds.length];
   const colour = colours[Math.floor(index / kinds.length) % colours.length];
   return {
-    sku: `XTRA-${String(index + 1).padStart(5, '0')}`,
+    sku: `${extraSkuPrefix}${String(index + 1).padStart(5, '0')}`,
     name: `${colour} ${kind}, model ${index + 1}`,
     priceMinor: 990 + (index % 50) * 100,
     available: stock,

@@ -92,5 +92,6 @@ describe('the same talk in Chinese, in the shop that cannot grow any more', () =
   it('shows the result of the latest real step', async () => {
     await talk.next({ isDone: true });
     await shown('.grow[data-state=done] .scene:not(.recorded)');
+    expect(await textOf('.phases p')).toContain('请求等待了');
   });
 });

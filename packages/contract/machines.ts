@@ -1,5 +1,3 @@
-import { z } from 'zod';
-
 /** `cgroup`: the kernel's CPU quota. `signals`: its stand-in, which stops and continues the processes. */
 export const quotaMethods = ['cgroup', 'signals'] as const;
 export type QuotaMethod = (typeof quotaMethods)[number];
@@ -25,16 +23,6 @@ export interface MachineLoads {
   readonly method: QuotaMethod;
   readonly loads: readonly MachineLoad[];
 }
-
-export const machineLoadsSchema = z.object({
-  method: z.enum(quotaMethods),
-  loads: z.array(
-    z.object({ name: z.string(), cores: z.number(), usedCores: z.number(), processes: z.array(z.string()) }),
-  ),
-});
-
-/** Suspends all quotas for `forMs`; 0 restores them. */
-export const quotaSuspensionSchema = z.object({ forMs: z.number().int().min(0).max(120_000) });
 
 /** A measurement of one second can exceed the quota a little, because CPU time is counted in steps of 10 ms. */
 export const busyPercent = ({ cores, usedCores }: MachineLoad): number =>

@@ -10,7 +10,8 @@ import {
   type DisturbanceEnd,
   type ListedDisturbance,
 } from '#contract/faults/disturbance.js';
-import { machineLoadsSchema, type MachineLoads } from '#contract/machines.js';
+import { machineLoadsSchema } from '#contract/machine-schemas.js';
+import type { MachineLoads } from '#contract/machines.js';
 import { AdminCalls } from './admin-calls.js';
 import { FrontDoorClient } from './front-door-client.js';
 

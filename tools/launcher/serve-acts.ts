@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 
 import { evolveRequestSchema } from '#contract/evolve.js';
 import { disturbanceSchema } from '#contract/faults/disturbance.js';
-import { quotaSuspensionSchema } from '#contract/machines.js';
+import { quotaSuspensionSchema } from '#contract/machine-schemas.js';
 import type { Evolver } from './evolve/evolver.js';
 import { newAdminServer } from './admin-server.js';
 import type { LocalMachines } from './local-machines.js';

@@ -91,6 +91,23 @@ describe('the database of a process', () => {
     expect([isAtLeast(before, written), isAtLeast(after, before), before.epoch]).toEqual([true, true, 1]);
   });
 
+  test('reuses the position that a connection has reported, but only if it shows the needed one', async () => {
+    const one = await replica('postgres-2');
+    const { after: earlier } = await one.runPositioned(all, []);
+    await database.run(insert, ['a']);
+    const written = await database.position();
+    // `reaches` leaves the position that the connection remembers as it is.
+    expect(await one.reaches(written, deadlineMs)).toBe(true);
+    const reused = await one.runPositioned(all, [], earlier);
+    expect([reused.before, isAtLeast(reused.after, written)]).toEqual([earlier, true]);
+
+    await database.run(insert, ['b']);
+    const writtenLater = await database.position();
+    expect(await one.reaches(writtenLater, deadlineMs)).toBe(true);
+    const { rows, before } = await one.runPositioned(all, [], writtenLater);
+    expect([rows.length, isAtLeast(before, writtenLater)]).toEqual([2, true]);
+  });
+
   test('reads another database on the same replica, up to the same position', async () => {
     await neighbour.run(insert, ['next door']);
     const written = await database.position();

@@ -125,6 +125,7 @@ export class ConsistentReader implements Sql {
       statement,
       values,
       positioned: this.replicated && (positioned || requestReads?.keepsSession === true),
+      isForCache: positioned,
     };
     if (requestReads === undefined || !this.replicated) return this.readPrimary(query, requestReads);
     const route = this.routeOf(requestReads, own);
@@ -166,14 +167,15 @@ export class ConsistentReader implements Sql {
   /** Undefined if the replica cannot answer, or has lost data. */
   private async readAt<Row>(
     replica: Replica,
-    { statement, values, positioned }: Query<Row>,
+    { statement, values, positioned, isForCache }: Query<Row>,
     requestReads: RequestReads,
     minLsn: bigint,
   ): Promise<PositionedRows<Row> | undefined> {
     let result: PositionedRows<Row>;
     try {
       if (positioned || minLsn > 0n) {
-        const { rows, before, after } = await replica.runPositioned(statement, values);
+        const needed = isForCache ? undefined : { epoch: this.wal.epoch, lsn: minLsn };
+        const { rows, before, after } = await replica.runPositioned(statement, values, needed);
         if (!this.shows(before, minLsn)) return undefined;
         result = { rows, atLeast: before, atMost: after };
       } else {
@@ -273,6 +275,8 @@ interface Query<Row> {
   readonly statement: Statement<Row>;
   readonly values: readonly unknown[];
   readonly positioned: boolean;
+  /** The caller uses `atLeast`, so it must be recent. */
+  readonly isForCache: boolean;
 }
 
 function toLsn([row]: readonly { lsn: string }[]): bigint {

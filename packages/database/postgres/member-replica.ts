@@ -77,11 +77,16 @@ export class MemberReplica implements Replica {
   async runPositioned<Row>(
     statement: Statement<Row>,
     values: readonly unknown[],
+    needed?: Position,
     pool = this.parts.pool(),
   ): Promise<PositionedRows<Row>> {
     const { life } = this;
     const { epoch } = this.replayed;
-    const { before, rows, after } = await pool.between(this.where, statement, values);
+    // A restart ends all connections, so a position that a connection has reported stays valid for it.
+    const { before, rows, after } = await pool.between(this.where, statement, values, (last) => {
+      const reported = toPosition(last, epoch);
+      return reported.epoch === needed?.epoch && reported.lsn >= needed.lsn;
+    });
     const positions = { before: toPosition(before, epoch), after: toPosition(after, epoch) };
     if (this.life === life) this.learn(positions.before);
     return { rows, ...positions };

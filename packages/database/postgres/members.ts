@@ -33,8 +33,14 @@ export interface Replica extends Sql {
   /**
    * Reads rows, and the replayed position before and after. The rows show all writes up to `before`, and none
    * after `after`.
+   *
+   * @param needed `before` may then be an older position, if it is at least this one. That saves a statement.
    */
-  runPositioned<Row>(statement: Statement<Row>, values: readonly unknown[]): Promise<PositionedRows<Row>>;
+  runPositioned<Row>(
+    statement: Statement<Row>,
+    values: readonly unknown[],
+    needed?: Position,
+  ): Promise<PositionedRows<Row>>;
   /**
    * Resolves to true as soon as the replica has replayed `position`, and to false after `waitMs` or if the
    * replica is lost.

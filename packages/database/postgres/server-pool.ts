@@ -57,6 +57,8 @@ export class ServerPool {
   private readonly waiting = new Set<(problem: Problem) => void>();
   /** Connections whose latest commit exists on the primary only. */
   private readonly unconfirmed = new Set<pg.PoolClient>();
+  /** By connection: the latest result of the second statement of `between`. */
+  private readonly lastAfter = new WeakMap<pg.PoolClient, unknown[]>();
   private readonly server: string;
   private readonly metrics: DatabaseMetrics;
 
@@ -128,11 +130,14 @@ export class ServerPool {
     return this.counted(() => this.reserve(work, leaseDeadline));
   }
 
-  private async reserve<T>(work: (session: Session) => Promise<T>, leaseDeadline: LeaseDeadline): Promise<T> {
+  private async reserve<T>(
+    work: (session: Session, client: pg.PoolClient) => Promise<T>,
+    leaseDeadline: LeaseDeadline,
+  ): Promise<T> {
     const client = await this.acquire();
     let failed = true;
     try {
-      const result = await work(this.sessionOf(client, leaseDeadline));
+      const result = await work(this.sessionOf(client, leaseDeadline), client);
       failed = false;
       return result;
     } finally {
@@ -140,20 +145,33 @@ export class ServerPool {
     }
   }
 
-  /** Sends a statement between two others, pipelined on one connection. */
+  /**
+   * Sends a statement between two runs of another one, in one packet. A pool has one statement `around`.
+   *
+   * @param canReuse whether the connection's latest result of `around` may replace the first run
+   */
   async between<Row, Around>(
     around: Statement<Around>,
     statement: Statement<Row>,
     values: readonly unknown[],
+    canReuse: (last: Around[]) => boolean,
   ): Promise<{ before: Around[]; rows: Row[]; after: Around[] }> {
-    return this.session(async (session) => {
-      const [before, rows, after] = await Promise.all([
-        session.run(around, []),
-        session.run(statement, values),
-        session.run(around, []),
-      ]);
-      return { before, rows, after };
-    }, noLeaseDeadline);
+    return this.counted(() =>
+      this.reserve(async (session, client) => {
+        const last = this.lastAfter.get(client) as Around[] | undefined;
+        const socket = socketOf(client);
+        socket.cork();
+        const results = Promise.all([
+          last !== undefined && canReuse(last) ? last : session.run(around, []),
+          session.run(statement, values),
+          session.run(around, []),
+        ]);
+        socket.uncork();
+        const [before, rows, after] = await results;
+        this.lastAfter.set(client, after);
+        return { before, rows, after };
+      }, noLeaseDeadline),
+    );
   }
 
   async close(): Promise<void> {

@@ -115,8 +115,12 @@ class SharedReplica implements Replica {
     return this.server.pool().run(statement, values, noLeaseDeadline);
   }
 
-  runPositioned<Row>(statement: Statement<Row>, values: readonly unknown[]): Promise<PositionedRows<Row>> {
-    return this.server.replica.runPositioned(statement, values, this.server.pool());
+  runPositioned<Row>(
+    statement: Statement<Row>,
+    values: readonly unknown[],
+    needed?: Position,
+  ): Promise<PositionedRows<Row>> {
+    return this.server.replica.runPositioned(statement, values, needed, this.server.pool());
   }
 
   reaches(position: Position, waitMs: number): Promise<boolean> {

@@ -58,6 +58,7 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
     this.leadership = new Leadership({
       sql: this.database,
       processName: config.name,
+      patience: config.patience,
       firstTerm: () => firstTermOf(this.database.members.epoch),
       office: this.coordinator,
       failpoints,

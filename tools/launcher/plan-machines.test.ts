@@ -51,3 +51,12 @@ test.each([
 ])('at stage %i, %s has no effect', async (stage, set, reason) =>
   expect((await choose(stage, set)).notices).toEqual([expect.stringContaining(reason)]),
 );
+
+test.each([
+  ['machines.cpu=0.2', 3],
+  ['machines.cpu=2,machines.overrides.postgres-2=0.5', 3],
+  ['machines.cpu=0.2,postgres.patience=1', 1],
+  ['machines.cpu=0.2,machines.overrides.postgres=1', 1],
+])('with %s, postgres.patience is %i', async (set, patience) =>
+  expect((await choose(5, set)).values.postgres.patience).toBe(patience),
+);

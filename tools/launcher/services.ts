@@ -12,6 +12,7 @@ import type { StateFolder } from './state-folder.js';
 import type { ProcessPlan } from './process-supervisor.js';
 import type { ServiceName, Values } from './topology.js';
 import { declarationsOf, programOf } from './values/declared-services.js';
+import { hasSlowLeases } from './values/plan-machines.js';
 
 /** Settings for all services of a shop. */
 export interface ServicesContext {
@@ -119,6 +120,8 @@ function serviceEnvironment(service: PlannedService, context: ServicesContext): 
     ...((sharesOneProcess || isTraced) && consoleUrl !== undefined && { TRISTATE_CONSOLE_URL: consoleUrl }),
     ...(otlpEndpoint !== '' && { TRISTATE_OTLP_ENDPOINT: otlpEndpoint }),
     ...databaseSettings(service, context),
+    ...(service.service === 'coordinator' &&
+      hasSlowLeases(values) && { TRISTATE_DATABASE_PATIENCE: String(values.postgres.patience) }),
     ...(service.service === 'database-failover' && databaseFailoverSettings(context)),
   };
 }

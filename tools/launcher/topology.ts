@@ -16,6 +16,7 @@ import {
   type Mapping,
 } from './values/mapping.js';
 import { noOwnValues, type OwnValues } from './values/own-values.js';
+import { hasSlowLeases } from './values/plan-machines.js';
 import { checkValues, readSchema } from './values/schema.js';
 import { readValuesFile } from './values/values-file.js';
 import type { Values } from './values/values.js';
@@ -27,6 +28,7 @@ export type { Stage, Values } from './values/values.js';
 export { checkValues, contradictions, mergeValues };
 
 export const defaultStage = 10;
+const slowPatience = 3;
 
 /** Where the values of a shop come from, besides values.yaml. */
 export interface ValuesChoice {
@@ -99,7 +101,13 @@ export function chooseValues(
       adjusted,
     ),
   );
-  return { values: adjusted, notices };
+  if (!hasSlowLeases(adjusted) || valueAt(own.values, 'postgres.patience') !== undefined)
+    return { values: adjusted, notices };
+  if (adjusted.postgres.replicas > 0)
+    notices.push(
+      `On machines this small, postgres.patience is ${slowPatience}: a full server is not taken for a failed one, but a failover takes longer.`,
+    );
+  return { values: { ...adjusted, postgres: { ...adjusted.postgres, patience: slowPatience } }, notices };
 }
 
 /** Paths of those values that `other` does not have in the same way. */

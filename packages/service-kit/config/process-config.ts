@@ -92,6 +92,8 @@ export abstract class ProcessConfig {
   abstract readonly secrets: Secrets;
   abstract readonly passwordCost: PasswordCost;
   abstract readonly logLevel: string;
+  /** Factor from 1 to 3 for the lease of a coordinator. */
+  abstract readonly patience: number;
 }
 
 export const passwordCosts = ['full', 'low'] as const;
@@ -317,6 +319,7 @@ export function readProcessConfig(
     secrets: readSecrets(env.TRISTATE_SECRETS_DIR, service),
     passwordCost: env.TRISTATE_PASSWORD_COST,
     logLevel: env.TRISTATE_LOG_LEVEL,
+    patience: env.TRISTATE_DATABASE_PATIENCE,
   });
 }
 

@@ -65,6 +65,8 @@ interface LeadershipParts {
     readonly traffic: { term: number | undefined };
   };
   readonly logger: Log;
+  /** Factor for the lease. Default: 1. */
+  readonly patience?: number;
   /** Default: the system's. */
   readonly clock?: Clock;
 }
@@ -159,11 +161,12 @@ export class Leadership {
   }
 
   private async tryTakeOver(): Promise<void> {
-    const { sql, processName, firstTerm, failpoints, office, metrics, logger } = this.parts;
-    if ((await sql.run(look, [leaseMs])).length === 0) return;
+    const { sql, processName, firstTerm, failpoints, office, metrics, logger, patience = 1 } = this.parts;
+    const silenceMs = Math.round(leaseMs * patience);
+    if ((await sql.run(look, [silenceMs])).length === 0) return;
     try {
       await failpoints.hit('coordinator.takeover.before-log', nobody);
-      const [won] = await sql.run(takeOver, [leaseMs, processName, firstTerm()]);
+      const [won] = await sql.run(takeOver, [silenceMs, processName, firstTerm()]);
       if (won === undefined) return;
       await failpoints.hit('coordinator.takeover.after-log', nobody);
       if (this.stopped) {

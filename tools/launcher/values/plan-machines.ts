@@ -42,6 +42,20 @@ function coresOf(name: string, { machines: { cpu, overrides } }: Values): number
   return overrides[name] ?? overrides[`${name}-1`] ?? overrides[service] ?? (watchers.has(service) ? 0 : cpu);
 }
 
+/**
+ * Whether a lease depends on a machine with less than a core. When that is full, a renewal waits for seconds behind the
+ * other statements.
+ */
+export function hasSlowLeases(values: Values): boolean {
+  const { cpu, overrides } = values.machines;
+  const others = Object.entries(overrides).filter(([name]) =>
+    ['postgres', 'coordinator'].includes(serviceOf(name)),
+  );
+  return [overrides['postgres'] ?? cpu, ...others.map(([, cores]) => cores)].some(
+    (cores) => cores > 0 && cores < 1,
+  );
+}
+
 /** Why the override of that name has no effect at this stage; undefined if it has one. */
 export function missingMachine(name: string, values: Values): string | undefined {
   const { services, postgres, redis, frontDoor, store } = values;

@@ -4,6 +4,7 @@ import { addConsoleBench } from './console/console-command.js';
 import { addDataBench } from './data/data-command.js';
 import { addDbosBench } from './dbos/dbos-command.js';
 import { addEvolveBench } from './evolve/evolve-command.js';
+import { addFailoverBench } from './failover/failover-command.js';
 import { addIdleBench } from './idle/idle-command.js';
 import { addLoadTesterBench } from './load-tester/load-tester-command.js';
 import { addOrderBench } from './order/order-command.js';
@@ -30,6 +31,7 @@ export async function main(args: readonly string[]): Promise<void> {
   addConsoleBench(program);
   addTransportBench(program);
   addStoreBench(program);
+  addFailoverBench(program);
   addVerifyBench(program);
   addEvolveBench(program);
   addSoakBench(program);

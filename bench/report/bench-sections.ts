@@ -3,6 +3,7 @@ import { consoleTable } from './console-report.js';
 import { cacheTable, replicaTable, synchronousTable } from './data-report.js';
 import { dbosTable } from './dbos-report.js';
 import { evolveTable } from './evolve-report.js';
+import { failoverTable } from './failover-report.js';
 import { closedLoopTable, openLoopTable } from './load-tester-report.js';
 import type { Machine } from './machine.js';
 import { orderTable } from './order-report.js';
@@ -33,6 +34,7 @@ export function benchSections(): Section[] {
     section('Cache hit', 'data', cacheTable),
     section('Synchronous replication', 'data', synchronousTable),
     section('Store beside etcd', 'store', storeTable),
+    section('Database failover with Patroni', 'failover', failoverTable),
     section('Load tester', 'load', closedLoopTable),
     section('Schedule of the load tester', 'load', openLoopTable),
     section('Web console', 'console', consoleTable),

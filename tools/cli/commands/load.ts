@@ -213,6 +213,7 @@ async function searchCapacity(options: LoadCommandOptions): Promise<void> {
       state,
       send,
       workersFor: workers === undefined && !inCluster ? workersFor : undefined,
+      withCurve: true,
       report: (text) => showStatus(`finding the capacity: ${text}`),
     });
   });

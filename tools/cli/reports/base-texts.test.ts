@@ -59,6 +59,11 @@ describe('the report of an overload', () => {
     expect(baseTexts.result(limited)).toMatch(/4\.0 × without +2\.9 × with shedding/);
   });
 
+  test('does not lower the capacity after a poor run at its rate', () => {
+    const poor = { ...result, capacity: summary({ good: 100, timeout: 100 }, { good: 400, timeout: 400 }) };
+    expect(baseLab.judge(poor)).toEqual(baseLab.judge(result));
+  });
+
   test('compares the loads with the capacity, and reports the invariants', () => {
     const { texts } = labEntry(baseLab, baseTexts);
     expect(baseLab.judge(result).map((verdict) => renderEvent(texts, verdict))).toEqual([

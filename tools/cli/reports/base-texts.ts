@@ -15,9 +15,9 @@ export const baseTexts: LabTexts<(typeof baseLab)['params'], BaseEvent, BaseResu
   },
   steps: {
     'open-accounts': ({ customers }) => `${customers} customers open an account`,
-    'warm-up': ({ seconds }) => `warming up, ${seconds} s`,
-    'measure-capacity': ({ atOnce, seconds }) =>
-      `measuring the capacity with ${atOnce} visitors, ${seconds} s`,
+    'warm-up': ({ seconds }) => `warming up for ${seconds} s, then searching for the capacity`,
+    'measure-capacity': ({ perSecond, seconds }) =>
+      `${whole(perSecond)} requests per second, which is the capacity, ${seconds} s`,
     overload: ({ perSecond, seconds }) =>
       `${whole(perSecond)} requests per second without load shedding, ${seconds} s`,
     'overload-with-shedding': ({ perSecond, seconds }) =>
@@ -40,7 +40,7 @@ export const baseTexts: LabTexts<(typeof baseLab)['params'], BaseEvent, BaseResu
 
 /** A column for each load. */
 function renderLoads(result: BaseResult): string {
-  const { deadlineMs, atOnce, capacity, observed } = result;
+  const { deadlineMs, capacity, observed } = result;
   const columns = [capacity, result.without, result.with];
   const rowsOf = (kind: 'order' | 'page', title: string): string[][] => {
     const row = (name: string, ending: Ending): string[] => [
@@ -66,7 +66,7 @@ function renderLoads(result: BaseResult): string {
   const rows = [
     [
       'per second',
-      `${atOnce} at once`,
+      'at capacity',
       `${factorOf(result.without)} × without`,
       `${factorOf(result.with)} × with shedding`,
     ],

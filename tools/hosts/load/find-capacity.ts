@@ -16,6 +16,10 @@ export interface CapacityOptions {
   /** The number of sending processes for a rate; that of the plan by default. */
   readonly workersFor?: ((rate: number) => number) | undefined;
   readonly send?: typeof runLoad | undefined;
+  /** Closed loop before the search; 0 for a shop that has just served this load. */
+  readonly warmUpMs?: number | undefined;
+  /** Adds probes far below the capacity, for a plot of latency against rate. */
+  readonly withCurve?: boolean;
   readonly report: (text: string) => void;
 }
 
@@ -32,8 +36,10 @@ export interface Capacity {
   readonly probes: readonly MeasuredProbe[];
 }
 
+type LoadTimes = Pick<LoadPlan, 'warmUpMs' | 'durationMs'>;
+
 /** A closed loop warms the shop up without overloading it, and its throughput is near the capacity. */
-const estimate = { connections: 32, warmUpMs: 8_000, durationMs: 2_000 } as const;
+export const estimate = { connections: 32, warmUpMs: 8_000, durationMs: 2_000 } as const;
 const probeTimes = { warmUpMs: 1_000, durationMs: 4_000 } as const;
 /** Shares of the capacity that only complete the curve. */
 const curve = { shares: [0.3, 0.6], warmUpMs: 0, durationMs: 2_000 } as const;
@@ -43,8 +49,17 @@ const minTimeoutMs = 2_000;
 /** Searches for the highest rate of the plan's requests that the shop serves. Its clients do not retry. */
 export async function findCapacity(
   host: Pick<LabHost, 'defer'>,
-  asked: LoadPlan,
-  { maxP99Ms, maxRate, state, workersFor, send, report }: CapacityOptions,
+  asked: Omit<LoadPlan, 'durationMs' | 'warmUpMs' | 'timeoutMs'>,
+  {
+    maxP99Ms,
+    maxRate,
+    state,
+    workersFor,
+    send,
+    warmUpMs = estimate.warmUpMs,
+    withCurve,
+    report,
+  }: CapacityOptions,
 ): Promise<Capacity> {
   const plan = {
     ...asked,
@@ -58,26 +73,23 @@ export async function findCapacity(
     await clock.until(clock.durationMs);
     return takeUse();
   };
-  const run = (changes: Partial<LoadPlan>): Promise<{ load: LoadResult; done: CpuUse }> =>
+  const run = (changes: Partial<LoadPlan> & LoadTimes): Promise<{ load: LoadResult; done: CpuUse }> =>
     besideLoad(host, { ...plan, ...changes }, watchCpu, { send });
-  const probe = async (
-    rate: number,
-    { warmUpMs, durationMs }: Pick<LoadPlan, 'warmUpMs' | 'durationMs'>,
-  ): Promise<MeasuredProbe> => {
+  const probe = async (rate: number, times: LoadTimes): Promise<MeasuredProbe> => {
     report(`${rate} requests/s`);
     const loop = { ...plan.loop, kind: 'open', shape: { kind: 'constant', rate } } as const;
     const { load, done: cpu } = await run({
       loop,
-      warmUpMs,
-      durationMs,
+      ...times,
       workers: workersFor?.(rate) ?? plan.workers,
     });
     return { ...judgeProbe(rate, load, maxP99Ms), cpu };
   };
   report('warm-up');
-  const { connections, ...times } = estimate;
+  const { connections, durationMs } = estimate;
   const { load } = await run({
-    ...times,
+    warmUpMs,
+    durationMs,
     loop: { kind: 'closed', connections: Math.max(connections, plan.clients) },
   });
   const probes: MeasuredProbe[] = [];
@@ -87,7 +99,7 @@ export async function findCapacity(
   const rate = served?.rate ?? 0;
   const lowest = Math.min(...probes.map((one) => one.rate));
   for (const lower of new Set(curve.shares.map((share) => Math.round(share * rate))))
-    if (lower > 0 && lower < lowest) probes.push(await probe(lower, curve));
+    if (withCurve === true && lower > 0 && lower < lowest) probes.push(await probe(lower, curve));
   const workers = workersFor?.(rate) ?? plan.workers;
   return {
     rate,

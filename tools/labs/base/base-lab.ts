@@ -9,7 +9,10 @@ import type { Act, Count, Lab, Step, Verdict } from '../lab.js';
 import { waitForView } from '#hosts/front-door-view.js';
 import { checkInvariants, judgeInvariants, type InvariantsVerdict } from '#hosts/observe/invariants.js';
 import { requireResponses } from '#hosts/observe/require-responses.js';
-import { closedLoop, openLoop } from './loads.js';
+import { estimate, findCapacity } from '#hosts/load/find-capacity.js';
+import { defaultMaxP99Ms } from '#load/capacity-search.js';
+import { reachTarget, requireTarget } from '#load/load-target.js';
+import { openLoop } from './loads.js';
 import { Observer } from './observer.js';
 import type { EndingCounts, Summary } from './tally.js';
 import { Visitors } from './visitors.js';
@@ -17,8 +20,9 @@ import { Visitors } from './visitors.js';
 export interface BaseResult {
   readonly factor: number;
   readonly deadlineMs: number;
+  /** Visitors of the closed loop from whose throughput the search for the capacity starts. */
   readonly atOnce: number;
-  /** The throughput for `atOnce` visitors, without load shedding. */
+  /** The shop at the rate of its capacity, without load shedding. */
   readonly capacity: Summary;
   readonly without: Summary;
   readonly with: Summary;
@@ -35,7 +39,7 @@ interface Rate {
 export type BaseEvent =
   | Step<'open-accounts', { readonly customers: number }>
   | Step<'warm-up', { readonly seconds: number }>
-  | Step<'measure-capacity', { readonly atOnce: number; readonly seconds: number }>
+  | Step<'measure-capacity', Rate & { readonly atOnce: number }>
   | Step<'overload', Rate>
   | Step<'overload-with-shedding', Rate>
   | Step<'rest'>
@@ -60,8 +64,7 @@ const params = z.strictObject({
   pages: z.int().min(0).max(100).default(4),
 });
 
-/** Enough to keep the shop busy, without long queues. */
-const atOnce = 48;
+const atOnce = estimate.connections;
 const customers = 24;
 /** A new process compiles its code during this time. */
 const warmUpSeconds = 20;
@@ -95,15 +98,15 @@ export const baseLab: Lab<typeof params, BaseEvent, BaseResult> = {
     emit({ kind: 'step', code: 'open-accounts', customers });
     await visitors.open();
 
-    // Visitors retry a rejected request at once. The lab would measure that instead of the capacity.
+    // Shedding would end the search at the shop's configured limits, which may be below its capacity.
     await setShedding(false);
     emit({ kind: 'step', code: 'warm-up', seconds: warmUpSeconds });
-    await closedLoop(visitors, atOnce, { seconds: warmUpSeconds });
-    emit({ kind: 'step', code: 'measure-capacity', atOnce, seconds });
-    const capacity = await closedLoop(visitors, atOnce, plan);
+    const rate = await searchCapacity(host, visitors);
+    await rest(host, emit);
+    emit({ kind: 'step', code: 'measure-capacity', perSecond: rate, seconds, atOnce });
+    const capacity = await openLoop(visitors, rate, plan);
     emit({ kind: 'act', code: 'capacity', ...capacity });
-    const perSecond = Math.min(maxPerSecond, factor * totalOf(capacity));
-    if (perSecond === 0) throw new Failure('The shop responds to no request before the deadline.');
+    const perSecond = Math.min(maxPerSecond, factor * rate);
 
     emit({ kind: 'step', code: 'overload', perSecond, seconds });
     const without = await openLoop(visitors, perSecond, plan);
@@ -126,17 +129,36 @@ export const baseLab: Lab<typeof params, BaseEvent, BaseResult> = {
   },
 
   judge({ capacity, without, with: shedding, verdict }) {
-    const shares = (of: (summary: Summary) => number): Shares => {
-      const share = (summary: Summary): number => of(summary) / Math.max(1, of(capacity));
+    // Of the rate that the search has found. A poor run at that rate must not raise the shares.
+    const shares = (of: (summary: Summary) => number, offered: number): Shares => {
+      const share = (summary: Summary): number => of(summary) / Math.max(1, offered);
       return { without: share(without), with: share(shedding) };
     };
-    const orders = shares(({ order }) => order.goodputPerSecond);
-    return [
-      { kind: 'verdict', code: 'goodput', ok: true, orders, all: shares(totalOf) },
-      judgeInvariants(verdict),
-    ];
+    const orders = shares(({ order }) => order.goodputPerSecond, capacity.order.offeredPerSecond);
+    const all = shares(totalOf, capacity.order.offeredPerSecond + capacity.page.offeredPerSecond);
+    return [{ kind: 'verdict', code: 'goodput', ok: true, orders, all }, judgeInvariants(verdict)];
   },
 };
+
+/** The search of `tristate load --find-capacity`, with the requests of these visitors. */
+async function searchCapacity(host: LabHost, visitors: Visitors): Promise<number> {
+  // The admin token proves the permission.
+  const target = await reachTarget(requireTarget(host.shop.url, true));
+  const loop = { kind: 'closed', connections: maxConnections } as const;
+  const { rate } = await findCapacity(
+    host,
+    { ...target, ...visitors.toLoadRequests(), loop, seed: 1, workers: 1 },
+    {
+      maxP99Ms: defaultMaxP99Ms,
+      maxRate: maxPerSecond,
+      state: undefined,
+      warmUpMs: warmUpSeconds * 1_000,
+      report: () => undefined,
+    },
+  );
+  if (rate === 0) throw new Failure(`The shop serves no rate with a p99 of at most ${defaultMaxP99Ms} ms.`);
+  return rate;
+}
 
 async function prepareShedding(host: LabHost): Promise<(enabled: boolean) => Promise<void>> {
   const { settings, members } = host.control;

@@ -14,28 +14,6 @@ export interface LoadPlan {
   readonly report?: (counts: EndingCounts) => void;
 }
 
-/** A constant number of visitors, each of whom sends a request after the response to the one before. */
-export async function closedLoop(
-  visitors: Visitors,
-  atOnce: number,
-  { seconds, report }: LoadPlan,
-): Promise<Summary> {
-  const tally = new Tally();
-  const startedAtMs = performance.now();
-  const endsAtMs = startedAtMs + seconds * msPerSecond;
-  const visitor = async (): Promise<void> => {
-    while (performance.now() < endsAtMs && !visitors.isClosed) {
-      const { kind, ending, latencyMs } = await visitors.visit();
-      tally.add(kind, ending, latencyMs);
-    }
-  };
-  await reportWhile(
-    () => report?.(tally.countRecent()),
-    () => Promise.all(Array.from({ length: atOnce }, visitor)),
-  );
-  return tally.summarize((performance.now() - startedAtMs) / msPerSecond);
-}
-
 /** A constant rate of requests, whatever the responses are. */
 export async function openLoop(
   visitors: Visitors,

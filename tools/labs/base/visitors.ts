@@ -9,6 +9,7 @@ import {
 import { CustomerSession } from '#client/customer-session.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
 import { listPlentifulProducts } from '#client/products.js';
+import type { LoadPlan } from '#load/load-plan.js';
 import type { Ending, Kind } from './tally.js';
 
 const degraded = headerNamed('x-degraded');
@@ -66,6 +67,21 @@ export class Visitors {
     return { kind, ending: endingOf(kind, outcome, latencyMs > this.plan.deadlineMs), latencyMs };
   }
 
+  /** The same requests, for the load tester. */
+  toLoadRequests(): Pick<LoadPlan, 'kinds' | 'clients' | 'clientHeaders'> {
+    const paths = this.skus.map((_, number) => this.page(number).path);
+    const bodies = this.skus.map((_, number) => this.orderBody(number));
+    const kinds = [
+      { name: 'order', weight: 1, method: 'POST', paths: ['/api/orders'], bodies, expected: [201, 202] },
+      { name: 'page', weight: this.plan.pagesPerOrder, method: 'GET', paths, expected: [200] },
+    ] as const;
+    return {
+      kinds: kinds.filter(({ weight }) => weight > 0),
+      clients: this.tokens.length,
+      clientHeaders: this.tokens.map((token) => `Authorization: Bearer ${token}`),
+    };
+  }
+
   get isClosed(): boolean {
     return this.closed;
   }
@@ -83,12 +99,15 @@ export class Visitors {
     return new HttpConnection(new URL(this.url), this.plan.deadlineMs);
   }
 
-  private order(number: number): HttpRequest {
+  private orderBody(number: number): string {
     const [one = '', other = ''] = [
       this.skus[number % this.skus.length],
       this.skus[(number * 7 + 1) % this.skus.length],
     ];
-    const items = [...new Set([one, other])].map((sku) => ({ sku, quantity: 1 }));
+    return JSON.stringify({ items: [...new Set([one, other])].map((sku) => ({ sku, quantity: 1 })) });
+  }
+
+  private order(number: number): HttpRequest {
     return {
       method: 'POST',
       path: '/api/orders',
@@ -97,7 +116,7 @@ export class Visitors {
         'Idempotency-Key': randomUUID(),
         Authorization: `Bearer ${this.tokens[number % this.tokens.length] ?? ''}`,
       },
-      body: JSON.stringify({ items }),
+      body: this.orderBody(number),
     };
   }
 

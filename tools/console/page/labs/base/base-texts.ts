@@ -19,8 +19,9 @@ export const baseTexts = labTexts<(typeof baseLab)['params'], BaseEvent>(
     },
     steps: {
       'open-accounts': () => 'Customers open accounts',
-      'warm-up': ({ seconds }) => (seconds === undefined ? 'Warm up' : `Warm up, ${seconds} s`),
-      'measure-capacity': () => 'Measure the capacity',
+      'warm-up': () => 'Find the capacity',
+      'measure-capacity': ({ perSecond }) =>
+        perSecond === undefined ? 'At capacity' : `At capacity, ${whole(perSecond)}/s`,
       overload: ({ perSecond }) => (perSecond === undefined ? 'Overload' : `Overload, ${whole(perSecond)}/s`),
       'overload-with-shedding': () => 'Overload with shedding',
       rest: () => 'Finish the work',
@@ -38,8 +39,9 @@ export const baseTexts = labTexts<(typeof baseLab)['params'], BaseEvent>(
     params: { seconds: '每次负载', factor: '容量倍数', deadline: '超时上限', pages: '每单页面数' },
     steps: {
       'open-accounts': () => '顾客开户',
-      'warm-up': ({ seconds }) => (seconds === undefined ? '预热' : `预热，${seconds} 秒`),
-      'measure-capacity': () => '测量容量',
+      'warm-up': () => '查找容量',
+      'measure-capacity': ({ perSecond }) =>
+        perSecond === undefined ? '满容量' : `满容量，每秒 ${whole(perSecond)} 个`,
       overload: ({ perSecond }) => (perSecond === undefined ? '过载' : `过载，每秒 ${whole(perSecond)} 个`),
       'overload-with-shedding': () => '过载并丢弃部分请求',
       rest: () => '处理剩余请求',

@@ -33,6 +33,12 @@ test.each<[string, Work[], string[]]>([
   ['one fails half of its requests', [failsFrom(1_000, 5_000, 5), healthy], ['a out 1.2', 'a in 11.2']],
   ['one fails a tenth', [failsFrom(0, Infinity, 1), healthy], []],
   ['all fail', [failsFrom(1_000), failsFrom(1_000), failsFrom(1_000)], []],
+  ['all fail, and one recovers a heartbeat later', [failsFrom(1_000, 5_200), failsFrom(1_000, 5_000)], []],
+  [
+    'all fail, and one does not recover',
+    [failsFrom(1_000, 5_200), failsFrom(1_000, 9_000), failsFrom(1_000, 5_000)],
+    ['b out 6.8'],
+  ],
   ['the only one fails', [failsFrom(0)], []],
   [
     'two of three fail',
@@ -55,6 +61,11 @@ test('the time of an ejection doubles', () => {
   ]);
 });
 
-test('no instance is ejected during an overload', () => {
-  expect(run([failsFrom(0), healthy], 5_000, true)).toEqual([]);
+test.each<[string, Work[], string[]]>([
+  ['one still serves some requests', [failsFrom(0, Infinity, 9), healthy], []],
+  ['one serves nothing for a moment', [failsFrom(1_000, 1_800), healthy], []],
+  ['all serve nothing', [failsFrom(1_000), failsFrom(1_000)], []],
+  ['one serves nothing for a second', [failsFrom(1_000), healthy], ['a out 2.2']],
+])('during an overload, %s', (_, works, changes) => {
+  expect(run(works, 5_000, true)).toEqual(changes);
 });

@@ -25,6 +25,8 @@ export const ejection = {
   minFailedShare: 0.25,
   /** A peer that fails a larger share is no better choice. */
   maxHealthyShare: 0.1,
+  /** During an overload, an instance is ejected only if it has served no request for this long. */
+  minUselessMs: 1_000,
   /** Of the instances of a service. */
   maxEjectedShare: 0.5,
   /** Doubles with each further ejection, up to the maximum. After that long in traffic, it begins anew. */
@@ -109,10 +111,12 @@ export class OutlierDetector {
     if (instance === undefined || sinceMs === undefined) return undefined;
     const all = [candidate, ...peers];
     const serving = peers.filter((peer) => !this.isEjected(peer.name));
-    // During an overload, the others could not take its requests.
-    if (all.some(({ overloaded }) => overloaded)) return undefined;
+    // During an overload, the others could not take the requests that it still serves.
+    if (all.some(({ overloaded }) => overloaded) && !this.servesNothing(name)) return undefined;
     if (all.length - serving.length > ejection.maxEjectedShare * all.length) return undefined;
-    if (!this.hasHealthyPeer(serving, sinceMs)) return undefined;
+    // An outage of the database begins and ends in one heartbeat before the others. So a peer must have been healthy both
+    // since these failures began, and in the whole window.
+    if (![sinceMs, -Infinity].every((fromMs) => this.hasHealthyPeer(serving, fromMs))) return undefined;
     if (nowMs - instance.untilMs >= ejection.maxMs) instance.ejections = 0;
     const forMs = Math.min(ejection.maxMs, ejection.baseMs * 2 ** instance.ejections);
     Object.assign(instance, { isEjected: true, untilMs: nowMs + forMs, ejections: instance.ejections + 1 });
@@ -135,7 +139,14 @@ export class OutlierDetector {
     return undefined;
   }
 
-  /** Only reports from this time on count: an outage of the database reaches one heartbeat before the others. */
+  private servesNothing(name: string): boolean {
+    const reports = this.instances.get(name)?.reports ?? [];
+    const servedAt = reports.findIndex(({ served }) => served > 0);
+    const failures = (servedAt === -1 ? reports : reports.slice(0, servedAt)).filter(({ failed }) => failed > 0);
+    return (failures[0]?.atMs ?? 0) - (failures.at(-1)?.atMs ?? 0) >= ejection.minUselessMs;
+  }
+
+  /** Only reports from this time on count. */
   private hasHealthyPeer(peers: readonly Candidate[], sinceMs: number): boolean {
     const sums = peers.map(({ name }) => {
       const reports = this.instances.get(name)?.reports.filter(({ atMs }) => atMs >= sinceMs) ?? [];

@@ -47,6 +47,8 @@ export interface TrialReport {
   readonly failures?: Readonly<Record<string, { readonly final: number; readonly retried: number }>>;
   /** Only with the figure `capacity`. */
   readonly capacity?: CapacityReport;
+  /** The CPU quotas, and what enforces them, as a sentence. Absent for a shop without quotas. */
+  readonly machines?: string;
   /** null: the shop did not respond to the check. */
   readonly invariants: {
     readonly ok: boolean;

@@ -2,8 +2,11 @@ import { Option, type Command } from 'commander';
 import { z } from 'zod';
 
 import { Failure } from '#client/failure.js';
+import { describeMachines } from '#contract/machines.js';
 import { consistencyLevels, protocolNames } from '#contract/choices.js';
 import { withCleanup, type Cleanup } from '#hosts/cleanup.js';
+import { withoutQuotas } from '#hosts/load/without-quotas.js';
+import { findLiveRun } from '#launcher/run-record.js';
 import { lockShop } from '#launcher/shop-lock.js';
 import { findCapacity } from '#hosts/load/find-capacity.js';
 import { judgeLoad, SecondsReport, type LoadEvent } from '#hosts/load/load-events.js';
@@ -12,7 +15,7 @@ import { loadParams, maxRate } from '#hosts/load/load-params.js';
 import { useStrategy } from '#hosts/load/use-strategy.js';
 import { verdictOf, type RunEvent } from '#labs/run-lab.js';
 import { defaultMaxP99Ms } from '#load/capacity-search.js';
-import { arrivalKinds, maxClients } from '#load/load-plan.js';
+import { arrivalKinds, maxClients, type LoadPlan } from '#load/load-plan.js';
 import { errorCount, type LoadResult } from '#load/load-result.js';
 import { renderCsv, renderLog } from '#load/report/load-csv.js';
 import { renderLoadHtml } from '#load/report/load-html.js';
@@ -198,6 +201,8 @@ function addCapacityOptions(command: Command): Command {
     );
 }
 
+const maxPreparationMs = 30_000;
+
 async function searchCapacity(options: LoadCommandOptions): Promise<void> {
   const { html, strategy, workers, inCluster, p99: maxP99Ms = defaultMaxP99Ms } = options;
   prepareOutputFiles({ html });
@@ -207,19 +212,21 @@ async function searchCapacity(options: LoadCommandOptions): Promise<void> {
     const state = shop.launched?.state;
     if (state !== undefined) cleanup.defer(lockShop(state, 'load'));
     if (strategy !== undefined) await useStrategy(shop, strategy, cleanup);
-    return findCapacity(cleanup, await planLoad(shop, options), {
+    return findCapacity(cleanup, await prepareLoad(shop, options), {
       maxP99Ms,
       maxRate,
       state,
       send,
       workersFor: workers === undefined && !inCluster ? workersFor : undefined,
+      // `control` throws without an admin token.
+      members: { find: async () => shop.control.members.find() },
       withCurve: true,
       report: (text) => showStatus(`finding the capacity: ${text}`),
     });
   });
   clearStatus();
   if (options.json) printJson(capacity);
-  else process.stdout.write(`\n${describeCapacity(capacity)}\n`);
+  else process.stdout.write(`\n${[describeCapacity(capacity), ...listMachines(shop)].join('\n')}\n`);
   if (html !== undefined) writeOutputFile(html, renderCapacityHtml(capacity, shop.url, new Date()));
   const { kind } = capacity.bottleneck;
   process.exitCode = capacity.rate === 0 || kind === 'generator' || kind === 'starved' ? 1 : 0;
@@ -236,18 +243,30 @@ async function load(options: LoadCommandOptions): Promise<void> {
     emit({ kind: 'result', code: 'result', ...summarizeLoad(result) });
     const verdicts = judgeLoad(result);
     for (const verdict of verdicts) emit(verdict);
-    if (options.json) printJson(summarizeLoad(result));
-    else if (!options.events) process.stdout.write(`\n${describeLoad(result)}\n`);
+    const machines = listMachines(shop);
+    if (options.json) printJson({ ...summarizeLoad(result), machines: machines[0] });
+    else if (!options.events) process.stdout.write(`\n${[describeLoad(result), ...machines].join('\n')}\n`);
     // After the figures are printed, so that a full disk does not lose them.
     if (csv !== undefined) writeOutputFile(csv, renderCsv(result));
     if (log !== undefined) writeOutputFile(log, renderLog(result.log));
-    if (html !== undefined) writeOutputFile(html, renderLoadHtml(result, new Date()));
+    if (html !== undefined) writeOutputFile(html, renderLoadHtml(result, new Date(), machines));
     process.exitCode = verdicts.every(({ ok }) => ok) ? 0 : 1;
   } catch (error) {
     if (!options.events) throw error;
     emit(verdictOf(error));
     process.exitCode = 1;
   }
+}
+
+/** The password hashes of the new accounts would keep a small machine busy for seconds. */
+function prepareLoad(shop: FoundShop, options: LoadOptions): Promise<LoadPlan> {
+  return withoutQuotas(shop.launched?.state, maxPreparationMs, () => planLoad(shop, options));
+}
+
+/** A sentence for the reports of a shop whose machines have CPU quotas. */
+function listMachines({ launched }: FoundShop): string[] {
+  const text = describeMachines(launched && findLiveRun(launched.state)?.machines);
+  return text === undefined ? [] : [text];
 }
 
 type Emit = (event: LoadEvent | RunEvent) => void;
@@ -268,7 +287,7 @@ async function measure(
     await useStrategy(shop, strategy, cleanup);
   }
   emit({ kind: 'step', code: 'open-accounts' });
-  const plan = await planLoad(shop, options);
+  const plan = await prepareLoad(shop, options);
   emit({ kind: 'step', code: 'warm-up', seconds: warmUp });
   const seconds = new SecondsReport(emit);
   let isMeasuring = false;

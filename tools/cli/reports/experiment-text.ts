@@ -131,12 +131,19 @@ export function listNotes(report: ExperimentReport): string[] {
     ...(capacity
       ? [`Rates in % refer to a capacity of ${capacity.rate} requests/s. Bottleneck: ${capacity.bottleneck}.`]
       : []),
+    ...listMachines(report),
     ...variants.flatMap(({ name, trials: [trial] }) =>
       trial?.capacity
         ? `Bottleneck${variants.length > 1 ? ` of ${name}` : ''}: ${trial.capacity.bottleneck}.`
         : [],
     ),
   ];
+}
+
+function listMachines({ variants }: ExperimentReport): string[] {
+  const texts = variants.map(({ trials: [trial] }) => trial?.machines);
+  if (new Set(texts).size === 1) return texts[0] === undefined ? [] : [texts[0]];
+  return variants.flatMap(({ name }, index) => texts[index]?.replace(':', ` of ${name}:`) ?? []);
 }
 
 function describeMethod({ rounds, variants }: ExperimentReport): string {

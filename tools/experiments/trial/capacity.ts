@@ -1,6 +1,6 @@
 import { Failure } from '#client/failure.js';
 import type { CapacityReport, Doubt } from '#contract/console/experiment.js';
-import { findCapacity } from '#hosts/load/find-capacity.js';
+import { findCapacity, type Capacity, type CapacityOptions } from '#hosts/load/find-capacity.js';
 import { defaultMaxP99Ms } from '#load/capacity-search.js';
 import type { LoadPlan } from '#load/load-plan.js';
 import type { Variant } from '../file/experiment.js';
@@ -11,6 +11,7 @@ import { setUp, withShop, type SetUpOptions } from './set-up.js';
 
 export interface CapacitySearch {
   readonly capacity: CapacityReport;
+  readonly details: Capacity;
   readonly doubts: readonly Doubt[];
 }
 
@@ -22,26 +23,30 @@ export async function searchCapacity(
   { host, state, loadInCluster }: ExperimentShop,
   { load: { pods } }: Variant,
   plan: LoadPlan,
-  { report }: SetUpOptions,
+  { report, warmUpMs }: Pick<SetUpOptions, 'report'> & Pick<CapacityOptions, 'warmUpMs'>,
 ): Promise<CapacitySearch> {
   const loop = { ...plan.loop, connections: Math.max(minConnections, plan.loop.connections) };
-  const { rate, bottleneck, probes } = await findCapacity(
+  const details = await findCapacity(
     host,
     { ...plan, loop },
     {
       maxP99Ms: defaultMaxP99Ms,
       maxRate: limits.maxRate,
       state,
+      members: host.control.members,
+      warmUpMs,
       send: pods === undefined ? undefined : loadInCluster?.(pods),
       report: (text) => report('load', `finding the capacity, ${text}`),
     },
   );
+  const { rate, bottleneck, probes } = details;
   // Without the processes of the shop, its own work would count as that of other programs.
   const doubts = state === undefined ? [] : doubtsOfMachine(probes.map(({ cpu }) => cpu));
   if (bottleneck.kind === 'generator')
     doubts.push({ code: 'load-late', text: `The limit was ${bottleneck.text}.` });
   return {
     capacity: { rate, bottleneck: bottleneck.text },
+    details,
     doubts: doubts.map(({ code, text }) => ({ code, text: `In the search for the capacity: ${text}` })),
   };
 }

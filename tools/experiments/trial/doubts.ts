@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Doubt } from '#contract/console/experiment.js';
+import { isMachineFull } from '#contract/machines.js';
 import type { LoadClock } from '#hosts/load/beside-load.js';
 import { fullCore, isFull, isStarved, newCpuMeter, type CpuUse } from '#hosts/observe/cpu-use.js';
 import type { LoadResult } from '#load/load-result.js';
@@ -38,7 +39,10 @@ export function doubtsOfLoad(
   const starved = doubtsOfMachine(cpu);
   if (starved.length > 0) return starved;
   const isOverloaded = cpu.some(
-    (use) => isFull(use) || Object.values(use.shop).some((one) => one >= fullCore),
+    (use) =>
+      isFull(use) ||
+      use.machines?.loads.some(isMachineFull) === true ||
+      Object.values(use.shop).some((one) => one >= fullCore),
   );
   const isTesterBusy = cpu.some(({ loadTester }) => loadTester >= fullCore);
   // Waiting for a connection is left out: the shop causes it.

@@ -1,7 +1,10 @@
 import type { TrialReport } from '#contract/console/experiment.js';
+import { describeMachines } from '#contract/machines.js';
 import { besideLoad } from '#hosts/load/beside-load.js';
+import { warmUp } from '#hosts/load/find-capacity.js';
 import type { CpuUse } from '#hosts/observe/cpu-use.js';
 import { checkInvariants } from '#hosts/observe/invariants.js';
+import { findLiveRun } from '#launcher/run-record.js';
 import type { LoadResult } from '#load/load-result.js';
 import type { LoadProgress } from '#load/run-load.js';
 import type { Variant } from '../file/experiment.js';
@@ -47,13 +50,18 @@ export async function runTrial(
   variant: Variant,
   options: TrialOptions,
 ): Promise<Trial> {
-  const { host } = shop;
+  const { host, state } = shop;
   const { figures, settleMs, report } = options;
   const prepared = await setUp(shop, variant, options);
   const { customers, adjustments } = prepared;
   const search = needs(figures, 'capacity')
     ? await searchCapacity(shop, variant, prepared.plan, options)
     : undefined;
+  const machines = describeMachines(state && findLiveRun(state)?.machines);
+  if (machines !== undefined && search === undefined) {
+    report('load', 'warm-up');
+    await warmUp(host, prepared.plan, { state });
+  }
   const cpuBefore = await probeCpu(shop);
   const { timeline, cpu, ...underLoad } = await observe(shop, variant, prepared, options);
   const size = await measureSize(shop);
@@ -84,6 +92,7 @@ export async function runTrial(
       course: courseOf(seen, timeline.marks),
       failures: failuresOf(seen),
       ...(search && { capacity: search.capacity }),
+      ...(machines !== undefined && { machines }),
       invariants: verdict === undefined ? null : { ok: verdict.ok, count: verdict.laws.length, broken },
       doubts: [...doubtsOfLoad(seen.load, allCpu), ...timeline.doubts, ...(search?.doubts ?? [])],
       ...(order !== undefined && { order }),

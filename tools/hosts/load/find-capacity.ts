@@ -1,3 +1,6 @@
+import type { MembersClient } from '#client/members-client.js';
+import { waitFor } from '#client/wait-for.js';
+import { findLiveRun } from '#launcher/run-record.js';
 import type { StateFolder } from '#launcher/state-folder.js';
 import { boundsOf, judgeProbe, nextRate, type Probe } from '#load/capacity-search.js';
 import type { LoadPlan } from '#load/load-plan.js';
@@ -7,12 +10,15 @@ import type { LabHost } from '../lab-host.js';
 import { newCpuMeter, type CpuUse } from '../observe/cpu-use.js';
 import { besideLoad, type LoadClock } from './beside-load.js';
 import { nameBottleneck, type Bottleneck } from './bottleneck.js';
+import { withoutQuotas } from './without-quotas.js';
 
 export interface CapacityOptions {
   readonly maxP99Ms: number;
   readonly maxRate: number;
   /** Of a shop on this machine, whose processes then show the bottleneck. */
   readonly state: StateFolder | undefined;
+  /** Tells whether the shop still reports the overload of an earlier probe. */
+  readonly members?: Pick<MembersClient, 'find'> | undefined;
   /** The number of sending processes for a rate; that of the plan by default. */
   readonly workersFor?: ((rate: number) => number) | undefined;
   readonly send?: typeof runLoad | undefined;
@@ -38,28 +44,58 @@ export interface Capacity {
 
 type LoadTimes = Pick<LoadPlan, 'warmUpMs' | 'durationMs'>;
 
+type Requests = Omit<LoadPlan, 'durationMs' | 'warmUpMs' | 'timeoutMs'>;
+
 /** A closed loop warms the shop up without overloading it, and its throughput is near the capacity. */
-export const estimate = { connections: 32, warmUpMs: 8_000, durationMs: 2_000 } as const;
+export const estimate = { connections: 32, warmUpMs: 500, durationMs: 2_000 } as const;
+/** Code that is compiled later would use up the quota of a small machine, so a shop with machines warms up for longer. */
+const warmUpTimes = { minMs: 8_000, perMachineMs: 3_000, maxMs: 24_000 } as const;
 const probeTimes = { warmUpMs: 1_000, durationMs: 4_000 } as const;
 /** Shares of the capacity that only complete the curve. */
 const curve = { shares: [0.3, 0.6], warmUpMs: 0, durationMs: 2_000 } as const;
 /** A longer timeout would let an overloaded probe leave a queue to the next one. */
 const minTimeoutMs = 2_000;
+const calmWait = { timeoutMs: 15_000, intervalMs: 250 } as const;
+
+const closedLoopOf = ({ clients }: Requests): LoadPlan['loop'] => ({
+  kind: 'closed',
+  connections: Math.max(estimate.connections, clients),
+});
+
+function defaultWarmUpMs(state: StateFolder | undefined): number {
+  const { minMs, perMachineMs, maxMs } = warmUpTimes;
+  const count = (state && findLiveRun(state)?.machines?.machines.length) ?? 0;
+  return Math.min(maxMs, Math.max(minMs, count * perMachineMs));
+}
+
+/** Lets the shop compile its code under the plan's requests. Its machines have no CPU quota meanwhile. */
+export async function warmUp(
+  host: Pick<LabHost, 'defer'>,
+  asked: Requests,
+  { state, send, warmUpMs = defaultWarmUpMs(state) }: Pick<CapacityOptions, 'state' | 'send' | 'warmUpMs'>,
+): Promise<void> {
+  if (warmUpMs === 0) return;
+  const times = { warmUpMs: 0, durationMs: warmUpMs, timeoutMs: minTimeoutMs };
+  const plan = { ...asked, ...times, loop: closedLoopOf(asked), retry: undefined, keepLog: false };
+  await withoutQuotas(state, warmUpMs + 2 * minTimeoutMs, () =>
+    besideLoad(host, plan, () => Promise.resolve(), { send }),
+  );
+}
+
+/** nginx admits fewer requests for some seconds after an overload, so the next probe would fail below the capacity. */
+async function awaitCalm(client: CapacityOptions['members']): Promise<void> {
+  await waitFor(async () => {
+    // A server that is no shop, or whose admin token is missing, has no members to ask.
+    const listed = await client?.find().catch(() => undefined);
+    return listed?.members.some(({ overloaded }) => overloaded) !== true;
+  }, calmWait);
+}
 
 /** Searches for the highest rate of the plan's requests that the shop serves. Its clients do not retry. */
 export async function findCapacity(
   host: Pick<LabHost, 'defer'>,
-  asked: Omit<LoadPlan, 'durationMs' | 'warmUpMs' | 'timeoutMs'>,
-  {
-    maxP99Ms,
-    maxRate,
-    state,
-    workersFor,
-    send,
-    warmUpMs = estimate.warmUpMs,
-    withCurve,
-    report,
-  }: CapacityOptions,
+  asked: Requests,
+  { maxP99Ms, maxRate, state, members, workersFor, send, warmUpMs, withCurve, report }: CapacityOptions,
 ): Promise<Capacity> {
   const plan = {
     ...asked,
@@ -77,6 +113,7 @@ export async function findCapacity(
     besideLoad(host, { ...plan, ...changes }, watchCpu, { send });
   const probe = async (rate: number, times: LoadTimes): Promise<MeasuredProbe> => {
     report(`${rate} requests/s`);
+    await awaitCalm(members);
     const loop = { ...plan.loop, kind: 'open', shape: { kind: 'constant', rate } } as const;
     const { load, done: cpu } = await run({
       loop,
@@ -86,14 +123,16 @@ export async function findCapacity(
     return { ...judgeProbe(rate, load, maxP99Ms), cpu };
   };
   report('warm-up');
-  const { connections, durationMs } = estimate;
+  await warmUp(host, plan, { state, send, warmUpMs });
   const { load } = await run({
-    warmUpMs,
-    durationMs,
-    loop: { kind: 'closed', connections: Math.max(connections, plan.clients) },
+    warmUpMs: estimate.warmUpMs,
+    durationMs: estimate.durationMs,
+    loop: closedLoopOf(plan),
   });
+  // `rates.answered` leaves out the requests in flight at the end, which are many of those of a slow shop.
+  const throughput = (load.total.latency.count * 1_000) / estimate.durationMs;
   const probes: MeasuredProbe[] = [];
-  const next = (): number | undefined => nextRate(load.rates.answered, probes, maxRate);
+  const next = (): number | undefined => nextRate(throughput, probes, maxRate);
   for (let rate = next(); rate !== undefined; rate = next()) probes.push(await probe(rate, probeTimes));
   const { served, unserved } = boundsOf(probes);
   const rate = served?.rate ?? 0;

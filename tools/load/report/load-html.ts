@@ -6,10 +6,11 @@ import { describeAttempts, describePlan, describeWarnings, summarizeLatency } fr
 import { renderPlot, type PlotLine } from './svg-plot.js';
 
 /** The result as a self-contained page with plots. */
-export function renderLoadHtml(result: LoadResult, madeAt: Date): string {
+export function renderLoadHtml(result: LoadResult, madeAt: Date, notes: readonly string[] = []): string {
   const { plan, schedule, rates, total } = result;
   const parts = [
     renderParagraph(`http://${authorityOf(plan)}, ${madeAt.toISOString()}. ${describePlan(plan)}`),
+    ...notes.map((text) => renderParagraph(text)),
     ...(schedule.kind === 'no-schedule'
       ? []
       : [renderParagraph(schedule.text, schedule.kind === 'kept' ? 'plain' : 'warning')]),

@@ -37,7 +37,28 @@ export function Result({ run, report }: ReportProps & { readonly run: RunSummary
       )}
       <Figures report={report} />
       <p class="muted">{rounds === 1 ? t.oneRound : t.method(rounds)}</p>
+      <Limits report={report} />
       {expectations.length > 0 && <Expectations report={report} />}
+    </>
+  );
+}
+
+/** The capacities with their bottlenecks, and the CPU quotas, in the words of the command line. */
+function Limits({ report: { capacity, variants } }: ReportProps): JSX.Element {
+  const lines = [
+    capacity && `100 % = ${capacity.rate}/s. Bottleneck: ${capacity.bottleneck}.`,
+    ...variants.flatMap(({ name, trials: [trial] }) => [
+      trial?.capacity && `Bottleneck of ${name}: ${trial.capacity.bottleneck}.`,
+      trial?.machines,
+    ]),
+  ];
+  return (
+    <>
+      {[...new Set(lines.filter(Boolean))].map((line) => (
+        <p key={line} class="muted" lang="en" translate={false}>
+          {line}
+        </p>
+      ))}
     </>
   );
 }

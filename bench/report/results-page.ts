@@ -4,6 +4,7 @@ import type { Command } from 'commander';
 import { renderMarkdownTable } from '#cli/text-table.js';
 import { repositoryRoot } from '#launcher/repository.js';
 import { benchSections } from './bench-sections.js';
+import { capacitySection } from './capacity-report.js';
 import { readRecords } from './results-folder.js';
 import type { Section } from './section.js';
 
@@ -18,7 +19,7 @@ export function addDocs(program: Command): void {
 
 /** The benchmarks, followed by the tables that were copied from the output of other commands. */
 export function readSections(): Section[] {
-  return [...benchSections(), ...readRecords()];
+  return [capacitySection(), ...benchSections(), ...readRecords()];
 }
 
 const introduction = `# Results

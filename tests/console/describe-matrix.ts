@@ -47,6 +47,18 @@ export function describeMatrix(console: () => ConsoleUnderTest, { theme, languag
       ).toEqual([]);
   });
 
+  itIfRecorded('leads with the capacity of each stage, which opens with its busiest machines', async () => {
+    const page = await open('');
+    const cells = recording.capacity?.cells ?? [];
+    expect(await page.locator('.matrix tbody:first-of-type [data-capacity] > span').allInnerTexts()).toEqual(
+      cells.map(({ rate }) => formatFigure(rate.median, 'per-second')),
+    );
+    await page.locator('[data-capacity="2"]').click();
+    const busiest = page.getByRole('dialog').locator('.machines-plot .busiest text').first();
+    expect(await busiest.textContent()).toBe(cells[1]!.machines[0]!.name);
+    expect(await watched.inaccessibleElements()).toEqual([]);
+  });
+
   itIfRecorded('shows all stages on a phone, without scrolling sideways', async () => {
     const page = await open('');
     await page.setViewportSize({ width: 390, height: 844 });

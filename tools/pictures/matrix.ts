@@ -23,7 +23,11 @@ export function cellStyleOf({ cells }: MatrixRow, index: number): string {
 const plot = { width: 640, top: 20, bottom: 100, height: 120 } as const;
 
 /** The figure of a row at each stage, as bars. The bar of `stage` stands out, and a dashed line marks the limit. */
-export function drawRow({ cells, unit, limit }: MatrixRow, stage: number, title: string): Shape {
+export function drawRow(
+  { cells, unit, limit }: Pick<MatrixRow, 'cells' | 'unit' | 'limit'>,
+  stage: number,
+  title: string,
+): Shape {
   const max = Math.max(limit ?? 0, ...cells.map(({ value }) => value ?? 0)) || 1;
   const yOf = (value: number): number => Math.round(plot.bottom - (value / max) * (plot.bottom - plot.top));
   const column = Math.round(plot.width / cells.length);

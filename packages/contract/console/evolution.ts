@@ -1,4 +1,4 @@
-import type { FigureUnit, TrialReport } from './experiment.js';
+import type { FigureUnit, Spread, TrialReport } from './experiment.js';
 import type { Counts } from './pulse.js';
 
 /** The same pressures at several stages, as `tristate evolution` measures them. */
@@ -13,11 +13,45 @@ export interface Evolution {
     /** Share of each kind of request. */
     readonly percent: Readonly<Record<string, number>> & { readonly order: number };
   };
+  /** Leads the matrix. Absent if it was not measured. */
+  readonly capacity?: CapacityRow;
   /** Under `load`, while an instance dies. */
   readonly stages: readonly StageFigures[];
   readonly matrix: readonly MatrixRow[];
   /** The trials behind the cells. */
   readonly runs: readonly MatrixRun[];
+}
+
+/** The capacity of each stage, with a CPU quota for each of its machines. Higher is better. */
+export interface CapacityRow extends Pick<Evolution, 'recordedAt' | 'machine'> {
+  /** The shipped experiment that defines the workload. */
+  readonly experiment: string;
+  readonly workload: {
+    readonly percent: Evolution['load']['percent'];
+    readonly products: number;
+    readonly coresPerMachine: number;
+    readonly maxP99Ms: number;
+  };
+  readonly cells: readonly CapacityCell[];
+}
+
+export interface CapacityCell {
+  readonly stage: number;
+  /** Requests per second: of each search, and their spread. */
+  readonly rates: readonly number[];
+  readonly rate: Spread;
+  /**
+   * The bottleneck in a word: `app`, `database`, `app + DB`, `primary`, `replicas`, or a service. `computer`: the one that
+   * ran all machines and the load. `waiting`: nothing was short of CPU.
+   */
+  readonly limiter: string;
+  /** The same as a sentence. */
+  readonly bottleneck: string;
+  /** The busiest machines at the lowest rate that was not served. */
+  readonly machines: readonly { readonly name: string; readonly busyPercent: number }[];
+  /** Signals enforced the quotas instead of the kernel. */
+  readonly isStandIn: boolean;
+  readonly doubts: readonly string[];
 }
 
 /** One figure under one pressure, at every stage. Lower is better. */

@@ -142,7 +142,9 @@ export class OutlierDetector {
   private servesNothing(name: string): boolean {
     const reports = this.instances.get(name)?.reports ?? [];
     const servedAt = reports.findIndex(({ served }) => served > 0);
-    const failures = (servedAt === -1 ? reports : reports.slice(0, servedAt)).filter(({ failed }) => failed > 0);
+    const failures = (servedAt === -1 ? reports : reports.slice(0, servedAt)).filter(
+      ({ failed }) => failed > 0,
+    );
     return (failures[0]?.atMs ?? 0) - (failures.at(-1)?.atMs ?? 0) >= ejection.minUselessMs;
   }
 

@@ -7,6 +7,7 @@ import { newProgress } from '#bootstrap/progress.mjs';
 import type { Evolution } from '#contract/console/evolution.js';
 import { pressureNames, type PressureName } from '#experiments/evolution/pressures.js';
 import { runEvolution } from '#experiments/evolution/run-evolution.js';
+import { mergeCapacity } from '#experiments/evolution/stage-capacity.js';
 import { findName } from '#input/names.js';
 import { planStage } from '#launcher/plan-stage.js';
 import { chartFolder, repositoryRoot } from '#launcher/repository.js';
@@ -16,9 +17,12 @@ import { prepareOutputFiles, writeOutputFile } from '../output-files.js';
 import { renderEvolution } from '../reports/evolution-html.js';
 import { describeEvolution, formatEvolution } from '../reports/evolution-text.js';
 
+type Choice = PressureName | 'capacity';
+const choices: readonly Choice[] = ['capacity', ...pressureNames];
+
 interface EvolutionOptions {
   readonly stages: readonly number[];
-  readonly pressures?: readonly PressureName[];
+  readonly pressures?: readonly Choice[];
   readonly seconds: number;
   readonly html?: string;
   readonly record?: true;
@@ -31,9 +35,9 @@ const recording = join(repositoryRoot, 'tools/console/page/recorded/evolution.js
 export function addEvolution(program: Command): void {
   program
     .command('evolution')
-    .description('put every stage under the same pressures, and show what each one cures and what it costs')
+    .description('put every stage under the same pressures, and show what each one carries, cures and costs')
     .option('--stages <numbers>', 'stages to run, for example 1,4,10', parseStages, stageNumbers(chartFolder))
-    .option('--pressures <names>', 'pressures besides instance-dies (default: all)', parsePressures)
+    .option('--pressures <names>', 'pressures to apply (default: all)', parsePressures)
     .option(
       '--seconds <number>',
       'duration of the load during which an instance dies',
@@ -52,10 +56,11 @@ export function addEvolution(program: Command): void {
 }
 
 const help = `
-Pressures: ${pressureNames.join(', ')}.
+Pressures: ${choices.join(', ')}.
+instance-dies always runs, except with capacity alone. --record then replaces only the capacity of the chosen stages.
 
-Each stage starts with new data, in a folder of its own, and takes about two minutes with all pressures. The load and
-the shop need CPU time: stop other programs first. --recorded shows the figures of an earlier run at once.
+Each stage starts with new data, in a folder of its own. Its capacity takes about two minutes, and all other pressures two
+more. The load and the shop need CPU time: stop other programs first. --recorded shows the figures of an earlier run at once.
 `;
 
 function parseStages(text: string): number[] {
@@ -66,13 +71,11 @@ function parseStages(text: string): number[] {
   return [...new Set(stages)].sort((one, other) => one - other);
 }
 
-function parsePressures(text: string): PressureName[] {
+function parsePressures(text: string): Choice[] {
   return text.split(',').map((typed) => {
-    const name = findName(typed, pressureNames);
+    const name = findName(typed, choices);
     if (name === undefined)
-      throw new InvalidArgumentError(
-        `Enter pressures from ${pressureNames.join(', ')}, with commas between them.`,
-      );
+      throw new InvalidArgumentError(`Enter pressures from ${choices.join(', ')}, with commas between them.`);
     return name;
   });
 }
@@ -85,7 +88,7 @@ async function evolution(options: EvolutionOptions): Promise<void> {
     );
   prepareOutputFiles({ html });
   const result = recorded ? readRecording() : await run(options);
-  if (record) writeFileSync(recording, formatEvolution(result));
+  if (record) writeFileSync(recording, formatEvolution(toRecording(result)));
   if (html !== undefined)
     writeOutputFile(html, renderEvolution(result, listStages(chartFolder).map(planStage)));
   if (json) printJson(result);
@@ -93,9 +96,22 @@ async function evolution(options: EvolutionOptions): Promise<void> {
   process.exitCode = result.stages.every(({ invariants }) => invariants.ok) ? 0 : 1;
 }
 
-function run({ stages, pressures = pressureNames, seconds, json }: EvolutionOptions): Promise<Evolution> {
+function run({ stages, pressures = choices, seconds, json }: EvolutionOptions): Promise<Evolution> {
   const progress = newProgress({ stream: json ? process.stderr : process.stdout });
-  return runEvolution({ stages, pressures, seconds, step: (title, work) => progress.step(title, work) });
+  return runEvolution({
+    stages,
+    pressures: pressures.filter((name) => name !== 'capacity'),
+    withCapacity: pressures.includes('capacity'),
+    seconds,
+    step: (title, work) => progress.step(title, work),
+  });
+}
+
+/** The capacity has its own shops and its own date, so it can be recorded apart from the other pressures. */
+function toRecording(result: Evolution): Evolution {
+  const kept = readRecording();
+  const capacity = result.capacity ? mergeCapacity(kept.capacity, result.capacity) : kept.capacity;
+  return { ...(result.stages.length > 0 ? result : kept), ...(capacity && { capacity }) };
 }
 
 function readRecording(): Evolution {

@@ -4,10 +4,12 @@ import { escapeHtml } from '#pictures/escape-html.js';
 import { drawArchitecture, heightOfAll } from '#pictures/architecture/draw.js';
 import { drawConfirmedOrders } from '#pictures/confirmed-orders.js';
 import { toSvgText } from '#pictures/shape.js';
-import { describeLoad, describeMachine, formatGap, sameOnOneMachine } from './evolution-text.js';
+import { describeLoad, describeMachine, formatGap } from './evolution-text.js';
 import { evolutionStyle } from './evolution-style.js';
 import { whole } from './figures.js';
 import { renderMatrix, renderRuns } from './matrix-html.js';
+import { renderCapacityRun } from './stage-capacity-html.js';
+import { describeWorkload } from './stage-capacity-text.js';
 import { renderReportPage } from '#pictures/report-page.js';
 
 const outcomes = ['success', 'failure', 'timeout'] as const;
@@ -15,20 +17,26 @@ const outcomes = ['success', 'failure', 'timeout'] as const;
 /** All stages on one page: without scripts, fonts or requests to the network, and with a style for printing. */
 export function renderEvolution(evolution: Evolution, plans: readonly StagePlan[]): string {
   const title = 'One shop, ten architectures';
+  const { capacity, stages } = evolution;
+  const notes = [...(capacity ? describeWorkload(capacity) : []), describeMachine(evolution)];
+  const instanceDies = [
+    '<h2>An instance dies</h2>',
+    `<p>${escapeHtml(describeLoad(evolution))}</p>`,
+    renderTable(evolution, plans),
+  ];
   return renderReportPage(title, evolutionStyle, [
     marks,
     `<header><h1>${title}</h1>`,
-    '<p>Which pressures does each stage withstand, and at what price? Every cell is a measured run: select one to see it.</p></header>',
+    '<p>How many customers does each stage carry, and which pressures does it withstand? Select a cell to see its measured run.</p></header>',
     renderMatrix(
       evolution,
       plans.map(({ number, name }) => ({ number, title: titleOf(name) })),
     ),
-    `<p class="muted note">${escapeHtml(`${sameOnOneMachine} ${describeMachine(evolution)}`)}</p>`,
-    '<h2>An instance dies</h2>',
-    `<p>${escapeHtml(describeLoad(evolution))}</p>`,
-    renderTable(evolution, plans),
+    `<p class="muted note">${escapeHtml(notes.join(' '))}</p>`,
+    ...(stages.length > 0 ? instanceDies : []),
     ...plans.map((plan) => renderStage(plan, plans, evolution)),
     ...renderRuns(evolution),
+    ...(capacity?.cells.map((cell) => renderCapacityRun(capacity, cell)) ?? []),
   ]);
 }
 

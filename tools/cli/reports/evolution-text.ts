@@ -1,6 +1,7 @@
 import type { Evolution } from '#contract/console/evolution.js';
 import { formatFigure } from '#pictures/figure-text.js';
 import { whole } from './figures.js';
+import { describeCapacities } from './stage-capacity-text.js';
 import { renderTable } from '../text-table.js';
 
 const header = [
@@ -11,11 +12,16 @@ const mbPerGb = 1_024;
 
 const signs = { good: '✓', partly: '~', bad: '✗', price: ' ' } as const;
 
-export const sameOnOneMachine =
-  'Stage 2 gives the database a machine of its own, which one computer cannot show.';
+export function describeEvolution(evolution: Evolution): string {
+  const { capacity, stages } = evolution;
+  return [
+    ...(capacity === undefined ? [] : [describeCapacities(capacity)]),
+    ...(stages.length === 0 ? [] : [describePressures(evolution)]),
+  ].join('\n\n');
+}
 
 /** The matrix of pressures, and a table with a line for each stage. */
-export function describeEvolution(evolution: Evolution): string {
+function describePressures(evolution: Evolution): string {
   const rows = evolution.stages.map(({ stage, outcomes, p50Ms, p99Ms, maxGapMs, ...shop }) => [
     String(stage),
     ...[outcomes.success, outcomes.failure, outcomes.timeout].map(whole),
@@ -29,7 +35,7 @@ export function describeEvolution(evolution: Evolution): string {
   return [
     describeMatrix(evolution),
     '',
-    `✓ withstands the pressure  ~ partly  ✗ does not  ? doubtful run. ${sameOnOneMachine}`,
+    '✓ withstands the pressure  ~ partly  ✗ does not  ? doubtful run',
     '',
     renderTable(header, rows),
     '',

@@ -5,31 +5,32 @@ import { formatFigure } from '#pictures/figure-text.js';
 import { cellStyleOf, changeAt, drawRow } from '#pictures/matrix.js';
 import { toSvgText } from '#pictures/shape.js';
 import { outcomesLegend } from '#pictures/report-page.js';
+import { renderCapacityRows } from './stage-capacity-html.js';
 
 const anchorOf = (experiment: string, stage: number): string => `${experiment}-at-${stage}`;
 
 /** Pressures by stages. Each cell links to its run. */
 export function renderMatrix(
-  { stages, matrix }: Evolution,
+  { stages: measured, matrix, capacity }: Evolution,
   titles: readonly { readonly number: number; readonly title: string }[],
 ): string {
-  const head = stages.map(({ stage }) => {
+  const stages = (measured.length > 0 ? measured : (capacity?.cells ?? [])).map(({ stage }) => stage);
+  const head = stages.map((stage) => {
     const title = titles.find(({ number }) => number === stage)?.title ?? '';
     return `<th scope="col"><b>${stage}</b> ${escapeHtml(title)}</th>`;
   });
   const group = (title: string, isGain: boolean): string => {
     const rows = matrix.filter((row) => row.isGain === isGain).map(renderRow);
-    const heading = isGain
-      ? ''
-      : `<tr><th scope="rowgroup" colspan="${stages.length + 1}">${title}</th></tr>`;
+    const heading = `<tr><th scope="rowgroup" colspan="${stages.length + 1}">${title}</th></tr>`;
     return rows.length === 0 ? '' : `<tbody>${heading}${rows.join('\n')}</tbody>`;
   };
   return [
     '<p id="matrix"><span class="rating good">withstands</span> <span class="rating bad">suffers</span>',
-    '<span class="rating cured">cured here</span> <span class="rating broken">broken here</span> Lower is better.</p>',
+    '<span class="rating cured">cured here</span> <span class="rating broken">broken here</span></p>',
     '<div class="wide"><table class="matrix">',
-    `<thead><tr><th scope="col">Pressure</th>${head.join('')}</tr></thead>`,
-    group('Pressure', true),
+    `<thead><tr><th scope="col">Stage</th>${head.join('')}</tr></thead>`,
+    capacity === undefined ? '' : renderCapacityRows(capacity, stages),
+    group('Pressure · lower is better', true),
     group('Price', false),
     '</table></div>',
   ].join('\n');

@@ -1,4 +1,10 @@
-import type { Evolution, MatrixRow, MatrixRun, StageFigures } from '#contract/console/evolution.js';
+import type {
+  CapacityCell,
+  Evolution,
+  MatrixRow,
+  MatrixRun,
+  StageFigures,
+} from '#contract/console/evolution.js';
 import type { TrialPhase } from '#contract/console/experiment.js';
 import { withCleanup } from '#hosts/cleanup.js';
 import { requireResponses } from '#hosts/observe/require-responses.js';
@@ -20,12 +26,14 @@ import {
   type PressureName,
   type RowDefinition,
 } from './pressures.js';
+import { measureStageCapacity, toCapacityRow } from './stage-capacity.js';
 import { figuresOf } from './stage-figures.js';
 
 export interface EvolutionOptions {
   readonly stages: readonly number[];
-  /** `instance-dies` always runs. */
+  /** `instance-dies` runs with any of them. */
   readonly pressures: readonly PressureName[];
+  readonly withCapacity: boolean;
   /** Duration of the load during which an instance dies. */
   readonly seconds: number;
   /** Shows the progress of a stage. */
@@ -48,17 +56,22 @@ interface StageResult {
 export function runEvolution({
   stages,
   pressures: names,
+  withCapacity,
   seconds,
   step,
 }: EvolutionOptions): Promise<Evolution> {
   const first = withDuration(readPressure('instance-dies'), seconds * 1_000);
   const others = pressureNames.filter((name) => name !== first.name && names.includes(name));
-  const pressures = [first, ...others.map(readPressure)];
+  const pressures = names.length === 0 ? [] : [first, ...others.map(readPressure)];
   return withCleanup(async (cleanup) => {
     const shops = new OwnShops(cleanup);
     const results: StageResult[] = [];
+    const capacities: CapacityCell[] = [];
     for (const stage of stages)
-      results.push(await step(`stage ${stage}`, (report) => measureStage(stage, pressures, shops, report)));
+      await step(`stage ${stage}`, async (report) => {
+        if (withCapacity) capacities.push(await measureStageCapacity(stage, shops, report));
+        if (pressures.length > 0) results.push(await measureStage(stage, pressures, shops, report));
+      });
     const runs = results.flatMap((result) => result.runs);
     const { rate: requestsPerSecond, scenario } = first.variant.load;
     return {
@@ -69,6 +82,7 @@ export function runEvolution({
         percent: { ...scenario, order: scenario.order ?? 0 },
         seconds,
       },
+      ...(withCapacity && { capacity: toCapacityRow(capacities) }),
       stages: results.map(({ figures }) => figures),
       matrix: [...gainRows, ...priceRows].flatMap((row) => toRow(row, pressures, runs)),
       runs,

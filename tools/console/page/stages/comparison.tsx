@@ -2,6 +2,7 @@ import type { JSX } from 'preact';
 import { Command } from '../parts/command.js';
 import { parameter } from '../shell/address.js';
 import { language } from '../shell/language.js';
+import { texts as capacityTexts } from './capacity-texts.js';
 import { plans } from './chosen-stage.js';
 import { Matrix } from './matrix.js';
 import { texts } from './matrix-texts.js';
@@ -12,7 +13,7 @@ const mbPerGb = 1_024;
 /** The matrix of all stages, with its legend and its origin. */
 export function Comparison({ recording }: { readonly recording: Recording }): JSX.Element {
   const t = texts();
-  const { machine, recordedAt, stages, matrix } = recording;
+  const { machine, recordedAt, stages, matrix, capacity } = recording;
   const date = new Intl.DateTimeFormat(language.value, { dateStyle: 'long' }).format(new Date(recordedAt));
   const missing = plans.value.flatMap(({ number }) =>
     stages.some(({ stage }) => stage === number) ? [] : number,
@@ -30,7 +31,7 @@ export function Comparison({ recording }: { readonly recording: Recording }): JS
       </header>
       <Matrix recording={recording} focus={Number(parameter('focus'))} />
       <p class="muted">
-        {t.lowerIsBetter} {t.stage2}{' '}
+        <span class="hint">{capacity && capacityTexts().workload(capacity.workload)}</span>{' '}
         <span class={hasDoubts ? undefined : 'hint'}>{hasDoubts ? t.doubtful : t.opens}</span>
       </p>
       <p class="muted origin">

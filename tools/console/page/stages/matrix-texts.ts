@@ -3,7 +3,7 @@ import { language, translations } from '../shell/language.js';
 
 export const texts = translations(
   {
-    heading: 'What each step cures, and what it breaks',
+    heading: 'What each stage carries, cures and breaks',
     /** As short as a column is wide. */
     stages: [
       'Single',
@@ -17,7 +17,8 @@ export const texts = translations(
       'App split',
       'Services',
     ],
-    pressure: 'Pressure',
+    stage: 'Stage',
+    pressure: 'Pressure · lower is better',
     price: 'Price',
     changes: { cured: 'cured', eased: 'eased', broken: 'broken' },
     withstands: 'withstands',
@@ -27,7 +28,6 @@ export const texts = translations(
     limit: (figure: string) => `A stage withstands up to ${figure}.`,
     requests: 'The requests of this run. They can all succeed while the figure above is bad.',
     lowerIsBetter: 'Lower is better.',
-    stage2: 'One computer cannot show the gain of stage 2: it needs a second machine.',
     opens: 'Each cell opens its run.',
     doubtful: '? marks a run that did not go as planned.',
     recorded: (date: string, cores: number, memoryGb: number) =>
@@ -40,7 +40,7 @@ export const texts = translations(
     experiment: 'Open the experiment with this load and these faults',
   },
   {
-    heading: '每一步解决了什么，又带来什么新问题',
+    heading: '每个阶段能承载多少、解决了什么、带来什么新问题',
     stages: [
       '单进程',
       '独立库',
@@ -53,7 +53,8 @@ export const texts = translations(
       '应用拆分',
       '微服务',
     ],
-    pressure: '压力',
+    stage: '阶段',
+    pressure: '压力 · 越低越好',
     price: '代价',
     changes: { cured: '解决', eased: '缓解', broken: '新问题' },
     withstands: '经得住',
@@ -63,7 +64,6 @@ export const texts = translations(
     limit: (figure: string) => `不超过 ${figure} 即算经得住。`,
     requests: '这次运行的请求。即使上面的指标很差，请求也可能全部成功。',
     lowerIsBetter: '数值越低越好。',
-    stage2: '一台电脑无法展示阶段 2 的收益：它需要第二台机器。',
     opens: '点击任意一格可查看那次运行。',
     doubtful: '? 表示那次运行没有按计划进行。',
     recorded: (date: string, cores: number, memoryGb: number) =>

@@ -4,6 +4,7 @@ import { formatFigure } from '#pictures/figure-text.js';
 import { cellStyleOf, changeAt } from '#pictures/matrix.js';
 import { parameter, setParameters } from '../shell/address.js';
 import { Link } from '../shell/link.js';
+import { CapacityRows, CapacityRun } from './capacity.js';
 import { CellRun } from './cell-run.js';
 import { texts, textsOf } from './matrix-texts.js';
 import type { Recording } from './recording.js';
@@ -15,20 +16,32 @@ interface MatrixProps {
 }
 
 /** Pressures by stages. `?cell=searches-6` opens the run of a cell. */
-export function Matrix({ recording: { stages, matrix }, focus }: MatrixProps): JSX.Element {
+export function Matrix({ recording: { stages, matrix, capacity }, focus }: MatrixProps): JSX.Element {
   const t = texts();
   const [, id, stage] = /^(.+)-(\d+)$/.exec(parameter('cell') ?? '') ?? [];
   const opened = matrix.find((row) => row.id === id);
   const index = opened?.cells.findIndex((cell) => cell.stage === Number(stage)) ?? -1;
   const rows = (isGain: boolean): JSX.Element[] =>
     matrix.filter((row) => row.isGain === isGain).map((row) => <Row key={row.id} row={row} focus={focus} />);
-  const prices = rows(false);
+  const group = (title: string, isGain: boolean): JSX.Element | false =>
+    matrix.some((row) => row.isGain === isGain) && (
+      <tbody class={isGain ? 'gains' : 'prices'}>
+        <tr>
+          <th scope="rowgroup" colSpan={stages.length + 1}>
+            {title}
+          </th>
+        </tr>
+        {rows(isGain)}
+      </tbody>
+    );
+  const openedCapacity = id === 'capacity' && capacity?.cells.find((cell) => cell.stage === Number(stage));
+  const close = (): void => setParameters({ cell: undefined });
   return (
     <div class="matrix-frame">
       <table class="matrix">
         <thead>
           <tr>
-            <th scope="col">{t.pressure}</th>
+            <th scope="col">{t.stage}</th>
             {stages.map(({ stage: number }) => (
               <th key={number} scope="col" class={number === focus ? 'focus' : undefined}>
                 <Link to={`/stages/${number}`}>
@@ -38,21 +51,12 @@ export function Matrix({ recording: { stages, matrix }, focus }: MatrixProps): J
             ))}
           </tr>
         </thead>
-        <tbody>{rows(true)}</tbody>
-        {prices.length > 0 && (
-          <tbody>
-            <tr>
-              <th scope="rowgroup" colSpan={stages.length + 1}>
-                {t.price}
-              </th>
-            </tr>
-            {prices}
-          </tbody>
-        )}
+        {capacity && <CapacityRows row={capacity} stages={stages.map((one) => one.stage)} focus={focus} />}
+        {group(t.pressure, true)}
+        {group(t.price, false)}
       </table>
-      {opened !== undefined && index >= 0 && (
-        <CellRun key={id} row={opened} index={index} close={() => setParameters({ cell: undefined })} />
-      )}
+      {opened !== undefined && index >= 0 && <CellRun key={id} row={opened} index={index} close={close} />}
+      {capacity && openedCapacity && <CapacityRun row={capacity} cell={openedCapacity} close={close} />}
     </div>
   );
 }

@@ -45,7 +45,7 @@ export function Screen() {
         <RunStage plan={plan} />
       </header>
       <Change plan={plan} />
-      <StepEffects rows={recorded.matrix} stage={plan.number} />
+      <StepEffects rows={recorded.matrix} capacity={recorded.capacity} stage={plan.number} />
       <StoryTexts plan={plan} />
       <Matrix recording={recorded} focus={plan.number} />
     </div>

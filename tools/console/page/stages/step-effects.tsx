@@ -1,22 +1,25 @@
 import type { JSX } from 'preact';
-import type { MatrixRow } from '#contract/console/evolution.js';
+import type { CapacityRow, MatrixRow } from '#contract/console/evolution.js';
 import { changeAt } from '#pictures/matrix.js';
+import { CapacityLine } from './capacity.js';
 import { texts, textsOf } from './matrix-texts.js';
 
 const changes = ['cured', 'eased', 'broken'] as const;
 
 interface EffectsProps {
   readonly rows: readonly MatrixRow[];
+  readonly capacity: CapacityRow | undefined;
   readonly stage: number;
 }
 
-/** The rows of the matrix that the step to this stage changes. */
-export function StepEffects({ rows, stage }: EffectsProps): JSX.Element {
+/** The capacity of a stage, and the rows of the matrix that the step to it changes. */
+export function StepEffects({ rows, capacity, stage }: EffectsProps): JSX.Element {
+  const carried = capacity?.cells.find((cell) => cell.stage === stage);
   const t = texts();
   const indexIn = ({ cells }: MatrixRow): number => cells.findIndex((cell) => cell.stage === stage);
   return (
     <div class="effects">
-      {stage === 2 && <p class="muted">{t.stage2}</p>}
+      {capacity && carried && <CapacityLine row={capacity} cell={carried} />}
       {changes.map((change) => {
         const changed = rows.filter((row) => changeAt(row, indexIn(row)) === change);
         if (changed.length === 0) return null;

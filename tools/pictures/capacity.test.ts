@@ -1,0 +1,21 @@
+import { expect, test } from '@jest/globals';
+import { stepTo } from './capacity.js';
+
+const cellOf = (stage, [min, median, max], doubts = []) => ({ stage, rate: { min, median, max }, doubts });
+const before = cellOf(1, [90, 100, 102]);
+
+test.each([
+  [[150, 160, 170], 'gain', '+60 %'],
+  [[101, 130, 140], 'same', '+30 %'],
+  [[120, 120, 120], 'same', '+20 %'],
+  [[60, 70, 95], 'same', '−30 %'],
+  [[60, 70, 85], 'loss', '−30 %'],
+])('after 90 to 102 requests a second, %j is: %s', (rates, kind, percent) => {
+  const cell = cellOf(2, rates);
+  expect(stepTo({ cells: [before, cell] }, cell)).toMatchObject({ kind, percent });
+});
+
+test('a step needs the stage before, and two figures without a doubt', () => {
+  const cells = [before, cellOf(2, [200, 200, 200], ['starved']), cellOf(4, [300, 300, 300])];
+  expect(cells.map((cell) => stepTo({ cells }, cell))).toEqual([undefined, undefined, undefined]);
+});

@@ -1,0 +1,78 @@
+import type { CapacityCell, CapacityRow } from '#contract/console/evolution.js';
+import { drawRow } from './matrix.js';
+import { shape, type Shape } from './shape.js';
+
+/** A customer sends one request in this time, and reads the page for the rest of it. */
+export const secondsPerClick = 10;
+/** The searches in one shop understate the spread: shops with the same bottleneck and the same work differ by up to this. */
+const minFactor = 1.25;
+
+/** More would not fit on a projector. */
+const maxDrawnMachines = 4;
+
+export const customersOf = ({ rate }: CapacityCell): number => rate.median * secondsPerClick;
+
+export interface CapacityStep {
+  readonly before: CapacityCell;
+  /** `gain` and `loss` are beyond the spread: the ranges of the two stages do not overlap. */
+  readonly kind: 'gain' | 'same' | 'loss';
+  /** The change of the median: `+62 %`. */
+  readonly percent: string;
+}
+
+/** The change since the previous stage. Undefined if that stage is missing, or if either figure is doubtful. */
+export function stepTo(
+  { cells }: CapacityRow,
+  { stage, rate, doubts }: CapacityCell,
+): CapacityStep | undefined {
+  const before = cells.find((cell) => cell.stage === stage - 1);
+  if (before === undefined || before.rate.median === 0 || doubts.length + before.doubts.length > 0)
+    return undefined;
+  const factor = rate.median / before.rate.median;
+  const percent = `${factor < 1 ? '−' : '+'}${Math.round(Math.abs(factor - 1) * 100)} %`;
+  if (rate.min > before.rate.max && factor > minFactor) return { before, kind: 'gain', percent };
+  return { before, kind: rate.max < before.rate.min && factor < 1 / minFactor ? 'loss' : 'same', percent };
+}
+
+/** The bar of a stage beside that of the stage before, each with its range, on the scale of the whole row. */
+export function drawStep({ cells }: CapacityRow, cell: CapacityCell): Shape {
+  const height = 40;
+  const max = Math.max(1, ...cells.map(({ rate }) => rate.max));
+  const yOf = (rate: number): number => Math.round(10 * height * (1 - rate / max)) / 10;
+  const barOf = ({ rate }: CapacityCell, x: number, name: string): Shape =>
+    shape('g', { class: name }, [
+      shape('rect', { x, y: yOf(rate.median), width: 26, height: height - yOf(rate.median) }),
+      shape('path', { d: `M${x + 13} ${yOf(rate.min)}V${yOf(rate.max)}` }),
+    ]);
+  const before = cells.find(({ stage }) => stage === cell.stage - 1);
+  return shape(
+    'svg',
+    { viewBox: `0 0 80 ${height}`, preserveAspectRatio: 'none', class: 'step-plot', 'aria-hidden': 'true' },
+    [...(before === undefined ? [] : [barOf(before, 12, 'before')]), barOf(cell, 42, 'own')],
+  );
+}
+
+/** The capacity of all stages, in which that of `stage` stands out. */
+export function drawCapacities({ cells }: CapacityRow, stage: number, title: string): Shape {
+  const bars = cells.map((cell) => ({ stage: cell.stage, value: cell.rate.median, rating: 'good' as const }));
+  return drawRow({ cells: bars, unit: 'per-second' }, stage, title);
+}
+
+/** How busy the busiest machines were, just above the capacity. */
+export function drawMachines(cell: CapacityCell, title: string): Shape {
+  const machines = cell.machines.slice(0, maxDrawnMachines);
+  const [left, width, line] = [110, 470, 19];
+  const rows = machines.map(({ name, busyPercent }, index) => {
+    const y = index * line;
+    return shape('g', { class: index === 0 ? 'busiest' : '' }, [
+      shape('text', { x: left - 10, y: y + 13 }, [name]),
+      shape('rect', { x: left, y: y + 3, width, height: 12, class: 'quota' }),
+      shape('rect', { x: left, y: y + 3, width: (width * busyPercent) / 100, height: 12 }),
+      shape('text', { x: left + width + 50, y: y + 13 }, [`${busyPercent} %`]),
+    ]);
+  });
+  return shape('svg', { viewBox: `0 0 640 ${machines.length * line}`, role: 'img', class: 'machines-plot' }, [
+    shape('title', {}, [title]),
+    ...rows,
+  ]);
+}

@@ -31,8 +31,8 @@ export function addScalingBenches(program: Command): void {
 function withOptions(command: Command, millicores: number): Command {
   return command
     .option('--runs <number>', 'repetitions of each measurement', wholeNumber(1, 10), 3)
-    .option('--seconds <number>', 'duration of a measurement', wholeNumber(1, 60), 4)
-    .option('--warm-up-seconds <number>', 'warm-up of a service, without the quotas', wholeNumber(1, 40), 12)
+    .option('--seconds <number>', 'duration of a measurement', wholeNumber(1, 60), 3)
+    .option('--warm-up-seconds <number>', 'warm-up of a service, without the quotas', wholeNumber(1, 40), 10)
     .option('--millicores <number>', 'CPU of each machine', wholeNumber(50, 8_000), millicores)
     .addOption(jsonOption());
 }

@@ -12,6 +12,8 @@ function spread(values: readonly number[], unit = ''): string {
 
 const rates = (runs: readonly Throughput[]): number[] => runs.map(({ perSecond }) => perSecond);
 
+const failedOf = (runs: readonly Throughput[]): number => runs.reduce((sum, { failed }) => sum + failed, 0);
+
 /** The busiest machine of each service or server, by its median over the runs. */
 function busiest(runs: readonly Throughput[], count: number): string {
   const serviceOf = (name: string): string => name.replace(/-\d+$/, '');
@@ -56,7 +58,8 @@ export function scalingTable({ plan, cases }: ScalingResult): Table {
   return {
     method:
       'Stage 10. Reads of one product with 1 to 4 inventory instances, and sagas with 1 to 4 instances each of order, ' +
-      `inventory and account. ${describePlan(plan, cases[0])} Each run has new shops. The aim for reads is 80 % of linear.`,
+      `inventory and account. ${describePlan(plan, cases[0])} The runs of a load share one shop, whose instances are drained one by one. ` +
+      `Orders come from 32 customers. Failed requests: ${failedOf(cases)}. The aim for reads is 80 % of linear.`,
     columns: ['load', 'instances', 'per second', 'of linear', 'busiest machines', 'idle cores'],
     rows,
   };
@@ -79,7 +82,8 @@ export function splitTable({ plan, cases }: SplitResult): Table {
   return {
     method:
       'Requests per second with the standard catalogue, without and with two replicas. The shops run side by side, and are ' +
-      `measured alternately. ${describePlan(plan, cases[0]?.stage4)} The aim is at least 90 %.`,
+      `measured alternately. ${describePlan(plan, cases[0]?.stage4)} ` +
+      `Failed requests: ${failedOf(cases.flatMap(({ stage4, stage5 }) => [stage4, stage5]))}. The aim is at least 90 %.`,
     columns: ['load', 'stage 4', 'busiest machines', 'stage 5', 'busiest machines', 'stage 5 of stage 4'],
     rows,
   };

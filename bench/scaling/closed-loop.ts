@@ -50,7 +50,6 @@ export class ClosedLoop {
     );
   }
 
-  /** @throws Failure if a request fails */
   async measure(connections: number, seconds: number): Promise<Throughput> {
     const plan = { ...this.planOf(connections, seconds), warmUpMs: rampUpMs };
     const { load, done: cpu } = await besideLoad({ defer: () => undefined }, plan, async (clock) => {
@@ -59,12 +58,11 @@ export class ClosedLoop {
       await clock.until(clock.durationMs);
       return takeUse();
     });
-    if (errorCount(load.total) > 0)
-      throw new Failure(`Requests failed: ${JSON.stringify(load.total.errors)}`);
     if (cpu.machines === undefined) throw new Failure('The shop has no machines.');
     const rounded = (cores: number): number => Math.round(cores * 1_000) / 1_000;
     return {
       perSecond: Math.round(load.rates.answered),
+      failed: errorCount(load.total),
       method: cpu.machines.method,
       loads: busiestMachines(cpu).map((one) => ({ ...one, usedCores: rounded(one.usedCores) })),
       idleCores: rounded(cpu.idle),

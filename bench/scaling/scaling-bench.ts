@@ -9,33 +9,41 @@ import type { ScalingPlan, ScalingResult } from './scaling-result.js';
 
 const maxInstances = 4;
 const loads = [
-  { load: 'reads', weights: { 'hot-sku': 1 }, services: ['inventory'] },
-  { load: 'orders', weights: { order: 1 }, services: ['order', 'inventory', 'account'] },
+  {
+    load: 'reads',
+    weights: { 'hot-sku': 1 },
+    services: ['inventory'],
+    connectionsFor: (instances: number) => 32 * instances,
+  },
+  // More concurrent orders only wait for locks in a small primary, until they time out.
+  {
+    load: 'orders',
+    weights: { order: 1 },
+    services: ['order', 'inventory', 'account'],
+    connectionsFor: () => 32,
+  },
 ] as const;
-/** Each instance meets the same concurrency, whatever their number. */
-const connectionsPerInstance = 32;
 
 type Case = ScalingResult['cases'][number];
 
 export async function benchScaling(plan: ScalingPlan, progress: Progress): Promise<ScalingResult> {
   const machine = describeMachine({});
   const cases: Case[] = [];
-  for (let run = 0; run < plan.runs; run++)
-    for (const one of loads) {
-      const services = Object.fromEntries(one.services.map((name) => [name, { replicas: maxInstances }]));
-      const values = { machines: { cpu: plan.cores }, services };
-      cases.push(
-        ...(await withShop({ stage: 10, progress, values }, (shop) => scaleDown(shop, one, plan, progress))),
-      );
-    }
+  for (const one of loads) {
+    const services = Object.fromEntries(one.services.map((name) => [name, { replicas: maxInstances }]));
+    // An instance that returns from a drain gets its full share at once.
+    const values = { machines: { cpu: plan.cores }, heartbeat: { slowStartMs: 0 }, services };
+    const measure = (shop: BenchShop): Promise<Case[]> => scaleDown(shop, one, plan, progress);
+    cases.push(...(await withShop({ stage: 10, progress, values }, measure)));
+  }
   return { machine, plan, cases };
 }
 
 /** Drains one instance of each service after each measurement, so that all measurements have warm instances. */
 async function scaleDown(
   shop: BenchShop,
-  { load, weights, services }: (typeof loads)[number],
-  { seconds, warmUpSeconds }: ScalingPlan,
+  { load, weights, services, connectionsFor }: (typeof loads)[number],
+  { runs, seconds, warmUpSeconds }: ScalingPlan,
   progress: Progress,
 ): Promise<Case[]> {
   const { members } = new ControlClient(
@@ -45,12 +53,18 @@ async function scaleDown(
   const loop = await ClosedLoop.open(shop, weights);
   await progress.step('warm-up', () => loop.warmUp(warmUpSeconds * services.length));
   const cases: Case[] = [];
-  for (let instances = maxInstances; instances > 0; instances--) {
-    const measured = await progress.step(`${load}, instances: ${instances}`, () =>
-      loop.measure(connectionsPerInstance * instances, seconds),
-    );
-    cases.push({ load, instances, ...measured });
-    if (instances > 1) for (const service of services) await members.drain(`${service}-${instances}`);
+  for (let run = 0; run < runs; run++) {
+    const drained: string[] = [];
+    for (let instances = maxInstances; instances > 0; instances--) {
+      const measured = await progress.step(`${load}, instances: ${instances}`, () =>
+        loop.measure(connectionsFor(instances), seconds),
+      );
+      cases.push({ load, instances, ...measured });
+      const last = instances > 1 ? services.map((service) => `${service}-${instances}`) : [];
+      for (const name of last) await members.drain(name);
+      drained.push(...last);
+    }
+    for (const name of drained) await members.undrain(name);
   }
   await shop.checkInvariants();
   return cases;

@@ -13,6 +13,8 @@ export interface ScalingPlan {
 /** One closed loop against a shop with machines. */
 export interface Throughput {
   readonly perSecond: number;
+  /** Requests without their expected response. */
+  readonly failed: number;
   readonly method: QuotaMethod;
   /** The busiest first. */
   readonly loads: readonly MachineLoad[];

@@ -15,6 +15,7 @@ Its first customer is this room. Press "Buy". We will look for this order after 
 This is the whole shop: one process and one database. An order is one local transaction.
 Simulated visitors are buying now. Watch three things at the bottom: the counter of confirmed orders, the failed requests, and your order.
 The console counts them as a customer would, outside the shop.
+The corner of the picture says how many customers this stage carries. That was recorded with equal, small machines at all stages.
 
 /grow/2
 Pressure: application and database compete for one machine.
@@ -117,6 +118,7 @@ One question is left: did we lose money on the way? Press "Check money and stock
 这就是整家商店：一个进程，一个数据库。一个订单就是一个本地事务。
 模拟访客正在购买。请留意下方的三样东西：已确认订单的计数、失败的请求，还有你们的订单。
 这些数字由控制台站在顾客的角度、在商店之外统计。
+图的一角是这个阶段能承载的顾客数。它是事先录制的，所有阶段都使用同样大小的小机器。
 
 /grow/2
 压力：应用和数据库争用一台机器。

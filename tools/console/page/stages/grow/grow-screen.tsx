@@ -14,6 +14,7 @@ import { storyOf } from '../story-texts.js';
 import { texts as stageTexts } from '../texts.js';
 import { Timeline } from '../timeline.js';
 import { useTraffic } from '../../topology/use-traffic.js';
+import { Carried } from './carried.js';
 import { Progress } from './progress.js';
 import { SalesPanel } from './sales.js';
 import { cancelGrowth, startGrowth } from './start-growth.js';
@@ -59,6 +60,7 @@ function Way({ target }: { readonly target: StagePlan }): JSX.Element {
           <RecordingMark recordedAt={recording.recordedAt} reason={recordingReason} />
         )}
         <Change plan={planOf(stage) ?? target} />
+        <Carried stage={stage} />
         <Progress scene={scene} to={to} />
       </div>
       <dl class={stage < told.number ? 'story before-step' : 'story'}>

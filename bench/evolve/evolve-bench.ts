@@ -52,8 +52,16 @@ async function measure(shop: BenchShop, way: Way, progress: Progress): Promise<E
   const customers = new SteadyCustomers(`http://127.0.0.1:${shop.port}`);
   await customers.start(requestsPerSecond);
   let run: EvolveRun;
+  let slowest = { latencyMs: 0, endedAt: '' };
   try {
-    run = await progress.step(`evolve from ${from} to ${to}`, (report) => evolve(shop, to, report));
+    run = await progress.step(`evolve from ${from} to ${to}`, (report) =>
+      evolve(shop, to, (phase) => {
+        report(phase);
+        if (customers.maxLatencyMs > slowest.latencyMs)
+          slowest = { latencyMs: customers.maxLatencyMs, endedAt: phase };
+      }),
+    );
+    progress.line(`  the slowest request took ${Math.round(slowest.latencyMs)} ms: ${slowest.endedAt}`);
   } finally {
     await customers.stop();
   }

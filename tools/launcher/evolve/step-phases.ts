@@ -40,6 +40,8 @@ const keepAliveEndMs = 1_000;
 const maxRecomparedRows = 500;
 /** The request that began an older PENDING order has ended. */
 const abandonedAfterMs = 3_000;
+/** The first orders of the new processes are slow, and must not share the CPU with the removal of the copy. */
+const firstOrdersMs = 1_500;
 
 type Report = (text: string) => void;
 
@@ -246,6 +248,7 @@ export class StepPhases {
   private async cleanUp(): Promise<void> {
     const { shop, step, plan, view } = this;
     await Promise.all([this.holder.close(), this.copy?.close()]);
+    if (this.copy !== undefined) await delay(firstOrdersMs);
     await shop.frontDoor.awaitFormerWorkers();
     await this.processes.removeFormer();
     if (step.method === 'live') await shop.frontDoor.serve(step.next);

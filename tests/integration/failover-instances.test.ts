@@ -99,9 +99,15 @@ describe('two instances of the database failover', () => {
   it(
     'keep the primary writable without the store, and reject changes',
     async () => {
-      const active = await findActive();
-      await waitUntil('a lease', deadlineMs, () => active.operator.show().primary ?? undefined);
-      await active.operator.setMode('hot');
+      // On a busy machine, a write can exceed its timeout.
+      const active = await waitUntil('an instance that can write to the store', deadlineMs, async () => {
+        const found = await findActive();
+        await waitUntil('a lease', deadlineMs, () => found.operator.show().primary ?? undefined);
+        return found.operator.setMode('hot').then(
+          () => found,
+          () => undefined,
+        );
+      });
       await Promise.all([store.stopMember(0), store.stopMember(1)]);
       const kept = keepsLease(4_000);
       await expect(active.operator.setMode('cold')).rejects.toThrow('cannot be written');

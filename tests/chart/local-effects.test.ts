@@ -10,6 +10,7 @@ import { openStateFolder } from '#launcher/state-folder.js';
 import { storeUrls } from '#launcher/store.js';
 import { contradictions, mergeValues, readValues, type Values } from '#launcher/topology.js';
 import { mappingOf, valueAt } from '#launcher/values/mapping.js';
+import { planMachines } from '#launcher/values/plan-machines.js';
 import { mainTypeOf } from '#launcher/values/schema.js';
 import { noticesWithoutEffect } from '#launcher/values/without-effect.js';
 import { chartFolder } from './tools.js';
@@ -60,7 +61,7 @@ function otherValue({ path, node }: Leaf, values: Values): unknown {
   return mainTypeOf(node) === 'object' ? { other: 'other' } : 'other';
 }
 
-/** Arguments and environments of the services, and the settings of PostgreSQL and nginx. */
+/** Arguments and environments of the services, their machines, and the settings of PostgreSQL and nginx. */
 function plansOf(values: Values): string {
   const plan = planShop(values, {
     frontDoor: 8080,
@@ -78,6 +79,10 @@ function plansOf(values: Values): string {
   return JSON.stringify([
     plan,
     plan.services.map((service) => planService(service, context)),
+    planMachines(
+      values,
+      plan.services.map(({ name }) => ({ name, kind: 'service' })),
+    ),
     settingsOf({ values, plan }),
     values.frontDoor.enabled && frontDoorOf(values),
   ]);

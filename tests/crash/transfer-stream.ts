@@ -73,7 +73,10 @@ export class TransferStream {
       const sent = confirmed.filter(({ fromAccountId }) => fromAccountId === accountId).length;
       return before + (received - sent) * amountMinor;
     });
-    return { expected, actual: await Promise.all(this.customers.map((customer) => customer.balanceMinor())) };
+    return {
+      expected,
+      actual: await Promise.all(this.customers.map((customer) => customer.latestBalanceMinor())),
+    };
   }
 }
 

@@ -35,6 +35,7 @@ export function describeTransferFaults(shop: () => TestShop): void {
       const { status } = transferSchema.safeParse(read?.body).data ?? {};
       return status === 'PENDING' ? undefined : status;
     });
-    expect([ended, await ann.balanceMinor(), await ben.balanceMinor()]).toEqual(['CONFIRMED', 70, 30]);
+    const balances = [await ann.latestBalanceMinor(), await ben.latestBalanceMinor()];
+    expect([ended, ...balances]).toEqual(['CONFIRMED', 70, 30]);
   });
 }

@@ -79,7 +79,7 @@ export class WriteStream {
 
   /** Money that the receiver of the transfers has. */
   received(): Promise<number> {
-    return this.receiver.balanceMinor();
+    return this.receiver.latestBalanceMinor();
   }
 
   async stop(): Promise<void> {
@@ -100,7 +100,7 @@ export class WriteStream {
       } else if (route.name === 'transfer' && (await untilFinal(() => route.send(id))).status === 201)
         paidMinor += amountMinor;
     }
-    const balances = [await this.sender.balanceMinor(), await this.received()];
+    const balances = [await this.sender.latestBalanceMinor(), await this.received()];
     if (balances.join() !== [openingMinor - paidMinor, paidMinor].join())
       violations.push(`the balances are ${balances.join(' and ')} after confirmed transfers of ${paidMinor}`);
     return { promises, violations };

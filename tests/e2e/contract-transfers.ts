@@ -16,7 +16,7 @@ export function describeTransfers(shop: () => Shop, protocols: readonly (string 
     rich = await Customer.open(shop().url, MAX_BALANCE_MINOR);
   });
 
-  const balances = () => Promise.all([ann, ben, rich].map((one) => one.balanceMinor()));
+  const balances = () => Promise.all([ann, ben, rich].map((one) => one.latestBalanceMinor()));
   /** How the balances of ann, ben and rich change during `work`. */
   const changesOf = async (work: () => Promise<unknown>): Promise<number[]> => {
     const before = await balances();

@@ -134,6 +134,13 @@ export class Customer extends ShopClient {
   async balanceMinor(): Promise<number> {
     return accountSchema.parse((await this.get(`/api/accounts/${this.accountId}`)).body).balanceMinor;
   }
+
+  /** Includes transfers from other customers. They are not part of this session, so a replica may lack them. */
+  async latestBalanceMinor(): Promise<number> {
+    const headers = { 'x-consistency': 'strong' };
+    const { body } = await this.get(`/api/accounts/${this.accountId}`, { headers });
+    return accountSchema.parse(body).balanceMinor;
+  }
 }
 
 /** All products of the catalogue, page by page. */

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { summarizeOrders } from '../order/order-result.js';
 import { orderTable } from './order-report.js';
-import { readSections, renderResultsPage, resultsPage } from './results-page.js';
+import { leadingQuestions, readSections, renderResultsPage, resultsPage } from './results-page.js';
 import { originOf } from './section.js';
 
 const round = (ordersPerSecond: number, limitPerSecond: number) => ({
@@ -45,6 +45,11 @@ test('each subject has one table, whose rows fill its columns', () => {
     measured?.rows.some((row) => row.length !== measured.columns.length),
   );
   expect(uneven.map(({ title }) => title)).toEqual([]);
+});
+
+test('the page begins with a table for each leading question', () => {
+  const titles = renderResultsPage(readSections()).match(/(?<=^## ).*/gm) ?? [];
+  expect(titles.slice(0, titles.indexOf('Further results'))).toEqual([...leadingQuestions.keys()]);
 });
 
 test('the page names no commit', () => {

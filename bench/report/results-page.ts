@@ -22,6 +22,16 @@ export function readSections(): Section[] {
   return [capacitySection(), ...benchSections(), ...readRecords()];
 }
 
+/** The sections with which the page begins, by their titles. */
+export const leadingQuestions: ReadonlyMap<string, string> = new Map([
+  ['Capacity of the stages', 'How many customers does each stage carry, and what limits it?'],
+  ['Evolve', 'Does the shop keep selling while it grows?'],
+  ['Overload', 'How many orders are confirmed in time at four times the capacity?'],
+  ['Saga beside DBOS', 'How fast is an order, compared with a workflow library?'],
+  ['Database failover with Patroni', 'How long do writes stop when the primary dies?'],
+  ['Idle shop', 'How much CPU time and memory does the shop need?'],
+]);
+
 const introduction = `# Results
 
 <!-- Generated from bench/results: npm run bench -- docs -->
@@ -33,8 +43,20 @@ the files in \`bench/results/\` have the single rounds and the measured commit. 
 average before a run includes the previous one.`;
 
 export function renderResultsPage(sections: readonly Section[]): string {
-  const contents = sections.map(({ title }) => `[${title}](#${anchorOf(title)})`).join(' ·\n');
-  return `${[introduction, contents, ...sections.map(renderSection)].join('\n\n')}\n`;
+  const leading = [...leadingQuestions.keys()].flatMap((title) =>
+    sections.filter((one) => one.title === title),
+  );
+  const others = sections.filter((one) => !leading.includes(one));
+  const parts = [
+    introduction,
+    leading.map(({ title }) => `- [${leadingQuestions.get(title)}](#${anchorOf(title)})`).join('\n'),
+    '[Further results](#further-results) lists all other tables.',
+    ...leading.map(renderSection),
+    '## Further results',
+    others.map(({ title }) => `[${title}](#${anchorOf(title)})`).join(' ·\n'),
+    ...others.map(renderSection),
+  ];
+  return `${parts.join('\n\n')}\n`;
 }
 
 function renderSection({ title, command, measured }: Section): string {

@@ -5,10 +5,13 @@ import path from 'node:path';
 import { z } from 'zod';
 import { chartFolder } from '../chart/tools.js';
 import { waitUntil } from '../e2e/wait-until.js';
+import { scaleUpAndDown } from './autoscaling-check.js';
 import { helm, kubectl, namespace, run, tristate } from './commands.js';
+import { buildFormerRelease, formerRelease } from './former-release.js';
 import { loadChecks } from './load-checks.js';
 import { useOperatorDatabase } from './operator-database.js';
 import { RegularCustomer } from './regular-customer.js';
+import { followTutorial } from './tutorial-check.js';
 import { Visitors } from './visitors.js';
 
 const ofShop = 'app.kubernetes.io/instance=shop';
@@ -34,7 +37,11 @@ const nodesSchema = z.object({
 const databaseSchema = z.object({ primary: z.string().nullable() });
 
 type Pod = z.infer<typeof podSchema>;
-type Check = [name: string, check: () => Promise<string | void>, needs?: { installation: false }];
+type Check = [
+  name: string,
+  check: () => Promise<string | void>,
+  needs?: { installation: false; release?: true },
+];
 
 const upgrade = (chart: string, ...args: string[]): Promise<string> =>
   helm('upgrade', 'shop', chart, '--reset-then-reuse-values', '--wait', '--timeout', '10m', ...args);
@@ -44,6 +51,9 @@ const rollback = (): Promise<string> => helm('rollback', 'shop', '--wait', '--ti
 /** The chart in a namespace of its own, where Pod Security `restricted` is enforced. */
 export class ChartChecks {
   private url = '';
+
+  /** @param isOwnCluster false: its nodes lack the image of the former release, and have their own memory limits */
+  constructor(private readonly isOwnCluster: boolean) {}
 
   all(): [Check, ...Check[]] {
     return [
@@ -64,6 +74,13 @@ export class ChartChecks {
       ['all invariants hold', () => tristate('verify').then(() => undefined)],
       ['only volumes remain of a removed release', () => this.uninstall()],
       ['an order of stage 4 is carried to stages 8 and 10', () => this.evolve(), { installation: false }],
+      ['an autoscaler adds and removes instances', () => this.autoscale(), { installation: false }],
+      [
+        `orders of ${formerRelease} survive the upgrade`,
+        () => this.upgradeRelease(),
+        { installation: false, release: true },
+      ],
+      ["the developer's tutorial needs at most 3 GiB", () => this.followTutorial(), { installation: false }],
       ['a second sync of the rendered chart replaces no pod', () => this.sync()],
       ['a PostgreSQL like that of CloudNativePG keeps the data', () => useOperatorDatabase()],
     ];
@@ -85,17 +102,17 @@ export class ChartChecks {
   }
 
   private async install(): Promise<string> {
-    const seconds = await this.installRelease();
+    const seconds = await this.installRelease(chartFolder);
     await helm('test', 'shop');
     return `${(await pods()).length} pods are ready after ${seconds} s`;
   }
 
   /** @returns the seconds until all pods are ready */
-  private async installRelease(...options: string[]): Promise<number> {
+  private async installRelease(chart: string, ...options: string[]): Promise<number> {
     // A forwarded port would end with the pod of the front door.
     const values = ['--set', 'exposure.serviceType=NodePort', ...options];
     const startedAtMs = performance.now();
-    await helm('install', 'shop', chartFolder, ...values, '--wait', '--timeout', '10m');
+    await helm('install', 'shop', chart, ...values, '--wait', '--timeout', '10m');
     const seconds = Math.round((performance.now() - startedAtMs) / 1_000);
     const host = await kubectl(
       'get',
@@ -252,7 +269,7 @@ export class ChartChecks {
   /** In a release of its own, since the later stages must have no data yet. */
   private async evolve(): Promise<string> {
     await this.uninstall();
-    await this.installRelease(...overlayOf('04-load-balancer'), '--set', 'evolve.enabled=true');
+    await this.installRelease(chartFolder, ...overlayOf('04-load-balancer'), '--set', 'evolve.enabled=true');
     const customer = await RegularCustomer.open(this.url);
     const figures: string[] = [];
     for (const stage of ['08-database-split', '10-services']) {
@@ -265,8 +282,39 @@ export class ChartChecks {
     return figures.join('; ');
   }
 
+  private async autoscale(): Promise<string> {
+    await this.uninstall();
+    await this.installRelease(chartFolder, '--set', 'autoscaling.enabled=true');
+    return this.underLoad(scaleUpAndDown);
+  }
+
+  private async upgradeRelease(): Promise<string> {
+    if (!this.isOwnCluster) return 'skipped, because the nodes lack its image';
+    await this.uninstall();
+    const formerChart = path.join(buildFormerRelease(), 'charts/tristate');
+    // The nodes have only the current image of nginx.
+    const images = `image.tag=${formerRelease},images.nginx=nginx:1.30`;
+    await this.installRelease(formerChart, '--set-string', images);
+    const customer = await RegularCustomer.open(this.url);
+    const stop = await customer.orderDuring(() => upgrade(chartFolder, '--set', 'image.tag=').then(allReady));
+    assert.doesNotMatch(
+      await kubectl('get', 'pods', '--output', 'jsonpath={..image}'),
+      new RegExp(formerRelease),
+    );
+    await customer.requireAllOrders();
+    await tristate('verify');
+    return stop;
+  }
+
+  private async followTutorial(): Promise<string> {
+    if (!this.isOwnCluster) return 'skipped, because the memory of this cluster is not limited';
+    await this.uninstall();
+    return followTutorial();
+  }
+
   /** As Argo CD does, with the Secrets and values of docs/kubernetes.md. */
   private async sync(): Promise<void> {
+    await this.uninstall();
     const secrets = 'node bootstrap/tristate.mjs secrets --release shop';
     await run('bash', '-c', `${secrets} | kubectl create --namespace ${namespace} --filename -`);
     const values = '--set secrets.existingKeys=shop-keys,secrets.existingDatabase=shop-database';

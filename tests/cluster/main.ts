@@ -20,7 +20,7 @@ export async function main(args: readonly string[]): Promise<void> {
     .option('--keep', 'keep the new cluster until Ctrl-C, instead of any check')
     .addHelpText(
       'after',
-      `\nIt takes about 20 minutes. Without a context, it starts a cluster of two nodes, and removes it afterwards. This needs root on Debian, and
+      `\nIt takes about 40 minutes. Without a context, it starts a cluster of two nodes, and removes it afterwards. This needs root on Debian, and
 installs what is missing from Debian and conda-forge.`,
     )
     .exitOverride()
@@ -38,7 +38,12 @@ async function testCluster(pattern = '', { context, keep = false }: Options): Pr
   // A killed run has left its files.
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true, mode: 0o700 });
-  const cluster = context === undefined ? await startCluster(folder) : existingCluster(folder, context);
+  const checks = new ChartChecks(context === undefined);
+  const [install, ...others] = checks.all();
+  const chosen = others.filter(([name]) => new RegExp(pattern, 'i').test(name));
+  const withRelease = !keep && chosen.some(([, , needs]) => needs?.release === true);
+  const cluster =
+    context === undefined ? await startCluster(folder, withRelease) : existingCluster(folder, context);
   try {
     if (typeof cluster === 'string') {
       process.stdout.write(`The cluster is not tested: ${cluster}.\n`);
@@ -49,11 +54,8 @@ async function testCluster(pattern = '', { context, keep = false }: Options): Pr
       await keepUntilSignal(cluster);
       return;
     }
-    const checks = new ChartChecks();
     const steps = new Steps();
     steps.containers = checks;
-    const [install, ...others] = checks.all();
-    const chosen = others.filter(([name]) => new RegExp(pattern, 'i').test(name));
     const needsInstallation =
       chosen.length === 0 || chosen.some(([, , needs]) => needs?.installation !== false);
     await checks.createNamespace();

@@ -19,6 +19,7 @@ readonly nodes=2
 pods_of() { echo "198.19.$1.0/24"; }
 
 start_cluster() {
+  join_group
   # The other processes connect their network to this one.
   exec 9</proc/self/ns/net
   exec unshare --net --mount --pid --fork --kill-child --mount-proc bash "$script" control-plane "$1"
@@ -182,6 +183,14 @@ imageGCHighThresholdPercent: 100
 evictionHard: { memory.available: 100Mi }
 maxPods: 110
 END
+}
+
+# The memory of the control plane and the nodes counts with that of the pods, so that a test can limit the whole cluster.
+join_group() {
+  local hierarchy=/sys/fs/cgroup
+  make_group /tristate-cluster/machines
+  [[ -e $hierarchy/cgroup.controllers ]] || hierarchy+=/memory
+  echo $$ > "$hierarchy/tristate-cluster/machines/cgroup.procs"
 }
 
 # Version 2 has one hierarchy, in which each parent allows the controllers of its children. Without a higher share, all

@@ -32,8 +32,8 @@ export function recordCompleteBuild(): void {
 }
 
 /** The Dockerfile without its build stage: it copies the existing output. */
-function dockerfileForOutput(): string {
-  const complete = readFileSync(path.join(root, 'Dockerfile'), 'utf8');
+function dockerfileForOutput(checkout: string): string {
+  const complete = readFileSync(path.join(checkout, 'Dockerfile'), 'utf8');
   const shortened = complete
     .replace(/^FROM .* AS build\n[^]*?(?=^FROM )/m, '')
     .replace('--from=build /app/dist/image', 'dist/image');
@@ -42,19 +42,19 @@ function dockerfileForOutput(): string {
 }
 
 /** Fills a folder with a build context that takes the output of the last build. @returns the folder */
-export function writeOutputContext(context: string): string {
-  execFileSync(process.execPath, ['bootstrap/image.mjs'], { cwd: root });
+export function writeOutputContext(context: string, checkout = root): string {
+  execFileSync(process.execPath, ['bootstrap/image.mjs'], { cwd: checkout });
   for (const file of ['package.json', 'package-lock.json', 'dist/image'])
-    cpSync(path.join(root, file), path.join(context, file), { recursive: true });
-  writeFileSync(path.join(context, 'Dockerfile'), dockerfileForOutput());
+    cpSync(path.join(checkout, file), path.join(context, file), { recursive: true });
+  writeFileSync(path.join(context, 'Dockerfile'), dockerfileForOutput(checkout));
   return context;
 }
 
 /** Packs the output of the last build into the image, without building it again. */
-export function buildFromOutput({ environment }: Engine, image: string): void {
+export function buildFromOutput({ environment }: Engine, image: string, checkout = root): void {
   const context = mkdtempSync(path.join(tmpdir(), 'tristate-image-'));
   try {
-    writeOutputContext(context);
+    writeOutputContext(context, checkout);
     run('docker', ['build', '--quiet', '--network=host', '--tag', image, context], environment);
   } finally {
     rmSync(context, { recursive: true, force: true });

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { boundsOf, judgeProbe, nextRate } from './capacity-search.js';
+import { boundsOf, isWarmingUp, judgeProbe, nextRate } from './capacity-search.js';
 import { newCounts } from './load-result.js';
 
 function search(capacity: number, estimate: number, maxRate = 20_000) {
@@ -28,6 +28,16 @@ test.each([
     expect(probes).toBeLessThanOrEqual(most);
   },
 );
+
+test.each([
+  [[10, 20, 30, 40, 50, 60], true],
+  [[10, 20, 50, 52, 49, 55], false],
+  [[60, 50, 40, 30, 20, 10], false],
+  [[0, 0, 0, 0, 0, 0], false],
+  [[10, 90], false],
+])('with %j responses in successive seconds, the warm-up goes on: %s', (counts, expected) => {
+  expect(isWarmingUp(counts)).toBe(expected);
+});
 
 test('the search ends at a shop that serves nothing, and at the highest rate', () => {
   expect([search(0, 100).found, search(Infinity, 100, 200).found]).toEqual([0, 200]);

@@ -43,6 +43,20 @@ export function judgeProbe(
   return { ...figures, verdict: isGrowing ? 'queueing' : 'served' };
 }
 
+/** A smaller gain of throughput is within the noise of a few seconds. */
+const minWarmUpGain = 1.1;
+
+/**
+ * Whether the throughput of a closed loop still rises, as it does while V8 optimizes a new shop. It compares the last
+ * two thirds of the load, so a longer warm-up notices a slower rise.
+ */
+export function isWarmingUp(responsesPerSecond: readonly number[]): boolean {
+  const third = Math.floor(responsesPerSecond.length / 3);
+  const sum = (counts: readonly number[]): number => counts.reduce((total, count) => total + count, 0);
+  const [before, latest] = [responsesPerSecond.slice(-2 * third, -third), responsesPerSecond.slice(-third)];
+  return third > 0 && sum(latest) > minWarmUpGain * sum(before);
+}
+
 type Tried = Pick<Probe, 'rate' | 'verdict'>;
 
 /** The highest rate that was served, and the lowest one above it that was not. */

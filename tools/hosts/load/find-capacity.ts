@@ -2,10 +2,10 @@ import type { MembersClient } from '#client/members-client.js';
 import { waitFor } from '#client/wait-for.js';
 import { findLiveRun } from '#launcher/run-record.js';
 import type { StateFolder } from '#launcher/state-folder.js';
-import { boundsOf, judgeProbe, nextRate, type Probe } from '#load/capacity-search.js';
+import { boundsOf, isWarmingUp, judgeProbe, nextRate, type Probe } from '#load/capacity-search.js';
 import type { LoadPlan } from '#load/load-plan.js';
 import type { LoadResult } from '#load/load-result.js';
-import type { runLoad } from '#load/run-load.js';
+import type { LoadProgress, runLoad } from '#load/run-load.js';
 import type { LabHost } from '../lab-host.js';
 import { newCpuMeter, type CpuUse } from '../observe/cpu-use.js';
 import { besideLoad, type LoadClock } from './beside-load.js';
@@ -22,7 +22,7 @@ export interface CapacityOptions {
   /** The number of sending processes for a rate; that of the plan by default. */
   readonly workersFor?: ((rate: number) => number) | undefined;
   readonly send?: typeof runLoad | undefined;
-  /** Closed loop before the search; 0 for a shop that has just served this load. */
+  /** Minimum of the closed loop before the search; 0 for a shop that has just served this load. */
   readonly warmUpMs?: number | undefined;
   /** Adds probes far below the capacity, for a plot of latency against rate. */
   readonly withCurve?: boolean;
@@ -50,6 +50,10 @@ type Requests = Omit<LoadPlan, 'durationMs' | 'warmUpMs' | 'timeoutMs'>;
 export const estimate = { connections: 32, warmUpMs: 500, durationMs: 2_000 } as const;
 /** Code that is compiled later would use up the quota of a small machine, so a shop with machines warms up for longer. */
 const warmUpTimes = { minMs: 8_000, perMachineMs: 3_000, maxMs: 24_000 } as const;
+/** While the throughput still rises, the warm-up is extended by this factor, up to the maximum. */
+const extension = { factor: 1.5, maxMs: 60_000 } as const;
+/** Of the estimate. A probe above the capacity costs more time than one below, since the shop must calm down after it. */
+const firstProbeShare = 0.8;
 const probeTimes = { warmUpMs: 1_000, durationMs: 4_000 } as const;
 /** Shares of the capacity that only complete the curve. */
 const curve = { shares: [0.3, 0.6], warmUpMs: 0, durationMs: 2_000 } as const;
@@ -68,17 +72,30 @@ function defaultWarmUpMs(state: StateFolder | undefined): number {
   return Math.min(maxMs, Math.max(minMs, count * perMachineMs));
 }
 
-/** Lets the shop compile its code under the plan's requests. Its machines have no CPU quota meanwhile. */
+/**
+ * Lets the shop compile its code under the plan's requests, until its throughput stops rising. Its machines have no CPU
+ * quota meanwhile.
+ */
 export async function warmUp(
   host: Pick<LabHost, 'defer'>,
   asked: Requests,
   { state, send, warmUpMs = defaultWarmUpMs(state) }: Pick<CapacityOptions, 'state' | 'send' | 'warmUpMs'>,
 ): Promise<void> {
   if (warmUpMs === 0) return;
-  const times = { warmUpMs: 0, durationMs: warmUpMs, timeoutMs: minTimeoutMs };
+  const durationMs = Math.max(warmUpMs, extension.maxMs);
+  const times = { warmUpMs: 0, durationMs, timeoutMs: minTimeoutMs };
   const plan = { ...asked, ...times, loop: closedLoopOf(asked), retry: undefined, keepLog: false };
-  await withoutQuotas(state, warmUpMs + 2 * minTimeoutMs, () =>
-    besideLoad(host, plan, () => Promise.resolve(), { send }),
+  let responsesPerSecond: number[] = [];
+  const onProgress = ({ atMs, seconds }: LoadProgress): void => {
+    const complete = seconds.slice(0, Math.max(0, Math.floor(atMs / 1_000)));
+    responsesPerSecond = complete.map(({ latency }) => latency.count);
+  };
+  const untilWarm = async (clock: LoadClock): Promise<void> => {
+    for (let atMs = warmUpMs; await clock.until(Math.min(atMs, durationMs)); atMs *= extension.factor)
+      if (atMs >= durationMs || !isWarmingUp(responsesPerSecond)) return;
+  };
+  await withoutQuotas(state, durationMs + 2 * minTimeoutMs, () =>
+    besideLoad(host, plan, untilWarm, { send, onProgress, endsWithWork: true }),
   );
 }
 
@@ -132,7 +149,7 @@ export async function findCapacity(
   // `rates.answered` leaves out the requests in flight at the end, which are many of those of a slow shop.
   const throughput = (load.total.latency.count * 1_000) / estimate.durationMs;
   const probes: MeasuredProbe[] = [];
-  const next = (): number | undefined => nextRate(throughput, probes, maxRate);
+  const next = (): number | undefined => nextRate(firstProbeShare * throughput, probes, maxRate);
   for (let rate = next(); rate !== undefined; rate = next()) probes.push(await probe(rate, probeTimes));
   const { served, unserved } = boundsOf(probes);
   const rate = served?.rate ?? 0;

@@ -11,6 +11,7 @@ import { compareBooks } from '../../crash/kills/compare-books.js';
 import { readBooks } from '../../crash/kills/read-books.js';
 import { OrderStream, type Receipt } from '../../crash/order-stream.js';
 import { expectOpen } from '../launched-shops.js';
+import { sendTransfer } from '../send-transfer.js';
 import { TestShop, tristate } from '../shop.js';
 import { Customer, listProducts, ShopClient } from '../shop-client.js';
 import { waitUntil } from '../wait-until.js';
@@ -65,18 +66,42 @@ describe.each(releases)('the release %s', (commit) => {
   it('is replaced after kill -9 with orders in flight, and each order has one outcome', () =>
     withFormerShop(folder, async (shop) => {
       const streams = await openStreams(shop, 32);
-      // The first release prepared each order by itself.
-      await killAmidOrders(shop, streams, commit === releases[0] ? /./ : /^set:/);
+      // Only this release prepared several orders as one set.
+      await killAmidOrders(shop, streams, commit === 'c4cd0cb' ? /^set:/ : /./);
       await shop.start();
       await expectOneOutcomeEach(shop, streams);
     }));
 });
 
-describe('a rolling upgrade from c4cd0cb', () => {
+describe('the transfers of 350614b3', () => {
+  it('keep their results and keys under each protocol', () =>
+    withFormerShop(buildRelease('350614b3', builds), async (shop) => {
+      const [ann, ben] = [await Customer.open(shop.url, 100), await Customer.open(shop.url, 0)];
+      const sendAll = async () => {
+        const results = [];
+        for (const protocol of protocols)
+          for (const amountMinor of [10, 1_000]) {
+            const transfer = { toAccountId: ben.accountId, amountMinor, protocol };
+            const { status, body } = await sendTransfer(ann, transfer, `${protocol}-of-${amountMinor}`);
+            results.push({ status, body });
+          }
+        return results;
+      };
+      const before = await sendAll();
+      expect(before.map(({ status }) => status)).toEqual(protocols.flatMap(() => [201, 409]));
+      await tristate(['down', '--state', shop.stateFolder]);
+      await shop.start();
+      expect(await sendAll()).toEqual(before);
+      expect([await ann.latestBalanceMinor(), await ben.latestBalanceMinor()]).toEqual([60, 40]);
+      expect(await shop.verify()).toMatchObject({ ok: true });
+    }));
+});
+
+describe.each(releases.slice(1))('a rolling upgrade from %s', (commit) => {
   /** Each coordinator works with callers and participants of both releases. */
   const first = ['inventory-1', 'account-1', 'order-1', 'coordinator-1', 'coordinator-2'];
   const folder = join(builds, `rolling-${process.pid}`);
-  beforeAll(() => copyRelease(buildRelease('c4cd0cb', builds), folder));
+  beforeAll(() => copyRelease(buildRelease(commit, builds), folder));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   it('loses no order under load', () =>

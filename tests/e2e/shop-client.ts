@@ -135,7 +135,7 @@ export class Customer extends ShopClient {
     return accountSchema.parse((await this.get(`/api/accounts/${this.accountId}`)).body).balanceMinor;
   }
 
-  /** Includes transfers from other customers. They are not part of this session, so a replica may lack them. */
+  /** Includes transfers from other customers. The session token does not cover them, so a replica may lack them. */
   async latestBalanceMinor(): Promise<number> {
     const headers = { 'x-consistency': 'strong' };
     const { body } = await this.get(`/api/accounts/${this.accountId}`, { headers });

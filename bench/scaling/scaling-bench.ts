@@ -8,6 +8,7 @@ import { ClosedLoop } from './closed-loop.js';
 import type { ScalingPlan, ScalingResult } from './scaling-result.js';
 
 const maxInstances = 4;
+const reconnectSeconds = 3;
 const loads = [
   {
     load: 'reads',
@@ -28,11 +29,13 @@ type Case = ScalingResult['cases'][number];
 
 export async function benchScaling(plan: ScalingPlan, progress: Progress): Promise<ScalingResult> {
   const machine = describeMachine({});
+  // On a machine as small as an instance, nginx would be full with three or four instances.
+  const machines = { cpu: plan.cores, overrides: { nginx: 0 } };
   const cases: Case[] = [];
   for (const one of loads) {
     const services = Object.fromEntries(one.services.map((name) => [name, { replicas: maxInstances }]));
     // An instance that returns from a drain gets its full share at once.
-    const values = { machines: { cpu: plan.cores }, heartbeat: { slowStartMs: 0 }, services };
+    const values = { machines, heartbeat: { slowStartMs: 0 }, services };
     const measure = (shop: BenchShop): Promise<Case[]> => scaleDown(shop, one, plan, progress);
     cases.push(...(await withShop({ stage: 10, progress, values }, measure)));
   }
@@ -65,6 +68,8 @@ async function scaleDown(
       drained.push(...last);
     }
     for (const name of drained) await members.undrain(name);
+    // A drained instance closes its idle database connections. Opening them again must not count in the next run.
+    if (run < runs - 1) await progress.step('warm-up', () => loop.warmUp(reconnectSeconds));
   }
   await shop.checkInvariants();
   return cases;

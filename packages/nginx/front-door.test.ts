@@ -117,7 +117,7 @@ describe('the front door', () => {
       'limit_conn order_reads 256;',
       'limit_conn orders 128;',
     ]);
-    expect(limitsOf('@order_overloaded')).toEqual(['limit_conn order_reads 42;', 'limit_conn orders 22;']);
+    expect(limitsOf('@order_overloaded')).toEqual(['limit_conn order_reads 42;', 'limit_conn orders 42;']);
     expect(/location ~ "\^\/control[^}]+limit_conn/.test(renderFrontDoor(services))).toBe(false);
   });
 

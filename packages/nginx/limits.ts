@@ -1,5 +1,6 @@
 import {
   isServiceOverloaded,
+  maxOrdersWhileOverloaded,
   maxWhileOverloaded,
   maxWithoutReports,
 } from '#service-kit/overload/overload-state.js';
@@ -82,7 +83,7 @@ export function limitLines(door: Limited, service: string, upstream: string): st
 
 /** For the location that replaces it while the service is overloaded. */
 export function limitLinesUnderPressure(door: Limited, service: string, upstream: string): string[] {
-  return connectionLimits(door, service, upstream, maxWhileOverloaded);
+  return connectionLimits(door, service, upstream, maxWhileOverloaded, maxOrdersWhileOverloaded);
 }
 
 /** Whether the configuration has locations and files for overloaded services. */
@@ -94,13 +95,14 @@ function connectionLimits(
   { limits, upstreams }: Limited,
   service: string,
   upstream: string,
-  ofEach: (max: number) => number,
+  readsOfEach: (max: number) => number,
+  ordersOfEach = readsOfEach,
 ): string[] {
   if (limits?.enabled !== true) return [];
   const copies = Math.max(1, usable(upstreams.get(upstream)).length);
   return [
-    `limit_conn ${readZone(service)} ${copies * ofEach(limits.readsInFlight)};`,
-    ...(service === 'order' ? [`limit_conn orders ${copies * ofEach(limits.ordersInFlight)};`] : []),
+    `limit_conn ${readZone(service)} ${copies * readsOfEach(limits.readsInFlight)};`,
+    ...(service === 'order' ? [`limit_conn orders ${copies * ordersOfEach(limits.ordersInFlight)};`] : []),
   ];
 }
 

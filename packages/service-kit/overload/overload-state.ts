@@ -1,8 +1,10 @@
-/** Share of its usual requests that the front door sends to an overloaded instance. */
+/** Share of its usual reads that the front door sends to an overloaded instance. */
 const shareWhileOverloaded = 1 / 6;
+/** Orders in flight share their statements and commits, so a limit as tight as that of reads would lower the throughput. */
+const orderShareWhileOverloaded = 1 / 3;
 /**
- * Share of its maximum that a process always accepts. It exceeds what the front door sends to an overloaded
- * instance. So the front door rejects the excess, which is cheaper.
+ * Share of its maximum that a process always accepts. It exceeds the reads that the front door sends to an overloaded
+ * instance. So the front door rejects their excess, which is cheaper.
  */
 const minShare = 1 / 4;
 /**
@@ -31,9 +33,14 @@ export function isServiceOverloaded(
   return overloaded.length > 0 && 2 * overloaded.length >= copies.length;
 }
 
-/** Limit for an overloaded instance. */
+/** Limit of reads for an overloaded instance. */
 export function maxWhileOverloaded(max: number): number {
   return Math.max(1, Math.round(max * shareWhileOverloaded));
+}
+
+/** Limit of orders for an overloaded instance. Its adaptive limit falls below this if they are still late. */
+export function maxOrdersWhileOverloaded(max: number): number {
+  return Math.max(1, Math.round(max * orderShareWhileOverloaded));
 }
 
 /** Lower bound of the adaptive limit. */

@@ -49,9 +49,14 @@ export function listServiceEntries() {
  */
 export const bundleServices = () => bundle(listServiceEntries(), BUNDLES, 'shared/[hash]');
 
+export const COMMAND_LINE_ENTRIES = {
+  main: 'dist/tools/cli/main.js',
+  'experiment-launcher': 'dist/tools/experiments/shop/launcher-process.js',
+};
+
 /** Does the same for the command line, which starts twice as fast. */
 export const bundleCommandLine = () =>
-  bundle({ main: 'dist/tools/cli/main.js' }, COMMAND_LINE, '[hash]', [keepFileLocations]);
+  bundle(COMMAND_LINE_ENTRIES, COMMAND_LINE, '[hash]', [keepFileLocations]);
 
 async function bundle(entryPoints, folder, chunkNames, plugins = []) {
   const next = `${folder}.next`;

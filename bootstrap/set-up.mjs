@@ -152,7 +152,8 @@ const chartFiles = () => [
 
 /** Outputs that the build makes from the compiled sources, each with the files on which it depends. */
 async function listBuildSteps() {
-  const { bundleCommandLine, bundleServices, listServiceEntries } = await import('./bundle.mjs');
+  const { COMMAND_LINE_ENTRIES, bundleCommandLine, bundleServices, listServiceEntries } =
+    await import('./bundle.mjs');
   const { bundlePage } = await import('./page.mjs');
   const runScript = (script) => () => runCommand(process.execPath, [script], { cwd: root });
   const openApi = 'dist/services/monolith/write-openapi.js';
@@ -167,7 +168,7 @@ async function listBuildSteps() {
     },
     {
       output: 'dist/bundle/cli',
-      inputs: ['bootstrap/bundle.mjs', 'dist/tools/cli/main.js'],
+      inputs: ['bootstrap/bundle.mjs', ...Object.values(COMMAND_LINE_ENTRIES)],
       make: bundleCommandLine,
     },
     {

@@ -208,9 +208,11 @@ export class LocalShop {
     await parts.startRedis(planned);
     await this.startServices(parts, storeEnvironment);
     if (values.frontDoor.enabled) await progress.step('nginx', () => parts.frontDoor.serve(planned));
-    if (later) await progress.step('replicas', () => replicas ?? later.startReplicas());
     const client = new FrontDoorClient(onLoopback(this.url));
-    const users = await progress.step('users', () => seedUsers(this.state, client));
+    const [users] = await Promise.all([
+      progress.step('users', () => seedUsers(this.state, client)),
+      later && progress.step('replicas', () => replicas ?? later.startReplicas()),
+    ]);
     const own = this.options.own?.values ?? {};
     await endRecordedRun(parts);
     await applyStoredSettings(client, { state, values, own, onLine: (text) => progress.line(text) });

@@ -6,6 +6,7 @@ import type { Cleanup } from '#hosts/cleanup.js';
 import { needsProxy, plannedTargets, proxyValues } from '#hosts/disturbance.js';
 import { openLocalHost } from '#hosts/open-host.js';
 import { publicPorts } from '#launcher/plan.js';
+import { repositoryRoot } from '#launcher/repository.js';
 import { withCheapPasswords } from '#launcher/services.js';
 import { shopValues } from '#launcher/shop-values.js';
 import { findStateFolder } from '#launcher/state-folder.js';
@@ -19,7 +20,8 @@ import { newShopFolder, removeAbandonedShops, removeShop } from './shop-folders.
 
 /** Each needs about 50 MB. */
 export const maxProcesses = 40;
-const launcherProgram = join(import.meta.dirname, 'launcher-process.js');
+/** The bundle of launcher-process.ts. */
+const launcherProgram = join(repositoryRoot, 'dist/bundle/cli/experiment-launcher.js');
 
 interface RunningShop {
   /** Stage and values. */

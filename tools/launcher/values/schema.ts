@@ -22,14 +22,23 @@ export function readSchema(chartFolder: string): SchemaNode {
   return schema;
 }
 
+/** Each start compiles the schema for a few validations, so its code is not optimized. A test checks the schema itself. */
+const ajvOptions = {
+  allErrors: true,
+  strict: true,
+  allowUnionTypes: true,
+  meta: false,
+  validateSchema: false,
+  inlineRefs: false,
+  code: { optimize: false },
+} as const;
+
 /** Cached, because compiling a schema takes far longer than a validation. */
 const validators = new WeakMap<SchemaNode, ValidateFunction>();
 
 /** Errors of the values according to the schema, one sentence each. */
 export function checkValues(values: Mapping, schema: SchemaNode): string[] {
-  const validate =
-    validators.get(schema) ??
-    new Ajv({ allErrors: true, strict: true, allowUnionTypes: true }).compile(schema);
+  const validate = validators.get(schema) ?? new Ajv(ajvOptions).compile(schema);
   validators.set(schema, validate);
   if (validate(values)) return [];
   const errors = validate.errors ?? [];

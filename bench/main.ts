@@ -8,6 +8,7 @@ import { addFailoverBench } from './failover/failover-command.js';
 import { addIdleBench } from './idle/idle-command.js';
 import { addLoadTesterBench } from './load-tester/load-tester-command.js';
 import { addOrderBench } from './order/order-command.js';
+import { addReleaseBench } from './release/release-command.js';
 import { addScalingBenches } from './scaling/scaling-command.js';
 import { addStoreBench } from './store/store-command.js';
 import { addDocs } from './report/results-page.js';
@@ -36,6 +37,7 @@ export async function main(args: readonly string[]): Promise<void> {
   addEvolveBench(program);
   addSoakBench(program);
   addIdleBench(program);
+  addReleaseBench(program);
   addDocs(program);
   await runProgram(program, args);
 }

@@ -15,27 +15,34 @@ import { BenchShop, stopWhenOrphaned } from '../shop/bench-shop.js';
 const startMs = 180_000;
 
 export interface StartedShop {
+  /** From the call of `npm start` until the shop was ready. */
+  readonly startSeconds: number;
   status(): Promise<ShopStatus>;
   /** Runs a command of `tristate` against this shop. @returns its output, also after a failure */
   command(...args: string[]): Promise<string>;
 }
 
-/** Lends a shop to `work` that runs as with `npm start`: with a launcher of its own, and with the console. */
+/**
+ * Lends a shop to `work` that runs as with `npm start`: with a launcher of its own, and with the console.
+ * @param builds the checkouts that run the shop and the commands
+ */
 export async function withStartedShop<Result>(
   progress: Progress,
   work: (shop: StartedShop) => Promise<Result>,
+  builds = { shop: repositoryRoot, commands: repositoryRoot },
 ): Promise<Result> {
   const folder = mkdtempSync(join(tmpdir(), 'tristate-bench-'));
   const state = openStateFolder(folder);
   const watcher = stopWhenOrphaned(folder);
   const command = (...args: string[]): Promise<string> => {
-    const line = [join(repositoryRoot, 'bootstrap/cli.mjs'), ...args, '--state', folder];
+    const line = [join(builds.commands, 'bootstrap/cli.mjs'), ...args, '--state', folder];
     return new Promise((resolve) =>
       execFile(process.execPath, line, (_, out, errors) => resolve(out || errors)),
     );
   };
   const options = ['--state', folder, '--port', String(await BenchShop.findPort())];
-  const launcher = spawn(process.execPath, [join(repositoryRoot, 'bootstrap/start.mjs'), ...options], {
+  const beganAtMs = performance.now();
+  const launcher = spawn(process.execPath, [join(builds.shop, 'bootstrap/start.mjs'), ...options], {
     stdio: ['ignore', 'ignore', 'inherit'],
   });
   const ended = once(launcher, 'exit');
@@ -47,7 +54,8 @@ export async function withStartedShop<Result>(
     );
     const record = findLiveRun(state);
     if (record?.phase !== 'ready') throw new Failure('The shop did not start. `npm start` shows the cause.');
-    return await work({ status: () => inspectShop(state, record), command });
+    const startSeconds = (performance.now() - beganAtMs) / 1_000;
+    return await work({ startSeconds, status: () => inspectShop(state, record), command });
   } finally {
     launcher.kill('SIGINT');
     await progress.step('stop', () => ended);

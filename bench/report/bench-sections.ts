@@ -8,6 +8,7 @@ import { closedLoopTable, openLoopTable } from './load-tester-report.js';
 import type { Machine } from './machine.js';
 import { orderTable } from './order-report.js';
 import { profileTable } from './profile-report.js';
+import { releaseTable } from './release-report.js';
 import { readResult } from './results-folder.js';
 import { scalingTable, splitTable } from './scaling-report.js';
 import { originOf, type Section, type Table } from './section.js';
@@ -41,6 +42,7 @@ export function benchSections(): Section[] {
     section('Invariants of a month', 'verify', verifyTable),
     section('Evolve', 'evolve', evolveTable),
     section('Soak', 'soak', soakTable),
+    section('Beside the previous release', 'release', releaseTable),
   ];
 }
 

@@ -1,0 +1,56 @@
+import { median } from '#load/median.js';
+import type { ReleaseResult, ReleaseRound } from '../release/release-bench.js';
+import type { Table } from './section.js';
+
+interface Row {
+  readonly name: string;
+  readonly digits: number;
+  readonly aim: string;
+  readonly of: (round: ReleaseRound) => number;
+}
+
+const rows: readonly Row[] = [
+  { name: '`npm start` with new data, s', digits: 1, aim: '7', of: (round) => round.startSeconds },
+  { name: 'experiment beyond its load, s', digits: 1, aim: '15', of: (round) => round.overheadSeconds },
+  { name: 'throughput, orders/s', digits: 0, aim: '', of: (round) => round.throughput },
+  { name: 'in time during the overload, orders/s', digits: 0, aim: '', of: (round) => round.goodput },
+  {
+    name: 'in time, % of the throughput',
+    digits: 0,
+    aim: '80',
+    of: ({ goodput, throughput }) => (100 * goodput) / throughput,
+  },
+];
+
+function spread(values: readonly number[], digits: number): string {
+  const [middle, lowest, highest] = [median(values), Math.min(...values), Math.max(...values)].map((value) =>
+    value.toFixed(digits),
+  );
+  return `${middle} (${lowest} to ${highest})`;
+}
+
+export function releaseTable({ release, rounds }: ReleaseResult): Table {
+  return {
+    method:
+      `This version and the release \`${release}\` are measured alternately; median and range of ${rounds.length} rounds. ` +
+      'The experiment has one trial at stage 5, with 10 s of load. The overload lab of that release loads both shops: it takes the ' +
+      'throughput of 48 visitors in a closed loop, and offers four times as much with load shedding. Each ratio is taken within a round.',
+    columns: ['figure', release, 'this version', 'ratio', 'aim'],
+    rows: rows.map(({ name, digits, aim, of }) => [
+      name,
+      spread(
+        rounds.map(({ former }) => of(former)),
+        digits,
+      ),
+      spread(
+        rounds.map(({ current }) => of(current)),
+        digits,
+      ),
+      spread(
+        rounds.map(({ former, current }) => of(current) / of(former)),
+        2,
+      ),
+      aim,
+    ]),
+  };
+}

@@ -2,8 +2,8 @@ apiVersion: v2
 name: tristate
 description: A shop that shows what every remote call can end in, success, failure, timeout.
 type: application
-version: 0.2.0
-appVersion: 0.2.0
+version: 0.3.0
+appVersion: 0.3.0
 kubeVersion: '>=1.30.0-0'
 keywords: [distributed-systems, microservices, two-phase-commit, saga, failover, demo]
 # The icon of the web console, so that the package needs no other site.
@@ -13,7 +13,7 @@ annotations:
   artifacthub.io/license: Apache-2.0
   artifacthub.io/images: |
     - name: tristate
-      image: tristate:0.2.0
+      image: tristate:0.3.0
       platforms: [linux/amd64, linux/arm64]
     - name: postgres
       image: postgres:18
@@ -22,19 +22,13 @@ annotations:
     - name: nginx
       image: nginx:1.30
   artifacthub.io/changes: |
-    - kind: changed
-      description: An additional instance restarts one workload, and a new version of the chart none.
-    - kind: added
-      description: TLS, replicas and Secrets of databases outside of the chart.
-    - kind: added
-      description: Alerts for Prometheus, and the timing of probes.
     - kind: added
       description: Global values, use as a dependency, blank keys, and user ids that OpenShift assigns.
     - kind: added
       description: With evolve.enabled, an upgrade to a later stage carries the data.
     - kind: security
       description: nginx 1.30, the stable line.
-    - kind: fixed
-      description: The shop stays open after the drain of a node.
-    - kind: fixed
-      description: The shop recovers after the loss of all PostgreSQL servers.
+    - kind: added
+      description: Redis Sentinel, and a values file for Patroni, Sentinel and etcd.
+    - kind: added
+      description: CPU limits for each machine, and the ejection of failing instances.

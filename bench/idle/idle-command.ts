@@ -2,12 +2,13 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { z } from 'zod';
 import { newProgress, type Progress } from '#bootstrap/progress.mjs';
-import { jsonOption } from '#cli/options.js';
+import { jsonOption, wholeNumber } from '#cli/options.js';
 import { Failure } from '#client/failure.js';
 import type { ShopStatus } from '#launcher/inspect-shop.js';
+import { median } from '#load/median.js';
 import { describeMachine } from '../report/machine.js';
 import { saveAndPrint } from '../report/print-table.js';
-import { originOf, type Section, type Table } from '../report/section.js';
+import { originOf, spread, type Section, type Table } from '../report/section.js';
 import { cpuSecondsBetween, partOf, readCpuSeconds } from '../shop/cpu-time.js';
 import { wholeDuration } from '../whole-duration.js';
 import { withStartedShop, type StartedShop } from './started-shop.js';
@@ -16,6 +17,7 @@ interface IdleOptions {
   readonly seconds: number;
   readonly warmUp: number;
   readonly load: number;
+  readonly rounds: number;
   readonly json?: true;
 }
 
@@ -38,6 +40,7 @@ export function addIdleBench(program: Command): void {
     .option('--seconds <number>', 'length of the measurement in seconds', wholeDuration(1, 600), 30)
     .option('--warm-up <seconds>', 'time between the start and the measurement', wholeDuration(1, 600), 90)
     .option('--load <seconds>', 'duration of the heavy load', wholeDuration(1, 600), 40)
+    .option('--rounds <number>', 'shops that are measured one after the other', wholeNumber(1, 20), 3)
     .addOption(jsonOption())
     .action(run);
 }
@@ -47,16 +50,23 @@ async function run(options: IdleOptions): Promise<void> {
   const { seconds, warmUp, load, json } = options;
   const progress = newProgress({ stream: process.stderr });
   const origin = originOf(describeMachine({}));
-  const { columns, responsesPerSecond } = await withStartedShop(progress, (shop) =>
-    measure(shop, options, progress),
-  );
-  const totals = columns.map((column) => sumOf(Object.values(column)));
+  const rounds: Measured[] = [];
+  while (rounds.length < options.rounds)
+    rounds.push(await withStartedShop(progress, (shop) => measure(shop, options, progress)));
+  const responsesPerSecond = median(rounds.map((round) => round.responsesPerSecond));
+  const firstRound = rounds[0]?.columns ?? [];
+  const byColumn = firstRound.map((_, index) => rounds.map(({ columns }) => columns[index] ?? {}));
+  const medianOf = (part: string, columns: Column[]): string =>
+    whole(median(columns.map((column) => column[part] ?? 0)));
   const table: Table = {
-    method: `The shop of \`npm start\`, without requests and without an open console. CPU time as the kernel counts it, during the first ${warmUp} s after the start, and during the next ${seconds} s; 1,000 ms a second are one core. Then ${clients} clients of \`tristate load --closed\` send requests for ${load} s, and get ${whole(responsesPerSecond)} responses a second. Memory is the proportional set size, as in \`tristate status\`.`,
+    method: `The shop of \`npm start\`, without requests and without an open console. CPU time as the kernel counts it, during the first ${warmUp} s after the start, and during the next ${seconds} s; 1,000 ms a second are one core. Then ${clients} clients of \`tristate load --closed\` send requests for ${load} s, and get ${whole(responsesPerSecond)} responses a second. Memory is the proportional set size, as in \`tristate status\`. Medians of ${rounds.length} shops, with the range of the sums.`,
     columns: ['processes', 'CPU ms a second, at first', 'afterwards', 'MiB, idle', 'after the load'],
     rows: [
-      ...Object.keys(columns[0] ?? {}).map((part) => [part, ...columns.map((one) => whole(one[part] ?? 0))]),
-      ['all', ...totals.map(whole)],
+      ...Object.keys(firstRound[0] ?? {}).map((part) => [
+        part,
+        ...byColumn.map((one) => medianOf(part, one)),
+      ]),
+      ['all', ...byColumn.map((columns) => spread(columns.map((column) => sumOf(Object.values(column)))))],
     ],
   };
   const section: Section = {

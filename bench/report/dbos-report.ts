@@ -1,6 +1,6 @@
 import type { DbosBenchResult, Rate } from '../dbos/dbos-bench.js';
 import { median } from '#load/median.js';
-import { describeRounds, type Table } from './section.js';
+import { describeRounds, spread, type Table } from './section.js';
 
 export function dbosTable(result: DbosBenchResult): Table {
   const { cases, processes, poolSize } = result;
@@ -21,16 +21,16 @@ export function dbosTable(result: DbosBenchResult): Table {
     ],
     rows: cases.map(({ clients, rounds }) => {
       const ofDbos = (figure: keyof Rate): number => median(rounds.map(({ dbos }) => dbos[figure]));
-      const ratio = (figure: keyof Rate): string =>
-        median(rounds.map(({ saga, dbos }) => saga[figure] / dbos[figure])).toFixed(2);
+      const ratios = (figure: keyof Rate): number[] =>
+        rounds.map(({ saga, dbos }) => saga[figure] / dbos[figure]);
       return [
         String(clients),
         ofDbos('ordersPerSecond').toFixed(0),
         ofDbos('p50Ms').toFixed(1),
         ofDbos('p99Ms').toFixed(1),
-        ratio('ordersPerSecond'),
-        ratio('p50Ms'),
-        ratio('p99Ms'),
+        spread(ratios('ordersPerSecond'), { digits: 2 }),
+        median(ratios('p50Ms')).toFixed(2),
+        median(ratios('p99Ms')).toFixed(2),
       ];
     }),
   };

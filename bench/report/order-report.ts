@@ -1,6 +1,6 @@
 import type { OrderBenchResult, OrderFigures } from '../order/order-result.js';
 import { renderTable } from '#cli/text-table.js';
-import { describeRounds, type Table } from './section.js';
+import { describeRounds, spread, type Table } from './section.js';
 
 const orderHeader = [
   'case',
@@ -22,7 +22,10 @@ function orderRows({ orders, reads }: OrderBenchResult): string[][] {
     figures.p50Ms.toFixed(1),
     figures.p99Ms.toFixed(1),
     figures.limitPerSecond.toFixed(0),
-    figures.ratio.toFixed(2),
+    spread(
+      figures.rounds.map((round) => round.ordersPerSecond / round.limitPerSecond),
+      { digits: 2 },
+    ),
     (figures.ordersPerSecond / bestLimit(orders, figures.case)).toFixed(2),
   ]);
   if (reads === undefined) return rows;

@@ -1,6 +1,5 @@
-import { median } from '#load/median.js';
 import type { ReleaseResult, ReleaseRound } from '../release/release-bench.js';
-import type { Table } from './section.js';
+import { spread, type Table } from './section.js';
 
 interface Row {
   readonly name: string;
@@ -22,13 +21,6 @@ const rows: readonly Row[] = [
   },
 ];
 
-function spread(values: readonly number[], digits: number): string {
-  const [middle, lowest, highest] = [median(values), Math.min(...values), Math.max(...values)].map((value) =>
-    value.toFixed(digits),
-  );
-  return `${middle} (${lowest} to ${highest})`;
-}
-
 export function releaseTable({ release, rounds }: ReleaseResult): Table {
   return {
     method:
@@ -40,15 +32,15 @@ export function releaseTable({ release, rounds }: ReleaseResult): Table {
       name,
       spread(
         rounds.map(({ former }) => of(former)),
-        digits,
+        { digits },
       ),
       spread(
         rounds.map(({ current }) => of(current)),
-        digits,
+        { digits },
       ),
       spread(
         rounds.map(({ former, current }) => of(current) / of(former)),
-        2,
+        { digits: 2 },
       ),
       aim,
     ]),

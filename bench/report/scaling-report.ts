@@ -1,14 +1,9 @@
 import { busyPercent, formatCores, quotaMethodTexts } from '#contract/machines.js';
 import { median } from '#load/median.js';
 import type { ScalingPlan, ScalingResult, SplitResult, Throughput } from '../scaling/scaling-result.js';
-import type { Table } from './section.js';
+import { spread, type Table } from './section.js';
 
 const whole = (value: number): string => Math.round(value).toLocaleString('en-US');
-
-function spread(values: readonly number[], unit = ''): string {
-  const range = values.length > 1 ? ` (${whole(Math.min(...values))} to ${whole(Math.max(...values))})` : '';
-  return `${whole(median(values))}${unit}${range}`;
-}
 
 const rates = (runs: readonly Throughput[]): number[] => runs.map(({ perSecond }) => perSecond);
 
@@ -49,7 +44,7 @@ export function scalingTable({ plan, cases }: ScalingResult): Table {
         load,
         String(instances),
         spread(rates(runs)),
-        instances === 1 ? '' : spread(shares, ' %'),
+        instances === 1 ? '' : spread(shares, { unit: ' %' }),
         busiest(runs, 3),
         idle,
       ];
@@ -76,7 +71,7 @@ export function splitTable({ plan, cases }: SplitResult): Table {
       busiest(before, 2),
       spread(rates(after)),
       busiest(after, 2),
-      spread(shares, ' %'),
+      spread(shares, { unit: ' %' }),
     ];
   });
   return {

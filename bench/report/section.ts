@@ -1,3 +1,4 @@
+import { median } from '#load/median.js';
 import type { Machine } from './machine.js';
 
 /** One subject of docs/results.md. */
@@ -30,6 +31,15 @@ export function originOf({ cpu, cores, memoryGiB, versions, commit, date, loadAv
     commit,
     machine: `${cpu}, ${cores} cores, ${memoryGiB} GiB, load average ${loadAverage} before the run; ${programs.join(', ')}`,
   };
+}
+
+/** The median of several values with their range, such as `5.4 (4.9 to 5.8)`. */
+export function spread(values: readonly number[], { digits = 0, unit = '' } = {}): string {
+  const format = (value: number): string =>
+    value.toLocaleString('en-US', { minimumFractionDigits: digits, maximumFractionDigits: digits });
+  const range =
+    values.length > 1 ? ` (${format(Math.min(...values))} to ${format(Math.max(...values))})` : '';
+  return `${format(median(values))}${unit}${range}`;
 }
 
 export function describeRounds(

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
+import { createInterface, type Interface } from 'node:readline';
 import { Failure } from '#client/failure.js';
 import type { MemberEffect, MemberEvent } from '#protocols/consensus/member.js';
 
@@ -15,6 +15,11 @@ interface Running {
   readonly socket: Socket;
   /** Receives the effects of the event in progress; undefined if the process ended. */
   respond: ((effects: Array<MemberEffect<unknown>> | undefined) => void) | undefined;
+}
+
+/** readline emits the errors of its input again, such as the reset by a killed process. */
+function linesOf(socket: Socket): Interface {
+  return createInterface({ input: socket }).on('error', () => undefined);
 }
 
 /** The members of a group as processes, each with its log on disk. All their messages pass through this one. */
@@ -46,7 +51,7 @@ export class MemberProcesses {
     const socket = await this.connectionOf(member, child);
     const running: Running = { child, socket, respond: undefined };
     this.running.set(member, running);
-    createInterface({ input: socket }).on('line', (line) => {
+    linesOf(socket).on('line', (line) => {
       const { respond } = running;
       running.respond = undefined;
       respond?.(JSON.parse(line) as Array<MemberEffect<unknown>>);
@@ -98,7 +103,7 @@ export class MemberProcesses {
   private welcome(socket: Socket): void {
     // A killed process resets its connection.
     socket.on('error', () => undefined);
-    const lines = createInterface({ input: socket });
+    const lines = linesOf(socket);
     lines.once('line', (line) => {
       lines.close();
       const { name } = JSON.parse(line) as { readonly name: string };

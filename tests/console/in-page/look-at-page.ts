@@ -96,9 +96,9 @@
 
   const nextFrame = () => new Promise(requestAnimationFrame);
 
-  /** Places of the parts that the page arranges by its own size. */
+  /** Places of the parts that the page arranges by its own size, or slides into a new stage. */
   const readPlaces = (): string =>
-    [...document.querySelectorAll('main, main > *, main button, [data-node]')]
+    [...document.querySelectorAll('main, main > *, main button, [data-node], [data-part]')]
       .map((element) => element.getBoundingClientRect())
       .map(({ x, y, width, height }) => [x, y, width, height].map(Math.round).join())
       .join(' ');

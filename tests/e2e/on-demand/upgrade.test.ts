@@ -139,10 +139,9 @@ async function withFormerShop(
   const shop = await TestShop.create(10);
   const program = join(folder, 'bootstrap/cli.mjs');
   try {
-    const { exitCode, stderr } = await tristate(
-      shop.upArguments.filter((one) => one !== '--no-console'),
-      program,
-    );
+    // Only options that every release has.
+    const args = ['up', '--detach', '--stage', '10', '--port', `${shop.port}`, '--state', shop.stateFolder];
+    const { exitCode, stderr } = await tristate(args, program);
     if (exitCode !== 0) throw new Error(stderr);
     await use(shop, program);
   } finally {

@@ -29,7 +29,6 @@ const ajvOptions = {
   allowUnionTypes: true,
   meta: false,
   validateSchema: false,
-  inlineRefs: false,
   code: { optimize: false },
 } as const;
 

@@ -22,13 +22,13 @@ const rows: readonly Row[] = [
   },
 ];
 
-export function releaseTable({ release, rounds }: ReleaseResult): Table {
+export function releaseTable({ rounds }: ReleaseResult): Table {
   return {
     method:
-      `This version and the release \`${release}\` are measured alternately; median and range of ${rounds.length} rounds. ` +
+      `This version and the previous release are measured alternately; median and range of ${rounds.length} rounds. ` +
       'The experiment has one trial at stage 5, with 10 s of load. The overload lab of that release loads both shops: it takes the ' +
       'throughput of 48 visitors in a closed loop, and offers four times as much with load shedding. Each ratio is taken within a round.',
-    columns: ['figure', release, 'this version', 'ratio', 'aim'],
+    columns: ['figure', 'previous release', 'this version', 'ratio', 'aim'],
     rows: rows.map(({ name, digits, aim, of }) => {
       const pairs = rounds.map(({ former, current }) => {
         const throughput = Math.max(former.throughput, current.throughput);

@@ -33,7 +33,7 @@ test('the page has the medians of a benchmark, its machine, and the command for 
     { title: 'Orders', command: 'npm run bench -- order', measured: { ...table, ...originOf(machine) } },
     { title: 'Soak', command: 'npm run bench -- soak' },
   ]);
-  expect(page).toContain('| saga (stage 10) | 16 | 450 | 3.2 | 9.9 | 1000 | 0.30 | 0.45 |');
+  expect(page).toContain('| saga (stage 10) | 16 | 450 | 3.2 | 9.9 | 1000 | 0.30 (0.25 to 0.50) | 0.45 |');
   expect(page).toContain('- Command: `npm run bench -- order`\n- Machine, on 2026-01-02: a CPU, 2 cores');
   expect(page).toContain('Not measured yet: `npm run bench -- soak`.');
 });

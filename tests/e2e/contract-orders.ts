@@ -155,8 +155,8 @@ export function describeOrders(shop: () => Shop, protocols: readonly (string | u
     async (protocol) => {
       const customer = await Customer.open(shop().url);
       const order = { items: [{ sku: one.sku, quantity: 1 }], protocol };
-      // Orders of 2PC and 3PC take the row one after the other, and each has only 2 s for its votes.
-      const atOnce = protocol === '2pc' || protocol === '3pc' ? 3 : 12;
+      // Orders of 3PC take the row one after the other, and each has only 2 s for its votes.
+      const atOnce = protocol === '3pc' ? 3 : 12;
       const answers: Awaited<ReturnType<typeof placeOrder>>[] = [];
       while (answers.length < 12)
         answers.push(

@@ -88,7 +88,7 @@ export class MemberReplica implements Replica {
       return reported.epoch === needed?.epoch && reported.lsn >= needed.lsn;
     });
     const positions = { before: toPosition(before, epoch), after: toPosition(after, epoch) };
-    if (this.life === life) this.learn(positions.before);
+    if (this.life === life) this.learn(positions.after);
     return { rows, ...positions };
   }
 

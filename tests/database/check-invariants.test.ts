@@ -207,10 +207,11 @@ describe('the conservation laws', () => {
     const participant = newParticipantForTest(database);
     expect(await ask(participant, { ...message, phase: 'prepare' })).toBe('done');
     try {
-      const broken = await waitUntil('the law fails', deadlineMs, async () => {
-        const laws = await brokenLaws();
-        return laws.length > 0 ? laws : undefined;
-      });
+      await waitUntil('the law fails', deadlineMs, async () =>
+        (await brokenLaws()).length > 0 ? true : undefined,
+      );
+      // The transaction may have reached its age during that check, after some services had answered.
+      const broken = await brokenLaws();
       // All services have the same database here.
       const law = 'no transaction is left prepared for more than 5 s';
       expect(broken).toEqual([`account: ${law}`, `inventory: ${law}`, `order: ${law}`]);

@@ -26,6 +26,7 @@ export class ServerForTest {
       `${plan.name} is ready`,
       startDeadlineMs,
       async () => (await plan.isReady()) || undefined,
+      () => (child.exitCode === null ? '' : `The server has exited with code ${child.exitCode}.`),
     );
   }
 

@@ -57,8 +57,22 @@ function tryToBind(port: number, host = '127.0.0.1'): Promise<PortState> {
   });
 }
 
-/** Free ports of the loopback interface. The search begins at random, so that simultaneous starts do not collide. */
+/** Ports that this process has probed. A port looks free until its server has started, so it must not be offered twice. */
+const probedPorts = new Set<number>();
+
+/** Free ports of the loopback interface. A process gets a port again only after it has used up the range. */
 export async function findFreePorts(count: number, taken: readonly number[] = []): Promise<number[]> {
+  const found = await findUnprobedPorts(count, taken);
+  if (found.length === count) return found;
+  probedPorts.clear();
+  found.push(...(await findUnprobedPorts(count - found.length, [...taken, ...found])));
+  if (found.length === count) return found;
+  const { minPort, maxPort } = portRange();
+  throw new Error(`there are not ${count} free ports from ${minPort} to ${maxPort}`);
+}
+
+/** Up to `count` free ports. The search begins at random, so that simultaneous processes seldom collide. */
+async function findUnprobedPorts(count: number, taken: readonly number[]): Promise<number[]> {
   const { minPort, maxPort } = portRange();
   const span = maxPort - minPort + 1;
   const first = Math.floor(Math.random() * span);
@@ -67,9 +81,9 @@ export async function findFreePorts(count: number, taken: readonly number[] = []
   const found: number[] = [];
   for (let offset = 0; offset < span && found.length < count; offset++) {
     const port = minPort + ((first + offset) % span);
-    if (!taken.includes(port) && (await probe(port)) === 'free') found.push(port);
+    if (taken.includes(port) || probedPorts.has(port)) continue;
+    probedPorts.add(port);
+    if ((await probe(port)) === 'free') found.push(port);
   }
-  if (found.length < count)
-    throw new Error(`there are not ${count} free ports from ${minPort} to ${maxPort}`);
   return found;
 }

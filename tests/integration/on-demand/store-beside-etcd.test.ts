@@ -5,8 +5,6 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { etcdctl, EtcdForTest, type CommandResult } from '../etcd-for-test.js';
 import { StoreForTest } from '../store-for-test.js';
 
-const folder = mkdtempSync(path.join(tmpdir(), 'etcdctl-'));
-
 interface Step {
   readonly args: readonly string[];
   readonly input?: string;
@@ -19,7 +17,10 @@ const txn = (...parts: string[]): Step => command('txn', { input: `${parts.join(
 const watch = (text: string, lines?: number): Step =>
   command(`watch ${text}`, lines === undefined ? {} : { lines });
 
-/** $1 is the first lease of the group, $member the first member, and $peer its address for other members. */
+/**
+ * $1 is the first lease of the group, $member the first member, and $peer its address for other members. Each server
+ * has its own $folder, since both run the steps at the same time.
+ */
 const groups: Readonly<Record<string, readonly Step[]>> = {
   'keys and ranges': [
     ...['a 1', 'b 3', 'c 2', 'b 4', 'empty', 'd/1 x', 'd/2 y'].map((pair) =>
@@ -134,7 +135,7 @@ const groups: Readonly<Record<string, readonly Step[]>> = {
     command('member promote $member'),
     command('move-leader 1234'),
     command('--user root:secret get a'),
-    { args: ['snapshot', 'save', path.join(folder, 'snapshot')] },
+    command('snapshot save $folder/snapshot'),
     command('member add two --learner --peer-urls=http://$peer'),
     command('member add two --learner --peer-urls=http://127.0.0.1:1'),
     command('member add three --peer-urls=nonsense'),
@@ -171,7 +172,9 @@ describe('the store beside etcd', () => {
 async function answersOf(address: string, steps: readonly Step[]): Promise<string[]> {
   const { output } = await etcdctl(address, ['member', 'list']);
   const [, member = '', peer = ''] = /^(\w+), .*?http:\/\/([\d.:]+), /.exec(output) ?? [];
+  const folder = mkdtempSync(path.join(tmpdir(), 'etcdctl-'));
   const names = new Map([
+    [folder, '$folder'],
     [member, '$member'],
     [peer, '$peer'],
   ]);
@@ -179,11 +182,11 @@ async function answersOf(address: string, steps: readonly Step[]): Promise<strin
   for (const { args, ...options } of steps) {
     const lease = [...names].find(([, name]) => name === '$1')?.[0] ?? '';
     const filled = args.map((arg) =>
-      arg.replace('$1', lease).replace('$member', member).replace('$peer', peer),
+      arg.replace('$1', lease).replace('$member', member).replace('$peer', peer).replace('$folder', folder),
     );
     const result = await etcdctl(address, filled, options);
     const [, granted] = /^lease (\w+) granted/.exec(result.output) ?? [];
-    if (granted !== undefined && !names.has(granted)) names.set(granted, `$${names.size - 1}`);
+    if (granted !== undefined && !names.has(granted)) names.set(granted, `$${names.size - 2}`);
     answers.push(`etcdctl ${args.join(' ').slice(0, 100)}\n${plain(result, address, names)}`);
   }
   return answers;

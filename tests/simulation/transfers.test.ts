@@ -31,6 +31,12 @@ describe('transfers with lost, late and repeated messages, crashes, pauses and p
     },
   );
 
+  it('without a protocol, a first request that arrives after its retry has ended is not refused', () =>
+    inOwnTurn(() => {
+      const { failure } = runCampaign({ protocol: 'none', transfers: true, firstSeed: 4899, schedules: 1 });
+      expect(failure).toBeUndefined();
+    }));
+
   it('without a protocol money is lost', async () => {
     expect((await run('none')).broken).toBeGreaterThan(0);
   });

@@ -151,6 +151,17 @@ describe('the transaction runtime', () => {
     runtime.drop();
   });
 
+  // A refusal would tell the client that nothing was done.
+  it('answers a late request with the outcome while it is full, even if the protocol logs nothing', async () => {
+    const { runtime, flush } = newRuntimeForTest({ maxOpen: 1 });
+    void runtime.execute(newTransaction('none'));
+    for (const branch of [0, 1]) runtime.receive('order-1', { type: 'done', branch, phase: 'apply' });
+    await flush();
+    void runtime.execute(newTransaction('none', 'order-2'));
+    expect(await runtime.execute(newTransaction('none'))).toEqual({ outcome: 'committed' });
+    runtime.drop();
+  });
+
   it('drops all transactions, and does nothing after a write that was in flight', async () => {
     const { runtime, happened, flush } = newRuntimeForTest();
     const ending = runtime.execute(newTransaction('saga'));

@@ -318,7 +318,7 @@ export class TransactionRuntime {
     metrics.transactions.observe({ protocol, outcome: outcome.outcome }, seconds);
     logger.debug({ gid, correlationId, protocol, ...outcome }, 'transaction ended');
     this.recordEvent(running, { kind: 'ended', outcome: textOf(outcome) });
-    if (running.protocol.recovers) this.ended.set(gid, outcome);
+    this.ended.set(gid, outcome);
     for (const resolve of running.waiters) resolve(outcome);
   }
 

@@ -44,6 +44,13 @@ describe('the balancing of the shop', () => {
     expect(audit.list().map(({ what }) => what)).toEqual(['balancing-changed']);
   });
 
+  test('lets a weight be taken back while its member restarts', () => {
+    balancing.change({ weights: { 'order-2': 300 } });
+    members = [member('order-1')];
+    expect(balancing.change({ weights: { 'order-2': 100 } })).toBeUndefined();
+    expect(balancing.weightOf('order-2')).toBe(100);
+  });
+
   test.each([
     [{ frontDoor: 'ewma' }, 'unknown-strategy', /frontDoor: there is no ewma; there are round-robin, /],
     [{ grpc: 'fastest' }, 'unknown-strategy', /grpc: there is no fastest/],

@@ -153,7 +153,8 @@ export class BalancingSettings {
   private refuseWeights(weights: readonly (readonly [string, number])[]): BalancingRefusal | undefined {
     const names = this.options.members().map(({ name }) => name);
     for (const [name, weight] of weights) {
-      if (!names.includes(name)) {
+      // A weight outlasts the restart of its member, so it can also be changed in the meantime.
+      if (!names.includes(name) && !this.set.has(name)) {
         return {
           code: 'unknown-member',
           detail: `There is no member ${name}; there are ${names.join(', ')}`,

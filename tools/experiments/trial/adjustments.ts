@@ -1,6 +1,7 @@
 import { waitForStrategy, type Balancing } from '#client/balancing-client.js';
 import { Failure } from '#client/failure.js';
 import type { SettingsChange } from '#contract/control/settings.js';
+import { currentProcess } from '#contract/former-names.js';
 import type { LabHost } from '#hosts/lab-host.js';
 import { overlay, type Mapping } from '#launcher/values/mapping.js';
 import type { Adjustment } from '../file/experiment.js';
@@ -9,6 +10,8 @@ import type { Adjustment } from '../file/experiment.js';
 export class Adjustments {
   private active: Adjustment[] = [];
   private original: Promise<{ settings: SettingsChange; balance: Balancing }> | undefined;
+  /** Members whose weight a change has set, also a change that is no longer in force. */
+  private readonly weighted = new Set<string>();
   /** Steps that are due at the same time must not overwrite each other. */
   private queue: Promise<unknown> = Promise.resolve();
 
@@ -19,6 +22,8 @@ export class Adjustments {
     if (this.original === undefined) this.host.defer(() => this.restore());
     this.original ??= this.readOriginal();
     this.active.push(adjustment);
+    if (adjustment.verb === 'balance')
+      for (const name of Object.keys(adjustment.change.weights ?? {})) this.weighted.add(name);
     await this.apply(adjustment.verb);
     return () => {
       this.active = this.active.filter((one) => one !== adjustment);
@@ -46,13 +51,20 @@ export class Adjustments {
     const { control, shop } = this.host;
     const original = await this.original;
     const changes = this.active.filter((one) => one.verb === verb).map(({ change }): Mapping => change);
-    const merged = changes.reduce(overlay, original?.[verb] ?? {});
     if (verb === 'settings') {
-      await control.settings.replace(merged);
+      await control.settings.replace(changes.reduce(overlay, original?.settings ?? {}));
       return;
     }
+    const weights = this.weightsToRestore(original?.balance.weights ?? {});
+    const merged = changes.reduce(overlay, { ...original?.balance, weights });
     const { frontDoor } = await control.balancing.change(merged);
     if (!(await waitForStrategy(shop.url, frontDoor)))
       throw new Failure(`nginx did not change to ${frontDoor} in time.`);
+  }
+
+  /** Leaves out the other members: the trial may have killed one, and the shop refuses a weight for it. */
+  private weightsToRestore(original: Balancing['weights']): Balancing['weights'] {
+    const names = [...this.weighted].map((name) => currentProcess(name, Object.keys(original)));
+    return Object.fromEntries(Object.entries(original).filter(([name]) => names.includes(name)));
   }
 }

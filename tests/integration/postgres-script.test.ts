@@ -166,13 +166,11 @@ class FailoverForTest {
   private readonly server = createServer((request, response) => {
     this.requests.push(`${request.method} ${request.url}`);
     if (request.method === 'POST') return void (this.isSilent || response.end('{"primary":"postgres-2"}'));
-    response.end(
-      Object.entries(this.record)
-        .map(([key, value]) => `${key}=${value}\n`)
-        .join(''),
-    );
+    const lines = Object.entries(this.record).map(([key, value]) => `${key}=${value}\n`);
+    setTimeout(() => response.end(lines.join('')), this.recordDelayMs);
   });
   isSilent = false;
+  recordDelayMs = 0;
 
   async start(): Promise<string> {
     await new Promise<void>((resolve) => this.server.listen(0, '127.0.0.1', resolve));
@@ -270,8 +268,12 @@ describeOnLinux('a member of a cluster (needs Linux)', () => {
     expect(failover.failovers).toBe(1);
   });
 
-  it('stops without a successor after the time limit', async () => {
+  it.each([
+    ['at once', 0],
+    ['when the time is up', 1_000],
+  ])('stops without a successor after the time limit, if the record arrives %s', async (_when, delayMs) => {
     failover.isSilent = true;
+    failover.recordDelayMs = delayMs;
     await server.handOver(1, address);
     expect(failover.failovers).toBe(1);
   });

@@ -312,17 +312,19 @@ run_server() {
 # whole shop is stopped, there is no successor.
 hand_over() {
   local answer ends_at=$((SECONDS + $1))
-  while ((SECONDS < ends_at)); do
+  while true; do
     # The drain of a node can also stop the active database failover. Another instance then knows nothing of the command.
     if read_record; then
       [ "$MEMBER" = "$primary" ] && [ "$mode" = hot ] || break
       touch "$leaving"
       complain 'hands over to a replica'
-      answer=$(ask_failover "$((ends_at - SECONDS))" POST failover '{}')
+      # Reading the record may have used up the time, and `timeout 0` would wait forever.
+      answer=$(ask_failover "$((ends_at > SECONDS ? ends_at - SECONDS : 1))" POST failover '{}')
       tail -n 1 <<<"$answer"
       [[ $answer != HTTP/1.?' 200'* ]] || break
     fi
     sleep 0.5
+    ((SECONDS < ends_at)) || break
   done
 }
 

@@ -6,11 +6,16 @@ import type { Logger } from 'pino';
 import { connectionOptions } from './connection-options.js';
 
 /** An arbitrary number. All instances must use the same one. */
-const advisoryLock = 7_415_000;
+export const advisoryLock = 7_415_000;
 
 const connectTimeoutMs = 5_000;
 /** Timeout for one migration, and for the lock. A paused server never responds. */
 const stepTimeoutMs = 60_000;
+/**
+ * A process that is paused, or whose machine has vanished, does not close its session. Its lock would keep all other
+ * instances from starting, so the server ends the session when it has been idle for this long.
+ */
+const idleTimeoutMs = 30_000;
 
 /** dist/packages/database/postgres is four folders below the project. */
 const projectRoot = fileURLToPath(new URL('../../../../', import.meta.url));
@@ -37,6 +42,9 @@ export async function migrate(
   client.on('error', () => undefined);
   await client.connect();
   try {
+    await client.query(
+      `SET idle_session_timeout = ${idleTimeoutMs}; SET idle_in_transaction_session_timeout = ${idleTimeoutMs}`,
+    );
     await client.query('SELECT pg_advisory_lock($1)', [advisoryLock]);
     if (await isUpToDate(client, `${schema}.${table}`, directory)) return;
     // Loading takes 0.3 s, and most starts have nothing to migrate.

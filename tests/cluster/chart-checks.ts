@@ -10,11 +10,11 @@ import { helm, kubectl, namespace, run, tristate } from './commands.js';
 import { buildFormerRelease, formerRelease } from './former-release.js';
 import { loadChecks } from './load-checks.js';
 import { useOperatorDatabase } from './operator-database.js';
+import { allReady, describePods, ofShop, pods, replaced } from './pods.js';
 import { RegularCustomer } from './regular-customer.js';
 import { followTutorial } from './tutorial-check.js';
 import { Visitors } from './visitors.js';
 
-const ofShop = 'app.kubernetes.io/instance=shop';
 const deadlineMs = 300_000;
 /**
  * Share of the requests that may fail at the first attempt. Reads have no excuse, but orders wait for a new primary, for about a
@@ -23,12 +23,6 @@ const deadlineMs = 300_000;
 const maxFailed = { planned: 0.1, crash: 0.25 };
 const crash = ['--protocol', '2pc', '--fault', 'coordinator.decision.after-log=crash'];
 
-const podSchema = z.object({
-  metadata: z.object({ name: z.string(), uid: z.string() }),
-  spec: z.object({ nodeName: z.string().default('') }),
-  status: z.object({ containerStatuses: z.array(z.object({ restartCount: z.int() })).default([]) }),
-});
-const podsSchema = z.object({ items: z.array(podSchema) });
 const nodesSchema = z.object({
   items: z.array(
     z.object({ spec: z.object({ taints: z.array(z.object({ effect: z.string() })).default([]) }) }),
@@ -36,7 +30,6 @@ const nodesSchema = z.object({
 });
 const databaseSchema = z.object({ primary: z.string().nullable() });
 
-type Pod = z.infer<typeof podSchema>;
 type Check = [
   name: string,
   check: () => Promise<string | void>,
@@ -86,9 +79,8 @@ export class ChartChecks {
     ];
   }
 
-  async logs(): Promise<string> {
-    const warnings = await kubectl('get', 'events', '--field-selector', 'type=Warning');
-    return `${await kubectl('get', 'pods', '--output', 'wide')}${warnings}`;
+  logs(): Promise<string> {
+    return describePods();
   }
 
   async remove(): Promise<void> {
@@ -357,18 +349,6 @@ async function hasPassword(pod: string, password: string): Promise<true | undefi
   );
 }
 
-async function pods(component?: string): Promise<readonly Pod[]> {
-  const selector = component === undefined ? ofShop : `${ofShop},app.kubernetes.io/component=${component}`;
-  const text = await kubectl('get', 'pods', '--selector', selector, '--output', 'json');
-  return podsSchema.parse(JSON.parse(text)).items;
-}
-
-/** Names of the former pods that Kubernetes has replaced. */
-async function replaced(before: readonly Pod[]): Promise<string[]> {
-  const present = new Set((await pods()).map(({ metadata }) => metadata.uid));
-  return before.filter(({ metadata }) => !present.has(metadata.uid)).map(({ metadata }) => metadata.name);
-}
-
 async function countWorkers(): Promise<number> {
   const { items } = nodesSchema.parse(JSON.parse(await run('kubectl', 'get', 'nodes', '--output', 'json')));
   return items.filter(({ spec }) => spec.taints.every(({ effect }) => effect !== 'NoSchedule')).length;
@@ -380,12 +360,4 @@ function findPrimary(): Promise<string> {
     const database = databaseSchema.parse(JSON.parse(await tristate('database', '--json')));
     return database.primary ?? undefined;
   });
-}
-
-/** Deleted pods may still be listed, or have no successor yet. */
-async function allReady(): Promise<void> {
-  for (const workload of (await kubectl('get', 'statefulsets,deployments', '--output', 'name'))
-    .trim()
-    .split('\n'))
-    await kubectl('rollout', 'status', workload, '--timeout', '5m');
 }

@@ -1,0 +1,52 @@
+import { z } from 'zod';
+import { kubectl } from './commands.js';
+
+export const ofShop = 'app.kubernetes.io/instance=shop';
+
+const containerSchema = z.object({ name: z.string(), ready: z.boolean(), restartCount: z.int() });
+const podSchema = z.object({
+  metadata: z.object({ name: z.string(), uid: z.string() }),
+  spec: z.object({ nodeName: z.string().default('') }),
+  status: z.object({ containerStatuses: z.array(containerSchema).default([]) }),
+});
+const podsSchema = z.object({ items: z.array(podSchema) });
+
+type Pod = z.infer<typeof podSchema>;
+
+export async function pods(component?: string): Promise<readonly Pod[]> {
+  const selector = component === undefined ? ofShop : `${ofShop},app.kubernetes.io/component=${component}`;
+  const text = await kubectl('get', 'pods', '--selector', selector, '--output', 'json');
+  return podsSchema.parse(JSON.parse(text)).items;
+}
+
+/** Names of the former pods that Kubernetes has replaced. */
+export async function replaced(before: readonly Pod[]): Promise<string[]> {
+  const present = new Set((await pods()).map(({ metadata }) => metadata.uid));
+  return before.filter(({ metadata }) => !present.has(metadata.uid)).map(({ metadata }) => metadata.name);
+}
+
+/** Deleted pods may still be listed, or have no successor yet. */
+export async function allReady(): Promise<void> {
+  for (const workload of (await kubectl('get', 'statefulsets,deployments', '--output', 'name'))
+    .trim()
+    .split('\n'))
+    await kubectl('rollout', 'status', workload, '--timeout', '5m');
+}
+
+/** For a failed check: the pods, the warnings, and the last log lines of each container that is not ready. */
+export async function describePods(): Promise<string> {
+  const parts = [
+    await kubectl('get', 'pods', '--output', 'wide'),
+    await kubectl('get', 'events', '--field-selector', 'type=Warning'),
+  ];
+  for (const { metadata, status } of await pods())
+    for (const { name, restartCount } of status.containerStatuses.filter(({ ready }) => !ready)) {
+      const options = ['--container', name, '--tail', '30', `--previous=${restartCount > 0}`];
+      // A container that has not started has no log.
+      parts.push(
+        `${metadata.name}, ${name}:\n`,
+        await kubectl('logs', metadata.name, ...options).catch(String),
+      );
+    }
+  return parts.join('');
+}

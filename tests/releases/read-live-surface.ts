@@ -62,7 +62,7 @@ export async function readLiveSurface(shop: TestShop, program?: string, withLoad
 }
 
 /** Mappings whose keys depend on the run, such as the names of processes and errors. */
-const keyedByData = /^(weights|errors|backEnds|backEndCounts|kinds|schedule)$/;
+const keyedByData = /^(weights|errors|backEnds|backEndCounts|clients|kinds|schedule)$/;
 
 function fieldsOf(value: unknown): string[] {
   if (Array.isArray(value)) return value.flatMap(fieldsOf).map((field) => `[]${field}`);

@@ -10,6 +10,13 @@ import type { Logger } from '#service-kit/logging/logger.js';
 import type { StoreClient } from '#service-kit/store/store-client.js';
 
 const requestMs = 400;
+/**
+ * The store counts as unavailable after this time without a response. Both instances must notice an outage well within
+ * a lease, so neither waits for its request to time out.
+ */
+const silenceMs = leadershipTimings.renewMs + 150;
+/** Interval of requests for promises. The other instance refuses until it has noticed the outage too. */
+const promiseIntervalMs = 100;
 const leaseSeconds = leadershipTimings.leaseMs / 1_000;
 
 export interface LeadershipOptions {
@@ -46,10 +53,11 @@ export class StoreLeadership {
   private recordRevision = 0n;
   /** False until the latest record was read, and after a write with an unknown outcome. */
   private knowsRecord = false;
-  private reachesStore = false;
+  private storeRespondedAtMs = Number.NEGATIVE_INFINITY;
   /** Revision of the store at which another instance was last seen active. */
   private followedRevision: bigint | undefined;
   private timer: NodeJS.Timeout | undefined;
+  private promiseTimer: NodeJS.Timeout | undefined;
   private isStopped = false;
   /** Whether this instance has continued from the record since it became active. */
   private hasBegun = false;
@@ -87,6 +95,11 @@ export class StoreLeadership {
       if (!this.isStopped) this.timer = setTimeout(() => void turn(), leadershipTimings.renewMs);
     };
     void turn();
+    this.promiseTimer = setInterval(() => {
+      this.askForPromises().catch((error: unknown) =>
+        this.options.logger.warn({ err: error }, 'the other instances could not be asked'),
+      );
+    }, promiseIntervalMs);
   }
 
   /** Another instance takes over at once, instead of after the lease. */
@@ -95,6 +108,7 @@ export class StoreLeadership {
     const { store } = this.options;
     this.isStopped = true;
     clearTimeout(this.timer);
+    clearInterval(this.promiseTimer);
     this.lose();
     if (held !== undefined) {
       const value = { key: this.leadershipKey, rangeEnd: Buffer.alloc(0), prevKv: false };
@@ -135,16 +149,23 @@ export class StoreLeadership {
     );
   }
 
+  private get reachesStore(): boolean {
+    return performance.now() - this.storeRespondedAtMs < silenceMs;
+  }
+
+  /** Keeps this instance active while the store is unavailable. */
+  private async askForPromises(): Promise<void> {
+    if (this.reachesStore || !this.isActive()) return;
+    const askedAtMs = performance.now();
+    if (await this.options.askOthers()) this.leadership.confirmed(askedAtMs);
+  }
+
   private async turn(): Promise<void> {
     const askedAtMs = performance.now();
     const answer = await this.hold();
-    this.reachesStore = answer !== 'no response';
+    if (answer !== 'no response') this.storeRespondedAtMs = performance.now();
     if (answer === 'held') this.leadership.confirmed(askedAtMs);
     else if (answer === 'not held') this.lose();
-    else if (this.leadership.isActive(performance.now())) {
-      const promisedAtMs = performance.now();
-      if (await this.options.askOthers()) this.leadership.confirmed(promisedAtMs);
-    }
     if (!this.leadership.isActive(performance.now())) this.hasBegun = false;
     // After an interruption the lease may still be there, and this instance begins again.
     else if (answer === 'held' && !(this.hasBegun && this.knowsRecord)) await this.begin();

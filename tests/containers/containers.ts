@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { spawnSync, type ChildProcess } from 'node:child_process';
 import path from 'node:path';
 import { root } from '../chart/tools.js';
@@ -31,6 +32,7 @@ let made = 0;
 export class Containers {
   private readonly environment: Record<string, string>;
   private readonly composeCommand: readonly [string, ...string[]];
+  private readonly project = `tristate-test-${process.pid}-${(made += 1)}`;
   private watcher: ChildProcess | undefined;
   readonly url: string;
   readonly consoleUrl: string;
@@ -44,14 +46,13 @@ export class Containers {
       TRISTATE_CONSOLE_PORT: String(ports.console),
       TRISTATE_PROMETHEUS_PORT: String(ports.prometheus),
     };
-    const project = `tristate-test-${process.pid}-${(made += 1)}`;
     const options = [
       '--progress=quiet',
       '--project-directory',
       root,
       ...files.flatMap((file) => ['--file', path.resolve(root, file)]),
       '-p',
-      project,
+      this.project,
     ];
     this.composeCommand = ['docker', 'compose', ...options];
     this.url = `http://127.0.0.1:${ports.shop}`;
@@ -77,10 +78,17 @@ export class Containers {
     this.compose('--profile', profile, 'up', '--detach', '--no-build', '--no-deps', service);
   }
 
-  /** Removes all containers, also those of an interrupted run. */
+  /** Removes all containers, volumes and networks, also those of an interrupted run. */
   down(): void {
+    // Docker 20.10 can miscount the endpoints of a network when containers stop at the same time. It then refuses to
+    // remove the network until the engine restarts: https://github.com/moby/moby/issues/43286
+    for (const id of this.list('container', 'ls')) this.docker('stop', '--time', '0', id);
     this.compose(...downArguments);
     this.watcher?.kill('SIGKILL');
+    // Compose only warns about a volume or a network that is still in use.
+    assert.deepEqual(this.list('container', 'ls', '--all'), [], 'containers are left');
+    assert.deepEqual(this.list('volume', 'ls'), [], 'volumes are left');
+    assert.deepEqual(this.list('network', 'ls'), [], 'networks are left');
   }
 
   read(service: string, file: string): string {
@@ -142,6 +150,14 @@ export class Containers {
 
   logOf(service: string): string {
     return this.docker('logs', this.id(service));
+  }
+
+  /** @returns the ids of this project's objects that a listing command of Docker finds */
+  private list(...command: string[]): string[] {
+    const filter = `label=com.docker.compose.project=${this.project}`;
+    return this.docker(...command, '--quiet', '--filter', filter)
+      .split('\n')
+      .filter((line) => line !== '');
   }
 
   private id(service: string): string {

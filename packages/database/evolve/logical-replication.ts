@@ -22,12 +22,20 @@ function pairsOf({ flows }: CopyPlan): { source: string; target: string }[] {
   ];
 }
 
-/** @param conninfoOf how the server connects to one of its own databases */
-export async function startReplication(
+export interface Subscription {
+  readonly name: string;
+  readonly target: string;
+}
+
+/**
+ * @param conninfoOf how the server connects to one of its own databases
+ * @returns the subscriptions, which copy nothing until they are enabled
+ */
+export async function prepareReplication(
   connections: Connections,
   plan: CopyPlan,
   conninfoOf: (database: string) => string,
-): Promise<void> {
+): Promise<Subscription[]> {
   await connections.inEach(
     [...plan.sources, ...plan.targets],
     () => `CREATE SCHEMA evolve_copy; CREATE TABLE ${marks} (source text PRIMARY KEY, mark int NOT NULL)`,
@@ -48,9 +56,17 @@ export async function startReplication(
     await connections.query(
       target,
       `CREATE SUBSCRIPTION ${name} CONNECTION ${pg.escapeLiteral(`${conninfoOf(source)} ${withoutTimeout}`)} PUBLICATION ${name}
-       WITH (create_slot = false, streaming = off)`,
+       WITH (create_slot = false, streaming = off, enabled = false)`,
     );
   }
+  return pairs;
+}
+
+export async function enableSubscription(
+  connections: Connections,
+  { name, target }: Subscription,
+): Promise<void> {
+  await connections.query(target, `ALTER SUBSCRIPTION ${name} ENABLE`);
 }
 
 export interface CopyProgress {
@@ -59,30 +75,40 @@ export interface CopyProgress {
   readonly readyTables: number;
   /** Rows of the tables that are being copied now. */
   readonly rowsInProgress: number;
+  /** Enabled subscriptions that have tables left to copy. */
+  readonly copyingSubscriptions: number;
 }
 
-/** @throws Error if a subscription has stopped */
+/**
+ * @param waiting subscriptions that are not enabled yet
+ * @throws Error if another subscription has stopped
+ */
 export async function readCopyProgress(
   connections: Connections,
   { targets }: CopyPlan,
+  waiting: readonly Subscription[] = [],
 ): Promise<CopyProgress> {
   const text = `
-    SELECT count(*)::int AS tables, count(*) FILTER (WHERE srsubstate = 'r')::int AS ready, every(subenabled AND apply_error_count + sync_error_count <= ${maxErrors}) AS is_enabled,
+    SELECT count(*)::int AS tables, count(*) FILTER (WHERE srsubstate = 'r')::int AS ready,
+      count(DISTINCT subid) FILTER (WHERE subenabled AND srsubstate <> 'r')::int AS copying,
+      every((subenabled OR pg_subscription.subname = ANY($1)) AND apply_error_count + sync_error_count <= ${maxErrors}) AS is_enabled,
       (SELECT coalesce(sum(tuples_processed), 0)::int FROM pg_stat_progress_copy WHERE datname = current_database()) AS rows
     FROM pg_subscription_rel JOIN pg_subscription ON oid = srsubid JOIN pg_stat_subscription_stats ON subid = oid`;
-  const progress = { tables: 0, readyTables: 0, rowsInProgress: 0 };
+  const progress = { tables: 0, readyTables: 0, rowsInProgress: 0, copyingSubscriptions: 0 };
   for (const target of targets) {
     const [row] = await connections.query<{
       tables: number;
       ready: number;
       rows: number;
+      copying: number;
       is_enabled: boolean;
-    }>(target, text);
+    }>(target, text, [waiting.map(({ name }) => name)]);
     if (row?.is_enabled !== true)
       throw new Error(`The replication to ${target} has stopped. The log of PostgreSQL has the reason.`);
     progress.tables += row.tables;
     progress.readyTables += row.ready;
     progress.rowsInProgress += row.rows;
+    progress.copyingSubscriptions += row.copying;
   }
   return progress;
 }

@@ -1,9 +1,15 @@
+import { availableParallelism } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 
 import { Failure } from '#client/failure.js';
 import { Connections } from '#database/evolve/connections.js';
 import { analyzeTargets, type CopyPlan } from '#database/evolve/copy-plan.js';
-import { readCopyProgress, setMark, startReplication } from '#database/evolve/logical-replication.js';
+import {
+  enableSubscription,
+  prepareReplication,
+  readCopyProgress,
+  setMark,
+} from '#database/evolve/logical-replication.js';
 import { connectAsSuperuser } from '../postgres/roles.js';
 import type { ShopParts } from '../shop-parts.js';
 import { ShopDatabases } from './shop-databases.js';
@@ -14,6 +20,8 @@ export class Late extends Failure {}
 const progressPollMs = 200;
 const catchUpPollMs = 5;
 const silentReplicaMs = 300;
+/** A subscription starts two server processes for each table, which keep a core busy. One stays free for the customers. */
+const maxCopyingSubscriptions = Math.max(1, availableParallelism() - 1);
 
 /** The copy by logical replication, which follows the sources until the switch. */
 export class LiveCopy {
@@ -35,12 +43,15 @@ export class LiveCopy {
     const { connections, plan } = this;
     const databases = new ShopDatabases(this.shop);
     await databases.keepAllLog(true);
-    await startReplication(connections, plan, (database) => databases.conninfoOf(database));
+    const waiting = await prepareReplication(connections, plan, (database) => databases.conninfoOf(database));
     for (;;) {
-      const { tables, readyTables, rowsInProgress } = await readCopyProgress(connections, plan);
+      const progress = await readCopyProgress(connections, plan, waiting);
+      const { tables, readyTables, rowsInProgress, copyingSubscriptions } = progress;
       const rows = rowsInProgress === 0 ? '' : `, ${rowsInProgress.toLocaleString('en-US')} rows of the next`;
       report(`${readyTables} of ${tables} tables${rows}`);
       if (readyTables === tables) break;
+      for (const next of waiting.splice(0, maxCopyingSubscriptions - copyingSubscriptions))
+        await enableSubscription(connections, next);
       // A table becomes ready when the next commit arrives, which an idle shop would not send.
       await setMark(connections, plan);
       await delay(progressPollMs, undefined, { signal });

@@ -1,8 +1,33 @@
+import { availableParallelism } from 'node:os';
+import { setTimeout as wait } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
 import { correctBooks, useEvolvingShop } from './evolving-shop.js';
 import { waitUntil } from './wait-until.js';
 
 const evolving = useEvolvingShop(7);
+
+/** Reads the latest subscription first. Those that count were then all copying when it was read. */
+async function countCopyingSubscriptions(): Promise<number> {
+  const enabled = await evolving.sql(
+    'postgres',
+    `SELECT s.oid, datname FROM pg_subscription s JOIN pg_database d ON d.oid = subdbid
+     WHERE subenabled ORDER BY s.oid DESC`,
+  );
+  let count = 0;
+  for (const { oid, datname } of enabled) {
+    const unfinished = `SELECT FROM pg_subscription_rel WHERE srsubid = ${oid} AND srsubstate <> 'r' LIMIT 1`;
+    count += (await evolving.sql(datname!, unfinished)).length;
+  }
+  return count;
+}
+
+async function findMaxCopyingSubscriptions(until: Promise<unknown>): Promise<number> {
+  const ended = until.then(() => true);
+  let max = 0;
+  while (!(await Promise.race([ended, wait(500, false)])))
+    max = Math.max(max, await countCopyingSubscriptions());
+  return max;
+}
 
 it('prints its plan, and refuses a lower stage and the method that loses orders', async () => {
   const plan = await evolving.evolve('--to', '10', '--dry-run');
@@ -38,7 +63,13 @@ it('splits the database while customers order, refuses a second command, and out
   first.kill('SIGKILL');
   await killed;
 
-  const run = await evolving.evolve('--to', '8');
+  const running = evolving.evolve('--to', '8');
+  // One core stays free for the customers.
+  expect(await findMaxCopyingSubscriptions(running)).toBeLessThanOrEqual(
+    Math.max(1, availableParallelism() - 1),
+  );
+  const run = await running;
+  expect(run.error).toBeUndefined();
   expect(run).toMatchObject({
     exitCode: 0,
     state: 'done',

@@ -1,5 +1,6 @@
 import { execFile, type ChildProcess } from 'node:child_process';
 import { afterAll, beforeAll, jest } from '@jest/globals';
+import type { Client } from 'pg';
 import { readClusterRecord } from '#database/postgres/cluster-record.js';
 import { asSuperuser } from '#launcher/postgres/roles.js';
 import { readRunRecord } from '#launcher/run-record.js';
@@ -50,10 +51,15 @@ export class EvolvingShop {
 
   /** As the superuser, on the primary. */
   sql(database: string, text: string): Promise<Record<string, string>[]> {
+    return this.withSession(database, async (client) => (await client.query(text)).rows);
+  }
+
+  /** As the superuser, on the primary. */
+  withSession<T>(database: string, work: (client: Client) => Promise<T>): Promise<T> {
     const state = findStateFolder(this.shop.stateFolder)!;
     const names = ['postgres', readClusterRecord(state.clusterRecordPath)?.primary];
     const { port } = readRunRecord(state)!.processes.find(({ name }) => names.includes(name))!;
-    return asSuperuser(state, port, async (client) => (await client.query(text)).rows, database);
+    return asSuperuser(state, port, work, database);
   }
 
   /** The databases that accept a change of an account. */

@@ -7,6 +7,7 @@ export const sqlState = {
   invalidSchemaName: '3F000',
   undefinedObject: '42704',
   duplicateObject: '42710',
+  deadlockDetected: '40P01',
   lockNotAvailable: '55P03',
   queryCanceled: '57014',
   readOnlyTransaction: '25006',

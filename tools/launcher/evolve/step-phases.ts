@@ -88,9 +88,11 @@ export class StepPhases {
     try {
       await work[phase]();
     } catch (error) {
-      throw hasSqlState(error, sqlState.lockNotAvailable)
-        ? new Late('A transaction did not end in time.')
-        : error;
+      // The processes of the shop lock their tables in any order.
+      const isBlocked = [sqlState.lockNotAvailable, sqlState.deadlockDetected].some((state) =>
+        hasSqlState(error, state),
+      );
+      throw isBlocked ? new Late('A transaction did not end in time.') : error;
     }
   }
 

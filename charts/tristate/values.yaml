@@ -127,7 +127,10 @@ postgres:
   # Number of databases for orders, sharded by account. Above 1, their names end with _1, _2 and so on. The
   # coordinator supports only 1.
   orderShards: 1
-  # Number of streaming replicas. 0: only a primary.
+  # shared: one PostgreSQL cluster holds all databases. separate: each database has a cluster of its own, which
+  # fails over alone. No effect while the monolith keeps all data in one database, as below stage 8.
+  layout: shared
+  # Number of streaming replicas of each cluster. 0: only a primary.
   replicas: 2
   # Condition for the commit of a write. none: no replica, so that a failover can lose the write. flush: a
   # replica has it on disk. remote_apply: a replica also shows it to reads. Without a replica, flush and

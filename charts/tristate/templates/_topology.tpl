@@ -113,6 +113,11 @@ addresses of all instances, and stays the same when their number changes.
 {{- join ";" $upstreams -}}
 {{- end -}}
 
+{{/* Whether each database has a PostgreSQL cluster of its own. A monolith with one database always has one cluster. */}}
+{{- define "tristate.isSeparate" -}}
+{{- if and (eq .Values.postgres.layout "separate") (or .Values.postgres.split (eq (int .Values.services.monolith.replicas) 0)) -}}yes{{- end -}}
+{{- end -}}
+
 {{/* postgres-1=HOST:PORT,postgres-2=HOST:PORT; empty for a single server. */}}
 {{- define "tristate.databaseMembers" -}}
 {{- $root := . -}}

@@ -5,6 +5,9 @@ import type { BuiltInService, ServiceName } from '#contract/service-names.js';
 import type { ClientStrategy, FrontDoorStrategy } from '#protocols/balancing/strategy.js';
 import type { DetectorName } from '#protocols/failure-detector/detector.js';
 
+/** `shared`: one PostgreSQL cluster holds all databases. `separate`: each database has a cluster of its own. */
+export type PostgresLayout = 'shared' | 'separate';
+
 /** Stage of the architecture, with its description. */
 export interface Stage {
   readonly number: number;
@@ -52,6 +55,8 @@ export interface Values {
     };
     readonly split: boolean;
     readonly orderShards: number;
+    /** As the user set it. `layoutOf` returns the layout that is in effect. */
+    readonly layout: PostgresLayout;
     readonly replicas: number;
     readonly synchronous: SynchronousMode;
     readonly failover: FailoverMode;

@@ -1,4 +1,5 @@
 import { serviceNames, type ServiceName } from '#contract/service-names.js';
+import { hasSplitData } from './layout.js';
 import { hasMachines, missingMachine } from './plan-machines.js';
 import type { Values } from './values.js';
 
@@ -55,6 +56,7 @@ const localValues: readonly (readonly [RegExp, Obstacle])[] = [
   ],
   [/^postgres\.(orderShards|maxPreparedTransactions|sharedBuffersMb|networkFaults)$/, none],
   [/^postgres\.split$/, needsService('monolith')],
+  [/^postgres\.layout$/, needs(hasSplitData, 'the monolith keeps all data in one database below stage 8')],
   [/^postgres\.(synchronous|failover|maxReplicaLagMs)$/, needsReplicas],
   [
     /^postgres\.patience$/,

@@ -9,12 +9,30 @@ export interface DatabaseConfig {
   /** With the file of the password, or with the password itself: never log it. See connection-options.ts. */
   readonly connectionString: string;
   readonly poolSize: number;
+  /**
+   * Name of the PostgreSQL cluster. Databases with the same name are on the same servers, and share one write-ahead
+   * log. Undefined if the shop has only one cluster.
+   */
+  readonly cluster?: string | undefined;
   /** The primary and its replicas, in any order; empty where one server stands alone. */
   readonly members: readonly DatabaseMember[];
   /** Address of the replicas of a server that the shop does not manage. */
   readonly readAddress?: Address | undefined;
   /** Replicas with a larger lag get no reads. */
   readonly maxReplicaLagMs: number;
+}
+
+/** The name of a server that is no member of a managed cluster: `postgres`, or `account-postgres`. */
+export function serverName(
+  { cluster }: Pick<DatabaseConfig, 'cluster'>,
+  role: 'postgres' | 'replica',
+): string {
+  return cluster === undefined ? role : `${cluster}-${role}`;
+}
+
+/** Whether the database has replicas that may answer reads. */
+export function isReplicated({ members, readAddress }: DatabaseConfig): boolean {
+  return members.length > 1 || readAddress !== undefined;
 }
 
 /** A PostgreSQL server of the cluster. The servers report which of them is the primary. */

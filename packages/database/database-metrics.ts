@@ -1,4 +1,5 @@
 import type { Counter, Gauge, Histogram } from 'prom-client';
+import type { DatabaseConfig } from './config.js';
 
 /** Metrics of this package. The process registers them. */
 export interface DatabaseMetrics {
@@ -12,11 +13,16 @@ export interface DatabaseMetrics {
   readonly readsGivenUp: Counter<'from'>;
   readonly readWaits: Counter<'outcome'>;
   readonly databasePrimary: Gauge<'member'>;
-  readonly databaseEpoch: Gauge;
+  readonly databaseEpoch: Gauge<'cluster'>;
   readonly databasePrimaryChanges: Counter<'change'>;
   readonly replicaLagSeconds: Gauge<'member'>;
   readonly replicaLagBytes: Gauge<'member'>;
   readonly databaseWritesRefused: Counter<'code'>;
   readonly databaseWritesUnconfirmed: Counter;
   readonly databaseAnswersDiscarded: Counter;
+}
+
+/** The only cluster of a shop has no label. */
+export function clusterLabel({ cluster }: DatabaseConfig): { cluster?: string } {
+  return cluster === undefined ? {} : { cluster };
 }

@@ -1,4 +1,10 @@
-import { contextNames, type ContextName, type ConsistencyConfig, type DatabasesConfig } from '../config.js';
+import {
+  contextNames,
+  isReplicated,
+  type ContextName,
+  type ConsistencyConfig,
+  type DatabasesConfig,
+} from '../config.js';
 import type { RequestReads } from '../consistency/request-reads.js';
 import { ConsistentReader } from '../consistency/consistent-reader.js';
 import type { Logger } from 'pino';
@@ -15,14 +21,16 @@ export interface Store {
 }
 
 /**
- * The databases of a process, by context. Contexts that share a database share its store. All databases are
- * in one cluster with one monitor, so that one position in the log covers them all.
+ * The databases of a process, by context. Contexts that share a database share its store. Databases in the
+ * same cluster share its monitor, and one position in its log covers them all.
  */
 export class ContextDatabases {
-  /** The database that decides whether the process can write, and reports the position of the log. */
+  /** The only database of a service, or the first one of the monolith. */
   readonly first: Store;
   /** All databases, without duplicates. */
   readonly all: readonly Database[];
+  /** The first database of each cluster. */
+  readonly clusters: readonly Database[];
 
   /** @param stores the shards of each context, in order */
   constructor(private readonly stores: ReadonlyMap<ContextName, readonly Store[]>) {
@@ -30,6 +38,7 @@ export class ContextDatabases {
     if (first === undefined) throw new Error('A process that keeps nothing has no databases');
     this.first = first;
     this.all = [...new Set([...stores.values()].flat().map(({ database }) => database))];
+    this.clusters = this.all.filter((one) => one === this.all.find(({ cluster }) => cluster === one.cluster));
   }
 
   get account(): Store {
@@ -60,7 +69,13 @@ export class ContextDatabases {
         await Promise.all(Array.from({ length: warmConnections }, () => server.run(occupy, [])));
   }
 
-  /** Closes the first database last: the others use its cluster monitor. */
+  /** @throws Problem if no database can be read. While one can, the process still has routes that work. */
+  async ping(): Promise<void> {
+    const pings = this.clusters.map((database) => database.ping());
+    await Promise.any(pings).catch(() => pings[0]);
+  }
+
+  /** Closes the first database of each cluster last: the others use its cluster monitor. */
   async close(): Promise<void> {
     for (const database of this.all.toReversed()) await database.close();
   }
@@ -81,16 +96,18 @@ interface ProcessAccess {
 /** Opens the configured databases; undefined in a process without data. */
 export function openContextDatabases(
   config: DatabasesConfig,
-  consistency: ConsistencyConfig & { readonly replicated: boolean },
+  consistency: ConsistencyConfig,
   { metrics, logger, currentReading }: ProcessAccess,
 ): ContextDatabases | undefined {
   const { database: only, contexts, name } = config;
   if (only === undefined) return undefined;
-  let first: Database | undefined;
+  const firstOfCluster = new Map<string | undefined, Database>();
   const open = (one: typeof only): Store => {
-    const database = new Database(one, name, metrics, logger, first);
-    first ??= database;
-    return { database, reader: new ConsistentReader(database, consistency, metrics, currentReading) };
+    const neighbour = firstOfCluster.get(one.cluster);
+    const database = new Database(one, name, metrics, logger, neighbour);
+    if (neighbour === undefined) firstOfCluster.set(one.cluster, database);
+    const reads = { ...consistency, replicated: isReplicated(one) };
+    return { database, reader: new ConsistentReader(database, reads, metrics, currentReading) };
   };
   if (contexts === undefined) {
     const stores = [open(only)];

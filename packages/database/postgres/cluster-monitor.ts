@@ -3,7 +3,7 @@ import { untilSharedBeatMs } from '#protocols/shared-beat.js';
 import type { DatabaseConfig, DatabaseMember } from '../config.js';
 import { Problem } from '#contract/errors/problem.js';
 import type { Logger } from 'pino';
-import type { DatabaseMetrics } from '../database-metrics.js';
+import { clusterLabel, type DatabaseMetrics } from '../database-metrics.js';
 import { LongWaits } from './long-waits.js';
 import { MemberReplica } from './member-replica.js';
 import type { Members, Replica } from './members.js';
@@ -238,7 +238,7 @@ export class ClusterMonitor implements PrimarySource, Members {
     this.holder = primary;
     if (primary === undefined) return;
     this.lastPrimary = primary.status;
-    this.metrics.databaseEpoch.set(epoch);
+    this.metrics.databaseEpoch.set(clusterLabel(this.config), epoch);
     if (this.primary === undefined) this.enterPrimary(primary);
     else this.primary.leaseDeadline.untilMs = primary.untilMs;
     this.watchExpiry();

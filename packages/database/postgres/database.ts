@@ -25,6 +25,8 @@ const flushed: Statement<{ lsn: string }> = {
  */
 export class Database implements Sql {
   readonly poolSize: number;
+  /** Name of the PostgreSQL cluster; undefined if the shop has only one. */
+  readonly cluster: string | undefined;
   private readonly source: PrimarySource;
   private readonly flushed = new SharedQuery(() => this.askPosition());
 
@@ -37,6 +39,7 @@ export class Database implements Sql {
     neighbour?: Database,
   ) {
     this.poolSize = config.poolSize;
+    this.cluster = config.cluster;
     if (neighbour !== undefined) this.source = neighbour.source.openDatabase(config);
     else if (config.members.length === 0)
       this.source = new StandAloneServer(config, applicationName, metrics, logger);

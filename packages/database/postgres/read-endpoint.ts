@@ -1,4 +1,4 @@
-import type { DatabaseConfig } from '../config.js';
+import { serverName, type DatabaseConfig } from '../config.js';
 import { MemberReplica } from './member-replica.js';
 import type { Replica } from './members.js';
 import { parseLsn } from './position.js';
@@ -38,7 +38,7 @@ export class ReadEndpoint {
     /** Epoch of the primary. */
     private readonly epoch: () => number,
   ) {
-    const name = 'replica';
+    const name = serverName(config, 'replica');
     this.pool = new ServerPool({ ...parts, server: name, connectionString: readAddressOf(config) });
     this.replica = new MemberReplica({ name, pool: () => this.pool, epochSql: replayedEpoch });
   }

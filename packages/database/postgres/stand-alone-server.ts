@@ -1,8 +1,8 @@
 import type pg from 'pg';
 import { Problem } from '#contract/errors/problem.js';
-import type { DatabaseConfig } from '../config.js';
+import { serverName, type DatabaseConfig } from '../config.js';
 import type { Logger } from 'pino';
-import type { DatabaseMetrics } from '../database-metrics.js';
+import { clusterLabel, type DatabaseMetrics } from '../database-metrics.js';
 import type { Members, Replica } from './members.js';
 import type { Primary, PrimarySource } from './primary-source.js';
 import { ReadEndpoint } from './read-endpoint.js';
@@ -39,13 +39,13 @@ export class StandAloneServer implements PrimarySource, Members {
   private observing: NodeJS.Timeout | undefined;
 
   constructor(
-    config: DatabaseConfig,
+    private readonly config: DatabaseConfig,
     private readonly applicationName: string,
     private readonly metrics: DatabaseMetrics,
     private readonly logger: Logger,
   ) {
     const { connectionString, poolSize: size } = config;
-    const name = 'postgres';
+    const name = serverName(config, 'postgres');
     this.poolParts = { server: name, connectionString, size, applicationName, metrics, logger };
     this.reads = config.readAddress && new ReadEndpoint(config, this.poolParts, () => this.epoch);
     this.primary = { name, epoch: 0, pool: this.newPool(), leaseDeadline: noLeaseDeadline, connectionString };
@@ -136,7 +136,7 @@ export class StandAloneServer implements PrimarySource, Members {
     this.starts = starts;
     if (epoch === before.epoch) return;
     this.logger.info({ epoch, before: before.epoch }, 'the database is in a new epoch');
-    this.metrics.databaseEpoch.set(epoch);
+    this.metrics.databaseEpoch.set(clusterLabel(this.config), epoch);
     this.primary = { ...before, epoch, pool: isFirst ? before.pool : this.newPool() };
     if (!isFirst) before.pool.destroy('no-primary');
     for (const listener of this.listeners) listener(epoch);

@@ -9,6 +9,7 @@ import {
   type DatabaseMember,
 } from '#database/config.js';
 import { parameters, sslModes } from '#database/postgres/connection-options.js';
+import { address as hostAndPort, json, members as memberList } from './environment-values.js';
 
 /** `account=account;orders=order_1,order_2`: names of databases by context */
 export const contextsSchema = z.string().transform((text, context) => {
@@ -25,6 +26,30 @@ export const contextsSchema = z.string().transform((text, context) => {
   return names;
 });
 
+export const databaseUrl = z.url({ protocol: /^postgres(ql)?$/ });
+
+/** Session tokens contain the name, so it is short. */
+export const clusterName = z
+  .string()
+  .regex(
+    /^[a-z][a-z0-9_-]{0,62}$/,
+    'must be at most 63 lower-case letters, digits, - and _, with a letter first',
+  );
+
+/** The servers of each database that is not in the cluster of the other variables, by the database's name. */
+export const serversSchema = json.pipe(
+  z.record(
+    z.string(),
+    z.strictObject({
+      cluster: clusterName,
+      url: databaseUrl.optional(),
+      passwordFile: z.string().min(1).optional(),
+      members: memberList.default([]),
+      readAddress: hostAndPort.optional(),
+    }),
+  ),
+);
+
 /** Environment variables for databases. */
 export interface DatabaseSettings {
   /**
@@ -34,6 +59,8 @@ export interface DatabaseSettings {
   readonly url: string | undefined;
   readonly passwordFile: string | undefined;
   readonly contexts: z.output<typeof contextsSchema> | undefined;
+  readonly servers: z.output<typeof serversSchema> | undefined;
+  readonly cluster: string | undefined;
   readonly poolSize: number;
   readonly members: readonly DatabaseMember[];
   readonly readAddress: Address | undefined;
@@ -47,22 +74,66 @@ export interface Databases {
   readonly contexts: ContextConfigs | undefined;
 }
 
-/** @throws Error if a password has no file, or the file cannot be read */
+/** @throws Error if a password has no file, the file cannot be read, or the clusters contradict each other */
 export function readDatabases(settings: DatabaseSettings): Databases {
   const { url, contexts } = settings;
   if (url === undefined) return { database: undefined, contexts: undefined };
+  requireKnownDatabases(settings);
   if (contexts === undefined) return { database: readDatabase(url, settings), contexts };
   const configs: Partial<Record<ContextName, readonly DatabaseConfig[]>> = {};
   for (const context of contextNames) {
     const names = contexts[context];
-    if (names !== undefined) configs[context] = names.map((name) => readDatabase(url, settings, name));
+    if (names !== undefined) configs[context] = names.map((name) => readContextDatabase(url, settings, name));
   }
-  return { database: Object.values(configs)[0]?.[0], contexts: configs };
+  const all = Object.values(configs).flat();
+  requireConsistentClusters(all);
+  return { database: all[0], contexts: configs };
+}
+
+function readContextDatabase(url: string, settings: DatabaseSettings, name: string): DatabaseConfig {
+  const own = settings.servers?.[name];
+  if (own === undefined) return readDatabase(url, settings, name);
+  const { cluster, readAddress, passwordFile = settings.passwordFile } = own;
+  return readDatabase(
+    own.url ?? url,
+    { ...settings, cluster, members: own.members, readAddress, passwordFile },
+    name,
+  );
+}
+
+function requireKnownDatabases({ servers = {}, contexts = {} }: DatabaseSettings): void {
+  const known = Object.values(contexts).flat();
+  const unknown = Object.keys(servers).find((name) => !known.includes(name));
+  if (unknown !== undefined)
+    throw new Error(
+      `TRISTATE_DATABASE_SERVERS has the database ${unknown}, which TRISTATE_DATABASE_CONTEXTS does not name`,
+    );
+}
+
+/** Positions in the logs of different servers must never be compared, so each name stands for one set of servers. */
+function requireConsistentClusters(databases: readonly DatabaseConfig[]): void {
+  const serversOf = (database: DatabaseConfig): string =>
+    database.members
+      .map(({ host, port }) => `${host}:${port}`)
+      .toSorted()
+      .join() || new URL(database.connectionString).host;
+  for (const database of databases.filter(({ cluster }) => cluster !== undefined)) {
+    if (databases.some(({ cluster }) => cluster === undefined))
+      throw new Error(
+        'TRISTATE_DATABASE_CLUSTER is missing: the cluster of the databases that TRISTATE_DATABASE_SERVERS leaves out',
+      );
+    if (
+      databases.some(
+        (other) => other.cluster === database.cluster && serversOf(other) !== serversOf(database),
+      )
+    )
+      throw new Error(`TRISTATE_DATABASE_SERVERS gives different servers to the cluster ${database.cluster}`);
+  }
 }
 
 function readDatabase(
   url: string,
-  { passwordFile, poolSize, members, readAddress, maxReplicaLagMs }: DatabaseSettings,
+  { passwordFile, poolSize, cluster, members, readAddress, maxReplicaLagMs }: DatabaseSettings,
   name?: string,
 ): DatabaseConfig {
   if (passwordFile === undefined) {
@@ -74,7 +145,7 @@ function readDatabase(
   const address = new URL(named(url));
   address.searchParams.set(parameters.passwordFile, named(passwordFile));
   requireReadable(address.searchParams);
-  return { connectionString: address.href, poolSize, members, readAddress, maxReplicaLagMs };
+  return { connectionString: address.href, poolSize, cluster, members, readAddress, maxReplicaLagMs };
 }
 
 /** The files are read for each connection. A missing one must stop the start. */

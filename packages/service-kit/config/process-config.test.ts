@@ -84,6 +84,46 @@ describe('the configuration of a process', () => {
     expect(database).toEqual(contexts?.account?.[0]);
   });
 
+  describe('with a cluster for each database', () => {
+    const read = (servers: object, more = {}) =>
+      readProcessConfig('order', {
+        ...complete,
+        TRISTATE_DATABASE_URL: 'postgres://{database}@common:5432/{database}',
+        TRISTATE_DATABASE_READ_ADDRESS: 'common:5433',
+        TRISTATE_DATABASE_CONTEXTS: 'account=account;orders=order_1,order_2',
+        TRISTATE_DATABASE_SERVERS: JSON.stringify(servers),
+        ...more,
+      });
+    const own = { cluster: 'own', url: 'postgres://{database}@own:5432/{database}' };
+
+    it('contains the servers of each, and the common ones for the others', () => {
+      const servers = { account: own, order_1: { cluster: 'one', members: 'a=h:1,b=h:2' } };
+      const { contexts = {} } = read(servers, { TRISTATE_DATABASE_CLUSTER: 'common' });
+      const places = Object.values(contexts)
+        .flat()
+        .map((one) => [
+          one.cluster,
+          new URL(one.connectionString).host,
+          one.members.length,
+          one.readAddress?.port,
+        ]);
+      expect(places).toEqual([
+        ['own', 'own:5432', 0, undefined],
+        ['one', 'common:5432', 2, undefined],
+        ['common', 'common:5432', 0, 5433],
+      ]);
+    });
+
+    it.each([
+      [{ acount: own }, 'has the database acount'],
+      [{ account: own }, 'TRISTATE_DATABASE_CLUSTER is missing'],
+      [{ account: own, order_1: own, order_2: { cluster: 'own' } }, 'different servers to the cluster own'],
+      [{ account: { ...own, member: '' } }, 'TRISTATE_DATABASE_SERVERS.account'],
+    ])('is rejected for %j', (servers, complaint) => {
+      expect(() => read(servers)).toThrow(complaint);
+    });
+  });
+
   it('is rejected with the names of all invalid keys', () => {
     const bad = {
       TRISTATE_NAME: 'Order 1',

@@ -28,7 +28,7 @@ import type {
   DatabaseConfig,
   DatabaseMember,
 } from '#database/config.js';
-import { contextsSchema, readDatabases } from './database-config.js';
+import { clusterName, contextsSchema, databaseUrl, readDatabases, serversSchema } from './database-config.js';
 import type { StoreAccess } from '../store/store-client.js';
 import { address, consoleUrl, declarations, json, members, onOff } from './environment-values.js';
 import { readStoreAccess, storeVariables } from './store-config.js';
@@ -179,9 +179,11 @@ const environmentSchema = z.object({
     .string()
     .regex(/^[^:\s]+$/, 'must be a host without a port')
     .optional(),
-  TRISTATE_DATABASE_URL: z.url({ protocol: /^postgres(ql)?$/ }).optional(),
+  TRISTATE_DATABASE_URL: databaseUrl.optional(),
   TRISTATE_DATABASE_PASSWORD_FILE: z.string().optional(),
   TRISTATE_DATABASE_CONTEXTS: contextsSchema.optional(),
+  TRISTATE_DATABASE_CLUSTER: clusterName.optional(),
+  TRISTATE_DATABASE_SERVERS: serversSchema.optional(),
   TRISTATE_DATABASE_POOL_SIZE: z.coerce.number().int().min(2).max(100).default(8),
   TRISTATE_DATABASE_MEMBERS: members.default([]),
   TRISTATE_DATABASE_READ_ADDRESS: address.optional(),
@@ -352,6 +354,8 @@ function databaseConfigs(
     url: env.TRISTATE_DATABASE_URL,
     passwordFile: env.TRISTATE_DATABASE_PASSWORD_FILE,
     contexts: env.TRISTATE_DATABASE_CONTEXTS,
+    servers: env.TRISTATE_DATABASE_SERVERS,
+    cluster: env.TRISTATE_DATABASE_CLUSTER,
     poolSize: env.TRISTATE_DATABASE_POOL_SIZE,
     members: env.TRISTATE_DATABASE_MEMBERS,
     readAddress: env.TRISTATE_DATABASE_READ_ADDRESS,

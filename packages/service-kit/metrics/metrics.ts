@@ -95,7 +95,9 @@ export class Metrics {
   readonly databasePrimary = this.gauge('database_primary', '1 for the server that takes writes, else 0', [
     'member',
   ]);
-  readonly databaseEpoch = this.gauge('database_epoch', 'How often a primary was replaced, from 1', []);
+  readonly databaseEpoch = this.gauge('database_epoch', 'How often a primary was replaced, from 1', [
+    'cluster',
+  ]);
   readonly databasePrimaryChanges = this.counter(
     'database_primary_changes_total',
     'Times that a server began or ceased to be the primary for this process',

@@ -67,7 +67,7 @@ export interface ProcessParts {
   readonly serviceServer: ServiceServer | undefined;
   /** The databases by context; undefined in a process without data. */
   readonly databases: ContextDatabases | undefined;
-  /** The first database. All are in one cluster, so its position in the log covers them all. */
+  /** The only database of a service, or the first one of the monolith. */
   readonly database: Database | undefined;
   /** Turns request headers into requirements for reads, and results into response headers. */
   readonly sessions: Sessions;
@@ -92,7 +92,7 @@ export function createProcessParts(config: ProcessConfig): ProcessParts {
     ? undefined
     : openContextDatabases(config, consistency, { metrics, logger, currentReading });
   const { database, reader } = databases?.first ?? {};
-  if (database !== undefined) health.register('postgres', () => database.ping());
+  if (databases !== undefined) health.register('postgres', () => databases.ping());
   const userTokens = new Tokens(tokenKey, tokenPublicKey);
   const sessions = new Sessions(
     database ?? withoutDatabase,

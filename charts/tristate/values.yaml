@@ -159,6 +159,10 @@ postgres:
     # Name of a server or Service with its replicas. Empty: all reads go to `host`.
     readHost: ''
     readPort: 5432
+    # Addresses of databases that have servers of their own, by the name of the database, for example
+    # {orders: {host: orders.example, readHost: orders-read.example}}. The ports are those above, unless the entry has
+    # `port` or `readPort`. The other databases are at `host`.
+    databases: {}
     # Encryption: disable, require, verify-ca or verify-full, as in libpq. `caSecret` is a Secret with the
     # certificate of your own certificate authority.
     tls: { mode: disable, caSecret: '', caKey: ca.crt }

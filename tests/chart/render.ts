@@ -96,8 +96,12 @@ export class ChartCopy {
   /** Makes `lookup` find these objects, as if they were in the cluster. */
   install(...objects: readonly KubernetesObject[]): void {
     const cluster = Object.fromEntries(objects.map((one) => [`${one.kind}/${one.metadata.name}`, one]));
-    this.write('files/cluster.json', () => JSON.stringify(cluster));
-    const lookup = /lookup "[^"]+" ("\w+") (\S*)\.Release\.Namespace (\((?:[^()]|\([^()]*\))*\)|[$.\w]+)/g;
+    // Without a name, `lookup` returns the list of a kind.
+    const lists = Object.fromEntries(
+      objects.map(({ kind }) => [`${kind}/`, { items: objects.filter((one) => one.kind === kind) }]),
+    );
+    this.write('files/cluster.json', () => JSON.stringify({ ...cluster, ...lists }));
+    const lookup = /lookup "[^"]+" ("\w+") (\S*)\.Release\.Namespace (\((?:[^()]|\([^()]*\))*\)|[$.\w]+|"")/g;
     for (const name of readdirSync(path.join(this.folder, 'templates')).filter((file) => file !== 'tests'))
       this.write(`templates/${name}`, (text) =>
         text.replace(lookup, 'get ($2.Files.Get "files/cluster.json" | fromJson) (print $1 "/" $3)'),

@@ -4,6 +4,7 @@ import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
 import type { NodeKind } from '#contract/console/live.js';
 import { selfReplySchema, type SelfAct, type SelfReply } from '#contract/console/pulse.js';
+import { clusterOfMember, sharedCluster } from '#contract/database/cluster-names.js';
 import { serviceNames } from '#contract/service-names.js';
 import type { Kubectl } from './kubectl.js';
 import { pauseScript } from './pause-script.js';
@@ -172,13 +173,15 @@ export class Pods {
   /** Undefined for a pod that is no part of the shop, such as a job. */
   private describe(pod: Pod, pods: readonly Pod[]): PodProcess | undefined {
     const own = pod.metadata.labels[component] ?? '';
-    const kind = kinds[own];
+    const isOfCluster = clusterOfMember(own) !== sharedCluster;
+    const kind = isOfCluster ? 'postgres' : kinds[own];
     if (kind === undefined) return undefined;
     const service = kind === 'service' ? own : kind;
+    const nameIfAlone = isOfCluster ? own : service;
     const name = this.processOf(pod);
     const isAlone = pods.filter(({ metadata }) => metadata.labels[component] === own).length === 1;
     return {
-      name: isAlone && !/-([2-9]|\d\d)$/.test(name) ? service : name,
+      name: isAlone && !/-([2-9]|\d\d)$/.test(name) ? nameIfAlone : name,
       kind,
       service,
       canPause: pausable.includes(kind),

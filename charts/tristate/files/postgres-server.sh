@@ -7,13 +7,15 @@
 # replica, and is cloned if necessary. A crashed primary waits for a promotion. A former primary is cloned
 # again.
 #
-#   MEMBER             postgres-2
+#   MEMBER             postgres-2, or account-postgres-2 in the cluster `account`
 #   MEMBERS            postgres-1=HOST:PORT,postgres-2=HOST:PORT; empty for a single server
 #   DATABASE_FAILOVER  HOST:PORT
 #   SECRETS            folder of the mounted secrets; default: /run/tristate
 #
 # The file `databases` beside this script lists the databases (`orders inventory`). Each one belongs to a role
 # with the same name. When the list or a password changes, the primary updates its roles without a restart.
+#
+# A change of this file reaches a running server only with another `tristate/script` in templates/postgres.yaml.
 set -u -o pipefail
 
 readonly folder=${PGDATA:?}
@@ -311,7 +313,8 @@ run_server() {
 # Before the pod is stopped, a primary has a replica promoted, and waits for it. The caller limits the time: when the
 # whole shop is stopped, there is no successor.
 hand_over() {
-  local answer ends_at=$((SECONDS + $1))
+  local answer route=failover ends_at=$((SECONDS + $1))
+  [[ $MEMBER != *-postgres-* ]] || route+="?cluster=${MEMBER%-postgres-*}"
   while true; do
     # The drain of a node can also stop the active database failover. Another instance then knows nothing of the command.
     if read_record; then
@@ -319,7 +322,7 @@ hand_over() {
       touch "$leaving"
       complain 'hands over to a replica'
       # Reading the record may have used up the time, and `timeout 0` would wait forever.
-      answer=$(ask_failover "$((ends_at > SECONDS ? ends_at - SECONDS : 1))" POST failover '{}')
+      answer=$(ask_failover "$((ends_at > SECONDS ? ends_at - SECONDS : 1))" POST "$route" '{}')
       tail -n 1 <<<"$answer"
       [[ $answer != HTTP/1.?' 200'* ]] || break
     fi

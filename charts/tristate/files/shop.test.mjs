@@ -8,6 +8,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 
 const url = process.env.SHOP_URL;
 const adminToken = readFileSync(process.env.ADMIN_TOKEN_FILE, 'utf8').trim();
+/** The clusters of the layout `separate`, if they have replicas. */
+const clusterNames = process.env.POSTGRES_CLUSTERS?.split(' ') ?? [];
 const openDeadlineMs = 120_000;
 const outcomeDeadlineMs = 30_000;
 
@@ -74,6 +76,14 @@ describe('the shop', () => {
         ({ body: order } = await callUntilOpen('GET', `/api/orders/${order.id}`, { token }));
       }
       assert.equal(order.status, 'CONFIRMED');
+    });
+  }
+
+  for (const name of clusterNames) {
+    it(`has a primary in the PostgreSQL cluster ${name}`, async () => {
+      const answer = await callUntilOpen('GET', '/control/database/clusters', { token: adminToken });
+      const cluster = answer.body.clusters?.find((one) => one.name === name);
+      assert.match(cluster?.primary ?? '', new RegExp(`^${name}-postgres-`), JSON.stringify(answer.body));
     });
   }
 

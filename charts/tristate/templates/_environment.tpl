@@ -116,22 +116,36 @@ Environment of a process, in the order of tools/launcher/services.ts; a test com
 {{- if and (or (eq .service "monolith") (include "tristate.collectorPorts" .root)) $values.console.publicUrl -}}
 {{- $plain = append $plain (list "TRISTATE_CONSOLE_URL" $values.console.publicUrl) -}}
 {{- end -}}
+{{- $allMembers := include "tristate.databaseMembers" (dict "root" .root "components" (keys .root.clusters | sortAlpha)) -}}
 {{- if $database -}}
-{{- $plain = append $plain (list "TRISTATE_DATABASE_URL" (printf "postgres://%s@%s/%s%s" $role (include "tristate.databaseAddress" .root) $database (include "tristate.databaseTls" .root))) -}}
+{{- /* The database failover connects to all clusters. */ -}}
+{{- $databases := ternary (include "tristate.databases" .root | splitList " ") (include "tristate.databasesOf" . | splitList ",") (eq $role "failover") -}}
+{{- $servers := include "tristate.serversOf" (dict "root" .root "database" (first $databases)) | fromJson -}}
+{{- $plain = append $plain (list "TRISTATE_DATABASE_URL" (printf "postgres://%s@%s/%s%s" $role $servers.address $database (include "tristate.databaseTls" .root))) -}}
 {{- $plain = append $plain (list "TRISTATE_DATABASE_PASSWORD_FILE" (printf "/run/tristate/database/%s" $passwordFile)) -}}
 {{- with $contexts -}}
 {{- $plain = append $plain (list "TRISTATE_DATABASE_CONTEXTS" .) -}}
 {{- end -}}
 {{- $plain = append $plain (list "TRISTATE_DATABASE_POOL_SIZE" ($poolSize | int | toString)) -}}
-{{- $plain = append $plain (list "TRISTATE_DATABASE_MEMBERS" (include "tristate.databaseMembers" .root)) -}}
-{{- if and (not $values.postgres.enabled) $values.postgres.external.readHost -}}
-{{- $plain = append $plain (list "TRISTATE_DATABASE_READ_ADDRESS" (printf "%s:%d" $values.postgres.external.readHost (int $values.postgres.external.readPort))) -}}
+{{- if eq $role "failover" -}}
+{{- $plain = append $plain (list "TRISTATE_DATABASE_MEMBERS" $allMembers) -}}
+{{- else if and $contexts $servers.cluster -}}
+{{- $plain = append $plain (list "TRISTATE_DATABASE_MEMBERS" "") -}}
+{{- $plain = append $plain (list "TRISTATE_DATABASE_SERVERS" (include "tristate.serversByDatabase" (dict "root" .root "databases" $databases))) -}}
+{{- else -}}
+{{- $plain = append $plain (list "TRISTATE_DATABASE_MEMBERS" $servers.members) -}}
+{{- with $servers.readAddress -}}
+{{- $plain = append $plain (list "TRISTATE_DATABASE_READ_ADDRESS" .) -}}
+{{- end -}}
+{{- with $servers.cluster -}}
+{{- $plain = append $plain (list "TRISTATE_DATABASE_CLUSTER" .) -}}
+{{- end -}}
 {{- end -}}
 {{- $plain = append $plain (list "TRISTATE_DATABASE_MAX_REPLICA_LAG_MS" ($values.postgres.maxReplicaLagMs | int | toString)) -}}
 {{- end -}}
 {{- if and (eq .service "database-failover") (include "tristate.isReplicated" .root) -}}
 {{- $plain = append $plain (list "TRISTATE_CLUSTER_RECORD" "/var/lib/tristate/cluster.json") -}}
-{{- $plain = append $plain (list "TRISTATE_REPLICATION_MEMBERS" (include "tristate.databaseMembers" .root)) -}}
+{{- $plain = append $plain (list "TRISTATE_REPLICATION_MEMBERS" $allMembers) -}}
 {{- $plain = append $plain (list "TRISTATE_DATABASE_SYNCHRONOUS" $values.postgres.synchronous) -}}
 {{- $plain = append $plain (list "TRISTATE_DATABASE_FAILOVER" $values.postgres.failover) -}}
 {{- $plain = append $plain (list "TRISTATE_DATABASE_PATIENCE" ($values.postgres.patience | toString)) -}}

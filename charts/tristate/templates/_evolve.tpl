@@ -13,7 +13,10 @@ The stage of a shop and the databases of its contexts, as JSON:
 {{- dict "stage" (int .stage.number) "databases" $databases | toJson -}}
 {{- end -}}
 
-{{/* The same of the installed release, from the variables of its services; {} without access to the cluster. Takes $. */}}
+{{/*
+The same of the installed release, from the variables of its services, and "hasSeveralClusters" if it has; {} without
+access to the cluster. Takes $.
+*/}}
 {{- define "tristate.installedData" -}}
 {{- $data := dict -}}
 {{- range $context, $service := dict "account" "account" "inventory" "inventory" "orders" "order" -}}
@@ -26,6 +29,9 @@ The stage of a shop and the databases of its contexts, as JSON:
 {{- $listed := regexFind (printf "%s=[^;]+" $context) (get . "TRISTATE_DATABASE_CONTEXTS") | trimPrefix (print $context "=") -}}
 {{- $names := $listed | default (.TRISTATE_DATABASE_URL | splitList "?" | first | base) | splitList "," -}}
 {{- $data = merge $data (dict "stage" (int .TRISTATE_STAGE) "databases" (dict $context $names)) -}}
+{{- if or .TRISTATE_DATABASE_CLUSTER .TRISTATE_DATABASE_SERVERS -}}
+{{- $_ := set $data "hasSeveralClusters" true -}}
+{{- end -}}
 {{- end -}}
 {{- end -}}
 {{- toJson $data -}}
@@ -51,6 +57,11 @@ The stage of a shop and the databases of its contexts, as JSON:
 {{- end -}}
 {{- if and (gt (int .from.stage) (int .to.stage)) (not (deepEqual .from.databases .to.databases)) -}}
 {{- fail (printf "evolve.enabled is true, but data cannot move back from stage %d to stage %d: set evolve.enabled to false to open the databases of stage %[2]d as they are" (int .from.stage) (int .to.stage)) -}}
+{{- end -}}
+{{- $crossesServers := or .from.hasSeveralClusters (include "tristate.isSeparate" .root) $values.postgres.external.databases -}}
+{{- if and $crossesServers (not (deepEqual .from.databases .to.databases)) -}}
+{{- $advice := ternary "keep the stage, or set evolve.enabled to false to begin the new stage without customers and orders" "keep all databases in their cluster, with postgres.layout=shared and without postgres.external.databases" (hasKey .from "hasSeveralClusters") -}}
+{{- fail (printf "evolve.enabled is true, but its Job copies only within one PostgreSQL cluster, and the data of stage %d would move to other servers at stage %d: %s" (int .from.stage) (int .to.stage) $advice) -}}
 {{- end -}}
 {{- $leavesNode := and (eq (int .from.stage) 1) (eq $values.postgres.placement "apart") (eq (int $values.postgres.replicas) 0) -}}
 {{- if and $leavesNode $values.postgres.enabled (not $values.persistence.enabled) -}}

@@ -32,7 +32,52 @@ persistence.storageClass is {{ $wanted.storageClass | quote }}, but release {{ .
 {{- end -}}
 
 {{/*
-The same for the size of other volumes. Takes (dict "root" $ "installed" STATEFULSET "key" KEY), with a key of
+The objects of this release's PostgreSQL clusters by their component, one of each, as JSON. Takes (dict "root" $ "found"
+LIST), with the StatefulSets or the PersistentVolumeClaims of the namespace.
+*/}}
+{{- define "tristate.ofClusters" -}}
+{{- $objects := dict -}}
+{{- range $object := dig "items" list .found -}}
+{{- $labels := dig "metadata" "labels" dict $object -}}
+{{- $component := get $labels "app.kubernetes.io/component" -}}
+{{- $isOfRelease := and (eq (get $labels "app.kubernetes.io/instance") $.root.Release.Name) (eq (get $labels "app.kubernetes.io/name") (include "tristate.nameLabel" $.root)) -}}
+{{- $isService := hasKey (include "tristate.variablesOf" $object | fromJson) "TRISTATE_SERVICE" -}}
+{{- if and $isOfRelease (regexMatch "(^|-)postgres$" $component) (not $isService) -}}
+{{- $_ := set $objects $component $object -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $objects -}}
+{{- end -}}
+
+{{/*
+Reason why the clusters of the values would hide or delete data, or nothing. Takes (dict "root" $ "volumes" MAP), with the
+volumes that a removed release of this name has left, by their component.
+*/}}
+{{- define "tristate.clusterRefusal" -}}
+{{- $root := .root -}}
+{{- $release := $root.Release.Name -}}
+{{- $wanted := ternary "shared" "separate" (hasKey $root.clusters "postgres") -}}
+{{- $former := $root.installedClusters | default .volumes -}}
+{{- $layout := ternary "shared" "separate" (hasKey $former "postgres") -}}
+{{- $keep := ternary "set postgres.layout to shared" "set postgres.layout to separate at a stage from 8 on" (eq $layout "shared") -}}
+{{- $removed := list -}}
+{{- range $component, $statefulSet := $root.installedClusters -}}
+{{- $keepsVolumes := eq (dig "spec" "persistentVolumeClaimRetentionPolicy" "whenDeleted" "" $statefulSet) "Retain" -}}
+{{- if not (or (hasKey $root.clusters $component) (and $keepsVolumes $statefulSet.spec.volumeClaimTemplates)) -}}
+{{- $removed = append $removed $statefulSet.metadata.name -}}
+{{- end -}}
+{{- end -}}
+{{- if and $root.installedClusters (ne $layout $wanted) -}}
+release {{ $release }} has its data in the layout {{ $layout }}, and the servers of the layout {{ $wanted }} would start empty: {{ $keep }}, or install a second release for a new shop in the layout {{ $wanted }} (docs/upgrading.md)
+{{- else if and $former (ne $layout $wanted) -}}
+an earlier release {{ $release }} has left volumes with data in the layout {{ $layout }}, and the servers of the layout {{ $wanted }} would start empty: {{ $keep }}, choose another release name, or delete the volumes with `kubectl delete pvc --selector app.kubernetes.io/instance={{ $release }}`
+{{- else if $removed -}}
+this upgrade would remove PostgreSQL clusters together with their data, because they have no volumes that outlive them (persistence.enabled and persistence.retainOnUninstall): keep the stage and the services that use them, or give up the data with `kubectl delete statefulset {{ join " " $removed }}`
+{{- end -}}
+{{- end -}}
+
+{{/*
+As tristate.volumeRefusal, for the size of other volumes. Takes (dict "root" $ "installed" STATEFULSET "key" KEY), with a key of
 `persistence`.
 */}}
 {{- define "tristate.sizeRefusal" -}}

@@ -13,6 +13,9 @@ the same rules. Takes (dict "root" $ "machine" NAME "resources" MAP).
 {{- $isShared := and $values.postgres.enabled (eq $values.postgres.placement "beside") (has .machine (list "monolith" "postgres")) -}}
 {{- $machine := ternary "monolith" .machine $isShared -}}
 {{- $cores := ternary 0 $values.machines.cpu (has $machine (list "control-plane" "database-failover" "store")) -}}
+{{- if and (hasKey .root.clusters $machine) (not $isShared) -}}
+{{- $cores = dig "postgres" $cores $values.machines.overrides -}}
+{{- end -}}
 {{- $limit := include "tristate.millicores" (dig $machine $cores $values.machines.overrides) | int -}}
 {{- $resources := deepCopy (.resources | default dict) -}}
 {{- if gt $limit 0 -}}
@@ -29,7 +32,7 @@ the same rules. Takes (dict "root" $ "machine" NAME "resources" MAP).
 {{- end -}}
 
 {{- define "tristate.checkMachines" -}}
-{{- $known := concat (keys .Values.services | sortAlpha) (list "postgres" "redis" "nginx" "store") -}}
+{{- $known := concat (keys .Values.services | sortAlpha) (list "postgres" "redis" "nginx" "store") (keys .clusters | sortAlpha) | uniq -}}
 {{- $sizes := dict "cpu" .Values.machines.cpu -}}
 {{- range $name, $cores := .Values.machines.overrides -}}
 {{- $service := regexReplaceAll "-[0-9]+$" $name "" -}}

@@ -61,7 +61,7 @@ Nodes of a workload. Its instances prefer different ones: the spread constraint 
 capacity of a node. PostgreSQL follows postgres.placement. Takes (dict "root" $ "component" NAME).
 */}}
 {{- define "tristate.affinity" -}}
-{{- $isPostgres := eq .component "postgres" -}}
+{{- $isPostgres := hasKey .root.clusters .component -}}
 {{- if and $isPostgres (eq .root.Values.postgres.placement "beside") -}}
 podAffinity:
   requiredDuringSchedulingIgnoredDuringExecution:
@@ -88,7 +88,7 @@ podAntiAffinity:
           matchLabels:
             {{- include "tristate.selector" (dict "root" .root "component" "") | nindent 12 }}
           matchExpressions:
-            - { key: app.kubernetes.io/component, operator: NotIn, values: [postgres] }
+            - { key: app.kubernetes.io/component, operator: NotIn, values: [{{ .component }}] }
     {{- end }}
 {{- else -}}
 {}

@@ -113,32 +113,6 @@ addresses of all instances, and stays the same when their number changes.
 {{- join ";" $upstreams -}}
 {{- end -}}
 
-{{/* Whether each database has a PostgreSQL cluster of its own. A monolith with one database always has one cluster. */}}
-{{- define "tristate.isSeparate" -}}
-{{- if and (eq .Values.postgres.layout "separate") (or .Values.postgres.split (eq (int .Values.services.monolith.replicas) 0)) -}}yes{{- end -}}
-{{- end -}}
-
-{{/* postgres-1=HOST:PORT,postgres-2=HOST:PORT; empty for a single server. */}}
-{{- define "tristate.databaseMembers" -}}
-{{- $root := . -}}
-{{- if and .Values.postgres.enabled (gt (int .Values.postgres.replicas) 0) -}}
-{{- $members := list -}}
-{{- range $index := untilStep 1 (add 2 (int .Values.postgres.replicas) | int) 1 -}}
-{{- $members = append $members (printf "postgres-%d=%s:5432" (int $index) (include "tristate.copyHost" (dict "root" $root "service" "postgres" "index" $index))) -}}
-{{- end -}}
-{{- join "," $members -}}
-{{- end -}}
-{{- end -}}
-
-{{/* HOST:PORT of the database, or of its first server. */}}
-{{- define "tristate.databaseAddress" -}}
-{{- if .Values.postgres.enabled -}}
-{{ include "tristate.copyHost" (dict "root" . "service" "postgres" "index" 1) }}:5432
-{{- else -}}
-{{ .Values.postgres.external.host }}:{{ .Values.postgres.external.port }}
-{{- end -}}
-{{- end -}}
-
 {{/* Parameters of a connection string for postgres.external.tls: ?sslmode=verify-full&sslrootcert=FILE */}}
 {{- define "tristate.databaseTls" -}}
 {{- $tls := .Values.postgres.external.tls -}}
@@ -195,11 +169,6 @@ account={{ $values.services.account.database }};inventory={{ $values.services.in
 {{- end -}}
 {{- end -}}
 {{- $databases | uniq | join " " -}}
-{{- end -}}
-
-{{/* Whether PostgreSQL has replicas that the database failover can promote. */}}
-{{- define "tristate.isReplicated" -}}
-{{- if include "tristate.databaseMembers" . -}}yes{{- end -}}
 {{- end -}}
 
 {{- define "tristate.redisUrl" -}}

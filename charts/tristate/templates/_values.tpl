@@ -1,7 +1,8 @@
 {{/*
 Brings .Values into the one form that the templates read: without blanks, with current names, with texts where Kubernetes
-wants texts, and with the global values applied. It also sets .podSettings, which has `pods` with the overrides of each
-workload. Every template begins with this, since Helm promises no order among them.
+wants texts, and with the global values applied. It also sets .clusters (see _clusters.tpl), .installedClusters, and
+.podSettings, which has `pods` with the overrides of each workload. Every template begins with this, since Helm promises
+no order among them.
 */}}
 {{- define "tristate.prepareValues" -}}
 {{- if not (hasKey . "podSettings") -}}
@@ -10,7 +11,10 @@ workload. Every template begins with this, since Helm promises no order among th
 {{- include "tristate.fillBlanks" (dict "values" .Values "defaults" $defaults.values "removable" $defaults.removable "at" "") -}}
 {{- include "tristate.adoptFormerValues" . -}}
 {{- include "tristate.convertToTexts" .Values -}}
-{{- $postgres := lookup "apps/v1" "StatefulSet" .Release.Namespace (printf "%s-postgres" (include "tristate.fullname" .)) | default dict -}}
+{{- $_ := set . "clusters" (include "tristate.clusters" . | fromJson) -}}
+{{- $found := lookup "apps/v1" "StatefulSet" .Release.Namespace "" | default dict -}}
+{{- $_ = set . "installedClusters" (include "tristate.ofClusters" (dict "root" . "found" $found) | fromJson) -}}
+{{- $postgres := values .installedClusters | first | default dict -}}
 {{- include "tristate.applyGlobals" (dict "values" .Values "postgres" $postgres) -}}
 {{- $pods := .Values.pods -}}
 {{- if eq $pods.userIds "auto" -}}
@@ -23,6 +27,9 @@ workload. Every template begins with this, since Helm promises no order among th
 {{- with get $pods.overrides $workload -}}
 {{- $_ := set $settings $workload (mergeOverwrite (deepCopy $common) .) -}}
 {{- end -}}
+{{- end -}}
+{{- range $component := without (keys .clusters) "postgres" -}}
+{{- $_ := set $settings $component (mergeOverwrite (deepCopy $settings.postgres) (get $pods.overrides $component | default dict)) -}}
 {{- end -}}
 {{- $_ := set . "podSettings" $settings -}}
 {{- end -}}

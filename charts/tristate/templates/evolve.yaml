@@ -51,8 +51,8 @@ spec:
               {{- include "tristate.selector" (dict "root" . "component" "postgres") | nindent 14 }}
       {{- end }}
 {{- end }}
-{{- $members := regexReplaceAll "postgres-[0-9]+=" (include "tristate.databaseMembers" .) "" }}
-{{- $servers := $members | default (include "tristate.databaseAddress" .) | splitList "," }}
+{{- $cluster := include "tristate.serversOf" (dict "root" . "database" (first $to.databases.account)) | fromJson }}
+{{- $servers := regexReplaceAll "postgres-[0-9]+=" $cluster.members "" | default $cluster.address | splitList "," }}
 {{- $plan := dict "from" $from.databases "to" $to.databases "toStage" $to.stage "servers" $servers "create" $created }}
 {{- $_ := set $plan "urlParameters" (include "tristate.databaseTls" . | trimPrefix "?") }}
 {{- $_ = set $plan "passwordFolder" "/run/tristate/database" }}

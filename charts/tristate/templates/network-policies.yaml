@@ -63,7 +63,12 @@ spec:
               {{- include "tristate.selector" (dict "root" . "component" "") | nindent 14 }}
     {{- if not $hasDatabase }}
     - ports:
-        {{- range $port := list .Values.postgres.external.port .Values.postgres.external.readPort | uniq }}
+        {{- $ports := list }}
+        {{- range $database := include "tristate.databases" . | splitList " " }}
+        {{- $server := include "tristate.externalServer" (dict "root" $root "database" $database) | fromJson }}
+        {{- $ports = concat $ports (list (int $server.port) (int $server.readPort)) }}
+        {{- end }}
+        {{- range $port := uniq $ports }}
         - { protocol: TCP, port: {{ $port }} }
         {{- end }}
     {{- end }}
@@ -177,18 +182,18 @@ spec:
       ports:
         - { protocol: TCP, port: 8080 }
 {{- end }}
-{{- if $hasDatabase }}
+{{- range $component, $databases := .clusters }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: {{ $fullname }}-postgres
+  name: {{ $fullname }}-{{ $component }}
   labels:
-    {{- include "tristate.labels" (dict "root" . "component" "postgres") | nindent 4 }}
+    {{- include "tristate.labels" (dict "root" $root "component" $component) | nindent 4 }}
 spec:
   podSelector:
     matchLabels:
-      {{- include "tristate.selector" (dict "root" . "component" "postgres") | nindent 6 }}
+      {{- include "tristate.selector" (dict "root" $root "component" $component) | nindent 6 }}
   policyTypes: [Ingress, Egress]
   ingress:
     - ports:
@@ -196,9 +201,13 @@ spec:
       from:
         - podSelector:
             matchLabels:
-              {{- include "tristate.selector" (dict "root" . "component" "") | nindent 14 }}
+              {{- include "tristate.selector" (dict "root" $root "component" "") | nindent 14 }}
             matchExpressions:
+              {{- if include "tristate.isSeparate" $root }}
+              - { key: app.kubernetes.io/component, operator: In, values: {{ include "tristate.clientsOf" (dict "root" $root "database" (first $databases)) }} }
+              {{- else }}
               - { key: app.kubernetes.io/component, operator: NotIn, values: [redis, front-door, console, load, traffic, test] }
+              {{- end }}
   egress:
     # Replicas stream from the primary, and every server reads its role from the database failover.
     - ports:
@@ -206,13 +215,13 @@ spec:
       to:
         - podSelector:
             matchLabels:
-              {{- include "tristate.selector" (dict "root" . "component" "postgres") | nindent 14 }}
+              {{- include "tristate.selector" (dict "root" $root "component" $component) | nindent 14 }}
     - ports:
         - { protocol: TCP, port: 8080 }
       to:
         - podSelector:
             matchLabels:
-              {{- include "tristate.selector" (dict "root" . "component" "database-failover") | nindent 14 }}
+              {{- include "tristate.selector" (dict "root" $root "component" "database-failover") | nindent 14 }}
 {{- end }}
 {{- if gt (int .Values.store.replicas) 0 }}
 ---

@@ -1,7 +1,26 @@
 {{- include "tristate.prepareValues" . -}}
-{{- if .Values.postgres.enabled }}
-{{- $context := dict "root" . "component" "postgres" }}
-{{- $name := printf "%s-postgres" (include "tristate.fullname" .) }}
+{{- /*
+Tools that only render the chart, such as Argo CD, need secrets.existingKeys, and validation.yaml cannot see their installed
+layout. Kubernetes refuses a change of this object instead, and its sync wave comes before that of all others.
+*/}}
+{{- if and .clusters .Values.secrets.existingKeys }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ include "tristate.fullname" . }}-layout
+  labels:
+    {{- include "tristate.labels" (dict "root" . "component" "") | nindent 4 }}
+  annotations:
+    argocd.argoproj.io/sync-wave: "-1"
+immutable: true
+data:
+  layout: {{ ternary "shared" "separate" (hasKey .clusters "postgres") }}
+{{- end }}
+{{- range $component, $databases := .clusters }}
+{{- with $ }}
+{{- $context := dict "root" . "component" $component }}
+{{- $name := include "tristate.statefulSetName" (dict "root" . "service" $component) }}
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -11,7 +30,7 @@ metadata:
     {{- include "tristate.labels" $context | nindent 4 }}
 data:
   # A file instead of environment variables: a stage with more databases does not restart the servers.
-  databases: {{ include "tristate.databases" . | quote }}
+  databases: {{ join " " $databases | quote }}
   server.sh: |
     {{- .Files.Get "files/postgres-server.sh" | nindent 4 }}
 ---
@@ -53,7 +72,11 @@ spec:
       labels:
         {{- include "tristate.podLabels" $context | nindent 8 }}
       annotations:
-        tristate/script: {{ .Files.Get "files/postgres-server.sh" | sha256sum | trunc 16 }}
+        {{- /*
+        The revision of server.sh. Another text restarts all servers, and a single one without a volume loses its data.
+        So change it only if running servers need the new script.
+        */}}
+        tristate/script: 343d5feb7897a78e
         {{- with include "tristate.podAnnotations" $context }}
         {{- . | nindent 8 }}
         {{- end }}
@@ -77,9 +100,9 @@ spec:
                 fieldRef:
                   fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
             - name: MEMBER
-              value: postgres-$(POD_INDEX)
+              value: {{ $component }}-$(POD_INDEX)
             - name: MEMBERS
-              value: {{ include "tristate.databaseMembers" . | quote }}
+              value: {{ include "tristate.databaseMembers" (dict "root" . "components" (list $component)) | quote }}
             - name: DATABASE_FAILOVER
               value: {{ include "tristate.fullname" . }}-database-failover:8080
             - name: PGDATA
@@ -100,7 +123,7 @@ spec:
                 command: [bash, /run/tristate/postgres/server.sh, hand-over, {{ div .Values.pods.terminationGracePeriodSeconds 2 | quote }}]
           {{- end }}
           resources:
-            {{- include "tristate.machineResources" (dict "root" $ "machine" "postgres" "resources" .Values.resources.postgres) | nindent 12 }}
+            {{- include "tristate.machineResources" (dict "root" $ "machine" $component "resources" .Values.resources.postgres) | nindent 12 }}
           securityContext:
             {{- include "tristate.containerSecurity" . | nindent 12 }}
           volumeMounts:
@@ -173,5 +196,6 @@ spec:
   selector:
     matchLabels:
       {{- include "tristate.selector" $context | nindent 6 }}
+{{- end }}
 {{- end }}
 {{- end }}

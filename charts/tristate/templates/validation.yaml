@@ -62,10 +62,19 @@
 {{- if .Values.postgres.external.host -}}
 {{- fail "postgres.external.host is set, but postgres.enabled is true: set postgres.enabled to false to use that database" -}}
 {{- end -}}
-{{- else -}}
-{{- if not .Values.postgres.external.host -}}
-{{- fail "postgres.enabled is false: set postgres.external.host to the name of your PostgreSQL server" -}}
+{{- if .Values.postgres.external.databases -}}
+{{- fail "postgres.external.databases is set, but postgres.enabled is true: set postgres.enabled to false to use those databases" -}}
 {{- end -}}
+{{- if and (eq .Values.postgres.placement "beside") (include "tristate.isSeparate" .) -}}
+{{- fail "postgres.placement is beside, but with postgres.layout=separate each database has its own machines: set postgres.placement to apart" -}}
+{{- end -}}
+{{- range $component, $_ := .clusters -}}
+{{- if hasKey $services $component -}}
+{{- fail (printf "services.%s has the name of a PostgreSQL cluster: give the service another name" $component) -}}
+{{- end -}}
+{{- end -}}
+{{- else -}}
+{{- include "tristate.checkExternalDatabases" . -}}
 {{- if not .Values.secrets.existingDatabase -}}
 {{- range $role := splitList " " (include "tristate.databases" .) -}}
 {{- if not (hasKey $.Values.postgres.external.credentials $role) -}}
@@ -110,7 +119,15 @@
 {{- fail "pods.preStopSeconds must be below pods.terminationGracePeriodSeconds: otherwise pods are killed while they serve requests" -}}
 {{- end -}}
 {{- if .Values.postgres.enabled -}}
-{{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace (printf "%s-postgres" (include "tristate.fullname" .)) | default dict -}}
+{{- $installed := values .installedClusters | first | default dict -}}
+{{- $volumes := dict -}}
+{{- if and .Values.persistence.enabled (not $installed) -}}
+{{- $found := lookup "v1" "PersistentVolumeClaim" .Release.Namespace "" | default dict -}}
+{{- $volumes = include "tristate.ofClusters" (dict "root" . "found" $found) | fromJson -}}
+{{- end -}}
+{{- with include "tristate.clusterRefusal" (dict "root" . "volumes" $volumes) -}}
+{{- fail . -}}
+{{- end -}}
 {{- with include "tristate.volumeRefusal" (dict "root" . "installed" $installed) -}}
 {{- fail . -}}
 {{- end -}}

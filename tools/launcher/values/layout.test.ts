@@ -1,9 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
+import { chartFolder } from '../repository.js';
 import { mergeValues, readValues, type Values } from '../topology.js';
 import { layoutOf } from './layout.js';
 import { noticesWithoutEffect } from './without-effect.js';
-
-const chartFolder = 'charts/tristate';
 
 function separateAt(stage: number): Values {
   const values = { ...readValues(chartFolder, stage) };

@@ -41,6 +41,10 @@ spec:
           value: {{ include "tristate.url" . }}
         - name: ADMIN_TOKEN_FILE
           value: /run/tristate/secrets/admin-token
+        {{- if and (include "tristate.isSeparate" .) (include "tristate.isReplicated" .) }}
+        - name: POSTGRES_CLUSTERS
+          value: {{ include "tristate.databases" . | replace "_" "-" | quote }}
+        {{- end }}
       resources:
         {{- toYaml .Values.resources.frontDoor | nindent 8 }}
       securityContext:

@@ -73,8 +73,8 @@ export class FailoverController {
         this.failover.renewed(epoch, askedAtMs);
         if (epoch === this.record.epoch && this.record.phase !== 'failing-over')
           this.trouble = { sinceMs: nowMs(), why: 'the primary was lost' };
-        this.tick();
       },
+      idle: () => this.tick(),
     };
     this.keeper = new LeaseKeeper(book, nowMs, logger, timings.renewMs / patience);
   }

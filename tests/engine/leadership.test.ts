@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { InjectedFault, noFailpoints, type Failpoints } from '#service-kit/faults/failpoints.js';
 import type { Database, Sql, Statement } from '#database/postgres/database.js';
+import { systemClock } from '#transactions/runtime/clock.js';
 import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
 import { Leadership, leaseMs, renewMs } from '#services/coordinator/adapters/leadership.js';
 import { GroupCommitLog } from '#services/coordinator/adapters/transaction-log.js';
@@ -18,7 +19,7 @@ jest.setTimeout(60_000);
 
 const deadlineMs = 30_000;
 
-/** Database connection of a process that can be paused as by SIGSTOP. Its statements read the test's clock. */
+/** Database connection of a process that can be paused as by SIGSTOP. */
 class PausableSql implements Sql {
   private goOn: Promise<void> = Promise.resolve();
   private running: Promise<unknown> = Promise.resolve();
@@ -40,8 +41,7 @@ class PausableSql implements Sql {
 
   async run<Row>(statement: Statement<Row>, values: readonly unknown[]): Promise<Row[]> {
     await this.goOn;
-    const text = statement.text.replaceAll('clock_timestamp()', '(SELECT now FROM coordinator.test_clock)');
-    const rows = this.sql.run<Row>({ ...statement, text }, values);
+    const rows = this.sql.run<Row>(statement, values);
     this.running = rows;
     return rows.finally(() => (this.completed += 1));
   }
@@ -58,14 +58,12 @@ describe('the leadership of the coordinators', () => {
   let postgres: PostgresForTest;
   let database: Database;
   let candidates: Candidate[];
+  /** The monotonic clock of all candidates. Only the tests advance it. */
+  let nowMs = 0;
 
   beforeAll(async () => {
     postgres = newPostgresForTest();
     database = await postgres.open('coordinator', ['coordinator']);
-    await database.run(
-      { name: 'new-clock', text: 'CREATE TABLE coordinator.test_clock AS SELECT now()' },
-      [],
-    );
   });
   beforeEach(() => {
     candidates = [];
@@ -78,10 +76,17 @@ describe('the leadership of the coordinators', () => {
   });
   afterAll(() => postgres.remove());
 
-  const advanceClock = (ms: number): Promise<unknown> =>
+  const advanceClock = (ms: number): void => {
+    nowMs += ms;
+  };
+  /** The latest renewal then looks as it would after a jump of the database's clock in the other direction. */
+  const shiftRenewal = (hours: number): Promise<unknown> =>
     database.run(
-      { name: 'advance-clock', text: "UPDATE coordinator.test_clock SET now = now + $1 * interval '1 ms'" },
-      [ms],
+      {
+        name: 'shift-renewal',
+        text: "UPDATE coordinator.leadership SET renewed_at = renewed_at + $1 * interval '1 hour'",
+      },
+      [hours],
     );
   const newCandidate = (processName: string, failpoints: Failpoints = noFailpoints): Candidate => {
     const sql = new PausableSql(database);
@@ -102,6 +107,7 @@ describe('the leadership of the coordinators', () => {
       failpoints,
       metrics: newMetricsForTest(),
       logger: silent,
+      clock: { ...systemClock, nowMs: () => nowMs },
     });
     const candidate = { leadership, sql, left };
     candidates.push(candidate);
@@ -125,8 +131,9 @@ describe('the leadership of the coordinators', () => {
     expect(term).toBeGreaterThan(0);
     await other.leadership.start();
     for (let lease = 0; lease < 2; lease += 1) {
-      await advanceClock(leaseMs);
-      await Promise.all([one.sql.nextRound(), other.sql.nextRound()]);
+      advanceClock(leaseMs);
+      await one.sql.nextRound();
+      await other.sql.nextRound();
     }
     expect([one.leadership.activeTerm, other.leadership.activeTerm]).toEqual([term, undefined]);
   });
@@ -143,11 +150,12 @@ describe('the leadership of the coordinators', () => {
     const term = await active(one);
     await other.leadership.start();
     await one.sql.pause();
-    await advanceClock(leaseMs);
+    await other.sql.nextRound();
+    advanceClock(leaseMs);
     await other.sql.nextRound();
     expect(other.leadership.activeTerm).toBeUndefined();
-    // The standby notices this with its next check, one interval later at most.
-    await advanceClock(2_000 - renewMs - leaseMs);
+    // The standby has seen the last renewal one interval later at most.
+    advanceClock(2_000 - renewMs - leaseMs);
     expect(await active(other)).toBe(term + 1);
 
     // The paused coordinator loses its term when it checks the lease.
@@ -156,6 +164,28 @@ describe('the leadership of the coordinators', () => {
     expect(one.left).toEqual([term]);
     expect(one.leadership.activeTerm).toBeUndefined();
     expect(other.leadership.activeTerm).toBe(term + 1);
+  });
+
+  it.each([8, -8])('lasts exactly one lease although its renewal is shifted by %d hours', async (hours) => {
+    const [one, other] = [newCandidate('one'), newCandidate('other')];
+    await one.leadership.start();
+    const term = await active(one);
+    await one.sql.pause();
+    await shiftRenewal(hours);
+    await other.leadership.start();
+    expect(other.leadership.activeTerm).toBeUndefined();
+    advanceClock(leaseMs + 1);
+    expect(await active(other)).toBe(term + 1);
+  });
+
+  it('returns at once to its holder after a restart with a corrected clock', async () => {
+    const [killed, restarted] = [newCandidate('one'), newCandidate('one')];
+    await killed.leadership.start();
+    const term = await active(killed);
+    await killed.sql.pause();
+    await shiftRenewal(8);
+    await restarted.leadership.start();
+    expect(restarted.leadership.activeTerm).toBe(term + 1);
   });
 
   it('passes at once when it is released, without waiting for the end of the lease', async () => {

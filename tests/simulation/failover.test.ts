@@ -51,7 +51,7 @@ function tellOf({ seed, synchronous }: FailoverRun, { broken, happened }: Failov
     : [...happened, `Broken by seed ${seed}, ${synchronous}: ${broken}`].join('\n');
 }
 
-describe('a primary, its replicas and two instances of the database failover with crashes, pauses, partitions and slow statements', () => {
+describe('a primary, its replicas and two instances of the database failover with crashes, pauses, partitions, jumps of clocks and slow statements', () => {
   it.each<SynchronousMode>(['flush', 'none'])(
     'with synchronous %s: never two primaries, nothing lost that must not be, and all is well in the end',
     (synchronous) => {
@@ -96,6 +96,18 @@ describe('a primary, its replicas and two instances of the database failover wit
     );
     expect(found).toBe(true);
   });
+
+  it.each(['wall-clock', 'first-sight'] as const)(
+    'detects the unsafe rule for the end of a lease: %s',
+    (leaseRule) => {
+      const found = seeds.some((seed) =>
+        runFailover({ seed, synchronous: 'none', faults: true, leaseRule }).broken?.includes(
+          'primary at once',
+        ),
+      );
+      expect(found).toBe(true);
+    },
+  );
 
   it('detects the bug: an instance forgets its promise not to take leadership', () => {
     class Unreliable extends Leadership {

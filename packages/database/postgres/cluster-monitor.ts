@@ -19,7 +19,7 @@ import { waitForStart } from './wait-for-start.js';
 
 /** Interval of the probes while requests read replicas, or while writes wait for a replica. */
 const beatMs = 250;
-/** Interval at other times. A lease lasts much longer, and a lost connection reports a crash at once. */
+/** Interval for the replicas at other times. A lost connection reports a crash at once. */
 const idleBeatMs = 1_000;
 /** Interval while no server accepts writes. */
 const urgentBeatMs = 100;
@@ -53,6 +53,7 @@ export class ClusterMonitor implements PrimarySource, Members {
   private readonly listeners: ((epoch: number) => void)[] = [];
   private readonly sharedDatabases: SharedClusterDatabase[] = [];
   private nextBeat: NodeJS.Timeout | undefined;
+  private nextPrimaryBeat: NodeJS.Timeout | undefined;
   private nextBeatAtMs = 0;
   private pauseMs = beatMs;
   /** Whether a request has read a replica since the latest probes. */
@@ -76,6 +77,7 @@ export class ClusterMonitor implements PrimarySource, Members {
     this.servers = config.members.map((member) => this.newServer(member));
     this.byName = new Map(this.servers.map((server) => [server.member.name, server]));
     this.goOnBeating();
+    this.goOnProbingPrimary();
   }
 
   current(): Primary | undefined {
@@ -142,6 +144,7 @@ export class ClusterMonitor implements PrimarySource, Members {
   async close(): Promise<void> {
     this.isClosed = true;
     clearTimeout(this.nextBeat);
+    clearTimeout(this.nextPrimaryBeat);
     clearTimeout(this.expiry);
     this.primary = undefined;
     this.readable = [];
@@ -184,6 +187,13 @@ export class ClusterMonitor implements PrimarySource, Members {
     else this.pauseMs = this.isRead || this.synchronous !== 'none' ? beatMs : idleBeatMs;
     this.isRead = false;
     this.beatAfter(untilSharedBeatMs(Date.now(), this.pauseMs));
+  }
+
+  /** The lease counts from an earlier probe, so rare probes of the primary would shorten it. */
+  private goOnProbingPrimary(): void {
+    if (this.pauseMs > beatMs) this.byName.get(this.primary?.name ?? '')?.probe.beat();
+    const pauseMs = untilSharedBeatMs(Date.now(), beatMs);
+    this.nextPrimaryBeat = setTimeout(() => this.goOnProbingPrimary(), pauseMs);
   }
 
   private beatAfter(pauseMs: number): void {

@@ -1,5 +1,6 @@
 import pg from 'pg';
 import { connectionOptions } from './connection-options.js';
+import { olderThan } from './older-than.js';
 import { destroySocket } from './server-pool.js';
 
 /** Time that a write may wait for a synchronous replica. Then it ends unconfirmed. */
@@ -15,7 +16,7 @@ const queryTimeoutMs = 2_000;
 export const cancelText = `
   SELECT count(pg_cancel_backend(pid)) FROM pg_stat_activity
   WHERE usename = current_user AND wait_event = 'SyncRep'
-    AND query_start < clock_timestamp() - interval '${synchronousWaitMs} milliseconds'`;
+    AND ${olderThan('query_start', `'${synchronousWaitMs} milliseconds'`)}`;
 
 /**
  * Ends long waits of one role on one server. It has its own connection, since waiting statements may occupy

@@ -1,10 +1,11 @@
 import pg from 'pg';
+import { LeaseWatch } from '#protocols/failover/lease-watch.js';
 import type { DatabaseMember } from '../config.js';
 import { connectionOptions } from './connection-options.js';
 import { cancelText } from './long-waits.js';
 import { parseLsn } from './position.js';
 import { destroySocket } from './server-pool.js';
-import type { ServerStatus } from './server-status.js';
+import type { Lease, ProbedPosition, ServerStatus } from './server-status.js';
 
 /** Timeout of a probe. The next one uses a new connection. */
 const answerTimeoutMs = 2_000;
@@ -14,6 +15,9 @@ const answerTimeoutMs = 2_000;
  */
 const connectTimeoutMs = { first: 1_000, max: 8_000 };
 const tooManyConnections = '53300';
+const undefinedTable = '42P01';
+/** Positions of a primary that are remembered: about two minutes. A replica with a larger lag has no known bound. */
+const maxPositions = 512;
 
 interface ServerProbeRow {
   in_recovery: boolean;
@@ -25,6 +29,8 @@ interface ServerProbeRow {
   renewed_at_ms: number;
   synchronous: string;
   synchronous_replicas: number;
+  /** The whole row, since the table of an earlier release lacks these columns. */
+  counted: { renewal?: number; seen_renewal?: number | null; duration_ms?: number } | null;
   began: [number, string][] | null;
 }
 
@@ -34,7 +40,7 @@ const probeText = `
          (extract(epoch FROM clock_timestamp()) * 1000)::float8 AS clock_ms,
          lease.epoch, lease.primary_name, lease.synchronous, lease.synchronous_replicas,
          (extract(epoch FROM lease.expires_at - clock_timestamp()) * 1000)::float8 AS left_ms,
-         (extract(epoch FROM lease.renewed_at) * 1000)::float8 AS renewed_at_ms,
+         (extract(epoch FROM lease.renewed_at) * 1000)::float8 AS renewed_at_ms, to_jsonb(lease) AS counted,
          (SELECT json_agg(json_build_array(epoch, began_at_lsn::text)) FROM epochs WHERE epoch > $1) AS began
   FROM (SELECT) AS here LEFT JOIN lease ON true`;
 
@@ -60,6 +66,11 @@ export class ServerProbe {
   private isConnected = false;
   private connectTimeoutMs = connectTimeoutMs.first;
   private closed = false;
+  private readonly watch = new LeaseWatch();
+  private readonly positions: ProbedPosition[] = [];
+  private latestLease: Lease | undefined;
+  /** Whether a database failover of an earlier release has renewed the lease, without counting. */
+  private isUncounted = false;
 
   constructor(private readonly parts: ServerProbeParts) {}
 
@@ -124,6 +135,7 @@ export class ServerProbe {
     } catch (error) {
       if (this.client !== client) return;
       // A server that responds with an error may, for example, have no lease yet.
+      if (error instanceof pg.DatabaseError && error.code === undefinedTable) this.watch.saw(0, sentAtMs);
       if (error instanceof pg.DatabaseError) this.parts.lost('refused');
       else this.drop(client, 'silent');
     }
@@ -139,20 +151,38 @@ export class ServerProbe {
 
   private reportStatus(row: ServerProbeRow, sentAtMs: number): void {
     const { member, heard } = this.parts;
-    const lease =
-      row.epoch === null
-        ? undefined
-        : {
-            epoch: row.epoch,
-            primaryName: row.primary_name,
-            leftMs: row.left_ms,
-            renewedAtMs: row.renewed_at_ms,
-            synchronous: row.synchronous,
-            synchronousReplicas: row.synchronous_replicas,
-          };
+    const { positions } = this;
     const { clock_ms: clockMs, in_recovery: inRecovery } = row;
+    const lease = this.leaseOf(row, sentAtMs);
+    const lsn = parseLsn(row.lsn);
+    if (inRecovery || lease?.epoch !== this.latestLease?.epoch) positions.length = 0;
+    if (!inRecovery && positions.push({ lsn, sentAtMs }) > maxPositions) positions.shift();
+    this.latestLease = lease;
     const starts = (row.began ?? []).map(([epoch, beganAt]) => [epoch, parseLsn(beganAt)] as const);
-    heard({ member: member.name, sentAtMs, clockMs, inRecovery, lsn: parseLsn(row.lsn), lease }, starts);
+    heard({ member: member.name, sentAtMs, clockMs, inRecovery, lsn, lease, positions }, starts);
+  }
+
+  /** Only a lease without counted renewals ends by the server's wall clock. */
+  private leaseOf(row: ServerProbeRow, sentAtMs: number): Lease | undefined {
+    const { epoch, renewed_at_ms: renewedAtMs } = row;
+    const { renewal = 0, seen_renewal: seenRenewal = null, duration_ms: durationMs = 0 } = row.counted ?? {};
+    this.watch.saw(renewal, sentAtMs);
+    if (epoch === null) return undefined;
+    if (renewal !== this.latestLease?.renewal) this.isUncounted = false;
+    else if (renewedAtMs !== this.latestLease.renewedAtMs) this.isUncounted = true;
+    const leftMs =
+      seenRenewal === null || this.isUncounted
+        ? row.left_ms
+        : this.watch.endOf({ epoch, renewal, seenRenewal, durationMs }) - sentAtMs;
+    return {
+      epoch,
+      primaryName: row.primary_name,
+      leftMs,
+      renewal,
+      renewedAtMs,
+      synchronous: row.synchronous,
+      synchronousReplicas: row.synchronous_replicas,
+    };
   }
 
   private drop(client: pg.Client, why: 'silent' | 'refused'): void {

@@ -10,10 +10,12 @@ function seen(member: string, { lease, ...rest }: Seen = {}): ServerStatus {
     clockMs: 50_000,
     inRecovery: member !== 'one',
     lsn: 100n,
+    positions: [],
     lease: {
       epoch: 1,
       primaryName: 'one',
       leftMs: 3_000,
+      renewal: 40,
       renewedAtMs: 49_900,
       synchronous: 'none',
       synchronousReplicas: 0,
@@ -68,10 +70,22 @@ describe('the maximum lag of a replica', () => {
   const primary = seen('one', { lsn: 900n });
   const { sentAtMs } = primary;
 
-  it('is the age of the last replayed renewal, and grows until the primary responds again', () => {
-    const replica = seen('two', { lease: { renewedAtMs: 47_000 } });
-    expect(maxLagMs(replica, primary, sentAtMs)).toBe(3_000);
-    expect(maxLagMs(replica, primary, sentAtMs + 800)).toBe(3_800);
+  it.each([50_000, 20_000, 80_000])(
+    'is the age of the last replayed position, and grows until the primary responds again; its clock shows %d',
+    (clockMs) => {
+      const positions = [
+        { lsn: 50n, sentAtMs: -2_250 },
+        { lsn: 100n, sentAtMs: -2_000 },
+        { lsn: 101n, sentAtMs: -1_750 },
+      ];
+      const probed = { ...primary, clockMs, positions };
+      expect(maxLagMs(seen('two'), probed, sentAtMs)).toBe(3_000);
+      expect(maxLagMs(seen('two'), probed, sentAtMs + 800)).toBe(3_800);
+    },
+  );
+
+  it('is infinite if the replica is behind all known positions', () => {
+    expect(maxLagMs(seen('two'), { ...primary, positions: [primary] }, sentAtMs)).toBe(Infinity);
   });
 
   it('is the time since the query of the primary, if the replica has replayed its complete log', () => {
@@ -90,6 +104,11 @@ describe('the lag of a replica', () => {
   it('is the age of the last replayed renewal, by the clock of the primary', () => {
     const replica = seen('two', { sentAtMs: 1_100, clockMs: 7, lease: { renewedAtMs: 47_000 } });
     expect(lagMsOf(replica, primary)).toBe(50_000 + 100 - 47_000 - 250);
+  });
+
+  it('follows from the missing renewals if the clock of the primary was set back', () => {
+    const replica = seen('two', { lease: { renewal: 18 } });
+    expect(lagMsOf(replica, { ...primary, clockMs: 20_000 })).toBe(5_000);
   });
 
   it('is zero if the replica has replayed the complete log', () => {

@@ -2,8 +2,10 @@
 export interface Lease {
   readonly epoch: number;
   readonly primaryName: string;
-  /** Remaining time by the server's own clock; negative after the lease has expired. */
+  /** Minimal remaining time, counted from the sending of the probe; negative if the lease may have expired. */
   readonly leftMs: number;
+  /** Number of the latest renewal; 0 in a row of an earlier release. */
+  readonly renewal: number;
   /** Epoch milliseconds by the primary's clock. */
   readonly renewedAtMs: number;
   readonly synchronous: string;
@@ -23,7 +25,12 @@ export interface ServerStatus {
   readonly lsn: bigint;
   /** Undefined before the database failover has written a lease. */
   readonly lease: Lease | undefined;
+  /** Recent positions of a primary, oldest first. The probe keeps this list current. */
+  readonly positions: readonly ProbedPosition[];
 }
+
+/** A primary's log had all commits before `sentAtMs` at this position. */
+export type ProbedPosition = Pick<ServerStatus, 'lsn' | 'sentAtMs'>;
 
 export interface Judgement {
   /** The latest epoch that any server has reported. */
@@ -36,6 +43,8 @@ export interface Judgement {
 
 /** Interval at which the database failover renews the lease: the lag of a replica is no more precise than this. */
 const renewMs = 250;
+/** Renewals that may follow each other without that interval. */
+const quickRenewals = 2;
 /** Time for which a silent primary is assumed to accept writes. */
 const maxSilenceMs = 2 * renewMs;
 
@@ -62,28 +71,29 @@ export function judge(statuses: Iterable<ServerStatus>, knownEpoch: number, nowM
 }
 
 /**
- * Upper bound of a replica's lag. The replica has replayed all commits before the latest lease renewal that
- * it shows. If it has replayed the primary's last known position, it has all commits before that probe. The
- * bound grows while either server is silent.
+ * Upper bound of a replica's lag, without any wall clock. If the replica has replayed a position that the primary has
+ * reported, it has all commits before that probe. The bound grows while either server is silent.
  *
  * @param primary its last known status
  */
 export function maxLagMs(replica: ServerStatus, primary: ServerStatus | undefined, nowMs: number): number {
   if (primary === undefined) return Infinity;
-  const sinceMs = nowMs - primary.sentAtMs;
-  if (replica.lsn >= primary.lsn) return sinceMs;
-  if (replica.lease === undefined) return Infinity;
-  return primary.clockMs + sinceMs - replica.lease.renewedAtMs;
+  if (replica.lsn >= primary.lsn) return nowMs - primary.sentAtMs;
+  const replayed = primary.positions.findLast(({ lsn }) => lsn <= replica.lsn);
+  return replayed === undefined ? Infinity : nowMs - replayed.sentAtMs;
 }
 
 /**
  * Lag of a replica by the primary's clock: the age of the latest lease renewal that the replica has replayed.
- * While the primary is silent, no new writes are assumed, so that the replicas stay readable.
+ * While the primary is silent, no new writes are assumed, so that the replicas stay readable. A clock
+ * that was set back hides no lag, since the missing renewals are counted too.
  *
  * @param primary its last known status in the replica's epoch
  */
 export function lagMsOf(replica: ServerStatus, primary: ServerStatus | undefined): number {
   if (primary === undefined || replica.lease === undefined || replica.lsn >= primary.lsn) return 0;
   const sinceMs = Math.min(replica.sentAtMs - primary.sentAtMs, maxSilenceMs);
-  return Math.max(0, Math.round(primary.clockMs + sinceMs - replica.lease.renewedAtMs - renewMs));
+  const byClockMs = primary.clockMs + sinceMs - replica.lease.renewedAtMs - renewMs;
+  const missing = (primary.lease?.renewal ?? 0) - replica.lease.renewal;
+  return Math.max(0, Math.round(byClockMs), (missing - quickRenewals) * renewMs);
 }

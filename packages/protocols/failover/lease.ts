@@ -1,9 +1,10 @@
 import { timings } from './cluster.js';
 
 /**
- * Lease of the primary. It expires at an absolute time of the primary's clock: an earlier reading of that clock plus
- * `leaseMs`. A renewal that was in flight while the server was paused therefore has no effect. The database failover
- * measures with its own clock, from the arrival of the response, which is later than the reading.
+ * Lease of the primary, as the database failover counts it. Each renewal refers to an earlier reading of the lease, and
+ * lasts `leaseMs` from that reading. A renewal that was in flight while the server was paused therefore has no effect.
+ * The database failover counts from the arrival of the reading, and other processes from a moment before it (see
+ * lease-watch.ts). All use their monotonic clocks.
  *
  * Gray and Cheriton, "Leases: An Efficient Fault-Tolerant Mechanism for Distributed File Cache Consistency", SOSP 1989.
  */

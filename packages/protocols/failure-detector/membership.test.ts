@@ -185,6 +185,14 @@ describe('membership', () => {
     expect(watched.stateOf('order-1')).toBe('alive');
   });
 
+  test('accepts a process that has started again with an earlier clock', () => {
+    watched.join('order-1', 5);
+    watched.kill('order-1');
+    watched.join('order-1', 2);
+    watched.pass(10_000);
+    expect(watched.stateOf('order-1')).toBe('alive');
+  });
+
   test('accepts an evicted process again after several regular heartbeats', () => {
     const silent = watched.beating.get('order-1');
     watched.fallSilent('order-1', 'silent');

@@ -173,9 +173,10 @@ export class Membership {
   private beat(heartbeat: Heartbeat, atMs: number): MembershipEffect[] {
     const { name, incarnation, leaving } = heartbeat;
     const known = this.members.get(name);
-    // A late heartbeat of an earlier process with the same name.
-    if (known !== undefined && incarnation < known.latest.incarnation) return [];
-    if (known === undefined || incarnation > known.latest.incarnation)
+    // A late heartbeat of an earlier process with the same name. An incarnation is a time of the wall clock, so a
+    // lower one may also be the successor of a process that has fallen silent.
+    if (known?.state === 'alive' && incarnation < known.latest.incarnation) return [];
+    if (known === undefined || incarnation !== known.latest.incarnation)
       return this.join(heartbeat, known, atMs);
     const silenceMs = atMs - known.lastBeatAtMs;
     known.beat(heartbeat, atMs);

@@ -1,3 +1,4 @@
+import { olderThan } from '#database/postgres/older-than.js';
 import { Problem } from '#contract/errors/problem.js';
 import { hasSqlState, sqlState } from '#database/postgres/sql-state.js';
 import type { Sql, Statement } from '#database/postgres/sql.js';
@@ -45,7 +46,7 @@ export class IntentTable<Stored extends Intent & { readonly createdAt: string }>
 
   /** PENDING intents whose protocol recovers, oldest first. */
   unfinished(olderThanMs: number, limit: number): Promise<Stored[]> {
-    const condition = `status = 'PENDING' AND protocol = ANY ($3) AND created_at < now() - $1 * interval '1 millisecond'`;
+    const condition = `status = 'PENDING' AND protocol = ANY ($3) AND ${olderThan('created_at', `$1 * interval '1 millisecond'`)}`;
     const statement = this.select('unfinished', `${condition} ORDER BY id LIMIT $2`);
     return this.read(this.sql, statement, [olderThanMs, limit, recovering]);
   }

@@ -4,12 +4,14 @@ import {
   type BranchReply,
 } from '#generated/tristate/participant/v1/participant.js';
 import { preCommittedTimeoutMs, waitingTimeoutMs } from '#protocols/commit/three-phase-commit/participant.js';
+import { olderThan as isOlderThan } from '#database/postgres/older-than.js';
 import type { Statement } from '#database/postgres/sql.js';
 import type { Clock } from '../runtime/clock.js';
 import type { Log } from '../runtime/observers.js';
 import type { Trace } from '#service-kit/trace/trace.js';
 import type { BranchDatabase } from './branch-database.js';
 import type { BranchHandler, BranchKey } from './branch-handler.js';
+import { hasJumped, type ClockReading } from './clock-jumps.js';
 import type { DecidedAlone, ThreePhaseBranches } from './three-phase-branches.js';
 import { branchesOfSet, preparedSets } from './legacy-sets.js';
 import type { Terms } from './terms.js';
@@ -41,11 +43,11 @@ export interface InDoubtScannerParts {
 }
 
 interface Waiting {
-  readonly kind: 'prepared' | 'set' | 'tried' | 'three-phase' | 'term';
+  readonly kind: 'prepared' | 'set' | 'tried' | 'three-phase' | 'term' | 'clock';
   /** Of a legacy set: the name of its prepared transaction. */
   readonly gid: string | null;
   readonly branch: number | null;
-  /** The highest term known to any instance of the service. */
+  /** The highest term known to any instance of the service. Of `clock`: the database's epoch milliseconds. */
   readonly term: number | null;
 }
 
@@ -65,6 +67,7 @@ export class InDoubtScanner {
   private looking: Promise<void> | undefined;
   private stopped = false;
   private decidesAloneFromMs = -Infinity;
+  private databaseClock: ClockReading | undefined;
 
   constructor(private readonly parts: InDoubtScannerParts) {
     this.find = findWaiting(parts.handlers);
@@ -88,13 +91,28 @@ export class InDoubtScanner {
 
   /** Scans once. */
   async scan(): Promise<void> {
+    const sentAtMs = this.parts.clock.nowMs();
     const waiting = await this.parts.database.run(this.find, []);
+    this.watchClock(waiting, sentAtMs);
     for (const { kind, gid, branch, term } of waiting) {
       if (kind === 'term') this.parts.terms.learn(term ?? 0);
+      else if (kind === 'clock') continue;
       else if (kind === 'set') {
         for (const key of branchesOfSet(gid ?? '')) await this.resolveBranch('prepared', key);
       } else if (gid !== null && branch !== null) await this.resolveBranch(kind, { gid, branch });
     }
+  }
+
+  /** After a jump of the database's clock, the ages of the waiting branches are wrong. So their timeouts begin again. */
+  private watchClock(waiting: readonly Waiting[], sentAtMs: number): void {
+    const clockMs = waiting.find(({ kind }) => kind === 'clock')?.term ?? undefined;
+    if (clockMs === undefined) return;
+    const reading = { clockMs, sentAtMs, receivedAtMs: this.parts.clock.nowMs() };
+    if (this.databaseClock !== undefined && hasJumped(this.databaseClock, reading)) {
+      const timeoutMs = Math.max(waitingTimeoutMs, preCommittedTimeoutMs);
+      this.decidesAloneFromMs = Math.max(this.decidesAloneFromMs, reading.receivedAtMs + timeoutMs);
+    }
+    this.databaseClock = reading;
   }
 
   private async scanAndReschedule(): Promise<void> {
@@ -155,8 +173,7 @@ export class InDoubtScanner {
 /** Waiting branches, by the database's clock. Prepared transactions with other names are ignored. */
 function findWaiting(handlers: InDoubtScannerParts['handlers']): Statement<Waiting> {
   const [{ schema }] = handlers;
-  const olderThan = (column: string, ms: number): string =>
-    `${column} < now() - interval '${ms} milliseconds'`;
+  const olderThan = (column: string, ms: number): string => isOlderThan(column, `'${ms} milliseconds'`);
   const tried = handlers.map(({ reservations }) =>
     reservations === undefined
       ? ''
@@ -194,6 +211,7 @@ function findWaiting(handlers: InDoubtScannerParts['handlers']): Statement<Waiti
         WHERE ${olderThan('prepared', inDoubtAfterMs)}
         LIMIT ${maxBranches}
       )
+      UNION ALL SELECT 'clock', NULL, NULL, (extract(epoch FROM now()) * 1000)::bigint
       UNION ALL SELECT 'term', NULL, NULL, term FROM ${schema}.participant_term${tried.join('')}`,
   };
 }

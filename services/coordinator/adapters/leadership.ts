@@ -1,6 +1,7 @@
 import { InjectedFault, type Failpoints } from '#service-kit/faults/failpoints.js';
 import { systemClock, type Clock } from '#transactions/runtime/clock.js';
 import type { Level, Log } from '#transactions/runtime/observers.js';
+import { olderThan } from '#database/postgres/older-than.js';
 import type { Sql, Statement } from '#database/postgres/sql.js';
 
 /** Delay after a failed query. After a failover of the database, all transactions wait for this. */
@@ -11,21 +12,31 @@ export const leaseMs = 1_200;
 /** Interval at which the active coordinator renews its lease, and a standby checks it. */
 export const renewMs = 250;
 
-const lapsed = `(holder IS NULL OR renewed_at < clock_timestamp() - $1 * interval '1 millisecond')`;
+interface LeaseRow {
+  /** Null after the term was given up. */
+  readonly holder: string | null;
+  /** Changes with each renewal. */
+  readonly renewal: string;
+  /** Whether the database's wall clock shows a recent renewal. */
+  readonly looksFresh: boolean;
+}
 
-const look: Statement<{ term: number }> = {
+const look: Statement<LeaseRow> = {
   name: 'leadership-look',
-  text: `SELECT term FROM coordinator.leadership WHERE ${lapsed}`,
+  text: `
+    SELECT holder, renewed_at::text AS renewal,
+      NOT ${olderThan('renewed_at', `$1 * interval '1 millisecond'`)} AS "looksFresh"
+    FROM coordinator.leadership`,
 };
 
 /**
  * FOR UPDATE waits for log writes of the old term, which hold the row FOR KEY SHARE. Later writes find the
- * new term. A renewal of the lease waits for neither.
+ * new term. A renewal of the lease waits for neither. Nothing happens if the lease was renewed after the look.
  */
 const takeOver: Statement<{ term: number }> = {
   name: 'leadership-take-over',
   text: `
-    WITH vacant AS (SELECT term FROM coordinator.leadership WHERE ${lapsed} FOR UPDATE)
+    WITH vacant AS (SELECT term FROM coordinator.leadership WHERE renewed_at = $1::timestamptz FOR UPDATE)
     UPDATE coordinator.leadership AS leadership
     SET term = greatest(vacant.term + 1, $3), holder = $2, renewed_at = clock_timestamp()
     FROM vacant WHERE leadership.term = vacant.term
@@ -74,14 +85,18 @@ interface LeadershipParts {
 const nobody = { gid: '', correlationId: '' };
 
 /**
- * Elects the active coordinator by a lease in the database (Gray and Cheriton, "Leases", SOSP 1989), measured
- * by the database's clock only. A lease cannot stop a paused process. So every term has a number that fences
- * it: see transaction-log.ts.
+ * Elects the active coordinator by a lease in the database (Gray and Cheriton, "Leases", SOSP 1989). A standby
+ * takes over when it has seen the same renewal for the whole lease, by its own monotonic clock. A lease cannot stop a
+ * paused process. So every term has a number that fences it: see transaction-log.ts.
  */
 export class Leadership {
   private term: number | undefined;
   private readonly clock: Clock;
+  private readonly leaseMs: number;
+  /** The latest renewal of another term, and the time at which it expires. */
+  private watched: { readonly renewal: string; readonly overAtMs: number } | undefined;
   private cancelRound = (): void => undefined;
+  private cancelExpiry = (): void => undefined;
   private stopped = false;
   private isFailing = false;
   private round = Promise.resolve();
@@ -90,6 +105,7 @@ export class Leadership {
 
   constructor(private readonly parts: LeadershipParts) {
     this.clock = parts.clock ?? systemClock;
+    this.leaseMs = Math.round(leaseMs * (parts.patience ?? 1));
   }
 
   /** The term of this process; undefined while another one is active. */
@@ -144,29 +160,62 @@ export class Leadership {
       else await this.renew(this.term);
       this.isFailing = false;
     } catch (error) {
-      // The database decides. While it is unavailable, no other coordinator can take over.
+      // The term continues: while the database is unavailable, no other coordinator can take over.
       this.isFailing = true;
       if (!wasFailing)
         this.parts.logger.warn({ err: error }, 'cannot read the lease of the active coordinator');
     }
     if (this.stopped) return;
-    this.cancelRound = this.clock.after(this.isFailing ? againMs : renewMs, () => {
+    this.cancelRound = this.clock.after(this.pauseMs(), () => {
       this.round = this.oneRound();
     });
   }
 
+  private pauseMs(): number {
+    if (this.isFailing) return againMs;
+    const leftMs = (this.watched?.overAtMs ?? -Infinity) - this.clock.nowMs();
+    return leftMs > 0 ? Math.min(renewMs, Math.ceil(leftMs) + 1) : renewMs;
+  }
+
   private async renew(term: number): Promise<void> {
+    const sentAtMs = this.clock.nowMs();
     const rows = await this.parts.sql.run(renew, [term]);
     if (rows.length === 0) this.depose(term, 'another coordinator has started a new term');
+    else if (this.term === term) this.showActive(sentAtMs);
+  }
+
+  /** A coordinator that cannot renew its lease may have been replaced, so it reports to be active only during it. */
+  private showActive(renewedAtMs: number): void {
+    const leftMs = renewedAtMs + this.leaseMs - this.clock.nowMs();
+    this.cancelExpiry();
+    this.report(leftMs > 0 ? this.term : undefined);
+    this.cancelExpiry = this.clock.after(Math.max(0, leftMs), () => this.report(undefined));
+  }
+
+  private report(term: number | undefined): void {
+    this.parts.metrics.coordinatorActive.set(term === undefined ? 0 : 1);
+    this.parts.metrics.traffic.term = term;
+  }
+
+  /**
+   * A lease under this process's own name has no other holder. So it need not be watched after a restart, or after a
+   * failover of the database. While it looks fresh, the standby has its turn.
+   */
+  private isVacant({ holder, renewal, looksFresh }: LeaseRow): boolean {
+    if (holder === null || (holder === this.parts.processName && !looksFresh)) return true;
+    const nowMs = this.clock.nowMs();
+    if (this.watched?.renewal !== renewal) this.watched = { renewal, overAtMs: nowMs + this.leaseMs };
+    return nowMs > this.watched.overAtMs;
   }
 
   private async tryTakeOver(): Promise<void> {
-    const { sql, processName, firstTerm, failpoints, office, metrics, logger, patience = 1 } = this.parts;
-    const silenceMs = Math.round(leaseMs * patience);
-    if ((await sql.run(look, [silenceMs])).length === 0) return;
+    const { sql, processName, firstTerm, failpoints, office, metrics, logger } = this.parts;
+    const [lease] = await sql.run(look, [this.leaseMs]);
+    if (lease === undefined || !this.isVacant(lease)) return;
+    const sentAtMs = this.clock.nowMs();
     try {
       await failpoints.hit('coordinator.takeover.before-log', nobody);
-      const [won] = await sql.run(takeOver, [silenceMs, processName, firstTerm()]);
+      const [won] = await sql.run(takeOver, [lease.renewal, processName, firstTerm()]);
       if (won === undefined) return;
       await failpoints.hit('coordinator.takeover.after-log', nobody);
       if (this.stopped) {
@@ -179,9 +228,8 @@ export class Leadership {
       logger.warn({ err: error }, 'the takeover failed; retrying');
       return;
     }
-    metrics.coordinatorActive.set(1);
     metrics.coordinatorTerm.set(this.term);
-    metrics.traffic.term = this.term;
+    this.showActive(sentAtMs);
     logger.info({ term: this.term }, 'now the active coordinator');
     // Not awaited, since the lease must be renewed in the meantime.
     this.entering = this.enter(office, this.term);
@@ -199,8 +247,8 @@ export class Leadership {
   private leave(): void {
     if (this.term === undefined) return;
     this.term = undefined;
-    this.parts.metrics.coordinatorActive.set(0);
-    this.parts.metrics.traffic.term = undefined;
+    this.cancelExpiry();
+    this.report(undefined);
     this.parts.office.leave();
   }
 }

@@ -36,9 +36,9 @@ const look = `
     (extract(epoch FROM current_setting('recovery_min_apply_delay')::interval) * 1000)::int AS "delayMs",
     (extract(epoch FROM clock_timestamp() - pg_last_xact_replay_timestamp()) * 1000)::float8 AS "behindMs",
     CASE WHEN recovering THEN '[]' ELSE coalesce((
-      SELECT json_agg(json_build_object('name', application_name, 'flushed', flush_lsn::text))
+      SELECT json_agg(json_build_object('name', application_name, 'flushed', flush_lsn::text, 'reply', reply_time))
       FROM pg_stat_replication
-      WHERE state = 'streaming' AND reply_time > clock_timestamp() - interval '${attachedMs} milliseconds'
+      WHERE state = 'streaming' AND reply_time IS NOT NULL
     ), '[]') END AS attached,
     CASE WHEN recovering THEN '[]' ELSE coalesce((
       SELECT json_agg(slot_name) FROM pg_replication_slots
@@ -70,7 +70,7 @@ const lookSchema = z.object({
   applies: z.boolean(),
   delayMs: z.number(),
   behindMs: z.number().nullable(),
-  attached: z.array(z.object({ name: z.string(), flushed: z.string().nullable() })),
+  attached: z.array(z.object({ name: z.string(), flushed: z.string().nullable(), reply: z.string() })),
   slots: z.array(z.string()),
   history: z.string().nullable(),
   hasEpochs: z.boolean(),
@@ -112,8 +112,22 @@ export async function observeMember(
     readOnly,
     delayMs,
     behindMs: told.behindMs ?? undefined,
-    sending: recovering ? noSending : sendingOf(told, members, slotOf),
+    sending: recovering
+      ? noSending
+      : sendingOf({ ...told, attached: responding(link, told) }, members, slotOf),
   };
+}
+
+/** For the link to a primary: the latest replies of its replicas, and the monotonic time at which each was first seen. */
+const replies = new WeakMap<MemberLink, ReadonlyMap<string, number>>();
+
+/** A reply has the time of the replica's clock, which may differ from the primary's. So only its changes count. */
+function responding(link: MemberLink, { attached }: Look): Look['attached'] {
+  const nowMs = performance.now();
+  const keyOf = ({ name, reply }: Look['attached'][number]): string => `${name} ${reply}`;
+  const seenAtMs = new Map(attached.map(keyOf).map((key) => [key, replies.get(link)?.get(key) ?? nowMs]));
+  replies.set(link, seenAtMs);
+  return attached.filter((replica) => nowMs - (seenAtMs.get(keyOf(replica)) ?? nowMs) < attachedMs);
 }
 
 /** Links whose latest look found the table of epochs. A new cluster lacks it until its first primary opens. */

@@ -1,3 +1,4 @@
+import { olderThan } from '#database/postgres/older-than.js';
 import { commitProtocols } from '#protocols/commit/catalogue.js';
 import type { AddedBranches } from '#contract/declarations.js';
 import { Problem } from '#contract/errors/problem.js';
@@ -95,7 +96,7 @@ const unfinished: Statement<OrderRow> = {
   text: `
     SELECT ${columns} FROM orders.orders
     WHERE status = 'PENDING' AND (protocol NOT IN (${neverResumed.join(', ')}, 'best-effort') OR total_minor IS NULL)
-      AND created_at < now() - $1 * interval '1 millisecond'
+      AND ${olderThan('created_at', `$1 * interval '1 millisecond'`)}
     ORDER BY id LIMIT $2`,
 };
 

@@ -24,6 +24,10 @@ interface LogRow {
 
 const none: readonly LogRow[] = [];
 
+/** The offsets that the database's wall clock has in turn. */
+const clockOffsetsMs = [0, 8 * 3_600_000, 0, -30_000, -8 * 3_600_000];
+const betweenJumpsMs = 1_700;
+
 /**
  * Database of the coordinators, with the log and the lease. The log has at most one record of each kind for a
  * transaction. A write has no effect if the term of the writer has ended.
@@ -35,7 +39,7 @@ export class CoordinatorDatabase implements Tables {
   /** Transactions with a begin record, and without an end record. */
   readonly open = new Set<number>();
   private readonly records = new Map<number, LogRow[]>();
-  private leader = { term: 0, holder: '', renewedAtMs: -Infinity };
+  private leader = { term: 0, holder: null as string | null, renewedAtMs: -Infinity };
 
   constructor(
     private readonly world: World,
@@ -79,17 +83,22 @@ export class CoordinatorDatabase implements Tables {
         return this.records.size === 0 ? [] : [{ gid: gidOf(Math.max(...this.records.keys())) }];
       case 'log-mark':
         return [];
-      case 'leadership-look':
-        return this.isVacant(values[0] as number) ? [{ term: this.term }] : [];
+      case 'leadership-look': {
+        const { holder, renewedAtMs } = this.leader;
+        const ageMs = this.wallClockMs - renewedAtMs;
+        return [
+          { holder, renewal: String(renewedAtMs), looksFresh: Math.abs(ageMs) <= (values[0] as number) },
+        ];
+      }
       case 'leadership-take-over': {
-        const [leaseMs, holder, firstTerm] = values as [number, string, number];
-        if (!this.isVacant(leaseMs)) return [];
-        this.leader = { term: Math.max(this.term + 1, firstTerm), holder, renewedAtMs: this.world.nowMs };
+        const [renewal, holder, firstTerm] = values as [string, string, number];
+        if (renewal !== String(this.leader.renewedAtMs)) return [];
+        this.leader = { term: Math.max(this.term + 1, firstTerm), holder, renewedAtMs: this.wallClockMs };
         return [{ term: this.term }];
       }
       case 'leadership-renew':
         if (values[0] !== this.term) return [];
-        this.leader.renewedAtMs = this.world.nowMs;
+        this.leader.renewedAtMs = this.wallClockMs;
         return [{ term: this.term }];
       default:
         throw new Error(`The simulated coordinator's database does not know the statement ${statement}`);
@@ -130,8 +139,10 @@ export class CoordinatorDatabase implements Tables {
     return this.records.get(gid) ?? none;
   }
 
-  private isVacant(leaseMs: number): boolean {
-    return this.world.nowMs - this.leader.renewedAtMs > leaseMs;
+  /** It jumps in every schedule, since nothing may depend on it. */
+  private get wallClockMs(): number {
+    const { nowMs } = this.world;
+    return nowMs + (clockOffsetsMs[Math.floor(nowMs / betweenJumpsMs) % clockOffsetsMs.length] ?? 0);
   }
 }
 

@@ -6,7 +6,7 @@ import { SimulatedInstance } from './instance.js';
 import { SimulatedLauncher } from './launcher.js';
 import { Mail } from './mail.js';
 import { SimulatedServer } from './server.js';
-import { SimulatedService } from './service.js';
+import { SimulatedService, type LeaseRule } from './service.js';
 import type { FailoverWorld } from './simulated-failover.js';
 import { SimulatedStore } from './store.js';
 
@@ -17,6 +17,8 @@ export interface FailoverRun {
   readonly faults: boolean;
   /** Time after which the record is lost between two failovers, and both instances restart. Default: never. */
   readonly recordLostAfterMs?: number;
+  /** Default: counted. */
+  readonly leaseRule?: LeaseRule;
   /** Faulty implementation, for tests that must find its bug. */
   readonly newFailover?: FailoverWorld['newFailover'];
   readonly newLeadership?: (nowMs: number) => Leadership;
@@ -59,6 +61,8 @@ class FailoverSimulation {
   /** Blocked connections as `from to`, with the end of the interruption. */
   private readonly cuts = new Map<string, number>();
   private nextFaultMs = 2_000;
+  /** Chooses the jumps of clocks and the restarts of services, which coincide with the other faults. */
+  private readonly upsets: Random;
   private recordLostAfterMs: number;
   private ids = 0;
   private readonly acknowledged = new Set<number>();
@@ -69,6 +73,7 @@ class FailoverSimulation {
 
   constructor(private readonly options: FailoverRun) {
     this.random = new Random(options.seed, 1);
+    this.upsets = new Random(options.seed, 3);
     this.recordLostAfterMs = options.recordLostAfterMs ?? Number.POSITIVE_INFINITY;
     const now = (): number => this.nowMs;
     this.mail = new Mail(new Random(options.seed, 2), now);
@@ -78,6 +83,7 @@ class FailoverSimulation {
     this.disk = { memory: firstMemory(options.synchronous) };
     this.launcher = new SimulatedLauncher(this.servers, this.disk, now);
     const world = {
+      leaseRule: options.leaseRule ?? 'counted',
       servers: this.servers,
       mail: this.mail,
       random: this.random,
@@ -121,6 +127,7 @@ class FailoverSimulation {
     this.nowMs += stepMs;
     const isTroubled = this.options.faults && this.nowMs < troubledMs;
     if (isTroubled && this.nowMs >= this.nextFaultMs) this.breakSomething();
+    if (isTroubled && this.nowMs % 500 === 0) this.upset();
     if (this.nowMs > this.recordLostAfterMs && this.disk.memory.phase === 'steady') this.loseRecord();
     this.mail.deliver();
     if (this.nowMs % 100 === 0) this.launcher.step();
@@ -186,6 +193,21 @@ class FailoverSimulation {
         this.logLine(`the store is unavailable for ${Math.round(forMs)} ms`);
         this.store.isAvailable = false;
         this.mail.later(forMs, () => this.store.returns());
+    }
+  }
+
+  private upset(): void {
+    const { upsets } = this;
+    const server = this.servers[upsets.below(this.servers.length)];
+    const service = this.services[upsets.below(this.services.length)];
+    if (server !== undefined && upsets.chance(0.4)) {
+      const byMs = Math.round(upsets.between(-1, 1) * upsets.pick([3_000, 30_000, 8 * 3_600_000]));
+      this.logLine(`the clock of ${server.name} jumps by ${byMs} ms`);
+      server.clockOffsetMs += byMs;
+    }
+    if (service !== undefined && upsets.chance(0.05)) {
+      this.logLine(`${service.name} restarts`);
+      service.restart();
     }
   }
 

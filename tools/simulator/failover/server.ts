@@ -1,18 +1,13 @@
 import type { Seen, Sending } from '#protocols/failover/cluster.js';
+import type { LeaseRow } from '#protocols/failover/lease-watch.js';
 
 /** Entry in the log of a server. */
 export type Entry =
   | { readonly kind: 'write'; readonly id: number }
   | { readonly kind: 'epoch'; readonly epoch: number; readonly primary: string }
-  | {
-      readonly kind: 'lease';
-      readonly epoch: number;
-      readonly primary: string;
-      readonly expiresAtMs: number;
-    };
+  | ({ readonly kind: 'lease' } & StoredLease);
 
-interface LeaseRow {
-  readonly epoch: number;
+export interface StoredLease extends LeaseRow {
   readonly primary: string;
   /** By the clock of the server that wrote it. */
   readonly expiresAtMs: number;
@@ -42,7 +37,7 @@ export class SimulatedServer {
   follows: string | undefined;
   isStreaming = false;
   startedAtMs = 0;
-  lease: LeaseRow | undefined;
+  lease: StoredLease | undefined;
   epoch = 0;
   epochPrimary: string | undefined;
   executedCloneOrder = 0;
@@ -51,7 +46,7 @@ export class SimulatedServer {
 
   constructor(
     readonly name: string,
-    readonly clockOffsetMs: number,
+    public clockOffsetMs: number,
     isReplica: boolean,
   ) {
     this.isReplica = isReplica;

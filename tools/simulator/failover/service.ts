@@ -1,11 +1,25 @@
+import { LeaseWatch } from '#protocols/failover/lease-watch.js';
 import type { Random } from '../kernel/random.js';
 import type { Mail } from './mail.js';
-import type { SimulatedServer } from './server.js';
+import type { SimulatedServer, StoredLease } from './server.js';
 
 const pulseMs = 250;
 const writeMs = 40;
 
+/**
+ * How a service finds the end of a lease. Only `counted` is safe. `wall-clock` trusts the primary's clock, and
+ * `first-sight` counts each renewal from the probe that shows it first.
+ */
+export type LeaseRule = 'counted' | 'wall-clock' | 'first-sight';
+
+interface Probed {
+  readonly lease: StoredLease | undefined;
+  readonly isReplica: boolean;
+  readonly clockMs: number;
+}
+
 export interface ServiceWorld {
+  readonly leaseRule: LeaseRule;
   readonly servers: readonly SimulatedServer[];
   readonly mail: Mail;
   readonly random: Random;
@@ -20,6 +34,9 @@ export interface ServiceWorld {
 /** Service that finds the primary, writes to it, and discards late responses. */
 export class SimulatedService {
   private belief: { server: SimulatedServer; epoch: number; untilMs: number } | undefined;
+  private readonly watches = new Map<SimulatedServer, LeaseWatch>();
+  private readonly heardAtMs = new Map<SimulatedServer, number>();
+  private readonly firstSeenAtMs = new Map<StoredLease, number>();
   private nextPulseMs = 0;
   private nextWriteMs = 0;
 
@@ -32,6 +49,14 @@ export class SimulatedService {
   get primary(): string | undefined {
     const { belief } = this;
     return belief !== undefined && this.world.nowMs() < belief.untilMs ? belief.server.name : undefined;
+  }
+
+  /** The service forgets all that it has seen. */
+  restart(): void {
+    this.belief = undefined;
+    this.watches.clear();
+    this.firstSeenAtMs.clear();
+    for (const server of this.world.servers) this.heardAtMs.set(server, this.world.nowMs());
   }
 
   step(): void {
@@ -49,15 +74,19 @@ export class SimulatedService {
   private pulse(server: SimulatedServer): void {
     const { mail, nowMs, isCut } = this.world;
     const sentAtMs = nowMs();
-    const execute = (): { epoch: number; leftMs: number } | undefined => {
-      const { lease, isReplica } = server;
-      if (isReplica || lease?.primary !== server.name) return undefined;
-      return { epoch: lease.epoch, leftMs: lease.expiresAtMs - server.clock(nowMs()) };
-    };
+    const execute = (): Probed => ({
+      lease: server.lease,
+      isReplica: server.isReplica,
+      clockMs: server.clock(nowMs()),
+    });
     const cut = (): boolean => isCut(this.name, server.name);
-    mail.ask(server, cut, execute, (held) => {
-      if (held === undefined || held.leftMs <= 0) return;
-      const untilMs = sentAtMs + held.leftMs;
+    mail.ask(server, cut, execute, (probed) => {
+      // A real process has one probe in flight, so it never gets responses out of order.
+      if (probed === undefined || sentAtMs < (this.heardAtMs.get(server) ?? 0)) return;
+      this.heardAtMs.set(server, sentAtMs);
+      const { lease: held, isReplica } = probed;
+      const untilMs = this.endOfLease(server, probed, sentAtMs);
+      if (isReplica || held?.primary !== server.name) return;
       const { belief } = this;
       if (belief !== undefined && belief.epoch > held.epoch) return;
       if (untilMs <= nowMs()) return;
@@ -66,6 +95,19 @@ export class SimulatedService {
       else this.belief = { server, epoch: held.epoch, untilMs };
       this.world.believes(this.name, server, held.epoch);
     });
+  }
+
+  private endOfLease(server: SimulatedServer, { lease, clockMs }: Probed, sentAtMs: number): number {
+    const watch = this.watches.get(server) ?? new LeaseWatch();
+    this.watches.set(server, watch);
+    watch.saw(lease?.renewal ?? 0, sentAtMs);
+    if (lease === undefined) return Number.NEGATIVE_INFINITY;
+    const { leaseRule } = this.world;
+    if (leaseRule === 'counted') return watch.endOf(lease);
+    if (leaseRule === 'wall-clock') return sentAtMs + lease.expiresAtMs - clockMs;
+    const firstSeenAtMs = this.firstSeenAtMs.get(lease) ?? sentAtMs;
+    this.firstSeenAtMs.set(lease, firstSeenAtMs);
+    return firstSeenAtMs + lease.durationMs;
   }
 
   private write(): void {

@@ -6,6 +6,12 @@ import type { SimulatedServer } from './server.js';
 const timeoutMs = 800;
 const tickMs = 50;
 
+/** The wall clock of a server, and the number of its latest renewal. */
+interface Reading {
+  readonly clockMs: number;
+  readonly renewal: number;
+}
+
 export interface FailoverWorld {
   readonly servers: readonly SimulatedServer[];
   readonly mail: Mail;
@@ -29,7 +35,7 @@ export class SimulatedFailover {
   private readonly actedAtMs = new Map<string, number>();
   private nextTickMs = 0;
   private nextRenewalMs = 0;
-  private reading: { member: string; clockMs: number; askedAtMs: number; readAtMs: number } | undefined;
+  private reading: (Reading & { member: string; askedAtMs: number; readAtMs: number }) | undefined;
 
   constructor(private readonly world: FailoverWorld) {
     const names = world.servers.map(({ name }) => name);
@@ -84,7 +90,7 @@ export class SimulatedFailover {
     );
   }
 
-  /** The statement contains an absolute time for the lease, so that a late execution cannot extend it. */
+  /** The statement refers to an earlier reading, so that a late execution cannot extend it. */
   private renew(): void {
     const { mail, nowMs, isCut, disk } = this.world;
     if (nowMs() < this.nextRenewalMs) return;
@@ -95,21 +101,29 @@ export class SimulatedFailover {
     this.nextRenewalMs = nowMs() + (isUsable ? timings.renewMs : tickMs);
     const askedAtMs = nowMs();
     if (isUsable) this.failover.lease.renewing(reading.readAtMs);
-    const execute = (): number | undefined => {
+    const execute = (): Reading | undefined => {
       if (server.isReplica) return undefined;
       const isStale = (server.lease?.epoch ?? 0) > epoch;
       if (isUsable && !isStale)
-        server.append({ kind: 'lease', epoch, primary, expiresAtMs: reading.clockMs + timings.leaseMs });
-      return isStale ? undefined : server.clock(nowMs());
+        server.append({
+          kind: 'lease',
+          epoch,
+          primary,
+          renewal: (server.lease?.renewal ?? 0) + 1,
+          seenRenewal: reading.renewal,
+          durationMs: timings.leaseMs,
+          expiresAtMs: reading.clockMs + timings.leaseMs,
+        });
+      return isStale ? undefined : { clockMs: server.clock(nowMs()), renewal: server.lease?.renewal ?? 0 };
     };
     mail.ask(
       server,
       () => isCut(server.name),
       execute,
-      (clockMs) => {
-        if (this.isDead || clockMs === undefined || nowMs() - askedAtMs > timeoutMs) return;
+      (read) => {
+        if (this.isDead || read === undefined || nowMs() - askedAtMs > timeoutMs) return;
         if (isUsable) this.failover.renewed(epoch, reading.askedAtMs);
-        this.reading = { member: primary, clockMs, askedAtMs, readAtMs: nowMs() };
+        this.reading = { ...read, member: primary, askedAtMs, readAtMs: nowMs() };
       },
     );
   }

@@ -30,6 +30,9 @@ ENV GLIBC_TUNABLES=glibc.malloc.arena_max=1:glibc.malloc.trim_threshold=262144
 WORKDIR /app
 COPY --from=packages /app/node_modules node_modules
 COPY --from=build /app/dist/image ./
+# The bytecode of the services, which they would otherwise compile at each start.
+ENV TRISTATE_CODE_CACHE=/app/code-cache
+RUN node bootstrap/fill-code-cache.mjs
 USER 1000:1000
 # Node itself is the first process, so that SIGTERM reaches it.
 ENTRYPOINT ["node"]

@@ -359,12 +359,7 @@ services:
   database-failover-1:
     <<: [*tristate, *first]
     command:
-      [
-        --max-old-space-size=192,
-        --max-semi-space-size=4,
-        --no-opt,
-        dist/bundle/services/database-failover/main.js,
-      ]
+      [--max-old-space-size=192, --max-semi-space-size=4, dist/bundle/services/database-failover/main.js]
     environment:
       <<: [*environment, *store-clients, *database]
       TRISTATE_SERVICE: database-failover
@@ -389,12 +384,7 @@ services:
   database-failover-2:
     <<: [*tristate, *first]
     command:
-      [
-        --max-old-space-size=192,
-        --max-semi-space-size=4,
-        --no-opt,
-        dist/bundle/services/database-failover/main.js,
-      ]
+      [--max-old-space-size=192, --max-semi-space-size=4, dist/bundle/services/database-failover/main.js]
     environment:
       <<: [*environment, *store-clients, *database]
       TRISTATE_SERVICE: database-failover
@@ -418,13 +408,7 @@ services:
 
   control-plane:
     <<: *tristate
-    command:
-      [
-        --max-old-space-size=192,
-        --max-semi-space-size=4,
-        --no-opt,
-        dist/bundle/services/control-plane/main.js,
-      ]
+    command: [--max-old-space-size=192, --max-semi-space-size=4, dist/bundle/services/control-plane/main.js]
     environment:
       <<: [*environment, *store-clients, *balancing]
       TRISTATE_SERVICE: control-plane
@@ -455,8 +439,7 @@ services:
 
   coordinator-1:
     <<: *tristate
-    command:
-      [--max-old-space-size=192, --max-semi-space-size=4, --no-opt, dist/bundle/services/coordinator/main.js]
+    command: [--max-old-space-size=192, --max-semi-space-size=4, dist/bundle/services/coordinator/main.js]
     environment:
       <<: [*environment, *balancing, *orders, *database]
       TRISTATE_SERVICE: coordinator
@@ -474,8 +457,7 @@ services:
 
   coordinator-2:
     <<: *tristate
-    command:
-      [--max-old-space-size=192, --max-semi-space-size=4, --no-opt, dist/bundle/services/coordinator/main.js]
+    command: [--max-old-space-size=192, --max-semi-space-size=4, dist/bundle/services/coordinator/main.js]
     environment:
       <<: [*environment, *balancing, *orders, *database]
       TRISTATE_SERVICE: coordinator
@@ -493,8 +475,7 @@ services:
 
   account-1:
     <<: *tristate
-    command:
-      [--max-old-space-size=192, --max-semi-space-size=4, --no-opt, dist/bundle/services/account/main.js]
+    command: [--max-old-space-size=192, --max-semi-space-size=4, dist/bundle/services/account/main.js]
     environment:
       <<: [*environment, *balancing, *orders, *database]
       TRISTATE_SERVICE: account
@@ -512,8 +493,7 @@ services:
 
   account-2:
     <<: *tristate
-    command:
-      [--max-old-space-size=192, --max-semi-space-size=4, --no-opt, dist/bundle/services/account/main.js]
+    command: [--max-old-space-size=192, --max-semi-space-size=4, dist/bundle/services/account/main.js]
     environment:
       <<: [*environment, *balancing, *orders, *database]
       TRISTATE_SERVICE: account
@@ -531,8 +511,7 @@ services:
 
   inventory-1:
     <<: *tristate
-    command:
-      [--max-old-space-size=192, --max-semi-space-size=4, --no-opt, dist/bundle/services/inventory/main.js]
+    command: [--max-old-space-size=192, --max-semi-space-size=4, dist/bundle/services/inventory/main.js]
     environment:
       <<: [*environment, *balancing, *orders, *database]
       TRISTATE_SERVICE: inventory
@@ -550,8 +529,7 @@ services:
 
   inventory-2:
     <<: *tristate
-    command:
-      [--max-old-space-size=192, --max-semi-space-size=4, --no-opt, dist/bundle/services/inventory/main.js]
+    command: [--max-old-space-size=192, --max-semi-space-size=4, dist/bundle/services/inventory/main.js]
     environment:
       <<: [*environment, *balancing, *orders, *database]
       TRISTATE_SERVICE: inventory
@@ -569,7 +547,7 @@ services:
 
   order-1:
     <<: *tristate
-    command: [--max-old-space-size=192, --max-semi-space-size=4, --no-opt, dist/bundle/services/order/main.js]
+    command: [--max-old-space-size=192, --max-semi-space-size=4, dist/bundle/services/order/main.js]
     environment:
       <<: [*environment, *balancing, *orders, *database]
       TRISTATE_SERVICE: order
@@ -587,7 +565,7 @@ services:
 
   order-2:
     <<: *tristate
-    command: [--max-old-space-size=192, --max-semi-space-size=4, --no-opt, dist/bundle/services/order/main.js]
+    command: [--max-old-space-size=192, --max-semi-space-size=4, dist/bundle/services/order/main.js]
     environment:
       <<: [*environment, *balancing, *orders, *database]
       TRISTATE_SERVICE: order
@@ -606,8 +584,7 @@ services:
   # Reads from the database of inventory, without a cache.
   search:
     <<: *tristate
-    command:
-      [--max-old-space-size=192, --max-semi-space-size=4, --no-opt, dist/bundle/services/search/main.js]
+    command: [--max-old-space-size=192, --max-semi-space-size=4, dist/bundle/services/search/main.js]
     environment:
       <<: [*environment, *balancing, *orders, *database]
       TRISTATE_SERVICE: search

@@ -9,6 +9,7 @@ import { addIdleBench } from './idle/idle-command.js';
 import { addLoadTesterBench } from './load-tester/load-tester-command.js';
 import { addOrderBench } from './order/order-command.js';
 import { addReleaseBench } from './release/release-command.js';
+import { addStartBench } from './release/start-command.js';
 import { addScalingBenches } from './scaling/scaling-command.js';
 import { addStoreBench } from './store/store-command.js';
 import { addDocs } from './report/results-page.js';
@@ -38,6 +39,7 @@ export async function main(args: readonly string[]): Promise<void> {
   addSoakBench(program);
   addIdleBench(program);
   addReleaseBench(program);
+  addStartBench(program);
   addDocs(program);
   await runProgram(program, args);
 }

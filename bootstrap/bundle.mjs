@@ -1,27 +1,26 @@
-import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { join, posix, relative } from 'node:path';
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
+import { dirname, join, posix, relative } from 'node:path';
 import { build } from 'esbuild';
 
-import { listFiles, root } from './folders.mjs';
+import { hashFiles, listFiles, root } from './folders.mjs';
+import { withImports } from './imports.mjs';
 import { Failure } from './run-command.mjs';
 
 /** Where the launcher finds the services. As deep as dist/packages/service-kit/*, which look for files from there. */
 export const BUNDLES = 'dist/bundle/services';
 const COMMAND_LINE = 'dist/bundle/cli';
+const RUN_PROCESS = 'dist/packages/service-kit/process/run-process.js';
 
 /** Packages that Nest loads only where they are installed, and some that look for files beside their own. */
 const EXTERNAL = [
-  '#bootstrap/*',
   '@fastify/multipart',
   '@fastify/static',
   '@fastify/view',
   '@nestjs/microservices',
-  '@nestjs/microservices/*',
   '@nestjs/platform-express',
   '@nestjs/websockets',
-  '@nestjs/websockets/*',
   'class-transformer',
-  'class-transformer/*',
   'class-validator',
   'node-pg-migrate',
   'pg-native',
@@ -44,10 +43,24 @@ export function listServiceEntries() {
 }
 
 /**
- * Puts every service and the packages that it uses into a few files. A service consists of a thousand modules,
+ * Puts every service and the packages that it uses into one script. A service consists of a thousand modules,
  * and on Node 20 loading them one by one takes more than half of the time in which eight processes start.
+ *
+ * The services that run on Nest have most of their code in common, and share a script. Each other program has its own,
+ * because a process keeps the whole text of its script in memory.
  */
-export const bundleServices = () => bundle(listServiceEntries(), BUNDLES, 'shared/[hash]');
+export function bundleServices() {
+  const scripts = {};
+  for (const [name, entry] of Object.entries(listServiceEntries())) {
+    const script = withImports([entry]).includes(RUN_PROCESS) ? 'shared/services' : name;
+    scripts[script] = { ...scripts[script], [name]: entry };
+  }
+  return bundle(BUNDLES, scripts, {
+    // Nest distinguishes classes by their names.
+    keepNames: true,
+    plugins: [keepFileLocations(/[\\/]bootstrap[\\/][\w-]+\.mjs$/, `${BUNDLES}/any`)],
+  });
+}
 
 export const COMMAND_LINE_ENTRIES = {
   main: 'dist/tools/cli/main.js',
@@ -55,68 +68,134 @@ export const COMMAND_LINE_ENTRIES = {
 };
 
 /** Does the same for the command line, which starts twice as fast. */
-export const bundleCommandLine = () =>
-  bundle(COMMAND_LINE_ENTRIES, COMMAND_LINE, '[hash]', [keepFileLocations]);
+export function bundleCommandLine() {
+  const plugins = [keepFileLocations(/[\\/](dist[\\/].*\.js|bootstrap[\\/][\w-]+\.mjs)$/, COMMAND_LINE)];
+  return bundle(COMMAND_LINE, { main: COMMAND_LINE_ENTRIES }, { plugins });
+}
 
-async function bundle(entryPoints, folder, chunkNames, plugins = []) {
+/** @param scripts for each script its programs: their main modules, by the names of their entry files */
+async function bundle(folder, scripts, options) {
   const next = `${folder}.next`;
   rmSync(join(root, next), { recursive: true, force: true });
-  await build({
+  await Promise.all(
+    Object.entries(scripts).map(async ([script, programs]) => {
+      const scriptPath = `${next}/${script}.cjs`;
+      await writeScript(scriptPath, programs, options);
+      const text = readFileSync(join(root, scriptPath), 'utf8');
+      writeFileSync(join(root, scriptPath), toAscii(nameOnlyClasses(text)));
+      for (const [name, main] of Object.entries(programs))
+        writeEntry(`${next}/${name}.js`, { name, main, scriptPath });
+    }),
+  );
+  rmSync(join(root, folder), { recursive: true, force: true });
+  renameSync(join(root, next), join(root, folder));
+}
+
+/**
+ * Node 20 can cache the bytecode of a script, but not that of an ES module. So the script is one function, which
+ * code-cache.mjs calls. It runs only the modules of the program that is asked for.
+ */
+function writeScript(outfile, programs, { keepNames, plugins }) {
+  const contents = Object.entries(programs)
+    .map(([name, main]) => `bundledPrograms[${JSON.stringify(name)}] = () => import('./${main}');`)
+    .join('\n');
+  return build({
     absWorkingDir: root,
-    entryPoints,
-    outdir: next,
-    chunkNames,
-    plugins,
+    stdin: { contents, resolveDir: root },
+    outfile,
+    plugins: [...plugins, loadExternals],
     bundle: true,
-    splitting: true,
     platform: 'node',
+    // The only format in which a main module may use `await`.
     format: 'esm',
     target: 'node20',
-    // Nest distinguishes classes by their names.
-    keepNames: folder === BUNDLES,
+    supported: { 'dynamic-import': false },
+    define: { 'import.meta': 'entryImportMeta' },
+    keepNames,
     // A third less to read and to compile at each start. Stack traces lead to the sources.
     minifyWhitespace: true,
     minifySyntax: true,
+    // Node prints the whole line of an uncaught error.
+    lineLimit: 500,
     legalComments: 'none',
     sourcemap: true,
     sourcesContent: false,
-    external: EXTERNAL,
-    // CommonJS packages inside a bundle ask for Node's own modules with `require`. Node 20 lacks `navigator`: without it,
-    // the client of PostgreSQL loads Node's `fetch` to find out where it runs.
+    // The function is the value of the script, and the export of the same file as a CommonJS module. Node 20 lacks
+    // `navigator`: without it, the client of PostgreSQL loads Node's `fetch` to find out where it runs.
     banner: {
-      js: `import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);
-        globalThis.navigator ??= { userAgent: 'Node.js' };`,
+      js: `(typeof module === 'object' ? module : {}).exports =
+        (function (bundledPrograms, require, entryImportMeta, importExternal) {
+        'use strict'; globalThis.navigator ??= { userAgent: 'Node.js' };`,
     },
+    footer: { js: '});' },
     logLevel: 'silent',
   });
-  if (folder === BUNDLES) nameOnlyClasses(next);
-  rmSync(join(root, folder), { recursive: true, force: true });
-  renameSync(join(root, next), join(root, folder));
+}
+
+/** The file that Node runs. Its hash of the program's modules tells `npm run dev` which services have changed. */
+function writeEntry(path, { name, main, scriptPath }) {
+  const from = (target) => JSON.stringify(`./${posix.relative(posix.dirname(path), target)}`);
+  mkdirSync(dirname(join(root, path)), { recursive: true });
+  writeFileSync(
+    join(root, path),
+    `// ${hashFiles(withImports([main]))}
+import { runBundled } from '#bootstrap/code-cache.mjs';
+export const { main } = await runBundled(import.meta, ${from(scriptPath)}, ${JSON.stringify(name)});
+`,
+  );
 }
 
 /**
  * `keepNames` sets the name of every function each time when it is created. This made up 3 % of the CPU time of an
  * order. Most functions have their name already, and arrow functions need none.
  */
-function nameOnlyClasses(folder) {
-  const helper = '__name=(target,value)=>';
+function nameOnlyClasses(text) {
+  if (!text.includes('__name=')) return text;
+  const helper = /__name=\s*\(\s*target,\s*value\)\s*=>/;
   const isNamed = "target.name===value||!Object.hasOwn(target,'prototype')";
-  const path = listFiles(folder, '.js').find((file) =>
-    readFileSync(join(root, file), 'utf8').includes(helper),
-  );
-  if (path === undefined) throw new Error('esbuild keeps names in another way: adapt this function');
-  const text = readFileSync(join(root, path), 'utf8');
-  writeFileSync(join(root, path), text.replace(helper, `${helper}${isNamed}?target:`));
+  if (!helper.test(text)) throw new Error('esbuild keeps names in another way: adapt this function');
+  return text.replace(helper, `$&${isNamed}?target:`);
 }
 
-/** Modules that look for files beside their own still find them: all files of this bundle are in one folder. */
-const keepFileLocations = {
+/**
+ * Escapes the characters that esbuild leaves in regular expressions and tagged templates. With a single one of them, V8
+ * keeps the whole script in two bytes for each character. In `String.raw`, an escape would change the value.
+ */
+function toAscii(text) {
+  if (/\.raw`[^`]*\P{ASCII}/u.test(text)) return text;
+  const escape = (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  return text.replaceAll(/[\u0080-\uffff]/g, escape);
+}
+
+/** A script cannot import. It gets Node's own modules and the external packages through its two parameters. */
+const loadExternals = {
+  name: 'load-externals',
+  setup({ onResolve, onLoad }) {
+    const isExternal = (path) =>
+      isBuiltin(path) || EXTERNAL.some((name) => path === name || path.startsWith(`${name}/`));
+    onResolve({ filter: /^[^.#]/ }, ({ path, kind }) => {
+      if (!isExternal(path)) return undefined;
+      if (kind === 'import-statement') return { path, namespace: 'required' };
+      return kind === 'dynamic-import' ? { path, namespace: 'imported' } : { path, external: true };
+    });
+    onLoad({ filter: /./, namespace: 'required' }, ({ path }) => ({
+      contents: `module.exports = require(${JSON.stringify(path)});`,
+    }));
+    // `import()` of a module that exports `then` resolves to the value of this `then`.
+    onLoad({ filter: /./, namespace: 'imported' }, ({ path }) => ({
+      contents: `export const then = (...handlers) => importExternal(${JSON.stringify(path)}).then(...handlers);`,
+    }));
+  },
+};
+
+/** These modules look for files beside their own, and still find them. In a bundle, `import.meta` is that of the entry. */
+const keepFileLocations = (filter, entryFolder) => ({
   name: 'keep-file-locations',
   setup({ onLoad }) {
-    onLoad({ filter: /[\\/]dist[\\/].*\.js$/ }, ({ path }) => {
+    onLoad({ filter }, ({ path }) => {
       const text = readFileSync(path, 'utf8');
       if (!text.includes('import.meta')) return undefined;
-      const location = posix.relative(COMMAND_LINE, relative(root, path).replaceAll('\\', '/'));
+      const location = posix.relative(entryFolder, relative(root, path).replaceAll('\\', '/'));
       const contents = text
         .replaceAll('import.meta.dirname', "locateModule(new URL('.', moduleUrl))")
         .replaceAll('import.meta.url', 'moduleUrl');
@@ -127,4 +206,4 @@ const keepFileLocations = {
       };
     });
   },
-};
+});

@@ -57,8 +57,8 @@ async function buildAndRestart() {
 }
 
 /**
- * The entry of each service's bundle. It names the files that it shares with other services by the hashes of
- * their contents, and so differs when anything in the service has changed. The console reads its page once.
+ * The entry of each service's bundle. It contains a hash of the service's modules, and so differs when anything in
+ * the service has changed. The console reads its page once.
  */
 function readEntries() {
   const entries = new Map(

@@ -24,6 +24,7 @@ const files = [
   ...listFiles('examples', '.sql'),
   // The command line, which the console starts for its labs and load tests, and the processes that they start: 5 MB.
   ...listFiles('bootstrap', '.mjs'),
+  ...listFiles('dist/bundle/cli', '.cjs'),
   ...['dist/bundle/cli', 'dist/packages', 'dist/tools', 'dist/generated']
     .flatMap((folder) => listFiles(folder, '.js'))
     .filter((path) => !path.endsWith('.test.js') && !path.startsWith('dist/tools/console/')),

@@ -121,7 +121,7 @@ export function findBuildWork() {
     ...sources,
     ...pageFiles(),
     ...chartFiles(),
-    ...['bundle', 'compile', 'imports', 'page'].map((name) => `bootstrap/${name}.mjs`),
+    ...listFiles('bootstrap', '.mjs'),
     'tsconfig.json',
     'package-lock.json',
   ]);

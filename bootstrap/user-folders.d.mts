@@ -1,1 +1,2 @@
 export const stateFolder: string;
+export const codeCacheFolder: string;

@@ -20,3 +20,8 @@ export const stateFolder = isCheckout ? join(root, '.tristate') : inDataFolder('
 
 /** Programs that the set-up installs without root. */
 export const programsFolder = isCheckout ? join(root, '.programs') : inDataFolder('programs');
+
+/** The bytecode of the bundles. It can be deleted at any time. */
+export const codeCacheFolder =
+  process.env.TRISTATE_CODE_CACHE ||
+  (isCheckout ? join(root, 'dist/.code-cache') : inDataFolder('code-cache'));

@@ -13,6 +13,7 @@ import { readResult } from './results-folder.js';
 import { scalingTable, splitTable } from './scaling-report.js';
 import { originOf, type Section, type Table } from './section.js';
 import { soakTable } from './soak-report.js';
+import { startTable } from './start-report.js';
 import { storeTable } from './store-report.js';
 import { callTable, transportTable } from './transport-report.js';
 import { verifyTable } from './verify-report.js';
@@ -43,6 +44,7 @@ export function benchSections(): Section[] {
     section('Evolve', 'evolve', evolveTable),
     section('Soak', 'soak', soakTable),
     section('Beside the previous release', 'release', releaseTable),
+    section('Warm start', 'start', startTable),
   ];
 }
 

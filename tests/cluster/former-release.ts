@@ -6,6 +6,6 @@ import { buildRelease } from '../releases/build-release.js';
 export const formerRelease = '350614b3';
 
 /** The build stays for later runs. @returns its folder */
-export function buildFormerRelease(): string {
-  return buildRelease(formerRelease, process.env['TRISTATE_RELEASES'] ?? path.join(engineFolder, 'releases'));
+export function buildFormerRelease(commit = formerRelease): string {
+  return buildRelease(commit, process.env['TRISTATE_RELEASES'] ?? path.join(engineFolder, 'releases'));
 }

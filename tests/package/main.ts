@@ -74,6 +74,9 @@ async function checkShop(steps: Steps, user: NewUser, { program }: Installation)
     const started = tristate(`up --detach --json --port ${port} --console-port ${consolePort}`);
     assert.equal((JSON.parse(started) as { stateFolder: string }).stateFolder, state);
   });
+  await steps.run("its code cache is in the user's data folder too", () =>
+    assert.ok(existsSync(path.join(state, '../code-cache/order-main.bin'))),
+  );
   await steps.run('an order is confirmed', () =>
     assert.match(tristate('order --wait --count 3'), /CONFIRMED/),
   );

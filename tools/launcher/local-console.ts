@@ -11,7 +11,7 @@ import type { OwnRun } from './own-run.js';
 import { findFreePorts, probePort } from './ports.js';
 import { ProcessSupervisor, type ProcessPlan } from './process-supervisor.js';
 import { answersOk } from './readiness.js';
-import { leanAllocator } from './memory.js';
+import { nodeEnvironment } from './node-environment.js';
 import { repositoryRoot } from './repository.js';
 import { stateMarker } from './services.js';
 import type { StateFolder } from './state-folder.js';
@@ -116,7 +116,7 @@ export class LocalConsole {
         HOME: process.env['HOME'] ?? '/',
         XDG_DATA_HOME: process.env['XDG_DATA_HOME'] ?? '',
         NODE_ENV: 'production',
-        ...leanAllocator,
+        ...nodeEnvironment,
         [stateMarker]: state.id,
         TRISTATE_CONSOLE_ADDRESS: `${listen}:${port}`,
         TRISTATE_CONSOLE_SHOP_URL: `http://127.0.0.1:${shopPort}`,

@@ -4,14 +4,6 @@ import { readFileSync } from 'node:fs';
 import { processTree, type ProcessEntry } from './process-table.js';
 
 /**
- * Environment of a Node process. By default glibc keeps what V8's compiler threads have freed, in one arena for each
- * thread: about 8 MiB in each process. Other systems ignore the variable.
- */
-export const leanAllocator = {
-  GLIBC_TUNABLES: 'glibc.malloc.arena_max=1:glibc.malloc.trim_threshold=262144',
-};
-
-/**
  * Shrinks the heap of this process. After a start its young generation alone has 32 MiB. An ordinary collection keeps
  * them, and only the inspector can ask for one that does not.
  */

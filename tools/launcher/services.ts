@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { RemoteTransport } from '#contract/choices.js';
 import { standardProductCount } from '#contract/inventory/products.js';
 
-import { leanAllocator } from './memory.js';
+import { nodeEnvironment } from './node-environment.js';
 import { otelEnvironment } from './otel-environment.js';
 import type { PlannedMember, PlannedService } from './plan.js';
 import { contextsEnvironment, databaseEnvironment } from './postgres/roles.js';
@@ -58,9 +58,8 @@ export function planService(service: PlannedService, context: ServicesContext): 
     args: [
       `--max-old-space-size=${node.maxOldSpaceMb}`,
       `--max-semi-space-size=${node.maxSemiSpaceMb}`,
-      // Options until the service is ready, and removes them: most code of a start runs once, and is not
-      // worth optimizing.
-      '--no-opt',
+      // A start fits into this size. While the heap grows to it, V8 would collect all of it three times.
+      '--initial-old-space-size=48',
       programOf(service.service, context.values),
     ],
     environment: serviceEnvironment(service, context),
@@ -87,7 +86,7 @@ function serviceEnvironment(service: PlannedService, context: ServicesContext): 
     PATH: process.env['PATH'] ?? '',
     HOME: process.env['HOME'] ?? '/',
     NODE_ENV: 'production',
-    ...leanAllocator,
+    ...nodeEnvironment,
     ...otel,
     ...(context.nodeOptions !== undefined && { NODE_OPTIONS: context.nodeOptions }),
     [stateMarker]: state.id,

@@ -5,7 +5,7 @@ import type { DataFolders } from './data-folder.js';
 import type { PlannedStoreMember } from './plan.js';
 import type { ProcessPlan } from './process-supervisor.js';
 import { answersOk } from './readiness.js';
-import { leanAllocator } from './memory.js';
+import { nodeEnvironment } from './node-environment.js';
 import { repositoryRoot } from './repository.js';
 import { stateMarker } from './services.js';
 import type { StateFolder } from './state-folder.js';
@@ -61,7 +61,7 @@ export function planStoreMember(
     environment: {
       PATH: process.env['PATH'] ?? '',
       NODE_ENV: 'production',
-      ...leanAllocator,
+      ...nodeEnvironment,
       [stateMarker]: state.id,
     },
     workingFolder: data,

@@ -62,13 +62,14 @@ export async function runProcess(service: ServiceDefinition): Promise<void> {
     process.exitCode = 1;
     return;
   }
+  // Most code of a start runs once, and is not worth optimizing.
+  setFlagsFromString('--no-opt');
   const parts = createProcessParts(config);
   const goesOn = endOnSignal(parts.logger);
   try {
     await startTracing(config, parts.metrics, parts.logger);
     const running = await start(service, parts);
     goesOn();
-    // The launcher starts services with the optimizing compiler off (--no-opt), which saves a fifth of the start.
     setFlagsFromString('--opt');
     stopOnSignal(running, parts);
     returnMemory();
@@ -83,6 +84,8 @@ export async function runProcess(service: ServiceDefinition): Promise<void> {
 function returnMemory(): void {
   setFlagsFromString('--expose-gc');
   (runInNewContext('gc') as () => void)();
+  // The code cache is saved after this, and is valid only under the same flags.
+  setFlagsFromString('--no-expose-gc');
 }
 
 async function start(service: ServiceDefinition, parts: ProcessParts): Promise<Running> {

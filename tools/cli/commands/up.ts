@@ -1,5 +1,6 @@
 import { isIPv4 } from 'node:net';
 import { styleText } from 'node:util';
+import { setFlagsFromString } from 'node:v8';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { stringify } from 'yaml';
 
@@ -137,6 +138,8 @@ function printValues({ values, notices }: ChosenValues, { json }: UpOptions): vo
 }
 
 async function up(given: UpOptions): Promise<void> {
+  // The launcher mostly waits. Optimizing its code would take a fifth of the CPU time of its start.
+  setFlagsFromString('--no-opt');
   const own = await (given.valuesOfStarter
     ? valuesOfStarter()
     : readOwnValues(given, readSchema(chartFolder)));

@@ -1,0 +1,98 @@
+// Runs a bundled program with V8's code cache: the bytecode of an earlier start, which saves parsing and compiling.
+// The cache is only a shortcut. If it is missing, stale, damaged or cannot be written, the program compiles as usual.
+import { isAscii } from 'node:buffer';
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { setFlagsFromString } from 'node:v8';
+import { Script } from 'node:vm';
+import * as zlib from 'node:zlib';
+
+import { codeCacheFolder } from './user-folders.mjs';
+
+const CHECKSUM_BYTES = 4;
+
+/** The script that this process has compiled without a usable cache, until its cache is written. */
+let unsaved;
+
+/**
+ * Runs one program of a script that bundle.mjs has made.
+ * @param {ImportMeta} importMeta of the program's entry file
+ * @param {string} scriptPath relative to that file
+ * @param {string} name of the program
+ * @returns {Promise<object>} the exports of the program
+ */
+export async function runBundled(importMeta, scriptPath, name) {
+  resetHeapFlags();
+  const url = new URL(scriptPath, importMeta.url);
+  const require = createRequire(url);
+  // Node applies source maps only to what its own loaders have loaded. Node 21 and 22.0 lack the checksum.
+  const usesCache = !process.sourceMapsEnabled && zlib.crc32 !== undefined;
+  const runScript = usesCache ? compile(url, name) : require(fileURLToPath(url));
+  const programs = {};
+  runScript(programs, require, importMeta, (specifier) => import(specifier));
+  const exports = await programs[name]();
+  // A service is ready by now. After a failed start, the cache would lack most functions.
+  if (!process.exitCode) saveCodeCache();
+  return exports;
+}
+
+/**
+ * V8 accepts cached bytecode only under the flags with which it was made, also that of Node's own modules. These
+ * flags have done their work when the heap was created: its limits stay.
+ */
+function resetHeapFlags() {
+  for (const flag of ['--max-old-space-size', '--max-semi-space-size', '--initial-old-space-size'])
+    if (process.execArgv.some((given) => given.startsWith(flag))) setFlagsFromString(`${flag}=0`);
+}
+
+function compile(url, name) {
+  const source = readFileSync(url);
+  const sourceChecksum = zlib.crc32(source);
+  const path = join(codeCacheFolder, `${name.replaceAll('/', '-')}.bin`);
+  const cachedData = readCache(path, sourceChecksum);
+  // Node keeps a long Latin-1 text outside of the heap, where it neither counts for the limit nor causes collections.
+  const text = source.toString(isAscii(source) ? 'latin1' : 'utf8');
+  const script = new Script(text, { filename: url.href, cachedData });
+  // V8 rejects the cache of another version, and one that was made under other flags.
+  if (cachedData === undefined || script.cachedDataRejected) unsaved = { script, path, sourceChecksum };
+  return script.runInThisContext();
+}
+
+/**
+ * A cache file begins with one checksum of the source and the bytecode. V8 itself compares only the length of the source,
+ * and would crash on damaged bytecode.
+ */
+function readCache(path, sourceChecksum) {
+  try {
+    const file = readFileSync(path);
+    const bytecode = file.subarray(CHECKSUM_BYTES);
+    return file.readUInt32BE() === zlib.crc32(bytecode, sourceChecksum) ? bytecode : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Writes the bytecode of all functions that have run so far, unless this process has started from the cache. */
+export function saveCodeCache() {
+  if (unsaved === undefined) return;
+  const { script, path, sourceChecksum } = unsaved;
+  unsaved = undefined;
+  // Instances of a service write at the same time, so each writes a file of its own, and renames it.
+  const ownPath = `${path}.${process.pid}`;
+  let isCreated = false;
+  try {
+    mkdirSync(codeCacheFolder, { recursive: true });
+    // Fails in a read-only folder, before the time for the bytecode is spent.
+    writeFileSync(ownPath, '');
+    isCreated = true;
+    const bytecode = script.createCachedData();
+    const checksum = Buffer.alloc(CHECKSUM_BYTES);
+    checksum.writeUInt32BE(zlib.crc32(bytecode, sourceChecksum));
+    writeFileSync(ownPath, Buffer.concat([checksum, bytecode]));
+    renameSync(ownPath, path);
+  } catch {
+    if (isCreated) rmSync(ownPath, { force: true });
+  }
+}

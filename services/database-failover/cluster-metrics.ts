@@ -1,13 +1,19 @@
 import { Counter, Gauge } from 'prom-client';
+import { sharedCluster } from '#contract/database/cluster-names.js';
 import type { Metrics } from '#service-kit/metrics/metrics.js';
 import type { ClusterView } from './domain/describe-cluster.js';
 
+type NamedView = ClusterView & { readonly name: string };
+
+/** The metrics of the shared cluster have no such label. */
+const labelsOf = (cluster: string): { cluster?: string } => (cluster === sharedCluster ? {} : { cluster });
+
 /**
- * State of the database cluster as metrics. The gauges read it at each scrape. Metrics named database_… exist
+ * State of the database clusters as metrics. The gauges read it at each scrape. Metrics named database_… exist
  * in every process, and describe its own view of the servers; these are named cluster_….
  */
 export class ClusterMetrics {
-  private readonly promotions: Counter;
+  private readonly promotions: Counter<'cluster'>;
   private readonly cloneOrders: Counter<'member'>;
 
   constructor(private readonly metrics: Metrics) {
@@ -15,6 +21,7 @@ export class ClusterMetrics {
     this.promotions = new Counter({
       name: 'cluster_promotions_total',
       help: 'Promotions of a replica',
+      labelNames: ['cluster'],
       registers,
     });
     this.cloneOrders = new Counter({
@@ -25,27 +32,36 @@ export class ClusterMetrics {
     });
   }
 
-  promotion(): void {
-    this.promotions.inc();
+  /** Counts the events of one cluster, from 0. */
+  countersOf(cluster: string): { promotion: () => void; cloneOrder: (member: string) => void } {
+    this.promotions.inc(labelsOf(cluster), 0);
+    return {
+      promotion: () => this.promotions.inc(labelsOf(cluster)),
+      cloneOrder: (member) => this.cloneOrders.inc({ member }),
+    };
   }
 
-  cloneOrder(member: string): void {
-    this.cloneOrders.inc({ member });
-  }
-
-  show(view: () => ClusterView, isActive: () => boolean): void {
+  show(views: () => readonly NamedView[], isActive: () => boolean): void {
     const registers = [this.metrics.registry];
     const gauge = (name: string, help: string, read: (cluster: ClusterView) => number): void => {
       new Gauge({
         name,
         help,
+        labelNames: ['cluster'],
         registers,
         collect() {
-          this.set(read(view()));
+          for (const view of views()) this.set(labelsOf(view.name), read(view));
         },
       });
     };
-    gauge('cluster_failover_active', 'Whether this instance decides: 1 or 0', () => Number(isActive()));
+    new Gauge({
+      name: 'cluster_failover_active',
+      help: 'Whether this instance decides: 1 or 0',
+      registers,
+      collect() {
+        this.set(Number(isActive()));
+      },
+    });
     gauge('cluster_epoch', 'Number of promotions, from 1', ({ epoch }) => epoch);
     gauge('cluster_lease_left_seconds', 'Time until the lease of the primary ends', ({ leaseLeftMs }) => {
       return leaseLeftMs / 1_000;
@@ -65,7 +81,7 @@ export class ClusterMetrics {
         registers,
         collect() {
           this.reset();
-          for (const member of view().members) {
+          for (const member of views().flatMap(({ members }) => members)) {
             const value = read(member);
             if (value !== null) this.set({ member: member.name }, value);
           }

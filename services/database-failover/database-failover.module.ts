@@ -13,20 +13,19 @@ import type { ServiceDefinition } from '#service-kit/process/run-process.js';
 import { DatabaseController } from './api/database.controller.js';
 import { databasePaths } from '#contract/database/openapi.js';
 import { newDatabaseFailover, type DatabaseFailover } from './new-database-failover.js';
-import { Operator } from './operator.js';
 import { OTHER_ACTIVE } from './api/active-instance.js';
 import { OtherInstances, servePromises } from './adapters/other-instances.js';
 import { StoreLeadership } from './adapters/store-leadership.js';
-import { recoverRecord } from './adapters/recovered-record.js';
-import { FailoverController } from './failover-controller.js';
+import { recoverRecords } from './adapters/recovered-record.js';
+import { WatchedClusters } from './watched-clusters.js';
 
-/** Monitors the primary and its replicas, and promotes a replica when the primary fails. */
+/** Monitors the servers of each cluster, and promotes a replica when a primary fails. */
 @Module({})
 export class DatabaseFailoverModule implements OnModuleInit, BeforeApplicationShutdown {
   static readonly openApi = databasePaths;
 
   constructor(
-    private readonly controller: FailoverController,
+    private readonly clusters: WatchedClusters,
     private readonly leadership: StoreLeadership | undefined,
   ) {}
 
@@ -45,7 +44,7 @@ export class DatabaseFailoverModule implements OnModuleInit, BeforeApplicationSh
             clients: ServiceClients,
             server: ServiceServer | undefined,
           ): Promise<DatabaseFailover> => {
-            await recoverRecord(config, logger);
+            await recoverRecords(config, logger);
             const others = new OtherInstances(
               clients,
               config.name,
@@ -75,26 +74,21 @@ export class DatabaseFailoverModule implements OnModuleInit, BeforeApplicationSh
           useFactory: ({ leadership }: DatabaseFailover) => leadership,
         },
         {
-          provide: FailoverController,
+          provide: WatchedClusters,
           inject: [parts],
-          useFactory: ({ controller }: DatabaseFailover) => controller,
-        },
-        {
-          provide: Operator,
-          inject: [parts],
-          useFactory: ({ operator }: DatabaseFailover) => operator,
+          useFactory: ({ clusters }: DatabaseFailover) => new WatchedClusters(clusters),
         },
       ],
     };
   }
 
   onModuleInit(): void {
-    this.controller.start();
+    for (const { controller } of this.clusters.all) controller.start();
     this.leadership?.start();
   }
 
   async beforeApplicationShutdown(): Promise<void> {
-    this.controller.stop();
+    for (const { controller } of this.clusters.all) controller.stop();
     await this.leadership?.stop();
   }
 }

@@ -1,7 +1,7 @@
 import pg from 'pg';
 import {
   newDatabaseFailover,
-  type DatabaseFailover,
+  type WatchedCluster,
 } from '#services/database-failover/new-database-failover.js';
 import type { ClusterView } from '#services/database-failover/domain/describe-cluster.js';
 import { waitUntil } from '../e2e/wait-until.js';
@@ -13,12 +13,12 @@ const deadlineMs = 60_000;
 
 /** Consecutive processes of the database failover, with the servers of a test. */
 export class FailoverForTest {
-  private running: DatabaseFailover | undefined;
+  private running: WatchedCluster | undefined;
 
   constructor(private readonly cluster: ClusterForTest) {}
 
   /** @param patience factor for the duration of a lease */
-  start(patience = 1): DatabaseFailover {
+  start(patience = 1): WatchedCluster {
     const { recordPath } = this.cluster;
     const config = {
       database: this.cluster.failoverConfig(),
@@ -30,7 +30,7 @@ export class FailoverForTest {
         patience,
       },
     } as const;
-    this.running = newDatabaseFailover(config, newMetricsForTest(), silent);
+    [this.running] = newDatabaseFailover(config, newMetricsForTest(), silent).clusters;
     this.running.controller.start();
     return this.running;
   }
@@ -41,7 +41,7 @@ export class FailoverForTest {
     this.running = undefined;
   }
 
-  get operator(): DatabaseFailover['operator'] {
+  get operator(): WatchedCluster['operator'] {
     if (this.running === undefined) throw new Error('no database failover runs');
     return this.running.operator;
   }

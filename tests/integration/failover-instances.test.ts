@@ -3,6 +3,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import {
   newDatabaseFailover,
   type DatabaseFailover,
+  type WatchedCluster,
 } from '#services/database-failover/new-database-failover.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { ClusterForTest } from './cluster-for-test.js';
@@ -14,10 +15,12 @@ const deadlineMs = 60_000;
 const pollMs = 50;
 
 /** Two instances of the database failover with a real store and real servers. */
+type Instance = WatchedCluster & Pick<DatabaseFailover, 'leadership'>;
+
 describe('two instances of the database failover', () => {
   let cluster: ClusterForTest;
   let store: StoreClusterForTest;
-  const instances: DatabaseFailover[] = [];
+  const instances: Instance[] = [];
 
   beforeAll(async () => {
     [cluster, store] = await Promise.all([ClusterForTest.start(1), StoreClusterForTest.start()]);
@@ -31,8 +34,8 @@ describe('two instances of the database failover', () => {
     await cluster.remove();
   }, deadlineMs);
 
-  function start(address: string): DatabaseFailover {
-    const instance = newDatabaseFailover(
+  function start(address: string): Instance {
+    const { clusters, leadership } = newDatabaseFailover(
       {
         database: cluster.failoverConfig(),
         databaseFailover: {
@@ -52,18 +55,19 @@ describe('two instances of the database failover', () => {
           Promise.resolve(instances.every((one) => one === instance || one.leadership?.promise() !== false)),
       },
     );
+    const instance: Instance = { ...clusters[0], leadership };
     instance.controller.start();
     instance.leadership?.start();
     return instance;
   }
 
-  function stop(instance: DatabaseFailover): void {
+  function stop(instance: Instance): void {
     instance.controller.stop();
     void instance.leadership?.stop();
     instances.splice(instances.indexOf(instance), 1);
   }
 
-  const findActive = (): Promise<DatabaseFailover> =>
+  const findActive = (): Promise<Instance> =>
     waitUntil('an active instance', deadlineMs, () =>
       instances.find(({ leadership }) => leadership?.isActive()),
     );

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-import { clusterSchema, failoverSchema, lagSchema } from '#contract/database/schemas.js';
+import { clusterSchema, clustersSchema, failoverSchema, lagSchema } from '#contract/database/schemas.js';
 import { removedSchema } from '#contract/control/fault-schemas.js';
 import type { AdminCalls } from './admin-calls.js';
 import { Failure } from './failure.js';
@@ -19,25 +19,58 @@ const synchronousTimeoutMs = 30_000;
 /** The service that answers may be restarting. */
 const pollTimeoutMs = 2_000;
 
+const singleServer =
+  'This shop has a single database server. Replicas need stage 10: `npx tristate up --stage 10`.';
+
 /** The database servers of a running shop. */
 export class DatabaseClient {
-  constructor(private readonly admin: AdminCalls) {}
+  /** @param cluster the one that all calls mean. Undefined: the only one, or all where a call can concern several. */
+  constructor(
+    private readonly admin: AdminCalls,
+    private readonly cluster?: string,
+  ) {}
+
+  /** A client for one cluster of several. */
+  of(cluster: string | undefined): DatabaseClient {
+    return new DatabaseClient(this.admin, cluster);
+  }
 
   /** @throws Failure where one server stands alone */
   async read(): Promise<Cluster> {
     const cluster = await this.find();
-    if (cluster === undefined)
-      throw new Failure(
-        'This shop has a single database server. Replicas need stage 10: `npx tristate up --stage 10`.',
-      );
+    if (cluster === undefined) throw new Failure(singleServer);
     return cluster;
+  }
+
+  /** @throws Failure without replicas */
+  async readAll(): Promise<Cluster[]> {
+    const clusters = await this.findAll();
+    if (clusters.length === 0) throw new Failure(singleServer);
+    return clusters;
+  }
+
+  /** Every cluster; none without replicas. */
+  async findAll(timeoutMs?: number): Promise<Cluster[]> {
+    const path = '/control/database/clusters';
+    const call = { method: 'GET', path, ...(timeoutMs !== undefined && { timeoutMs }) } as const;
+    const schema = z.union([clustersSchema, notFoundSchema]);
+    const found = await this.admin.request(call, schema, 'The database servers could not be read', [404]);
+    if ('clusters' in found) return found.clusters;
+    // A shop of an earlier release has only the other route.
+    const only = await this.find(timeoutMs);
+    return only === undefined ? [] : [only];
+  }
+
+  /** Like `poll`, for every cluster. */
+  pollAll(): Promise<Cluster[] | undefined> {
+    return this.findAll(pollTimeoutMs).catch(() => undefined);
   }
 
   /** Undefined where one server stands alone. */
   async find(timeoutMs?: number): Promise<Cluster | undefined> {
     const call = {
       method: 'GET',
-      path: '/control/database',
+      path: `/control/database${this.query}`,
       ...(timeoutMs !== undefined && { timeoutMs }),
     } as const;
     const schema = z.union([clusterSchema, notFoundSchema]);
@@ -52,26 +85,26 @@ export class DatabaseClient {
 
   /** @param to a replica; the most advanced if undefined */
   failOver(to: string | undefined): Promise<Failover> {
-    const path = '/control/database/failover';
+    const path = `/control/database/failover${this.query}`;
     const call = { method: 'POST', path, body: { to }, timeoutMs: failoverTimeoutMs } as const;
     return this.admin.request(call, failoverSchema, 'No replica was promoted');
   }
 
   async setMode(mode: Cluster['mode']): Promise<void> {
-    const call = { method: 'PUT', path: '/control/database/mode', body: { mode } } as const;
+    const call = { method: 'PUT', path: `/control/database/mode${this.query}`, body: { mode } } as const;
     await this.admin.request(call, z.unknown(), `The failover mode ${mode} could not be set`);
   }
 
   /** Resolves when the mode is in force. */
   async setSynchronous(synchronous: SynchronousMode): Promise<void> {
-    const path = '/control/database/synchronous';
+    const path = `/control/database/synchronous${this.query}`;
     const call = { method: 'PUT', path, body: { synchronous }, timeoutMs: synchronousTimeoutMs } as const;
     await this.admin.request(call, z.unknown(), `The synchronous mode ${synchronous} could not be set`);
   }
 
   /** @param member a replica; the last one if undefined */
   addLag(member: string | undefined, lagMs: number, ttlMs: number): Promise<ReplicaLag> {
-    const path = '/control/database/lags';
+    const path = `/control/database/lags${this.query}`;
     const call = { method: 'POST', path, body: { member, lagMs, ttlMs } } as const;
     return this.admin.request(call, lagSchema, 'No lag could be added to a replica');
   }
@@ -86,5 +119,9 @@ export class DatabaseClient {
   async clearLag(id: string): Promise<void> {
     const call = { method: 'DELETE', path: `/control/database/lags/${encodeURIComponent(id)}` } as const;
     await this.admin.request(call, z.unknown(), 'The lag could not be removed', [404]);
+  }
+
+  private get query(): string {
+    return this.cluster === undefined ? '' : `?cluster=${encodeURIComponent(this.cluster)}`;
   }
 }

@@ -32,18 +32,20 @@ const databaseStates: Record<DatabaseRole, InspectedProcess['state']> = {
  * send no heartbeats.
  */
 export async function inspectRemoteShop({ members, database }: ControlClient): Promise<InspectedProcess[]> {
-  const [view, cluster] = await Promise.all([members.find(), database.find()]);
+  const [view, clusters] = await Promise.all([members.find(), database.findAll()]);
   const services = (view?.members ?? []).map(({ name, state }): InspectedProcess => ({
     name,
     kind: 'service',
     state: memberStates[state],
-    ...(name === cluster?.failover && { role: 'active' }),
+    ...(name === clusters[0]?.failover && { role: 'active' }),
   }));
-  const servers = (cluster?.members ?? []).map(({ name, role }): InspectedProcess => ({
-    name,
-    kind: 'postgres',
-    state: databaseStates[role],
-    role,
-  }));
+  const servers = clusters
+    .flatMap((cluster) => cluster.members)
+    .map(({ name, role }): InspectedProcess => ({
+      name,
+      kind: 'postgres',
+      state: databaseStates[role],
+      role,
+    }));
   return [...services, ...servers].sort((one, other) => one.name.localeCompare(other.name));
 }

@@ -11,7 +11,7 @@ export type NodeRole = 'primary' | 'replica' | 'old-primary' | 'active' | 'stand
 /** One process or server of the running shop. */
 export interface ShopNode {
   readonly name: string;
-  /** Its service; for a server the kind. */
+  /** Its service. For a server the kind, or its cluster if there are several: `account-postgres`. */
   readonly service: string;
   readonly kind: NodeKind;
   readonly state: NodeState;

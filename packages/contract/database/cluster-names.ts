@@ -26,6 +26,20 @@ export function clusterOfMember(member: string): string {
   return /^(.+)-postgres(-\d+)?$/.exec(member)?.[1] ?? sharedCluster;
 }
 
+/** The name that people use, and that is the same at the stages 8 to 10: `account` for `shop-account`. */
+export function shortClusterName(cluster: string): string {
+  return cluster.replace(/^shop-/, '');
+}
+
+/** The cluster that a person means: by its name, its short name, or as `order` for `orders`. */
+export function matchCluster(word: string, clusters: readonly string[]): string | undefined {
+  const name = clusterOfDatabase(word);
+  return (
+    clusters.find((cluster) => cluster === name) ??
+    clusters.find((cluster) => [name, `${name}s`].includes(shortClusterName(cluster)))
+  );
+}
+
 /** The members by the name of their cluster, in the given order. */
 export function groupByCluster<Member extends { readonly name: string }>(
   members: readonly Member[],

@@ -7,6 +7,14 @@ const memberSchema = z
   .regex(/^[a-z0-9-]{1,63}$/, 'must be the name of a server')
   .meta({ example: 'postgres-3' });
 
+/** Query of the routes that concern one cluster. */
+export const clusterQuerySchema = z.object({
+  cluster: z
+    .string()
+    .regex(/^[a-z0-9_-]{1,63}$/, 'must be the name of a cluster')
+    .optional(),
+});
+
 export const maxLagMs = 600_000;
 
 export const newFailoverSchema = z.strictObject({
@@ -48,6 +56,7 @@ export const lagSchema = z
 
 export const clusterSchema = z
   .object({
+    name: z.string().default('').meta({ description: 'Empty if all databases share one cluster' }),
     epoch: z.int().meta({ description: 'Number of promotions, from 1' }),
     failover: z.string().meta({ description: 'Name of the active database failover, which has responded' }),
     primary: z.string().nullable().meta({ description: 'Null while no server accepts writes' }),
@@ -82,3 +91,5 @@ export const clusterSchema = z
       .meta({ description: 'Promotions from the latest' }),
   })
   .meta({ id: 'DatabaseCluster' });
+
+export const clustersSchema = z.object({ clusters: z.array(clusterSchema) });

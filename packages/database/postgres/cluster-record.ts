@@ -1,6 +1,7 @@
 import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeSync } from 'node:fs';
 import { z } from 'zod';
 import { failoverModes, synchronousModes } from '#contract/choices.js';
+import { sharedCluster } from '#contract/database/cluster-names.js';
 
 const promotionSchema = z.strictObject({
   epoch: z.int().min(1),
@@ -46,6 +47,11 @@ const recordSchema = z.strictObject({
  */
 export type ClusterRecord = z.infer<typeof recordSchema>;
 export type Promotion = z.infer<typeof promotionSchema>;
+
+/** The record of a named cluster lies beside that of the shared one: `cluster-account.json` beside `cluster.json`. */
+export function recordPathOf(sharedPath: string, cluster: string): string {
+  return cluster === sharedCluster ? sharedPath : sharedPath.replace(/(\.json)?$/, `-${cluster}$1`);
+}
 
 /** Undefined before the first record. @throws Error if the record cannot be read */
 export function readClusterRecord(path: string): ClusterRecord | undefined {

@@ -1,6 +1,8 @@
-import type { ProcessConfig } from '#service-kit/config/process-config.js';
+import type { DatabaseFailoverConfig, ProcessConfig } from '#service-kit/config/process-config.js';
 import type { Logger } from '#service-kit/logging/logger.js';
-import { readClusterRecord, writeClusterRecord } from '#database/postgres/cluster-record.js';
+import { groupByCluster } from '#contract/database/cluster-names.js';
+import type { DatabaseConfig } from '#database/config.js';
+import { readClusterRecord, recordPathOf, writeClusterRecord } from '#database/postgres/cluster-record.js';
 import { MemberLink } from './member-link.js';
 
 const timeoutMs = 3_000;
@@ -12,15 +14,27 @@ interface Epoch {
 }
 
 /**
- * Restores a missing record, for example of a new pod, from the latest epoch in the tables of the servers. If
+ * Restores each missing record, for example of a new pod, from the latest epoch in the tables of the servers. If
  * no server has an epoch, the cluster is new, and there is nothing to restore.
  */
-export async function recoverRecord(
+export async function recoverRecords(
   { database, databaseFailover }: Pick<ProcessConfig, 'database' | 'databaseFailover'>,
   logger: Logger,
 ): Promise<void> {
   if (database === undefined || databaseFailover === undefined) return;
-  const { recordPath, failover: mode, synchronous } = databaseFailover;
+  await Promise.all(
+    Array.from(groupByCluster(database.members), ([cluster, members]) => {
+      const recordPath = recordPathOf(databaseFailover.recordPath, cluster);
+      return recoverRecord({ ...database, members }, { ...databaseFailover, recordPath }, logger);
+    }),
+  );
+}
+
+async function recoverRecord(
+  database: DatabaseConfig,
+  { recordPath, failover: mode, synchronous }: DatabaseFailoverConfig,
+  logger: Logger,
+): Promise<void> {
   if (readClusterRecord(recordPath) !== undefined) return;
   const told = await Promise.all(
     database.members.map(async (member) => {

@@ -5,6 +5,7 @@ import {
   type PutRequest,
 } from '#generated/store/rpc.js';
 import type { KeyValue } from '#generated/store/kv.js';
+import { sharedCluster } from '#contract/database/cluster-names.js';
 import { Leadership, leadershipTimings } from '#protocols/failover/leadership.js';
 import type { Logger } from '#service-kit/logging/logger.js';
 import type { StoreClient } from '#service-kit/store/store-client.js';
@@ -26,23 +27,26 @@ export interface LeadershipOptions {
   readonly logger: Logger;
   /** Whether every other instance has promised not to act for one lease. */
   readonly askOthers: () => Promise<boolean>;
-  /** This instance is active now, and continues from the record in the store. */
-  readonly began: (record: string | undefined) => void;
-  /** The record of the active instance. */
-  readonly seen: (record: string) => void;
+  /** The clusters whose records the store keeps. Default: the shared one. */
+  readonly clusters?: readonly string[];
+  /** This instance is active now, and continues from a cluster's record in the store. */
+  readonly began: (record: string | undefined, cluster: string) => void;
+  /** A record of the active instance. */
+  readonly seen: (record: string, cluster: string) => void;
 }
 
 interface StoredKeys {
   readonly holder: KeyValue | undefined;
-  readonly record: KeyValue | undefined;
+  /** By the name of the cluster. */
+  readonly records: ReadonlyMap<string, KeyValue | undefined>;
   readonly revision: bigint | undefined;
 }
 
 type Answer = 'held' | 'not held' | 'no response';
 
 /**
- * Decides by a key with a lease in the store which instance of the database failover is active. Every change of the
- * record requires this key, so an instance that was replaced can decide nothing.
+ * Decides by a key with a lease in the store which instance of the database failover is active, for all clusters.
+ * Every change of a record requires this key, so an instance that was replaced can decide nothing.
  */
 export class StoreLeadership {
   private readonly leadership = new Leadership(performance.now());
@@ -50,9 +54,8 @@ export class StoreLeadership {
   private held: { readonly lease: bigint; readonly session: bigint } | undefined;
   /** Lease of a request for leadership without a response. */
   private attempted: bigint | undefined;
-  private recordRevision = 0n;
-  /** False until the latest record was read, and after a write with an unknown outcome. */
-  private knowsRecord = false;
+  /** Revision of each cluster's record. Missing until the record was read, and after a write with an unknown outcome. */
+  private readonly recordRevisions = new Map<string, bigint>();
   private storeRespondedAtMs = Number.NEGATIVE_INFINITY;
   /** Revision of the store at which another instance was last seen active. */
   private followedRevision: bigint | undefined;
@@ -64,12 +67,12 @@ export class StoreLeadership {
   private readonly folder: string;
   /** Exists as long as the lease of its holder. The value is the holder's HTTP address. */
   private readonly leadershipKey: Buffer;
-  private readonly recordKey: Buffer;
+  private readonly clusters: readonly string[];
 
   constructor(private readonly options: LeadershipOptions) {
     this.folder = `${options.store.prefix}database-failover`;
     this.leadershipKey = Buffer.from(`${this.folder}/leadership`);
-    this.recordKey = Buffer.from(`${this.folder}/record`);
+    this.clusters = options.clusters ?? [sharedCluster];
   }
 
   /** Whether this instance may act now. */
@@ -119,18 +122,17 @@ export class StoreLeadership {
   }
 
   /** @throws Error if the record did not change, or if this is unknown */
-  async write(record: string): Promise<void> {
+  async write(record: string, cluster = sharedCluster): Promise<void> {
     const { held } = this;
-    if (held === undefined || !this.knowsRecord) throw new Error('The store does not respond');
-    const put = putOf(this.recordKey, record, 0n);
+    const revision = this.recordRevisions.get(cluster);
+    if (held === undefined || revision === undefined) throw new Error('The store does not respond');
+    const key = this.recordKey(cluster);
+    const put = putOf(key, record, 0n);
     const result = await this.options.store.transact(
       {
         compare: [
           this.isHolder(held.session),
-          equal(this.recordKey, Compare_CompareTarget.MOD, {
-            $case: 'modRevision',
-            value: this.recordRevision,
-          }),
+          equal(key, Compare_CompareTarget.MOD, { $case: 'modRevision', value: revision }),
         ],
         success: [{ request: { $case: 'requestPut', value: put } }],
         failure: [],
@@ -138,11 +140,11 @@ export class StoreLeadership {
       requestMs,
     );
     if (result.outcome === 'success' && result.reply.succeeded) {
-      this.recordRevision = result.reply.header?.revision ?? 0n;
+      this.recordRevisions.set(cluster, result.reply.header?.revision ?? 0n);
       return;
     }
     // After a timeout the record may have changed, so it is read before the next decision.
-    this.knowsRecord = false;
+    this.recordRevisions.delete(cluster);
     if (result.outcome === 'success') this.lose();
     throw new Error(
       result.outcome === 'success' ? 'Another instance is active' : 'The store does not respond',
@@ -168,14 +170,14 @@ export class StoreLeadership {
     else if (answer === 'not held') this.lose();
     if (!this.leadership.isActive(performance.now())) this.hasBegun = false;
     // After an interruption the lease may still be there, and this instance begins again.
-    else if (answer === 'held' && !(this.hasBegun && this.knowsRecord)) await this.begin();
+    else if (answer === 'held' && this.unreadClusters.length > 0) await this.begin();
   }
 
   private lose(): void {
     this.leadership.lost();
     this.held = undefined;
     this.hasBegun = false;
-    this.knowsRecord = false;
+    this.recordRevisions.clear();
   }
 
   private async hold(): Promise<Answer> {
@@ -201,7 +203,7 @@ export class StoreLeadership {
   private async followOrTake(): Promise<Answer> {
     const seen = await this.read();
     if (seen === undefined) return 'no response';
-    const { holder, record } = seen;
+    const { holder, records } = seen;
     if (holder === undefined) {
       this.activeAddress = undefined;
       return this.leadership.mayTake(performance.now()) ? this.take() : 'not held';
@@ -211,7 +213,8 @@ export class StoreLeadership {
       return 'held';
     }
     this.activeAddress = holder.value.toString();
-    if (record !== undefined) this.options.seen(record.value.toString());
+    for (const [cluster, record] of records)
+      if (record !== undefined) this.options.seen(record.value.toString(), cluster);
     this.followedRevision = seen.revision;
     return 'not held';
   }
@@ -239,13 +242,26 @@ export class StoreLeadership {
     return 'held';
   }
 
+  /** The clusters that must continue from the store. The others may be writing, so a read could be outdated for them. */
+  private get unreadClusters(): readonly string[] {
+    return this.clusters.filter((cluster) => !this.hasBegun || !this.recordRevisions.has(cluster));
+  }
+
   private async begin(): Promise<void> {
+    const { unreadClusters, hasBegun } = this;
     const seen = await this.read();
-    if (seen === undefined) return;
-    this.recordRevision = seen.record?.modRevision ?? 0n;
-    this.knowsRecord = true;
+    // A failed write may have ended the leadership meanwhile.
+    if (seen === undefined || this.hasBegun !== hasBegun) return;
     this.hasBegun = true;
-    this.options.began(seen.record?.value.toString());
+    for (const cluster of unreadClusters) {
+      const record = seen.records.get(cluster);
+      this.recordRevisions.set(cluster, record?.modRevision ?? 0n);
+      this.options.began(record?.value.toString(), cluster);
+    }
+  }
+
+  private recordKey(cluster: string): Buffer {
+    return Buffer.from(`${this.folder}/record${cluster === sharedCluster ? '' : `/${cluster}`}`);
   }
 
   private isHolder(session: bigint): Compare {
@@ -263,7 +279,7 @@ export class StoreLeadership {
     const find = (key: Buffer): KeyValue | undefined => result.reply.kvs.find((one) => one.key.equals(key));
     return {
       holder: find(this.leadershipKey),
-      record: find(this.recordKey),
+      records: new Map(this.clusters.map((cluster) => [cluster, find(this.recordKey(cluster))])),
       revision: result.reply.header?.revision,
     };
   }

@@ -18,9 +18,11 @@ import { ProcessConfig } from '#service-kit/config/process-config.js';
 import { AdminGuard } from '#service-kit/http/admin-guard.js';
 import type { ClusterView } from '../domain/describe-cluster.js';
 import type { ReplicaLag } from '../domain/replica-lags.js';
-import { Operator } from '../operator.js';
+import type { WatchedCluster } from '../new-database-failover.js';
+import { WatchedClusters } from '../watched-clusters.js';
 import { ActiveInstance } from './active-instance.js';
 import {
+  clusterQuerySchema,
   modeSchema,
   newFailoverSchema,
   newLagSchema,
@@ -28,19 +30,27 @@ import {
   synchronousSchema,
 } from '#contract/database/schemas.js';
 
-/** State of the primary and its replicas, and commands to change it. */
+type ClusterQuery = z.infer<typeof clusterQuerySchema>;
+type ShownCluster = ClusterView & { readonly name: string; readonly failover: string };
+
+/** State of each primary and its replicas, and commands to change it. */
 @Controller('control/database')
 @UseGuards(AdminGuard)
 @UseInterceptors(ActiveInstance)
 export class DatabaseController {
   constructor(
-    private readonly operator: Operator,
+    private readonly clusters: WatchedClusters,
     private readonly config: ProcessConfig,
   ) {}
 
   @Get()
-  show(): ClusterView & { readonly failover: string } {
-    return { ...this.operator.show(), failover: this.config.name };
+  show(@Query({ schema: clusterQuerySchema }) { cluster }: ClusterQuery): ShownCluster {
+    return this.describe(this.clusters.one(cluster));
+  }
+
+  @Get('clusters')
+  showAll(): { clusters: ShownCluster[] } {
+    return { clusters: this.clusters.all.map((cluster) => this.describe(cluster)) };
   }
 
   /** Plain text for scripts in the container of a server, which cannot parse JSON. */
@@ -50,47 +60,65 @@ export class DatabaseController {
     @Param('member') member: string,
     @Query({ schema: serverReportSchema }) { data }: z.infer<typeof serverReportSchema>,
   ): Promise<string> {
-    return this.operator.ordersOf(member, data === 'yes');
+    return this.clusters.one(undefined, member).operator.ordersOf(member, data === 'yes');
   }
 
   @Post('failover')
   @HttpCode(200)
   failOver(
     @Body({ schema: newFailoverSchema }) { to }: z.infer<typeof newFailoverSchema>,
+    @Query({ schema: clusterQuerySchema }) { cluster }: ClusterQuery,
   ): Promise<{ epoch: number; primary: string; tookMs: number }> {
-    return this.operator.failOver(to);
+    return this.clusters.one(cluster, to).operator.failOver(to);
   }
 
   @Put('mode')
   async setMode(
     @Body({ schema: modeSchema }) body: z.infer<typeof modeSchema>,
+    @Query({ schema: clusterQuerySchema }) { cluster }: ClusterQuery,
   ): Promise<z.infer<typeof modeSchema>> {
-    await this.operator.setMode(body.mode);
+    await Promise.all(this.clusters.oneOrAll(cluster).map(({ operator }) => operator.setMode(body.mode)));
     return body;
   }
 
   @Put('synchronous')
   async setSynchronous(
     @Body({ schema: synchronousSchema }) body: z.infer<typeof synchronousSchema>,
+    @Query({ schema: clusterQuerySchema }) { cluster }: ClusterQuery,
   ): Promise<z.infer<typeof synchronousSchema>> {
-    await this.operator.setSynchronous(body.synchronous);
+    await Promise.all(
+      this.clusters.oneOrAll(cluster).map(({ operator }) => operator.setSynchronous(body.synchronous)),
+    );
     return body;
   }
 
   @Post('lags')
-  addLag(@Body({ schema: newLagSchema }) body: z.infer<typeof newLagSchema>): Promise<ReplicaLag> {
-    return this.operator.addLag(body.member, body.lagMs, body.ttlMs);
+  addLag(
+    @Body({ schema: newLagSchema }) body: z.infer<typeof newLagSchema>,
+    @Query({ schema: clusterQuerySchema }) { cluster }: ClusterQuery,
+  ): Promise<ReplicaLag> {
+    return this.clusters.one(cluster, body.member).operator.addLag(body.member, body.lagMs, body.ttlMs);
   }
 
   @Delete('lags')
   async removeLags(): Promise<{ removed: number }> {
-    return { removed: await this.operator.removeLags() };
+    return { removed: await this.endLags() };
   }
 
   @Delete('lags/:id')
   @HttpCode(204)
   async removeLag(@Param('id') id: string): Promise<void> {
-    if ((await this.operator.removeLags(id)) === 0)
+    if ((await this.endLags(id)) === 0)
       throw new Problem('unknown-fault', 'The lag does not exist, or has ended');
+  }
+
+  private describe({ name, operator }: WatchedCluster): ShownCluster {
+    return { name, ...operator.show(), failover: this.config.name };
+  }
+
+  /** Ends one lag, or those of all clusters. @returns their number */
+  private async endLags(id?: string): Promise<number> {
+    const counts = await Promise.all(this.clusters.all.map(({ operator }) => operator.removeLags(id)));
+    return counts.reduce((sum, count) => sum + count, 0);
   }
 }

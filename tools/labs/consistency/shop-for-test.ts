@@ -26,6 +26,7 @@ const catalogue = { items: [mug], page: 1, pageSize: 100, total: 1 };
 
 const replica = { name: 'replica', role: 'replica', lsn: '0/5', lagBytes: 0, lagMs: 0 } as const;
 const cluster: Cluster = {
+  name: '',
   failover: 'database-failover',
   epoch: 1,
   primary: 'primary',
@@ -104,7 +105,7 @@ export class ShopForTest {
   }
 
   private operate(call: string, body: unknown): Reply {
-    if (call === 'GET /control/database') return { status: 200, body: cluster };
+    if (call === 'GET /control/database/clusters') return { status: 200, body: { clusters: [cluster] } };
     if (call.startsWith('DELETE')) {
       this.lags.delete(call.split('/').at(-1) ?? '');
       return { status: 200, body: {} };

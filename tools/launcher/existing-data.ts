@@ -2,7 +2,10 @@ import { mkdtempSync, readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { Failure } from '#client/failure.js';
+import { clusterOfDatabase, clusterOfMember, sharedCluster } from '#contract/database/cluster-names.js';
+import { clustersOf } from './plan.js';
 import { addedServices } from './values/declared-services.js';
+import { layoutOf } from './values/layout.js';
 import type { Values } from './values/values.js';
 
 /**
@@ -32,6 +35,29 @@ export function checkDatabases(
   return [
     `New databases (${added.join(', ')}) join existing ones (${kept.join(', ')}). No data is copied, so \`verify\` may find differences between them.`,
   ];
+}
+
+/**
+ * Servers of one layout cannot see the databases of the other, and would create them again without any data.
+ * @param existing the databases of earlier runs
+ * @throws Failure if a database of this stage lies in a cluster of the other layout
+ */
+export function refuseOtherLayout(values: Values, dataFolder: string, existing: readonly string[]): void {
+  const folders = readdirSync(dataFolder).filter((name) => /(^|-)postgres(-\d+)?$/.test(name));
+  const withData = new Set(folders.map(clusterOfMember));
+  const hasOwnCluster = (database: string): boolean => withData.has(clusterOfDatabase(database));
+  const isInSharedCluster = (database: string): boolean =>
+    withData.has(sharedCluster) && existing.includes(database) && !hasOwnCluster(database);
+  const layout = layoutOf(values);
+  const elsewhere = clustersOf(values)
+    .flatMap(({ databases }) => databases)
+    .filter(layout === 'shared' ? hasOwnCluster : isInSharedCluster);
+  if (elsewhere.length === 0) return;
+  const other = layout === 'shared' ? 'separate' : 'shared';
+  throw new Failure(
+    `postgres.layout is ${layout}, but the existing data (${elsewhere.join(', ')}) was written with ${other}, and does not move between layouts. ` +
+      `Use --set postgres.layout=${other}, or start a new shop with another --state.`,
+  );
 }
 
 /**

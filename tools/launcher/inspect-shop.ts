@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 
 import { LauncherClient } from '#client/launcher-client.js';
+import { clusterOfMember, serverName } from '#contract/database/cluster-names.js';
 import type { MachineLoads } from '#contract/machines.js';
 import { treeMemoryBytes } from './memory.js';
-import { aloneServer } from './postgres/server.js';
 import { serverRole } from './postgres/server-role.js';
 import { findProcess, isAlive, listProcesses, type ProcessEntry } from './process-table.js';
 import { answersOk, postgresAnswers, redisAnswers } from './readiness.js';
@@ -84,11 +84,11 @@ async function inspectProcess(
 }
 
 function roleOf(state: StateFolder, { name, kind, port }: RunningProcess): Promise<string | undefined> {
-  if (name.startsWith('coordinator')) return coordinatorRole(port);
+  if (kind === 'service' && name.startsWith('coordinator')) return coordinatorRole(port);
   if (name.startsWith('database-failover')) return failoverRole(port);
   if (kind === 'store') return storeRole(port);
   // A single PostgreSQL server has no role.
-  if (kind === 'postgres' && name !== aloneServer) return serverRole(state, port);
+  if (kind === 'postgres' && name !== serverName(clusterOfMember(name))) return serverRole(state, port);
   return Promise.resolve(undefined);
 }
 

@@ -1,6 +1,6 @@
 import type { Progress } from '#bootstrap/progress.mjs';
 import { describeMachines } from '#contract/machines.js';
-import { readClusterRecord } from '#database/postgres/cluster-record.js';
+import { readClusterRecord, recordPathOf } from '#database/postgres/cluster-record.js';
 
 import { Failure } from '#client/failure.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
@@ -16,9 +16,9 @@ import { ShopDatabases } from './evolve/shop-databases.js';
 import { LocalMachines } from './local-machines.js';
 import { hasMachines } from './values/plan-machines.js';
 import type { ExternalServers } from './external-servers.js';
-import { memberNames, planShop, portsNeeded, publicPorts, type ShopPlan } from './plan.js';
+import { planShop, portsNeeded, publicPorts, type ShopPlan } from './plan.js';
 import { findFreePorts, probePort } from './ports.js';
-import { startDatabase } from './postgres/start-database.js';
+import type { StartedCluster } from './postgres/start-database.js';
 import { OwnRun } from './own-run.js';
 import { serveActs, type ServedActs } from './serve-acts.js';
 import { ServerActs } from './server-acts.js';
@@ -28,7 +28,7 @@ import { ProcessSupervisor, type ProcessPlan } from './process-supervisor.js';
 import { findSystemUser } from './system-user.js';
 import type { Values } from './topology.js';
 import { addedServices } from './values/declared-services.js';
-import { checkDatabases } from './existing-data.js';
+import { checkDatabases, refuseOtherLayout } from './existing-data.js';
 import { existingRoles } from './postgres/roles.js';
 import { atOtherStage, shopValues, type ShopValuesOptions } from './shop-values.js';
 import { applyStoredSettings } from './stored-settings.js';
@@ -169,6 +169,8 @@ export class LocalShop {
   private async startParts(): Promise<StartedShop> {
     const { progress, port, nodeOptions } = this.options;
     const folders = prepareDataFolders(this.state, findSystemUser());
+    if (!this.external?.hasDatabase)
+      refuseOtherLayout(this.values, folders.dataFolder, existingRoles(this.state));
     const plan = await this.plan();
     const { state, values, supervisor, url, consoleUrl, network, external } = this;
     const site = {
@@ -190,28 +192,26 @@ export class LocalShop {
     this.reportData(plan);
     await this.startTcpProxy(plan);
     // The members of the store need no database, and start beside it.
-    const [cluster] = await Promise.all([
+    const [clusters] = await Promise.all([
       external?.hasDatabase
-        ? progress
-            .step('your PostgreSQL', () => external.checkDatabases(plan.databases))
-            .then(() => undefined)
-        : startDatabase(parts.databaseContext(planned)),
+        ? progress.step('your PostgreSQL', () => external.checkDatabases(plan.databases)).then(() => [])
+        : parts.clusters.start(parts.databaseContext(planned), plan.clusters),
       parts.startStore(planned),
     ]);
-    parts.servers = cluster?.servers;
     await new ShopDatabases(parts).endRecordedStep();
     // Services write at their start, and a synchronous commit needs a replica. Otherwise the services start before
     // any clone, which keeps the disk busy.
-    if (cluster?.isSynchronous) await progress.step('replicas', cluster.startReplicas);
-    const later = cluster?.isSynchronous ? undefined : cluster;
-    const replicas = later?.servers.mustClone === false ? later.startReplicas() : undefined;
+    const isSynchronous = clusters.some((cluster) => cluster.isSynchronous);
+    if (isSynchronous) await progress.step('replicas', () => startReplicas(clusters));
+    const later = isSynchronous ? [] : clusters;
+    const replicas = later.some(({ servers }) => servers.mustClone) ? undefined : startReplicas(later);
     await parts.startRedis(planned);
     await this.startServices(parts, storeEnvironment);
     if (values.frontDoor.enabled) await progress.step('nginx', () => parts.frontDoor.serve(planned));
     const client = new FrontDoorClient(onLoopback(this.url));
     const [users] = await Promise.all([
       progress.step('users', () => seedUsers(this.state, client)),
-      later && progress.step('replicas', () => replicas ?? later.startReplicas()),
+      later.length > 0 && progress.step('replicas', () => replicas ?? startReplicas(later)),
     ]);
     const own = this.options.own?.values ?? {};
     await endRecordedRun(parts);
@@ -229,7 +229,9 @@ export class LocalShop {
     const { values, options } = this;
     const taken = [...publicPorts(values, options.port), ...this.consolePorts];
     const others = await findFreePorts(portsNeeded(values), taken);
-    const plan = planShop(values, { frontDoor: options.port, others }, this.memberNames());
+    const primaryOf = (cluster: string): string | undefined =>
+      readClusterRecord(recordPathOf(this.state.clusterRecordPath, cluster))?.primary;
+    const plan = planShop(values, { frontDoor: options.port, others }, primaryOf);
     if (!values.postgres.networkFaults) return plan;
     this.network = await ProxiedNetwork.open(plan, values.frontDoor.enabled, [...taken, ...others]);
     return this.network.plan;
@@ -297,13 +299,6 @@ export class LocalShop {
     for (const notice of notices) this.options.progress.line(`! ${notice}`);
   }
 
-  private memberNames(): string[] {
-    return memberNames(
-      this.values.postgres.replicas,
-      readClusterRecord(this.state.clusterRecordPath)?.primary,
-    );
-  }
-
   private async startTcpProxy({ members, store }: ShopPlan): Promise<void> {
     if (this.network === undefined) return;
     const { controlPort, proxies: others } = this.network;
@@ -329,20 +324,24 @@ export class LocalShop {
     this.machines?.close();
     if (this.isEvolving) await this.evolver?.stop();
     this.supervisor.close();
-    this.parts?.servers?.close();
+    this.parts?.clusters.close();
     this.parts?.frontDoor.close();
     await this.acts?.close();
     const timer = setTimeout(() => this.kill(), wholeStopMs);
     for (const kind of stopOrder) {
       const names = this.supervisor.names(kind);
-      const first = names.filter((name) => name === this.parts?.servers?.primary);
-      // The primary ends first, so that the replicas receive its complete log.
+      const first = names.filter((name) => this.parts?.clusters.primaries.includes(name));
+      // A primary ends first, so that its replicas receive its complete log.
       await this.supervisor.stop(first, gracefulStopMs[kind]);
       await this.supervisor.stop(names, gracefulStopMs[kind]);
     }
     clearTimeout(timer);
     if (this.options.run === undefined) this.run.release();
   }
+}
+
+async function startReplicas(clusters: readonly StartedCluster[]): Promise<void> {
+  await Promise.all(clusters.map((cluster) => cluster.startReplicas()));
 }
 
 /** After an interrupted `evolve`, only the recorded stage is known to have the data. */

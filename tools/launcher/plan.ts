@@ -2,9 +2,19 @@ import type { ContextName } from '#database/config.js';
 import type { Placement } from '#database/evolve/moves.js';
 import { clusterDatabase, failoverRole } from '#database/postgres/replication-names.js';
 
+import {
+  assignDatabases,
+  memberNames,
+  type ClusterContents,
+  type PlannedCluster,
+  type PlannedMember,
+} from './plan-clusters.js';
 import type { ServiceName, Values } from './topology.js';
 import { servicesOf } from './values/declared-services.js';
+import { layoutOf } from './values/layout.js';
 import type { ServiceValues } from './values/values.js';
+
+export { memberNames, type PlannedCluster, type PlannedMember };
 
 /** Connections of the database failover, besides one to each member. It sends few queries. */
 const failoverPoolSize = 2;
@@ -38,15 +48,6 @@ export interface PortPlan {
   readonly others: readonly number[];
 }
 
-/** Server of a PostgreSQL cluster. */
-export interface PlannedMember {
-  readonly name: string;
-  /** Port of the server itself. */
-  readonly port: number;
-  /** Ports of the TCP proxy, for services and for replicas. Absent without `--network-faults`. */
-  readonly proxyPorts: { readonly clients: number; readonly replication: number } | undefined;
-}
-
 /** Member of the replicated store. */
 export interface PlannedStoreMember {
   readonly name: string;
@@ -61,9 +62,11 @@ export interface ShopPlan {
   readonly services: readonly PlannedService[];
   /** Each database has a role of the same name. */
   readonly databases: readonly string[];
-  /** Primary and replicas; empty for a single server. */
+  /** One in the layout `shared`, and otherwise one for each database. */
+  readonly clusters: readonly PlannedCluster[];
+  /** The members of all clusters; empty without replicas. */
   readonly members: readonly PlannedMember[];
-  /** Port of the single server, or of the first member. */
+  /** Port of the first cluster. */
   readonly postgresPort: number;
   readonly redisPort: number | undefined;
   /** Absent without `--network-faults`. */
@@ -80,8 +83,9 @@ export interface PlannedStage {
  * Two for each instance of a service and each member of the store, one for each PostgreSQL server, one for Redis. TCP
  * proxies need two for each PostgreSQL server, one for each pair of the store's members, and one for their control.
  */
-export function portsNeeded({ services, store, postgres }: Values): number {
-  const servers = 1 + postgres.replicas;
+export function portsNeeded(values: Values): number {
+  const { services, store, postgres } = values;
+  const servers = clustersOf(values).length * (1 + postgres.replicas);
   const proxies = postgres.networkFaults ? 2 * servers + store.replicas * (store.replicas - 1) : 0;
   const instances = servicesOf({ services }).reduce(
     (sum, [, { replicas }]) => sum + replicas,
@@ -90,11 +94,13 @@ export function portsNeeded({ services, store, postgres }: Values): number {
   return servers + proxies + 2 + 2 * instances;
 }
 
-/** Names of the members. There is at least one, so that data of an earlier cluster is found. */
-export function memberNames(replicas: number, primary?: string): string[] {
-  if (replicas === 0) return [];
-  const names = Array.from({ length: replicas + 1 }, (_, index) => `postgres-${index + 1}`);
-  return primary === undefined || names.includes(primary) ? names : [...names.slice(0, -1), primary];
+/** The PostgreSQL clusters of a stage, with their databases. */
+export function clustersOf(values: Values): ClusterContents[] {
+  const used = servicesOf(values).flatMap(([service, { replicas }]) =>
+    replicas === 0 ? [] : databasesOf(databaseOf(service, values)),
+  );
+  const databases = [...new Set(used)].filter((name) => name !== clusterDatabase);
+  return assignDatabases(databases, layoutOf(values) === 'separate');
 }
 
 /** Public ports: that of the front door, or those of all instances without one. */
@@ -106,11 +112,12 @@ export function publicPorts({ frontDoor, services }: Values, port: number): numb
 /**
  * Processes with their names and ports. Without a front door, clients call the instances of the monolith
  * directly.
+ * @param primaryOf the member of a cluster that was its primary in the latest run
  */
 export function planShop(
   values: Values,
   ports: PortPlan,
-  names = memberNames(values.postgres.replicas),
+  primaryOf: (cluster: string) => string | undefined = () => undefined,
 ): ShopPlan {
   const free = [...ports.others];
   const next = (): number => {
@@ -118,14 +125,17 @@ export function planShop(
     if (port === undefined) throw new Error('too few ports were reserved');
     return port;
   };
-  const hasNetworkFaults = values.postgres.networkFaults && names.length > 0;
-  const members = names.map((name) => ({
-    name,
-    port: next(),
-    proxyPorts: hasNetworkFaults ? { clients: next(), replication: next() } : undefined,
-  }));
+  const { replicas: replicaCount, networkFaults } = values.postgres;
+  const hasNetworkFaults = networkFaults && replicaCount > 0;
+  const clusters = clustersOf(values).map((cluster): PlannedCluster => {
+    const members = memberNames(replicaCount, primaryOf(cluster.name), cluster.name).map((name) => ({
+      name,
+      port: next(),
+      proxyPorts: hasNetworkFaults ? { clients: next(), replication: next() } : undefined,
+    }));
+    return { ...cluster, members, port: members[0]?.port ?? next() };
+  });
   const proxyControlPort = hasNetworkFaults ? next() : undefined;
-  const postgresPort = members[0]?.port ?? next();
   const redisPort = values.redis.enabled ? next() : undefined;
   const storeNames = Array.from({ length: values.store.replicas }, (_, index) => `store-${index + 1}`);
   const store = storeNames.map((name) => ({
@@ -150,8 +160,19 @@ export function planShop(
   const closed = services.find(({ service }) => !values.frontDoor.enabled && service !== 'monolith');
   if (closed !== undefined)
     throw new Error(`without a front door only copies of the monolith can serve, not ${closed.name}`);
-  const databases = [...new Set(services.flatMap(databasesOf))].filter((name) => name !== clusterDatabase);
-  return { store, services, databases, members, postgresPort, redisPort, proxyControlPort };
+  const databases = clusters.flatMap((cluster) => cluster.databases);
+  return { store, services, databases, ...withClusters(clusters), redisPort, proxyControlPort };
+}
+
+/** The fields of a plan that describe its PostgreSQL servers. */
+export function withClusters(
+  clusters: readonly PlannedCluster[],
+): Pick<ShopPlan, 'clusters' | 'members' | 'postgresPort'> {
+  return {
+    clusters,
+    members: clusters.flatMap(({ members }) => members),
+    postgresPort: clusters[0]?.port ?? 0,
+  };
 }
 
 /** Services in the monolith call each other directly. Only the control plane calls search. */
@@ -210,12 +231,17 @@ function databaseName({ database }: ServiceValues): string {
 }
 
 /** All databases of a service. */
-export function databasesOf({ database, contexts }: PlannedService): readonly string[] {
+export function databasesOf({ database, contexts }: ServiceDatabase): readonly string[] {
   if (contexts !== undefined) return Object.values(contexts).flat();
   return database === undefined ? [] : [database];
 }
 
-/** Maximum of connections of all processes to one server. */
-export function poolConnections({ services }: Pick<ShopPlan, 'services'>): number {
-  return services.reduce((sum, service) => sum + service.databasePoolSize * databasesOf(service).length, 0);
+/** Maximum of connections of all processes to one server of the cluster; without a cluster, to all databases. */
+export function poolConnections({ services }: Pick<ShopPlan, 'services'>, cluster?: ClusterContents): number {
+  const isInCluster = (name: string): boolean =>
+    cluster === undefined || name === clusterDatabase || cluster.databases.includes(name);
+  return services.reduce(
+    (sum, service) => sum + service.databasePoolSize * databasesOf(service).filter(isInCluster).length,
+    0,
+  );
 }

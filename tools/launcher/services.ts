@@ -5,8 +5,8 @@ import { standardProductCount } from '#contract/inventory/products.js';
 
 import { nodeEnvironment } from './node-environment.js';
 import { otelEnvironment } from './otel-environment.js';
-import type { PlannedMember, PlannedService } from './plan.js';
-import { contextsEnvironment, databaseEnvironment } from './postgres/roles.js';
+import type { PlannedCluster, PlannedService } from './plan.js';
+import { memberAddresses, serviceDatabaseEnvironment } from './postgres/database-environment.js';
 import { answersOk } from './readiness.js';
 import type { StateFolder } from './state-folder.js';
 import type { ProcessPlan } from './process-supervisor.js';
@@ -20,8 +20,7 @@ export interface ServicesContext {
   readonly values: Values;
   readonly services: readonly PlannedService[];
   readonly url: string;
-  readonly members: readonly PlannedMember[];
-  readonly postgresPort: number;
+  readonly clusters: readonly PlannedCluster[];
   readonly redisPort: number | undefined;
   /** Empty at stages without a store. */
   readonly storeUrls: string;
@@ -68,7 +67,7 @@ export function planService(service: PlannedService, context: ServicesContext): 
     stopSignal: 'SIGINT',
     inBackground: !watchers.has(service.service),
     // If the primary fails during the start, the service ends. Its next attempt finds the new primary.
-    startAttempts: context.members.length > 0 ? 3 : 1,
+    startAttempts: context.values.postgres.replicas > 0 ? 3 : 1,
     isReady: () => answersOk(service.httpPort, '/readyz'),
     isAlive: () => answersOk(service.httpPort, '/healthz'),
   };
@@ -118,7 +117,7 @@ function serviceEnvironment(service: PlannedService, context: ServicesContext): 
     }),
     ...((sharesOneProcess || isTraced) && consoleUrl !== undefined && { TRISTATE_CONSOLE_URL: consoleUrl }),
     ...(otlpEndpoint !== '' && { TRISTATE_OTLP_ENDPOINT: otlpEndpoint }),
-    ...databaseSettings(service, context),
+    ...serviceDatabaseEnvironment(service, context),
     ...(service.service === 'coordinator' &&
       hasSlowLeases(values) && { TRISTATE_DATABASE_PATIENCE: String(values.postgres.patience) }),
     ...(service.service === 'database-failover' && databaseFailoverSettings(context)),
@@ -151,47 +150,17 @@ function balancingSettings({ balancing }: Values): Record<string, string> {
   };
 }
 
-function databaseSettings(
-  { database, databaseRole: role, contexts, databasePoolSize: poolSize }: PlannedService,
-  { state, values, members, postgresPort }: ServicesContext,
-): Record<string, string> {
-  const server = { poolSize, port: members[0]?.proxyPorts?.clients ?? postgresPort };
-  const access =
-    contexts !== undefined
-      ? contextsEnvironment(state, contexts, server)
-      : database !== undefined && role !== undefined
-        ? databaseEnvironment(state, { database, role, ...server })
-        : undefined;
-  if (access === undefined) return {};
-  return {
-    ...access,
-    TRISTATE_DATABASE_MEMBERS: memberAddresses(
-      members,
-      ({ port, proxyPorts }) => proxyPorts?.clients ?? port,
-    ),
-    TRISTATE_DATABASE_MAX_REPLICA_LAG_MS: String(values.postgres.maxReplicaLagMs),
-  };
-}
-
-function databaseFailoverSettings({ state, values, members }: ServicesContext): Record<string, string> {
+function databaseFailoverSettings({ state, values, clusters }: ServicesContext): Record<string, string> {
   return {
     TRISTATE_CLUSTER_RECORD: state.clusterRecordPath,
     TRISTATE_REPLICATION_MEMBERS: memberAddresses(
-      members,
+      clusters.flatMap(({ members }) => members),
       ({ port, proxyPorts }) => proxyPorts?.replication ?? port,
     ),
     TRISTATE_DATABASE_SYNCHRONOUS: values.postgres.synchronous,
     TRISTATE_DATABASE_FAILOVER: values.postgres.failover,
     TRISTATE_DATABASE_PATIENCE: String(values.postgres.patience),
   };
-}
-
-/** `postgres-1=127.0.0.1:5001,postgres-2=127.0.0.1:5002` */
-function memberAddresses(
-  members: readonly PlannedMember[],
-  portOf: (member: PlannedMember) => number,
-): string {
-  return members.map((member) => `${member.name}=127.0.0.1:${portOf(member)}`).join(',');
 }
 
 /** `inventory=127.0.0.1:5001,127.0.0.1:5002;account=…` */

@@ -1,12 +1,15 @@
 import { readFileSync } from 'node:fs';
 
 import type { Progress } from '#bootstrap/progress.mjs';
+import { sharedCluster } from '#contract/database/cluster-names.js';
 import type { DataFolders } from './data-folder.js';
 import { setAsideResizedStore } from './existing-data.js';
 import type { ExternalServers } from './external-servers.js';
 import { prepareExternalStore } from './external-store.js';
 import { LocalFrontDoor } from './local-front-door.js';
 import type { PlannedStage } from './plan.js';
+import { findCluster } from './plan-clusters.js';
+import { LocalClusters } from './postgres/local-clusters.js';
 import type { Servers } from './postgres/servers.js';
 import type { DatabaseContext } from './postgres/start-database.js';
 import type { ProcessPlan, ProcessSupervisor } from './process-supervisor.js';
@@ -37,14 +40,14 @@ export interface ShopSite {
 /** Starts the parts of a stage: all at the start of a shop, and during `evolve` those that the next stage adds. */
 export class ShopParts {
   readonly frontDoor: LocalFrontDoor;
-  /** Only for a database cluster, after its start. */
-  servers: Servers | undefined;
+  readonly clusters: LocalClusters;
 
   /** @param current the stage that serves the requests */
   constructor(
     readonly site: ShopSite,
     public current: PlannedStage,
   ) {
+    this.clusters = new LocalClusters(site);
     this.frontDoor = new LocalFrontDoor({
       ...site,
       entranceOf: (address) => site.network?.entranceOf(address) ?? address,
@@ -56,14 +59,33 @@ export class ShopParts {
     return readFileSync(this.site.state.adminTokenPath, 'utf8').trim();
   }
 
-  /** Port of the single server, or of the cluster's current primary. */
+  /** The servers of the shared cluster, if it has replicas and has started. */
+  get servers(): Servers | undefined {
+    return this.clusters.replicated.get(sharedCluster);
+  }
+
+  set servers(servers: Servers | undefined) {
+    if (servers === undefined) this.clusters.replicated.delete(sharedCluster);
+    else this.clusters.replicated.set(sharedCluster, servers);
+  }
+
+  /** Port of the shared cluster's single server or current primary. */
   get primaryPort(): number {
-    const { members, postgresPort } = this.current.plan;
-    return members.find(({ name }) => name === this.servers?.primary)?.port ?? postgresPort;
+    return this.primaryPortOf('postgres');
+  }
+
+  /** Port of the single server or current primary that stores a database of the stage. */
+  primaryPortOf(database: string, { plan, values }: PlannedStage = this.current): number {
+    const cluster = findCluster(plan.clusters, database);
+    if (cluster === undefined)
+      throw new Error(`no cluster of stage ${values.stage.number} stores ${database}`);
+    return this.clusters.primaryOf(cluster).port;
   }
 
   databaseContext(stage: PlannedStage): DatabaseContext {
-    return { ...this.site, ...stage, currentDatabases: () => this.current.plan.databases };
+    const currentDatabases = (cluster: string): readonly string[] | undefined =>
+      this.current.plan.clusters.find(({ name }) => name === cluster)?.databases;
+    return { ...this.site, ...stage, currentDatabases };
   }
 
   /** @returns the variables for an external store */

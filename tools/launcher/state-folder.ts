@@ -40,7 +40,7 @@ export interface StateFolder {
   /** Events of the labs that the console has started. */
   readonly runsFolder: string;
   readonly adminTokenPath: string;
-  /** Record of the database cluster, which the database failover writes. */
+  /** Record of the shared database cluster, which the database failover writes. `recordPathOf` finds the others. */
   readonly clusterRecordPath: string;
 }
 
@@ -190,8 +190,18 @@ export function readOrMakeSecret(path: string): string {
 
 /** Deletes the files of the shop, and then the folder if it is empty. */
 export function deleteStateFolder(state: StateFolder): void {
-  for (const entry of ownEntries) rmSync(join(state.path, entry), { recursive: true, force: true });
+  const records = readdirSync(state.path).filter(
+    (name) => /^cluster-.+\.json$/.test(name) && isRecord(state, name),
+  );
+  for (const entry of [...ownEntries, ...records])
+    rmSync(join(state.path, entry), { recursive: true, force: true });
   if (readdirSync(state.path).length === 0) rmdirSync(state.path);
+}
+
+/** The user may have put a file with a similar name into the folder. */
+function isRecord(state: StateFolder, name: string): boolean {
+  const content = readJson(join(state.path, name));
+  return typeof content === 'object' && content !== null && 'cloneOrders' in content;
 }
 
 export function readJson(path: string): unknown {

@@ -5,6 +5,7 @@ import { ControlClient } from '#client/control-client.js';
 import type { FrontDoorClient } from '#client/front-door-client.js';
 import { retrySetUp } from './retry-set-up.js';
 import { dataFolderOf, readJson, writeJson, type StateFolder } from './state-folder.js';
+import { layoutOf } from './values/layout.js';
 import { valueAt, type Mapping } from './values/mapping.js';
 import type { Values } from './values/values.js';
 
@@ -56,21 +57,34 @@ async function applyOnce(
       );
   }
   writeJson(file, applied);
+  if (await canLoseHalfAnOrder(control, values)) onLine(`! ${priceOfAsynchronousClusters}`);
+}
+
+const priceOfAsynchronousClusters =
+  'The clusters replicate asynchronously, so the failover of one can lose a debit and keep its order: ' +
+  '--set postgres.synchronous=flush prevents that.';
+
+async function canLoseHalfAnOrder({ database }: ControlClient, values: Values): Promise<boolean> {
+  if (layoutOf(values) === 'shared' || values.postgres.replicas === 0) return false;
+  return (await database.readAll()).some(({ synchronous }) => synchronous === 'none');
 }
 
 async function ofDatabase({ database }: ControlClient, { postgres }: Values): Promise<StoredSetting[]> {
   if (postgres.replicas === 0) return [];
-  const { mode, synchronous } = await database.read();
+  const clusters = await database.readAll();
+  // An operator can give each cluster its own modes.
+  const running = (key: 'mode' | 'synchronous'): string =>
+    [...new Set(clusters.map((cluster) => cluster[key]))].join(' and ');
   return [
     {
       path: 'postgres.failover',
-      running: mode,
+      running: running('mode'),
       initial: 'hot',
       apply: () => database.setMode(postgres.failover),
     },
     {
       path: 'postgres.synchronous',
-      running: synchronous,
+      running: running('synchronous'),
       initial: 'none',
       apply: () => database.setSynchronous(postgres.synchronous),
     },

@@ -3,17 +3,18 @@ import { movesBetween, type Move } from '#database/evolve/moves.js';
 import { readClusterRecord } from '#database/postgres/cluster-record.js';
 import type { EvolveMethod } from '#protocols/evolve/phases.js';
 import {
-  memberNames,
   placementOf,
   planShop,
   portsNeeded,
   publicPorts,
+  withClusters,
   type PlannedStage,
   type ShopPlan,
 } from '../plan.js';
 import { findFreePorts } from '../ports.js';
 import type { ShopParts } from '../shop-parts.js';
 import type { Values } from '../topology.js';
+import { layoutOf } from '../values/layout.js';
 
 export interface PlannedStep {
   readonly from: Values;
@@ -32,6 +33,10 @@ export function planSteps(
   const steps: PlannedStep[] = [];
   for (let from = current; from.stage.number < to;) {
     const next = withRunningServers(valuesOf(from.stage.number + 1), from);
+    if (layoutOf(next) === 'separate')
+      throw new Failure(
+        `\`evolve\` cannot copy to the clusters of postgres.layout=separate. Start stage ${next.stage.number} with \`up\`.`,
+      );
     const moves = movesBetween(placementOf(from), placementOf(next));
     if (!next.frontDoor.enabled && (from.frontDoor.enabled || moves.length > 0 || from.postgres.replicas > 0))
       throw new Failure(
@@ -71,12 +76,16 @@ export async function planNextStage({ site, current }: ShopParts, values: Values
     ...publicPorts(values, site.port),
   ]);
   const primary = readClusterRecord(site.state.clusterRecordPath)?.primary;
-  const names = memberNames(values.postgres.replicas, primary);
-  const fresh = planShop(values, { frontDoor: site.port, others }, names);
-  const { postgresPort } = running;
-  const joined = fresh.members.map((one) =>
-    one.name === (primary ?? names[0]) ? { ...one, port: postgresPort } : one,
-  );
+  const fresh = planShop(values, { frontDoor: site.port, others }, () => primary);
+  const clusters = fresh.clusters.map((cluster) => {
+    const before = running.clusters.find(({ name }) => name === cluster.name);
+    if (before === undefined) return cluster;
+    const { port } = before;
+    const joined = cluster.members.map((one) =>
+      one.name === (primary ?? cluster.members[0]?.name) ? { ...one, port } : one,
+    );
+    return { ...cluster, port, members: before.members.length > 0 ? before.members : joined };
+  });
   const services = fresh.services.map(
     (one) =>
       running.services.find(({ name, service }) => service === 'database-failover' && name === one.name) ??
@@ -87,8 +96,7 @@ export async function planNextStage({ site, current }: ShopParts, values: Values
     plan: {
       ...fresh,
       services,
-      postgresPort,
-      members: running.members.length > 0 ? running.members : joined,
+      ...withClusters(clusters),
       redisPort: running.redisPort ?? fresh.redisPort,
       store: running.store.length > 0 ? running.store : fresh.store,
     },

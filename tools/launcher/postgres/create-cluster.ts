@@ -17,7 +17,7 @@ import { serverFolder } from './server-folder.js';
 export async function createCluster(state: StateFolder, folders: DataFolders, name: string): Promise<void> {
   const { user, dataFolder, postgres } = folders;
   const unfinished = join(dataFolder, `${name}.unfinished`);
-  const passwordFile = join(dataFolder, 'superuser.password');
+  const passwordFile = join(dataFolder, `${name}.password`);
   rmSync(unfinished, { recursive: true, force: true });
   writeFileSync(passwordFile, passwordOf(state, superuser), { mode: 0o600 });
   if (user) chownSync(passwordFile, user.uid, user.gid);

@@ -10,12 +10,11 @@ import {
 } from '#database/postgres/replication-names.js';
 
 import type { DataFolders } from '../data-folder.js';
-import type { ContextDatabaseNames } from '../plan.js';
 import { readOrMakeSecret, type StateFolder } from '../state-folder.js';
 
 export const superuser = 'postgres';
 
-const passwordPath = (state: StateFolder, role: string): string =>
+export const passwordPath = (state: StateFolder, role: string): string =>
   join(state.secretsFolder, `database-${role}.password`);
 
 /** Generated at the first use, and kept in the state folder. */
@@ -160,30 +159,6 @@ export interface DatabaseAccess {
   readonly role: string;
   readonly poolSize: number;
   readonly port: number;
-}
-
-/** `account=account;orders=order_1,order_2` */
-function contextsText(contexts: ContextDatabaseNames): string {
-  return Object.entries(contexts)
-    .map(([context, names]) => `${context}=${names.join(',')}`)
-    .join(';');
-}
-
-/**
- * Database settings of a process with several databases. It replaces `{database}` by the name of each one.
- */
-export function contextsEnvironment(
-  state: StateFolder,
-  contexts: ContextDatabaseNames,
-  { poolSize, port }: Pick<DatabaseAccess, 'poolSize' | 'port'>,
-): Record<string, string> {
-  for (const role of Object.values(contexts).flat()) passwordOf(state, role);
-  return {
-    TRISTATE_DATABASE_URL: `postgres://{database}@127.0.0.1:${port}/{database}`,
-    TRISTATE_DATABASE_PASSWORD_FILE: passwordPath(state, '{database}'),
-    TRISTATE_DATABASE_CONTEXTS: contextsText(contexts),
-    TRISTATE_DATABASE_POOL_SIZE: String(poolSize),
-  };
 }
 
 export function databaseEnvironment(

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
+import { serverName } from '#contract/database/cluster-names.js';
 import type { ShopPlan } from '../plan.js';
 import { findFreePorts } from '../ports.js';
-import { aloneServer } from '../postgres/server.js';
 import type { ProcessPlan } from '../process-supervisor.js';
 import { repositoryRoot } from '../repository.js';
 import type { TcpProxyOptions } from './tcp-proxy.js';
@@ -80,14 +80,14 @@ export class ProxiedNetwork {
   }
 }
 
-function destinationsOf({ services, members, postgresPort, redisPort, store }: ShopPlan): Destination[] {
+function destinationsOf({ services, members, clusters, redisPort, store }: ShopPlan): Destination[] {
   return [
     ...services.flatMap(({ name, httpPort, callPort }) => [
       destination(name, httpPort),
       ...(callPort === undefined ? [] : [destination(name, callPort)]),
     ]),
     ...members.map(({ name, port, proxyPorts }) => destination(name, port, proxyPorts?.clients)),
-    ...(members.length === 0 ? [destination(aloneServer, postgresPort)] : []),
+    ...(members.length === 0 ? clusters.map(({ name, port }) => destination(serverName(name), port)) : []),
     ...(redisPort === undefined ? [] : [destination('redis', redisPort)]),
     ...store.map(({ name, clientPort }) => destination(name, clientPort)),
   ];

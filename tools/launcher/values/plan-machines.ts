@@ -1,4 +1,6 @@
 import type { Machine } from '#contract/machines.js';
+import { clusterOfMember, serverName, sharedCluster } from '#contract/database/cluster-names.js';
+import { clustersOf } from '../plan.js';
 import { closest } from './schema.js';
 import type { Values } from './values.js';
 
@@ -17,6 +19,9 @@ const watchers: ReadonlySet<string> = new Set(['control-plane', 'database-failov
 
 /** `order` for `order-2`. */
 const serviceOf = (name: string): string => name.replace(/-\d+$/, '');
+
+/** Whether the name is that of a server, or of all servers, of one cluster of the layout `separate`. */
+const isOfNamedCluster = (name: string): boolean => clusterOfMember(name) !== sharedCluster;
 
 export const hasMachines = ({ machines: { cpu, overrides } }: Values): boolean =>
   [cpu, ...Object.values(overrides)].some((cores) => cores > 0);
@@ -39,7 +44,9 @@ export function planMachines(values: Values, planned: readonly PlannedProcess[])
 function coresOf(name: string, { machines: { cpu, overrides } }: Values): number {
   const service = serviceOf(name);
   // The only instance of a service has no number, and becomes NAME-1 at a later stage.
-  return overrides[name] ?? overrides[`${name}-1`] ?? overrides[service] ?? (watchers.has(service) ? 0 : cpu);
+  const own = overrides[name] ?? overrides[`${name}-1`] ?? overrides[service];
+  if (isOfNamedCluster(name)) return own ?? overrides['postgres'] ?? cpu;
+  return own ?? (watchers.has(service) ? 0 : cpu);
 }
 
 /**
@@ -48,12 +55,16 @@ function coresOf(name: string, { machines: { cpu, overrides } }: Values): number
  */
 export function hasSlowLeases(values: Values): boolean {
   const { cpu, overrides } = values.machines;
-  const others = Object.entries(overrides).filter(([name]) =>
-    ['postgres', 'coordinator'].includes(serviceOf(name)),
+  const others = Object.entries(overrides).filter(
+    ([name]) => ['postgres', 'coordinator'].includes(serviceOf(name)) || isOfNamedCluster(name),
   );
   return [overrides['postgres'] ?? cpu, ...others.map(([, cores]) => cores)].some(
     (cores) => cores > 0 && cores < 1,
   );
+}
+
+function clusterServers(values: Values): string[] {
+  return clustersOf(values).map(({ name }) => serverName(name));
 }
 
 /** Why the override of that name has no effect at this stage; undefined if it has one. */
@@ -63,7 +74,9 @@ export function missingMachine(name: string, values: Values): string | undefined
   if (service === 'postgres' && postgres.placement === 'beside' && postgres.replicas === 0)
     return "PostgreSQL shares the monolith's machine";
   const counts: Readonly<Record<string, number>> = {
-    postgres: 1 + postgres.replicas,
+    ...Object.fromEntries(clusterServers(values).map((server) => [server, 1 + postgres.replicas])),
+    // In the layout `separate`, this name stands for all servers.
+    ...(name === 'postgres' && { postgres: 1 }),
     redis: Number(redis.enabled),
     nginx: Number(frontDoor.enabled),
     store: store.replicas,
@@ -77,7 +90,8 @@ export function missingMachine(name: string, values: Values): string | undefined
 export function ofMachines({ machines: { cpu, overrides }, services }: Values): string[] {
   const known = [...Object.keys(services), ...servers];
   const unknown = Object.keys(overrides)
-    .filter((name) => !known.includes(serviceOf(name)))
+    // Each stage has other clusters. `missingMachine` reports one that this stage lacks.
+    .filter((name) => !known.includes(serviceOf(name)) && !isOfNamedCluster(name))
     .map((name) => {
       const near = closest(serviceOf(name), known);
       const number = name.slice(serviceOf(name).length);

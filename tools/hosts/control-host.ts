@@ -81,7 +81,7 @@ export class ControlHost implements LabHost {
   }
 
   findRole(role: Role): Promise<string | undefined> {
-    const sources = { cluster: () => this.control.database.poll(), pulses: () => this.processes.list() };
+    const sources = { clusters: () => this.control.database.pollAll(), pulses: () => this.processes.list() };
     return waitFor(() => findRole(role, sources), { timeoutMs: role === 'store-leader' ? findLeaderMs : 0 });
   }
 

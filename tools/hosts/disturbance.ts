@@ -4,6 +4,7 @@ import { planStage } from '#launcher/plan-stage.js';
 import type { ProcessKind } from '#launcher/run-record.js';
 import type { Values } from '#launcher/topology.js';
 import type { Undo } from './cleanup.js';
+import { listDatabaseRoles } from './database-roles.js';
 
 export { disturbanceLimits, disturbanceSchema, verbs } from '#contract/faults/disturbance.js';
 export type { Disturbance, DisturbanceEnd, Verb } from '#contract/faults/disturbance.js';
@@ -39,10 +40,11 @@ export const roles = [
   'standby-coordinator',
   'store-leader',
 ] as const;
-export type Role = (typeof roles)[number];
+/** `account-primary` is the primary of the cluster that has the account's database. */
+export type Role = (typeof roles)[number] | `${string}-${'primary' | 'replica'}`;
 
 export function isRole(name: string): name is Role {
-  return roles.some((role) => role === name);
+  return roles.some((role) => role === name) || /.-(primary|replica)$/.test(name);
 }
 
 /** Whether a local shop can do this only with `proxyValues`. */
@@ -61,14 +63,13 @@ export function plannedTargets(values: Values): Target[] {
 /** The roles that a shop with these targets has while it is healthy. */
 export function plannedRoles(targets: readonly TargetProcess[]): Role[] {
   const count = (service: string): number => targets.filter((target) => target.service === service).length;
-  const isPresent: Record<Role, boolean> = {
-    primary: count('postgres') > 0,
-    replica: count('postgres') > 1,
-    'active-coordinator': count('coordinator') > 0,
-    'standby-coordinator': count('coordinator') > 1,
-    'store-leader': count('store') > 0,
-  };
-  return roles.filter((role) => isPresent[role]);
+  return [
+    ...listDatabaseRoles('primary', targets),
+    ...listDatabaseRoles('replica', targets),
+    ...(count('coordinator') > 0 ? (['active-coordinator'] as const) : []),
+    ...(count('coordinator') > 1 ? (['standby-coordinator'] as const) : []),
+    ...(count('store') > 0 ? (['store-leader'] as const) : []),
+  ];
 }
 
 export function localTargets(processes: readonly TargetProcess[], hasProxy: boolean): Target[] {

@@ -31,16 +31,16 @@ async function ask<T>(read: () => Promise<T>): Promise<T | undefined> {
 export async function findShopCapabilities({ url, adminToken }: ShopAccess): Promise<Capability[]> {
   const shop = new FrontDoorClient(url);
   const control = new ControlClient(shop, adminToken);
-  const [products, members, cluster, hasCache] = await Promise.all([
+  const [products, members, clusters = [], hasCache] = await Promise.all([
     ask(() => shop.request({ method: 'GET', path: '/api/products?pageSize=1' }, z.unknown(), 'No products')),
     ask(() => control.members.find()),
-    ask(() => control.database.find(clusterTimeoutMs)),
+    ask(() => control.database.findAll(clusterTimeoutMs)),
     ask(() => control.hasCache()),
   ]);
   return [
     ...(products === undefined ? [] : (['shop'] as const)),
     ...(members === undefined ? [] : (['control-plane'] as const)),
-    ...(cluster !== undefined && cluster.members.length > 1 ? (['replicas'] as const) : []),
+    ...(clusters.some(({ members }) => members.length > 1) ? (['replicas'] as const) : []),
     ...(hasCache === true ? (['redis'] as const) : []),
   ];
 }

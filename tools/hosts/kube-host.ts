@@ -3,6 +3,7 @@ import type { PodProcess } from '#kube/pods.js';
 import type { Release } from '#kube/release.js';
 import type { Cleanup, Undo } from './cleanup.js';
 import { ControlHost, hasActed, type End } from './control-host.js';
+import { parseDatabaseRole, serversOfRole } from './database-roles.js';
 import {
   needsProxy,
   suits,
@@ -49,8 +50,9 @@ export class KubeHost extends ControlHost {
 
   override async findRole(role: Role): Promise<string | undefined> {
     const targets = this.knownTargets.length > 0 ? this.knownTargets : await this.listTargets();
-    const servers = targets.filter(({ kind }) => kind === 'postgres');
-    return role === 'primary' && servers.length === 1 ? servers[0]?.name : super.findRole(role);
+    const ofDatabase = parseDatabaseRole(role);
+    const servers = ofDatabase?.role === 'primary' ? serversOfRole(ofDatabase, targets) : [];
+    return servers.length === 1 ? servers[0]?.name : super.findRole(role);
   }
 
   /** Also accepts the name of a pod without that of the release, and the name of a service for its first pod. */

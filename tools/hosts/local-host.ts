@@ -4,13 +4,15 @@ import { LauncherClient } from '#client/launcher-client.js';
 import { DirectProcesses, type Processes } from '#client/processes-client.js';
 import { listStoreMembers } from '#client/store-members.js';
 import type { ListedDisturbance } from '#contract/faults/disturbance.js';
-import { readClusterRecord } from '#database/postgres/cluster-record.js';
+import { clusterOfMember } from '#contract/database/cluster-names.js';
+import { readClusterRecord, recordPathOf } from '#database/postgres/cluster-record.js';
 import { findLiveRun, type RunningProcess, type RunRecord } from '#launcher/run-record.js';
 import type { StateFolder } from '#launcher/state-folder.js';
 import { TcpProxyClient } from '#launcher/tcp-proxy/tcp-proxy-client.js';
 import type { Cleanup, Undo } from './cleanup.js';
 import { ControlHost, type End, type ShopAccess } from './control-host.js';
 import { cutNetwork, stopReplicas } from './cut-replicas.js';
+import { parseDatabaseRole, serversOfRole } from './database-roles.js';
 import {
   localTargets,
   undoOf,
@@ -58,9 +60,12 @@ export class LocalHost extends ControlHost {
       const states = (await listStoreMembers(this.storeMembers())).flatMap(({ state }) => state ?? []);
       return states.toSorted((a, b) => b.term - a.term).find((state) => state.role === 'leader')?.name;
     }
-    if (role !== 'primary') return super.findRole(role);
-    const servers = this.acts.targets.filter(({ kind }) => kind === 'postgres');
-    return servers.length > 1 ? readClusterRecord(this.state.clusterRecordPath)?.primary : servers[0]?.name;
+    const ofDatabase = parseDatabaseRole(role);
+    if (ofDatabase?.role !== 'primary') return super.findRole(role);
+    const [first, second] = serversOfRole(ofDatabase, this.acts.targets);
+    if (second === undefined) return first?.name;
+    return readClusterRecord(recordPathOf(this.state.clusterRecordPath, clusterOfMember(second.name)))
+      ?.primary;
   }
 
   override async listDisturbances(): Promise<readonly ListedDisturbance[]> {

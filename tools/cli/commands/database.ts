@@ -1,21 +1,34 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { Argument, type Command } from 'commander';
+import { Argument, Option, type Command } from 'commander';
 
 import { failoverModes, synchronousModes } from '#contract/choices.js';
+import { shortClusterName } from '#contract/database/cluster-names.js';
 import { plainName } from '#input/names.js';
-import { clusterTable } from '../reports/cluster-table.js';
-import type { Cluster, SynchronousMode } from '#client/database-client.js';
+import { clustersTable } from '../reports/cluster-table.js';
+import type { Cluster, DatabaseClient, SynchronousMode } from '#client/database-client.js';
+import { Failure } from '#client/failure.js';
 import { findShop } from '../find-shop.js';
 import { addShopOptions, allOptions, printJson, type ShopOptions } from '../options.js';
 
 const watchMs = 500;
 const clearScreen = '\u001b[2J\u001b[H';
 
+interface DatabaseOptions extends ShopOptions {
+  readonly cluster?: string;
+}
+
+const clusterOption = (byDefault: string): Option =>
+  new Option(
+    '--cluster <name>',
+    `with postgres.layout=separate: one cluster, such as account (${byDefault})`,
+  ).argParser(plainName);
+
 export function addDatabase(program: Command): void {
   const database = addShopOptions(
     program
       .command('database')
       .description('show the database servers: the primary, the lag of each replica, the last promotions')
+      .addOption(clusterOption('default: all'))
       .option('--watch', 'repeat until Ctrl-C'),
   ).action(show);
   addFailover(database);
@@ -25,13 +38,14 @@ export function addDatabase(program: Command): void {
       .addArgument(
         new Argument('<mode>', 'promote a replica by itself, or by command').choices(failoverModes),
       )
-      .description('select automatic (hot) or manual (cold) promotion of a replica'),
+      .description('select automatic (hot) or manual (cold) promotion of a replica')
+      .addOption(clusterOption('default: all')),
   ).action(async (mode: Cluster['mode'], _: unknown, command: Command) => {
-    const options = allOptions<ShopOptions>(command);
+    const options = allOptions<DatabaseOptions>(command);
     const { control } = await findShop(options);
-    await control.database.setMode(mode);
+    await control.database.of(options.cluster).setMode(mode);
     if (options.json) printJson({ mode });
-    else process.stdout.write(`Failover is now ${mode}.\n`);
+    else process.stdout.write(`Failover${ofCluster(options)} is now ${mode}.\n`);
   });
   addShopOptions(
     database
@@ -43,13 +57,14 @@ export function addDatabase(program: Command): void {
       )
       .description(
         'select the confirmation that each write needs from a replica; returns when it is in force',
-      ),
+      )
+      .addOption(clusterOption('default: all')),
   ).action(async (synchronous: SynchronousMode, _: unknown, command: Command) => {
-    const options = allOptions<ShopOptions>(command);
+    const options = allOptions<DatabaseOptions>(command);
     const { control } = await findShop(options);
-    await control.database.setSynchronous(synchronous);
+    await control.database.of(options.cluster).setSynchronous(synchronous);
     if (options.json) printJson({ synchronous });
-    else process.stdout.write(`Writes now wait for ${waitsFor(synchronous)}.\n`);
+    else process.stdout.write(`Writes${ofCluster(options)} now wait for ${waitsFor(synchronous)}.\n`);
   });
 }
 
@@ -60,11 +75,13 @@ function addFailover(database: Command): void {
       .description(
         'promote a replica, also while the primary is healthy; returns when the new primary accepts writes',
       )
-      .option('--to <server>', 'replica to promote (default: the one with the smallest lag)', plainName),
+      .option('--to <server>', 'replica to promote (default: the one with the smallest lag)', plainName)
+      .addOption(clusterOption('default: that of --to')),
   ).action(async ({ to }: { to?: string }, command: Command) => {
-    const options = allOptions<ShopOptions>(command);
+    const options = allOptions<DatabaseOptions>(command);
     const { control } = await findShop(options);
-    const result = await control.database.failOver(to);
+    if (options.cluster === undefined && to === undefined) await requireOneCluster(control.database);
+    const result = await control.database.of(options.cluster).failOver(to);
     const { epoch, primary, tookMs } = result;
     if (options.json) printJson(result);
     else
@@ -72,13 +89,23 @@ function addFailover(database: Command): void {
   });
 }
 
-async function show(options: ShopOptions & { readonly watch?: true }): Promise<void> {
-  const { json, watch } = options;
+async function requireOneCluster(database: DatabaseClient): Promise<void> {
+  const names = (await database.findAll()).map(({ name }) => shortClusterName(name));
+  if (names.length > 1)
+    throw new Failure(
+      `Each database has a cluster of its own. Choose one with --cluster: ${names.join(', ')}.`,
+    );
+}
+
+const ofCluster = ({ cluster }: DatabaseOptions): string => (cluster === undefined ? '' : ` of ${cluster}`);
+
+async function show(options: DatabaseOptions & { readonly watch?: true }): Promise<void> {
+  const { json, watch, cluster } = options;
   const { database } = (await findShop(options)).control;
   for (;;) {
-    const cluster = await database.read();
-    if (json) printJson(cluster);
-    else process.stdout.write(`${watch ? clearScreen : ''}${clusterTable(cluster)}`);
+    const clusters = cluster === undefined ? await database.readAll() : [await database.of(cluster).read()];
+    if (json) printJson(clusters.length === 1 ? clusters[0] : { clusters });
+    else process.stdout.write(`${watch ? clearScreen : ''}${clustersTable(clusters)}`);
     if (!watch) return;
     await delay(watchMs);
   }

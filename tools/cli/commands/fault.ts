@@ -11,9 +11,11 @@ import {
   type Failpoint,
 } from '#protocols/commit/failpoints.js';
 import type { ControlClient } from '#client/control-client.js';
+import { explainUnclearRole, parseDatabaseRole, serversOfRole } from '#hosts/database-roles.js';
 import { findShop } from '../find-shop.js';
 import type { Fault } from '#client/faults-client.js';
 import { lagLine, refuseOptionsOfFailpoints, replicaLagFault } from '../reports/replica-lag.js';
+import type { Cluster } from '#client/database-client.js';
 import { Failure } from '#client/failure.js';
 import { closest } from '#launcher/topology.js';
 import { addShopOptions, duration, percent, printJson, wholeNumber, type ShopOptions } from '../options.js';
@@ -148,10 +150,25 @@ async function addLag(action: string | undefined, options: AddOptions): Promise<
   if (ms === undefined) throw new Failure(`Set the lag of the replica with --ms.`);
   refuseOptionsOfFailpoints({ ...options });
   const { database } = (await findShop(options)).control;
-  await database.read();
-  const lag = await database.addLag(member, ms, Math.round(ttl * msPerSecond));
+  const replica = chooseReplica(member, await database.readAll());
+  const lag = await database.addLag(replica, ms, Math.round(ttl * msPerSecond));
   if (json) printJson(lag);
   else process.stdout.write(`${lagLine(lag)}\n`);
+}
+
+/** A server by its name or role. Undefined leaves the choice to the only cluster. */
+function chooseReplica(given: string | undefined, clusters: readonly Cluster[]): string | undefined {
+  const word = given ?? 'replica';
+  const role = parseDatabaseRole(word);
+  if (role?.role !== 'replica' || (given === undefined && clusters.length === 1)) return given;
+  const servers = clusters.flatMap(({ members }) =>
+    members.map((one) => ({ ...one, kind: 'postgres', service: 'postgres' })),
+  );
+  const unclear = explainUnclearRole(word, servers);
+  if (unclear !== undefined) throw new Failure(`Name the replica with --process, since ${unclear}.`);
+  const replica = serversOfRole(role, servers).findLast((server) => server.role === 'replica');
+  if (replica === undefined) throw new Failure(`No process of the shop has the role ${word} now.`);
+  return replica.name;
 }
 
 /** The shop checks this, too. The command also suggests a correct name. */
@@ -171,7 +188,7 @@ function refuseMistyped(point: string, action: string, known: readonly Failpoint
 async function list(options: ShopOptions): Promise<void> {
   const { control } = await findShop(options);
   const { faults, ended } = await control.faults.list();
-  const lags = (await control.database.find())?.lags ?? [];
+  const lags = (await control.database.findAll()).flatMap((cluster) => cluster.lags);
   if (options.json) return printJson({ faults, lags, ended });
   const lines = [...faults.map(line), ...lags.map(lagLine)];
   if (lines.length === 0) lines.push('No fault is in force.');
@@ -190,11 +207,11 @@ async function clear(id: string | undefined, options: ShopOptions): Promise<void
 
 async function clearAll({ faults, database }: ControlClient): Promise<number> {
   const removed = await faults.clearAll();
-  return removed + ((await database.find()) === undefined ? 0 : await database.clearLags());
+  return removed + ((await database.findAll()).length === 0 ? 0 : await database.clearLags());
 }
 
 async function clearOne({ faults, database }: ControlClient, id: string): Promise<number> {
-  const isLag = (await database.find())?.lags.some((lag) => lag.id === id) === true;
+  const isLag = (await database.findAll()).some(({ lags }) => lags.some((lag) => lag.id === id));
   if (isLag) await database.clearLag(id);
   else if (!(await faults.clear(id)))
     throw new Failure(

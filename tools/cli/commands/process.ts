@@ -5,6 +5,7 @@ import { describeDisturbance } from '#contract/faults/disturbance.js';
 import { currentProcess, formerNameNotice } from '#contract/former-names.js';
 import { plainName } from '#input/names.js';
 import { Cleanup, withCleanup } from '#hosts/cleanup.js';
+import { explainUnclearRole } from '#hosts/database-roles.js';
 import { disturbanceLimits, isRole, roles, undoOf, type Disturbance, type Verb } from '#hosts/disturbance.js';
 import type { LabHost } from '#hosts/lab-host.js';
 import { openLocalProcesses, openRemoteHost } from '#hosts/open-host.js';
@@ -42,7 +43,11 @@ export function addProcess(program: Command): void {
   const group = program
     .command('process')
     .description('kill, pause, drain, slow down or fail one process of the running shop')
-    .addHelpText('after', `\nA name can be a role: ${roles.join(', ')}.`);
+    .addHelpText(
+      'after',
+      `\nA name can be a role: ${roles.join(', ')}.\n` +
+        'With postgres.layout=separate, name the cluster: account-primary, inventory-replica, coordinator-primary.',
+    );
   const add = (name: string, description: string, ...options: Option[]): Command => {
     const command = group.command(name).description(description);
     command.argument('<name>', 'process or role, for example inventory-2 or primary', readName);
@@ -119,10 +124,12 @@ async function open(options: ShopOptions): Promise<LabHost> {
 }
 
 async function resolveName(host: LabHost, given: string): Promise<string> {
-  if (!isRole(given)) {
-    const known = (await host.listTargets()).map(({ name }) => name);
-    return currentProcess(given, known);
-  }
+  const targets = await host.listTargets();
+  const known = targets.map(({ name }) => name);
+  if (!isRole(given) || known.includes(given)) return currentProcess(given, known);
+  const unclear = explainUnclearRole(given, targets);
+  if (unclear !== undefined)
+    throw new Failure(`No server was chosen: ${unclear}.`, { code: 'unknown-process' });
   const name = await host.findRole(given);
   if (name === undefined) throw new Failure(`No process of the shop has the role ${given} now.`);
   return name;

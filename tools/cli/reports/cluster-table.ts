@@ -1,9 +1,18 @@
 import type { Cluster } from '#client/database-client.js';
+import { sharedCluster, shortClusterName } from '#contract/database/cluster-names.js';
 import { alignColumns } from '../text-table.js';
 
 const maxPromotions = 5;
 
-/** The output of `tristate database`. */
+/** The output of `tristate database`. A cluster with a name has it as a heading. */
+export function clustersTable(clusters: readonly Cluster[]): string {
+  const section = (cluster: Cluster): string =>
+    cluster.name === sharedCluster
+      ? clusterTable(cluster)
+      : `Cluster ${shortClusterName(cluster.name)}\n${clusterTable(cluster).replace(/^(?=.)/gm, '  ')}`;
+  return clusters.map(section).join('\n');
+}
+
 export function clusterTable(cluster: Cluster): string {
   const lines = [
     ...headline(cluster),

@@ -8,13 +8,13 @@ interface KnownFaults {
   /** Faults at failpoints. */
   readonly faults: readonly Fault[];
   readonly members: ListedMembers | undefined;
-  readonly cluster: Cluster | undefined;
+  readonly clusters: readonly Cluster[];
   readonly pauses: readonly ActiveFault[];
   readonly disturbances: readonly ListedDisturbance[];
 }
 
 /** All injected faults. */
-export function listFaults({ faults, members, cluster, pauses, disturbances }: KnownFaults): ActiveFault[] {
+export function listFaults({ faults, members, clusters, pauses, disturbances }: KnownFaults): ActiveFault[] {
   const drained = members?.members.filter(({ draining }) => draining) ?? [];
   return [
     ...faults.map(({ id, point, action, processes, leftMs }) => ({
@@ -23,12 +23,14 @@ export function listFaults({ faults, members, cluster, pauses, disturbances }: K
       where: processes.join(', '),
       leftMs,
     })),
-    ...(cluster?.lags ?? []).map(({ id, member, lagMs, leftMs }) => ({
-      id,
-      what: `lag ${lagMs / 1_000} s`,
-      where: member,
-      leftMs,
-    })),
+    ...clusters
+      .flatMap(({ lags }) => lags)
+      .map(({ id, member, lagMs, leftMs }) => ({
+        id,
+        what: `lag ${lagMs / 1_000} s`,
+        where: member,
+        leftMs,
+      })),
     ...pauses,
     ...disturbances.map((one) => ({
       id: one.id,

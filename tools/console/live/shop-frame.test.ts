@@ -47,7 +47,7 @@ function view(processes: readonly Observation[], more: Partial<ShopView> = {}): 
     servers: new Map([['redis', { state: 'responding', silentMs: 0 }]]),
     plannedServers: [redis],
     members: undefined,
-    cluster: undefined,
+    clusters: [],
     hitPercent: undefined,
     ...more,
   };

@@ -11,6 +11,7 @@ import type { PlannedNode } from '#contract/console/stage-plans.js';
 import type { Topology } from '#contract/control/schemas.js';
 import type { MachineLoads } from '#contract/machines.js';
 import type { ListedMembers } from '#contract/membership/listed-members.js';
+import { isOfNamedCluster } from './named-clusters.js';
 import type { Observation } from './observed-process.js';
 import type { ServerState } from './server-states.js';
 
@@ -26,8 +27,8 @@ export interface ShopView {
   readonly plannedServers: readonly PlannedNode[];
   /** Undefined at stages without a control plane, and while it does not respond. */
   readonly members: ListedMembers | undefined;
-  /** Undefined where one server stands alone. */
-  readonly cluster: Cluster | undefined;
+  /** Empty without replicas. */
+  readonly clusters: readonly Cluster[];
   readonly hitPercent: number | undefined;
   /** Only of a shop whose launcher limits the CPU time of its machines. */
   readonly machines?: MachineLoads | undefined;
@@ -69,7 +70,12 @@ function linksOf(view: ShopView): Frame['links'] {
   );
   const pairs = callersIn(view).flatMap(({ service, now }) => {
     if (now === undefined) return [];
-    const called = Object.keys(now.pulse.calls).map((callee) => services.get(nameOf(callee, view) ?? ''));
+    // A process that has a cluster of its own watches it, also before its first query.
+    const callees = [
+      ...Object.keys(now.pulse.calls),
+      ...Object.keys(now.pulse.servers).filter(isOfNamedCluster),
+    ];
+    const called = callees.map((callee) => services.get(nameOf(callee, view) ?? ''));
     return [
       ...(sum(now.pulse.requests) > 0 ? [`${nginx?.service ?? visitors} ${service}`] : []),
       ...called.flatMap((to) => (to === undefined ? [] : [`${service} ${to}`])),
@@ -126,7 +132,7 @@ function termOf({ term }: Pulse): Pick<ShopNode, 'role' | 'term'> {
 function describeServer({ name, service, kind }: PlannedNode, view: ShopView): ShopNode[] {
   const server = view.servers.get(name);
   if (server === undefined) return [];
-  const member = view.cluster?.members.find((one) => one.name === name);
+  const member = view.clusters.flatMap(({ members }) => members).find((one) => one.name === name);
   const role = kind === 'store' ? storeRole(name, view) : member?.role;
   return [
     {

@@ -10,6 +10,7 @@ import type { OrderedPauses } from '../processes/ordered-pauses.js';
 import type { RunningShop } from '../shop/running-shop.js';
 import { listFaults } from './active-faults.js';
 import type { LiveHub } from './live-hub.js';
+import { NamedClusters } from './named-clusters.js';
 import { RecentHits } from './recent-hits.js';
 import { RepeatedRead } from './repeated-read.js';
 import { ServerStates } from './server-states.js';
@@ -50,12 +51,13 @@ export class ShopObserver {
   private readonly end = new AbortController();
   private readonly servers = new ServerStates();
   private readonly topology: RepeatedRead<Topology>;
-  private readonly cluster: RepeatedRead<Cluster | undefined>;
+  private readonly clusters: RepeatedRead<Cluster[] | undefined>;
   private readonly faults: RepeatedRead<FaultList>;
   private readonly disturbances: RepeatedRead<readonly ListedDisturbance[]>;
   private readonly machines: RepeatedRead<MachineLoads | undefined>;
   private processes: ShopProcesses | undefined;
   private hits = new RecentHits();
+  private namedClusters = new NamedClusters();
   /** Time at which any process last responded, or was silent. */
   private existedAtMs = -Infinity;
   private wasWatched = false;
@@ -65,7 +67,7 @@ export class ShopObserver {
   constructor(private readonly parts: ObserverParts) {
     const { control } = parts.shop;
     this.topology = new RepeatedRead(() => control.topology(), topologyEveryMs);
-    this.cluster = new RepeatedRead(() => control.database.poll(), clusterEveryMs);
+    this.clusters = new RepeatedRead(() => control.database.pollAll(), clusterEveryMs);
     this.faults = new RepeatedRead(() => control.faults.list(), faultsEveryMs);
     this.disturbances = new RepeatedRead(parts.listDisturbances, 0);
     this.machines = new RepeatedRead(parts.readMachines, machinesEveryMs);
@@ -86,7 +88,7 @@ export class ShopObserver {
   get plannedServers(): readonly PlannedNode[] {
     const { shop, plans } = this.parts;
     const plan = plans.find(({ number }) => number === shop.topology?.stage);
-    return plan?.nodes.filter(({ kind }) => kind !== 'service') ?? [];
+    return this.namedClusters.replaceShared(plan?.nodes.filter(({ kind }) => kind !== 'service') ?? []);
   }
 
   /** Reads the stage and the processes now, for example after a change of the stage. */
@@ -130,6 +132,7 @@ export class ShopObserver {
       const hasNginx = this.plannedServers.some(({ kind }) => kind === 'nginx');
       this.processes = new ShopProcesses(topology, { frontDoor: shop.frontDoor.url, adminToken, hasNginx });
       this.hits = new RecentHits();
+      this.namedClusters = new NamedClusters();
       this.existedAtMs = performance.now();
     } else if (topology === undefined && performance.now() - this.existedAtMs > endedAfterMs) {
       shop.topology = undefined;
@@ -159,8 +162,9 @@ export class ShopObserver {
     // A process that is silent or kept down still exists, so that its shop has not ended.
     if (ofLauncher.length > 0 || observed.some(({ state }) => state !== 'down')) this.existedAtMs = nowMs;
     // Another stage may have had them.
-    const cluster = shop.has('database-failover') ? this.cluster.latest() : undefined;
+    const clusters = (shop.has('database-failover') ? this.clusters.latest() : undefined) ?? [];
     const faults = shop.has('coordinator') ? this.faults.latest()?.faults : undefined;
+    this.namedClusters.learn(observed);
     const plannedServers = this.plannedServers.filter(({ kind }) => kind !== 'nginx');
     const names = plannedServers.map(({ name }) => name);
     const frame = buildFrame({
@@ -171,7 +175,7 @@ export class ShopObserver {
       servers: this.servers.update(names, observed, nowMs),
       plannedServers,
       members,
-      cluster,
+      clusters,
       hitPercent: this.hits.add(observed),
       machines: this.machines.latest(),
     });
@@ -181,7 +185,7 @@ export class ShopObserver {
       state === 'down' ? [] : (now?.pulse.disturbances ?? []),
     );
     const disturbances = [...ofLauncher, ...ofProcesses];
-    const known = { faults: faults ?? [], members, cluster, pauses: pauses.list(), disturbances };
+    const known = { faults: faults ?? [], members, clusters, pauses: pauses.list(), disturbances };
     this.publishFaults(listFaults(known));
   }
 

@@ -20,7 +20,7 @@ const allowed = [
   /^orders\.(protocol|deadlineMs|maxInFlight|retention)$/,
   /^frontDoor\.(enabled|workers|upstreamKeepAlive)$/,
   /^(balancing|consistency|overload|heartbeat|node)\.\w+$/,
-  /^postgres\.(split|orderShards|replicas|synchronous|failover|patience|maxReplicaLagMs|networkFaults)$/,
+  /^postgres\.(layout|split|orderShards|replicas|synchronous|failover|patience|maxReplicaLagMs|networkFaults)$/,
   /^postgres\.(maxPreparedTransactions|sharedBuffersMb)$/,
   /^redis\.(enabled|maxMemoryMb)$/,
   /^machines\.(cpu|method)$/,

@@ -1,4 +1,7 @@
 import type { BalancingChange } from '#client/balancing-client.js';
+import { clusterOfMember, serverName } from '#contract/database/cluster-names.js';
+import type { Target } from '#hosts/disturbance.js';
+import { explainUnclearRole, parseDatabaseRole } from '#hosts/database-roles.js';
 import { valueAt } from '#launcher/values/mapping.js';
 import type { Action, Experiment, Step, Variant } from '../file/experiment.js';
 import { definitionOf } from '../figures/catalogue.js';
@@ -69,8 +72,9 @@ function* ofStep(
     // Whether the word of an optional step is a typo shows in the other variants.
     if (found.length === 0 && !isOptional) yield [path, describeMissing(word, offer)];
     if (verb === 'lag') {
-      const replicas = candidatesOf('replicas', offer.targets);
-      if (word === 'primary' || found.some((one) => !replicas.includes(one)))
+      const isReplicated = ({ kind, name }: Target): boolean =>
+        kind === 'postgres' && name !== serverName(clusterOfMember(name));
+      if (parseDatabaseRole(word)?.role === 'primary' || !found.every(isReplicated))
         yield [path, `only a replica of the database can lag, and ${word} is none`];
       continue;
     }
@@ -95,8 +99,11 @@ function refuseWithoutControlPlane(action: Action, offer: ShopOffer): string {
 }
 
 function describeMissing(word: string, { title, targets }: ShopOffer): string {
+  const unclear = explainUnclearRole(word, targets);
+  if (unclear !== undefined) return `${title}: ${unclear}`;
   const words = targetWords(targets);
-  if (!roles.some((role) => role === word)) return `${title}: ${unknownWord('target', word, words)}`;
+  if (!roles.some((role) => role === word) && parseDatabaseRole(word) === undefined)
+    return `${title}: ${unknownWord('target', word, words)}`;
   return `${title} has no ${word}. With "optional: true" this variant skips the step`;
 }
 

@@ -79,13 +79,14 @@ export class GivenShop implements ShopProvider {
     hasControlPlane,
   }: ShopOffer): Promise<(name: string) => string | number | boolean | undefined> {
     const { balancing, database } = this.host.control;
-    const cluster = await database.poll();
+    const [cluster, second] = (await database.pollAll()) ?? [];
     const { frontDoor, grpc, adaptive, eject } = hasControlPlane ? await balancing.read() : {};
     const shown: Record<string, string | number | boolean | undefined> = {
       'balancing.frontDoor': frontDoor,
       'balancing.grpc': grpc,
       'balancing.adaptive': adaptive,
       'balancing.eject': eject,
+      'postgres.layout': cluster && (second === undefined ? 'shared' : 'separate'),
       'postgres.replicas': cluster && cluster.members.length - 1,
       'postgres.synchronous': cluster?.synchronous,
       'postgres.failover': cluster?.mode,

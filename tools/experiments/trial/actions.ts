@@ -9,6 +9,7 @@ import { leavesOf } from '#launcher/values/mapping.js';
 import type { Action } from '../file/experiment.js';
 import { formatTime } from '../figures/figure.js';
 import type { ExperimentShop } from '../shop/experiment-shop.js';
+import { findPrimaries } from '../shop/targets.js';
 import type { Adjustments } from './adjustments.js';
 import { beginEvolve } from './evolve-shop.js';
 import { lockDatabase } from './own-database.js';
@@ -43,10 +44,10 @@ export async function beginAction(
     case 'fault':
       return addFault(host, action, ttlMs);
     case 'lock': {
-      const primary = await host.findRole('primary');
-      if (state === undefined || primary === undefined)
+      const primaries = await findPrimaries(host);
+      if (state === undefined || primaries === undefined)
         throw new Failure('the shop had no primary at that time');
-      return alwaysActs(await lockDatabase(state, primary, action.context));
+      return alwaysActs(await lockDatabase(state, primaries, action.context));
     }
     case 'evolve': {
       const acts = state && findLiveRun(state)?.acts;

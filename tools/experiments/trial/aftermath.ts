@@ -1,4 +1,5 @@
 import type { CustomerSession } from '#client/customer-session.js';
+import type { Cluster } from '#client/database-client.js';
 import { waitFor } from '#client/wait-for.js';
 import { orderPageSchema } from '#contract/order/schemas.js';
 import { watchCompleteness } from '#hosts/observe/completeness.js';
@@ -27,15 +28,20 @@ export async function measureSize({ state }: ExperimentShop): Promise<Observatio
   return { processes: processes.length, memoryMb: Math.round(bytes / bytesPerMb) };
 }
 
-/** Waits until every process serves, and every replica follows the primary. @returns false after a minute */
+/** Waits until every process serves, and every replica follows its primary. @returns false after a minute */
 export async function awaitRecovery({ host, state }: ExperimentShop): Promise<boolean> {
-  const isComplete = watchCompleteness();
+  const watches = new Map<string, ReturnType<typeof watchCompleteness>>();
+  const isComplete = (cluster: Cluster): boolean => {
+    const watch = watches.get(cluster.name) ?? watchCompleteness();
+    watches.set(cluster.name, watch);
+    return watch(cluster);
+  };
   const hasRecovered = async (): Promise<boolean> => {
     if (state !== undefined && (await inspect(state)).some((process) => process.state !== 'ready'))
       return false;
     if (host.can.has('replicas')) {
-      const cluster = await host.control.database.poll();
-      if (cluster === undefined || !isComplete(cluster)) return false;
+      const clusters = (await host.control.database.pollAll()) ?? [];
+      if (clusters.length === 0 || clusters.map(isComplete).includes(false)) return false;
     }
     if (host.can.has('control-plane')) {
       const view = await host.control.members.list().catch(() => undefined);

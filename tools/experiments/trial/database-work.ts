@@ -2,6 +2,7 @@ import type { Target } from '#hosts/disturbance.js';
 import type { LoadClock } from '#hosts/load/beside-load.js';
 import type { DatabaseWork } from '../figures/observation.js';
 import type { ExperimentShop } from '../shop/experiment-shop.js';
+import { findPrimaries } from '../shop/targets.js';
 import { countRowsRead } from './own-database.js';
 
 interface Counters {
@@ -24,19 +25,20 @@ export async function watchDatabaseWork(
     targets.flatMap(({ kind, service }) => (kind === 'service' && !watchers.has(service) ? service : [])),
   );
   try {
-    const primary = await shop.host.findRole('primary');
+    const primaries = await findPrimaries(shop.host, targets);
     await clock.until(0);
     const before = await readCounters(shop, [...services]);
     await clock.until(clock.durationMs);
     const after = await readCounters(shop, [...services]);
     // After a failover, the reads of a server are partly those of a replica.
-    if (primary === undefined || primary !== (await shop.host.findRole('primary'))) return undefined;
+    if (primaries === undefined || primaries.join() !== (await findPrimaries(shop.host, targets))?.join())
+      return undefined;
     const readsOf = (server: string): number =>
       (after.reads.get(server) ?? 0) - (before.reads.get(server) ?? 0);
     return {
       statements: after.statements - before.statements,
       reads: [...after.reads.keys()].reduce((sum, server) => sum + readsOf(server), 0),
-      primaryReads: readsOf(primary),
+      primaryReads: primaries.reduce((sum, server) => sum + readsOf(server), 0),
       rows: after.rows === undefined ? undefined : after.rows - (before.rows ?? 0),
     };
   } catch {

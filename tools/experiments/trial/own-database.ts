@@ -7,6 +7,7 @@ import { findLiveRun, type RunningProcess } from '#launcher/run-record.js';
 import type { StateFolder } from '#launcher/state-folder.js';
 import type { DataContext } from '../file/experiment.js';
 import type { ExperimentShop } from '../shop/experiment-shop.js';
+import { findPrimaries } from '../shop/targets.js';
 
 const schemaOf: Readonly<Record<DataContext, string>> = {
   account: 'account',
@@ -29,15 +30,20 @@ export async function countRowsRead(state: StateFolder): Promise<number> {
   return counts.reduce((sum, count) => sum + count, 0);
 }
 
-async function databasesOf(
-  state: StateFolder,
-  server: string,
-): Promise<{ port: number; databases: string[] }> {
-  const port = serversOf(state).find(({ name }) => name === server)?.port ?? 0;
-  const { rows } = await asSuperuser(state, port, (client) =>
-    client.query<{ datname: string }>(`SELECT datname FROM pg_database WHERE ${ofShop}`),
-  );
-  return { port, databases: rows.map(({ datname }) => datname) };
+interface LocatedDatabase {
+  readonly port: number;
+  readonly name: string;
+}
+
+async function databasesOn(state: StateFolder, servers: readonly string[]): Promise<LocatedDatabase[]> {
+  const lists = servers.map(async (server) => {
+    const port = serversOf(state).find(({ name }) => name === server)?.port ?? 0;
+    const { rows } = await asSuperuser(state, port, (client) =>
+      client.query<{ datname: string }>(`SELECT datname FROM pg_database WHERE ${ofShop}`),
+    );
+    return rows.map(({ datname }) => ({ port, name: datname }));
+  });
+  return (await Promise.all(lists)).flat();
 }
 
 /** The idempotency keys of the confirmed orders of these customers, in all shards. Undefined without a primary. */
@@ -54,10 +60,12 @@ export async function listChargedKeys(
     return rows.map(({ key }) => key);
   };
   try {
-    const primary = await host.findRole('primary');
-    if (state === undefined || primary === undefined) return undefined;
-    const { port, databases } = await databasesOf(state, primary);
-    return (await Promise.all(databases.map((name) => asSuperuser(state, port, read, name)))).flat();
+    const primaries = await findPrimaries(host);
+    if (state === undefined || primaries === undefined) return undefined;
+    const databases = await databasesOn(state, primaries);
+    return (
+      await Promise.all(databases.map(({ port, name }) => asSuperuser(state, port, read, name)))
+    ).flat();
   } catch {
     return undefined;
   }
@@ -71,21 +79,21 @@ export async function listChargedKeys(
  */
 export async function lockDatabase(
   state: StateFolder,
-  primary: string,
+  primaries: readonly string[],
   context: DataContext,
 ): Promise<() => Promise<void>> {
-  const { port, databases } = await databasesOf(state, primary);
+  const databases = await databasesOn(state, primaries);
   let release = (): void => undefined;
   const released = new Promise<void>((resolve) => (release = resolve));
   const sessions: Promise<void>[] = [];
-  const lockOne = (database: string): Promise<boolean> =>
+  const lockOne = ({ port, name }: LocatedDatabase): Promise<boolean> =>
     new Promise((resolve, reject) => {
       const hold = async (client: Client): Promise<void> => {
         const isLocked = await lockTables(client, schemaOf[context]);
         resolve(isLocked);
         if (isLocked) await released;
       };
-      sessions.push(asSuperuser(state, port, hold, database).catch(reject));
+      sessions.push(asSuperuser(state, port, hold, name).catch(reject));
     });
   const end = async (): Promise<void> => {
     release();

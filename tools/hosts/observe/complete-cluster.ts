@@ -1,8 +1,19 @@
 import type { Cluster, DatabaseClient } from '#client/database-client.js';
+import { Failure } from '#client/failure.js';
 import { watchCompleteness } from './completeness.js';
 import type { StepWait } from './lab-event.js';
 
 const rejoinTimeoutMs = 120_000;
+
+/** For a lab that breaks the one primary of all databases. @throws Failure in the layout `separate` */
+export async function readSharedCluster(database: DatabaseClient): Promise<Cluster> {
+  const [cluster, other] = await database.readAll();
+  if (cluster !== undefined && other === undefined) return cluster;
+  throw new Failure(
+    'This lab needs one primary for all databases, and this shop has postgres.layout=separate. ' +
+      'Start a shop without that value, or see a single cluster fail: `npx tristate run layout-server-dies`.',
+  );
+}
 
 /** Ends when every server has its role, and every replica follows the primary. */
 export function completeCluster(database: DatabaseClient): StepWait<Cluster> {

@@ -5,7 +5,7 @@ import type { SynchronousMode } from '#client/database-client.js';
 import type { LabHost } from '#hosts/lab-host.js';
 import { awaitStep } from '../lab-timeout.js';
 import type { Act, Count, Lab, Step, Verdict } from '../lab.js';
-import { completeCluster, nextPrimary } from '#hosts/observe/complete-cluster.js';
+import { completeCluster, nextPrimary, readSharedCluster } from '#hosts/observe/complete-cluster.js';
 import { countReasons, OrderWriters, type OtherAnswer } from '#hosts/observe/order-writers.js';
 import { reportWhile } from '#hosts/observe/report-while.js';
 
@@ -72,7 +72,7 @@ export const capLab: Lab<typeof params, CapEvent, CapResult> = {
 
   async run(host, { seconds, clients }, emit) {
     const { database } = host.control;
-    const { synchronous: former } = await database.read();
+    const { synchronous: former } = await readSharedCluster(database);
     host.defer(() => database.setSynchronous(former));
     const writers = new OrderWriters(host.shop.url, { clients, answerMs, insists: false });
     await writers.open();

@@ -1,10 +1,13 @@
 import type { ControlClient } from '#client/control-client.js';
+import type { Cluster } from '#client/database-client.js';
+import { sharedCluster } from '#contract/database/cluster-names.js';
+import { chooseCluster } from '#hosts/database-roles.js';
 import type { LabHost } from '#hosts/lab-host.js';
 
 /** A replica that applies the log with a delay. */
 export interface AskedLag {
   readonly lagMs: number;
-  /** Any replica if undefined. */
+  /** Any replica of the accounts if undefined. */
   readonly member?: string | undefined;
 }
 
@@ -19,7 +22,10 @@ export async function holdReplicaLag(
 ): Promise<string> {
   const lag = new HeldLag(host.control, asked.lagMs);
   host.defer(() => lag.takeBack());
-  const member = await lag.ask(asked.member);
+  const accounts = await findAccountCluster(host.control);
+  // The shared cluster chooses a replica itself.
+  const fallback = accounts?.name === sharedCluster ? undefined : replicasOf(accounts).at(-1);
+  const member = await lag.ask(asked.member ?? fallback);
   const renewal = setInterval(() => {
     // A replica that was promoted meanwhile cannot lag.
     lag.ask(member).catch(warn);
@@ -58,8 +64,21 @@ function warn(error: unknown): void {
   process.stderr.write(`${String(error)}; a replica’s lag ends by itself when its time to live is over.\n`);
 }
 
-/** The replicas that the database failover knows; none with a single server. */
+/** The replicas that store the accounts; none with a single server. */
 export async function replicaNames(control: ControlClient): Promise<string[]> {
-  const { members = [] } = (await control.database.find()) ?? {};
-  return members.filter(({ role }) => role === 'replica').map(({ name }) => name);
+  return replicasOf(await findAccountCluster(control));
+}
+
+/** The lab writes and reads balances, so this is the cluster whose lag it shows. */
+async function findAccountCluster({ database }: ControlClient): Promise<Cluster | undefined> {
+  const clusters = await database.findAll();
+  const chosen = chooseCluster(
+    'account',
+    clusters.map(({ name }) => name),
+  );
+  return clusters.find(({ name }) => name === chosen);
+}
+
+function replicasOf(cluster: Cluster | undefined): string[] {
+  return (cluster?.members ?? []).filter(({ role }) => role === 'replica').map(({ name }) => name);
 }

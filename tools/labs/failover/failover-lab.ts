@@ -1,5 +1,6 @@
 import { z } from 'zod';
 
+import { readSharedCluster } from '#hosts/observe/complete-cluster.js';
 import type { Verdict as Invariants } from '#client/control-client.js';
 import type { SynchronousMode } from '#client/database-client.js';
 import { synchronousModes } from '#contract/choices.js';
@@ -74,7 +75,7 @@ export const failoverLab: Lab<typeof params, FailoverEvent, FailoverResult> = {
   async run(host, { fault, clients, ...options }, emit) {
     if (fault === 'cut' && !host.can.has('network-faults')) throw new Unavailable(['network-faults']);
     const { database } = host.control;
-    const { synchronous: former } = await database.read();
+    const { synchronous: former } = await readSharedCluster(database);
     const { synchronous = former } = options;
     if (synchronous !== former) {
       host.defer(() => database.setSynchronous(former));

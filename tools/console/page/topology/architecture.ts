@@ -19,6 +19,9 @@ const watched: Readonly<Record<string, readonly string[]>> = {
   'database-failover': ['postgres', 'store'],
 };
 
+/** Whether a group of servers is one of several PostgreSQL clusters, such as `account-postgres`. */
+export const isNamedCluster = (service: string): boolean => service.endsWith('-postgres');
+
 /** @param known the links that the services have declared, and all others that have carried a call */
 export function linksOf(services: readonly string[], known: Frame['links']): ServiceLink[] {
   const running = new Set([visitors, ...services]);
@@ -34,6 +37,7 @@ export function linksOf(services: readonly string[], known: Frame['links']): Ser
       ...from(name, 'call', servers[name]),
       ...from(name, 'watch', watched[name]),
     ]),
+    ...from('database-failover', 'watch', [...running].filter(isNamedCluster)),
     ...known.flatMap(([name, to]) => from(name, 'call', [to])),
   ].filter((link) => running.has(link.from) && running.has(link.to) && isUsed(link));
 }

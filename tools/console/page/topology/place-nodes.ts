@@ -1,4 +1,5 @@
 import { visitors } from '#contract/console/live.js';
+import { isNamedCluster } from './architecture.js';
 
 export interface Box {
   readonly x: number;
@@ -42,6 +43,9 @@ const columns: ReadonlyArray<readonly string[]> = [
 const observers: Readonly<Record<string, number>> = { 'control-plane': 1, 'database-failover': 4 };
 /** Also for services that a later version adds. */
 const publicColumn = 2;
+const databaseColumn = 4;
+/** The clusters stand in the order of their services, so that few lines cross. Those of added services follow. */
+const clusterOrder = ['coordinator', 'order', 'inventory', 'account'];
 
 /** Sizes in rem. A presentation has large text, and thus less room for each box. */
 const minBoxWidth = { visitors: 4.8, process: 7.2 };
@@ -81,7 +85,12 @@ export function placeNodes(nodes: readonly NamedNode[], { width, height, rem }: 
 function arrange(nodes: readonly NamedNode[]): Column[] {
   const groups = new Map<string, NamedNode[]>();
   for (const node of nodes) groups.set(node.service, [...(groups.get(node.service) ?? []), node]);
-  const known = [...columns.flat(), ...Object.keys(observers)];
+  const rankOf = (cluster: string): number =>
+    [...clusterOrder, ''].findIndex((name) => cluster.includes(name));
+  const clusters = [...groups.keys()]
+    .filter(isNamedCluster)
+    .toSorted((one, other) => rankOf(one) - rankOf(other));
+  const known = [...columns.flat(), ...clusters, ...Object.keys(observers)];
   const unknown = [...groups.keys()].filter((service) => !known.includes(service));
   const find = (services: readonly string[]): NamedNode[][] =>
     services.flatMap((service) => {
@@ -90,7 +99,11 @@ function arrange(nodes: readonly NamedNode[]): Column[] {
     });
   return columns
     .map((services, index) => ({
-      centred: find(index === publicColumn ? [...services, ...unknown] : services),
+      centred: find([
+        ...services,
+        ...(index === publicColumn ? unknown : []),
+        ...(index === databaseColumn ? clusters : []),
+      ]),
       atBottom: find(Object.keys(observers).filter((service) => observers[service] === index)),
     }))
     .filter((column) => allOf(column).length > 0);

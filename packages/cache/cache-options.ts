@@ -8,6 +8,8 @@ import type { CacheStore } from './cache-store.js';
 export interface CacheOptions<Value> {
   /** Prefix of the keys, and the cache's name in the metrics. */
   readonly name: string;
+  /** The source's cluster, if the shop has several. It is a part of the keys: positions in different logs are unrelated. */
+  readonly cluster?: string | undefined;
   /** A cached value that does not match is deleted, never served. */
   readonly schema: z.ZodType<Value>;
   /** Average time for which a value is fresh. */

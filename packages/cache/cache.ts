@@ -67,8 +67,12 @@ export class Cache<Value> {
   ) {
     this.parts = { now: Date.now, random: Math.random, ...parts };
     const { store, logger, metrics, now } = this.parts;
-    const { name } = options;
-    this.entries = new SharedEntries(store, name, options.floorTtlMs);
+    const { name, cluster } = options;
+    this.entries = new SharedEntries(
+      store,
+      cluster === undefined ? name : `${cluster}/${name}`,
+      options.floorTtlMs,
+    );
     this.reader = new EntryReader(this.parts, options, source);
     this.fallback = new LocalFallback(this.parts, options, () => source.epoch());
     this.recent = new RecentReads(options.sharedForMs ?? 0, () => source.epoch(), now);

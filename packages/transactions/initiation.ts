@@ -47,6 +47,7 @@ async function openInitiator(parts: ProcessParts, schema: string): Promise<Exten
     name: service,
     coordinator,
     members: database.members,
+    database,
   });
   const settings = {
     defaultProtocol: config.transactions.defaultProtocol,

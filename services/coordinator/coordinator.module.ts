@@ -25,6 +25,7 @@ import { systemClock } from '#transactions/runtime/clock.js';
 import { Trace } from '#service-kit/trace/trace.js';
 import { serveCoordinator } from './api/coordinator.grpc.js';
 import { ActiveCoordinator, type Term } from './domain/active-coordinator.js';
+import { BranchPositions } from './domain/branch-positions.js';
 import { Leadership } from './adapters/leadership.js';
 import { logRecords } from './adapters/log-records.js';
 import { GroupCommitLog, readLogOnDisk } from './adapters/transaction-log.js';
@@ -40,6 +41,9 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
   private readonly database: Database;
   private readonly coordinator: ActiveCoordinator;
   private readonly leadership: Leadership;
+  /** Whether the participants have their databases in other clusters, whose epochs and positions are their own. */
+  private readonly hasOwnCluster: boolean;
+  private readonly positions: BranchPositions | undefined;
   private streams: StreamEndpoint<ExecuteRequest, ExecuteReply> | undefined;
 
   constructor(
@@ -53,6 +57,8 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
     private readonly serviceServer: ServiceServer | undefined,
   ) {
     this.database = requireDatabase(database);
+    this.hasOwnCluster = this.database.cluster !== undefined;
+    this.positions = this.hasOwnCluster ? new BranchPositions() : undefined;
     const door = { resume: () => this.streams?.resume(), suspend: () => this.streams?.suspend() };
     this.coordinator = new ActiveCoordinator((term) => this.openTerm(term), door, logger);
     this.leadership = new Leadership({
@@ -78,7 +84,8 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
     this.streams = serveCoordinator({
       server: this.serviceServer,
       coordinator: this.coordinator,
-      epoch: () => this.database.members.epoch,
+      epoch: () => (this.hasOwnCluster ? 0 : this.database.members.epoch),
+      positions: this.positions,
       retire: () => void this.retire(),
       readLog: (gid) => readLogOnDisk(this.database, gid),
       failpoints: this.failpoints,
@@ -104,6 +111,7 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
   private openTerm(term: number): Term {
     const { clients, metrics, failpoints, trace, logger } = this;
     const { epoch } = this.database.members;
+    let channels: ParticipantChannels | undefined;
     const log = new GroupCommitLog({
       sql: this.database,
       term,
@@ -111,6 +119,8 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
       // Also if the response of a participant has caused the write.
       forRequest: (gid, write) =>
         runInScope({ correlationId: gid, span: tracer?.transactions.parentFor(gid) }, write),
+      // In one cluster, the participants notice a failover themselves.
+      stalled: this.hasOwnCluster ? () => channels?.askToWait() : undefined,
       fenced: () => this.leadership.depose(term, 'the log contains a later term'),
       metrics,
       logger,
@@ -119,16 +129,17 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
       number: term,
       log,
       connect: (inbox) =>
-        new ParticipantChannels({
+        (channels = new ParticipantChannels({
           clients,
           services: participantsOf(this.config.services),
           term,
           inbox,
+          positions: this.positions,
           failpoints,
           trace,
           metrics,
           logger,
-        }),
+        })),
       depose: (why) => this.leadership.depose(term, why),
       maxOpen: this.config.transactions.maxOpen,
       failpoints,

@@ -111,6 +111,7 @@ function cacheProviders(redis: RedisConfig, maxReplicaLagMs: number): Provider[]
           { store, metrics, logger, protections: () => settings.cache },
           new ProductSource(inventory.reader, inventory.database),
           maxReplicaLagMs,
+          inventory.database.cluster,
         ),
     }),
   ];

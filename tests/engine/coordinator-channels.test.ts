@@ -37,7 +37,15 @@ class CoordinatorForTest {
     this.server = newServerForTest(transport, name, callers);
     this.endpoint = new StreamEndpoint<ExecuteRequest, ExecuteReply>(({ gid, resumed }) => {
       this.asked.push({ gid, resumed });
-      const reply = { gid, outcome: Outcome.COMMITTED, code: '', retryAfterMs: 0, sender: name, sentAtUs: 0 };
+      const reply = {
+        gid,
+        outcome: Outcome.COMMITTED,
+        code: '',
+        retryAfterMs: 0,
+        sender: name,
+        sentAtUs: 0,
+        positions: [],
+      };
       return Promise.resolve(this.isSilent ? undefined : reply);
     }, this.server);
     this.endpoint.suspend();

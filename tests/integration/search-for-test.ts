@@ -48,7 +48,12 @@ export class SearchForTest {
       replicated,
     } as const;
     const { metrics } = this;
-    this.sessions = new Sessions(database, consistency, sessionTokens, () => undefined);
+    this.sessions = new Sessions(
+      [database],
+      { ...consistency, stage: 10, hasKey: replicated },
+      sessionTokens,
+      () => undefined,
+    );
     const reader = new ConsistentReader(database, consistency, metrics, currentReading);
     this.index = new IndexFollower({ reader, members: database.members, metrics, logger: silent });
     this.products = new PostgresProducts(reader);

@@ -2,10 +2,16 @@ import { Problem } from '#contract/errors/problem.js';
 import type { SynchronousMode } from '#contract/choices.js';
 import type { Session, Statement } from '../postgres/database.js';
 import type { Members, Replica } from '../postgres/members.js';
+import { onlyCluster, SessionPositions } from './session-positions.js';
 import { formatLsn, type Position } from '../postgres/position.js';
 
 /** The statement whose only row is the number of the latest write that the server shows. */
 export const latestWrite: Statement<{ version: number }> = { name: 'latest-write', text: '' };
+
+/** The positions of a session in a shop with one cluster. */
+export function plainPositions(written: Position, seen: Position): SessionPositions {
+  return new SessionPositions(0, new Map([[onlyCluster, { written, seen, gaps: 0 }]]));
+}
 
 interface Server {
   readonly name: string;
@@ -88,6 +94,8 @@ export class ClusterModel {
   }
 
   readonly database = {
+    cluster: undefined as string | undefined,
+    isReplicated: true,
     members: this.members(),
     position: async (): Promise<Position> => {
       if (this.primary === undefined) throw new Problem('no-primary');

@@ -4,7 +4,7 @@ import { beforeEach, describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { Counter } from 'prom-client';
 import type { Problem } from '#contract/errors/problem.js';
-import { ClusterModel, latestWrite } from './cluster-for-test.js';
+import { ClusterModel, latestWrite, plainPositions } from './cluster-for-test.js';
 import type { RequestReads } from './request-reads.js';
 import { ConsistentReader } from './consistent-reader.js';
 import { SessionTokens } from './session-token.js';
@@ -17,7 +17,7 @@ const config = {
   waitMs: 100,
   replicated: true,
 } as const;
-const tokenKey = 'k'.repeat(64);
+const tokens = new SessionTokens('k'.repeat(64));
 const currentRequest = new AsyncLocalStorage<RequestReads>();
 
 const newCounter = <Label extends string>(...labelNames: Label[]): Counter<Label> =>
@@ -45,7 +45,7 @@ class ShopModel {
   constructor(replicas = 2) {
     this.cluster = new ClusterModel(replicas);
     const { database } = this.cluster;
-    this.sessions = new Sessions(database, config, new SessionTokens(tokenKey), (account) => account);
+    this.sessions = new Sessions([database], { ...config, stage: 10, hasKey: true }, tokens, (id) => id);
     this.reader = new ConsistentReader(database, config, metrics, () => currentRequest.getStore());
   }
 
@@ -260,8 +260,8 @@ describe('a read', () => {
       'session-lost',
       () => {
         const beyond = { epoch: 1, lsn: 10n ** 15n };
-        const session = { account: undefined, written: beyond, seen: beyond, wroteAtMs: 0 };
-        return new SessionTokens(tokenKey).issue(session);
+        const session = { account: undefined, positions: plainPositions(beyond, beyond), wroteAtMs: 0 };
+        return tokens.issue(session);
       },
     ],
   ])('is rejected as %s with an invalid session', async (code, session) => {

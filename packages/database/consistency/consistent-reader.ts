@@ -6,6 +6,7 @@ import { parseLsn, startPosition, type Position } from '../postgres/position.js'
 import { CurrentWal } from './current-wal.js';
 import type { RequestReads } from './request-reads.js';
 import { inOrderOfKey, inTurn, routeOf, type Route } from './route.js';
+import { clusterIdOf } from './session-positions.js';
 import { sessionLost } from './sessions.js';
 
 /** Rows with the bounds of the position at which they were read. */
@@ -26,7 +27,8 @@ export interface CacheRequirement {
   readonly withinMs?: number;
 }
 
-type ReadableDatabase = Pick<Database, 'members' | 'position' | 'run' | 'session'>;
+type ReadableDatabase = Pick<Database, 'members' | 'position' | 'run' | 'session'> &
+  Partial<Pick<Database, 'cluster'>>;
 
 interface ReadOptions {
   readonly own: boolean;
@@ -53,6 +55,7 @@ export class ConsistentReader implements Sql {
   private readonly wal: CurrentWal;
   /** Whether the database has replicas. Only then do reads have positions. */
   readonly replicated: boolean;
+  private readonly cluster: number;
   private turn = 0;
 
   constructor(
@@ -64,6 +67,7 @@ export class ConsistentReader implements Sql {
   ) {
     this.wal = new CurrentWal(database.members);
     this.replicated = config.replicated;
+    this.cluster = clusterIdOf(database.cluster);
   }
 
   async run<Row>(statement: Statement<Row>, values: readonly unknown[]): Promise<Row[]> {
@@ -89,7 +93,8 @@ export class ConsistentReader implements Sql {
   /** Call this after a cache hit: headers and session must include it. */
   servedFromCache(ageMs: number, { atMost }: Pick<PositionedRows<unknown>, 'atMost'>): void {
     const requestReads = this.currentReading();
-    requestReads?.hasReadCache(ageMs, atMost);
+    requestReads?.hasReadCache(ageMs);
+    this.hasShown(atMost);
     this.metrics.reads.inc({ level: requestReads?.requirement.level ?? 'none', from: 'cache' });
   }
 
@@ -97,15 +102,21 @@ export class ConsistentReader implements Sql {
   servedFromSource({ atMost }: Pick<PositionedRows<unknown>, 'atMost'>): void {
     const requestReads = this.currentReading();
     if (requestReads === undefined) return;
-    requestReads.hasSeen(atMost);
+    this.hasShown(atMost);
     if (requestReads.servers.size === 0)
       requestReads.hasRead(this.database.members.primaryName() ?? loneServer, 0);
   }
 
+  /** Call this if the request gets data that was read earlier. Later reads of its session must not show less. */
+  hasShown(atMost: Position): void {
+    const requestReads = this.currentReading();
+    if (requestReads?.keepsSession === true) requestReads.hasSeen(this.cluster, atMost);
+  }
+
   private routeOf(requestReads: RequestReads, own: boolean): Route {
-    const { requirement, account, session, written, seen } = requestReads;
+    const { requirement, account, session } = requestReads;
     return routeOf(
-      { requirement, account, session, written, seen, own },
+      { requirement, account, session, positions: requestReads.positionsIn(this.cluster), own },
       {
         wal: this.wal,
         synchronous: this.database.members.synchronous,
@@ -146,7 +157,7 @@ export class ConsistentReader implements Sql {
     );
     if (replicas.length === 0) return undefined;
     // The position of the primary is read only if a replica could answer: otherwise the query saves nothing.
-    const minLsn = route.from === 'replica' ? route.minLsn : (await this.database.position()).lsn;
+    const minLsn = route.from === 'replica' ? route.minLsn : await this.readIndex(requestReads);
     const has = (replica: Replica): boolean => minLsn === 0n || this.shows(replica.replayed, minLsn);
     const mayHave = (replica: Replica): boolean => has(replica) || replica.lagMs <= this.config.waitMs;
     const known = replicas.filter(has);
@@ -162,6 +173,12 @@ export class ConsistentReader implements Sql {
     const late = replicas.filter((replica) => !known.includes(replica) && mayHave(replica));
     const reached = await this.firstToReach(late, minLsn);
     return reached === undefined ? undefined : this.readAt(reached, query, requestReads, minLsn);
+  }
+
+  private async readIndex(requestReads: RequestReads): Promise<bigint> {
+    const position = await this.database.position();
+    requestReads.closeGaps(this.cluster, position);
+    return position.lsn;
   }
 
   /** Undefined if the replica cannot answer, or has lost data. */
@@ -205,6 +222,7 @@ export class ConsistentReader implements Sql {
         Promise.all([session.run(flushed, []), session.run(statement, values), session.run(flushed, [])]),
       );
       result = { rows, ...this.bounds(epoch, toLsn(before), toLsn(after)) };
+      requestReads?.closeGaps(this.cluster, result.atMost);
     } else {
       const rows = await database.run(statement, values);
       // A cache drops the values of earlier epochs, also where reads have no positions.
@@ -238,7 +256,7 @@ export class ConsistentReader implements Sql {
   ): void {
     this.metrics.reads.inc({ level: requestReads?.requirement.level ?? 'none', from: server });
     requestReads?.hasRead(server, lagMs);
-    if (requestReads?.keepsSession === true) requestReads.hasSeen(atMost);
+    if (requestReads?.keepsSession === true) requestReads.hasSeen(this.cluster, atMost);
   }
 
   private inOrder(requestReads: RequestReads, key: string | undefined): Replica[] {

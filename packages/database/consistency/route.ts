@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import type { SynchronousMode } from '#contract/choices.js';
-import type { Position } from '../postgres/position.js';
 import type { ConsistencyRequirement } from './consistency-requirement.js';
 import type { CurrentWal, WalLocation } from './current-wal.js';
+import { gap, type ClusterPositions } from './session-positions.js';
 import type { Session } from './session-token.js';
 
 /** Servers that may answer a read. */
@@ -27,8 +27,8 @@ export interface ReadRequest {
   readonly requirement: ConsistencyRequirement;
   readonly account: string | undefined;
   readonly session: Session | undefined;
-  readonly written: Position;
-  readonly seen: Position;
+  /** In the cluster that is read. */
+  readonly positions: ClusterPositions;
   /** Whether the read is for data of the account, not for shared data. */
   readonly own: boolean;
 }
@@ -41,46 +41,51 @@ export interface ReadContext {
 }
 
 const primary: Route = { from: 'primary' };
+const readIndex: Route = { from: 'read-index' };
 const anyReplica = { from: 'replica', minLsn: 0n } as const satisfies Route;
 
 export function routeOf(request: ReadRequest, context: ReadContext): Route {
-  const { requirement, session, written, seen } = request;
+  const { requirement, session } = request;
+  const { written, seen, gaps } = request.positions;
   const { wal } = context;
   switch (requirement.level) {
     case 'strong':
       // In other modes, a replica lags by more than a round trip to the primary.
-      return context.synchronous === 'remote_apply' ? { from: 'read-index' } : primary;
+      return context.synchronous === 'remote_apply' ? readIndex : primary;
     case 'read-your-writes':
       return readYourWrites(request, context);
     case 'monotonic': {
       const key = request.account ?? session?.account;
-      return replicaWith([wal.locationOf(seen)], key);
+      return replicaWith([wal.locationOf(seen)], gaps & gap.reads, key);
     }
     case 'causal':
       if (session === undefined && request.own) return primary;
-      return replicaWith([wal.locationOf(written), wal.locationOf(seen)]);
+      return replicaWith([wal.locationOf(written), wal.locationOf(seen)], gaps);
     case 'eventual':
       return anyReplica;
   }
 }
 
-function readYourWrites({ requirement, session, written, own }: ReadRequest, context: ReadContext): Route {
+function readYourWrites({ requirement, session, positions, own }: ReadRequest, context: ReadContext): Route {
   // A client without a session has written unknown data, but only its own.
   if (own && (session === undefined || requirement.strategy === 'primary')) return primary;
   if (session === undefined || requirement.strategy === 'primary') return anyReplica;
-  if (requirement.strategy === 'token') return replicaWith([context.wal.locationOf(written)]);
+  if (requirement.strategy === 'token')
+    return replicaWith([context.wal.locationOf(positions.written)], positions.gaps & gap.writes);
   const { nowMs, windowMs } = context;
   // A window alone suffices only while no replica lags by more than its length.
   return nowMs - session.wroteAtMs < windowMs ? primary : { ...anyReplica, withinMs: windowMs };
 }
 
-function replicaWith(locations: readonly WalLocation[], key?: string): Route {
+/** @param gaps those that the level must cover */
+function replicaWith(locations: readonly WalLocation[], gaps: number, key?: string): Route {
   let minLsn = 0n;
   for (const place of locations) {
     if (place === 'lost') return { from: 'nowhere' };
     if (place === 'ahead') return primary;
     if (place > minLsn) minLsn = place;
   }
+  if (gaps !== 0) return readIndex;
   return key === undefined ? { from: 'replica', minLsn } : { from: 'replica', minLsn, key };
 }
 

@@ -1,6 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
+import { plainPositions } from './cluster-for-test.js';
+import { SessionPositions } from './session-positions.js';
 import { SessionTokens, unplacedLsn, type Session } from './session-token.js';
 
 const key = 'k'.repeat(64);
@@ -12,15 +14,13 @@ const position = fc.record({
 });
 const session: fc.Arbitrary<Session> = fc.record({
   account: fc.option(fc.uuid(), { nil: undefined }),
-  written: position,
-  seen: position,
+  positions: fc.tuple(position, position).map((pair) => plainPositions(...pair)),
   wroteAtMs: fc.integer({ min: 0, max: 2 ** 48 - 1 }),
 });
 
 const emptySession: Session = {
   account: undefined,
-  written: { epoch: 0, lsn: 0n },
-  seen: { epoch: 0, lsn: 0n },
+  positions: new SessionPositions(0),
   wroteAtMs: 0,
 };
 
@@ -35,10 +35,34 @@ describe('a session token', () => {
     );
   });
 
+  it('contains the positions in four clusters in at most 240 characters', () => {
+    const gaps = fc.integer({ min: 0, max: 7 });
+    const entry = fc.tuple(
+      fc.integer({ min: 1, max: 2 ** 31 - 1 }),
+      fc.record({ written: position, seen: position, gaps }),
+    );
+    fc.assert(
+      fc.property(session, fc.array(entry, { maxLength: 4 }), gaps, (plain, entries, otherGaps) => {
+        const issued = { ...plain, positions: new SessionPositions(10, new Map(entries), otherGaps) };
+        const token = tokens.issue(issued);
+        expect(tokens.read(token)).toEqual(issued);
+        expect(token).toMatch(/^2\.[\w-]{1,238}$/);
+        expect(tokens.read(`1${token.slice(1)}`)).toBeUndefined();
+      }),
+    );
+  });
+
+  it('has the format of earlier releases in a shop with one cluster', () => {
+    const former =
+      '1.AZAAAAAAcACAAAAAAAAAAQAAAAIAAAAAAAAABQAAAAMAAAAAAAAABwAAAAAACftXTi72JTd2ssrjGo_sV3N6eYyDt61b6-PM3gUgp8yD';
+    const positions = plainPositions({ epoch: 2, lsn: 5n }, { epoch: 3, lsn: 7n });
+    const content = { account: '01900000-0000-7000-8000-000000000001', positions, wroteAtMs: 9 };
+    expect([tokens.read(former), tokens.issue(content)]).toEqual([content, former]);
+  });
+
   const token = tokens.issue({
     account: randomUUID(),
-    written: { epoch: 3, lsn: 0x16b374d848n },
-    seen: { epoch: 3, lsn: 0x16b374d849n },
+    positions: plainPositions({ epoch: 3, lsn: 0x16b374d848n }, { epoch: 3, lsn: 0x16b374d849n }),
     wroteAtMs: 1_764_000_000_000,
   });
 

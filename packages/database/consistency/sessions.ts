@@ -2,9 +2,10 @@ import type { ConsistencyConfig } from '../config.js';
 import { Problem } from '#contract/errors/problem.js';
 import type { Database } from '../postgres/database.js';
 import { startPosition, type Position } from '../postgres/position.js';
-import { parseRequirement } from './consistency-requirement.js';
+import { parseRequirement, type ConsistencyRequirement } from './consistency-requirement.js';
 import { CurrentWal } from './current-wal.js';
-import { RequestReads } from './request-reads.js';
+import { RequestReads, type SessionContext } from './request-reads.js';
+import { clusterIdOf, SessionPositions } from './session-positions.js';
 import { unplacedLsn, type Session, type SessionTokens } from './session-token.js';
 
 /** Headers that determine the reads of a request. */
@@ -20,20 +21,60 @@ export interface ReadHeaders {
 /** Limits the tokens of one request. Clients have fewer requests in flight. */
 const maxTokens = 32;
 
+/** A database of each cluster stands for its log. */
+export type LogOwner = Pick<Database, 'members' | 'position' | 'isReplicated'> &
+  Partial<Pick<Database, 'cluster'>>;
+
+/** Where a request writes. */
+export interface Writes<Owner = LogOwner> {
+  readonly databases: readonly Owner[];
+  /** Whether it may also write through other services. */
+  readonly isRemote: boolean;
+}
+
+interface SessionsConfig extends ConsistencyConfig {
+  readonly stage: number;
+  /** False in a service without users, which has no key for their sessions. */
+  readonly hasKey: boolean;
+}
+
+/** The log of a cluster in which this process has a database. */
+interface Log {
+  readonly id: number;
+  readonly database: LogOwner;
+  readonly wal: CurrentWal;
+  /** A position that the log is known to have reached. */
+  reached: Position;
+}
+
 /** Turns request headers into requirements for reads, and the results into response headers. */
 export class Sessions {
-  private readonly wal: CurrentWal;
-  /** A position that the log is known to have reached. */
-  private reached: Position = startPosition;
+  private readonly logs: readonly Log[];
+  private readonly context: SessionContext;
+  /** See `SessionPositions`. Undefined in a process without a database, which does not know the layout. */
+  private readonly stage: number | undefined;
+  private readonly issuesTokens: boolean;
 
+  /** @param databases one of each cluster */
   constructor(
-    private readonly database: Pick<Database, 'members' | 'position'>,
-    private readonly config: ConsistencyConfig & { readonly replicated: boolean },
+    databases: readonly LogOwner[],
+    private readonly config: SessionsConfig,
     private readonly sessionTokens: SessionTokens,
     /** The account of a valid bearer token. */
     private readonly accountOf: (bearer: string) => string | undefined,
   ) {
-    this.wal = new CurrentWal(database.members);
+    this.logs = databases.map((database) => ({
+      id: clusterIdOf(database.cluster),
+      database,
+      wal: new CurrentWal(database.members),
+      reached: startPosition,
+    }));
+    this.context = { logs: new Map(this.logs.map(({ id, wal }) => [id, wal])), tokens: sessionTokens };
+    const hasSeveralClusters = databases.some(({ cluster }) => cluster !== undefined);
+    this.stage = databases.length === 0 ? undefined : hasSeveralClusters ? config.stage : 0;
+    // The cluster of another service may have replicas, although those of this one have none.
+    this.issuesTokens =
+      config.hasKey && (hasSeveralClusters || databases.some(({ isReplicated }) => isReplicated));
   }
 
   /** @throws Problem `unknown-consistency`, `session-invalid`, `session-foreign` */
@@ -42,14 +83,14 @@ export class Sessions {
     // The route decides whether a token is required, and rejects an invalid one.
     const account = headers.bearer === undefined ? undefined : this.accountOf(headers.bearer);
     const session = headers.session === undefined ? undefined : this.accept(headers.session, account);
-    return new RequestReads(requirement, account, session, this.wal, this.sessionTokens);
+    return this.newReads(requirement, account, session);
   }
 
   /** For a call from another process, which has already checked the client's headers. */
   join(consistency: string, token: string | undefined): RequestReads {
     const requirement = parseRequirement(consistency, this.config);
     const session = token === undefined ? undefined : this.sessionTokens.read(token);
-    return new RequestReads(requirement, session?.account, session, this.wal, this.sessionTokens);
+    return this.newReads(requirement, session?.account, session);
   }
 
   /**
@@ -57,28 +98,49 @@ export class Sessions {
    *
    * @throws Problem `session-lost`
    */
-  async check({ session }: RequestReads): Promise<void> {
-    if (session === undefined || !this.config.replicated) return;
-    for (const position of [session.written, session.seen]) {
-      const place = this.wal.locationOf(position);
-      if (place === 'lost' || (typeof place === 'bigint' && (await this.isBeyond(place))))
-        throw sessionLost();
+  async check(requestReads: RequestReads): Promise<void> {
+    if (requestReads.session === undefined || !this.issuesTokens) return;
+    for (const log of this.logs) {
+      if (!log.database.isReplicated) continue;
+      const { written, seen } = requestReads.positionsIn(log.id);
+      for (const position of [written, seen]) {
+        const place = log.wal.locationOf(position);
+        if (place === 'lost' || (typeof place === 'bigint' && place > 0n && (await isBeyond(log, place))))
+          throw sessionLost();
+      }
     }
   }
 
   /** Response headers of a request that has only read. */
   headersOf(requestReads: RequestReads): Record<string, string> {
     const headers = sourceHeaders(requestReads);
-    if (this.config.replicated && requestReads.keepsSession) headers['X-Session'] = requestReads.token();
+    if (this.issuesTokens && requestReads.keepsSession) headers['X-Session'] = requestReads.token();
     return headers;
   }
 
-  /** Response headers of a request that may have written data. */
-  async headersAfterWrite(requestReads: RequestReads): Promise<Record<string, string>> {
+  /** Response headers of a request that may have written data. Without `writes`, it may have written anywhere. */
+  async headersAfterWrite(requestReads: RequestReads, writes?: Writes): Promise<Record<string, string>> {
     const headers = sourceHeaders(requestReads);
-    if (this.config.replicated)
-      headers['X-Session'] = requestReads.token(await this.positionAfterWrite(requestReads));
+    if (!this.issuesTokens) return headers;
+    await Promise.all(
+      this.logs.map(async (log, index) => {
+        const { cluster, isReplicated } = log.database;
+        if (!isReplicated || writes?.databases.some((one) => one.cluster === cluster) === false) return;
+        requestReads.hasWritten(log.id, await positionAfterWrite(log, requestReads.epochs[index] ?? 0));
+      }),
+    );
+    headers['X-Session'] = requestReads.tokenAfterWrite(writes?.isRemote ?? true);
     return headers;
+  }
+
+  private newReads(
+    requirement: ConsistencyRequirement,
+    account: string | undefined,
+    session: Session | undefined,
+  ): RequestReads {
+    const stage = this.stage ?? session?.positions.stage ?? 0;
+    const positions = session?.positions.at(stage) ?? new SessionPositions(stage);
+    return new RequestReads(requirement, account, session, positions, this.context);
   }
 
   /** A client with several requests in flight sends all tokens of their responses. */
@@ -108,41 +170,35 @@ export class Sessions {
       throw new Problem('session-foreign', 'The tokens belong to different accounts');
     return {
       account: one.account ?? other.account,
-      written: this.wal.later(one.written, other.written),
-      seen: this.wal.later(one.seen, other.seen),
+      positions: one.positions.union(other.positions, this.context.logs),
       wroteAtMs: Math.max(one.wroteAtMs, other.wroteAtMs),
     };
   }
+}
 
-  /**
-   * Whether the log has never reached this position in its current epoch; false if the primary does not
-   * respond.
-   */
-  private async isBeyond(lsn: bigint): Promise<boolean> {
-    const { epoch } = this.wal;
-    const { members } = this.database;
-    const isReached = ({ epoch: reachedEpoch, lsn: reachedLsn }: Position): boolean =>
-      reachedEpoch === epoch && reachedLsn >= lsn;
-    if (isReached(this.reached) || members.replicas().some(({ replayed }) => isReached(replayed)))
-      return false;
-    try {
-      this.reached = await this.database.position();
-    } catch {
-      return false;
-    }
-    return this.reached.epoch === epoch && this.reached.lsn < lsn;
+/** Whether the log has never reached this position in its current epoch; false if the primary does not respond. */
+async function isBeyond(log: Log, lsn: bigint): Promise<boolean> {
+  const { epoch } = log.wal;
+  const isReached = (position: Position): boolean => position.epoch === epoch && position.lsn >= lsn;
+  if (isReached(log.reached) || log.database.members.replicas().some(({ replayed }) => isReached(replayed)))
+    return false;
+  try {
+    log.reached = await log.database.position();
+  } catch {
+    return false;
   }
+  return log.reached.epoch === epoch && log.reached.lsn < lsn;
+}
 
-  /** An upper bound of the request's writes, in an epoch that is certain to contain them. */
-  private async positionAfterWrite({ epoch }: RequestReads): Promise<Position> {
-    try {
-      const position = await this.database.position();
-      if (position.epoch === epoch) return (this.reached = position);
-    } catch {
-      // The primary failed after the write.
-    }
-    return { epoch, lsn: unplacedLsn };
+/** An upper bound of a request's writes, in an epoch that is certain to contain them. @param epoch at its start */
+async function positionAfterWrite(log: Log, epoch: number): Promise<Position> {
+  try {
+    const position = await log.database.position();
+    if (position.epoch === epoch) return (log.reached = position);
+  } catch {
+    // The primary failed after the write.
   }
+  return { epoch, lsn: unplacedLsn };
 }
 
 /** The servers that answered, and the age of their data. */

@@ -1,18 +1,23 @@
-import {
-  contextNames,
-  isReplicated,
-  type ContextName,
-  type ConsistencyConfig,
-  type DatabasesConfig,
-} from '../config.js';
+import { contextNames, type ContextName, type ConsistencyConfig, type DatabasesConfig } from '../config.js';
 import type { RequestReads } from '../consistency/request-reads.js';
 import { ConsistentReader } from '../consistency/consistent-reader.js';
+import type { Writes } from '../consistency/sessions.js';
 import type { Logger } from 'pino';
 import type { DatabaseMetrics } from '../database-metrics.js';
 import { Database } from '../postgres/database.js';
+import { shardOfAccount } from './account-shards.js';
 
 const warmConnections = 3;
 const occupy = { name: 'warm-up', text: 'SELECT pg_sleep(0.005)' };
+
+/** The contexts that the requests to each resource write. An added service may write anywhere. */
+const writtenContexts: Readonly<Record<string, readonly ContextName[] | undefined>> = {
+  accounts: ['account'],
+  tokens: ['account'],
+  transfers: ['account'],
+  products: ['inventory'],
+  orders: contextNames,
+};
 
 /** A database, and the reader for requests. */
 export interface Store {
@@ -62,6 +67,24 @@ export class ContextDatabases {
     return stores;
   }
 
+  /**
+   * The databases that a request writes, so that it does not depend on the clusters of the others.
+   *
+   * @param route such as `/api/orders/:id`
+   * @param account of the request, which selects the shard
+   */
+  writesOf(route: string, account: string | undefined): Writes<Database> {
+    if (this.first.database.cluster === undefined) return { databases: this.clusters, isRemote: false };
+    const contexts = writtenContexts[route.split('/')[2] ?? ''];
+    if (contexts === undefined) return { databases: this.clusters, isRemote: true };
+    const databases = contexts.flatMap((context) => {
+      const shards = this.stores.get(context) ?? [];
+      const shard = account === undefined || shards.length < 2 ? 0 : shardOfAccount(account, shards.length);
+      return shards[shard]?.database ?? [];
+    });
+    return { databases, isRemote: contexts.length > 1 };
+  }
+
   /** Opens connections to each database on each server, so that the first requests need not wait for them. */
   async warmUp(): Promise<void> {
     for (const database of this.all)
@@ -106,7 +129,7 @@ export function openContextDatabases(
     const neighbour = firstOfCluster.get(one.cluster);
     const database = new Database(one, name, metrics, logger, neighbour);
     if (neighbour === undefined) firstOfCluster.set(one.cluster, database);
-    const reads = { ...consistency, replicated: isReplicated(one) };
+    const reads = { ...consistency, replicated: database.isReplicated };
     return { database, reader: new ConsistentReader(database, reads, metrics, currentReading) };
   };
   if (contexts === undefined) {

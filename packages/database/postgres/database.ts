@@ -1,4 +1,4 @@
-import type { DatabaseConfig } from '../config.js';
+import { isReplicated, type DatabaseConfig } from '../config.js';
 import { Problem } from '#contract/errors/problem.js';
 import type { Logger } from 'pino';
 import type { DatabaseMetrics } from '../database-metrics.js';
@@ -27,6 +27,7 @@ export class Database implements Sql {
   readonly poolSize: number;
   /** Name of the PostgreSQL cluster; undefined if the shop has only one. */
   readonly cluster: string | undefined;
+  readonly isReplicated: boolean;
   private readonly source: PrimarySource;
   private readonly flushed = new SharedQuery(() => this.askPosition());
 
@@ -40,6 +41,7 @@ export class Database implements Sql {
   ) {
     this.poolSize = config.poolSize;
     this.cluster = config.cluster;
+    this.isReplicated = isReplicated(config);
     if (neighbour !== undefined) this.source = neighbour.source.openDatabase(config);
     else if (config.members.length === 0)
       this.source = new StandAloneServer(config, applicationName, metrics, logger);

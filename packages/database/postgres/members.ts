@@ -53,13 +53,3 @@ export interface PositionedRows<Row> {
   readonly before: Position;
   readonly after: Position;
 }
-
-/** For a process without a database. */
-export const standAlone: Members = {
-  epoch: 0,
-  synchronous: 'none',
-  replicas: () => [],
-  primaryName: () => 'postgres',
-  endOf: () => undefined,
-  onEpoch: () => undefined,
-};

@@ -1,6 +1,7 @@
 import { createHmac, randomUUID } from 'node:crypto';
 import { describe, expect, it } from '@jest/globals';
 import { publicKeyOf, signingKeyOf } from '#contract/key-files.js';
+import { SessionPositions } from '#database/consistency/session-positions.js';
 import { SessionTokens } from '#database/consistency/session-token.js';
 import { Tokens } from './tokens.js';
 
@@ -67,8 +68,11 @@ describe('bearer tokens', () => {
 
   it('are not session tokens, although both are signed with the same secret', () => {
     const sessionTokens = new SessionTokens(key);
-    const start = { epoch: 0, lsn: 0n };
-    const session = sessionTokens.issue({ account: undefined, written: start, seen: start, wroteAtMs: 0 });
+    const session = sessionTokens.issue({
+      account: undefined,
+      positions: new SessionPositions(0),
+      wroteAtMs: 0,
+    });
     expect(tokens.verify(session)).toEqual({ rejected: 'invalid' });
     expect(sessionTokens.read(tokens.issue(principal))).toBeUndefined();
   });

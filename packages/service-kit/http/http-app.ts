@@ -12,7 +12,7 @@ import { acceptCorrelationId, runInScope } from '../logging/correlation.js';
 import { NestLogger, type Logger } from '../logging/logger.js';
 import type { Metrics } from '../metrics/metrics.js';
 import type { Admission } from '../overload/admission.js';
-import type { Database } from '#database/postgres/database.js';
+import type { ContextDatabases } from '#database/contexts/context-databases.js';
 import { admitRequests } from './admission-hooks.js';
 import { workTally } from '../traffic/work-tally.js';
 import { countRequests } from './count-requests.js';
@@ -35,7 +35,7 @@ interface HttpAppParts {
   readonly config: ProcessConfig;
   readonly logger: Logger;
   readonly metrics: Metrics;
-  readonly database: Database | undefined;
+  readonly databases: ContextDatabases | undefined;
   readonly sessions: Sessions;
   readonly admission: Admission;
   readonly gate: Gate;
@@ -44,7 +44,7 @@ interface HttpAppParts {
 /** The HTTP server of a process: Nest on Fastify, with problem details, correlation ids and metrics. */
 export async function createHttpApp(
   module: DynamicModule,
-  { config, logger, metrics, database, sessions, admission, gate }: HttpAppParts,
+  { config, logger, metrics, databases, sessions, admission, gate }: HttpAppParts,
 ): Promise<NestFastifyApplication> {
   const problems = new ProblemFilter(
     logger,
@@ -72,8 +72,8 @@ export async function createHttpApp(
     beginRequestReads(request, reply, sessions, problems),
   );
   admitRequests(fastify, admission, metrics);
-  followRequestReads(fastify, sessions);
-  if (database !== undefined) guardWrites(fastify, database, metrics);
+  followRequestReads(fastify, sessions, databases);
+  if (databases !== undefined) guardWrites(fastify, databases, metrics);
   const app = await NestFactory.create<NestFastifyApplication>(module, adapter, {
     logger: new NestLogger(logger),
     bodyParser: false,

@@ -2,6 +2,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { bearerToken } from '../auth/secrets.js';
 import type { RequestReads } from '#database/consistency/request-reads.js';
 import type { Sessions } from '#database/consistency/sessions.js';
+import type { ContextDatabases } from '#database/contexts/context-databases.js';
 import { type ProblemFilter, sendProblem } from './problem-filter.js';
 
 declare module 'fastify' {
@@ -42,7 +43,11 @@ export function beginRequestReads(
  * Rejects a session whose writes are lost. Adds response headers with the server, the age of the data, and
  * the session.
  */
-export function followRequestReads(fastify: FastifyInstance, sessions: Sessions): void {
+export function followRequestReads(
+  fastify: FastifyInstance,
+  sessions: Sessions,
+  databases: ContextDatabases | undefined,
+): void {
   fastify.addHook('onRequest', (request, _reply, next) => {
     if (request.requestReads?.session === undefined) return next();
     sessions.check(request.requestReads).then(
@@ -61,7 +66,8 @@ export function followRequestReads(fastify: FastifyInstance, sessions: Sessions)
       void reply.headers(sessions.headersOf(requestReads));
       return done(null, payload);
     }
-    sessions.headersAfterWrite(requestReads).then(
+    const writes = databases?.writesOf(request.routeOptions.url ?? '', requestReads.account);
+    sessions.headersAfterWrite(requestReads, writes).then(
       (headers) => {
         void reply.headers(headers);
         done(null, payload);

@@ -1,7 +1,8 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { Problem } from '#contract/errors/problem.js';
 import type { Metrics } from '../metrics/metrics.js';
-import type { Database } from '#database/postgres/database.js';
+import type { ContextDatabases } from '#database/contexts/context-databases.js';
+import type { Refusal } from '#database/postgres/database.js';
 import { sendProblem } from './problem-filter.js';
 
 const readingMethods = new Set(['GET', 'HEAD', 'OPTIONS']);
@@ -9,16 +10,19 @@ const readingMethods = new Set(['GET', 'HEAD', 'OPTIONS']);
 const readsByPost = new Set(['/api/tokens']);
 
 /**
- * Rejects requests that write while the database accepts no writes. The caller may retry, which it could not
+ * Rejects requests that write while one of their databases accepts no writes. The caller may retry, which it could not
  * after an unknown outcome.
  */
-export function guardWrites(fastify: FastifyInstance, database: Database, metrics: Metrics): void {
+export function guardWrites(fastify: FastifyInstance, databases: ContextDatabases, metrics: Metrics): void {
   fastify.addHook('onRequest', (request, reply, next) => {
     if (!writes(request)) {
       next();
       return;
     }
-    const refusal = database.refusal();
+    const refusal = databases
+      .writesOf(request.routeOptions.url ?? '', request.requestReads?.account)
+      .databases.map((database) => database.refusal())
+      .find((one) => one !== undefined);
     if (refusal === undefined) next();
     else refuse(reply, refusal, metrics);
   });
@@ -42,11 +46,7 @@ function writes(request: FastifyRequest): boolean {
   return !readingMethods.has(request.method) && url.startsWith('/api/') && !readsByPost.has(url);
 }
 
-function refuse(
-  reply: FastifyReply,
-  code: NonNullable<ReturnType<Database['refusal']>>,
-  metrics: Metrics,
-): void {
+function refuse(reply: FastifyReply, code: Refusal, metrics: Metrics): void {
   metrics.databaseWritesRefused.inc({ code });
   metrics.problems.inc({ code });
   sendProblem(reply, new Problem(code));

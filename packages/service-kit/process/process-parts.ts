@@ -27,8 +27,6 @@ import { MembershipView } from '../membership/members-view.js';
 import { Metrics } from '../metrics/metrics.js';
 import { Admission } from '../overload/admission.js';
 import { Database } from '#database/postgres/database.js';
-import { standAlone } from '#database/postgres/members.js';
-import { startPosition } from '#database/postgres/position.js';
 import { RestClients } from '../rest/rest-client.js';
 import { Settings } from '../settings/settings.js';
 import { tracer } from '../spans/tracer.js';
@@ -84,20 +82,17 @@ export function createProcessParts(config: ProcessConfig): ProcessParts {
   const settings = new Settings(config);
   const { trace, recorder } = openTrace(config.name);
   const failpoints = new ActiveFaults({ trace, metrics, logger });
-  const { members = [], readAddress } = config.database ?? {};
-  const consistency = { ...config.consistency, replicated: members.length > 1 || readAddress !== undefined };
   // The database failover connects to each server, not only to the primary.
   const isDatabaseFailover = config.databaseFailover !== undefined;
   const databases = isDatabaseFailover
     ? undefined
-    : openContextDatabases(config, consistency, { metrics, logger, currentReading });
+    : openContextDatabases(config, config.consistency, { metrics, logger, currentReading });
   const { database, reader } = databases?.first ?? {};
   if (databases !== undefined) health.register('postgres', () => databases.ping());
   const userTokens = new Tokens(tokenKey, tokenPublicKey);
   const sessions = new Sessions(
-    database ?? withoutDatabase,
-    // A service without users has no key for their sessions, and neither reads nor returns X-Session.
-    { ...consistency, replicated: consistency.replicated && sessionKey !== undefined },
+    databases?.clusters ?? [],
+    { ...config.consistency, stage: config.stage, hasKey: sessionKey !== undefined },
     new SessionTokens(sessionKey ?? serviceKey),
     (bearer) => userTokens.accountOf(bearer),
   );
@@ -181,9 +176,6 @@ function newHeartbeats({ admission, ...parts }: HeartbeatParts): HeartbeatSender
   const takeMaxDelayMs = (): number => admission.takeMaxDelayMs();
   return new HeartbeatSender({ ...parts, controlPlane, inFlight, isOverloaded, takeMaxDelayMs });
 }
-
-/** A process without data checks the headers of its requests too. */
-const withoutDatabase = { members: standAlone, position: () => Promise.resolve(startPosition) };
 
 class ProcessPartsModule {}
 

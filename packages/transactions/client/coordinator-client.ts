@@ -1,9 +1,11 @@
 import type { Provider } from '@nestjs/common';
 import { ExecuteReply_Outcome as WireOutcome } from '#generated/tristate/coordinator/v1/coordinator.js';
+import { noteReportedPosition } from '#database/consistency/reported-position.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import type { Outcome } from '#protocols/commit/messages.js';
 import { ServiceClients } from '#service-kit/calls/service-clients.js';
 import { ProcessConfig } from '#service-kit/config/process-config.js';
+import { currentReading } from '#service-kit/logging/correlation.js';
 import { Logger } from '#service-kit/logging/logger.js';
 import { Metrics } from '#service-kit/metrics/metrics.js';
 import type { ProcessParts } from '#service-kit/process/process-parts.js';
@@ -57,7 +59,8 @@ export class CoordinatorClient {
     };
     const result = await this.channels.execute(ask, deadlineAtMs);
     if (result.outcome !== 'success') return { outcome: 'unknown' };
-    const { outcome, code } = result.reply;
+    const { outcome, code, positions } = result.reply;
+    for (const position of positions) noteReportedPosition(currentReading(), position);
     if (outcome === WireOutcome.COMMITTED) return { outcome: 'committed' };
     if (outcome === WireOutcome.ABORTED) return { outcome: 'aborted', code };
     if (outcome === WireOutcome.UNAVAILABLE)

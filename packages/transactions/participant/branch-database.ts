@@ -1,8 +1,10 @@
+import type { Database } from '#database/postgres/database.js';
 import type { Members } from '#database/postgres/members.js';
 import type { Session, Sql } from '#database/postgres/sql.js';
 
 /** What a participant needs of its database. The simulator has one in memory. */
-export interface BranchDatabase extends Sql {
+export interface BranchDatabase
+  extends Sql, Partial<Pick<Database, 'cluster' | 'isReplicated' | 'position'>> {
   readonly poolSize: number;
   readonly members: Pick<Members, 'epoch' | 'onEpoch'>;
   /** Runs a command without parameters, and returns its command tag. `name` is its label in the metrics. */

@@ -35,7 +35,12 @@ export const branchAnswerSchema = z.discriminatedUnion('outcome', [
 ]);
 export type BranchAnswer = z.infer<typeof branchAnswerSchema>;
 
-export const branchReplySchema = z.strictObject({ answer: branchAnswerSchema, ...sending });
+export const branchReplySchema = z.strictObject({
+  answer: branchAnswerSchema,
+  ...sending,
+  /** A `ReportedPosition`, in a shop with several clusters. */
+  position: z.string().optional(),
+});
 export type BranchReply = z.infer<typeof branchReplySchema>;
 
 export type BranchPhase = 'apply' | 'cancel';

@@ -71,9 +71,12 @@ export class InDoubtScanner {
 
   constructor(private readonly parts: InDoubtScannerParts) {
     this.find = findWaiting(parts.handlers);
-    parts.database.members.onEpoch(() => {
-      this.decidesAloneFromMs = parts.clock.nowMs() + afterFailoverMs;
-    });
+    parts.database.members.onEpoch(() => this.waitForCoordinator());
+  }
+
+  /** Call this when a failover, of any cluster, has kept the coordinator's messages from taking effect. */
+  waitForCoordinator(): void {
+    this.decidesAloneFromMs = this.parts.clock.nowMs() + afterFailoverMs;
   }
 
   start(): void {

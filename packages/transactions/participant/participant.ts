@@ -1,8 +1,11 @@
 import {
   BranchReply_Result as Result,
+  Phase as WirePhase,
   type BranchReply,
   type BranchRequest,
 } from '#generated/tristate/participant/v1/participant.js';
+import { reportPosition, reportsPositions } from '#database/consistency/reported-position.js';
+import { confirmEarlierWrites } from '#database/postgres/confirm-earlier-writes.js';
 import type { Failpoints, Hit } from '#service-kit/faults/failpoints.js';
 import { messageCopies } from '#service-kit/faults/message-copies.js';
 import { systemClock, type Clock } from '../runtime/clock.js';
@@ -57,6 +60,9 @@ const visible = new Set<ParticipantPhase>([
   'redo',
   'undo',
 ]);
+
+/** Phases that end a branch of a committed transaction. */
+const committing = new Set<ParticipantPhase>(['apply', 'confirm', 'commit', 'do-commit']);
 
 /**
  * A service's side of every commit protocol. It carries out each message and responds. After an error it does
@@ -140,6 +146,10 @@ export class Participant {
 
   /** Handles one message. Returns no reply if there is no response, and several if a fault repeats it. */
   async handle(request: BranchRequest): Promise<readonly BranchReply[]> {
+    if (request.phase === WirePhase.WAIT) {
+      this.inDoubtScanner?.waitForCoordinator();
+      return noReplies;
+    }
     const task = this.taskOf(request);
     if (task === undefined) return [this.reject(request, `phase ${request.phase}`, 'invalid-message')];
     const { gid, branch, correlationId, sender, sentAtUs } = request;
@@ -162,12 +172,16 @@ export class Participant {
     const startedMs = this.clock.nowMs();
     let result = 'none';
     try {
-      const answer = await this.perform(request, task);
+      const { database } = this.options;
+      const { epoch } = database.members;
+      const answer = await this.perform(request, task, epoch);
+      const reports = reportsPositions(database) && answer.type === 'done' && committing.has(phase);
+      const position = reports ? await reportPosition(database, epoch) : undefined;
       result = answer.type === 'done' ? 'done' : answer.code;
       const hit = this.hit(phase, 'before-reply', request);
-      if (hit === undefined) return [this.reply(request, phase, answer)];
+      if (hit === undefined) return [this.reply(request, phase, answer, position)];
       const copies = await messageCopies(hit);
-      return Array.from({ length: copies }, () => this.reply(request, phase, answer));
+      return Array.from({ length: copies }, () => this.reply(request, phase, answer, position));
     } catch (error) {
       this.options.logger.warn({ err: error, gid, branch, phase }, 'a protocol message was not answered');
       return noReplies;
@@ -179,7 +193,7 @@ export class Participant {
   }
 
   /** Throws if the outcome is unknown, or if a fault requires it. */
-  private async perform(request: BranchRequest, task: Task): Promise<Answer> {
+  private async perform(request: BranchRequest, task: Task, epoch: number): Promise<Answer> {
     const { phase, handler, payload } = task;
     const accepted = this.terms?.accepts(request.term) ?? false;
     if (accepted !== true && !(await accepted)) return invalid('old-term');
@@ -191,6 +205,8 @@ export class Participant {
     } catch (error) {
       answer = answerIfRetired(error, phase);
     }
+    const { database } = this.options;
+    if (database.cluster !== undefined && !hasWritten(answer)) await confirmEarlierWrites(database, epoch);
     if (answer.type !== 'invalid' && answer.did !== undefined) {
       const { gid, branch, correlationId } = request;
       const { did: state, setSize = 1 } = answer;
@@ -206,10 +222,16 @@ export class Participant {
     return answer;
   }
 
-  private reply(request: BranchRequest, phase: ParticipantPhase, answer: Answer): BranchReply {
+  private reply(
+    request: BranchRequest,
+    phase: ParticipantPhase,
+    answer: Answer,
+    position?: string,
+  ): BranchReply {
     if (answer.type === 'invalid') return this.reject(request, phase, answer.code);
     const said = answer.type === 'done' ? 'done' : `refused ${answer.code}`;
-    return this.wireReply(request, `${phase}: ${said}`, answer);
+    const reply = this.wireReply(request, `${phase}: ${said}`, answer);
+    return position === undefined ? reply : { ...reply, position };
   }
 
   /** A rejected message has no effect. */
@@ -264,6 +286,11 @@ export class Participant {
     if (service === undefined || isRepairPhase(phase)) return undefined;
     return failpoints.hit(`${service}.${phase}.${moment}`, request);
   }
+}
+
+/** A refusal does not tell whether it was written now, or read from the fence. */
+function hasWritten(answer: Answer): boolean {
+  return answer.type === 'done' && answer.did !== undefined;
 }
 
 /** A try that stores nothing leaves no trace in the fence, although another instance may have voted yes. */

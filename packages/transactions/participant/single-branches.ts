@@ -1,4 +1,5 @@
 import { Problem } from '#contract/errors/problem.js';
+import { reportPosition, reportsPositions } from '#database/consistency/reported-position.js';
 import type { Database } from '#database/postgres/database.js';
 import { currentScope } from '#service-kit/logging/correlation.js';
 import type { Trace } from '#service-kit/trace/trace.js';
@@ -42,9 +43,16 @@ export async function executeBranch(
   const local = { sql: database, handler, key, payload: payload.data };
   const correlationId = currentScope()?.correlationId ?? '';
   trace.received(gid, correlationId, { message: phase, branch, from: sender, sentAtUs });
+  const { epoch } = database.members;
   const answer = await (phase === 'apply' ? applyBranch(local) : cancelBranch(local, code));
   trace.record(gid, correlationId, { kind: 'did', branch, state: stateAfter(phase, answer) });
+  const position = reportsPositions(database) ? await reportPosition(database, epoch) : undefined;
   const message = replyText(phase, answer);
   const repliedAtUs = trace.record(gid, correlationId, { kind: 'sent', message, branch, to: sender });
-  return { answer, sender: trace.process, sentAtUs: repliedAtUs };
+  return {
+    answer,
+    sender: trace.process,
+    sentAtUs: repliedAtUs,
+    ...(position !== undefined && { position }),
+  };
 }

@@ -34,14 +34,14 @@ export class Terms {
       text: `UPDATE ${schema}.participant_term SET term = greatest(term, $1) RETURNING term`,
     };
     this.read = { name: `${schema}-read-term`, text: `SELECT term FROM ${schema}.participant_term` };
-    database.members.onEpoch((epoch) => this.learn(firstTermOf(epoch) - 1));
+    database.members.onEpoch((epoch) => this.endTermsBefore(epoch));
   }
 
   /** Call this before the first message. */
   async remember(): Promise<void> {
     const [row] = await this.database.run(this.read, []);
     if (row !== undefined) this.learn(row.term);
-    this.learn(firstTermOf(this.database.members.epoch) - 1);
+    this.endTermsBefore(this.database.members.epoch);
   }
 
   /** Adopts a term that another instance has stored. */
@@ -52,6 +52,11 @@ export class Terms {
   /** Whether messages of this term are valid. A higher term is durable before it is accepted. */
   accepts(term: number): Verdict {
     return term > this.max ? this.raiseTo(term) : term === this.max;
+  }
+
+  /** The epoch of another cluster than the coordinator's says nothing about its terms. */
+  private endTermsBefore(epoch: number): void {
+    if (this.database.cluster === undefined) this.learn(firstTermOf(epoch) - 1);
   }
 
   private async raiseTo(term: number): Promise<boolean> {

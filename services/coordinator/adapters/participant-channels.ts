@@ -1,8 +1,9 @@
 import {
   BranchReply_Result as Result,
+  BranchRequest,
   ParticipantService,
+  Phase as WirePhase,
   type BranchReply,
-  type BranchRequest,
 } from '#generated/tristate/participant/v1/participant.js';
 import type { Failpoints } from '#service-kit/faults/failpoints.js';
 import { messageCopies } from '#service-kit/faults/message-copies.js';
@@ -32,6 +33,7 @@ import {
   type RepairPhase,
 } from '#transactions/participant/branch-message.js';
 import type { Undeliverable } from '../domain/active-coordinator.js';
+import type { BranchPositions } from '../domain/branch-positions.js';
 import type { BranchInquiry } from '../domain/in-doubt.js';
 import { tracer } from '#service-kit/spans/tracer.js';
 
@@ -56,6 +58,7 @@ interface ChannelsParts {
   readonly clients: ServiceClients;
   readonly services: readonly string[];
   readonly inbox: BranchInbox;
+  readonly positions?: BranchPositions | undefined;
   /** Term of the sending coordinator. */
   readonly term: number;
   readonly failpoints: Failpoints;
@@ -120,6 +123,14 @@ export class ParticipantChannels implements BranchSender {
     const channel = this.choose(action, gid);
     const message = { gid, branch, phase, attempt: 2, code, correlationId };
     channel?.write(this.request(message, action, channel));
+  }
+
+  /** Tells all instances of all participants that the coordinator waits for its log. */
+  askToWait(): void {
+    const { term, trace } = this.parts;
+    const request = BranchRequest.create({ phase: WirePhase.WAIT, term, sender: trace.process });
+    for (const { all } of this.ofService.values())
+      for (const channel of all) if (channel.isOpen) channel.write(request);
   }
 
   /**
@@ -241,7 +252,8 @@ export class ParticipantChannels implements BranchSender {
     if (isRepairPhase(phase)) return this.receiveRepairReply(phase, reply);
     const answer = toEvent(reply);
     if (phase === undefined || answer === undefined) return;
-    const { inbox, failpoints, trace } = this.parts;
+    const { inbox, positions, failpoints, trace } = this.parts;
+    if (reply.position !== undefined) positions?.note(gid, branch, reply.position);
     const correlationId = inbox.correlationOf(gid) ?? gid;
     trace.received(gid, correlationId, { message: describe(answer), branch, from: sender, sentAtUs });
     const hit = failpoints.hit(`coordinator.${phase}.after-receive`, { gid, correlationId });

@@ -115,6 +115,8 @@ interface LogParts {
   readonly isOver?: () => boolean;
   /** Runs a write on behalf of the request with this id, for logs and counters. Default: of no request. */
   readonly forRequest?: <Result>(id: string, write: () => Promise<Result>) => Promise<Result>;
+  /** Called at intervals while a write waits, and does not succeed. */
+  readonly stalled?: (() => void) | undefined;
   /** Called when the term has ended, and no more records can be written. */
   readonly fenced: () => void;
   readonly metrics: { readonly logRecords: Count; readonly logWrites: Count };
@@ -139,6 +141,8 @@ const maxBatchSize = 256;
  * forced write soon takes the record along.
  */
 const lazyMs = { perRecord: 20, max: 100 };
+/** A write that takes this long has stalled. It is well below the time after which a branch of 3PC decides alone. */
+const stalledAfterMs = 500;
 const firstRetryMs = 100;
 const maxRetryMs = 2_000;
 
@@ -154,6 +158,7 @@ export class GroupCommitLog implements CoordinatorLog {
   private isDue = false;
   private lazyMs = lazyMs.perRecord;
   private readonly clock: Clock;
+  private cancelStall: (() => void) | undefined;
   private cancelLazy: (() => void) | undefined;
   /** Resolves when all records so far are on disk. */
   private allWritten = Promise.resolve();
@@ -268,10 +273,22 @@ export class GroupCommitLog implements CoordinatorLog {
       this.waiting = this.waiting.slice(maxBatchSize);
       this.isDue = this.waiting.length > 0;
       this.lazyMs = Math.min(lazyMs.max, group.length * lazyMs.perRecord);
-      if (!(await this.writeGroup(group))) return this.end();
+      this.watchForStall();
+      const isWritten = await this.writeGroup(group);
+      this.cancelStall?.();
+      if (!isWritten) return this.end();
       for (const { written } of group) written();
     }
     this.writing = false;
+  }
+
+  private watchForStall(): void {
+    const { stalled } = this.parts;
+    if (stalled === undefined) return;
+    this.cancelStall = this.clock.after(stalledAfterMs, () => {
+      stalled();
+      this.watchForStall();
+    });
   }
 
   private end(): void {

@@ -23,6 +23,7 @@ import type { Log } from '#transactions/runtime/observers.js';
 import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
 import type { Trace } from '#service-kit/trace/trace.js';
 import type { ActiveCoordinator, Execution, RecordOnDisk } from '../domain/active-coordinator.js';
+import type { BranchPositions } from '../domain/branch-positions.js';
 import { runInSpan, tracer } from '#service-kit/spans/tracer.js';
 
 /** Delay before a rejected caller may retry. Most open transactions have ended by then. */
@@ -31,8 +32,10 @@ const retryAfterMs = 1_000;
 interface ServerParts {
   readonly server: ServiceServer;
   readonly coordinator: ActiveCoordinator;
-  /** Epoch of the database. */
+  /** Epoch of the callers' databases, as far as this process knows it. */
   readonly epoch: () => number;
+  /** Only in a shop with several clusters. */
+  readonly positions?: BranchPositions | undefined;
   /** A standby can read the log too. */
   readonly readLog: (gid: string) => Promise<{ protocol: string; records: RecordOnDisk[] } | undefined>;
   /** Hands over to a standby. */
@@ -42,7 +45,10 @@ interface ServerParts {
   readonly logger: Logger;
 }
 
-export type ExecuteParts = Pick<ServerParts, 'coordinator' | 'epoch' | 'failpoints' | 'trace'> & {
+export type ExecuteParts = Pick<
+  ServerParts,
+  'coordinator' | 'epoch' | 'positions' | 'failpoints' | 'trace'
+> & {
   readonly logger: Log;
 };
 
@@ -108,12 +114,14 @@ export async function receiveExecute(
 }
 
 async function execute(
-  { coordinator, failpoints, trace, logger }: ExecuteParts,
+  { coordinator, positions, failpoints, trace, logger }: ExecuteParts,
   transaction: Transaction,
   { resumed, sender: to }: ExecuteRequest,
 ): Promise<ExecuteReply | readonly ExecuteReply[] | undefined> {
   const { gid, correlationId } = transaction;
-  const ending = await coordinator.execute(transaction, resumed);
+  const run = (): Promise<Execution> => coordinator.execute(transaction, resumed);
+  const [ending, reported] =
+    positions === undefined ? [await run(), []] : await positions.collect(transaction, run);
   if (ending === 'dropped') return undefined;
   if (ending === 'overloaded') logger.warn({ gid }, 'rejected a transaction: too many are in flight');
   const hit = failpoints.hit('coordinator.execute.before-reply', transaction);
@@ -122,7 +130,12 @@ async function execute(
   const outcome = toReply(gid, ending);
   const said = `${WireOutcome[outcome.outcome].toLowerCase()} ${outcome.code}`.trim();
   const sentAtUs = trace.record(gid, correlationId, { kind: 'sent', message: `execute: ${said}`, to });
-  const reply = { ...outcome, sender: trace.process, sentAtUs };
+  const reply = {
+    ...outcome,
+    sender: trace.process,
+    sentAtUs,
+    positions: outcome.outcome === WireOutcome.COMMITTED ? reported : [],
+  };
   return copies === 1 ? reply : [reply, reply];
 }
 
@@ -173,7 +186,7 @@ function toTransaction({
 function toReply(
   gid: string,
   ending: Exclude<Execution, 'dropped'>,
-): Omit<ExecuteReply, 'sender' | 'sentAtUs'> {
+): Omit<ExecuteReply, 'sender' | 'sentAtUs' | 'positions'> {
   if (ending === 'overloaded') return { gid, outcome: WireOutcome.OVERLOADED, code: '', retryAfterMs };
   if (ending === 'unavailable') return { gid, outcome: WireOutcome.UNAVAILABLE, code: '', retryAfterMs };
   return ending.outcome === 'committed'

@@ -19,11 +19,13 @@ export function newProductCache(
   parts: CacheParts,
   source: CacheSource<Product>,
   maxReplicaLagMs: number,
+  cluster?: string,
 ): Cache<Product> {
   return new Cache(
     parts,
     {
       name: 'product',
+      cluster,
       schema: z.strictObject(productSchema.shape),
       ttlMs,
       absentTtlMs,

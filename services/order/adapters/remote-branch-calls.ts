@@ -1,5 +1,6 @@
 import type { ServiceName } from '#contract/service-names.js';
-import { currentScope } from '#service-kit/logging/correlation.js';
+import { noteReportedPosition } from '#database/consistency/reported-position.js';
+import { currentReading, currentScope } from '#service-kit/logging/correlation.js';
 import type { Branch } from '#transactions/branches/branch.js';
 import type { BranchKey } from '#transactions/participant/branch-handler.js';
 import { replyText, type BranchPhase, type BranchReply } from '#transactions/participant/branch-resource.js';
@@ -59,7 +60,8 @@ export class RemoteBranchCalls implements BranchCalls {
     const sentAtUs = trace.record(gid, correlationId, { kind: 'sent', message: phase, branch, to: service });
     const result = await this.send({ ...request, sender: trace.process, sentAtUs }, deadlineAtMs);
     if (result.outcome === 'success') {
-      const { answer, sender, sentAtUs: repliedAtUs } = result.reply;
+      const { answer, sender, sentAtUs: repliedAtUs, position } = result.reply;
+      noteReportedPosition(currentReading(), position);
       const message = replyText(phase, answer);
       trace.received(gid, correlationId, { message, branch, from: sender, sentAtUs: repliedAtUs });
       return answer;

@@ -35,7 +35,10 @@ export function sendByCall(clients: ServiceClients): SendBranch {
       wire === Result.DONE
         ? ({ outcome: 'done' } as const)
         : ({ outcome: 'refused', code: refusal } as const);
-    return { outcome: 'success', reply: { answer, sender: reply.sender, sentAtUs: reply.sentAtUs } };
+    return {
+      outcome: 'success',
+      reply: { answer, sender: reply.sender, sentAtUs: reply.sentAtUs, position: reply.position },
+    };
   };
 }
 

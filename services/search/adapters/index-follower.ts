@@ -78,8 +78,8 @@ export class IndexFollower implements FollowingIndex {
       await inTime(this.shared.ask()).catch(() => undefined);
     }
     if (!this.suffices()) await this.catchUp();
-    // Later reads of the session must not show less, even from another instance.
-    currentScope()?.requestReads?.hasSeen(this.newest);
+    // Later reads of the session may go to another instance.
+    this.parts.reader.hasShown(this.newest);
     return this.index;
   }
 

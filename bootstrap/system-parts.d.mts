@@ -9,6 +9,7 @@ export interface SystemPart {
   readonly pacman?: string;
 }
 export const shopParts: readonly SystemPart[];
+export const clockParts: readonly SystemPart[];
 export const engineParts: readonly SystemPart[];
 export function ensureSystemParts(progress: Progress, parts?: readonly SystemPart[]): Promise<void>;
 export function findBrowser(): string | undefined;

@@ -1,5 +1,6 @@
 import { findBrowser, preferBrowserWithoutSnap } from './browser.mjs';
 import { preferNewPostgres } from './conda-postgres.mjs';
+import { findFaketime } from './find-faketime.mjs';
 import { explainMissingPostgres, listPostgres } from './find-postgres.mjs';
 import { findProgram } from './find-program.mjs';
 import { findInstaller } from './installer.mjs';
@@ -30,6 +31,18 @@ export const shopParts = [
   },
 ];
 
+/** For `up --clock-faults`, and for experiments that shift a clock. */
+export const clockParts = [
+  {
+    program: 'libfaketime',
+    find: findFaketime,
+    apt: 'libfaketime',
+    brew: 'libfaketime',
+    dnf: 'libfaketime',
+    pacman: 'libfaketime',
+  },
+];
+
 const etcd = { program: 'etcd', apt: 'etcd-server', brew: 'etcd' };
 const patroni = { program: 'patroni', apt: 'patroni', brew: 'patroni' };
 
@@ -50,6 +63,7 @@ export const onDemandParts = [
   { program: 'pgbouncer', apt: 'pgbouncer', brew: 'pgbouncer' },
   { program: 'cc', apt: 'build-essential', brew: 'gcc' },
   patroni,
+  ...clockParts,
 ];
 
 /** Programs for the tests of the web console. Without it, only they fail. The page uses the system's Chinese font. */

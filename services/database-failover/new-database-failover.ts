@@ -113,7 +113,15 @@ function watchCluster({
   // Patience slows down the clock. All decisions stay the same.
   const nowMs = (): number => clockMs() / patience;
   const members = database.members.map(
-    (member) => new Member({ member, database, members: replicationMembers, nowMs, patience }),
+    (member) =>
+      new Member({
+        member,
+        database,
+        members: replicationMembers,
+        nowMs,
+        patience,
+        hasWallClockLease: settings.hasWallClockLease,
+      }),
   );
   const names = members.map((member) => member.name);
   const lags = new ReplicaLags(clockMs, (lag, why) => {

@@ -31,12 +31,20 @@ const databaseStates: Record<DatabaseRole, InspectedProcess['state']> = {
  * The processes of a shop, as the control plane and the database failover know them. Empty at the stages whose processes
  * send no heartbeats.
  */
-export async function inspectRemoteShop({ members, database }: ControlClient): Promise<InspectedProcess[]> {
+export async function inspectRemoteShop({
+  members,
+  database,
+  processes,
+}: ControlClient): Promise<InspectedProcess[]> {
   const [view, clusters] = await Promise.all([members.find(), database.findAll()]);
-  const services = (view?.members ?? []).map(({ name, state }): InspectedProcess => ({
+  const hasCoordinators = view?.members.some(({ service }) => service === 'coordinator') === true;
+  const isLeaderless =
+    hasCoordinators && (await processes.list()).every(({ pulse }) => pulse?.term === undefined);
+  const services = (view?.members ?? []).map(({ name, service, state }): InspectedProcess => ({
     name,
     kind: 'service',
-    state: memberStates[state],
+    // No order can be completed while no coordinator is active.
+    state: isLeaderless && service === 'coordinator' && state === 'alive' ? 'unready' : memberStates[state],
     ...(name === clusters[0]?.failover && { role: 'active' }),
   }));
   const servers = clusters

@@ -118,6 +118,7 @@ function capabilitiesOf(
     ...(commandLine.isInstalled ? (['run-labs'] as const) : []),
     ...(parent.connected === true ? (['switch-stage', 'signal-servers'] as const) : []),
     ...(launcher.acts?.hasNetworkFaults === true ? (['network-faults'] as const) : []),
+    ...(launcher.acts?.hasClockFaults === true ? (['clock-faults'] as const) : []),
   ];
 }
 

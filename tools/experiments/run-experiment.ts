@@ -44,6 +44,7 @@ export async function runExperiment(
     report,
     settleMs: checksInvariants ? settleMs.forInvariants : settleMs.usual,
   };
+  await shops.prepare?.();
   const order = orderOfTrials(experiment.variants, rounds);
   const done: { variant: Variant; stage: number; trial: TrialReport }[] = [];
   let search: CapacitySearch | undefined;

@@ -9,7 +9,7 @@ import { waitForView, type ViewStamp } from './front-door-view.js';
 import { checkTarget } from './check-target.js';
 import type { Cleanup, Undo } from './cleanup.js';
 import {
-  needsProxy,
+  needsLauncher,
   suits,
   verbs,
   type ActiveDisturbance,
@@ -37,7 +37,7 @@ export interface ShopAccess {
 }
 
 /** Ends a disturbance. It is called once. */
-export type End = () => Promise<DisturbanceEnd>;
+export type End = (() => Promise<DisturbanceEnd>) & Pick<ActiveDisturbance, 'offsetMs'>;
 
 /** For an act that is over, or that nothing can end earlier. */
 export const hasActed: End = () => Promise.resolve({ acted: true });
@@ -73,7 +73,7 @@ export class ControlHost implements LabHost {
     const canDrain = this.can.has('control-plane');
     this.knownTargets = all.map(({ pulse, ...process }) => {
       const possible = verbs.filter(
-        (verb) => !needsProxy(verb) && (verb !== 'drain' || canDrain) && suits(verb, process, all),
+        (verb) => !needsLauncher(verb) && (verb !== 'drain' || canDrain) && suits(verb, process, all),
       );
       return { ...process, verbs: pulse === undefined ? [] : possible, canStayDown: false };
     });
@@ -91,7 +91,7 @@ export class ControlHost implements LabHost {
     return this.cleanup.change(async () => {
       const end = await this.begin(target, disturbance);
       let ended: Promise<DisturbanceEnd> | undefined;
-      const active = { end: (): Promise<DisturbanceEnd> => (ended ??= end()) };
+      const active = { offsetMs: end.offsetMs, end: (): Promise<DisturbanceEnd> => (ended ??= end()) };
       // A restart leaves nothing to undo.
       if (disturbance.verb !== 'restart') this.defer(undoOf(active));
       return active;
@@ -170,6 +170,8 @@ export class ControlHost implements LabHost {
         await this.processes.act(name, { act: 'pause', forMs: disturbance.forMs });
         return hasActed;
       case 'cut':
+      case 'partition':
+      case 'clock':
       case 'delay':
         return refuse();
     }

@@ -1,5 +1,6 @@
 import { verbs, type DisturbanceEnd, type Verb } from '#contract/faults/disturbance.js';
 import { servesRequests } from '#contract/faults/serves-requests.js';
+import { hasShiftableClock } from '#launcher/clocks/measure-offset.js';
 import { planStage } from '#launcher/plan-stage.js';
 import type { ProcessKind } from '#launcher/run-record.js';
 import type { Values } from '#launcher/topology.js';
@@ -23,6 +24,8 @@ export interface Target {
 export type TargetProcess = Pick<Target, 'name' | 'kind' | 'service'>;
 
 export interface ActiveDisturbance {
+  /** `clock`: the offset that the process has reported at the beginning. */
+  readonly offsetMs?: number | undefined;
   /** Ends this disturbance and no other. After `restart` it waits for the successor. Further calls give the same result. */
   end(): Promise<DisturbanceEnd>;
 }
@@ -49,15 +52,20 @@ export function isRole(name: string): name is Role {
 
 /** Whether a local shop can do this only with `proxyValues`. */
 export function needsProxy(verb: Verb): boolean {
-  return verb === 'cut' || verb === 'delay';
+  return verb === 'cut' || verb === 'partition' || verb === 'delay';
+}
+
+/** Whether only the launcher of a shop on this machine can do this. */
+export function needsLauncher(verb: Verb): boolean {
+  return needsProxy(verb) || verb === 'clock';
 }
 
 /** Values that lead all connections of a local shop through the TCP proxy, as `up --network-faults` does. */
 export const proxyValues = { postgres: { networkFaults: true } } as const;
 
-/** The targets of a local shop before its start. `cut` and `delay` count as available. */
+/** The targets of a local shop before its start. Faults of the network and of clocks count as available. */
 export function plannedTargets(values: Values): Target[] {
-  return localTargets(planStage(values).nodes, true);
+  return localTargets(planStage(values).nodes, true, true);
 }
 
 /** The roles that a shop with these targets has while it is healthy. */
@@ -72,10 +80,15 @@ export function plannedRoles(targets: readonly TargetProcess[]): Role[] {
   ];
 }
 
-export function localTargets(processes: readonly TargetProcess[], hasProxy: boolean): Target[] {
+export function localTargets(
+  processes: readonly TargetProcess[],
+  hasProxy: boolean,
+  hasClockFaults = false,
+): Target[] {
   const hasNginx = processes.some(({ kind }) => kind === 'nginx');
   return processes.map((process) => {
     const isPossible = (verb: Verb): boolean => {
+      if (verb === 'clock') return hasClockFaults && hasShiftableClock(process);
       // Customers reach nginx without a proxy.
       if (needsProxy(verb)) return hasProxy && process.kind !== 'nginx';
       return (verb !== 'drain' || hasNginx) && suits(verb, process, processes);

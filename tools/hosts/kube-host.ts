@@ -5,7 +5,7 @@ import type { Cleanup, Undo } from './cleanup.js';
 import { ControlHost, hasActed, type End } from './control-host.js';
 import { parseDatabaseRole, serversOfRole } from './database-roles.js';
 import {
-  needsProxy,
+  needsLauncher,
   suits,
   verbs,
   type ActiveDisturbance,
@@ -35,7 +35,9 @@ export class KubeHost extends ControlHost {
     const isPossible = (verb: Verb, process: PodProcess): boolean => {
       if (verb === 'pause') return process.canPause;
       return (
-        !needsProxy(verb) && (verb !== 'drain' || this.can.has('control-plane')) && suits(verb, process, all)
+        !needsLauncher(verb) &&
+        (verb !== 'drain' || this.can.has('control-plane')) &&
+        suits(verb, process, all)
       );
     };
     this.knownTargets = all.map((process) => ({

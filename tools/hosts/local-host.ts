@@ -52,7 +52,8 @@ export class LocalHost extends ControlHost {
   }
 
   override async listTargets(): Promise<readonly Target[]> {
-    return localTargets(this.acts.targets, this.can.has('network-faults'));
+    const hasClockFaults = findLiveRun(this.state)?.hasClockFaults;
+    return localTargets(this.acts.targets, this.can.has('network-faults'), hasClockFaults);
   }
 
   override async findRole(role: Role): Promise<string | undefined> {
@@ -145,9 +146,13 @@ export class LocalHost extends ControlHost {
       return async () => ({ acted: (await successor?.()) !== undefined });
     }
     const { launcher } = this;
-    const { id, view } = await launcher.begin(name, disturbance);
+    const { id, view, offsetMs } = await launcher.begin(name, disturbance);
     const isApplied = view === undefined || (await this.followsView(view));
-    return async () => ({ acted: (await launcher.end(id)).acted && isApplied });
+    const end = async (): Promise<DisturbanceEnd> => {
+      const ended = await launcher.end(id);
+      return { ...ended, acted: ended.acted && isApplied };
+    };
+    return Object.assign(end, { offsetMs });
   }
 
   private rememberEnd(name: string, end: End): End {

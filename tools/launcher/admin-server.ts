@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { Problem } from '#contract/errors/problem.js';
 import { bearerToken, secretsEqual } from '#service-kit/auth/secrets.js';
 
-const maxBodyBytes = 1024;
+const maxBodyBytes = 256 * 1024;
 
 /**
  * @param call method and path, for example `GET /proxies`
@@ -43,6 +43,7 @@ function toProblem(error: unknown): Problem {
 }
 
 async function readJson(request: IncomingMessage): Promise<unknown> {
+  request.setEncoding('utf8');
   let text = '';
   for await (const chunk of request) {
     text += String(chunk);

@@ -18,6 +18,7 @@ export interface DetachedOptions {
   readonly json?: true;
   readonly transport?: RemoteTransport;
   readonly networkFaults?: true;
+  readonly clockFaults?: true;
   readonly console: boolean;
   readonly consolePort?: number;
   readonly listen: string;
@@ -102,6 +103,7 @@ function upArguments(
     ...(json ? ['--json'] : []),
     ...(transport === undefined ? [] : ['--transport', transport]),
     ...(networkFaults ? ['--network-faults'] : []),
+    ...(options.clockFaults ? ['--clock-faults'] : []),
     ...(otlpEndpoint === undefined ? [] : ['--otlp-endpoint', otlpEndpoint]),
     ...(store === undefined ? [] : ['--store', store]),
     ...(external ? ['--external'] : []),

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { LauncherClient } from '#client/launcher-client.js';
 import { clusterOfMember, serverName } from '#contract/database/cluster-names.js';
 import type { MachineLoads } from '#contract/machines.js';
+import { hasShiftableClock, measureOffsetMs } from './clocks/measure-offset.js';
 import { treeMemoryBytes } from './memory.js';
 import { serverRole } from './postgres/server-role.js';
 import { findProcess, isAlive, listProcesses, type ProcessEntry } from './process-table.js';
@@ -20,6 +21,8 @@ interface ProcessStatus {
   readonly memoryBytes: number;
   /** Of a coordinator with its term, a database failover, a member of the store, or a PostgreSQL server. */
   readonly role?: string;
+  /** With clock faults: how far its wall clock is ahead of this machine's, as the process reports it. */
+  readonly clockOffsetMs?: number;
 }
 
 export interface ShopStatus {
@@ -40,7 +43,19 @@ export async function inspectShop(state: StateFolder, record: RunRecord): Promis
   const all = listProcesses();
   const { launcher, console } = record;
   const recorded = console === undefined ? record.processes : [...record.processes, console];
-  const processes = await Promise.all(recorded.map((running) => inspectProcess(state, running, all)));
+  const inspected = await Promise.all(
+    recorded.map(async (running): Promise<ProcessStatus> => {
+      const status = await inspectProcess(state, running, all);
+      const hasClock =
+        record.hasClockFaults === true &&
+        hasShiftableClock(running) &&
+        (running.kind === 'service' || status.state === 'ready');
+      const clockOffsetMs = hasClock ? await measureOffsetMs(state, running) : undefined;
+      return { ...status, ...(clockOffsetMs !== undefined && { clockOffsetMs }) };
+    }),
+  );
+  // No order can be completed while no coordinator is active.
+  const processes = lacksActiveCoordinator(inspected) ? inspected.map(withoutReadyCoordinator) : inspected;
   const own: ProcessStatus = {
     name: 'launcher',
     kind: 'launcher',
@@ -60,6 +75,20 @@ export async function inspectShop(state: StateFolder, record: RunRecord): Promis
     totalMemoryBytes,
     ...(machines && { machines }),
   };
+}
+
+function isCoordinator({ name, kind }: ProcessStatus): boolean {
+  return kind === 'service' && /^coordinator(-\d+)?$/.test(name);
+}
+
+/** Whether the shop has coordinators, and none of them holds the lease. */
+export function lacksActiveCoordinator(processes: readonly ProcessStatus[]): boolean {
+  const coordinators = processes.filter(isCoordinator);
+  return coordinators.length > 0 && !coordinators.some(({ role = '' }) => role.startsWith('active'));
+}
+
+function withoutReadyCoordinator(process: ProcessStatus): ProcessStatus {
+  return isCoordinator(process) && process.state === 'ready' ? { ...process, state: 'unready' } : process;
 }
 
 async function readMachines(

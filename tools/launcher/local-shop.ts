@@ -6,6 +6,8 @@ import { Failure } from '#client/failure.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
 import { onLoopback } from '#client/on-loopback.js';
 import { seedUsers, type SeededUser } from './users.js';
+import { prepareFaketime, removeSharedMemory } from './clocks/faketime.js';
+import { ShiftedClocks } from './clocks/shifted-clocks.js';
 import { prepareDataFolders } from './data-folder.js';
 import type { DetachedOptions } from './detach.js';
 import { readEvolveRecord } from './evolve/evolve-record.js';
@@ -46,6 +48,10 @@ export interface LocalShopOptions extends ShopValuesOptions {
   readonly run?: OwnRun;
   /** Lets `evolve` use the method that loses orders. Only for the own shop of an experiment. */
   readonly allowsUnfenced?: boolean;
+  /** Lets two primaries confirm orders. Only for the own shop of an experiment. */
+  readonly hasWallClockLease?: boolean;
+  /** Starts services and PostgreSQL with libfaketime. */
+  readonly clockFaults?: boolean;
   /** The options of `up`, with which `evolve` starts the shop again after a crash of this process. */
   readonly restart?: DetachedOptions;
 }
@@ -86,6 +92,8 @@ export class LocalShop {
   private evolver: Evolver | undefined;
   /** Only with network faults. */
   private network: ProxiedNetwork | undefined;
+  /** Only with clock faults. */
+  private clocks: ShiftedClocks | undefined;
   private acts: ServedActs | undefined;
   private serverActs: ServerActs | undefined;
   /** Only with CPU quotas. */
@@ -108,6 +116,11 @@ export class LocalShop {
       onLine: (text) => progress.line(text),
       onChange: (processes) => this.run.update({ processes }),
       mayStart: () => this.run.mayStartProcess(),
+      environmentOf: (plan) => ({
+        ...this.clocks?.environmentOf(plan),
+        ...(options.hasWallClockLease === true && { TRISTATE_DATABASE_LEASE: 'wall-clock' }),
+      }),
+      onEnd: (pid) => this.clocks && removeSharedMemory(pid),
     });
   }
 
@@ -120,7 +133,11 @@ export class LocalShop {
     const { progress, port } = this.options;
     try {
       await this.run.claim((text) => progress.line(text));
-      this.run.update({ phase: 'starting', stage: this.stage });
+      this.run.update({
+        phase: 'starting',
+        stage: this.stage,
+        hasClockFaults: this.options.clockFaults === true,
+      });
       this.notify(this.notices);
       const doors = publicPorts(this.values, port);
       if (doors.some((one) => this.consolePorts.includes(one)))
@@ -173,6 +190,8 @@ export class LocalShop {
       refuseOtherLayout(this.values, folders.dataFolder, existingRoles(this.state));
     const plan = await this.plan();
     const { state, values, supervisor, url, consoleUrl, network, external } = this;
+    if (this.options.clockFaults === true)
+      this.clocks = new ShiftedClocks(await prepareFaketime(progress), state, folders.dataFolder);
     const site = {
       state,
       folders,
@@ -184,6 +203,7 @@ export class LocalShop {
       nodeOptions,
       network,
       external,
+      areSeparated: (one: string, other: string) => this.serverActs?.areSeparated(one, other) === true,
     };
     const parts = new ShopParts(site, { values, plan });
     const planned = parts.current;
@@ -262,6 +282,7 @@ export class LocalShop {
     const acts = new ServerActs({
       supervisor,
       proxy,
+      clocks: this.clocks,
       get drains() {
         return frontDoor.drains;
       },

@@ -33,8 +33,9 @@ export class OwnRun {
 
   /** Undefined while no shop is ready. */
   get acts(): LauncherActs | undefined {
-    const { acts, processes } = this.record;
-    return acts && { port: acts.port, hasNetworkFaults: processes.some(({ kind }) => kind === 'tcp-proxy') };
+    const { acts, processes, hasClockFaults = false } = this.record;
+    const hasNetworkFaults = processes.some(({ kind }) => kind === 'tcp-proxy');
+    return acts && { port: acts.port, hasNetworkFaults, hasClockFaults };
   }
 
   /** Ends the processes of a crashed launcher first. @throws Failure if another launcher runs */

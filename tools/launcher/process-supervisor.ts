@@ -90,6 +90,9 @@ export interface SupervisorEvents {
   readonly onLine: (text: string) => void;
   /** Starts wait while it returns false. */
   readonly mayStart?: () => boolean;
+  /** Further variables for each start of a process. */
+  readonly environmentOf?: (plan: ProcessPlan) => Record<string, string>;
+  readonly onEnd?: (pid: number) => void;
 }
 
 /** Starts processes, restarts them after their end, and stops them in the given order. */
@@ -300,7 +303,7 @@ export class ProcessSupervisor {
     const log = openLog(entry.logPath);
     const child = spawn(plan.command, plan.args, {
       cwd: plan.workingFolder,
-      env: plan.environment,
+      env: { ...plan.environment, ...this.events.environmentOf?.(plan) },
       // The process writes to its log directly, so that logging continues if the launcher is killed. A new
       // session protects it from Ctrl-C in the terminal, because the launcher stops all processes in order.
       stdio: ['ignore', log, log, ...(plan.onMessage === undefined ? [] : (['ipc'] as const))],
@@ -334,6 +337,7 @@ export class ProcessSupervisor {
     if (child?.pid !== undefined) {
       this.background.remove(child.pid);
       killGroup(child.pid);
+      this.events.onEnd?.(child.pid);
     }
     entry.cleanedUp = plan.afterEnd?.();
     this.events.onChange(this.running());

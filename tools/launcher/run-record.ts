@@ -42,6 +42,8 @@ export interface RunRecord {
   readonly processes: readonly RunningProcess[];
   /** Port on which the launcher accepts disturbances, and their possible targets, also those that are down. */
   readonly acts?: { readonly port: number; readonly targets: readonly RecordedTarget[] } | undefined;
+  /** Whether the clocks of its processes can be shifted. */
+  readonly hasClockFaults?: boolean;
   /** Absent without CPU quotas. */
   readonly machines?: RecordedMachines | undefined;
   readonly console?: RunningConsole | undefined;

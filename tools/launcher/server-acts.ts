@@ -1,14 +1,18 @@
 import { Problem } from '#contract/errors/problem.js';
-import type {
-  BegunDisturbance,
-  Disturbance,
-  DisturbanceEnd,
-  ListedDisturbance,
+import {
+  othersOf,
+  type BegunDisturbance,
+  type Disturbance,
+  type DisturbanceEnd,
+  type ListedDisturbance,
 } from '#contract/faults/disturbance.js';
 import { TimedFaults } from '#service-kit/disturbances/timed-faults.js';
+import { hasShiftableClock } from './clocks/measure-offset.js';
+import type { ShiftedClocks } from './clocks/shifted-clocks.js';
 import { freezeTree, thaw } from './freeze-tree.js';
 import type { FrontDoorDrains } from './front-door-drains.js';
 import type { ProcessSupervisor } from './process-supervisor.js';
+import { separates } from './tcp-proxy/separation.js';
 import type { TcpProxyClient } from './tcp-proxy/tcp-proxy-client.js';
 
 interface Act {
@@ -16,6 +20,8 @@ interface Act {
   readonly disturbance: Disturbance;
   /** The process that a pause has stopped. */
   pausedPid?: number;
+  /** The offset that a process with a shifted clock has reported. */
+  offsetMs?: number | undefined;
   /** Ends the effect. @returns whether there was one */
   undo: () => boolean | Promise<boolean>;
   acted?: Promise<boolean>;
@@ -25,13 +31,15 @@ export interface ActParts {
   readonly supervisor: ProcessSupervisor;
   /** Absent without network faults. */
   readonly proxy?: TcpProxyClient | undefined;
+  /** Absent without clock faults. */
+  readonly clocks?: ShiftedClocks | undefined;
   /** Absent without nginx, and where a control plane drains. */
   readonly drains?: FrontDoorDrains | undefined;
 }
 
 /**
- * Disturbances that only the launcher can make: signals, a process that stays down, the network, and drains without a
- * control plane. Each ends after its time, also if whoever asked for it has ended.
+ * Disturbances that only the launcher can make: signals, a process that stays down, the network, clocks, and drains
+ * without a control plane. Each ends after its time, also if whoever asked for it has ended.
  */
 export class ServerActs {
   private readonly acts = new TimedFaults<Act>((act) => {
@@ -42,13 +50,15 @@ export class ServerActs {
 
   /** @throws Problem if the process does not exist, or if this shop cannot do that to it */
   async begin(name: string, disturbance: Disturbance): Promise<BegunDisturbance> {
-    if (!this.parts.supervisor.has(name)) throw new Problem('not-found', `The shop has no process ${name}`);
+    const unknown = [name, ...othersOf(disturbance)].find((one) => !this.parts.supervisor.has(one));
+    if (unknown !== undefined) throw new Problem('not-found', `The shop has no process ${unknown}`);
     const act: Act = { name, disturbance, undo: () => false };
     const forMs = ('forMs' in disturbance ? disturbance.forMs : undefined) ?? 0;
     const id = this.acts.add(act, forMs);
     try {
       const view = await this.perform(act);
-      return { id, ...(view !== undefined && { view }) };
+      const { offsetMs } = act;
+      return { id, ...(view !== undefined && { view }), ...(offsetMs !== undefined && { offsetMs }) };
     } catch (error) {
       this.acts.end(id);
       throw error;
@@ -56,12 +66,16 @@ export class ServerActs {
   }
 
   async end(id: string): Promise<DisturbanceEnd> {
-    return { acted: (await this.acts.end(id)?.acted) ?? false };
+    const act = this.acts.end(id);
+    const acted = (await act?.acted) ?? false;
+    return { acted, ...(act?.offsetMs !== undefined && { offsetMs: act.offsetMs }) };
   }
 
-  /** Ends the disturbances of one process, or of all. @returns their number */
+  /** Ends the disturbances that name a process, or of all. @returns their number */
   async endAll(name?: string): Promise<number> {
-    const ended = this.acts.endAll((act) => name === undefined || act.name === name);
+    const ended = this.acts.endAll(
+      (act) => name === undefined || [act.name, ...othersOf(act.disturbance)].includes(name),
+    );
     await Promise.all(ended.flatMap(({ acted }) => acted ?? []));
     return ended.length;
   }
@@ -70,12 +84,23 @@ export class ServerActs {
     return this.acts.active.some(({ pausedPid }) => pausedPid === pid);
   }
 
+  /** Whether a cut or a partition lies between two processes. */
+  areSeparated(one: string, other: string): boolean {
+    return this.acts.active.some(
+      ({ name, disturbance }) =>
+        (disturbance.verb === 'cut' || disturbance.verb === 'partition') &&
+        separates({ process: name, ...disturbance }, one, other),
+    );
+  }
+
   list(): ListedDisturbance[] {
     return this.acts.list().map(({ id, fault: { name, disturbance }, leftMs }) => ({
       id,
       name,
       verb: disturbance.verb,
       ...('byMs' in disturbance && { byMs: disturbance.byMs }),
+      ...('with' in disturbance && { with: disturbance.with }),
+      ...('from' in disturbance && { from: disturbance.from }),
       leftMs,
     }));
   }
@@ -87,6 +112,7 @@ export class ServerActs {
     const { verb } = disturbance;
     if (verb === 'kill') await this.kill(act, disturbance.forMs !== undefined);
     else if (verb === 'pause') this.pause(act);
+    else if (verb === 'clock') await this.shiftClock(act, disturbance.byMs);
     else if (verb === 'drain' && drains !== undefined) {
       const { view, undrain } = drains.drain(name);
       act.undo = () => {
@@ -94,8 +120,11 @@ export class ServerActs {
         return true;
       };
       return view;
-    } else if ((verb === 'cut' || verb === 'delay') && proxy !== undefined) {
-      const added = proxy.addFault(name, disturbance.forMs, verb === 'delay' ? disturbance.byMs : undefined);
+    } else if ((verb === 'cut' || verb === 'partition' || verb === 'delay') && proxy !== undefined) {
+      const added =
+        verb === 'delay'
+          ? proxy.addFault(name, disturbance.forMs, disturbance.byMs)
+          : proxy.addFault(name, disturbance.forMs, undefined, disturbance);
       act.undo = async () => proxy.endFault(await added);
       await added;
     } else throw new Problem('action-not-possible-here', `The launcher of this shop cannot ${verb} ${name}`);
@@ -112,6 +141,26 @@ export class ServerActs {
     };
     this.acts.endAll(({ name, disturbance }) => name === act.name && disturbance.verb === 'pause');
     await ended;
+  }
+
+  private async shiftClock(act: Act, byMs: number): Promise<void> {
+    const { supervisor, clocks } = this.parts;
+    const process = supervisor.planned().find(({ name }) => name === act.name);
+    if (clocks === undefined || process === undefined || !hasShiftableClock(process))
+      throw new Problem(
+        'action-not-possible-here',
+        `The launcher of this shop cannot shift the clock of ${act.name}`,
+      );
+    clocks.shift(act.name, byMs);
+    const confirmed = clocks.confirm(process);
+    act.undo = async () => {
+      // A process that was down at the beginning may have started meanwhile.
+      act.offsetMs = (await confirmed) ?? (await clocks.confirm(process));
+      clocks.shift(act.name, -byMs);
+      await clocks.confirm(process);
+      return act.offsetMs !== undefined;
+    };
+    act.offsetMs = await confirmed;
   }
 
   private pause(act: Act): void {

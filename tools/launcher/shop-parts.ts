@@ -33,6 +33,8 @@ export interface ShopSite {
   readonly nodeOptions: string | undefined;
   /** Only with network faults. */
   readonly network: ProxiedNetwork | undefined;
+  /** Whether a cut or a partition lies between two processes. */
+  readonly areSeparated?: (one: string, other: string) => boolean;
   /** Only with --external. */
   readonly external?: ExternalServers | undefined;
 }

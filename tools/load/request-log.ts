@@ -22,6 +22,8 @@ export interface MeasuredRequest {
   readonly code?: string;
   /** Of a confirmed or pending order. */
   readonly orderId?: string;
+  /** X-Session of a confirmed order. */
+  readonly session?: string;
   /** The attempts before the last one, if there were any. */
   readonly earlier?: readonly FailedAttempt[];
 }
@@ -34,7 +36,7 @@ export class RequestLog {
   answered(request: TimedRequest, head: ResponseHead, outcome: Outcome, doneMs: number): void {
     const { number, kind, client, dueMs, sentMs, earlier } = request;
     if (dueMs < 0) return;
-    const { status, servedBy, code, orderId } = head;
+    const { status, servedBy, code, orderId, session } = head;
     this.answers.push({ number, kind, status, dueMs, sentMs, doneMs });
     this.requests.push({
       number,
@@ -47,6 +49,7 @@ export class RequestLog {
       ...(servedBy !== '' && { servedBy }),
       ...(code !== undefined && { code }),
       ...(orderId !== undefined && { orderId }),
+      ...(session !== undefined && { session }),
       ...(earlier.length > 0 && { earlier }),
     });
   }

@@ -85,6 +85,8 @@ export interface StepMark {
   readonly fromMs: number;
   readonly toMs: number;
   readonly acted: boolean;
+  /** `clock`: the offset that each process has reported. */
+  readonly offsetsMs?: Readonly<Record<string, number>>;
 }
 
 export interface Doubt {

@@ -10,6 +10,7 @@ export interface MessageToLauncher {
 export interface LauncherActs {
   readonly port: number;
   readonly hasNetworkFaults: boolean;
+  readonly hasClockFaults?: boolean;
 }
 
 /** Messages of the launcher to the console. */

@@ -69,12 +69,22 @@ export interface ActiveFault {
   readonly leftMs?: number;
   /** Nothing ends it before its time. */
   readonly cannotHeal?: true;
+  /** A partition: the processes that are separated from all others. */
+  readonly group?: readonly string[];
+  /** A cut of single links: their far ends. */
+  readonly from?: readonly string[];
 }
 
 export type Surroundings = 'local' | 'compose' | 'chart';
 
 /** Possible acts at this console. The page disables the buttons of all others, and shows the reason. */
-export const consoleCapabilities = ['switch-stage', 'signal-servers', 'network-faults', 'run-labs'] as const;
+export const consoleCapabilities = [
+  'switch-stage',
+  'signal-servers',
+  'network-faults',
+  'clock-faults',
+  'run-labs',
+] as const;
 export type ConsoleCapability = (typeof consoleCapabilities)[number];
 
 /** The shop that the console observes. */

@@ -24,6 +24,8 @@ export const pulseSchema = z.object({
   name: z.string(),
   /** Start time of the process. Another value means that all counters have begun anew. */
   startedAtMs: z.int(),
+  /** Its wall clock, in epoch milliseconds. */
+  clockMs: z.int().optional(),
   /** CPU time. */
   cpuMs: z.number(),
   /** Requests of the public API in flight. */

@@ -75,6 +75,14 @@ export class SessionTokens {
   }
 }
 
+/** The positions in a token, for a tool without the key. Undefined for other text. */
+export function readUnverified(token: string): Pick<Session, 'positions'> | undefined {
+  const [, version, encoded = ''] = tokenPattern.exec(token) ?? [];
+  const bytes = Buffer.from(encoded, 'base64url').subarray(accountBytes, -timeBytes - macBytes);
+  const positions = (version === '1' ? readPlain : readEntries)(bytes);
+  return positions && { positions };
+}
+
 type Pair = Pick<ClusterPositions, 'written' | 'seen'>;
 
 function readPlain(bytes: Buffer): SessionPositions | undefined {

@@ -152,6 +152,8 @@ export interface DatabaseFailoverConfig {
   readonly failover: FailoverMode;
   /** Factor from 1 to 3 for the primary's lease of 2.5 s, and for the timeouts derived from it. */
   readonly patience: number;
+  /** Unsafe, for experiments: the lease ends by the primary's wall clock. */
+  readonly hasWallClockLease?: boolean;
 }
 
 const peers = z.string().transform((text, context) => {
@@ -190,6 +192,7 @@ const environmentSchema = z.object({
   TRISTATE_DATABASE_MAX_REPLICA_LAG_MS: z.coerce.number().int().min(100).max(600_000).default(10_000),
   TRISTATE_DATABASE_SYNCHRONOUS: z.enum(synchronousModes).default('none'),
   TRISTATE_DATABASE_FAILOVER: z.enum(failoverModes).default('hot'),
+  TRISTATE_DATABASE_LEASE: z.enum(['monotonic', 'wall-clock']).default('monotonic'),
   TRISTATE_DATABASE_PATIENCE: z.coerce.number().min(1).max(3).default(1),
   TRISTATE_REPLICATION_MEMBERS: members.default([]),
   TRISTATE_CLUSTER_RECORD: z.string().min(1).optional(),
@@ -343,6 +346,7 @@ function databaseFailoverConfig(env: z.infer<typeof environmentSchema>): Databas
     replicationMembers: env.TRISTATE_REPLICATION_MEMBERS,
     synchronous: env.TRISTATE_DATABASE_SYNCHRONOUS,
     failover: env.TRISTATE_DATABASE_FAILOVER,
+    ...(env.TRISTATE_DATABASE_LEASE === 'wall-clock' && { hasWallClockLease: true }),
     patience: env.TRISTATE_DATABASE_PATIENCE,
   };
 }

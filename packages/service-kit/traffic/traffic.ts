@@ -84,6 +84,7 @@ export class Traffic {
     return {
       name,
       startedAtMs: Math.round(performance.timeOrigin),
+      clockMs: Date.now(),
       cpuMs: Math.round((user + system) / 1_000),
       inFlight: this.inFlight,
       requests: this.requests,

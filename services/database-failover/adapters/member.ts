@@ -25,6 +25,8 @@ interface MemberOptions {
   readonly nowMs: () => number;
   /** Factor for timeouts and for the lease. */
   readonly patience: number;
+  /** Unsafe, for experiments. */
+  readonly hasWallClockLease?: boolean | undefined;
 }
 
 /**
@@ -51,7 +53,7 @@ export class Member {
       applicationName: 'failover-lease',
       settings: { ...settings, statement_timeout: String(Math.round(renewalTimeoutMs * patience)) },
     });
-    this.lease = new MemberLease(this.leaseLink, nowMs, patience);
+    this.lease = new MemberLease(this.leaseLink, nowMs, patience, options.hasWallClockLease);
     this.commands = new MemberCommands(members);
   }
 

@@ -24,7 +24,7 @@ export class PriceList {
 
   constructor(
     private readonly source: PriceSource,
-    private readonly nowMs: () => number = Date.now,
+    private readonly nowMs: () => number = () => performance.now(),
   ) {}
 
   /**

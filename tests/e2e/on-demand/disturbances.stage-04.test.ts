@@ -155,7 +155,7 @@ it('the command leaves its fault, lists it, and heals it', async () => {
 });
 
 it.each([
-  [['slow', 'primary'], 'Cannot slow postgres: its verbs are kill, restart, pause, cut, delay.'],
+  [['slow', 'primary'], 'Cannot slow postgres: its verbs are kill, restart, pause, cut, delay, partition.'],
   [['kill', 'replica'], 'No process of the shop has the role replica now.'],
   [['fail', 'order-9'], 'The shop has no process order-9.'],
   [['fail', 'monolith-1', '--for', '1h'], 'Enter a duration'],

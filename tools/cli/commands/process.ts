@@ -1,8 +1,15 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { Option, type Command } from 'commander';
+import { InvalidArgumentError, Option, type Command } from 'commander';
 import { Failure } from '#client/failure.js';
-import { describeDisturbance } from '#contract/faults/disturbance.js';
+import {
+  clockOffsetRange,
+  describeDisturbance,
+  isClockOffset,
+  othersOf,
+  type ListedDisturbance,
+} from '#contract/faults/disturbance.js';
 import { currentProcess, formerNameNotice } from '#contract/former-names.js';
+import { formatOffset, parseOffset } from '#input/clock-offset.js';
 import { plainName } from '#input/names.js';
 import { Cleanup, withCleanup } from '#hosts/cleanup.js';
 import { explainUnclearRole } from '#hosts/database-roles.js';
@@ -22,6 +29,7 @@ interface ActOptions extends ShopOptions {
   /** Milliseconds. */
   readonly by?: number;
   readonly percent?: number;
+  readonly from?: readonly string[];
 }
 
 const readSeconds = duration(0.1, disturbanceLimits.maxForMs / 1_000, 's');
@@ -37,12 +45,21 @@ const doneTexts: Readonly<Record<Verb | 'undrain', string>> = {
   slow: 'slow',
   fail: 'failing',
   delay: 'network delayed',
+  partition: 'separated from the other processes',
+  clock: 'clock shifted',
 };
+
+const forOption = (text: string): Option => new Option('--for <duration>', text).argParser(readSeconds);
+const limitOption = (): Option => forOption('time after which the fault ends').default(defaultSeconds);
+const byOption = (text: string): Option =>
+  new Option('--by <duration>', text).argParser(duration(1, disturbanceLimits.maxByMs)).default(200);
+const shareOption = (): Option =>
+  new Option('--percent <number>', 'share of the requests').argParser(percent(1, 100)).default(100);
 
 export function addProcess(program: Command): void {
   const group = program
     .command('process')
-    .description('kill, pause, drain, slow down or fail one process of the running shop')
+    .description('kill, pause, slow down or cut off processes of the running shop, or shift their clocks')
     .addHelpText(
       'after',
       `\nA name can be a role: ${roles.join(', ')}.\n` +
@@ -54,57 +71,94 @@ export function addProcess(program: Command): void {
     for (const option of options) command.addOption(option);
     return addShopOptions(command).action((target: string, given: ActOptions) => act(name, target, given));
   };
-  const time = (text: string): Option => new Option('--for <duration>', text).argParser(readSeconds);
-  const limit = (): Option => time('time after which the fault ends').default(defaultSeconds);
-  const by = (text: string): Option =>
-    new Option('--by <duration>', text).argParser(duration(1, disturbanceLimits.maxByMs)).default(200);
-  const share = (): Option =>
-    new Option('--percent <number>', 'share of the requests').argParser(percent(1, 100)).default(100);
   const seconds = new Option('--seconds <number>', 'duration of the pause').argParser(readSeconds).default(5);
 
   add(
     'kill',
     'kill a process at once; the launcher, compose or Kubernetes starts it again',
-    time('keep it down for this time; only on this machine'),
+    forOption('keep it down for this time; only on this machine'),
   );
   add('restart', 'ask a process to end, and wait until its successor is ready');
   add(
     'pause',
     'stop a process without closing its connections, and continue it later',
     seconds,
-    time('the same as --seconds'),
+    forOption('the same as --seconds'),
   );
   add(
     'slow',
     'let requests to a process wait, while its probes stay healthy',
-    by('time that a request waits, in ms'),
-    share(),
-    limit(),
+    byOption('time that a request waits, in ms'),
+    shareOption(),
+    limitOption(),
   );
   add(
     'fail',
     'reject requests to a process before any effect, while its probes stay healthy',
-    share(),
-    limit(),
+    shareOption(),
+    limitOption(),
   );
   add(
     'delay',
     'delay all that a process sends; needs `up --network-faults`',
-    by('the delay, in ms'),
-    limit(),
+    byOption('the delay, in ms'),
+    limitOption(),
   );
-  add('cut', 'cut a process off from the network; needs `up --network-faults`', limit());
+  add(
+    'cut',
+    'cut a process off from the network, or from some others; needs `up --network-faults`',
+    new Option('--from <names>', 'break only the links to these processes or roles').argParser(readNames),
+    limitOption(),
+  );
+  addPartition(group);
+  add(
+    'clock',
+    'shift the wall clock of a service or a PostgreSQL server; needs `up --clock-faults`',
+    offsetOption(),
+    limitOption(),
+  );
   add(
     'drain',
     'send no more requests to a process',
-    time('time after which the drain ends; required below stage 10'),
+    forOption('time after which the drain ends; required below stage 10'),
   );
   add('undrain', 'send requests to a drained process again');
+  addListAndHeal(group);
+}
+
+function addListAndHeal(group: Command): void {
   addShopOptions(
     group.command('list').description('list the processes with their verbs and active faults'),
   ).action(list);
   const healing = group.command('heal').description('end the faults of one process, or of all');
   addShopOptions(healing.argument('[name]', 'process or role', readName)).action(heal);
+}
+
+function addPartition(group: Command): void {
+  const command = group
+    .command('partition')
+    .description(
+      'separate a group from the other processes, while customers reach both sides; needs `up --network-faults`',
+    )
+    .argument('<names...>', 'processes or roles, for example primary monolith-1', readNames)
+    .addOption(limitOption());
+  addShopOptions(command).action(partition);
+}
+
+function offsetOption(): Option {
+  const read = (text: string): number => {
+    const ms = parseOffset(text);
+    if (ms === undefined || !isClockOffset(ms)) throw new InvalidArgumentError(`Enter ${clockOffsetRange}.`);
+    return ms;
+  };
+  return new Option('--by <offset>', 'for example -30s or +8h').argParser(read).makeOptionMandatory();
+}
+
+/** Names may be separated by commas, or repeated. */
+function readNames(text: string, earlier: readonly string[] = []): string[] {
+  const names = text.split(',').filter((name) => name.trim() !== '');
+  if (names.length === 0) throw new InvalidArgumentError('Enter the name of a process or a role.');
+  return [...earlier, ...names.map(readName)];
 }
 
 function readName(text: string): string {
@@ -135,11 +189,40 @@ async function resolveName(host: LabHost, given: string): Promise<string> {
   return name;
 }
 
+async function resolveNames(host: LabHost, given: readonly string[]): Promise<string[]> {
+  return [...new Set(await Promise.all(given.map((one) => resolveName(host, one))))];
+}
+
+async function partition(given: readonly string[], options: ActOptions): Promise<void> {
+  const host = await open(options);
+  const names = await resolveNames(host, given);
+  const [name = '', ...others] = names;
+  const seconds = options.for ?? defaultSeconds;
+  const forMs = Math.round(seconds * 1_000);
+  await host.disturb(name, { verb: 'partition', forMs, with: others });
+  if (options.json === true) printJson({ names, act: 'partition', forMs });
+  else process.stdout.write(`${names.join(', ')}: ${doneTexts.partition} for ${seconds} s\n`);
+}
+
+async function shiftClock(host: LabHost, name: string, options: ActOptions): Promise<void> {
+  const { by: byMs = 0, for: seconds = defaultSeconds } = options;
+  const forMs = Math.round(seconds * 1_000);
+  const { offsetMs } = await host.disturb(name, { verb: 'clock', forMs, byMs });
+  if (options.json === true)
+    return printJson({ name, act: 'clock', forMs, byMs, offsetMs: offsetMs ?? null });
+  const report =
+    offsetMs === undefined ? 'it has not reported this offset yet' : `it reports ${formatOffset(offsetMs)}`;
+  process.stdout.write(`${name}: ${doneTexts.clock} by ${formatOffset(byMs)} for ${seconds} s; ${report}\n`);
+}
+
 async function act(verb: string, given: string, options: ActOptions): Promise<void> {
   const host = await open(options);
   const name = await resolveName(host, given);
+  if (verb === 'clock') return shiftClock(host, name, options);
   const seconds = options.for ?? options.seconds;
+  const from = options.from && (await resolveNames(host, options.from));
   const fields = {
+    ...(from !== undefined && { from }),
     ...(seconds !== undefined && { forMs: Math.round(seconds * 1_000) }),
     ...(options.by !== undefined && { byMs: options.by }),
     ...(options.percent !== undefined && { share: options.percent / 100 }),
@@ -151,7 +234,8 @@ async function act(verb: string, given: string, options: ActOptions): Promise<vo
   const by = options.by === undefined ? '' : ` by ${options.by} ms`;
   const share = options.percent === undefined ? '' : `, ${options.percent}% of its requests`;
   const done = verb === 'kill' && time !== '' ? 'killed, and down' : doneTexts[verb as Verb];
-  process.stdout.write(`${name}: ${done}${by}${time}${share}\n`);
+  const links = from === undefined ? '' : ` from ${from.join(', ')}`;
+  process.stdout.write(`${name}: ${done}${links}${by}${time}${share}\n`);
 }
 
 async function disturb(host: LabHost, name: string, disturbance: Disturbance): Promise<void> {
@@ -184,15 +268,24 @@ async function list(options: ShopOptions): Promise<void> {
   const host = await open(options);
   const [targets, active] = await Promise.all([host.listTargets(), host.listDisturbances()]);
   const processes = targets
-    .map((target) => ({ ...target, faults: active.filter(({ name }) => name === target.name) }))
+    .map((target) => ({ ...target, faults: active.filter((one) => sideOf(one).includes(target.name)) }))
     .toSorted((a, b) => a.name.localeCompare(b.name));
   if (options.json === true) return printJson({ processes });
   const rows = processes.map(({ name, verbs, faults }) => [
     name,
     verbs.join(' '),
-    faults.map((one) => `${describeDisturbance(one)} (${Math.ceil(one.leftMs / 1_000)} s left)`).join(', '),
+    faults.map((one) => `${describeFault(one)} (${Math.ceil(one.leftMs / 1_000)} s left)`).join(', '),
   ]);
   process.stdout.write(`${alignColumns([['process', 'verbs', 'active faults'], ...rows]).join('\n')}\n`);
+}
+
+/** The processes that a disturbance acts on. */
+function sideOf(one: ListedDisturbance): string[] {
+  return [one.name, ...(one.verb === 'partition' ? othersOf(one) : [])];
+}
+
+function describeFault(one: ListedDisturbance): string {
+  return one.verb === 'partition' ? `partition of ${sideOf(one).join(' + ')}` : describeDisturbance(one);
 }
 
 async function heal(given: string | undefined, options: ShopOptions): Promise<void> {

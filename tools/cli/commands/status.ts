@@ -2,7 +2,8 @@ import type { Command } from 'commander';
 
 import { inspectRemoteShop, type InspectedProcess } from '#client/inspect-remote-shop.js';
 import { busyPercent, formatCores, quotaMethodTexts, type MachineLoads } from '#contract/machines.js';
-import { inspectShop, nothingRuns, type ShopStatus } from '#launcher/inspect-shop.js';
+import { formatOffset } from '#input/clock-offset.js';
+import { inspectShop, lacksActiveCoordinator, nothingRuns, type ShopStatus } from '#launcher/inspect-shop.js';
 import { isAlive } from '#launcher/process-table.js';
 import { findLostStateFolder, readRunRecord, type RunRecord } from '#launcher/run-record.js';
 import { findStateFolder } from '#launcher/state-folder.js';
@@ -68,21 +69,22 @@ function table(
   { processes, totalMemoryBytes, machines }: ShopStatus,
   { stage, url, phase }: RunRecord,
 ): string {
-  const rows = processes.map(({ name, kind, pid, port, state, memoryBytes, role = '' }) => [
+  const rows = processes.map(({ name, kind, pid, port, state, memoryBytes, role, clockOffsetMs = 0 }) => [
     name,
     kind,
     String(pid),
     port === null ? '' : String(port),
     state,
     megabytes(memoryBytes),
-    role,
+    [role ?? [], clockOffsetMs === 0 ? [] : `clock ${formatOffset(clockOffsetMs)}`].flat().join(', '),
   ]);
   const lines = [
     ['name', 'kind', 'pid', 'port', 'state', 'memory', ''],
     ...rows,
     ['', '', '', '', 'sum', megabytes(totalMemoryBytes)],
   ];
-  return `Stage ${stage} at ${url}, ${phase}\n\n${alignColumns(lines).join('\n')}\n${machines ? machineTable(machines) : ''}`;
+  const health = phase === 'ready' && lacksActiveCoordinator(processes) ? 'no coordinator is active' : phase;
+  return `Stage ${stage} at ${url}, ${health}\n\n${alignColumns(lines).join('\n')}\n${machines ? machineTable(machines) : ''}`;
 }
 
 const gaugeColumns = 20;

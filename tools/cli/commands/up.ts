@@ -9,6 +9,7 @@ import { newProgress } from '#bootstrap/progress.mjs';
 import { remoteTransports, type RemoteTransport } from '#contract/choices.js';
 import { parseHttpUrl } from '#input/http-url.js';
 import { formerNameNotice, formerNames } from '#contract/former-names.js';
+import { prepareFaketime } from '#launcher/clocks/faketime.js';
 import { startDetached, startedDetached, tellStarter, valuesOfStarter } from '#launcher/detach.js';
 import { Launcher, type StartedLauncher } from '#launcher/launcher.js';
 import { runUntilStopped } from '#launcher/run-until-stopped.js';
@@ -35,6 +36,7 @@ export interface UpOptions extends CommonOptions, ValuesOptions {
   readonly detach?: true;
   readonly transport?: RemoteTransport;
   readonly networkFaults?: true;
+  readonly clockFaults?: true;
   /** False with `--no-console`. */
   readonly console: boolean;
   readonly consolePort?: number;
@@ -86,7 +88,11 @@ export function addUp(program: Command): void {
     .addOption(noUrlOption())
     .option(
       '--network-faults',
-      'lead all connections through a TCP proxy, so that `process cut`, `process delay` and labs can disturb them',
+      'lead all connections through a TCP proxy, so that `process cut`, `partition`, `delay` and labs can disturb them',
+    )
+    .option(
+      '--clock-faults',
+      'start services and PostgreSQL with libfaketime, so that `process clock` can shift their clocks',
     )
     .option(
       '--otlp-endpoint <url>',
@@ -148,6 +154,8 @@ async function up(given: UpOptions): Promise<void> {
   if (options.detach) {
     // Reports mistakes in the values before a state folder or a process exists.
     shopValues(options);
+    // Only this process can ask for a password.
+    if (options.clockFaults) await prepareFaketime(newProgress({ stream: process.stderr }));
     const result = await startDetached(options);
     if (options.json) printJson(result);
     return;

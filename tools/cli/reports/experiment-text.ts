@@ -5,6 +5,7 @@ import type {
   FigureReport,
   TrialReport,
 } from '#contract/console/experiment.js';
+import { formatOffset } from '#input/clock-offset.js';
 import { hasManyErrors } from '#pictures/course.js';
 import { formatFigure, formatSpread } from '#pictures/figure-text.js';
 import { alignColumns, renderTable } from '../text-table.js';
@@ -132,12 +133,21 @@ export function listNotes(report: ExperimentReport): string[] {
       ? [`Rates in % refer to a capacity of ${capacity.rate} requests/s. Bottleneck: ${capacity.bottleneck}.`]
       : []),
     ...listMachines(report),
+    ...listClocks(report),
     ...variants.flatMap(({ name, trials: [trial] }) =>
       trial?.capacity
         ? `Bottleneck${variants.length > 1 ? ` of ${name}` : ''}: ${trial.capacity.bottleneck}.`
         : [],
     ),
   ];
+}
+
+/** The offsets that the processes really had. */
+function listClocks({ variants }: ExperimentReport): string[] {
+  const marks = variants.flatMap(({ trials }) => trials.flatMap(({ course }) => course.marks));
+  const offsets = marks.flatMap(({ offsetsMs = {} }) => Object.entries(offsetsMs));
+  const texts = new Set(offsets.map(([name, offsetMs]) => `${name} ${formatOffset(offsetMs)}`));
+  return texts.size === 0 ? [] : [`Clocks, as the processes reported them: ${[...texts].join(', ')}.`];
 }
 
 function listMachines({ variants }: ExperimentReport): string[] {

@@ -13,6 +13,20 @@ interface KnownFaults {
   readonly disturbances: readonly ListedDisturbance[];
 }
 
+function toFault(one: ListedDisturbance): ActiveFault {
+  const { id, name, from, leftMs } = one;
+  const group = one.with && [name, ...one.with];
+  const where = group?.join(', ') ?? name;
+  return {
+    id,
+    what: describeDisturbance(one),
+    where,
+    leftMs,
+    ...(group && { group }),
+    ...(from && { from }),
+  };
+}
+
 /** All injected faults. */
 export function listFaults({ faults, members, clusters, pauses, disturbances }: KnownFaults): ActiveFault[] {
   const drained = members?.members.filter(({ draining }) => draining) ?? [];
@@ -32,12 +46,7 @@ export function listFaults({ faults, members, clusters, pauses, disturbances }: 
         leftMs,
       })),
     ...pauses,
-    ...disturbances.map((one) => ({
-      id: one.id,
-      what: describeDisturbance(one),
-      where: one.name,
-      leftMs: one.leftMs,
-    })),
+    ...disturbances.map(toFault),
     ...drained.map(({ name }) => ({ id: `drain ${name}`, what: 'drain', where: name })),
   ];
 }

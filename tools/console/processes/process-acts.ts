@@ -5,8 +5,11 @@ import { LauncherClient } from '#client/launcher-client.js';
 import { maxSelfPauseMs } from '#contract/console/pulse.js';
 import type { PlannedNode } from '#contract/console/stage-plans.js';
 import {
+  clockFields,
+  cutFields,
   delayFields,
   failFields,
+  partitionFields,
   slowFields,
   type Disturbance,
   type ListedDisturbance,
@@ -23,7 +26,9 @@ export const processActSchema = z.discriminatedUnion('act', [
   z.strictObject({ act: z.literal('slow'), ...slowFields }),
   z.strictObject({ act: z.literal('fail'), ...failFields }),
   z.strictObject({ act: z.literal('delay'), ...delayFields }),
-  z.strictObject({ act: z.literal('cut'), forMs: delayFields.forMs }),
+  z.strictObject({ act: z.literal('cut'), ...cutFields }),
+  z.strictObject({ act: z.literal('partition'), ...partitionFields }),
+  z.strictObject({ act: z.literal('clock'), ...clockFields }),
   z.strictObject({ act: z.literal('drain') }),
   z.strictObject({ act: z.literal('undrain') }),
 ]);

@@ -4,6 +4,7 @@ import { requestOfKey } from '#load/wire/request-writer.js';
 import type { Figure, TimeWindow } from './figure.js';
 import type { Observation, Request } from './observation.js';
 import { findRecovery, type Recovery } from './recovery.js';
+import { confirmationsOf, twoPrimariesMs } from './two-primaries.js';
 
 /** The requests that the qualifiers of a figure select, with all else that the trial has seen. */
 interface Selection extends Observation {
@@ -197,6 +198,16 @@ export const catalogue = {
     unit: 'count',
     better: 'lower',
     measure: lostOrders,
+  },
+  'two-primaries': {
+    title: 'Two primaries',
+    ...ofRequests,
+    unit: 'ms',
+    better: 'lower',
+    measure: ({ requests }) =>
+      requests.some(({ status }) => status === confirmedStatus)
+        ? twoPrimariesMs(requests.flatMap(confirmationsOf))
+        : undefined,
   },
   'half-done-orders': {
     title: 'Half-done orders',

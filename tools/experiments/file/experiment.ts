@@ -29,6 +29,8 @@ export interface Variant {
   /** Undefined: stage 10 for a shop of the experiment's own, and any stage for another one. */
   readonly stage: number | undefined;
   readonly values: Mapping;
+  /** The unsafe rule for the primary's lease, which only a shop of the experiment's own has. */
+  readonly hasWallClockLease: boolean;
   readonly load: Load;
   /** Hold from before the warm-up to the end of the trial. */
   readonly adjustments: readonly (Adjustment & { readonly path: Path })[];
@@ -46,6 +48,8 @@ export type Action =
   | { readonly verb: 'evolve'; readonly to: number; readonly method: EvolveMethod }
   | { readonly verb: 'fault'; readonly fault: WrittenFault; readonly share: number }
   | Adjustment;
+
+export const leaseRules = ['monotonic', 'wall-clock'] as const;
 
 export const dataContexts = ['account', 'inventory', 'order'] as const;
 export type DataContext = (typeof dataContexts)[number];

@@ -1,5 +1,7 @@
 import type { SettingsChange } from '#contract/control/settings.js';
 import type { BalancingChange } from '#client/balancing-client.js';
+import { clockOffsetRange, disturbanceLimits, isClockOffset } from '#contract/faults/disturbance.js';
+import { formatDuration } from '#input/duration.js';
 import { plainName } from '#input/names.js';
 import { invariant } from '#protocols/assert.js';
 import type { Action, Step } from './experiment.js';
@@ -7,8 +9,9 @@ import { formatTime } from '../figures/figure.js';
 import { verbNames, type Verb, type WrittenStep } from './schema.js';
 import type { Path, Source } from './source.js';
 
-const verbsWith: Readonly<Record<'by' | 'share' | 'method', readonly Verb[]>> = {
-  by: ['slow', 'delay', 'lag'],
+const verbsWith: Readonly<Record<'by' | 'from' | 'share' | 'method', readonly Verb[]>> = {
+  by: ['slow', 'delay', 'lag', 'clock'],
+  from: ['cut'],
   share: ['slow', 'fail', 'fault'],
   method: ['evolve'],
 };
@@ -47,15 +50,24 @@ function* problemsOf(
   if (step.at >= durationMs) yield ['at', `this step begins at ${formatTime(step.at)}, not before ${end}`];
   else if (endsAtMs > durationMs)
     yield ['for', `this step lasts until ${formatTime(endsAtMs)}, after ${end}`];
-  for (const key of ['by', 'share', 'method'] as const)
+  for (const key of ['by', 'from', 'share', 'method'] as const)
     if (step[key] !== undefined && !verbsWith[key].includes(verb))
       yield [key, `${verb} has no "${key}": it belongs to ${verbsWith[key].join(', ')}`];
-  if (step.by === undefined && verbsWith.by.includes(verb))
-    yield [verb, `${verb} needs the time that it adds, such as by: 200ms`];
+  if (verbsWith.by.includes(verb)) yield* problemsOfAmount(step.by, verb);
   if (verb === 'evolve' && step.for !== undefined)
     yield ['for', 'evolve has no duration: it lasts until the shop is at that stage'];
   if (verb === 'restart' && step.for !== undefined)
     yield ['for', 'a restart has no duration: kill with "for" keeps a process down'];
+}
+
+function* problemsOfAmount(byMs: number | undefined, verb: Verb): Generator<[key: string, problem: string]> {
+  const { maxByMs } = disturbanceLimits;
+  if (verb === 'clock') {
+    if (byMs === undefined) yield [verb, 'clock needs its offset, such as by: -30s'];
+    else if (!isClockOffset(byMs)) yield ['by', `by must be ${clockOffsetRange}`];
+  } else if (byMs === undefined) yield [verb, `${verb} needs the time that it adds, such as by: 200ms`];
+  else if (byMs < 1 || byMs > maxByMs)
+    yield ['by', `by must be a duration with its unit, from 1ms to ${formatDuration(maxByMs)}`];
 }
 
 function toAction(step: WrittenStep, verb: Verb, durationMs: number): Action {
@@ -68,10 +80,14 @@ function toAction(step: WrittenStep, verb: Verb, durationMs: number): Action {
       return { verb, targets: step.restart ?? [] };
     case 'pause':
     case 'drain':
-    case 'cut':
       return { verb, targets: step[verb] ?? [], forMs };
+    case 'cut':
+      return { verb, targets: step.cut ?? [], forMs, ...(step.from !== undefined && { from: step.from }) };
+    case 'partition':
+      return { verb, targets: step.partition ?? [], forMs, with: [] };
     case 'delay':
-      return { verb, targets: step.delay ?? [], forMs, byMs };
+    case 'clock':
+      return { verb, targets: step[verb] ?? [], forMs, byMs };
     case 'slow':
       return { verb, targets: step.slow ?? [], forMs, byMs, share };
     case 'fail':

@@ -51,6 +51,7 @@ function readVariant(source: Source, name: string, layers: readonly Layer[]): Va
     name,
     paths: layers.map(({ path }) => path),
     stage: layers.map(({ parts }) => parts.shop?.stage).findLast((stage) => stage !== undefined),
+    hasWallClockLease: layers.flatMap(({ parts }) => parts.shop?.lease ?? []).at(-1) === 'wall-clock',
     values: layers
       .map(({ path, parts }) => readShopValues(source, [...path, 'shop', 'values'], parts.shop?.values ?? {}))
       .reduce(overlay),

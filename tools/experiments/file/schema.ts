@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import { consistencyLevels, protocolNames } from '#contract/choices.js';
 import { cacheProtectionNames } from '#contract/control/settings.js';
+import { clockOffsetRange } from '#contract/faults/disturbance.js';
+import { parseOffset } from '#input/clock-offset.js';
 import { plainName } from '#input/names.js';
 import { parseFault } from '#labs/commit/fault-syntax.js';
 import { maxPods } from '#hosts/load/load-in-cluster.js';
@@ -10,7 +12,7 @@ import { maxWeight, scenarioNames, type ScenarioWeights } from '#load/scenarios.
 import { rateShapeKinds } from '#load/schedule/rate-shape.js';
 import * as balancing from '#protocols/balancing/strategy.js';
 import { evolveMethods } from '#protocols/evolve/phases.js';
-import { dataContexts } from './experiment.js';
+import { dataContexts, leaseRules } from './experiment.js';
 import { figureNames } from '../figures/catalogue.js';
 import type { TimeWindow } from '../figures/figure.js';
 import {
@@ -63,6 +65,11 @@ const scenario = choice('scenario', scenarioNames);
 const shop = section({
   stage: wholeNumber(1, 10).optional().describe('The architecture, from 1 to 10. Default: 10.'),
   values: named(z.unknown()).optional().describe('Values of the chart, as in `tristate up --values`.'),
+  lease: choice('rule', leaseRules)
+    .optional()
+    .describe(
+      "How the primary's lease ends. wall-clock is unsafe, and allows two primaries. Default: monotonic.",
+    ),
 });
 
 export type WrittenRate = number | { readonly ofCapacity: number };
@@ -157,7 +164,9 @@ const verbs = {
   restart: targets.describe('Asks processes to end, and starts them again.'),
   pause: targets.describe('Stops processes without closing their connections.'),
   drain: targets.describe('Sends no more requests to instances.'),
-  cut: targets.describe('Cuts processes off the network.'),
+  cut: targets.describe('Cuts processes off the network, or only `from` some others.'),
+  partition: targets.describe('Separates this group from the other processes. Customers reach both sides.'),
+  clock: targets.describe('Shifts the wall clocks of services or PostgreSQL servers `by` an offset.'),
   delay: targets.describe('Delays the network of processes `by` a time.'),
   slow: targets.describe('Delays a `share` of the requests of instances `by` a time. Probes stay healthy.'),
   fail: targets.describe('Rejects a `share` of the requests of instances. Probes stay healthy.'),
@@ -175,7 +184,10 @@ const step = section({
   at: duration(0, limits.maxDurationMs).describe('Time since the start of the measurement.'),
   for: duration(100, limits.maxDurationMs).optional().describe('Duration. Default: to the end of the load.'),
   ...verbs,
-  by: duration(1, 30_000).optional().describe('The time that slow, delay and lag add.'),
+  by: scalar(`a duration such as 200ms, or for a clock ${clockOffsetRange}`, parseOffset)
+    .optional()
+    .describe('The time that slow, delay and lag add, or the offset of a clock, such as -30s.'),
+  from: targets.describe('cut breaks only the links to these processes.'),
   share: share().optional().describe('Share of the requests that slow, fail and fault hit. Default: 100%.'),
   method: choice('method', evolveMethods).optional().describe('How evolve moves the data. Default: live.'),
   optional: flag.optional().describe('true: a variant without the target skips this step.'),

@@ -1,5 +1,6 @@
 import type { BalancingChange } from '#client/balancing-client.js';
 import { clusterOfMember, serverName } from '#contract/database/cluster-names.js';
+import { explainMissingFault } from '#hosts/check-target.js';
 import type { Target } from '#hosts/disturbance.js';
 import { explainUnclearRole, parseDatabaseRole } from '#hosts/database-roles.js';
 import { valueAt } from '#launcher/values/mapping.js';
@@ -23,6 +24,8 @@ export function checkOffers(experiment: Experiment, offers: ReadonlyMap<Variant,
         problems.push(...ofStep({ path, action, isOptional: false }, offer));
     if (valueAt(variant.values, 'balancing.eject') === true && !offer.hasControlPlane)
       problems.push([source.latest(variant.paths, ['shop', 'values', 'balancing']), refuseEjection(offer)]);
+    if (variant.hasWallClockLease)
+      problems.push(...ofLease(source.latest(variant.paths, ['shop', 'lease']), offer));
     for (const step of variant.steps) problems.push(...ofStep(step, offer));
     for (const [path, message] of problems) source.add(path, message);
     if (offer.isOwn) checkEvolve(experiment, variant);
@@ -40,6 +43,12 @@ const refuseEjection = ({ title }: ShopOffer): string =>
   `ejection needs stage 10, whose control plane compares the failures of the instances: ${title} has none`;
 const needsOwnShop = (what: string): string =>
   `${what} needs a shop that the experiment starts on this machine: leave out --url and --kube`;
+
+function* ofLease(path: Path, offer: ShopOffer): Generator<Problem> {
+  if (!offer.isOwn) yield [path, needsOwnShop('the unsafe lease')];
+  else if (!offer.targets.some(({ service }) => service === 'database-failover'))
+    yield [path, `${offer.title} has no lease: it comes with the replicas of stage 5`];
+}
 
 function* ofLoad({ source }: Experiment, { load, paths }: Variant, offer: ShopOffer): Generator<Problem> {
   const at = (key: string): Path => source.latest(paths, ['load', key]);
@@ -67,6 +76,12 @@ function* ofStep(
       yield* ofName(path, action.fault.process, offer);
     return;
   }
+  for (const word of farEndsOf(action)) {
+    const at = [...path.slice(0, -1), 'from'];
+    if (action.targets.includes(word)) yield [at, `${word} cannot be cut from itself`];
+    else if (!isOptional && candidatesOf(word, offer.targets).length === 0)
+      yield [at, describeMissing(word, offer)];
+  }
   for (const word of action.targets) {
     const found = candidatesOf(word, offer.targets);
     // Whether the word of an optional step is a typo shows in the other variants.
@@ -84,8 +99,13 @@ function* ofStep(
     if (unable === undefined) continue;
     const possible =
       unable.verbs.length === 0 ? 'no verb reaches it' : `it allows ${unable.verbs.join(', ')}`;
-    yield [path, `${verb} cannot act on ${unable.name} of ${offer.title}: ${possible}`];
+    const reason = explainMissingFault(action.verb, unable) ?? possible;
+    yield [path, `${verb} cannot act on ${unable.name} of ${offer.title}: ${reason}`];
   }
+}
+
+function farEndsOf(action: Action): readonly string[] {
+  return (action.verb === 'cut' ? action.from : undefined) ?? [];
 }
 
 function refuseWithoutControlPlane(action: Action, offer: ShopOffer): string {
@@ -161,6 +181,8 @@ function checkOptionalSteps({ source }: Experiment, offers: ReadonlyMap<Variant,
 
 export function canTake({ action }: Step, offer: Pick<ShopOffer, 'targets' | 'hasControlPlane'>): boolean {
   if ('targets' in action)
-    return action.targets.every((word) => candidatesOf(word, offer.targets).length > 0);
+    return [...action.targets, ...farEndsOf(action)].every(
+      (word) => candidatesOf(word, offer.targets).length > 0,
+    );
   return action.verb === 'lock' || action.verb === 'evolve' || offer.hasControlPlane;
 }

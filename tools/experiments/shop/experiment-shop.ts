@@ -34,6 +34,8 @@ export interface ShopProvider {
   readonly target: string | undefined;
   /** Adds to the source of the experiment what its shops lack. Starts and changes nothing. @returns notices */
   check(experiment: Experiment): Promise<string[]>;
+  /** Installs what the checked experiment needs on this machine. @throws Failure if that is impossible */
+  prepare?(): Promise<void>;
   open(variant: Variant, report: (phase: 'start' | 'stop', detail: string) => void): Promise<ExperimentShop>;
   /** The next trial needs a new shop, if that is possible. */
   discard(): Promise<void>;

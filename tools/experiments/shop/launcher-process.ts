@@ -10,6 +10,8 @@ export interface ShopOrder {
   readonly stateFolder: string;
   /** Number of consecutive ports for instances that clients choose from. */
   readonly ports: number;
+  readonly clockFaults: boolean;
+  readonly hasWallClockLease: boolean;
 }
 
 export type LauncherMessage =
@@ -26,7 +28,7 @@ const ending = new Promise<void>((resolve) => {
   for (const event of ['disconnect', 'SIGINT', 'SIGTERM', 'SIGHUP']) process.on(event, () => resolve());
 });
 
-async function serve({ stage, values, stateFolder, ports }: ShopOrder): Promise<void> {
+async function serve({ stage, values, stateFolder, ports, ...faults }: ShopOrder): Promise<void> {
   let shop: LocalShop | undefined;
   try {
     shop = new LocalShop({
@@ -35,6 +37,7 @@ async function serve({ stage, values, stateFolder, ports }: ShopOrder): Promise<
       port: await findPorts(ports),
       stateFolder,
       allowsUnfenced: true,
+      ...faults,
       progress: {
         step: async (text, work) => {
           tell({ kind: 'progress', text });

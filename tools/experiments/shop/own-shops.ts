@@ -1,10 +1,12 @@
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
+import { newProgress } from '#bootstrap/progress.mjs';
 import { Failure } from '#client/failure.js';
 import type { Cleanup } from '#hosts/cleanup.js';
 import { needsProxy, plannedTargets, proxyValues } from '#hosts/disturbance.js';
 import { openLocalHost } from '#hosts/open-host.js';
+import { prepareFaketime } from '#launcher/clocks/faketime.js';
 import { publicPorts } from '#launcher/plan.js';
 import { repositoryRoot } from '#launcher/repository.js';
 import { withCheapPasswords } from '#launcher/services.js';
@@ -36,6 +38,7 @@ export class OwnShops implements ShopProvider {
   private running: RunningShop | undefined;
   /** The proxy adds latency, so all variants get it if one needs it. */
   private hasProxy = false;
+  private hasClockFaults = false;
 
   constructor(private readonly cleanup: Cleanup) {
     cleanup.defer(() => this.discard());
@@ -46,6 +49,7 @@ export class OwnShops implements ShopProvider {
     this.hasProxy = variants
       .flatMap(({ steps }) => steps)
       .some(({ action }) => 'targets' in action && action.verb !== 'lag' && needsProxy(action.verb));
+    this.hasClockFaults = variants.some(({ steps }) => steps.some(({ action }) => action.verb === 'clock'));
     const offers = new Map<Variant, ShopOffer>();
     const notices = new Set<string>();
     for (const variant of variants) {
@@ -67,11 +71,17 @@ export class OwnShops implements ShopProvider {
     return Promise.resolve([...notices]);
   }
 
+  async prepare(): Promise<void> {
+    if (this.hasClockFaults) await prepareFaketime(newProgress({ stream: process.stderr }));
+  }
+
   async open(variant: Variant, report: Parameters<ShopProvider['open']>[1]): Promise<ExperimentShop> {
     const stage = variant.stage ?? defaultStage;
     const values = overlay(neededValues(stage, variant), this.hasProxy ? proxyValues : {});
+    const faults = { clockFaults: this.hasClockFaults, hasWallClockLease: variant.hasWallClockLease };
     const key = JSON.stringify([
       stage,
+      faults,
       [...leavesOf(values)].sort(([one], [other]) => one.localeCompare(other)),
     ]);
     if (this.running?.key === key) return this.running.opened;
@@ -79,7 +89,7 @@ export class OwnShops implements ShopProvider {
     await this.discard();
     await removeAbandonedShops();
     const ports = publicPorts(choose(stage, values).values, 0).length;
-    const order = { stage, values, ports, stateFolder: newShopFolder() };
+    const order = { stage, values, ports, ...faults, stateFolder: newShopFolder() };
     const { opened } = await this.cleanup.change(() => {
       this.running = { key, ...startShop(order, this.cleanup, (detail) => report('start', detail)) };
       return Promise.resolve(this.running);

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { Failure } from '#client/failure.js';
 import { LauncherClient } from '#client/launcher-client.js';
 import { faultLimits } from '#contract/faults/fault.js';
+import { formatOffset } from '#input/clock-offset.js';
 import type { Target } from '#hosts/disturbance.js';
 import type { LabHost } from '#hosts/lab-host.js';
 import { findLiveRun } from '#launcher/run-record.js';
@@ -24,6 +25,8 @@ export interface ActionContext {
 export interface Effect {
   /** @returns whether it has acted */
   end(): Promise<boolean>;
+  /** `clock`, after its end: the offset that each process has reported. */
+  offsetsMs?: Readonly<Record<string, number>>;
 }
 
 /** A fault outlives its step by this time if nothing ends it, so that it is still listed when it is asked for. */
@@ -65,6 +68,13 @@ export async function beginAction(
       const lags = await Promise.all(targets.map((name) => database.addLag(name, action.byMs, ttlMs)));
       return alwaysActs(endOnce(host, () => Promise.all(lags.map(({ id }) => database.clearLag(id)))));
     }
+    case 'partition': {
+      const [name = '', ...others] = targets;
+      const active = await host.disturb(name, { verb: action.verb, forMs: action.forMs, with: others });
+      return { end: async () => (await active.end()).acted };
+    }
+    case 'clock':
+      return shiftClocks(host, targets, action);
     default: {
       const { targets: _words, ...disturbance } = action;
       const active = await Promise.all(targets.map((name) => host.disturb(name, disturbance)));
@@ -73,6 +83,24 @@ export async function beginAction(
       };
     }
   }
+}
+
+async function shiftClocks(
+  host: LabHost,
+  targets: readonly string[],
+  { verb, forMs, byMs }: Extract<Action, { verb: 'clock' }>,
+): Promise<Effect> {
+  const active = await Promise.all(targets.map((name) => host.disturb(name, { verb, forMs, byMs })));
+  const offsetsMs: Record<string, number> = {};
+  const end = async (): Promise<boolean> => {
+    const ends = await Promise.all(active.map((one) => one.end()));
+    for (const [index, name] of targets.entries()) {
+      const offsetMs = ends[index]?.offsetMs;
+      if (offsetMs !== undefined) offsetsMs[name] = offsetMs;
+    }
+    return ends.every(({ acted }) => acted);
+  };
+  return { end, offsetsMs };
 }
 
 /** The end runs when it is called, or else when the experiment is interrupted. */
@@ -115,7 +143,9 @@ export function describeAction(action: Action, targets: readonly string[]): stri
   if (action.verb === 'fault') words.push(`${action.fault.point}=${action.fault.action}`);
   if ('change' in action)
     words.push([...leavesOf(action.change)].map(([name, value]) => `${name}=${String(value)}`).join(', '));
-  if ('byMs' in action) words.push(`by ${formatTime(action.byMs)}`);
+  if ('from' in action && action.from !== undefined) words.push(`from ${action.from.join(', ')}`);
+  if ('byMs' in action)
+    words.push(`by ${(action.verb === 'clock' ? formatOffset : formatTime)(action.byMs)}`);
   if ('share' in action && action.share < 1) words.push(`(${Math.round(action.share * 100)}%)`);
   return words.join(' ');
 }

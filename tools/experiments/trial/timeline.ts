@@ -1,8 +1,9 @@
 import { Failure } from '#client/failure.js';
 import type { Doubt, StepMark } from '#contract/console/experiment.js';
 import type { LoadClock } from '#hosts/load/beside-load.js';
+import { formatOffset } from '#input/clock-offset.js';
 import { formatTime } from '../figures/figure.js';
-import type { Step } from '../file/experiment.js';
+import type { Action, Step } from '../file/experiment.js';
 import { canTake } from '../shop/check-offer.js';
 import { resolveTarget } from '../shop/targets.js';
 import { beginAction, describeAction, type ActionContext, type Effect } from './actions.js';
@@ -14,6 +15,8 @@ export interface TimelineResult {
 
 /** A step that takes effect later than this no longer meets the spans of the figures. */
 const maxStepDelayMs = 1_500;
+/** A clock jumps at the next full second, and a process that does not report its offset is given another one. */
+const clockDelayMs = 2_000;
 
 /** Takes each step at its time, and resolves when all of them have ended. A step that fails becomes a doubt. */
 export async function runTimeline(
@@ -53,18 +56,20 @@ async function runStep(
   if (!(await clock.until(atMs))) return { mark };
   try {
     const targets = await resolveAll(words, context);
-    mark = { ...mark, label: describeAction(action, targets), targets };
+    const resolved = await resolveFarEnds(action, context);
+    mark = { ...mark, label: describeAction(resolved, targets), targets };
     const forMs = step.forMs ?? clock.durationMs - atMs;
-    const effect = await beginAction(action, { targets, forMs }, context);
+    const effect = await beginAction(resolved, { targets, forMs }, context);
     const fromMs = Math.round(clock.nowMs);
     const { acted, toMs } = await awaitEnd(effect, step, fromMs, clock);
-    mark = { ...mark, fromMs, toMs, acted };
-    if (!acted)
-      return { mark, doubt: doubt('never-acted', 'never acted: no request of the load reached it') };
+    mark = withOffsets({ ...mark, fromMs, toMs, acted }, effect);
+    const why =
+      verb === 'clock' ? 'a process did not report the offset' : 'no request of the load reached it';
+    if (!acted) return { mark, doubt: doubt('never-acted', `never acted: ${why}`) };
     if (verb === 'evolve' && toMs >= clock.durationMs)
       return { mark, doubt: doubt('step-late', 'ended after the load: give the load a longer duration') };
     const lateMs = fromMs - atMs;
-    return lateMs > maxStepDelayMs
+    return lateMs > maxStepDelayMs + (verb === 'clock' ? clockDelayMs : 0)
       ? { mark, doubt: doubt('step-late', `began ${formatTime(lateMs)} late`) }
       : { mark };
   } catch (error) {
@@ -76,6 +81,20 @@ async function runStep(
       ),
     };
   }
+}
+
+/** The report shows the offsets that the processes really had. */
+function withOffsets(mark: StepMark, { offsetsMs }: Effect): StepMark {
+  if (offsetsMs === undefined) return mark;
+  const measured = mark.targets.map((name) =>
+    offsetsMs[name] === undefined ? 'none' : formatOffset(offsetsMs[name]),
+  );
+  return { ...mark, label: `${mark.label} (measured: ${measured.join(', ')})`, offsetsMs };
+}
+
+async function resolveFarEnds(action: Action, context: ActionContext): Promise<Action> {
+  if (action.verb !== 'cut' || action.from === undefined) return action;
+  return { ...action, from: await resolveAll(action.from, context) };
 }
 
 async function resolveAll(words: readonly string[], { targets, shop }: ActionContext): Promise<string[]> {

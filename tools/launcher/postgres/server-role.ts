@@ -11,8 +11,8 @@ const look = `
   SELECT pg_is_in_recovery() AS replica,
     EXISTS (SELECT 1 FROM pg_stat_wal_receiver WHERE status = 'streaming') AS streaming,
     CASE WHEN pg_last_wal_receive_lsn() IS NOT DISTINCT FROM pg_last_wal_replay_lsn() THEN 0
-      ELSE coalesce(extract(epoch FROM clock_timestamp() - pg_last_xact_replay_timestamp()) * 1000, 0)
-    END::int AS "lagMs"`;
+      ELSE greatest(round(extract(epoch FROM clock_timestamp() - pg_last_xact_replay_timestamp()) * 1000), 0)
+    END::float8 AS "lagMs"`;
 
 /** Current role of a server in a cluster; undefined without a response. */
 export async function serverRole(state: StateFolder, port: number): Promise<string | undefined> {

@@ -28,6 +28,10 @@ export interface ServersOptions {
   readonly settings: Omit<ServerSettings, 'alone'>;
   /** Whether a database failover runs. */
   readonly hasFailover: () => boolean;
+  /** Whether a cut or a partition lies between two processes. */
+  readonly areSeparated?: ((one: string, other: string) => boolean) | undefined;
+  /** The instances of the database failover. */
+  readonly failovers?: () => readonly string[];
   /** Number of other running members. */
   readonly liveOthers: (member: string) => number;
   readonly quickDeaths: (member: string) => number;
@@ -99,7 +103,11 @@ export class Servers {
           inspectedAtMs = performance.now();
           const record = this.readRecord();
           for (const { name } of members)
-            if (mustBeReplaced(name, record, inspectFolder(this.folderOf(name)))) replace(name);
+            if (
+              mustBeReplaced(name, record, inspectFolder(this.folderOf(name))) &&
+              this.learnsOf(name, record)
+            )
+              replace(name);
         }
       } catch (error) {
         // All servers keep their roles meanwhile. The launcher reports a state folder that is gone.
@@ -140,6 +148,13 @@ export class Servers {
     this.isClosed = true;
   }
 
+  /** The launcher acts for the machine of a server, and that learns nothing across a cut. */
+  private learnsOf(member: string, { primary }: ClusterRecord): boolean {
+    const { areSeparated = () => false, failovers = () => [] } = this.options;
+    const isCutOff = (other: string): boolean => areSeparated(member, other);
+    return !isCutOff(primary) && (failovers().length === 0 || !failovers().every(isCutOff));
+  }
+
   private async prepare(member: string, reason: StartReason): Promise<void> {
     const sinceMs = performance.now();
     let waiting = false;
@@ -172,11 +187,11 @@ export class Servers {
     }
   }
 
-  /** Returns whether the clone is complete. There is none while the primary rejects writes. */
+  /** Returns whether the clone is complete. There is none while the primary rejects writes, or is cut off. */
   private async clone(member: string, record: ClusterRecord): Promise<boolean> {
     const { state, folders, onLine } = this.options;
     const primary = this.options.members.find(({ name }) => name === record.primary);
-    if (primary === undefined) return false;
+    if (primary === undefined || this.options.areSeparated?.(member, primary.name) === true) return false;
     try {
       await asSuperuser(state, primary.port, async (client) => {
         const answer = await client.query<{ waiting: boolean }>('SELECT pg_is_in_recovery() AS waiting');

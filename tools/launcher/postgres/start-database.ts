@@ -15,7 +15,7 @@ import { readOrMakeRecord } from './first-record.js';
 import { createClusterRoles, createDatabases, writeReplicatorPassword } from './roles.js';
 import { planServer, type ServerSettings } from './server.js';
 import { adoptFormerFolder, inspectFolder, serverFolder } from './server-folder.js';
-import { Servers, type PrimaryWork } from './servers.js';
+import { Servers, type PrimaryWork, type ServersOptions } from './servers.js';
 
 export interface DatabaseContext {
   readonly state: StateFolder;
@@ -23,6 +23,7 @@ export interface DatabaseContext {
   readonly values: Values;
   readonly plan: ShopPlan;
   readonly supervisor: ProcessSupervisor;
+  readonly areSeparated?: ServersOptions['areSeparated'];
   readonly progress: Progress;
   /** The databases of a cluster at the stage that runs, which `evolve` may change. Undefined if that stage lacks it. */
   readonly currentDatabases: (cluster: string) => readonly string[] | undefined;
@@ -169,6 +170,8 @@ function newServers(context: DatabaseContext, cluster: PlannedCluster): Servers 
     hasFailover: () => values.services['database-failover'].replicas > 0,
     liveOthers: (member) =>
       supervisor.running().filter(({ name }) => isMember(name) && name !== member).length,
+    areSeparated: context.areSeparated,
+    failovers: () => supervisor.names('service').filter((name) => name.startsWith('database-failover')),
     quickDeaths: (member) => supervisor.quickDeaths(member),
     onLine: (text) => progress.line(text),
   });

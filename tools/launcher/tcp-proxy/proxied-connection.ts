@@ -1,9 +1,9 @@
 import { Socket } from 'node:net';
 import { DelayLine } from './delay-line.js';
+import { separates, unnamedReplica, type Separation } from './separation.js';
 
-/** A fault of the network of one process. */
-export interface NetworkFault {
-  readonly process: string;
+/** A fault of the network of one process, or of a group. */
+export interface NetworkFault extends Separation {
   /** Delay of all that the process sends. Undefined: a cut in both directions. */
   readonly delayMs: number | undefined;
   /** Whether it has held a connection, or delayed data. */
@@ -41,7 +41,7 @@ export class ProxiedConnection {
   ) {
     const { far } = this;
     this.client = options.client;
-    this.chunksToSearch = options.client === 'replication' ? maxChunksBeforeName : 0;
+    this.chunksToSearch = options.client === unnamedReplica ? maxChunksBeforeName : 0;
     this.toServer = new DelayLine(near, far);
     this.toClient = new DelayLine(far, near);
     near.on('data', (chunk: Buffer) => {
@@ -65,7 +65,7 @@ export class ProxiedConnection {
     this.faults = faults;
     const { server, targetPort } = this.options;
     const cuts = faults.filter(
-      ({ process, delayMs }) => delayMs === undefined && (process === this.client || process === server),
+      (fault) => fault.delayMs === undefined && separates(fault, this.client, server),
     );
     for (const cut of cuts) cut.hasActed = true;
     const isHeld = isCut || cuts.length > 0;

@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { Failure } from '#client/failure.js';
 import { requireRun } from '../require-run.js';
 import { proxyName, type ProxyUser } from './plan-tcp-proxy.js';
+import type { Separation } from './separation.js';
 import { proxyStates, type ProxyState, type TcpProxyStatus } from './tcp-proxy.js';
 
 const statusSchema = z.object({
@@ -48,9 +49,15 @@ export class TcpProxyClient {
     await Promise.all(proxies.map(({ name }) => this.change(name, state, ttlMs)));
   }
 
-  /** Delays all that a process sends, or without `delayMs` cuts it off. @returns the id of the fault */
-  async addFault(process: string, forMs: number, delayMs: number | undefined): Promise<string> {
-    return (await this.call('POST', '/faults', z.object({ id: z.string() }), { process, forMs, delayMs })).id;
+  /** Delays all that a process sends, or without `delayMs` breaks its links. @returns the id of the fault */
+  async addFault(
+    process: string,
+    forMs: number,
+    delayMs: number | undefined,
+    links: Omit<Separation, 'process'> = {},
+  ): Promise<string> {
+    const fault = { process, forMs, delayMs, with: links.with, from: links.from };
+    return (await this.call('POST', '/faults', z.object({ id: z.string() }), fault)).id;
   }
 
   /** @returns whether the fault has hit a connection */

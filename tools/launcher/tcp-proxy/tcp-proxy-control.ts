@@ -14,13 +14,15 @@ const changeSchema = z.strictObject({ state: z.enum(proxyStates), ttlMs: duratio
 
 const faultSchema = z.strictObject({
   process: z.string(),
+  with: z.array(z.string()).optional(),
+  from: z.array(z.string()).optional(),
   forMs: durationSchema,
   delayMs: z.int().min(1).max(maxByMs).optional(),
 });
 
 /**
  * HTTP control of the proxies. `GET /proxies`, `PUT /proxies/NAME` with `{state, ttlMs}` and `DELETE /proxies` act on
- * single proxies. `POST /faults` and `DELETE /faults/ID` act on all connections of a process.
+ * single proxies. `POST /faults` and `DELETE /faults/ID` act on the connections of a process, or of a group.
  */
 export function newTcpProxyControl(proxies: readonly TcpProxy[], adminToken: string): Server {
   const apply = (): void => {
@@ -29,8 +31,8 @@ export function newTcpProxyControl(proxies: readonly TcpProxy[], adminToken: str
   const faults = new TimedFaults<NetworkFault>(apply);
   return newAdminServer(adminToken, async (call, body) => {
     if (call === 'POST /faults') {
-      const { process, forMs, delayMs } = faultSchema.parse(body);
-      const id = faults.add({ process, delayMs, hasActed: false }, forMs);
+      const { forMs, delayMs, ...separation } = faultSchema.parse(body);
+      const id = faults.add({ ...separation, delayMs, hasActed: false }, forMs);
       apply();
       return { id };
     }

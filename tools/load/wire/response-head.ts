@@ -22,6 +22,8 @@ export interface ResponseHead {
   readonly code?: string;
   /** The order that was confirmed or is pending, from Location. */
   readonly orderId?: string;
+  /** X-Session of a confirmed order. It shows the epoch of the primary that has written it. */
+  readonly session?: string;
 }
 
 /** How the end of a body is found: by its length in bytes, by its last chunk, or by the end of the connection. */

@@ -11,6 +11,7 @@ const headEnd = /\n\r?\n/;
 const maxRejectionBytes = 4_096;
 const problemCode = /"code": ?"([a-z]+(?:-[a-z]+)*)"/;
 const orderLocation = /\nlocation: *\/api\/orders\/([\w-]+)/i;
+const sessionField = /\nx-session: *(\S+)/i;
 
 /** The statuses with which the shop rejects an order. */
 export function isRejection(status: number): boolean {
@@ -31,7 +32,7 @@ export class ResponseReader {
   private partial: Buffer | undefined;
   private rejection = '';
 
-  /** @param readsDetails also reads the code of every error, and the id of an order */
+  /** @param readsDetails also reads the code of every error, and the id and the session of an order */
   constructor(private readonly readsDetails = false) {}
 
   /** Processes a packet without keeping it. Returns the response when it is complete. */
@@ -67,7 +68,9 @@ export class ResponseReader {
     if (head.status < 200) return;
     const namesOrder = this.readsDetails && (head.status === 201 || head.status === 202);
     const orderId = namesOrder ? orderLocation.exec(text)?.[1] : undefined;
-    this.head = orderId === undefined ? head : { ...head, orderId };
+    const session = orderId !== undefined && head.status === 201 ? sessionField.exec(text)?.[1] : undefined;
+    this.head =
+      orderId === undefined ? head : { ...head, orderId, ...(session !== undefined && { session }) };
     if (framing === 'chunked') this.chunks = new ChunkedBody();
     else this.bodyLeft = framing === 'until-close' ? Infinity : framing;
   }

@@ -14,6 +14,7 @@ const figures: Readonly<Record<string, string>> = {
   'busiest-share': '最忙实例的占比',
   'confirmed-orders': '已确认的订单',
   'lost-orders': '丢失的订单',
+  'two-primaries': '双主时长',
   'half-done-orders': '半完成的订单',
   'stale-reads': '过期读',
   'primary-reads': '主库读取占比',

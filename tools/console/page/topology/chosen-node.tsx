@@ -8,8 +8,9 @@ import { duration } from '../shell/language.js';
 import { frame, shop } from '../shell/live.js';
 import { describeProblem } from '../shell/problem-texts.js';
 import { isOperator } from '../shell/session.js';
-import { actTexts } from './act-texts.js';
-import { actsOn, type NodeAct } from './node-acts.js';
+import { actTexts, networkTexts } from './act-texts.js';
+import { chosenGroup, type ChosenGroup } from './chosen-group.js';
+import { actsOn, actWith, type NodeAct } from './node-acts.js';
 import { describeMachine, memberStates, texts } from './texts.js';
 
 const keys: Readonly<Record<NodeAct['act'], string>> = {
@@ -19,6 +20,9 @@ const keys: Readonly<Record<NodeAct['act'], string>> = {
   slow: 's',
   fail: 'f',
   delay: 'n',
+  cut: 'x',
+  partition: 'g',
+  clock: 'c',
   drain: 'd',
   undrain: 'd',
 };
@@ -32,11 +36,13 @@ export function ChosenNode({ node }: { readonly node: ShopNode }) {
     isOperator: isOperator.value,
     canSignalServers: shop.value?.can.includes('signal-servers') === true,
     hasNetworkFaults: shop.value?.can.includes('network-faults') === true,
+    hasClockFaults: shop.value?.can.includes('clock-faults') === true,
     instances: frame.value?.nodes.filter(({ service }) => service === node.service) ?? [],
   });
   const shown = acts.find(({ act }) => act === pointed.value) ?? acts[0];
-  const run = async ({ act, body }: NodeAct): Promise<void> => {
+  const send = async ({ act, body }: Pick<NodeAct, 'act' | 'body'>): Promise<void> => {
     problem.value = undefined;
+    chosenGroup.value = undefined;
     try {
       await call('POST', `/api/processes/${node.name}`, body);
     } catch (error) {
@@ -46,15 +52,13 @@ export function ChosenNode({ node }: { readonly node: ShopNode }) {
       problem.value = isOwn ? t.noResponse : describeProblem(error.code);
     }
   };
-  useEffect(() => {
-    const press = (event: KeyboardEvent): void => {
-      if (event.repeat || !isForPage(event)) return;
-      const pressed = acts.find(({ act, obstacle }) => keys[act] === event.key && obstacle === undefined);
-      if (pressed !== undefined) void run(pressed);
-    };
-    addEventListener('keydown', press);
-    return () => removeEventListener('keydown', press);
-  });
+  const run = ({ act, body }: NodeAct): void => {
+    if (act === 'cut' || act === 'partition') chosenGroup.value = { act, name: node.name, others: [] };
+    else void send({ act, body });
+  };
+  useKeys(acts, run);
+  useEffect(() => () => void (chosenGroup.value = undefined), []);
+  if (chosenGroup.value !== undefined) return <GroupChoice group={chosenGroup.value} send={send} />;
   return (
     <>
       <p class="observed">
@@ -75,7 +79,7 @@ export function ChosenNode({ node }: { readonly node: ShopNode }) {
             aria-keyshortcuts={keys[one.act]}
             onMouseEnter={() => (pointed.value = one.act)}
             onFocus={() => (pointed.value = one.act)}
-            onClick={() => void run(one)}
+            onClick={() => run(one)}
           >
             {actTexts()[one.act][0]}
           </button>
@@ -89,6 +93,45 @@ export function ChosenNode({ node }: { readonly node: ShopNode }) {
           ) : (
             <span class="muted">{t[shown.obstacle]}</span>
           ))}
+      </div>
+    </>
+  );
+}
+
+function useKeys(acts: readonly NodeAct[], run: (act: NodeAct) => void): void {
+  useEffect(() => {
+    const press = (event: KeyboardEvent): void => {
+      if (event.repeat || !isForPage(event) || chosenGroup.value !== undefined) return;
+      const pressed = acts.find(({ act, obstacle }) => keys[act] === event.key && obstacle === undefined);
+      if (pressed !== undefined) run(pressed);
+    };
+    addEventListener('keydown', press);
+    return () => removeEventListener('keydown', press);
+  });
+}
+
+interface GroupChoiceProps {
+  readonly group: ChosenGroup;
+  readonly send: (act: Pick<NodeAct, 'act' | 'body'>) => Promise<void>;
+}
+
+/** Replaces the acts while the operator chooses processes in the picture. */
+function GroupChoice({ group: { act, name, others }, send }: GroupChoiceProps) {
+  const t = networkTexts();
+  const { body, command } = actWith(act, name, others);
+  return (
+    <>
+      <p class="observed" role="status">
+        <b>{name}</b> {t.choose[act]}
+      </p>
+      <div class="node-acts" role="group" aria-label={name}>
+        <button type="button" onClick={() => void send({ act, body })}>
+          {t.begin[act]}
+        </button>
+        <button type="button" onClick={() => (chosenGroup.value = undefined)}>
+          {t.cancel}
+        </button>
+        <Command text={command} />
       </div>
     </>
   );

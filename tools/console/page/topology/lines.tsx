@@ -1,6 +1,7 @@
 import { visitors } from '#contract/console/live.js';
 import { count } from '../shell/language.js';
 import { frame } from '../shell/live.js';
+import { BrokenLinks } from './broken-links.js';
 import type { Ribbon } from './connect-nodes.js';
 import { groupNodes } from './groups.js';
 import type { Placement } from './place-nodes.js';
@@ -36,6 +37,7 @@ export function Lines({ placement, ribbons, width, rem }: LinesProps) {
           ))}
         </g>
       ))}
+      <BrokenLinks {...{ placement, rem }} />
       {isStill.value &&
         ribbons.map(
           ({ services, label }) =>

@@ -39,8 +39,8 @@ test('acts that are impossible have a reason', () => {
 test('a process has only the acts that can hit it', () => {
   const acts = (node: ShopNode) =>
     Object.keys(obstacles(node, { ...operator, hasNetworkFaults: true })).join(' ');
-  expect(acts(member)).toBe('kill keepDown pause slow fail delay drain');
-  expect(acts({ ...member, service: 'control-plane' })).toBe('kill keepDown pause delay drain');
+  expect(acts(member)).toBe('kill keepDown pause slow fail delay cut partition drain');
+  expect(acts({ ...member, service: 'control-plane' })).toBe('kill keepDown pause delay cut partition drain');
   expect(acts({ ...redis, kind: 'nginx' })).toBe('kill keepDown pause');
   expect(obstacles(member)).not.toHaveProperty('delay');
 });

@@ -4,8 +4,21 @@ import { servesRequests } from '#contract/faults/serves-requests.js';
 /** Reason for which an act is impossible, as the name of its text. */
 export type Obstacle = 'operatorNeeded' | 'launcherNeeded' | 'drainNeedsStage10' | 'lastInstance';
 
+/** Acts for which the operator chooses further processes. */
+export type GroupAct = 'cut' | 'partition';
+
 export interface NodeAct {
-  readonly act: 'kill' | 'keepDown' | 'pause' | 'slow' | 'fail' | 'delay' | 'drain' | 'undrain';
+  readonly act:
+    | 'kill'
+    | 'keepDown'
+    | 'pause'
+    | 'slow'
+    | 'fail'
+    | 'delay'
+    | GroupAct
+    | 'clock'
+    | 'drain'
+    | 'undrain';
   /** Of `POST /api/processes/:name`. */
   readonly body: Readonly<Record<string, unknown>>;
   /** Does the same in a terminal. */
@@ -18,6 +31,7 @@ interface Circumstances {
   readonly isOperator: boolean;
   readonly canSignalServers: boolean;
   readonly hasNetworkFaults: boolean;
+  readonly hasClockFaults?: boolean;
   /** All processes of the same service. */
   readonly instances: readonly ShopNode[];
 }
@@ -32,6 +46,9 @@ const settings = {
   slow: [{ act: 'slow', forMs, byMs: 200, share: 1 }, ' --by 200ms'],
   fail: [{ act: 'fail', forMs, share: 0.5 }, ' --percent 50'],
   delay: [{ act: 'delay', forMs, byMs: 200 }, ' --by 200ms'],
+  cut: [{ act: 'cut', forMs }, ' --from NAMES'],
+  partition: [{ act: 'partition', forMs, with: [] }, ' NAMES'],
+  clock: [{ act: 'clock', forMs, byMs: -30_000 }, ' --by -30s'],
   drain: [{ act: 'drain' }, ''],
   undrain: [{ act: 'undrain' }, ''],
 } as const satisfies Record<NodeAct['act'], unknown>;
@@ -41,7 +58,9 @@ export function actsOn(node: ShopNode, circumstances: Circumstances): NodeAct[] 
   const { name, kind, service, draining = false } = node;
   const acts: NodeAct['act'][] = ['kill', 'keepDown', 'pause'];
   if (kind === 'service' && servesRequests(service)) acts.push('slow', 'fail');
-  if (kind !== 'nginx' && circumstances.hasNetworkFaults) acts.push('delay');
+  if (kind !== 'nginx' && circumstances.hasNetworkFaults) acts.push('delay', 'cut', 'partition');
+  if ((kind === 'service' || kind === 'postgres') && circumstances.hasClockFaults === true)
+    acts.push('clock');
   if (kind === 'service') acts.push(draining ? 'undrain' : 'drain');
   return acts.map((act) => {
     const [body, options] = settings[act];
@@ -53,6 +72,19 @@ export function actsOn(node: ShopNode, circumstances: Circumstances): NodeAct[] 
       obstacle: findObstacle(act, node, circumstances),
     };
   });
+}
+
+/** A cut or a partition with the chosen processes. A cut without any isolates its process. */
+export function actWith(
+  act: GroupAct,
+  name: string,
+  others: readonly string[],
+): Pick<NodeAct, 'body' | 'command'> {
+  const command = `npx tristate process ${act} ${name}`;
+  if (act === 'partition')
+    return { body: { act, forMs, with: others }, command: [command, ...others].join(' ') };
+  if (others.length === 0) return { body: { act, forMs }, command };
+  return { body: { act, forMs, from: others }, command: `${command} --from ${others.join(',')}` };
 }
 
 function findObstacle(

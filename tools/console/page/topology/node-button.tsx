@@ -3,8 +3,11 @@ import type { Outcome } from '#contract/console/attempt-outcome.js';
 import type { NodeState } from '#contract/console/pulse.js';
 import { busyPercent, isMachineFull } from '#contract/machines.js';
 import { setParameters } from '../shell/address.js';
-import { faults } from '../shell/live.js';
+import { faults, frame } from '../shell/live.js';
+import { networkTexts } from './act-texts.js';
+import { chosenGroup, toggleMember } from './chosen-group.js';
 import type { Box } from './place-nodes.js';
+import { findSides } from './sides.js';
 import { leadingRoleOf } from './takeovers.js';
 import { describeMachine, describeNode, texts } from './texts.js';
 import { selectedName, takeovers, traffic } from './traffic.js';
@@ -27,7 +30,9 @@ interface NodeButtonProps {
 
 export function NodeButton({ node, box, isActive }: NodeButtonProps) {
   const { name, state } = node;
+  const group = chosenGroup.value;
   const isSelected = selectedName.value === name;
+  const side = findSides(frame.value?.nodes ?? [], faults.value).get(name);
   const latencyMs = recentMean(traffic.value, name, 'latencyMs');
   const cpuPercent = recentMean(traffic.value, name, 'cpuPercent');
   const figures = {
@@ -38,7 +43,7 @@ export function NodeButton({ node, box, isActive }: NodeButtonProps) {
   const isNew = role !== undefined && takeovers.value.some((one) => one.name === name);
   // Nothing else shows these faults, since the process responds.
   const fault = faults.value.find(
-    ({ what, where }) => where === name && /^(slow|fail|delay|cut)\b/.test(what),
+    ({ what, where }) => where === name && /^(slow|fail|delay|cut|clock)\b/.test(what),
   );
   const text =
     state === 'responding' && fault !== undefined && !node.ejected ? fault.what : describeNode(node, figures);
@@ -52,18 +57,24 @@ export function NodeButton({ node, box, isActive }: NodeButtonProps) {
     <button
       type="button"
       class={`node ${markOfState[state]}${isActive ? ' active' : ''}`}
-      aria-pressed={isSelected}
+      aria-pressed={isSelected || group?.others.includes(name) === true}
       data-node={name}
+      data-side={side}
       data-state={state}
       data-disturbed={(fault ?? node.ejected) && ''}
       data-full={node.machine && state === 'responding' && isMachineFull(node.machine) ? '' : undefined}
       title={node.machine && describeMachine(node.machine)}
       data-leader={role && (isNew ? 'new' : 'known')}
-      onClick={() => setParameters({ select: isSelected ? undefined : name })}
+      onClick={() =>
+        group === undefined
+          ? setParameters({ select: isSelected ? undefined : name })
+          : toggleMember(group, node)
+      }
       {...(style !== undefined && { style })}
     >
       <b>{name}</b>
       <span>{isNew ? texts().newRoles[role] : text}</span>
+      {side !== undefined && <i class="side">{networkTexts().side(side)}</i>}
       {node.machine && state !== 'down' && <MachineGauge machine={node.machine} />}
     </button>
   );

@@ -1,0 +1,29 @@
+# yaml-language-server: $schema=experiment.schema.json
+question: Can two primaries confirm orders?
+about: >-
+  A partition separates the primary and one instance from the rest, and the clock of the primary is set back. The
+  other side promotes a replica. If the lease ends by the primary's wall clock, both sides confirm orders, and those of
+  the old primary are lost. If each process counts the renewals by its monotonic clock, the old primary stops first.
+  The orders of its last two seconds are still lost, unless each commit waits for a replica.
+zh:
+  question: 脑裂：两个主库会同时确认订单吗？
+  about: 网络分区把主库和一个实例与其余进程隔开，同时主库的时钟被回拨。另一侧把一个副本提升为主库。如果租约按主库的系统时钟到期，两侧都会确认订单，旧主库上的订单随后丢失。如果每个进程用自己的单调时钟计算续租，旧主库会先停下。它最后两秒的订单仍会丢失，除非每次提交都等待副本确认。
+shop: { stage: 5 }
+load: { rate: 20, duration: 15s, warm-up: 2s, clients: 6, scenario: order }
+variants:
+  lease by the wall clock: { shop: { lease: wall-clock } }
+  monotonic lease: {}
+  monotonic lease and synchronous replicas: { shop: { values: { postgres: { synchronous: flush } } } }
+timeline:
+  - { at: 2s, for: 10s, partition: [primary, monolith-1] }
+  - { at: 2.2s, for: 10s, clock: primary, by: -30s }
+figures:
+  - two-primaries
+  - lost-orders
+  - confirmed-orders
+expect:
+  - { figure: two-primaries, variant: lease by the wall clock, min: 2s }
+  - { figure: lost-orders, variant: lease by the wall clock, min: 1 }
+  - { figure: two-primaries, variant: [monotonic lease, monotonic lease and synchronous replicas], max: 0s }
+  - { figure: lost-orders, variant: monotonic lease and synchronous replicas, max: 0 }
+  - invariants: hold

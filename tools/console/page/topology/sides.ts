@@ -1,0 +1,16 @@
+import type { ActiveFault, ShopNode } from '#contract/console/live.js';
+
+/**
+ * The side of each process during partitions, as a letter. Processes with the same letter reach each other. Side A has
+ * those that are in no group. nginx has no side, since it reaches all.
+ */
+export function findSides(
+  nodes: readonly Pick<ShopNode, 'name' | 'kind'>[],
+  faults: readonly ActiveFault[],
+): ReadonlyMap<string, string> {
+  const groups = faults.flatMap(({ group }) => (group === undefined ? [] : [group]));
+  const keyOf = (name: string): string => groups.map((group) => Number(group.includes(name))).join('');
+  const names = groups.length === 0 ? [] : nodes.flatMap(({ name, kind }) => (kind === 'nginx' ? [] : name));
+  const keys = [...new Set(names.map(keyOf))].sort();
+  return new Map(names.map((name) => [name, String.fromCodePoint(65 + keys.indexOf(keyOf(name)))]));
+}

@@ -57,7 +57,7 @@ export interface Sending {
   readonly attached: readonly { readonly name: string; readonly flushed: bigint }[];
   /** Members with a replication slot, for which the primary keeps the log. */
   readonly keepsFor: readonly string[];
-  /** Oldest position in the log that is still available. */
+  /** Oldest position in the log that is still available. May be 0 while every replica is connected. */
   readonly oldest: bigint;
   /** End of each earlier timeline in its history. */
   readonly ends: readonly { readonly timeline: number; readonly lsn: bigint }[];

@@ -16,12 +16,22 @@ const walFile = `'^[0-9A-F]{24}$'`;
 /**
  * One statement, so that the values are consistent. A replica's timeline comes from the newest file of its
  * log, since pg_control has only that of its latest restart point.
+ *
+ * Listing the log's folder takes longer with each of its files, so a primary skips it while all replicas are connected.
+ * Its oldest file only decides whether a disconnected replica must be cloned.
  */
-const look = `
-  WITH wal AS (
-    SELECT max(substr(name, 1, 8)) AS timeline, min(substr(name, 9)) AS oldest
-    FROM pg_ls_waldir() WHERE name ~ ${walFile}
-  ), self AS (SELECT pg_is_in_recovery() AS recovering)
+const look = (replicas: number): string => `
+  WITH self AS MATERIALIZED (SELECT pg_is_in_recovery() AS recovering), files AS (
+    SELECT max(name) AS newest, min(substr(name, 9)) AS oldest FROM pg_ls_waldir()
+    WHERE name ~ ${walFile} AND (
+      (SELECT recovering FROM self)
+      OR (SELECT count(*) FROM pg_replication_slots WHERE slot_type = 'physical' AND active) < ${replicas}
+    )
+  ), wal AS (
+    SELECT oldest,
+      substr(CASE WHEN recovering THEN newest ELSE pg_walfile_name(pg_current_wal_lsn()) END, 1, 8) AS timeline
+    FROM self, files
+  )
   SELECT recovering, wal.timeline, wal.oldest,
     CASE WHEN recovering THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())
       ELSE pg_current_wal_flush_lsn() END::text AS lsn,
@@ -49,8 +59,8 @@ const look = `
     to_regclass('epochs') IS NOT NULL AS "hasEpochs"
   FROM self, wal`;
 
-const lookWithEpoch = `
-  SELECT * FROM (${look}) AS look LEFT JOIN (
+const lookWithEpoch = (replicas: number): string => `
+  SELECT * FROM (${look(replicas)}) AS look LEFT JOIN (
     SELECT epoch, began_at_lsn::text AS "beganAtLsn", primary_name AS "epochPrimary"
     FROM epochs ORDER BY epoch DESC LIMIT 1
   ) AS latest ON true`;
@@ -94,7 +104,7 @@ export async function observeMember(
   timeoutMs: number,
 ): Promise<Observation> {
   const askedAtMs = nowMs();
-  const told = await lookAt(link, timeoutMs);
+  const told = await lookAt(link, members.length - 1, timeoutMs);
   const { recovering, complete, streaming, readOnly, delayMs, epochPrimary } = told;
   return {
     name: link.name,
@@ -133,13 +143,13 @@ function responding(link: MemberLink, { attached }: Look): Look['attached'] {
 /** Links whose latest look found the table of epochs. A new cluster lacks it until its first primary opens. */
 const withEpochs = new WeakSet<MemberLink>();
 
-async function lookAt(link: MemberLink, timeoutMs: number): Promise<Look> {
+async function lookAt(link: MemberLink, replicas: number, timeoutMs: number): Promise<Look> {
   if (!withEpochs.delete(link)) {
-    const [row] = await link.ask(look, [], timeoutMs, 'observe');
+    const [row] = await link.ask(look(replicas), [], timeoutMs, 'observe');
     const told = lookSchema.parse(row);
     if (!told.hasEpochs) return told;
   }
-  const [row] = await link.ask(lookWithEpoch, [], timeoutMs, 'observe-with-epoch');
+  const [row] = await link.ask(lookWithEpoch(replicas), [], timeoutMs, 'observe-with-epoch');
   withEpochs.add(link);
   return lookSchema.parse(row);
 }

@@ -31,7 +31,8 @@ export async function findHitOrder(
   const targets = faults.flatMap((mark) => mark.targets);
   // Every order passes the database and nginx, which have no lanes.
   const hitsAll =
-    faults.some(({ verb }) => verb === 'lock') || targets.some((name) => /^(postgres|nginx)/.test(name));
+    faults.some(({ verb }) => verb === 'lock') ||
+    targets.some((name) => /^((.+-)?postgres|nginx)/.test(name));
   return (
     [...interrupted, ...slowest].find(({ events }) => events.some(({ what }) => what.kind === 'fault')) ??
     interrupted[0] ??

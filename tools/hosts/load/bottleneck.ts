@@ -14,7 +14,7 @@ export interface Bottleneck {
 }
 
 /** These spread their work over several processes, so one core is no limit for them. */
-const usesSeveralCores = /^(postgres|nginx)/;
+const usesSeveralCores = /^((.+-)?postgres|nginx)/;
 
 const inCores = (cores: number): string => `${cores.toFixed(2)} ${cores > 1 ? 'cores' : 'core'}`;
 

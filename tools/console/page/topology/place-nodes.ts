@@ -97,6 +97,11 @@ function arrange(nodes: readonly NamedNode[]): Column[] {
       const group = groups.get(service);
       return group === undefined ? [] : [group];
     });
+  // Several clusters fill their column. From the one before it, a single line branches to all of them.
+  const observerColumns = {
+    ...observers,
+    ...(clusters.length > 0 && { 'database-failover': databaseColumn - 1 }),
+  };
   return columns
     .map((services, index) => ({
       centred: find([
@@ -104,7 +109,9 @@ function arrange(nodes: readonly NamedNode[]): Column[] {
         ...(index === publicColumn ? unknown : []),
         ...(index === databaseColumn ? clusters : []),
       ]),
-      atBottom: find(Object.keys(observers).filter((service) => observers[service] === index)),
+      atBottom: find(
+        Object.entries(observerColumns).flatMap(([service, column]) => (column === index ? service : [])),
+      ),
     }))
     .filter((column) => allOf(column).length > 0);
 }

@@ -1,0 +1,34 @@
+# yaml-language-server: $schema=experiment.schema.json
+question: Can customers read current products when the database server of the accounts dies?
+about: >-
+  The primary that stores the accounts is killed. In the shared layout it stores everything, so nothing can be read at
+  the level strong until a replica is promoted. Gain of a cluster for each database: the products have a primary of their
+  own, and stay readable. Orders need the accounts, and wait in both layouts. Price: more servers and more memory.
+zh:
+  question: 账户所在的数据库服务器宕机时，顾客还能读到最新的商品吗？
+  about: 存放账户的主库被强制终止。在共享布局中它存放所有数据，因此在副本被提升之前，任何 strong 级别的读取都无法完成。每个数据库一个集群的收益：商品有自己的主库，仍然可以读取。订单需要账户，在两种布局中都要等待。代价：服务器更多，内存更多。
+shop: { stage: 10, values: { postgres: { synchronous: flush } } }
+load:
+  rate: 30
+  duration: 10s
+  warm-up: 3s
+  timeout: 1s
+  clients: 6
+  consistency: strong
+  scenario: { hot-sku: 4, order: 1 }
+variants:
+  shared: { shop: { values: { postgres: { layout: shared } } } }
+  separate: { shop: { values: { postgres: { layout: separate } } } }
+timeline:
+  - { at: 2s, for: 6s, kill: account-primary }
+figures:
+  - { figure: failure-rate, scenario: hot-sku, during: 2200ms-3s }
+  - { figure: outage, scenario: hot-sku }
+  - { figure: outage, scenario: order }
+  - processes
+  - memory
+expect:
+  - { figure: failure-rate, scenario: hot-sku, during: 2200ms-3s, variant: shared, min: 80% }
+  - { figure: failure-rate, scenario: hot-sku, during: 2200ms-3s, variant: separate, max: 5% }
+  - { figure: lost-orders, max: 0 }
+  - invariants: hold

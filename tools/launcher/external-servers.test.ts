@@ -36,8 +36,52 @@ test.each(['orders', '{database}'])('a service with the database %s gets their a
   });
 });
 
+const ownServer = 'postgres.external.databases.account.host=account.example';
+
+test.each([
+  // The port is inherited, but not the address of another cluster's replicas.
+  ['account', 'account.example:5000', undefined],
+  ['orders', 'haproxy.example:5000', 'haproxy.example:5001'],
+])('the database %s is a cluster of its own as soon as one has an address', async (name, address, reads) => {
+  const { values, notices } = await choose([ownServer]);
+  const environment = { TRISTATE_DATABASE_URL: `postgres://${name}@127.0.0.1:1/${name}` };
+  expect(new ExternalServers(values, passwords).redirect({ environment }).environment).toEqual({
+    TRISTATE_DATABASE_URL: `postgres://${name}@${address}/${name}?sslmode=disable`,
+    TRISTATE_DATABASE_PASSWORD_FILE: resolve('passwords', name),
+    TRISTATE_DATABASE_READ_ADDRESS: reads,
+    TRISTATE_DATABASE_CLUSTER: name,
+  });
+  expect(notices.join()).not.toContain('postgres.external.databases');
+});
+
+test('a process with several databases gets the servers of each, in place of the planned ones', async () => {
+  const { values } = await choose([
+    'services.coordinator.replicas=0,services.control-plane.replicas=0,postgres.orderShards=2',
+    'postgres.layout=separate,postgres.external.databases.orders_2.host=two.example',
+    'postgres.external.databases.orders_2.port=6432',
+  ]);
+  const environment = {
+    TRISTATE_DATABASE_URL: 'postgres://{database}@127.0.0.1:1/{database}',
+    TRISTATE_DATABASE_CONTEXTS: 'orders=orders_1,orders_2',
+    TRISTATE_DATABASE_SERVERS: '{}',
+  };
+  const redirected = new ExternalServers(values, passwords).redirect({ environment }).environment;
+  expect(JSON.parse(redirected.TRISTATE_DATABASE_SERVERS)).toEqual({
+    orders_1: {
+      cluster: 'orders-1',
+      url: 'postgres://orders_1@haproxy.example:5000/orders_1?sslmode=disable',
+      readAddress: 'haproxy.example:5001',
+    },
+    orders_2: { cluster: 'orders-2', url: 'postgres://orders_2@two.example:6432/orders_2?sslmode=disable' },
+  });
+});
+
 test.each([
   ['postgres.enabled=true', 'set it to false'],
+  [`postgres.enabled=true,postgres.external.host=,${ownServer}`, 'postgres.external.databases is set'],
+  [`postgres.external.host=,${ownServer}`, 'has no address: set postgres.external.databases.'],
+  ['postgres.external.databases.order.host=a.example', 'order names no database of this stage'],
+  ['postgres.layout=separate', 'all databases are at postgres.external.host'],
   ['postgres.external.host=', 'set postgres.external.host'],
   ['postgres.replicas=2,services.database-failover.replicas=1', 'its own failover'],
   ['redis.externalUrl=', 'master name'],

@@ -2,11 +2,17 @@ import { resolve } from 'node:path';
 import pg from 'pg';
 
 import { Failure } from '#client/failure.js';
+import { clusterOfDatabase } from '#contract/database/cluster-names.js';
 import { connectionOptions, parameters } from '#database/postgres/connection-options.js';
+import { clustersOf } from './plan.js';
 import type { ProcessPlan } from './process-supervisor.js';
-import type { Values } from './values/values.js';
+import { layoutOf } from './values/layout.js';
+import type { ExternalAddress, Values } from './values/values.js';
 
 const connectTimeoutMs = 5_000;
+
+/** The variables that name the shop's own clusters. */
+const ownClusterVariables = /^TRISTATE_DATABASE_(CLUSTER|SERVERS|MEMBERS)$/;
 
 /** The user's own PostgreSQL and Redis, for `up --external`. Variables name the files that are Secrets in a cluster. */
 export class ExternalServers {
@@ -29,8 +35,8 @@ export class ExternalServers {
 
   /** Logs in to each database. @throws Failure with the cause, and the statements that create a missing one */
   async checkDatabases(databases: readonly string[]): Promise<void> {
-    const { host, port } = this.values.postgres.external;
     for (const name of databases) {
+      const { host, port } = this.addressOf(name);
       const url = this.urlOf(name);
       const client = new pg.Client({
         ...connectionOptions(
@@ -56,23 +62,63 @@ export class ExternalServers {
   /** Replaces the addresses of the shop's own servers in the environment of a service. */
   redirect(plan: ProcessPlan): ProcessPlan {
     const { TRISTATE_DATABASE_URL: databaseUrl, TRISTATE_ORDER_PROTOCOL: takesOrders } = plan.environment;
+    const kept = Object.entries(plan.environment).filter(
+      ([name]) => !(this.hasDatabase && ownClusterVariables.test(name)),
+    );
     const environment = {
-      ...plan.environment,
+      ...Object.fromEntries(kept),
       ...this.pathOf('NODE_EXTRA_CA_CERTS'),
-      ...(this.hasDatabase && databaseUrl !== undefined && this.databaseSettings(databaseUrl)),
+      ...(this.hasDatabase &&
+        databaseUrl !== undefined &&
+        this.databaseSettings(databaseUrl, plan.environment['TRISTATE_DATABASE_CONTEXTS'])),
       ...(this.hasRedis && takesOrders !== undefined && this.redisSettings()),
     };
     return { ...plan, environment };
   }
 
-  private databaseSettings(ownUrl: string): Record<string, string> {
-    const { readHost, readPort } = this.values.postgres.external;
+  /**
+   * Whether databases have addresses of their own. Each one then counts as a cluster: equal addresses can lead to different
+   * servers, through a proxy.
+   */
+  private get hasSeveralClusters(): boolean {
+    return Object.keys(this.values.postgres.external.databases).length > 0;
+  }
+
+  /** @param contexts of a process with several databases: `account=account;orders=order_1,order_2` */
+  private databaseSettings(ownUrl: string, contexts: string | undefined): Record<string, string> {
     const name = ownUrl.slice(ownUrl.lastIndexOf('/') + 1);
+    const passwordFile = { TRISTATE_DATABASE_PASSWORD_FILE: this.passwordFileOf(name) };
+    if (contexts !== undefined && this.hasSeveralClusters) {
+      const names = contexts.split(/[;,]/).map((part) => part.replace(/^\w+=/, ''));
+      const servers = Object.fromEntries(names.map((one) => [one, this.serversOf(one)]));
+      return {
+        ...passwordFile,
+        TRISTATE_DATABASE_URL: this.urlOf(name, this.addressOf(names[0] ?? '')),
+        TRISTATE_DATABASE_SERVERS: JSON.stringify(servers),
+      };
+    }
+    const { cluster, url, readAddress } = this.serversOf(name);
     return {
-      TRISTATE_DATABASE_URL: this.urlOf(name),
-      TRISTATE_DATABASE_PASSWORD_FILE: this.passwordFileOf(name),
-      ...(readHost !== '' && { TRISTATE_DATABASE_READ_ADDRESS: `${readHost}:${readPort}` }),
+      ...passwordFile,
+      TRISTATE_DATABASE_URL: url,
+      ...(readAddress !== undefined && { TRISTATE_DATABASE_READ_ADDRESS: readAddress }),
+      ...(this.hasSeveralClusters && { TRISTATE_DATABASE_CLUSTER: cluster }),
     };
+  }
+
+  private serversOf(database: string): { cluster: string; url: string; readAddress: string | undefined } {
+    const { readHost, readPort } = this.addressOf(database);
+    return {
+      cluster: clusterOfDatabase(database),
+      url: this.urlOf(database),
+      readAddress: readHost === '' ? undefined : `${readHost}:${readPort}`,
+    };
+  }
+
+  /** A database with an entry does not inherit `readHost`, whose replicas belong to another cluster. */
+  private addressOf(database: string): Required<ExternalAddress> {
+    const { host, port, readHost, readPort, databases } = this.values.postgres.external;
+    return { port, readPort, readHost: '', ...(databases[database] ?? { host, readHost }) };
   }
 
   private redisSettings(): Record<string, string> {
@@ -84,8 +130,8 @@ export class ExternalServers {
     };
   }
 
-  private urlOf(database: string): string {
-    const { host, port, tls } = this.values.postgres.external;
+  private urlOf(database: string, { host, port } = this.addressOf(database)): string {
+    const { tls } = this.values.postgres.external;
     return `postgres://${database}@${host}:${port}/${database}?${parameters.sslMode}=${tls.mode}`;
   }
 
@@ -104,16 +150,36 @@ export class ExternalServers {
     const { postgres, redis } = this.values;
     if (postgres.enabled && postgres.external.host !== '')
       return 'postgres.external.host is set, but postgres.enabled is true: set it to false';
+    if (postgres.enabled && this.hasSeveralClusters)
+      return 'postgres.external.databases is set, but postgres.enabled is true: set it to false';
     if (redis.sentinels.length > 0 && !this.hasRedis)
       return 'redis.sentinels is set: set redis.externalUrl to their master name, such as redis://mymaster';
     if (!this.hasDatabase && !this.hasRedis) return 'set postgres.external.host or redis.externalUrl';
     if (postgres.networkFaults) return 'network faults need servers of the shop itself';
     if (!this.hasDatabase) return undefined;
-    if (postgres.external.host === '') return 'postgres.enabled is false: set postgres.external.host';
+    const missing = this.findMissingAddress();
+    if (missing !== undefined) return missing;
     if (postgres.replicas > 0)
       return 'your PostgreSQL has its own failover: set postgres.replicas and services.database-failover.replicas to 0';
     if ((this.environment['TRISTATE_DATABASE_PASSWORD_FILE'] ?? '') === '')
       return "set TRISTATE_DATABASE_PASSWORD_FILE to the file with the roles' password; {database} in its path stands for each role";
+    return undefined;
+  }
+
+  /** _clusters.tpl has the same checks for the chart. */
+  private findMissingAddress(): string | undefined {
+    const { host, databases } = this.values.postgres.external;
+    const names = clustersOf(this.values).flatMap((cluster) => cluster.databases);
+    const unknown = Object.keys(databases).find((name) => !names.includes(name));
+    if (unknown !== undefined)
+      return `postgres.external.databases.${unknown} names no database of this stage: choose from ${names.join(', ')}`;
+    if (host === '' && !this.hasSeveralClusters)
+      return 'postgres.enabled is false: set postgres.external.host, or postgres.external.databases to an address for each database';
+    const withoutAddress = names.find((name) => this.addressOf(name).host === '');
+    if (withoutAddress !== undefined)
+      return `the database ${withoutAddress} has no address: set postgres.external.databases.${withoutAddress}.host, or postgres.external.host for all databases without one`;
+    if (layoutOf(this.values) === 'separate' && !this.hasSeveralClusters)
+      return 'postgres.layout is separate, but all databases are at postgres.external.host: set postgres.external.databases to their addresses, or postgres.layout to shared';
     return undefined;
   }
 }

@@ -51,6 +51,8 @@ export interface Values {
       readonly port: number;
       readonly readHost: string;
       readonly readPort: number;
+      /** The databases that have servers of their own, by name. The others are at `host`. */
+      readonly databases: Readonly<Record<string, ExternalAddress>>;
       readonly tls: { readonly mode: string };
     };
     readonly split: boolean;
@@ -108,6 +110,14 @@ export interface Values {
   readonly console: { readonly enabled: boolean };
   readonly log: { readonly level: string };
   readonly node: { readonly maxOldSpaceMb: number; readonly maxSemiSpaceMb: number };
+}
+
+/** The ports default to those of `postgres.external`. */
+export interface ExternalAddress {
+  readonly host: string;
+  readonly port?: number;
+  readonly readHost?: string;
+  readonly readPort?: number;
 }
 
 export interface ServiceValues extends Declaration {

@@ -33,7 +33,7 @@ function needsDatabase(service: ServiceName): Obstacle {
 
 /** Values that name the user's own PostgreSQL and Redis. */
 export const externalValues =
-  /^(postgres\.(enabled|external\.(host|port|readHost|readPort|tls\.mode))|redis\.(externalUrl|sentinels))$/;
+  /^(postgres\.(enabled|external\.(host|port|readHost|readPort|databases(\..+)?|tls\.mode))|redis\.(externalUrl|sentinels))$/;
 
 /** The values that the launcher knows. Any other value is reported, so that a new one cannot be ignored silently. */
 const localValues: readonly (readonly [RegExp, Obstacle])[] = [

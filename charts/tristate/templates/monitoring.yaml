@@ -43,11 +43,15 @@ spec:
             summary: More than 5 % of the requests to {{ "{{ $labels.service }}" }} fail.
         {{- if include "tristate.isReplicated" . }}
         - alert: ShopHasNoPrimary
-          expr: sum by (service, process) (database_primary{ {{- $shop -}} }) == 0
+          # A process can use several clusters. The name of a member begins with that of its servers.
+          expr: |
+            sum by (service, process, servers) (
+              label_replace(database_primary{ {{- $shop -}} }, "servers", "$1", "member", "(.+)-[0-9]+")
+            ) == 0
           for: 1m
           labels: { severity: critical }
           annotations:
-            summary: "{{ "{{ $labels.process }}" }} finds no PostgreSQL server that accepts writes."
+            summary: "{{ "{{ $labels.process }}" }} finds no server of {{ "{{ $labels.servers }}" }} that accepts writes."
         - alert: ShopReplicaLags
           expr: max by (member) (database_replica_lag_seconds{ {{- $shop -}} }) > {{ div .Values.postgres.maxReplicaLagMs 1000 }}
           for: 5m

@@ -1,12 +1,16 @@
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { describe, expect, it } from '@jest/globals';
+import { afterAll, describe, expect, it } from '@jest/globals';
+import { serverName } from '#contract/database/cluster-names.js';
 import type { Declarations } from '#contract/declarations.js';
 import { planShop, portsNeeded, type ShopPlan } from '#launcher/plan.js';
 import { planServer } from '#launcher/postgres/server.js';
 import { planService } from '#launcher/services.js';
+import { openStateFolder } from '#launcher/state-folder.js';
 import { storeUrls } from '#launcher/store.js';
-import { defaultStage, readValues, type Values } from '#launcher/topology.js';
+import { defaultStage, mergeValues, readValues, type Values } from '#launcher/topology.js';
+import { mappingOf, type Mapping } from '#launcher/values/mapping.js';
 import { declarations } from '#service-kit/config/environment-values.js';
 import { parse } from 'yaml';
 import { workloadsOf } from './pods.js';
@@ -49,21 +53,37 @@ interface Stage {
   readonly objects: readonly KubernetesObject[];
 }
 
-function readStage(stage: number, overlay: string | undefined): Stage {
-  const values = readValues(chartFolder, stage);
+/** @param changes values by their path */
+function readStage(stage: number, overlay: string | undefined, changes: Mapping = {}): Stage {
+  const values = Object.entries(changes).reduce<Mapping>(
+    (merged, [key, value]) => mergeValues(merged, mappingOf(key, value)),
+    { ...readValues(chartFolder, stage) },
+  ) as unknown as Values;
+  const sets = Object.entries(changes).map(([key, value]) => `${key}=${JSON.stringify(value)}`);
   const others = Array.from({ length: portsNeeded(values) }, (_, index) => 20_000 + index);
   return {
     values,
     plan: planShop(values, { frontDoor: 8080, others }),
-    objects: objectsOf(render(overlay)),
+    objects: objectsOf(render(overlay, ...sets)),
   };
 }
+
+/** The launcher creates the files of the passwords in it. */
+const state = openStateFolder(mkdtempSync(path.join(tmpdir(), 'tristate-topology-')));
+afterAll(() => rmSync(state.path, { recursive: true }));
 
 const theDefault = readStage(defaultStage, undefined);
 const { objects, values, plan } = theDefault;
 
 /** Of no pod or container, or of no local process. The image itself sets the path and the options of glibc. */
-const localOnly = ['PATH', 'HOME', 'GLIBC_TUNABLES', 'TRISTATE_STATE_ID', 'TRISTATE_PASSWORD_COST'];
+const localOnly = [
+  'PATH',
+  'HOME',
+  'GLIBC_TUNABLES',
+  'TRISTATE_CODE_CACHE',
+  'TRISTATE_STATE_ID',
+  'TRISTATE_PASSWORD_COST',
+];
 const podOnly = [
   // A store on one machine listens on loopback, and needs no login.
   'TRISTATE_STORE_PASSWORD_FILE',
@@ -80,7 +100,7 @@ function comparable(service: string, environment: Readonly<Record<string, string
     .filter(([name]) => ![...localOnly, ...podOnly, 'TRISTATE_SERVICES'].includes(name))
     .map(([name, value]): [string, string] => [
       name,
-      places.includes(name) ? 'PLACE' : withoutAddresses(value),
+      places.includes(name) ? 'PLACE' : withoutAddresses(inOrder(name, value)),
     ])
     .sort(([left], [right]) => left.localeCompare(right));
   const declared = declarations.parse(environment['TRISTATE_SERVICES']);
@@ -92,6 +112,15 @@ function comparable(service: string, environment: Readonly<Record<string, string
  * instance does not restart all pods.
  */
 const reportedInstances = /((?:order|inventory|account|search)=ADDRESS)(?:,ADDRESS)+/g;
+
+/** Sorts the lists of clusters, whose order has no meaning. */
+function inOrder(name: string, value: string): string {
+  if (name.endsWith('_MEMBERS')) return value.split(',').sort().join(',');
+  if (name !== 'TRISTATE_DATABASE_SERVERS') return value;
+  return Object.entries(JSON.parse(value) as Record<string, object>)
+    .map(([database, servers]) => `${database}: ${Object.entries(servers).sort().join(' ')}`)
+    .join(';');
+}
 
 /** Addresses become ADDRESS, so that only their number and their service are compared. */
 function withoutAddresses(value: string): string {
@@ -115,15 +144,7 @@ function withoutAddresses(value: string): string {
 
 function localProcesses({ values, plan }: Stage): Process[] {
   const context = {
-    state: {
-      path: '/s',
-      id: 'id',
-      secretsFolder: '/s',
-      logsFolder: '/s',
-      runsFolder: '/s',
-      adminTokenPath: '/s',
-      clusterRecordPath: '/s',
-    },
+    state,
     values,
     services: plan.services,
     url: 'http://localhost:8080',
@@ -133,33 +154,9 @@ function localProcesses({ values, plan }: Stage): Process[] {
     nodeOptions: undefined,
     consoleUrl: undefined,
   };
-  return plan.services.map((service) => {
-    const withoutDatabase = { ...service, database: undefined, databaseRole: undefined, contexts: undefined };
-    const { environment } = planService(withoutDatabase, context);
-    return comparable(service.service, { ...environment, ...databaseOf(service, { values, plan }) });
-  });
-}
-
-/** Database settings that the launcher adds, without creating the files of passwords. */
-function databaseOf(
-  { database, databaseRole, contexts, databasePoolSize }: ShopPlan['services'][number],
-  { values, plan }: Pick<Stage, 'values' | 'plan'>,
-): Record<string, string> {
-  if (database === undefined && contexts === undefined) return {};
-  const [role, name] = contexts === undefined ? [databaseRole, database] : ['{database}', '{database}'];
-  return {
-    TRISTATE_DATABASE_URL: `postgres://${role}@127.0.0.1:5432/${name}`,
-    TRISTATE_DATABASE_PASSWORD_FILE: 'PLACE',
-    ...(contexts !== undefined && {
-      TRISTATE_DATABASE_CONTEXTS: Object.entries(contexts)
-        .map(([context, names]) => `${context}=${names.join(',')}`)
-        .sort()
-        .join(';'),
-    }),
-    TRISTATE_DATABASE_POOL_SIZE: String(databasePoolSize),
-    TRISTATE_DATABASE_MEMBERS: plan.members.map(({ name, port }) => `${name}=127.0.0.1:${port}`).join(','),
-    TRISTATE_DATABASE_MAX_REPLICA_LAG_MS: String(values.postgres.maxReplicaLagMs),
-  };
+  return plan.services.map((service) =>
+    comparable(service.service, planService(service, context).environment),
+  );
 }
 
 function chartProcesses({ values, objects }: Stage): Process[] {
@@ -191,9 +188,9 @@ function sorted(processes: readonly Process[]): Process[] {
 }
 
 /** Files beside the script of the database servers. */
-function listedDatabases({ objects }: Stage): string[] | undefined {
+function listedDatabases({ objects }: Stage, servers = 'postgres'): string[] | undefined {
   const files = objects.find(
-    ({ kind, metadata }) => kind === 'ConfigMap' && metadata.name === 'tristate-postgres',
+    ({ kind, metadata }) => kind === 'ConfigMap' && metadata.name === `tristate-${servers}`,
   );
   return files?.data?.['databases']?.split(' ');
 }
@@ -290,6 +287,34 @@ describe('the topology with a database for each context', () => {
     });
     const secret = stage.objects.find(({ metadata }) => metadata.name === 'tristate-database');
     expect(Object.keys(secret?.data ?? {})).toEqual(expect.arrayContaining(passwords));
+  });
+});
+
+const replicated = { 'postgres.layout': 'separate' };
+const withoutReplicas = { ...replicated, 'postgres.replicas': 0, 'services.database-failover.replicas': 0 };
+
+describe.each([
+  ['stage 8', 8, 'stages/08-database-split.yaml', replicated],
+  ['stage 9 without replicas', 9, 'stages/09-application-split.yaml', withoutReplicas],
+  ['stage 10', 10, undefined, replicated],
+])('the topology with a cluster for each database at %s', (_, number, overlay, changes) => {
+  const stage = readStage(number, overlay, changes);
+
+  it('is the same in the chart and on one machine', () => {
+    expect(sorted(chartProcesses(stage))).toEqual(sorted(localProcesses(stage)));
+  });
+
+  it('has the same clusters, servers and databases in both', () => {
+    const inChart = workloadsOf(stage.objects)
+      .filter(({ component }) => component.endsWith('postgres'))
+      .map(({ component, replicas }) => [component, replicas, listedDatabases(stage, component)]);
+    const local = stage.plan.clusters.map(({ name, members, databases }) => [
+      serverName(name),
+      Math.max(members.length, 1),
+      databases,
+    ]);
+    expect(local).toHaveLength(4);
+    expect(inChart.sort()).toEqual(local.sort());
   });
 });
 

@@ -14,6 +14,8 @@ const stopMs = 10_000;
 
 interface PatroniOptions {
   readonly name: string;
+  /** Name of the cluster in the store. Default: that of deploy/engines/patroni.yaml. */
+  readonly scope?: string;
   /** Other users must be able to enter it. */
   readonly folder: string;
   /** HOST:PORT of each member of the store. */
@@ -125,12 +127,13 @@ export class PatroniForTest {
   }
 
   private configuration(): Mapping {
-    const { name, store, storePassword, ports, settings = {} } = this.options;
+    const { name, scope, store, storePassword, ports, settings = {} } = this.options;
     const { folder } = this.agent;
     const rest = `127.0.0.1:${ports.rest}`;
     const postgres = `127.0.0.1:${ports.postgres}`;
     return {
       name,
+      ...(scope !== undefined && { scope }),
       restapi: { listen: rest, connect_address: rest },
       etcd3: {
         hosts: store,

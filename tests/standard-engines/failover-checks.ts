@@ -10,6 +10,7 @@ import { waitUntil } from '../e2e/wait-until.js';
 import type { PatroniForTest } from '../integration/patroni-for-test.js';
 import { BusyCustomers } from './busy-customers.js';
 import type { CommandLineShop } from './command-line-shop.js';
+import type { PatroniCluster } from './patroni-cluster.js';
 import { ask } from './sentinel-redis.js';
 import type { StandardEngines } from './standard-engines.js';
 
@@ -30,7 +31,51 @@ export class FailoverChecks {
     private readonly shop: CommandLineShop,
   ) {}
 
+  /** The first check starts the shop. */
   all(): [Check, ...Check[]] {
+    return this.engines.clusters.length > 1 ? this.ofTwoClusters() : this.ofOneCluster();
+  }
+
+  private ofTwoClusters(): [Check, ...Check[]] {
+    const { patroni, ofParticipants } = this.engines;
+    return [
+      ['two clusters: the shop starts with an address for each database', () => this.start()],
+      [
+        'two clusters: the leader of account and inventory is killed, and orders stay readable',
+        () => this.killLeaders([ofParticipants], '/api/orders'),
+      ],
+      [
+        'two clusters: the leader of orders and coordinator is killed, and products stay readable',
+        () => this.killLeaders([patroni], '/api/products'),
+      ],
+      ['two clusters: both leaders are killed at once', () => this.killLeaders([patroni, ofParticipants])],
+    ];
+  }
+
+  /** @param survivingPath is read at the level `strong` while these clusters have no leader */
+  private async killLeaders(clusters: readonly PatroniCluster[], survivingPath?: string): Promise<string> {
+    const { customer } = await this.openQuietCustomer();
+    const token = await customer.bearerToken();
+    return this.underLoad(async () => {
+      const former = await Promise.all(
+        clusters.map(async (cluster) => ({ cluster, leader: await cluster.settle() })),
+      );
+      for (const { leader } of former) leader.kill();
+      if (survivingPath !== undefined) {
+        const read = { method: 'GET', path: survivingPath, token, headers: { 'x-consistency': 'strong' } };
+        const { status, headers } = await this.shop.frontDoor.send(read);
+        assert.equal(status, 200);
+        assert.match(headers.get('x-read-from') ?? '', /^(orders|inventory)-postgres$/);
+      }
+      for (const { cluster, leader } of former) {
+        await cluster.findLeader(leader);
+        leader.start();
+      }
+      for (const cluster of clusters) await cluster.settle();
+    });
+  }
+
+  private ofOneCluster(): [Check, ...Check[]] {
     const { patroni } = this.engines;
     const kill: LeaderFault = (leader) => leader.kill();
     const restart: LeaderFault = (leader) => leader.start();
@@ -224,9 +269,10 @@ export class FailoverChecks {
     const { customer, sku } = await this.openQuietCustomer();
     await this.readCached(sku);
     const token = await customer.bearerToken();
+    const replica = this.engines.clusters.length > 1 ? 'orders-replica' : 'replica';
     await waitUntil('a read from a replica', deadlineMs, async () => {
       const call = { method: 'GET', path: '/api/orders', token, headers: { 'x-consistency': 'monotonic' } };
-      return (await this.shop.frontDoor.send(call)).headers.get('x-read-from') === 'replica' || undefined;
+      return (await this.shop.frontDoor.send(call)).headers.get('x-read-from') === replica || undefined;
     });
     assert.deepEqual(
       (await this.shop.processes()).map(({ pid }) => pid),

@@ -15,7 +15,7 @@ export async function main(args: readonly string[]): Promise<void> {
     )
     .argument('[pattern]', 'run only the checks whose name matches, after the start of the shop')
     .option('--keep', 'keep the engines until Ctrl-C for a shop of your own, instead of any check')
-    .addHelpText('after', '\nIt takes about 6 minutes, and installs the programs that are missing.')
+    .addHelpText('after', '\nIt takes about 9 minutes, and installs the programs that are missing.')
     .exitOverride()
     .action((pattern: string | undefined, { keep }: { keep?: true }) =>
       keep ? keepEngines() : check(pattern ?? ''),
@@ -24,20 +24,27 @@ export async function main(args: readonly string[]): Promise<void> {
 }
 
 async function check(pattern: string): Promise<void> {
-  const engines = new StandardEngines();
-  const shop = new CommandLineShop();
   const steps = new Steps();
+  for (const hasTwoClusters of [false, true])
+    if (!steps.hasFailed)
+      await checkOn(new StandardEngines({ hasTwoClusters }), new RegExp(pattern, 'i'), steps);
+  steps.printCount();
+}
+
+/** Starts the engines and a shop only if the pattern selects one of their checks. */
+async function checkOn(engines: StandardEngines, pattern: RegExp, steps: Steps): Promise<void> {
+  const shop = new CommandLineShop();
   const [start, ...others] = new FailoverChecks(engines, shop).all();
-  const chosen = others.filter(([name]) => new RegExp(pattern, 'i').test(name));
+  const chosen = others.filter(([name]) => pattern.test(name));
+  const selected = chosen.length > 0 || pattern.test(start[0]) ? [start, ...chosen] : [];
   let hasPassed = false;
   const runChecks = async (): Promise<void> => {
-    await engines.start();
-    for (const [name, work] of [start, ...chosen]) {
+    if (selected.length > 0) await engines.start();
+    for (const [name, work] of selected) {
       await steps.run(name, work);
       // A failed check leaves a broken engine.
       if (steps.hasFailed) break;
     }
-    steps.printCount();
     hasPassed = !steps.hasFailed;
   };
   await stopAfter(runChecks, async () => {

@@ -22,8 +22,12 @@ export class PatroniCluster {
   replicasPort = 0;
   private readonly haproxy: EngineProcess;
 
-  constructor(private readonly folder: string) {
-    this.haproxy = new EngineProcess('haproxy', folder, 'haproxy');
+  /** @param name of the cluster, with which the names of its programs begin */
+  constructor(
+    private readonly folder: string,
+    private readonly name: string,
+  ) {
+    this.haproxy = new EngineProcess('haproxy', folder, `${name}-haproxy`);
   }
 
   async start(etcdUrls: readonly string[]): Promise<void> {
@@ -39,7 +43,8 @@ export class PatroniCluster {
       variables[`POSTGRES_${number}`] = `127.0.0.1:${postgres}`;
       variables[`PATRONI_PORT_${number}`] = String(rest);
       return new PatroniForTest({
-        name: `postgres-${number}`,
+        name: `${this.name}-${number}`,
+        scope: this.name,
         folder: this.folder,
         store,
         ports: { postgres, rest },

@@ -6,20 +6,34 @@ import { stringify } from 'yaml';
 import { newProgress } from '#bootstrap/progress.mjs';
 import { engineParts, ensureSystemParts } from '#bootstrap/system-parts.mjs';
 import { Failure } from '#client/failure.js';
+import type { ExternalAddress } from '#launcher/values/values.js';
 import { StoreServers } from '../../bench/store/store-servers.js';
 import { PatroniCluster } from './patroni-cluster.js';
 import { SentinelRedis } from './sentinel-redis.js';
 
-const roles = ['account', 'inventory', 'orders', 'coordinator'];
+const host = '127.0.0.1';
+/** With two Patroni clusters, the participants have the second one, and an address of their own in the values. */
+const participants = ['account', 'inventory'];
+const roles = [...participants, 'orders', 'coordinator'];
 
 /** etcd, Patroni with HAProxy, and Redis with Sentinel on this machine, set up as docs/standard-engines.md says. */
 export class StandardEngines {
   /** Has the log of each program. */
   readonly folder = mkdtempSync(path.join(tmpdir(), 'tristate-engines-'));
   readonly etcd = new StoreServers('etcd');
-  readonly patroni = new PatroniCluster(this.folder);
+  readonly patroni = new PatroniCluster(this.folder, 'postgres');
+  /** Has the databases of account and inventory. It is `patroni` itself unless there are two clusters. */
+  readonly ofParticipants: PatroniCluster;
   readonly redis = new SentinelRedis(this.folder);
   private readonly addressesFile = path.join(this.folder, 'addresses.yaml');
+
+  constructor({ hasTwoClusters = false } = {}) {
+    this.ofParticipants = hasTwoClusters ? new PatroniCluster(this.folder, 'participants') : this.patroni;
+  }
+
+  get clusters(): PatroniCluster[] {
+    return [...new Set([this.patroni, this.ofParticipants])];
+  }
 
   /** The options of `tristate up` for a shop on these engines. */
   get upOptions(): string[] {
@@ -44,18 +58,20 @@ export class StandardEngines {
     chmodSync(this.folder, 0o755);
     await this.etcd.start();
     await this.redis.start();
-    await this.patroni.start(this.etcd.urls);
-    const leader = await this.patroni.findLeader();
+    for (const cluster of this.clusters) await cluster.start(this.etcd.urls);
     for (const role of roles) {
+      const leader = await (participants.includes(role) ? this.ofParticipants : this.patroni).findLeader();
       const password = randomBytes(16).toString('hex');
       writeFileSync(path.join(this.folder, `${role}.password`), password, { mode: 0o600 });
       await leader.query(`CREATE ROLE ${role} LOGIN PASSWORD '${password}'`);
       await leader.query(`CREATE DATABASE ${role} OWNER ${role}`);
     }
-    const host = '127.0.0.1';
-    const { primaryPort: port, replicasPort: readPort } = this.patroni;
+    const withOwnAddress = this.ofParticipants === this.patroni ? [] : participants;
+    const databases = Object.fromEntries(
+      withOwnAddress.map((name) => [name, addressOf(this.ofParticipants)]),
+    );
     const addresses = {
-      postgres: { external: { host, port, readHost: host, readPort } },
+      postgres: { external: { ...addressOf(this.patroni), databases } },
       redis: { sentinels: this.redis.sentinels.map((sentinel) => `${host}:${sentinel.port}`) },
       store: { external: this.etcd.urls.join(',') },
     };
@@ -64,11 +80,16 @@ export class StandardEngines {
 
   async stop({ keepsLogs = false } = {}): Promise<void> {
     this.redis.stop();
-    await this.patroni.stop();
+    await Promise.all(this.clusters.map((cluster) => cluster.stop()));
     this.etcd.stop();
-    const folders = keepsLogs ? this.patroni.members.map(({ agent }) => agent.folder) : [this.folder];
+    const members = this.clusters.flatMap((cluster) => cluster.members);
+    const folders = keepsLogs ? members.map(({ agent }) => agent.folder) : [this.folder];
     for (const folder of folders) rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
   }
+}
+
+function addressOf({ primaryPort, replicasPort }: PatroniCluster): ExternalAddress {
+  return { host, port: primaryPort, readHost: host, readPort: replicasPort };
 }
 
 /** Runs `work`, and then `stop`, which Ctrl-C and SIGTERM also cause. */

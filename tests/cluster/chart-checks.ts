@@ -8,6 +8,7 @@ import { waitUntil } from '../e2e/wait-until.js';
 import { scaleUpAndDown } from './autoscaling-check.js';
 import { helm, kubectl, namespace, run, tristate } from './commands.js';
 import { buildFormerRelease, formerRelease } from './former-release.js';
+import { layoutChecks } from './layout-checks.js';
 import { loadChecks } from './load-checks.js';
 import { useOperatorDatabase } from './operator-database.js';
 import { allReady, describePods, ofShop, pods, replaced } from './pods.js';
@@ -67,6 +68,11 @@ export class ChartChecks {
       ['all invariants hold', () => tristate('verify').then(() => undefined)],
       ['only volumes remain of a removed release', () => this.uninstall()],
       ['an order of stage 4 is carried to stages 8 and 10', () => this.evolve(), { installation: false }],
+      ...layoutChecks({
+        install: (...options) => this.uninstall().then(() => this.installRelease(chartFolder, ...options)),
+        upgrade: (...options) => upgrade(chartFolder, ...options),
+        underLoad: (work) => this.underLoad(work, maxFailed.crash),
+      }).map(([name, check]): Check => [name, check, { installation: false }]),
       ['an autoscaler adds and removes instances', () => this.autoscale(), { installation: false }],
       [
         `orders of ${formerRelease} survive the upgrade`,

@@ -17,10 +17,12 @@ export async function main(args: readonly string[]): Promise<void> {
     )
     .argument('[pattern]', 'run only the checks whose name matches, after the installation if they need it')
     .option('--context <name>', 'context of kubectl, whose nodes have the image tristate:0.3.0')
+    .option('--list', 'print the names of the checks that would run, and start nothing')
     .option('--keep', 'keep the new cluster until Ctrl-C, instead of any check')
     .addHelpText(
       'after',
-      `\nIt takes about 40 minutes. Without a context, it starts a cluster of two nodes, and removes it afterwards. This needs root on Debian, and
+      `\nAll checks take about 40 minutes. A pattern such as "layout" runs a part of them alone.
+Without a context, it starts a cluster of two nodes, and removes it afterwards. This needs root on Debian, and
 installs what is missing from Debian and conda-forge.`,
     )
     .exitOverride()
@@ -31,16 +33,24 @@ installs what is missing from Debian and conda-forge.`,
 interface Options {
   readonly context?: string;
   readonly keep?: boolean;
+  readonly list?: boolean;
 }
 
-async function testCluster(pattern = '', { context, keep = false }: Options): Promise<void> {
+async function testCluster(pattern = '', { context, keep = false, list = false }: Options): Promise<void> {
+  const checks = new ChartChecks(context === undefined);
+  const [install, ...others] = checks.all();
+  const chosen = others.filter(([name]) => new RegExp(pattern, 'i').test(name));
+  const needsInstallation =
+    chosen.length === 0 || chosen.some(([, , needs]) => needs?.installation !== false);
+  const selected = needsInstallation ? [install, ...chosen] : chosen;
+  if (list) {
+    process.stdout.write(selected.map(([name]) => `${name}\n`).join(''));
+    return;
+  }
   const folder = path.join(engineFolder, context === undefined ? 'cluster' : 'context');
   // A killed run has left its files.
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true, mode: 0o700 });
-  const checks = new ChartChecks(context === undefined);
-  const [install, ...others] = checks.all();
-  const chosen = others.filter(([name]) => new RegExp(pattern, 'i').test(name));
   const withRelease = !keep && chosen.some(([, , needs]) => needs?.release === true);
   const cluster =
     context === undefined ? await startCluster(folder, withRelease) : existingCluster(folder, context);
@@ -56,11 +66,8 @@ async function testCluster(pattern = '', { context, keep = false }: Options): Pr
     }
     const steps = new Steps();
     steps.containers = checks;
-    const needsInstallation =
-      chosen.length === 0 || chosen.some(([, , needs]) => needs?.installation !== false);
     await checks.createNamespace();
-    for (const [name, check] of needsInstallation ? [install, ...chosen] : chosen)
-      await steps.run(name, check);
+    for (const [name, check] of selected) await steps.run(name, check);
     await checks.remove();
     steps.printCount();
   } finally {

@@ -55,7 +55,8 @@ const outcomeSchema = z.object({
   status: z.union([z.string(), z.number()]).optional(),
   code: z.string().optional(),
   detail: z.string().optional(),
-  totalMinor: z.number().optional(),
+  // An order has no total while its prices cannot be read.
+  totalMinor: z.number().nullish(),
   amountMinor: z.number().optional(),
   transfer: z.object({ id: z.string(), amountMinor: z.number() }).optional(),
   // A rejection contains the rejected order.

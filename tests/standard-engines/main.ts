@@ -15,7 +15,7 @@ export async function main(args: readonly string[]): Promise<void> {
     )
     .argument('[pattern]', 'run only the checks whose name matches, after the start of the shop')
     .option('--keep', 'keep the engines until Ctrl-C for a shop of your own, instead of any check')
-    .addHelpText('after', '\nIt takes about 9 minutes, and installs the programs that are missing.')
+    .addHelpText('after', '\nIt takes about 8 minutes, and installs the programs that are missing.')
     .exitOverride()
     .action((pattern: string | undefined, { keep }: { keep?: true }) =>
       keep ? keepEngines() : check(pattern ?? ''),

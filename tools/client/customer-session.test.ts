@@ -53,6 +53,13 @@ afterEach(async () => {
 describe('a customer', () => {
   const order = { items: [{ sku: 'MUG', quantity: 1 }] };
 
+  it('waits for a pending order that has no total yet', async () => {
+    replies = [{ status: 202, body: { id: 'an-order', status: 'PENDING', totalMinor: null } }, confirmed];
+    const customer = await CustomerSession.open(frontDoor);
+    const placed = await customer.placeOrder(order, { wait: true });
+    expect(placed).toMatchObject({ outcome: 'CONFIRMED', id: 'an-order', totalMinor: 100 });
+  });
+
   it('repeats an order under one key until the outcome is known', async () => {
     const gateway = { status: 504, body: {} };
     const overloaded = {

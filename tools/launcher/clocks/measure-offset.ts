@@ -6,7 +6,6 @@ import type { StateFolder } from '../state-folder.js';
 /** A slower reading says too little about the clock. */
 const maxReadingMs = 300;
 const timeoutMs = 1_000;
-const precisionMs = 100;
 
 type Process = Pick<RunningProcess, 'kind' | 'port'>;
 
@@ -45,6 +44,9 @@ async function compare(read: () => Promise<number | undefined>): Promise<number 
   const clockMs = await read();
   const tookMs = Date.now() - sentAtMs;
   if (clockMs === undefined || tookMs > maxReadingMs) return undefined;
+  const offsetMs = clockMs - sentAtMs - tookMs / 2;
   // Adding 0 turns -0 into 0.
-  return Math.round((clockMs - sentAtMs - tookMs / 2) / precisionMs) * precisionMs + 0;
+  const roundedTo = (stepMs: number): number => Math.round(offsetMs / stepMs) * stepMs + 0;
+  // The reading is no more precise than the time that it took.
+  return Math.abs(roundedTo(1_000) - offsetMs) <= tookMs / 2 + 2 ? roundedTo(1_000) : roundedTo(100);
 }

@@ -74,6 +74,20 @@ describe('TcpProxy', () => {
     expect(proxy.status()).toEqual({ name: 'clients->postgres-1', state: 'open', leftMs: null });
   });
 
+  test('holds the bytes of a link until the last fault that breaks it has ended', async () => {
+    const socket = await open();
+    const cut = { process: 'postgres-1', from: ['nginx'], delayMs: undefined, hasActed: false };
+    const elsewhere = { ...cut, from: ['order-1'] };
+    proxy.disturb([{ ...cut }, cut, elsewhere]);
+    proxy.disturb([cut, elsewhere]);
+    socket.write('held');
+    const answered = answer(socket);
+    expect(await Promise.race([answered, reachesNobody()])).toBe('nothing');
+    proxy.disturb([elsewhere]);
+    expect(await answered).toBe('held');
+    expect([cut.hasActed, elsewhere.hasActed]).toEqual([true, false]);
+  });
+
   test('resets connections and refuses new ones in the state refused', async () => {
     const socket = await open();
     // The connection ends with an error, which would reject once().

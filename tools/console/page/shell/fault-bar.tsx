@@ -17,9 +17,10 @@ export function FaultBar() {
     <aside class="fault-bar" aria-label={t.title}>
       <strong>{t.title}</strong>
       <ul>
-        {faults.value.map(({ id, what, where, leftMs }) => (
+        {faults.value.map(({ id, what, where, from, leftMs }) => (
           <li key={id}>
-            <code>{what}</code> {where}{' '}
+            <code>{from === undefined ? what : 'cut'}</code> {where}
+            {from !== undefined && ` ↔ ${from.join(', ')}`}{' '}
             {leftMs !== undefined && <span class="muted">{t.left(duration(leftMs))}</span>}
           </li>
         ))}

@@ -74,7 +74,11 @@ export function NodeButton({ node, box, isActive }: NodeButtonProps) {
     >
       <b>{name}</b>
       <span>{isNew ? texts().newRoles[role] : text}</span>
-      {side !== undefined && <i class="side">{networkTexts().side(side)}</i>}
+      {side !== undefined && (
+        <i class="side" role="img" aria-label={networkTexts().side(side)} title={networkTexts().side(side)}>
+          {side}
+        </i>
+      )}
       {node.machine && state !== 'down' && <MachineGauge machine={node.machine} />}
     </button>
   );

@@ -1,13 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
-const LIBRARY_FOLDERS = [
-  '/usr/lib',
-  '/usr/lib64',
-  '/usr/local/lib',
-  '/opt/homebrew/lib',
-  '/home/linuxbrew/.linuxbrew/lib',
-];
+const LIBRARY_FOLDERS = ['/usr/lib', '/usr/lib64', '/usr/local/lib', '/opt/homebrew/lib'];
 /** Node has several threads, which the variant MT supports. macOS has one variant. */
 const FILE = process.platform === 'darwin' ? 'libfaketime.1.dylib' : 'libfaketimeMT.so.1';
 

@@ -77,12 +77,14 @@ export async function inspectShop(state: StateFolder, record: RunRecord): Promis
   };
 }
 
-function isCoordinator({ name, kind }: ProcessStatus): boolean {
+type NamedProcess = Pick<ProcessStatus, 'name' | 'kind' | 'role'>;
+
+function isCoordinator({ name, kind }: NamedProcess): boolean {
   return kind === 'service' && /^coordinator(-\d+)?$/.test(name);
 }
 
 /** Whether the shop has coordinators, and none of them holds the lease. */
-export function lacksActiveCoordinator(processes: readonly ProcessStatus[]): boolean {
+export function lacksActiveCoordinator(processes: readonly NamedProcess[]): boolean {
   const coordinators = processes.filter(isCoordinator);
   return coordinators.length > 0 && !coordinators.some(({ role = '' }) => role.startsWith('active'));
 }

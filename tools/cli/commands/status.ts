@@ -35,7 +35,12 @@ async function showLaunched({ state: path, json }: ShopOptions): Promise<boolean
   const found = state && record ? await inspectShop(state, record) : nothingRuns;
   if (json) printJson(found);
   else process.stdout.write(record ? table(found, record) : 'Nothing is running.\n');
-  return record?.phase === 'ready' && found.processes.every(isReady);
+  return record?.phase === 'ready' && found.processes.every(isReady) && !isLeaderless(found, record);
+}
+
+/** A process that is down is missing from the status, so the planned ones count too. */
+function isLeaderless({ processes }: ShopStatus, { acts }: RunRecord): boolean {
+  return lacksActiveCoordinator([...processes, ...(acts?.targets ?? [])]);
 }
 
 /** Process ids and memory are known on the machine of the shop only. */
@@ -65,10 +70,9 @@ function describeRemote(place: string, processes: readonly InspectedProcess[]): 
   return `Shop ${place}\n\n${alignColumns([['name', 'kind', 'state', ''], ...rows]).join('\n')}`;
 }
 
-function table(
-  { processes, totalMemoryBytes, machines }: ShopStatus,
-  { stage, url, phase }: RunRecord,
-): string {
+function table(shop: ShopStatus, record: RunRecord): string {
+  const { processes, totalMemoryBytes, machines } = shop;
+  const { stage, url, phase } = record;
   const rows = processes.map(({ name, kind, pid, port, state, memoryBytes, role, clockOffsetMs = 0 }) => [
     name,
     kind,
@@ -83,7 +87,7 @@ function table(
     ...rows,
     ['', '', '', '', 'sum', megabytes(totalMemoryBytes)],
   ];
-  const health = phase === 'ready' && lacksActiveCoordinator(processes) ? 'no coordinator is active' : phase;
+  const health = phase === 'ready' && isLeaderless(shop, record) ? 'no coordinator is active' : phase;
   return `Stage ${stage} at ${url}, ${health}\n\n${alignColumns(lines).join('\n')}\n${machines ? machineTable(machines) : ''}`;
 }
 

@@ -44,6 +44,13 @@ describe('a shop with lost, late and repeated messages, crashes, pauses and part
     expect(violation).toBeUndefined();
   });
 
+  it('promises no effect under `none` only if it is true, also after a change of the coordinator', async () => {
+    const { violation } = await inOwnTurn(() =>
+      runSchedule({ protocol: 'none', seed: 987_657_062, without: [] }),
+    );
+    expect(violation).toBeUndefined();
+  });
+
   it('without a protocol money is lost', async () => {
     expect((await run({ protocol: 'none', schedules: 500 })).broken).toBeGreaterThan(0);
   });

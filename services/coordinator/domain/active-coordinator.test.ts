@@ -62,6 +62,20 @@ function newCoordinatorForTest(known: Partial<CoordinatorLog>, ready: Promise<vo
 }
 
 describe('the active coordinator', () => {
+  // An earlier coordinator may have run the transaction, and a protocol without a log leaves no trace of that.
+  it.each([
+    ['saga', { outcome: 'aborted', code: 'too-many-orders' }],
+    ['none', 'overloaded'],
+  ] as const)('promises no effect when it is full only if its log can tell: %s', async (protocol, answer) => {
+    const { coordinator } = newCoordinatorForTest({});
+    await coordinator.enter(2);
+    const [, second] = await Promise.all([
+      coordinator.execute(transaction, false),
+      coordinator.execute({ ...transaction, gid: 'order-2', protocol }, false),
+    ]);
+    expect(second).toEqual(answer);
+  });
+
   it('sends an abort to every branch if the log contains only the presumed abort of a branch in doubt', async () => {
     const { coordinator, sent } = newCoordinatorForTest({
       outcomeOf: () => Promise.resolve({ outcome: 'aborted', code: 'coordinator-restarted', presumed: true }),

@@ -11,6 +11,7 @@ import type {
 } from '#transactions/runtime/transaction-runtime.js';
 import type { InDoubt } from './in-doubt.js';
 import type { RepairResult, Repairs } from './repair.js';
+import { commitProtocols } from '#protocols/commit/catalogue.js';
 import {
   invalidPayloadCode,
   isRefusal,
@@ -190,8 +191,11 @@ export class ActiveCoordinator {
       return obstacle.code === 'unavailable' ? obstacle.code : inDoubt.refuse(transaction, obstacle.code);
     }
     const ending = runtime.execute(transaction, resumed);
-    // The client of a resumed transaction has been told that it is pending, so that one waits for room.
-    return ending === 'overloaded' && !resumed ? inDoubt.refuse(transaction, overloadedCode) : ending;
+    // A refusal promises that nothing was done. The client of a resumed transaction has been told that it is pending.
+    // And without a log, nothing shows whether a retry has overtaken this request at an earlier coordinator. These two
+    // stay unknown, and wait for room.
+    const mayRefuse = !resumed && commitProtocols[transaction.protocol].recovers;
+    return ending === 'overloaded' && mayRefuse ? inDoubt.refuse(transaction, overloadedCode) : ending;
   }
 
   /** Even the first request for a transaction can arrive after its end, if a retry has overtaken it. */

@@ -25,6 +25,12 @@ describe('stage 1, one process', () => {
     expect((await admin.get('/control/settings')).body).toEqual({ settings: {}, unreached: [] });
     const change = { body: { overload: { enabled: false } } };
     expectProblem(await admin.call('PUT', '/control/settings', change), 409, 'no-control-streams');
+    // No value of the configuration can switch the ejection on without a control plane.
+    const eject = await admin.call('PUT', '/control/balancing', { body: { eject: true } });
+    expectProblem(eject, 409, 'no-control-streams');
+    expect(eject.body).toMatchObject({
+      detail: expect.stringMatching(/ejection .* only with one, at stage 10/),
+    });
   });
 
   describeAnyText(shop);

@@ -131,7 +131,7 @@ export const errorCodes = {
   'no-control-streams': {
     http: 409,
     grpc: 'FAILED_PRECONDITION',
-    title: 'This stage has no control plane: only the configuration changes this setting',
+    title: 'This stage has no control plane, so its settings cannot be changed while it runs',
   },
   'no-members-here': {
     http: 409,

@@ -9,6 +9,10 @@ import {
 import { StoredSettings } from '../adapters/stored-settings.js';
 import { balancingChangeSchema } from '#contract/control/balancing-openapi.js';
 
+const withoutControlPlane =
+  'This stage has no control plane, which `balance` needs. Weights, ejection and the strategy between the services exist ' +
+  'only with one, at stage 10. A stage with nginx takes its strategy at the start: --set balancing.frontDoor=least-conn.';
+
 /** Changes how nginx and the services choose instances at run time. */
 @Controller('control/balancing')
 @UseGuards(AdminGuard)
@@ -33,7 +37,7 @@ export class BalancingController {
   }
 
   private get balancing(): BalancingSettings {
-    if (this.held === undefined) throw new Problem('no-control-streams');
+    if (this.held === undefined) throw new Problem('no-control-streams', withoutControlPlane);
     return this.held;
   }
 }

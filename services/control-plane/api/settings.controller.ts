@@ -10,6 +10,10 @@ interface SettingsView {
   readonly unreached: readonly string[];
 }
 
+const withoutControlPlane =
+  'This stage has no control plane, which changes settings in a running shop. The protections of the cache can be ' +
+  'switched only with one, at stage 10. Load shedding can be chosen at the start: --set overload.enabled=false.';
+
 /** Changes settings of all processes at run time. */
 @Controller('control/settings')
 @UseGuards(AdminGuard)
@@ -28,7 +32,7 @@ export class SettingsController {
   @Put()
   async replace(@Body({ schema: settingsSchema }) body: SettingsChange): Promise<SettingsView> {
     // Among several instances of the monolith, only this one would know the change.
-    if (!this.control.hasTargets) throw new Problem('no-control-streams');
+    if (!this.control.hasTargets) throw new Problem('no-control-streams', withoutControlPlane);
     this.control.settings.replace(body);
     await this.stored.save('settings', body);
     return this.view();

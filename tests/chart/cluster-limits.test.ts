@@ -47,4 +47,6 @@ it.each([
   ['machines.overrides={"order-2":0.1}', 'use machines.overrides.order'],
   ['machines.overrides={"odrer":0.1}', 'names no service or server'],
   ['machines.cpu=0.01', 'at least 0.05 core'],
+  ['machines.cpu=200', 'is 200 cores: write 200m'],
+  ['machines.overrides.postgres=500', 'is 500 cores: write 500m'],
 ])('%s is refused', (set, message) => expect(template(undefined, set).errors).toContain(message));

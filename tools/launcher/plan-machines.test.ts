@@ -40,6 +40,8 @@ test('an instance overrides its service, which overrides the default; watchers n
 test.each([
   ['machines.overrides.postgress-2=1', 'did you mean postgres-2?'],
   ['machines.cpu=0.01', 'at least 0.05 core'],
+  ['machines.cpu=200', 'is 200 cores: write 200m'],
+  ['machines.overrides.postgres=500', 'is 500 cores: write 500m'],
   ['machines.cpu=-1', 'machines.cpu must be >= 0'],
   ['machines.cpu=much', 'machines.cpu must be a number of cores'],
 ])('%s is refused', (set, message) => expect(choose(5, set)).rejects.toThrow(message));

@@ -47,6 +47,8 @@ the same rules. Takes (dict "root" $ "machine" NAME "resources" MAP).
 {{- $millicores := include "tristate.millicores" $cores | int -}}
 {{- if and (gt $millicores 0) (lt $millicores 50) -}}
 {{- fail (printf "machines.%s is %v: give it at least 0.05 core, or 0 for no limit" $key $cores) -}}
+{{- else if ge $millicores 50000 -}}
+{{- fail (printf "machines.%s is %v cores: write %vm for millicores, or 0 for no limit" $key $cores $cores) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

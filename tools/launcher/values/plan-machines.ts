@@ -11,6 +11,8 @@ interface PlannedProcess {
 
 /** An idle instance needs almost this much for its heartbeats and checks. */
 const minCores = 0.05;
+/** A number from here on is a valid number of millicores, whose `m` was forgotten. */
+const implausibleCores = 1_000 * minCores;
 
 const servers = ['postgres', 'redis', 'nginx', 'store'];
 
@@ -100,10 +102,11 @@ export function ofMachines({ machines: { cpu, overrides }, services }: Values): 
       return `machines.overrides.${name} names no service, server or instance (${advice})`;
     });
   const sizes = Object.entries(overrides).map(([name, cores]) => [`overrides.${name}`, cores] as const);
-  const tooSmall = [['cpu', cpu] as const, ...sizes]
-    .filter(([, cores]) => cores > 0 && cores < minCores)
-    .map(
-      ([key, cores]) => `machines.${key} is ${cores}: give it at least ${minCores} core, or 0 for no limit`,
-    );
-  return [...unknown, ...tooSmall];
+  const wrongSizes = [['cpu', cpu] as const, ...sizes].flatMap(([key, cores]) => {
+    if (cores >= implausibleCores)
+      return `machines.${key} is ${cores} cores: write ${cores}m for millicores, or 0 for no limit`;
+    if (cores === 0 || cores >= minCores) return [];
+    return `machines.${key} is ${cores}: give it at least ${minCores} core, or 0 for no limit`;
+  });
+  return [...unknown, ...wrongSizes];
 }

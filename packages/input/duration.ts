@@ -1,3 +1,5 @@
+import { toHalfWidth } from './half-width.js';
+
 const microsecondsOf = { µs: 1, ms: 1e3, s: 1e6, m: 60e6, h: 3_600e6, d: 86_400e6 } as const;
 export type DurationUnit = keyof typeof microsecondsOf;
 
@@ -19,7 +21,7 @@ export function isDurationUnit(unit: string | undefined): unit is DurationUnit {
  * that unit already. Returns undefined for any other text.
  */
 export function parseDuration(text: string, unit: DurationUnit = 'ms'): number | undefined {
-  const plain = text.normalize('NFKC').trim().toLowerCase();
+  const plain = toHalfWidth(text).replaceAll('µ', 'μ').trim().toLowerCase();
   if (/^(?:\d+(?:\.\d+)?|\.\d+)$/.test(plain)) return Number(plain);
   let microseconds = 0;
   let readLength = 0;

@@ -1,6 +1,7 @@
 import { Command, InvalidArgumentError } from 'commander';
 import { parseDuration } from '#input/duration.js';
 import { plainName } from '#input/names.js';
+import { toHalfWidth } from '#input/half-width.js';
 import { readTextFile } from '#input/text-file.js';
 
 export interface Address {
@@ -100,7 +101,8 @@ function members(text: string): Map<string, string> {
   return found;
 }
 
-function wholeNumber(text: string): number {
+function wholeNumber(typed: string): number {
+  const text = toHalfWidth(typed);
   if (!/^[1-9]\d{0,8}$/.test(text)) throw new InvalidArgumentError('it must be a positive whole number.');
   return Number(text);
 }

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { optionName, writeValue } from '#contract/console/run-arguments.js';
 import type { ParameterSchema } from '#contract/console/run-kinds.js';
 import { isDurationUnit, parseDuration } from '#input/duration.js';
+import { splitList, toHalfWidth } from '#input/half-width.js';
 import { findName, plainName } from '#input/names.js';
 
 /** The options of a command for the parameters of a lab. Each rejects what the schema rejects. */
@@ -48,7 +49,7 @@ function read(text: string, schema: ParameterSchema): unknown {
     case 'array': {
       const { items = {}, unit } = schema;
       if (plainName(text) === 'all' && items.enum !== undefined) return [...items.enum];
-      return [...new Set(text.split(',').map((part) => read(part.trim(), { unit, ...items })))];
+      return [...new Set(splitList(text).map((part) => read(part, { unit, ...items })))];
     }
     case 'object':
       return readWeights(text, schema.propertyNames?.enum ?? []);
@@ -60,14 +61,14 @@ function read(text: string, schema: ParameterSchema): unknown {
 /** `800`, `1.5s`, `20%`, `200/s` or `500kB`, in the unit of the parameter. */
 function readNumber(text: string, unit = ''): number | undefined {
   if (isDurationUnit(unit)) return parseDuration(text, unit);
-  const [, digits, suffix] = /^(\d+(?:\.\d+)?) *(.*)$/.exec(text.trim().toLowerCase()) ?? [];
+  const [, digits, suffix] = /^(\d+(?:\.\d+)?) *(.*)$/.exec(toHalfWidth(text).trim().toLowerCase()) ?? [];
   return suffix === '' || suffix === unit.toLowerCase() ? Number(digits) : undefined;
 }
 
 /** `browse=3,order=1`; a name alone has the weight 1. */
 function readWeights(text: string, names: readonly string[]): unknown {
   const weights = new Map<string, number>();
-  for (const part of text.split(',')) {
+  for (const part of splitList(toHalfWidth(text))) {
     const [typed = '', weight = '1', ...more] = part.split('=');
     const name = findName(typed, names);
     if (name === undefined || weights.has(name) || more.length > 0) return text;

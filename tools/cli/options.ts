@@ -1,13 +1,15 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 
 import { formatDuration, parseDuration, type DurationUnit } from '#input/duration.js';
+import { toHalfWidth } from '#input/half-width.js';
 import { isCheckout } from '#bootstrap/folders.mjs';
 import type { Release } from '#kube/release.js';
 import { defaultStateFolder } from '#launcher/state-folder.js';
 
 /** Reads a whole number between two bounds from the command line. */
 export function wholeNumber(min: number, max: number): (text: string) => number {
-  return (text) => {
+  return (typed) => {
+    const text = toHalfWidth(typed);
     const value = Number(text);
     if (!/^\d+$/.test(text) || value < min || value > max) {
       throw new InvalidArgumentError(`Enter a whole number from ${min} to ${max}.`);
@@ -18,7 +20,7 @@ export function wholeNumber(min: number, max: number): (text: string) => number 
 
 /** Reads `20` or `20%`. */
 export function percent(min: number, max: number): (text: string) => number {
-  return (text) => wholeNumber(min, max)(text.replace(/ *%$/, ''));
+  return (text) => wholeNumber(min, max)(toHalfWidth(text).replace(/ *%$/, ''));
 }
 
 /** Reads a duration between two bounds. The bounds, the result and a bare number are in `unit`. */

@@ -82,7 +82,7 @@ describe('own values', () => {
     ['services.order.replicas is 0', { set: ['services.order.replicas=0'] }],
     ['which is reserved', { set: ['services.order.database=postgres'] }],
     ['services.search needs a value', { values: [file('services:\n  search:\n')] }],
-    ['line 2', { values: [file('redis:\n\tenabled: false')] }],
+    ['line 3', { values: [file('redis:\n  maxMemoryMb: 32\n\tenabled: false')] }],
     ['must contain keys and values', { values: [file('redis.enabled=false')] }],
   ])('are rejected with "%s"', async (message, options) => {
     await expect(choose(options)).rejects.toThrow(message);

@@ -1,5 +1,6 @@
 import { InvalidArgumentError, type Command } from 'commander';
 import { Failure } from '#client/failure.js';
+import { toHalfWidth } from '#input/half-width.js';
 import { readTextFile } from '#input/text-file.js';
 import type { TracedMessage } from '#jrmp/client-connection.js';
 import { CallError, JavaException } from '#jrmp/errors.js';
@@ -213,7 +214,7 @@ Start the JVM with -Dcom.sun.management.jmxremote.port=9010 -Dcom.sun.management
 -Dcom.sun.management.jmxremote.authenticate=false -Djava.rmi.server.hostname=127.0.0.1`;
 
 function endpointOf(text: string): Endpoint {
-  const [, host, port] = /^(?:\/\/)?(\[[^\]]+\]|[^:/\s]+):(\d{1,5})$/.exec(text) ?? [];
+  const [, host, port] = /^(?:\/\/)?(\[[^\]]+\]|[^:/\s]+):(\d{1,5})$/.exec(toHalfWidth(text)) ?? [];
   if (host === undefined || Number(port) > 65_535)
     throw new InvalidArgumentError('Enter HOST:PORT, for example 127.0.0.1:9010.');
   return { host: host.replace(/^\[|\]$/g, ''), port: Number(port) };

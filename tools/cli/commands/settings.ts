@@ -46,7 +46,7 @@ export function addSettings(program: Command): void {
 
 /** Reads one argument, and adds it to those before. */
 export function addSwitch(text: string, before: SettingsChange | undefined): SettingsChange {
-  const [typed = '', value, ...more] = text.split('=').map(plainName);
+  const [typed = '', value, ...more] = text.split(/[=＝]/).map(plainName);
   const name = findName(typed, switchNames) ?? typed;
   if ((value !== 'on' && value !== 'off') || more.length > 0)
     throw new InvalidArgumentError(`Write ${switchNames.includes(name) ? name : 'NAME'}=on or =off.`);

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { InvalidArgumentError, Option, type Command } from 'commander';
+import { splitList, toHalfWidth } from '#input/half-width.js';
 
 import { Failure } from '#client/failure.js';
 import { listStoreMembers } from '#client/store-members.js';
@@ -36,7 +37,7 @@ export function addStore(program: Command): void {
 }
 
 function endpoints(text: string): string[] {
-  const found = text.split(',').map((address) => address.trim().replace(/^http:\/\/|\/$/gi, ''));
+  const found = splitList(toHalfWidth(text)).map((address) => address.replace(/^http:\/\/|\/$/gi, ''));
   if (!found.every((address) => /^[^:/\s]+:\d{1,5}$/.test(address)))
     throw new InvalidArgumentError('Write it as HOST:PORT,HOST:PORT.');
   return found;

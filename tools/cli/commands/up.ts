@@ -7,6 +7,7 @@ import { stringify } from 'yaml';
 import { newProgress } from '#bootstrap/progress.mjs';
 
 import { remoteTransports, type RemoteTransport } from '#contract/choices.js';
+import { splitList } from '#input/half-width.js';
 import { parseHttpUrl } from '#input/http-url.js';
 import { formerNameNotice, formerNames } from '#contract/former-names.js';
 import { prepareFaketime } from '#launcher/clocks/faketime.js';
@@ -187,7 +188,7 @@ function readHttpUrl(text: string): string {
 }
 
 function readHttpUrls(text: string): string {
-  return text.split(',').map(readHttpUrl).join(',');
+  return splitList(text).map(readHttpUrl).join(',');
 }
 
 function readAddress(text: string): string {

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { formatDuration, parseDuration } from '#input/duration.js';
+import { toHalfWidth } from '#input/half-width.js';
 import { findName } from '#input/names.js';
 import { nearest } from '#labs/commit/fault-syntax.js';
 import { isMapping } from '#launcher/values/mapping.js';
@@ -56,14 +57,15 @@ export function scalar<T>(expected: string, read: (text: string) => T | undefine
 export function wholeNumber(min: number, max: number): z.ZodType<number> {
   const error = `must be a whole number from ${min} to ${max}`;
   return z.preprocess(
-    (input) => (typeof input === 'string' && /^\d+$/.test(input) ? Number(input) : input),
+    (input) =>
+      typeof input === 'string' && /^\d+$/.test(toHalfWidth(input)) ? Number(toHalfWidth(input)) : input,
     z.int(error).min(min, error).max(max, error),
   );
 }
 
 /** In milliseconds. Seconds and milliseconds are both usual here, so a number other than 0 needs its unit. */
 export function readDuration(text: string): number | undefined {
-  const ms = Number(text) > 0 ? undefined : parseDuration(text);
+  const ms = Number(toHalfWidth(text)) > 0 ? undefined : parseDuration(text);
   return ms === undefined ? undefined : Math.round(ms);
 }
 
@@ -79,7 +81,7 @@ export function duration(minMs: number, maxMs: number): z.ZodType<number> {
 
 /** From 0 to 100. `0.5` could mean a half or half a percent, so a number other than 0 needs its sign. */
 export function readPercent(text: string): number | undefined {
-  const [, digits] = /^(0$|\d+(?:\.\d+)?(?= *%$))/.exec(text.normalize('NFKC').trim()) ?? [];
+  const [, digits] = /^(0$|\d+(?:\.\d+)?(?= *%$))/.exec(toHalfWidth(text).trim()) ?? [];
   return digits !== undefined && Number(digits) <= 100 ? Number(digits) : undefined;
 }
 

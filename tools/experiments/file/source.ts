@@ -2,6 +2,7 @@ import { isAlias, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, ty
 import { Failure } from '#client/failure.js';
 import type { FileProblem } from '#contract/console/experiment.js';
 import { findName } from '#input/names.js';
+import { findTypingMistake, tidyYaml } from '#input/pasted-text.js';
 
 export type Path = readonly PropertyKey[];
 
@@ -22,6 +23,8 @@ export class InvalidExperiment extends Failure {
 /** The text of an experiment file. It collects the problems of its content, each with its line. */
 export class Source {
   private readonly lines = new LineCounter();
+  /** The text that the parser has read. It has the lines of `text`. */
+  private readonly tidy: string;
   private readonly document: Document;
   private readonly problems = new Map<string, FileProblem>();
 
@@ -30,12 +33,17 @@ export class Source {
     readonly text: string,
   ) {
     // Text from a web page has non-breaking spaces, which YAML takes for letters.
-    const spaced = text.replaceAll('\u00a0', ' ');
-    this.document = parseDocument(spaced, { lineCounter: this.lines, prettyErrors: false, merge: true });
+    this.tidy = tidyYaml(text.replaceAll('\u00a0', ' '));
+    this.document = parseDocument(this.tidy, { lineCounter: this.lines, prettyErrors: false, merge: true });
   }
 
   /** @throws InvalidExperiment if the text is not YAML */
   read(): unknown {
+    const [first] = this.document.errors;
+    const mistake = first && findTypingMistake(this.tidy, first.pos[0]);
+    // The parser's errors are its consequences.
+    if (mistake !== undefined) this.addAt(mistake.offset, `not valid YAML: ${mistake.message}`);
+    this.throwProblems();
     for (const { code, pos, message } of [...this.document.errors, ...this.document.warnings]) {
       const text = code === 'MULTIPLE_DOCS' ? 'a file has one experiment: remove this ---' : message;
       this.addAt(pos[0], `not valid YAML: ${text}`);

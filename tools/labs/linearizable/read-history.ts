@@ -1,4 +1,5 @@
 import { Failure } from '#client/failure.js';
+import { withoutFence } from '#input/pasted-text.js';
 import { readTextFile, UnreadableFile } from '#input/text-file.js';
 import type { RegisterOperation, RegisterValue } from '#protocols/consistency/linearizability.js';
 import { sortByTime } from './event-order.js';
@@ -53,7 +54,7 @@ export async function readHistory(
 
 function readText(file: string): string {
   try {
-    return readTextFile(file, maxHistoryMib * 1024 * 1024);
+    return withoutFence(readTextFile(file, maxHistoryMib * 1024 * 1024));
   } catch (error) {
     throw error instanceof UnreadableFile ? new Failure(error.message, { cause: error }) : error;
   }

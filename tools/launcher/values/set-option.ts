@@ -14,13 +14,14 @@ export function applySet(values: Mapping, option: SetOption, argument: string, s
   if (isJson && argument.trimStart().startsWith('{'))
     return overlay(values, takeJson(argument).value as Mapping);
   let changed = values;
-  let rest = argument;
+  // Only those full-width signs that stand around a key are replaced: a value may contain them.
+  let rest = argument.replace(
+    /(^|[,，])([\w.[\]-]+)[=＝]/g,
+    (_, comma: string, key: string) => `${comma && ','}${key}=`,
+  );
   while (rest.trim() !== '') {
     const [start, key = ''] = /^((?:\\.|[^\\=,])+)=/s.exec(rest) ?? [];
-    if (start === undefined)
-      throw new Failure(
-        `${option} ${argument}: "${rest}" is not KEY=VALUE, such as services.order.replicas=3. Write a comma inside a value as \\,`,
-      );
+    if (start === undefined) throw new Failure(`${option} ${argument}: ${explainRest(argument, rest)}`);
     const path = parsePath(key.trim());
     const convert = (text: string): unknown => (option === '--set' ? typed(text, path, schema) : text);
     const remaining = rest.slice(start.length);
@@ -29,6 +30,17 @@ export function applySet(values: Mapping, option: SetOption, argument: string, s
     rest = remaining.slice(length + ','.length);
   }
   return changed;
+}
+
+/** Why the end of an argument is no further `KEY=VALUE`. */
+function explainRest(argument: string, rest: string): string {
+  const [, whole] = /=(\d+),$/.exec(argument.slice(0, -rest.length)) ?? [];
+  const [, digits = '', unit = ''] = /^(\d+)([a-z]*)(?:,|$)/i.exec(rest) ?? [];
+  if (whole === undefined || digits === '')
+    return `"${rest}" is not KEY=VALUE, such as services.order.replicas=3. Write a comma inside a value as \\,`;
+  const mayBeThousands = digits.length === 3 && whole !== '0';
+  const numbers = [...(mayBeThousands ? [`${whole}${digits}${unit}`] : []), `${whole}.${digits}${unit}`];
+  return `a number has no comma. Write ${numbers.join(' or ')}.`;
 }
 
 /** The value at the start of a text, and the number of its characters. */

@@ -1,4 +1,5 @@
 import { parseDuration } from '#input/duration.js';
+import { toHalfWidth } from '#input/half-width.js';
 import { findName } from '#input/names.js';
 import { isMapping, type Mapping } from './mapping.js';
 import { mainTypeOf, schemaAt, type SchemaNode } from './schema.js';
@@ -9,7 +10,7 @@ export type Path = readonly (string | number)[];
 export function typed(text: string, path: Path, schema: SchemaNode): unknown {
   const node = schemaAt(schema, path);
   const type = mainTypeOf(node);
-  const word = text.trim().toLowerCase();
+  const word = toHalfWidth(text).trim().toLowerCase();
   if (word === 'null') return null;
   const choice = findName(text, node?.enum?.filter((one) => typeof one === 'string') ?? []);
   if (choice !== undefined) return choice;

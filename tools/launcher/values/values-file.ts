@@ -1,6 +1,7 @@
 import { parseAllDocuments, type Document } from 'yaml';
 
 import { Failure } from '#client/failure.js';
+import { findTypingMistake, tidyYaml } from '#input/pasted-text.js';
 import { readTextFile } from '#input/text-file.js';
 import { isMapping, overlay, type Layer, type Mapping } from './mapping.js';
 
@@ -17,13 +18,18 @@ export function parseValues(text: string, source: string): Layer {
   const spaced = text.replace(/^[ \u00a0]*(?:[\w-]+:[ \u00a0]+)?/gm, (start) =>
     start.replaceAll('\u00a0', ' '),
   );
-  const documents = parseAllDocuments(spaced, {
+  const tidy = tidyYaml(spaced);
+  const documents = parseAllDocuments(tidy, {
     version: '1.1',
     uniqueKeys: false,
     logLevel: 'error',
     // Helm leaves dates as text.
     customTags: (tags) => tags.filter((tag) => typeof tag === 'string' || !tag.tag.endsWith(':timestamp')),
   });
+  const [error] = documents.flatMap(({ errors }) => errors);
+  const mistake = error && findTypingMistake(tidy, error.pos[0]);
+  if (mistake !== undefined)
+    throw new Failure(`${source} is not valid YAML at line ${mistake.line}: ${mistake.message}.`);
   return { source, values: documents.map((document) => contentOf(document, source)).reduce(overlay, {}) };
 }
 

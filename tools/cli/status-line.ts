@@ -9,6 +9,12 @@ export function clearStatus(): void {
   if (process.stderr.isTTY) process.stderr.write(clearLine);
 }
 
+/** @param when completes "Interrupted …" */
+export function tellInterrupted(when: string): void {
+  clearStatus();
+  process.stderr.write(`\n! Interrupted ${when}.\n`);
+}
+
 export function hasColour(): boolean {
   return process.stdout.isTTY && (process.env['NO_COLOR'] ?? '') === '';
 }

@@ -15,15 +15,25 @@ export class Cleanup {
   /** True within a change and within an undo, whose nested calls belong to them. */
   private readonly isPart = new AsyncLocalStorage<true>();
   private undone: Promise<void> | undefined;
-  private interrupted = false;
+  private readonly interrupting = new AbortController();
 
   get isInterrupted(): boolean {
-    return this.interrupted;
+    return this.interruption.aborted;
+  }
+
+  /** Aborted at an interrupt, before the first undo. */
+  get interruption(): AbortSignal {
+    return this.interrupting.signal;
   }
 
   /** Runs at the end, the latest first. */
   defer(undo: Undo): void {
     this.undos.push(undo);
+  }
+
+  /** Runs only after an interrupt, in the order of `defer`. A command reports with it what it has measured until then. */
+  onInterrupt(report: Undo): void {
+    this.defer(() => (this.isInterrupted ? report() : undefined));
   }
 
   /**
@@ -32,19 +42,19 @@ export class Cleanup {
    */
   async change<T>(make: () => Promise<T>): Promise<T> {
     if (this.isPart.getStore() === true) return make();
-    if (this.interrupted) return never();
+    if (this.isInterrupted) return never();
     const change = this.isPart.run(true, make);
     this.changes.add(change);
     try {
       const made = await change;
-      return this.interrupted ? await never<T>() : made;
+      return this.isInterrupted ? await never<T>() : made;
     } finally {
       this.changes.delete(change);
     }
   }
 
   async interrupt(): Promise<void> {
-    this.interrupted = true;
+    this.interrupting.abort();
     await this.run();
   }
 

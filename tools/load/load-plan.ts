@@ -80,6 +80,8 @@ export interface WorkerPlan extends LoadPlan {
   readonly keyPrefix: string;
   /** Wall-clock time at which the measurement begins in all processes. */
   readonly beginsAtEpochMs: number;
+  /** The parent may ask for the results early. Until then the worker survives Ctrl-C, which reaches both. */
+  readonly mayFinishEarly?: boolean;
 }
 
 /** An answered request. Its times are milliseconds since the start of the measurement. */

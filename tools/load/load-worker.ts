@@ -1,5 +1,5 @@
 // Process that sends a part of the load. It receives one plan, reports every second, and ends with its
-// remaining results.
+// remaining results: at the end of the plan, or at once after a second message.
 import { setTimeout as delay } from 'node:timers/promises';
 import type { WorkerPlan } from './load-plan.js';
 import { ClosedLoopRun } from './loop/closed-loop.js';
@@ -71,6 +71,11 @@ class LoadWorker {
     clearInterval(reporter);
     this.pacer.stop();
     this.pool.close();
+    await this.reportEnd();
+  }
+
+  /** Sends the remaining results. Requests that are still in flight count neither as answered nor as failed. */
+  async reportEnd(): Promise<void> {
     this.report();
     await send({ kind: 'end', clients: this.recorder.clients, log: this.log?.answers ?? [] });
   }
@@ -129,7 +134,10 @@ function send(message: WorkerMessage): Promise<void> {
 }
 
 process.once('message', (plan: WorkerPlan) => {
-  void new LoadWorker(plan).finish().then(() => process.exit(0));
+  const worker = new LoadWorker(plan);
+  void worker.finish().then(() => process.exit(0));
+  if (plan.mayFinishEarly === true) process.on('SIGINT', () => undefined);
+  process.once('message', () => void worker.reportEnd().then(() => process.exit(0)));
 });
 // The parent process has ended.
 process.once('disconnect', () => process.exit(1));

@@ -1,13 +1,16 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
+import { setTimeout as delay } from 'node:timers/promises';
 import { hasClientAddresses } from './client-addresses.js';
 import type { LoadPlan } from './load-plan.js';
 import { toResult, type LoadCounts, type LoadResult } from './load-result.js';
 import { LoadTally } from './load-tally.js';
-import { forkWorker, type StartWorker } from './start-worker.js';
+import { forkWorker, type RunningWorker, type StartWorker } from './start-worker.js';
 
 /** Time for the start of all processes, before the first one sends. */
 const localStartMs = 400;
+/** Time for the last reports of a load that ends early. */
+const lastReportsMs = 2_000;
 
 export interface LoadProgress {
   /** Seconds since the start of the measurement; negative in the warm-up. */
@@ -26,7 +29,7 @@ export interface RunOptions {
   readonly onProgress?: (progress: LoadProgress) => void;
   /** Stops the load early. The measurements are discarded, and an error is thrown. */
   readonly signal?: AbortSignal;
-  /** Ends the load early. The result has the counts until then, and no list of requests. */
+  /** Ends the load early. The result is that of a load with this shorter duration, which is 0 in the warm-up. */
   readonly finish?: AbortSignal;
   /** Called once, at this time of the measurement. */
   readonly during?: { readonly atMs: number; readonly act: () => void };
@@ -58,8 +61,9 @@ export async function runWorkers(
   const beginsAtEpochMs = performance.timeOrigin + performance.now() + startMs + plan.warmUpMs;
   onStart?.(beginsAtEpochMs);
   const keyPrefix = `load-${randomBytes(6).toString('hex')}`;
+  const mayFinishEarly = finish !== undefined;
   const workers = Array.from({ length: plan.workers }, (_, worker) =>
-    start({ ...plan, worker, keyPrefix, beginsAtEpochMs }, (message) => tally.add(message)),
+    start({ ...plan, worker, keyPrefix, beginsAtEpochMs, mayFinishEarly }, (message) => tally.add(message)),
   );
   const kill = (): void => {
     for (const worker of workers) worker.kill();
@@ -72,9 +76,15 @@ export async function runWorkers(
     const last = tally.second(Math.floor(atMs / 1000) - 1);
     onProgress?.({ atMs, last, total: tally.sofar, seconds: tally.bySecond });
   }, 1000);
+  let { durationMs } = plan;
   try {
-    const finished = finish === undefined ? [] : [once(finish, 'abort')];
+    const finished = finish === undefined ? [] : [finish.aborted ? Promise.resolve() : once(finish, 'abort')];
     await Promise.race([Promise.all(workers.map(({ ended }) => ended)), ...finished]);
+    if (finish?.aborted === true) {
+      const atMs = Math.round(performance.timeOrigin + performance.now() - beginsAtEpochMs);
+      durationMs = Math.max(0, Math.min(atMs, durationMs));
+      await collectLastReports(workers);
+    }
   } catch (error) {
     signal?.throwIfAborted();
     throw error;
@@ -84,5 +94,12 @@ export async function runWorkers(
     signal?.removeEventListener('abort', kill);
     kill();
   }
-  return toResult(plan, tally.finish(Math.ceil(plan.durationMs / 1000)));
+  return toResult({ ...plan, durationMs }, tally.finish(Math.ceil(durationMs / 1000)));
+}
+
+async function collectLastReports(workers: readonly RunningWorker[]): Promise<void> {
+  const asked = workers.filter((worker) => worker.finish !== undefined);
+  for (const worker of asked) worker.finish?.();
+  const inTime = delay(lastReportsMs, undefined, { ref: false });
+  await Promise.race([Promise.allSettled(asked.map(({ ended }) => ended)), inTime]);
 }

@@ -9,6 +9,8 @@ const program = join(import.meta.dirname, 'load-worker.js');
 export interface RunningWorker {
   /** Resolves after the last message, and rejects if the worker ends before it. */
   readonly ended: Promise<void>;
+  /** Asks for the last message now. Absent if the worker cannot end early. */
+  finish?(): void;
   kill(): void;
 }
 
@@ -20,7 +22,7 @@ export function forkWorker(plan: WorkerPlan, onMessage: (message: WorkerMessage)
   const ended = new Promise<void>((resolve, reject) => {
     let isComplete = false;
     child.on('message', (message: WorkerMessage) => {
-      onMessage(message);
+      if (!isComplete) onMessage(message);
       if (message.kind === 'end') isComplete = true;
     });
     child.once('error', reject);
@@ -31,5 +33,7 @@ export function forkWorker(plan: WorkerPlan, onMessage: (message: WorkerMessage)
     });
   });
   child.send(plan);
-  return { ended, kill: () => void child.kill('SIGKILL') };
+  // A worker that has already ended cannot receive the message.
+  const finish = (): void => void child.send('finish', () => undefined);
+  return { ended, finish, kill: () => void child.kill('SIGKILL') };
 }

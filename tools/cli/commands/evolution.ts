@@ -8,6 +8,7 @@ import type { Evolution } from '#contract/console/evolution.js';
 import { pressureNames, type PressureName } from '#experiments/evolution/pressures.js';
 import { runEvolution } from '#experiments/evolution/run-evolution.js';
 import { mergeCapacity } from '#experiments/evolution/stage-capacity.js';
+import { splitList, toHalfWidth } from '#input/half-width.js';
 import { findName } from '#input/names.js';
 import { planStage } from '#launcher/plan-stage.js';
 import { chartFolder, repositoryRoot } from '#launcher/repository.js';
@@ -16,6 +17,7 @@ import { duration, jsonOption, noUrlOption, printJson } from '../options.js';
 import { prepareOutputFiles, writeOutputFile } from '../output-files.js';
 import { renderEvolution } from '../reports/evolution-html.js';
 import { describeEvolution, formatEvolution } from '../reports/evolution-text.js';
+import { tellInterrupted } from '../status-line.js';
 
 type Choice = PressureName | 'capacity';
 const choices: readonly Choice[] = ['capacity', ...pressureNames];
@@ -58,6 +60,7 @@ export function addEvolution(program: Command): void {
 const help = `
 Pressures: ${choices.join(', ')}.
 instance-dies always runs, except with capacity alone. --record then replaces only the capacity of the chosen stages.
+The capacity needs Linux or WSL 2; on other systems the default leaves it out.
 
 Each stage starts with new data, in a folder of its own. Its capacity takes about two minutes, and all other pressures two
 more. The load and the shop need CPU time: stop other programs first. --recorded shows the figures of an earlier run at once.
@@ -65,14 +68,14 @@ more. The load and the shop need CPU time: stop other programs first. --recorded
 
 function parseStages(text: string): number[] {
   const known = stageNumbers(chartFolder);
-  const stages = text.split(',').map(Number);
+  const stages = splitList(toHalfWidth(text)).map(Number);
   if (!stages.every((stage) => known.includes(stage)))
     throw new InvalidArgumentError(`Enter stages from ${known.join(', ')}, with commas between them.`);
   return [...new Set(stages)].sort((one, other) => one - other);
 }
 
 function parsePressures(text: string): Choice[] {
-  return text.split(',').map((typed) => {
+  return splitList(text).map((typed) => {
     const name = findName(typed, choices);
     if (name === undefined)
       throw new InvalidArgumentError(`Enter pressures from ${choices.join(', ')}, with commas between them.`);
@@ -81,7 +84,7 @@ function parsePressures(text: string): Choice[] {
 }
 
 async function evolution(options: EvolutionOptions): Promise<void> {
-  const { html, record, recorded, json } = options;
+  const { html, record, recorded } = options;
   if (record && !isCheckout)
     throw new Failure(
       '--record changes the sources of the console, so it needs a checkout. Use --html or --json.',
@@ -89,21 +92,46 @@ async function evolution(options: EvolutionOptions): Promise<void> {
   prepareOutputFiles({ html });
   const result = recorded ? readRecording() : await run(options);
   if (record) writeFileSync(recording, formatEvolution(toRecording(result)));
-  if (html !== undefined)
-    writeOutputFile(html, renderEvolution(result, listStages(chartFolder).map(planStage)));
-  if (json) printJson(result);
-  else process.stdout.write(`\n${describeEvolution(result)}\n`);
+  report(result, options);
   process.exitCode = result.stages.every(({ invariants }) => invariants.ok) ? 0 : 1;
 }
 
-function run({ stages, pressures = choices, seconds, json }: EvolutionOptions): Promise<Evolution> {
+function report(result: Evolution, { html, json }: EvolutionOptions): void {
+  if (json) printJson(result);
+  else process.stdout.write(`\n${describeEvolution(result)}\n`);
+  // After the figures are printed, so that a full disk does not lose them.
+  if (html !== undefined)
+    writeOutputFile(html, renderEvolution(result, listStages(chartFolder).map(planStage)));
+}
+
+function reportInterrupted(partial: Evolution, options: EvolutionOptions): void {
+  if (partial.stages.length === 0 && partial.capacity === undefined)
+    return tellInterrupted('before the first stage was measured, so there is no report');
+  tellInterrupted('before the last stage was measured. These are the figures until then');
+  report(partial, options);
+}
+
+/** The capacity is measured under CPU quotas, which only Linux has. Elsewhere the default leaves it out. */
+function choosePressures({ pressures }: EvolutionOptions, tell: (text: string) => void): readonly Choice[] {
+  if (process.platform === 'linux') return pressures ?? choices;
+  const reason = 'The capacity is measured under CPU quotas, which need Linux or WSL 2';
+  if (pressures?.includes('capacity') === true)
+    throw new Failure(`${reason}. Choose other --pressures, or see its figures with --recorded.`);
+  if (pressures === undefined) tell(`! ${reason}, so it is left out. --recorded shows its figures.`);
+  return pressures ?? pressureNames;
+}
+
+function run(options: EvolutionOptions): Promise<Evolution> {
+  const { stages, seconds, json } = options;
   const progress = newProgress({ stream: json ? process.stderr : process.stdout });
+  const pressures = choosePressures(options, (text) => progress.line(text));
   return runEvolution({
     stages,
     pressures: pressures.filter((name) => name !== 'capacity'),
     withCapacity: pressures.includes('capacity'),
     seconds,
     step: (title, work) => progress.step(title, work),
+    onInterrupt: (partial) => reportInterrupted(partial, options),
   });
 }
 

@@ -31,7 +31,7 @@ import { addShopOptions, duration, percent, printJson, wholeNumber } from '../op
 import { prepareOutputFiles, writeOutputFile } from '../output-files.js';
 import { describeCapacity, renderCapacityHtml } from '../reports/capacity-report.js';
 import { describeLoad, loadTexts } from '../reports/load-text.js';
-import { clearStatus, showStatus } from '../status-line.js';
+import { clearStatus, showStatus, tellInterrupted } from '../status-line.js';
 
 interface LoadCommandOptions extends LoadOptions {
   readonly csv?: string;
@@ -92,7 +92,7 @@ ${Object.entries(scenarios)
 
 A latency begins at the scheduled start of its request. Errors are counted separately. Exit code 1: requests failed,
 none was answered, or the load tester did not keep its schedule. With --find-capacity: no rate was served, or the
-limit was the load tester or another program.
+limit was the load tester or another program. Ctrl-C ends a load early, and reports the time until then.
 `;
 
 function addSendingOptions(command: Command): Command {
@@ -210,6 +210,7 @@ async function searchCapacity(options: LoadCommandOptions): Promise<void> {
   const capacity = await withCleanup(async (cleanup) => {
     const send = chooseSenders(options, cleanup);
     const state = shop.launched?.state;
+    cleanup.onInterrupt(() => tellInterrupted('before the capacity was found, so there is no report'));
     if (state !== undefined) cleanup.defer(lockShop(state, 'load'));
     if (strategy !== undefined) await useStrategy(shop, strategy, cleanup);
     return findCapacity(cleanup, await prepareLoad(shop, options), {
@@ -239,23 +240,40 @@ async function load(options: LoadCommandOptions): Promise<void> {
     prepareOutputFiles({ csv, log, html });
     const shop = await findServer(options);
     const result = await withCleanup((cleanup) => measure(shop, options, cleanup, emit));
-    clearStatus();
     emit({ kind: 'result', code: 'result', ...summarizeLoad(result) });
     const verdicts = judgeLoad(result);
     for (const verdict of verdicts) emit(verdict);
-    const machines = listMachines(shop);
-    if (options.json) printJson({ ...summarizeLoad(result), machines: machines[0] });
-    else if (!options.events) process.stdout.write(`\n${[describeLoad(result), ...machines].join('\n')}\n`);
-    // After the figures are printed, so that a full disk does not lose them.
-    if (csv !== undefined) writeOutputFile(csv, renderCsv(result));
-    if (log !== undefined) writeOutputFile(log, renderLog(result.log));
-    if (html !== undefined) writeOutputFile(html, renderLoadHtml(result, new Date(), machines));
+    report(result, shop, options);
     process.exitCode = verdicts.every(({ ok }) => ok) ? 0 : 1;
   } catch (error) {
     if (!options.events) throw error;
     emit(verdictOf(error));
     process.exitCode = 1;
   }
+}
+
+function report(result: LoadResult, shop: FoundShop, options: LoadCommandOptions, interrupted?: true): void {
+  const { csv, log, html, json, events } = options;
+  const machines = listMachines(shop);
+  clearStatus();
+  if (json) printJson({ ...summarizeLoad(result), machines: machines[0], interrupted });
+  else if (!events) process.stdout.write(`\n${[describeLoad(result), ...machines].join('\n')}\n`);
+  // After the figures are printed, so that a full disk does not lose them.
+  if (csv !== undefined) writeOutputFile(csv, renderCsv(result));
+  if (log !== undefined) writeOutputFile(log, renderLog(result.log));
+  if (html !== undefined) writeOutputFile(html, renderLoadHtml(result, new Date(), machines));
+}
+
+/** @param result undefined if the load has not begun */
+function reportInterrupted(
+  result: LoadResult | undefined,
+  shop: FoundShop,
+  options: LoadCommandOptions,
+): void {
+  if (result === undefined || result.plan.durationMs === 0)
+    return tellInterrupted('before the measurement began, so there is no report');
+  tellInterrupted(`after ${(result.plan.durationMs / 1000).toFixed(1)} s of the measurement`);
+  report(result, shop, options, true);
 }
 
 /** The password hashes of the new accounts would keep a small machine busy for seconds. */
@@ -279,6 +297,9 @@ async function measure(
 ): Promise<LoadResult> {
   const run = chooseSenders(options, cleanup);
   if (shop.launched !== undefined) cleanup.defer(lockShop(shop.launched.state, 'load'));
+  /** Undefined until the load has begun. */
+  let awaitResult: (() => Promise<LoadResult>) | undefined;
+  cleanup.onInterrupt(async () => reportInterrupted(await awaitResult?.(), shop, options));
   const params = z.object(loadParams.shape).parse(options);
   emit({ kind: 'step', code: 'start', lab: 'load', params });
   const { strategy, warmUp } = params;
@@ -299,9 +320,19 @@ async function measure(
     isMeasuring = sinceMs >= 0;
     seconds.update(progress);
   };
+  // Pods may take minutes to start, and a load that has not begun has nothing to report.
   const aborting = new AbortController();
-  cleanup.defer(() => aborting.abort(new Failure('The load test was stopped early.')));
-  const result = await run(plan, { onProgress, signal: aborting.signal });
+  cleanup.onInterrupt(() => {
+    if (awaitResult === undefined) aborting.abort(new Failure('The load test was stopped early.'));
+  });
+  const onStart = (): void => void (awaitResult = () => sending);
+  const sending: Promise<LoadResult> = run(plan, {
+    onStart,
+    onProgress,
+    signal: aborting.signal,
+    finish: cleanup.interruption,
+  });
+  const result = await sending;
   seconds.update({ atMs: Infinity, seconds: result.seconds });
   return result;
 }

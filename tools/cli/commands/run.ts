@@ -24,6 +24,7 @@ import { renderJunit, renderUnfinishedJunit } from '../reports/experiment-junit.
 import { showProgress } from '../reports/experiment-progress.js';
 import { describeExperiment } from '../reports/experiment-text.js';
 import { alignColumns } from '../text-table.js';
+import { tellInterrupted } from '../status-line.js';
 
 interface RunOptions extends Omit<ShopOptions, 'state'> {
   readonly list?: true;
@@ -98,6 +99,13 @@ async function perform(
   options: RunOptions,
   cleanup: Cleanup,
 ): Promise<ExperimentReport | undefined> {
+  cleanup.onInterrupt(() => {
+    const when = 'before the experiment had a verdict';
+    tellInterrupted(when);
+    // A CI server would otherwise find no report, or that of an earlier run.
+    if (options.junit !== undefined)
+      writeOutputFile(options.junit, renderUnfinishedJunit(experiment.source.name, `Interrupted ${when}.`));
+  });
   const shops = await openShops(options, cleanup);
   const notices = await shops.check(experiment);
   experiment.source.throwProblems();

@@ -38,6 +38,8 @@ export interface EvolutionOptions {
   readonly seconds: number;
   /** Shows the progress of a stage. */
   readonly step: <T>(title: string, work: (report: (text: string) => void) => Promise<T>) => Promise<T>;
+  /** Receives the stages that were complete at Ctrl-C. */
+  readonly onInterrupt: (partial: Evolution) => void;
 }
 
 /** The load, the timeline and the figures of a shipped experiment, for any stage. */
@@ -59,6 +61,7 @@ export function runEvolution({
   withCapacity,
   seconds,
   step,
+  onInterrupt,
 }: EvolutionOptions): Promise<Evolution> {
   const first = withDuration(readPressure('instance-dies'), seconds * 1_000);
   const others = pressureNames.filter((name) => name !== first.name && names.includes(name));
@@ -67,26 +70,30 @@ export function runEvolution({
     const shops = new OwnShops(cleanup);
     const results: StageResult[] = [];
     const capacities: CapacityCell[] = [];
+    const summarize = (): Evolution => {
+      const runs = results.flatMap((result) => result.runs);
+      const { rate: requestsPerSecond, scenario } = first.variant.load;
+      return {
+        ...describeRecording(),
+        // The weights of this experiment add up to 100.
+        load: {
+          requestsPerSecond,
+          percent: { ...scenario, order: scenario.order ?? 0 },
+          seconds,
+        },
+        ...(capacities.length > 0 && { capacity: toCapacityRow(capacities) }),
+        stages: results.map(({ figures }) => figures),
+        matrix: [...gainRows, ...priceRows].flatMap((row) => toRow(row, pressures, runs)),
+        runs,
+      };
+    };
+    cleanup.onInterrupt(() => onInterrupt(summarize()));
     for (const stage of stages)
       await step(`stage ${stage}`, async (report) => {
         if (withCapacity) capacities.push(await measureStageCapacity(stage, shops, report));
         if (pressures.length > 0) results.push(await measureStage(stage, pressures, shops, report));
       });
-    const runs = results.flatMap((result) => result.runs);
-    const { rate: requestsPerSecond, scenario } = first.variant.load;
-    return {
-      ...describeRecording(),
-      // The weights of this experiment add up to 100.
-      load: {
-        requestsPerSecond,
-        percent: { ...scenario, order: scenario.order ?? 0 },
-        seconds,
-      },
-      ...(withCapacity && { capacity: toCapacityRow(capacities) }),
-      stages: results.map(({ figures }) => figures),
-      matrix: [...gainRows, ...priceRows].flatMap((row) => toRow(row, pressures, runs)),
-      runs,
-    };
+    return summarize();
   });
 }
 

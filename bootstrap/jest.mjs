@@ -45,7 +45,8 @@ export async function runJest(args) {
       stdio: 'inherit',
       // Jest loads ECMAScript modules through an interface of Node's that is still behind this flag.
       env: {
-        ...process.env,
+        // The variables of PostgreSQL's clients describe the user's own servers.
+        ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^PG[A-Z_]+$/.test(name))),
         NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} --experimental-vm-modules --no-warnings`.trim(),
       },
     },

@@ -32,6 +32,8 @@ export class Failure extends Error {
 }
 
 export function tell(error) {
-  console.error(error?.name === 'Failure' ? `\n${error.message}` : error);
+  // An error of the system, such as a full disk, has its cause in its message.
+  const isExplained = error?.name === 'Failure' || ['ENOSPC', 'EDQUOT', 'EROFS'].includes(error?.code);
+  console.error(isExplained ? `\n${error.message}` : error);
   process.exit(1);
 }

@@ -41,10 +41,18 @@ describe('the launcher', () => {
     expect([start.status, start.headers.get('location')]).toEqual([302, url]);
   });
 
-  it('stops everything on Ctrl-C', async () => {
+  it("starts whatever PostgreSQL's variables in the shell say, and stops everything on Ctrl-C", async () => {
     const shop = await create();
     const args = shop.upArguments.filter((argument) => argument !== '--detach');
-    const launcher = spawn(process.execPath, [cliPath, ...args], { cwd: repository, stdio: 'ignore' });
+    const env = {
+      ...process.env,
+      PGSSLMODE: 'require',
+      PGSSLNEGOTIATION: 'direct',
+      PGREPLICATION: 'database',
+      PGOPTIONS: '-c no_such_setting=1',
+      PGPASSWORD: 'of another server',
+    };
+    const launcher = spawn(process.execPath, [cliPath, ...args], { cwd: repository, env, stdio: 'ignore' });
     const exit = new Promise<number | null>((resolve) => launcher.once('exit', resolve));
     try {
       await waitUntil('a shop that is ready', 120_000, async () => {

@@ -27,7 +27,9 @@ import { addUp } from './commands/up.js';
 import { addVerify } from './commands/verify.js';
 import { readVersion } from '#bootstrap/folders.mjs';
 import { Failure } from '#client/failure.js';
+import { describeSystemError } from '#client/system-error.js';
 import { UnreadableFile } from '#input/text-file.js';
+import { ignorePostgresVariables } from '#launcher/postgres/client-variables.js';
 import { openRelease } from './open-release.js';
 import { kubeOption } from './options.js';
 import { acceptAnySpelling, respellArguments } from './spelling.js';
@@ -35,6 +37,7 @@ import { acceptAnySpelling, respellArguments } from './spelling.js';
 /** Runs a command line, `tristate` itself left out, and sets the exit code: 1 failure, 2 wrong usage. */
 export async function main(args: readonly string[]): Promise<void> {
   process.stdout.on('error', endWithReader);
+  ignorePostgresVariables();
   try {
     const program = newProgram();
     await program.parseAsync(respellArguments(program, args), { from: 'user' });
@@ -99,9 +102,10 @@ export function newProgram(): Command {
 function report(error: unknown, json: boolean): number {
   // Commander has printed its message already.
   if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;
-  const message = error instanceof Error ? error.message : String(error);
+  const ofSystem = describeSystemError(error);
+  const message = ofSystem ?? (error instanceof Error ? error.message : String(error));
   if (json) process.stdout.write(`${JSON.stringify({ error: message })}\n`);
-  else if (error instanceof Failure || error instanceof UnreadableFile)
+  else if (ofSystem !== undefined || error instanceof Failure || error instanceof UnreadableFile)
     process.stderr.write(`\n${message}\n`);
   else process.stderr.write(`${error instanceof Error ? (error.stack ?? message) : message}\n`);
   return 1;

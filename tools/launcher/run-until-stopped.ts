@@ -1,6 +1,7 @@
 import type { Progress } from '#bootstrap/progress.mjs';
 
 import { Failure } from '#client/failure.js';
+import { describeSystemError } from '#client/system-error.js';
 import { startedDetached, tellStarter } from './detach.js';
 import type { Launcher, StartedLauncher } from './launcher.js';
 import { shrinkHeap } from './memory.js';
@@ -25,7 +26,8 @@ export async function runUntilStopped(
     const started = launcher.start().then((result) => ({ started: result }));
     outcome = await Promise.race([started, stopped.then(() => undefined)]);
   } catch (error) {
-    if (error instanceof Failure) tellStarter({ kind: 'failed', text: error.message });
+    const text = error instanceof Failure ? error.message : describeSystemError(error);
+    if (text !== undefined) tellStarter({ kind: 'failed', text });
     throw error;
   } finally {
     // The listener would prevent the end of the process after a failed start.

@@ -141,6 +141,7 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
           logger,
         })),
       depose: (why) => this.leadership.depose(term, why),
+      hasOwnCluster: this.hasOwnCluster,
       maxOpen: this.config.transactions.maxOpen,
       failpoints,
       trace,

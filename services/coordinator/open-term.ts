@@ -1,4 +1,5 @@
-import { contradictionCode } from '#protocols/commit/messages.js';
+import { contradictionCode, type Phase } from '#protocols/commit/messages.js';
+import { abortedAloneCode } from '#protocols/commit/three-phase-commit/participant.js';
 import { isRepairPhase } from '#transactions/participant/branch-message.js';
 import type { Failpoints } from '#service-kit/faults/failpoints.js';
 import type { Clock } from '#transactions/runtime/clock.js';
@@ -19,6 +20,8 @@ export interface TermParts {
   readonly depose: (why: string) => void;
   /** Maximum number of open transactions. */
   readonly maxOpen: number;
+  /** Whether the log and each participant are in different clusters, so that one can lose what the others keep. */
+  readonly hasOwnCluster?: boolean;
   readonly failpoints: Failpoints;
   readonly trace: Trace;
   readonly metrics: {
@@ -34,7 +37,11 @@ export interface TermParts {
 /** Connects the parts of a coordinator for one term. */
 export function openTerm({ number, log, connect, depose, maxOpen, ...parts }: TermParts): Term {
   const channels = connect({
-    receive: (gid, answer) => runtime.receive(gid, answer),
+    receive: (gid, answer) => {
+      // The log may have lost the pre-commit record. The response to the next message tells whether it has.
+      const isCommittedAlone = answer.type === 'decided-alone' && answer.outcome === 'committed';
+      if (!isCommittedAlone || parts.hasOwnCluster !== true) runtime.receive(gid, answer);
+    },
     repairAnswered: (gid, branch, phase, result) => repairs.receive(gid, branch, phase, result),
     correlationOf: (gid) => runtime.correlationOf(gid),
     rejected: (gid, branch, phase, code) => {
@@ -42,11 +49,24 @@ export function openTerm({ number, log, connect, depose, maxOpen, ...parts }: Te
       // A contradiction is the only rejection that no retry can change.
       if (code !== contradictionCode) return;
       if (isRepairPhase(phase)) repairs.receive(gid, branch, phase, 'refused');
-      else if (phase !== undefined) runtime.receive(gid, { type: 'refused', branch, phase, code });
+      else if (phase !== undefined) contradicted(gid, branch, phase);
     },
     inDoubt: (inquiry) => void inDoubt.answer(inquiry),
     decidedAlone: (inquiry, outcome) => void inDoubt.decidedAlone(inquiry, outcome),
   });
+  const contradicted = (gid: string, branch: number, phase: Phase): void => {
+    const mayBeLost = parts.hasOwnCluster === true;
+    if (mayBeLost && (phase === 'cancel' || phase === 'abort'))
+      return runtime.endCommittedBranch(gid, branch, phase);
+    // To 3PC, a branch that has lost its vote is one that has aborted alone.
+    const hasLostVote = mayBeLost && (phase === 'pre-commit' || phase === 'do-commit');
+    runtime.receive(gid, {
+      type: 'refused',
+      branch,
+      phase,
+      code: hasLostVote ? abortedAloneCode : contradictionCode,
+    });
+  };
   const isOpen = (gid: string): boolean => runtime.isOpen(gid);
   const runtime = new TransactionRuntime({ ...parts, log, sender: channels, maxOpen });
   const inDoubt = new InDoubt({ ...parts, log, isOpen });

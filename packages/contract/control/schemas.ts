@@ -12,7 +12,18 @@ export const invariantsQuerySchema = z.strictObject({
 export const verdictSchema = z
   .object({
     ok: z.boolean(),
-    laws: z.array(z.object({ name: z.string(), ok: z.boolean(), expected: z.string(), actual: z.string() })),
+    laws: z.array(
+      z.object({
+        name: z.string(),
+        ok: z.boolean(),
+        expected: z.string(),
+        actual: z.string(),
+        gids: z
+          .array(z.string())
+          .optional()
+          .meta({ description: 'The transactions that violate it, up to 1,000' }),
+      }),
+    ),
   })
   .meta({ id: 'Verdict' });
 

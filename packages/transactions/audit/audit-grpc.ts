@@ -3,6 +3,8 @@ import {
   type AuditServer,
   type ListEntriesReply,
   type ListEntriesRequest,
+  type ReadIntentReply,
+  type ReadIntentRequest,
   type ReadPageReply,
   type ReadPageRequest,
   type SummarizeReply,
@@ -21,6 +23,9 @@ export function serveAudit(server: ServiceServer, source: OwnBooks): void {
   const implementation: AuditServer = {
     summarize: unary<SummarizeRequest, SummarizeReply>((request) => source.summarize(request)),
     readPage: unary<ReadPageRequest, ReadPageReply>((request) => source.readPage(request)),
+    readIntent: unary<ReadIntentRequest, ReadIntentReply>(
+      async ({ gid }) => (await source.readIntent?.(gid)) ?? { isMismatched: false },
+    ),
     listEntries: unary<ListEntriesRequest, ListEntriesReply>(({ book, prefixes }) =>
       source.listEntries(book, prefixes),
     ),
@@ -41,6 +46,10 @@ export class RemoteAuditSource implements AuditSource {
 
   summarize(request: SummarizeRequest = { withoutBuckets: false }): Promise<SummarizeReply> {
     return this.ask(AuditService.summarize, request);
+  }
+
+  readIntent(gid: string): Promise<ReadIntentReply> {
+    return this.ask(AuditService.readIntent, { gid });
   }
 
   readPage(request: ReadPageRequest): Promise<ReadPageReply> {

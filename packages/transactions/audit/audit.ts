@@ -3,6 +3,7 @@ import type {
   Book,
   Law,
   ListEntriesReply,
+  ReadIntentReply,
   ReadPageReply,
   ReadPageRequest,
   SummarizeReply,
@@ -18,6 +19,8 @@ export interface AuditSource {
   readonly records: WorkingRecords;
   summarize(request?: SummarizeRequest): Promise<SummarizeReply>;
   readPage(request: ReadPageRequest): Promise<ReadPageReply>;
+  /** Only a service that begins transactions needs it, in stages with a coordinator. */
+  readIntent?(gid: string): Promise<ReadIntentReply>;
 }
 
 /** Books in this process. Only operators and version 0.1 list their entries. */
@@ -31,6 +34,8 @@ export interface Invariant {
   readonly name: string;
   /** A query that returns a row for each violation, with one column that identifies it. */
   readonly violations: string;
+  /** True if that column begins with the gid of a transaction that a repair can mend. */
+  readonly namesTransactions?: true;
 }
 
 /** The books of all services in this process. */
@@ -88,21 +93,32 @@ export async function preparedLaw(...databases: readonly Sql[]): Promise<Summari
 }
 
 const maxExamples = 5;
+/** Maximum number of transactions that the result of one invariant lists. */
+export const maxListedViolations = 1_000;
 
 /** @param statementName differs between the invariants of a process */
 export async function checkInvariant(
   sql: Sql,
-  { name, violations }: Invariant,
+  { name, violations, namesTransactions }: Invariant,
   statementName: string,
 ): Promise<Law> {
   const statement: Statement<{ example: string; count: number }> = {
     name: statementName,
-    text: `SELECT id::text AS example, count(*) OVER () AS count FROM (${violations}) AS found (id) LIMIT ${maxExamples}`,
+    text: `SELECT id::text AS example, count(*) OVER () AS count FROM (${violations}) AS found (id) LIMIT ${maxListedViolations}`,
   };
   const rows = await sql.run(statement, []);
   const count = rows[0]?.count ?? 0;
-  const examples = count === 0 ? '' : `: ${rows.map(({ example }) => example).join(', ')}`;
-  return { name, ok: count === 0, expected: '0 exceptions', actual: `${count} exceptions${examples}` };
+  const all = rows.map(({ example }) => example);
+  const examples = count === 0 ? '' : `: ${all.slice(0, maxExamples).join(', ')}`;
+  const gids = namesTransactions === true &&
+    count > 0 && { gids: all.map((one) => one.split(' ')[0]).join(' ') };
+  return {
+    name,
+    ok: count === 0,
+    expected: '0 exceptions',
+    actual: `${count} exceptions${examples}`,
+    ...gids,
+  };
 }
 
 /** Name of a book with a variable condition. PostgreSQL cuts the names of statements off after 63 characters. */

@@ -9,7 +9,9 @@ const book = z.enum(Book);
 const text = z.string();
 
 export const summarySchema = z.object({
-  laws: z.array(z.object({ name: text, ok: z.boolean(), expected: text, actual: text })),
+  laws: z.array(
+    z.object({ name: text, ok: z.boolean(), expected: text, actual: text, gids: text.optional() }),
+  ),
   buckets: z.array(z.object({ book, prefix: text, entries: z.int(), checksum: text })),
   pendingGids: z.array(text),
   totals: z.array(z.object({ name: text, value: z.number() })),

@@ -1,4 +1,8 @@
-import { Protocol, type Branch as WireBranch } from '#generated/tristate/transaction/v1/transaction.js';
+import {
+  Protocol,
+  type Branch as WireBranch,
+  type Intent as WireIntent,
+} from '#generated/tristate/transaction/v1/transaction.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import { actionNamePattern, type Branch } from './branch.js';
 import { fromLegacy, isLegacy } from './legacy-branches.js';
@@ -60,6 +64,14 @@ export function toWire(branch: Branch, mayBeForLegacy = true): WireBranch {
     initiator,
     action,
   };
+}
+
+/** @param status of an order, a transfer or another intent */
+export function toWireIntent(
+  status: string,
+  { protocol, branches }: { readonly protocol: CommitProtocolName; readonly branches: readonly Branch[] },
+): WireIntent {
+  return { status, protocol: wireProtocol[protocol], branches: branches.map((branch) => toWire(branch)) };
 }
 
 /** Undefined without an action. The payload is undefined if it is not JSON. */

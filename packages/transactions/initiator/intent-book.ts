@@ -1,4 +1,9 @@
-import { Book, type ReadPageReply, type ReadPageRequest } from '#generated/tristate/audit/v1/audit.js';
+import {
+  Book,
+  type ReadIntentReply,
+  type ReadPageReply,
+  type ReadPageRequest,
+} from '#generated/tristate/audit/v1/audit.js';
 import type { ReadProgressReply, ReadProgressRequest } from '#generated/tristate/retention/v1/retention.js';
 import type { Sql } from '#database/postgres/sql.js';
 import {
@@ -10,8 +15,10 @@ import {
 } from '../audit/audit.js';
 import { readPage } from '../audit/book-pages.js';
 import { BranchBook } from '../audit/branch-book.js';
+import { toWireIntent } from '../branches/formats.js';
 import { InitiatorRecords } from '../retention/initiator-records.js';
 import { nothingStaysPending } from './intent-table.js';
+import type { StoredIntent } from './service-intents.js';
 
 class IntentRecords extends InitiatorRecords {
   override async readProgress(request: ReadProgressRequest): Promise<ReadProgressReply> {
@@ -29,6 +36,13 @@ export class IntentBook extends BranchBook {
   override readPage(request: ReadPageRequest): Promise<ReadPageReply> {
     if (request.book !== Book.INTENTS) return super.readPage(request);
     return readPage([this.sql], this.intentsAt(nameLiteral(request.participant)), request);
+  }
+
+  async readIntent(gid: string): Promise<ReadIntentReply> {
+    const { schema } = this;
+    const text = `SELECT status, protocol, branches FROM ${schema}.intents WHERE id = $1`;
+    const [stored] = await this.sql.run<StoredIntent>({ name: `${schema}-intent-to-repair`, text }, [gid]);
+    return { intent: stored && toWireIntent(stored.status, stored), isMismatched: false };
   }
 
   private intentsAt(participant: string): BookQuery {

@@ -1,11 +1,19 @@
 import { Problem } from '#contract/errors/problem.js';
 import { hasSqlState, sqlState } from '#database/postgres/sql-state.js';
 import { invalidPayloadCode } from '#protocols/commit/messages.js';
+import { committedAloneCode } from '#protocols/commit/three-phase-commit/participant.js';
 import { Semaphore } from '#service-kit/overload/semaphore.js';
 import type { Clock } from '../runtime/clock.js';
 import { allAlone, inHalves, SetQueue } from '../runtime/set-queue.js';
 import type { BranchDatabase } from './branch-database.js';
-import { contradicted, decisions, done, type Answer, type ParticipantPhase } from './branch-message.js';
+import {
+  contradicted,
+  decisions,
+  done,
+  invalid,
+  type Answer,
+  type ParticipantPhase,
+} from './branch-message.js';
 import {
   applyResultOf,
   only,
@@ -89,6 +97,22 @@ export class BranchExecutor {
 
   /** Throws if the outcome is unknown. */
   async perform(task: Task): Promise<Answer> {
+    const answer = await this.performPhase(task);
+    return this.database.cluster === undefined ? answer : this.afterLoss(task, answer);
+  }
+
+  /**
+   * With asynchronous replicas, a failover of one cluster can lose a branch that the coordinator still knows, or the
+   * record of a decision that the branch has carried out. No retry changes that, so the transaction must end as diverged.
+   */
+  private async afterLoss(task: Task, answer: Answer): Promise<Answer> {
+    if (answer.type === 'refused' && answer.code === committedAloneCode) return invalid('contradiction');
+    if (answer.type !== 'invalid' || answer.code !== 'unknown-transaction') return answer;
+    if (task.phase !== 'redo') return invalid('contradiction');
+    return applied('applied', await this.setsOf(task.handler).apply.add(workOf(task)));
+  }
+
+  private async performPhase(task: Task): Promise<Answer> {
     const { key, phase, code } = task;
     if (task.payload === undefined && !decisions.has(phase)) return this.refusePayload(task);
     if (task.initiator !== undefined && !decisions.has(phase)) await this.noteInitiator(task);

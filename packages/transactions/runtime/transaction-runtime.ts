@@ -160,6 +160,15 @@ export class TransactionRuntime {
     this.deliver(running, event);
   }
 
+  /** A branch has committed, and cannot follow the abort of its open transaction. That ends as diverged. */
+  endCommittedBranch(gid: string, branch: number, phase: 'cancel' | 'abort'): void {
+    const running = this.open.get(gid);
+    if (running === undefined) return;
+    this.diverged(running, [branch]);
+    void this.append(running, { kind: 'diverged', branches: [branch] }, false);
+    this.receive(gid, { type: 'done', branch, phase });
+  }
+
   /** Abandons all transactions. They stay open in the log, and the next coordinator recovers them. */
   drop(): void {
     this.isDropped = true;

@@ -1,6 +1,7 @@
 import {
   Book,
   type ListEntriesReply,
+  type ReadIntentReply,
   type ReadPageReply,
   type ReadPageRequest,
   type SummarizeReply,
@@ -21,9 +22,16 @@ import {
   isOfAddedService,
   participantBook,
 } from '#transactions/audit/participant-book.js';
+import { toWireIntent } from '#transactions/branches/formats.js';
 import { InitiatorRecords } from '#transactions/retention/initiator-records.js';
 import type { Database, Statement } from '#database/postgres/database.js';
-import { movements, transferInvariants, transferTables } from '../transfers/adapters/transfer-books.js';
+import { PostgresTransfers } from '../transfers/adapters/transfers.js';
+import {
+  mismatchOfOne,
+  movements,
+  transferInvariants,
+  transferTables,
+} from '../transfers/adapters/transfer-books.js';
 
 /**
  * Amounts that transactions have debited and not refunded. It also shows a second debit of the same
@@ -134,6 +142,16 @@ export class AccountAudit implements AuditSource {
 
   readPage(request: ReadPageRequest): Promise<ReadPageReply> {
     return readPage([this.database], participantBook(books, request), request);
+  }
+
+  async readIntent(gid: string): Promise<ReadIntentReply> {
+    const transfers = new PostgresTransfers(this.database);
+    const isMismatched = (await this.database.run(mismatchOfOne, [gid])).length > 0;
+    const transfer = await transfers.byId(gid);
+    return {
+      intent: transfer && toWireIntent(transfer.status, transfers.transactionOf(transfer)),
+      isMismatched,
+    };
   }
 
   listEntries(_book: Book, prefixes: readonly string[]): Promise<ListEntriesReply> {

@@ -4,6 +4,7 @@ import {
   type ReadLogReply,
   type RepairReply,
 } from '#generated/tristate/coordinator/v1/coordinator.js';
+import type { Intent } from '#generated/tristate/transaction/v1/transaction.js';
 import type { CallResult, ServiceClients } from '#service-kit/calls/service-clients.js';
 
 /** Record of the transaction log. */
@@ -57,10 +58,15 @@ export class Coordinators {
   }
 
   /** Asks one coordinator after the other, since only the active one accepts the request. */
-  async repair(gid: string): Promise<Repaired> {
+  async repair(gid: string, mismatch?: Intent): Promise<Repaired> {
     for (const address of this.addresses) {
       const repaired = toRepaired(
-        await this.clients.ask({ address }, CoordinatorService.repair, { gid }, Date.now() + repairMs),
+        await this.clients.ask(
+          { address },
+          CoordinatorService.repair,
+          { gid, mismatch },
+          Date.now() + repairMs,
+        ),
       );
       if (repaired.result !== 'unavailable') return repaired;
     }

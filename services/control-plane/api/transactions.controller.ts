@@ -1,8 +1,11 @@
-import { Body, Controller, Get, HttpCode, Param, Post, UseGuards } from '@nestjs/common';
+import { Body, Controller, Get, HttpCode, Inject, Param, Post, UseGuards } from '@nestjs/common';
 import type { z } from 'zod';
 import { Problem } from '#contract/errors/problem.js';
 import { AdminGuard } from '#service-kit/http/admin-guard.js';
 import { ProcessControl } from '../process-control.js';
+import { BOOKS } from './control.controller.js';
+import type { Books } from '../domain/check-invariants.js';
+import { findMismatch } from '../domain/find-mismatch.js';
 import { inCausalOrder } from '../domain/transaction-events.js';
 import { outcomeOf, protocolOf } from '../domain/transaction-view.js';
 import { gidSchema, newTraceSchema } from '#contract/control/fault-schemas.js';
@@ -11,7 +14,10 @@ import { gidSchema, newTraceSchema } from '#contract/control/fault-schemas.js';
 @Controller('control')
 @UseGuards(AdminGuard)
 export class TransactionsController {
-  constructor(private readonly control: ProcessControl) {}
+  constructor(
+    private readonly control: ProcessControl,
+    @Inject(BOOKS) private readonly books: () => Books,
+  ) {}
 
   /** Events of this request are reported at once from now on. So they survive a crash of their processes. */
   @Post('traces')
@@ -43,7 +49,14 @@ export class TransactionsController {
   @Post('transactions/:gid/repair')
   @HttpCode(200)
   async repair(@Param('gid', { schema: gidSchema }) gid: string): Promise<object> {
-    const repaired = await this.control.coordinators.repair(gid);
+    const { coordinators } = this.control;
+    const mismatch = coordinators.exist ? await findMismatch(this.books(), gid) : undefined;
+    const repaired = await coordinators.repair(gid, mismatch);
+    if (repaired.result === 'unknown-transaction' && mismatch !== undefined)
+      throw new Problem(
+        'unknown-transaction',
+        'Neither the log nor the service that began the transaction has its branches',
+      );
     if (repaired.result === 'unknown-transaction') throw new Problem('unknown-transaction');
     if (repaired.result === 'unavailable')
       throw new Problem('upstream-unavailable', 'No active coordinator responds: retry');

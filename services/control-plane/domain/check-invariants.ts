@@ -10,6 +10,8 @@ export interface Law {
   readonly ok: boolean;
   readonly expected: string;
   readonly actual: string;
+  /** The transactions that violate it, up to 1,000. Only invariants that a repair can restore have them. */
+  readonly gids?: readonly string[];
 }
 
 export interface Verdict {
@@ -127,7 +129,13 @@ async function judge(
   for (const { service, source } of sources) {
     const summary = await source.summarize({ withoutBuckets: true });
     if (source === account) totals.push(...summary.totals);
-    ofServices.push(...summary.laws.map((law) => ({ ...law, name: `${service}: ${law.name}` })));
+    ofServices.push(
+      ...summary.laws.map(({ gids, ...law }) => ({
+        ...law,
+        name: `${service}: ${law.name}`,
+        ...(gids !== undefined && { gids: gids.split(' ') }),
+      })),
+    );
   }
   const laws = [
     moneyLaw(totals, checked[0]?.violations.unpaidMinor ?? 0),
@@ -150,8 +158,10 @@ function moneyLaw(totals: readonly Total[], unpaidMinor: number): Law {
   };
 }
 
+const maxDescribed = 5;
+
 function crossLaw({ name, noun, violations: { count, examples } }: Checked): Law {
-  const named = examples.map(({ gid, ordered, taken }) => {
+  const named = examples.slice(0, maxDescribed).map(({ gid, ordered, taken }) => {
     if (ordered === undefined) return `${gid} was taken without a confirmed ${noun}`;
     return taken === undefined ? `${gid} is confirmed but nothing was taken` : `${gid} took something else`;
   });
@@ -161,5 +171,6 @@ function crossLaw({ name, noun, violations: { count, examples } }: Checked): Law
     ok: count === 0,
     expected: '0 exceptions',
     actual: count === 0 ? '0 exceptions' : `${count} exceptions: ${[...named, ...more].join('; ')}`,
+    ...(count > 0 && { gids: examples.map(({ gid }) => gid) }),
   };
 }

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BookComparison, ComparedPage, Difference, ListedPage } from './book-comparison.js';
+import { maxListedViolations } from '#transactions/audit/audit.js';
 import type { GidRange } from '#transactions/retention/gid-range.js';
 
 /** The lasting differences between two books. */
@@ -13,7 +14,6 @@ export interface Violations {
 }
 
 export const betweenReadingsMs = 300;
-const maxExamples = 5;
 
 /**
  * The books are read one after the other, so they differ for a transaction in flight. A difference counts if it
@@ -34,7 +34,7 @@ export async function findViolations(
       const lasting =
         page.fingerprint === suspect.fingerprint ? ofEndedOrders(page) : await readAgain(books, page);
       found.count += lasting.length;
-      found.examples.push(...lasting.slice(0, maxExamples - found.examples.length));
+      found.examples.push(...lasting.slice(0, maxListedViolations - found.examples.length));
       for (const { ordered, taken } of lasting)
         found.unpaidMinor += (ordered?.amountMinor ?? 0) - (taken?.amountMinor ?? 0);
     }

@@ -24,6 +24,7 @@ import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
 import type { Trace } from '#service-kit/trace/trace.js';
 import type { ActiveCoordinator, Execution, RecordOnDisk } from '../domain/active-coordinator.js';
 import type { BranchPositions } from '../domain/branch-positions.js';
+import type { Mismatch } from '../domain/repair.js';
 import { runInSpan, tracer } from '#service-kit/spans/tracer.js';
 
 /** Delay before a rejected caller may retry. Most open transactions have ended by then. */
@@ -150,9 +151,9 @@ const wireRepair = {
   'nothing-to-repair': WireRepair.NOTHING_TO_REPAIR,
 } as const;
 
-async function repair({ coordinator }: ServerParts, { gid }: RepairRequest): Promise<RepairReply> {
+async function repair({ coordinator }: ServerParts, { gid, mismatch }: RepairRequest): Promise<RepairReply> {
   requireGid(gid);
-  const result = await coordinator.repair(gid);
+  const result = await coordinator.repair(gid, mismatch && toMismatch(gid, mismatch));
   if (result === 'standby')
     throw new Problem(
       'upstream-unavailable',
@@ -160,6 +161,14 @@ async function repair({ coordinator }: ServerParts, { gid }: RepairRequest): Pro
     );
   if (result === 'unknown-transaction') throw new Problem('unknown-transaction');
   return { result: wireRepair[result], detail: '' };
+}
+
+function toMismatch(gid: string, intent: NonNullable<RepairRequest['mismatch']>): Mismatch {
+  const transaction = toTransaction({ ...intent, gid, correlationId: gid });
+  return {
+    isConfirmed: intent.status === 'CONFIRMED',
+    transaction: typeof transaction === 'string' ? undefined : transaction,
+  };
 }
 
 function requireGid(gid: string): void {
@@ -172,7 +181,7 @@ function toTransaction({
   protocol: wire,
   branches: sent,
   correlationId,
-}: ExecuteRequest): Transaction | string {
+}: Pick<ExecuteRequest, 'gid' | 'protocol' | 'branches' | 'correlationId'>): Transaction | string {
   const protocol = protocolOfWire.get(wire);
   if (!gidPattern.test(gid)) return 'its gid is not a UUID in lower case';
   if (protocol === undefined) return 'its protocol is unknown';

@@ -1,3 +1,4 @@
+import { commitProtocols } from '#protocols/commit/catalogue.js';
 import type { Branch } from '#transactions/branches/branch.js';
 import { defectOf } from '#transactions/branches/formats.js';
 import { systemClock, type Clock } from '#transactions/runtime/clock.js';
@@ -10,8 +11,7 @@ import type {
   TransactionRuntime,
 } from '#transactions/runtime/transaction-runtime.js';
 import type { InDoubt } from './in-doubt.js';
-import type { RepairResult, Repairs } from './repair.js';
-import { commitProtocols } from '#protocols/commit/catalogue.js';
+import type { Mismatch, RepairResult, Repairs } from './repair.js';
 import {
   invalidPayloadCode,
   isRefusal,
@@ -216,8 +216,8 @@ export class ActiveCoordinator {
   }
 
   /** Repairs a diverged transaction; `standby`: another coordinator can. */
-  repair(gid: string): Promise<RepairResult> | 'standby' {
-    return this.term?.repairs.repair(gid) ?? 'standby';
+  repair(gid: string, mismatch?: Mismatch): Promise<RepairResult> | 'standby' {
+    return this.term?.repairs.repair(gid, mismatch) ?? 'standby';
   }
 }
 

@@ -1,3 +1,4 @@
+import { commitProtocols } from '#protocols/commit/catalogue.js';
 import { undoneCode, type RepairPhase } from '#transactions/participant/branch-message.js';
 import { systemClock, type Clock } from '#transactions/runtime/clock.js';
 import type { Log } from '#transactions/runtime/observers.js';
@@ -16,6 +17,13 @@ export type RepairResult =
 
 export type { RepairPhase };
 
+/** The books of the services disagree about a transaction. This is what its initiator knows of it. */
+export interface Mismatch {
+  readonly isConfirmed: boolean;
+  /** Undefined if the initiator has lost its record. */
+  readonly transaction: Transaction | undefined;
+}
+
 /** Sends a message to a branch, and may lose it. */
 export interface RepairSender {
   sendRepair(transaction: Transaction, branch: number, phase: RepairPhase, code: string): void;
@@ -25,6 +33,8 @@ interface RepairParts {
   readonly log: CoordinatorLog;
   readonly sender: RepairSender;
   readonly isOpen: (gid: string) => boolean;
+  /** Only then can a transaction have different outcomes without a record of it in the log. */
+  readonly hasOwnCluster?: boolean;
   readonly trace: Trace;
   readonly logger: Log;
   /** Default: the system's. */
@@ -52,6 +62,8 @@ const maxPausesForEnd = 6;
  * one branch after the other. So a branch runs only after those that precede it. If a branch refuses, the repair
  * undoes all of them in reverse order. A message has no effect on a branch in the right state. The change of
  * direction is logged before the first undo, and the end after all responses. So an interrupted repair can be repeated.
+ *
+ * A failover of one of several clusters leaves no record of what it has lost. The caller then reports a `Mismatch`.
  */
 export class Repairs {
   private readonly running = new Map<string, Promise<RepairResult>>();
@@ -64,10 +76,12 @@ export class Repairs {
   }
 
   /** Continues if the caller is gone. Concurrent callers share one repair. */
-  repair(gid: string): Promise<RepairResult> {
+  repair(gid: string, mismatch?: Mismatch): Promise<RepairResult> {
     let running = this.running.get(gid);
     if (running === undefined) {
-      running = this.run(gid).finally(() => this.running.delete(gid));
+      running = this.run(gid, this.parts.hasOwnCluster === true ? mismatch : undefined).finally(() =>
+        this.running.delete(gid),
+      );
       this.running.set(gid, running);
     }
     return running;
@@ -83,18 +97,26 @@ export class Repairs {
     for (const { answered } of this.asking.values()) answered(undefined);
   }
 
-  private async run(gid: string): Promise<RepairResult> {
+  private async run(gid: string, mismatch: Mismatch | undefined): Promise<RepairResult> {
     const { log, isOpen, logger } = this.parts;
     // A divergence is logged at the end of its transaction.
     for (let pause = 0; pause < maxPausesForEnd && isOpen(gid); pause += 1)
       await new Promise<void>((resolve) => this.clock.after(askAgainMs, resolve));
     const found = await log.read(gid);
-    if (found === undefined) return 'unknown-transaction';
-    const { transaction, records, repair } = found;
-    if (isOpen(gid) || repair === 'repaired' || !records.some(({ kind }) => kind === 'diverged'))
-      return 'nothing-to-repair';
-    const isCommitted = decisionOf(records)?.outcome === 'committed';
-    if (repair !== 'undoing' && isCommitted && (await this.redoAll(transaction))) {
+    const { records = [], repair } = found ?? {};
+    // Only the begin record has the branches.
+    const isComplete = records.some(({ kind }) => kind === 'begin');
+    const transaction = (isComplete ? undefined : mismatch?.transaction) ?? found?.transaction;
+    if (transaction === undefined || (mismatch !== undefined && transaction.branches.length === 0))
+      return 'unknown-transaction';
+    const isDiverged = repair !== 'repaired' && records.some(({ kind }) => kind === 'diverged');
+    const isLost = mismatch !== undefined && commitProtocols[transaction.protocol].recovers;
+    if (isOpen(gid) || !(isDiverged || isLost)) return 'nothing-to-repair';
+    const isCommitted = isDiverged && decisionOf(records)?.outcome === 'committed';
+    const goesForward = isLost
+      ? mismatch.transaction !== undefined && (isCommitted || mismatch.isConfirmed)
+      : isCommitted;
+    if (repair !== 'undoing' && goesForward && (await this.redoAll(transaction))) {
       await this.logRepair(transaction, 'repaired', 'committed');
       logger.info({ gid }, 'committed all branches of a diverged transaction');
       return 'committed';

@@ -1,6 +1,7 @@
 import {
   Book,
   type ListEntriesReply,
+  type ReadIntentReply,
   type ReadPageReply,
   type ReadPageRequest,
   type SummarizeReply,
@@ -16,7 +17,10 @@ import {
 } from '#transactions/audit/audit.js';
 import { readPage } from '#transactions/audit/book-pages.js';
 import { mergeBuckets, readBuckets, readEntries } from '#transactions/audit/buckets.js';
+import { toWireIntent } from '#transactions/branches/formats.js';
 import type { Sql, Statement } from '#database/postgres/database.js';
+import { branchesOf } from '../domain/branches.js';
+import { isCoordinated, type Order } from '../domain/orders.js';
 import { OrderRecords } from './order-records.js';
 
 const gids = 'SELECT id AS gid FROM orders.orders';
@@ -71,6 +75,14 @@ const confirmed: Statement<{ total: number }> = {
   text: `SELECT coalesce(sum(total_minor), 0)::bigint AS total FROM orders.orders WHERE status = 'CONFIRMED'`,
 };
 
+const pricedOrder: Statement<Order> = {
+  name: 'order-to-repair',
+  text: `
+    SELECT status, protocol, account_id AS "accountId", items, total_minor AS "totalMinor",
+           (SELECT actions FROM orders.added_branches WHERE order_id = id) AS "addedBranches"
+    FROM orders.orders WHERE id = $1 AND total_minor IS NOT NULL`,
+};
+
 /** The books of all orders, from all shards. */
 export class OrderAudit implements AuditSource {
   readonly records: OrderRecords;
@@ -107,6 +119,13 @@ export class OrderAudit implements AuditSource {
   readPage(request: ReadPageRequest): Promise<ReadPageReply> {
     if (request.book === Book.BRANCHES) return readPage(this.shards, branchesBook(request), request);
     return readPage(this.shards, request.book === Book.STOCK ? stockBook : moneyBook, request);
+  }
+
+  async readIntent(gid: string): Promise<ReadIntentReply> {
+    const [order] = await this.ofAll((shard) => shard.run(pricedOrder, [gid]));
+    if (order === undefined || !isCoordinated(order.protocol)) return { isMismatched: false };
+    const transaction = { protocol: order.protocol, branches: branchesOf(order) };
+    return { intent: toWireIntent(order.status, transaction), isMismatched: false };
   }
 
   async listEntries(book: Book, prefixes: readonly string[]): Promise<ListEntriesReply> {

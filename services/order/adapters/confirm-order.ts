@@ -18,6 +18,9 @@ interface StatusRow {
   status: 'PENDING' | 'CONFIRMED' | 'REJECTED';
 }
 
+/** Code with which the branch of an order refuses, if a failover has lost the order and kept its transaction. */
+export const lostOrderCode = 'order-lost';
+
 /** The rows are locked in the order of their ids, so that concurrent sets cannot deadlock. */
 const pending = `
     pending AS MATERIALIZED (
@@ -145,6 +148,8 @@ async function readStatuses(
 const gidsOf = (branches: readonly BranchKey[]): string[] => branches.map(({ gid }) => gid);
 
 function toFenceState(status: StatusRow['status'] | undefined): FenceState | undefined {
+  // An order is stored before its transaction begins.
+  if (status === undefined) return { state: 'refused', code: lostOrderCode };
   if (status === 'CONFIRMED') return { state: 'applied' };
   return status === 'REJECTED' ? { state: 'cancelled' } : undefined;
 }

@@ -2,11 +2,12 @@ import { isRefusal, type Outcome } from '#protocols/commit/messages.js';
 import type { TransactionRequest } from '#transactions/client/coordinator-client.js';
 import type { Intents } from '#transactions/initiator/initiator.js';
 import type { BranchDatabase } from '#transactions/participant/branch-database.js';
+import type { BranchKey } from '#transactions/participant/branch-handler.js';
 import type { Clock } from '#transactions/runtime/clock.js';
 import { branchesOf } from '../domain/branches.js';
 import type { PricedOrder } from '../domain/order-execution.js';
 import { isCoordinated, type Order } from '../domain/orders.js';
-import { confirmOrder } from './confirm-order.js';
+import { confirmOrder, lostOrderCode } from './confirm-order.js';
 import { OrderInserts, type Inserted } from './order-inserts.js';
 
 export type NotStored = Exclude<Inserted, 'added'>;
@@ -34,13 +35,20 @@ export class OrderIntents implements Intents<PricedOrder, Order, NotStored> {
     return { protocol, branches: branchesOf(order) };
   }
 
-  async end(order: Order, outcome: Outcome): Promise<Order> {
-    if (outcome.outcome === 'committed') return { ...order, status: 'CONFIRMED' };
+  async end(order: Order, outcome: Outcome, isResumed: boolean): Promise<Order | undefined> {
+    const { database } = this;
+    const ownBranch = (): BranchKey => ({ gid: order.id, branch: branchesOf(order).length - 1 });
+    // A failover of this cluster alone may have lost the work of the own branch, after the transaction had ended.
+    const mayBeLost = isResumed && database.cluster !== undefined;
+    if (outcome.outcome === 'committed') {
+      if (mayBeLost) await confirmOrder.confirm(database, [ownBranch()]);
+      return { ...order, status: 'CONFIRMED' };
+    }
     const { code } = outcome;
-    if (isRefusal(code)) {
+    if (code === lostOrderCode) return undefined;
+    if (isRefusal(code) || mayBeLost) {
       // The coordinator logs a refusal, but sends no messages. The order's own branch, the last one, ends here.
-      const ownBranch = { gid: order.id, branch: branchesOf(order).length - 1, code };
-      const { fence } = await confirmOrder.forbid(this.database, ownBranch);
+      const { fence } = await confirmOrder.forbid(database, { ...ownBranch(), code });
       if (fence?.state !== 'cancelled') return order;
     }
     return { ...order, status: 'REJECTED', code };

@@ -13,3 +13,11 @@ test('a diverged order gets one command, and a PENDING one gets none', () => {
   expect(lines.filter((line) => line.includes('npx'))).toEqual([`  npx tristate transaction repair ${gid}`]);
   expect(advise(`1: ${gid}`)).toEqual([]);
 });
+
+test('each of many orders is named, and they get one command', () => {
+  const gids = Array.from({ length: 7 }, (_, index) => `${gid.slice(0, -1)}${index}`);
+  const lines = adviseRepair({ laws: [{ name: '', ok: false, expected: '', actual: '7 exceptions', gids }] });
+  expect(lines.filter((line) => line.startsWith('  '))).toEqual(
+    [...gids, 'npx tristate transaction repair --all'].map((line) => `  ${line}`),
+  );
+});

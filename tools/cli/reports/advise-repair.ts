@@ -1,16 +1,29 @@
 import type { Verdict } from '#client/control-client.js';
 
-/** An order that has ended differently in two services, as an invariant names it. */
+/** An order that has ended differently in two services, as an earlier release names it, without `gids`. */
 const divergedOrder = /[0-9a-f-]{36}(?= was taken without| is confirmed but)/g;
+/** More transactions get one command for all. */
+const maxCommands = 5;
+
+/** The transactions that a verdict names, oldest first. */
+export function violatingGids({ laws }: Pick<Verdict, 'laws'>): string[] {
+  return [
+    ...new Set(laws.flatMap(({ actual, gids }) => gids ?? String(actual).match(divergedOrder) ?? [])),
+  ].sort();
+}
 
 /** The commands that repair the orders which a verdict names. */
-export function adviseRepair({ laws }: Pick<Verdict, 'laws'>): string[] {
-  const gids = new Set(laws.flatMap(({ actual }) => String(actual).match(divergedOrder) ?? []));
-  if (gids.size === 0) return [];
+export function adviseRepair(verdict: Pick<Verdict, 'laws'>): string[] {
+  const gids = violatingGids(verdict);
+  if (gids.length === 0) return [];
+  const isLong = gids.length > maxCommands;
   return [
+    ...(isLong
+      ? ['', `The services disagree about ${gids.length} transactions:`, ...gids.map((gid) => `  ${gid}`)]
+      : []),
     '',
     'If the branches of an order have diverged, a repair gives them one outcome:',
-    ...[...gids].map((gid) => `  npx tristate transaction repair ${gid}`),
+    ...(isLong ? ['--all'] : gids).map((what) => `  npx tristate transaction repair ${what}`),
     'Then verify again. Orders without a commit protocol cannot be repaired.',
   ];
 }

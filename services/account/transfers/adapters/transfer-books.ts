@@ -1,3 +1,4 @@
+import type { Statement } from '#database/postgres/sql.js';
 import type { Invariant } from '#transactions/audit/audit.js';
 import { isOfAddedService } from '#transactions/audit/participant-book.js';
 import { nothingStaysPending } from '#transactions/initiator/intent-table.js';
@@ -32,9 +33,16 @@ export const transferInvariants: readonly Invariant[] = [
       SELECT gid || CASE status WHEN 'CONFIRMED' THEN ' is confirmed but not moved exactly'
                                 ELSE ' was taken without a confirmed transfer' END
       FROM (${mismatches(() => 'true')}) AS mismatch`,
+    namesTransactions: true,
   },
   nothingStaysPending('transfer', 'account.transfers'),
 ];
+
+/** Has a row if the movements of the transaction $1 do not match its transfer. */
+export const mismatchOfOne: Statement<unknown> = {
+  name: 'transfer-mismatch',
+  text: mismatches((column) => `${column} = $1`),
+};
 
 /** For the retention. */
 export const transferTables = {

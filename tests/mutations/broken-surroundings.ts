@@ -1,11 +1,13 @@
 import { overloadedCode } from '#protocols/commit/messages.js';
 import type { Sql } from '#database/postgres/sql.js';
 import { Initiator, type Intent } from '#transactions/initiator/initiator.js';
+import { firstTermOf, Terms } from '#transactions/participant/terms.js';
 import { RecentTransactions } from '#transactions/runtime/recent-transactions.js';
 import { TransactionRuntime } from '#transactions/runtime/transaction-runtime.js';
 import { InDoubt } from '#services/coordinator/domain/in-doubt.js';
 import { CoordinatorDatabase } from '../simulation/shop/coordinator-database.js';
 import { OrderDatabase } from '../simulation/shop/order-database.js';
+import { SimulatedCluster } from '../simulation/shop/simulated-cluster.js';
 import { replace } from './plant.js';
 
 /** Known bugs in a log, a coordinator and an order service. */
@@ -59,3 +61,30 @@ export const forgetsOverload = replace<InDoubt['refuse']>(
   'refuse',
   () => () => Promise.resolve({ outcome: 'aborted', code: overloadedCode }),
 );
+
+/** A cluster acknowledges commits that its replica lacks. */
+export const asynchronousReplica = replace<() => boolean>(
+  SimulatedCluster.prototype,
+  'waitsForReplica',
+  () => () => false,
+);
+
+/** A service acts on what it has read, without waiting until a replica has it. */
+export const trustsUnconfirmed = replace<SimulatedCluster['commit']>(
+  SimulatedCluster.prototype,
+  'commit',
+  (original) => {
+    return function <Result>(this: SimulatedCluster, statement: string, execute: () => Result) {
+      return statement === 'confirm-earlier-writes'
+        ? execute()
+        : (original.call(this, statement, execute) as Result);
+    };
+  },
+);
+
+/** A participant takes the epoch of its own cluster for that of the coordinator's. */
+export const mixesEpochs = replace<(epoch: number) => void>(Terms.prototype, 'endTermsBefore', () => {
+  return function (this: Terms, epoch) {
+    this.learn(firstTermOf(epoch) - 1);
+  };
+});

@@ -11,9 +11,9 @@ jest.setTimeout(120_000);
 const maxSchedules = 20_000;
 const usualSeed = 1987;
 
-function firstViolation(protocol: CommitProtocolName, firstSeed: number): Law | undefined {
+function firstViolation(protocol: CommitProtocolName, firstSeed: number, without: string[]): Law | undefined {
   for (let seed = firstSeed; seed < firstSeed + maxSchedules; seed++) {
-    const { violation } = runSchedule({ protocol, seed, without: [] });
+    const { violation } = runSchedule({ protocol, seed, without });
     if (violation !== undefined) return violation.law;
   }
   return undefined;
@@ -21,10 +21,11 @@ function firstViolation(protocol: CommitProtocolName, firstSeed: number): Law | 
 
 /** Tests the simulation itself. */
 describe('the simulation detects that', () => {
-  it.each(mutations)('$bug ($of)', async ({ of, plant, firstSeed = usualSeed, breaks }) => {
+  it.each(mutations)('$bug ($of)', async ({ of, plant, firstSeed = usualSeed, breaks, needsClusters }) => {
+    const without = needsClusters === true ? [] : ['separate-clusters'];
     const restore = plant();
     try {
-      expect(breaks).toContain(await inOwnTurn(() => firstViolation(of, firstSeed)));
+      expect(breaks).toContain(await inOwnTurn(() => firstViolation(of, firstSeed, without)));
     } finally {
       restore();
     }

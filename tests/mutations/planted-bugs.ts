@@ -13,6 +13,8 @@ export interface Mutation {
   readonly plant: Plant;
   /** Of a rare bug: a seed shortly before one that finds it. */
   readonly firstSeed?: number;
+  /** True if only a shop with a cluster for each database has the bug. */
+  readonly needsClusters?: true;
   /** The schedules must find the bug with one of these violations. */
   readonly breaks: readonly Law[];
 }
@@ -38,6 +40,27 @@ export const mutations: readonly Mutation[] = [
     of: 'saga',
     plant: surroundings.readsAfterOutcome,
     breaks: ['a promise of no effect is true'],
+  },
+  {
+    bug: 'a failover loses a commit that was acknowledged',
+    of: 'saga',
+    plant: surroundings.asynchronousReplica,
+    needsClusters: true,
+    breaks: [order, together, told],
+  },
+  {
+    bug: 'a vote is repeated from a commit that no replica has',
+    of: '2pc',
+    plant: surroundings.trustsUnconfirmed,
+    needsClusters: true,
+    breaks: [votes, together],
+  },
+  {
+    bug: "the failover of a participant's cluster ends the coordinator's term",
+    of: 'tcc',
+    plant: surroundings.mixesEpochs,
+    needsClusters: true,
+    breaks: [ends, settles],
   },
   {
     bug: 'a message is sent before its record',

@@ -28,6 +28,8 @@ export interface CampaignResult {
   broken: number;
   /** Number of statements that executed a set of several branches. */
   sets: number;
+  /** Unconfirmed commits that the failovers of single clusters have lost. */
+  lostCommits: number;
   /** Number of effects of faults at each failpoint. */
   readonly hits: number[];
   /** First schedule that violated an invariant. It ends the campaign. */
@@ -49,6 +51,7 @@ export function runCampaign({ protocol, transfers, firstSeed, schedules }: Campa
     total.refused += result.refused;
     total.broken += result.broken;
     total.sets += result.sets;
+    total.lostCommits += result.lostCommits ?? 0;
     if (result.violation === undefined) continue;
     total.failure = name;
     break;
@@ -67,6 +70,7 @@ export function emptyResult(protocol: CommitProtocolName, transfers = false): Ca
     refused: 0,
     broken: 0,
     sets: 0,
+    lostCommits: 0,
   };
   return { protocol, transfers, ...counts, hits: [], failure: undefined };
 }
@@ -80,6 +84,7 @@ export function addResult(total: CampaignResult, part: CampaignResult): void {
   total.refused += part.refused;
   total.broken += part.broken;
   total.sets += part.sets;
+  total.lostCommits += part.lostCommits;
   part.hits.forEach((hits, point) => (total.hits[point] = (total.hits[point] ?? 0) + hits));
   total.failure ??= part.failure;
 }

@@ -29,6 +29,7 @@ describe('a shop with lost, late and repeated messages, crashes, pauses and part
     expect(result.committed).toBeGreaterThan(schedules / 2);
     expect(result.aborted).toBeGreaterThan(schedules / 2);
     expect(result.refused).toBeGreaterThan(schedules / 10);
+    expect(result.lostCommits).toBeGreaterThan(schedules / 20);
     // Repairs went in both directions.
     if (protocol === '3pc')
       expect(Math.min(result.undone, result.diverged - result.undone)).toBeGreaterThan(0);
@@ -40,7 +41,7 @@ describe('a shop with lost, late and repeated messages, crashes, pauses and part
   });
 
   it('counts no open transactions at a coordinator that is replaced during a pause', async () => {
-    const { violation } = await inOwnTurn(() => runSchedule({ protocol: '2pc', seed: 244_421, without: [] }));
+    const { violation } = await inOwnTurn(() => runSchedule({ protocol: '2pc', seed: 244_421, without: ['separate-clusters'] }));
     expect(violation).toBeUndefined();
   });
 

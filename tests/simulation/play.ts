@@ -14,6 +14,8 @@ export interface ScheduleCounts {
   readonly broken: number;
   /** Number of statements that executed a set of several branches. */
   readonly sets: number;
+  /** Unconfirmed commits that the failovers of single clusters have lost. */
+  readonly lostCommits?: number;
 }
 
 /** The course of a schedule, with orders or with transfers. */

@@ -7,7 +7,7 @@ import { Random } from '#simulator/kernel/random.js';
 import { World } from '#simulator/kernel/world.js';
 import { Violation, type Law } from './laws/violation.js';
 import { healingMs, operateRepairs, type Play, type ScheduleCounts } from './play.js';
-import { drawShop } from './shop/draw-shop.js';
+import { drawOutages, drawShop } from './shop/draw-shop.js';
 import { Shop } from './shop/shop.js';
 import { Bank } from './transfers/bank.js';
 import { playTransfers } from './transfers/transfer-schedule.js';
@@ -36,13 +36,15 @@ export interface ScheduleResult extends ScheduleCounts {
 /** Maximal duration of the faults. */
 const maxFaultyMs = 7_000;
 
-const streams = { shop: 1, faults: 2, network: 3, choices: 4 } as const;
+const streams = { shop: 1, faults: 2, network: 3, choices: 4, outages: 5 } as const;
 
 function draw({ protocol, seed, transfers }: ScheduleName): Drawn & { faultyMs: number } {
   const random = new Random(seed, streams.faults);
   const faultyMs = random.between(300, maxFaultyMs);
+  const shop = drawShop(new Random(seed, streams.shop), protocol);
+  const hasOutages = transfers !== true && protocol !== 'none';
   return {
-    shop: drawShop(new Random(seed, streams.shop), protocol),
+    shop: { ...shop, outages: hasOutages ? drawOutages(new Random(seed, streams.outages), shop) : undefined },
     faults: drawFaults(random, protocol, faultyMs, transfers),
     faultyMs,
   };
@@ -113,6 +115,7 @@ function playOrders(
       refused: shop.customers.refused,
       broken,
       sets,
+      lostCommits: shop.clusters.reduce((sum, { lostCommits }) => sum + lostCommits, 0),
     };
   };
   return { run, count };

@@ -3,7 +3,7 @@ import type { ShopPlan } from '../shop/draw-shop.js';
 
 /**
  * Part of a schedule that can be omitted: `loss`, `repeats`, `lateness`, `statement-failures`, `slow-statements`,
- * `twins`, `fault-1`, `incident-0`, `order-2`.
+ * `twins`, `separate-clusters`, `fault-1`, `incident-0`, `outage-0`, `order-2`.
  */
 export type Reduction = string;
 
@@ -22,7 +22,9 @@ export function reductionsOf({ shop, faults }: Drawn): Reduction[] {
     'statement-failures',
     'slow-statements',
     'twins',
+    ...(shop.outages === undefined ? [] : ['separate-clusters']),
     ...faults.incidents.map((_, index) => `incident-${index}`),
+    ...(shop.outages ?? []).map((_, index) => `outage-${index}`),
     ...[...faults.armed.keys()].map((_, index) => `fault-${index}`),
     ...shop.wishes.map((_, index) => `order-${index}`),
   ];
@@ -36,6 +38,7 @@ export function withoutParts({ shop, faults }: Drawn, without: readonly Reductio
   return {
     shop: {
       ...shop,
+      outages: isKept('separate-clusters') ? shop.outages?.filter((_, index) => isKept(`outage-${index}`)) : undefined,
       wishes: shop.wishes
         .filter((_, index) => isKept(`order-${index}`))
         .map((wish, key) => ({ ...wish, key, twinAfterMs: isKept('twins') ? wish.twinAfterMs : undefined })),

@@ -22,6 +22,8 @@ export class Laws implements Watch {
   readonly pending = new Set<number>();
   /** 3PC: transactions whose branches have different outcomes. */
   readonly diverged = new Set<number>();
+  /** Orders whose unconfirmed insert a failover has lost. */
+  readonly lostOrders = new Set<number>();
   committed = 0;
   aborted = 0;
   private readonly states: BranchState[][] = [];
@@ -71,6 +73,30 @@ export class Laws implements Watch {
       this.pending.delete(gid);
     if (branch === accountBranch) this.checkPayment(gid, from, to);
     this.checkBranches(gid);
+  }
+
+  /** Runs after a failover has taken a database back to an earlier state. Nothing may have depended on the lost part. */
+  logEndLost(database: ParticipantDatabase, lostOrders: readonly number[]): void {
+    const { branch } = database;
+    for (const gid of lostOrders) this.lostOrders.add(gid);
+    for (const { gid, protocol } of this.transactions.flat()) {
+      const states = this.statesOf(gid);
+      const [from = 'untouched', to] = [states[branch], database.stateOf(gid)];
+      states[branch] = to;
+      for (const { row, amount } of database.portions(gid)) this.count(branch, row, amount, from, to);
+      if (branch === accountBranch) this.checkPayment(gid, from, to);
+      const isOpen = to === 'untouched' || to === 'prepared';
+      if (branch === orderBranch && isOpen && protocol !== 'none') this.pending.add(gid);
+      if (this.lostOrders.has(gid)) {
+        this.pending.delete(gid);
+        if (protocol !== 'none' && states.some((state) => state !== 'untouched'))
+          this.broken('all branches or none', `order ${gid} is lost, and has ${states.join(', ')}`);
+      } else if (from !== to) {
+        if (this.isCommitLogged(gid) && !this.isLogged(gid, 'abort') && !this.isExcused(gid))
+          this.checkVotes(gid);
+        this.checkBranches(gid);
+      }
+    }
   }
 
   recordWritten({ gid, record }: LogWrite, term: number): void {
@@ -198,16 +224,9 @@ export class Laws implements Watch {
 
   private checkRows(branch: number, gid: number, from: BranchState, to: BranchState): void {
     const database = this.databases[branch];
-    const taken = this.taken[branch];
-    const reserved = this.reserved[branch];
-    if (database === undefined || taken === undefined || reserved === undefined) return;
+    if (database === undefined) return;
     for (const { row, amount } of database.portions(gid)) {
-      const before = taken[row] ?? 0;
-      const beforeHeld = reserved[row] ?? 0;
-      const isTaken = before + amount * (Number(to === 'applied') - Number(from === 'applied'));
-      const isHeld = beforeHeld + amount * (Number(to === 'tried') - Number(from === 'tried'));
-      taken[row] = isTaken;
-      reserved[row] = isHeld;
+      const [isTaken, isHeld] = this.count(branch, row, amount, from, to);
       const value = database.value[row] ?? 0;
       const held = database.held[row] ?? 0;
       if (value + isTaken !== database.opening[row] || held !== isHeld || value < held || held < 0)
@@ -217,6 +236,19 @@ export class Laws implements Watch {
             `but it has ${value} with ${held} reserved (transaction ${gid}: ${from} to ${to})`,
         );
     }
+  }
+
+  /** The taken and the reserved amount of the row after the change. */
+  private count(
+    branch: number,
+    row: number,
+    amount: number,
+    from: BranchState,
+    to: BranchState,
+  ): [number, number] {
+    const add = (sums: number[] = [], state: BranchState): number =>
+      (sums[row] = (sums[row] ?? 0) + amount * (Number(to === state) - Number(from === state)));
+    return [add(this.taken[branch], 'applied'), add(this.reserved[branch], 'tried')];
   }
 
   private checkPayment(gid: number, from: BranchState, to: BranchState): void {

@@ -1,7 +1,8 @@
 import {
   BranchReply_Result as Result,
+  BranchRequest,
+  Phase as WirePhase,
   type BranchReply,
-  type BranchRequest,
 } from '#generated/tristate/participant/v1/participant.js';
 import type { Failpoints } from '#service-kit/faults/failpoints.js';
 import { messageCopies } from '#service-kit/faults/message-copies.js';
@@ -84,6 +85,11 @@ export class BranchChannels implements BranchSender, RepairSender {
   ): void {
     const action = branches[branch];
     if (action !== undefined) this.write({ gid, branch, phase, attempt: 2, code, action, correlationId }, 1);
+  }
+
+  askToWait(): void {
+    const { life, term, send } = this.parts;
+    life.act(() => send(this, BranchRequest.create({ phase: WirePhase.WAIT, term })));
   }
 
   receive(reply: BranchReply): void {

@@ -4,6 +4,7 @@ import type { World } from '#simulator/kernel/world.js';
 import type { Tables } from './database-connection.js';
 import { LockTable } from './lock-table.js';
 import { gidOf, indexOfGid } from './orders-to-place.js';
+import { refill, type SimulatedCluster, type Snapshot } from './simulated-cluster.js';
 
 export interface LogWrite {
   readonly gid: number;
@@ -36,6 +37,7 @@ export class CoordinatorDatabase implements Tables {
   /** It can be disconnected by a partition, but neither crashes nor pauses. */
   readonly server = new SimulatedProcess('coordinator-database', false);
   readonly locks: LockTable;
+  cluster: SimulatedCluster | undefined;
   /** Transactions with a begin record, and without an end record. */
   readonly open = new Set<number>();
   private readonly records = new Map<number, LogRow[]>();
@@ -103,6 +105,18 @@ export class CoordinatorDatabase implements Tables {
       default:
         throw new Error(`The simulated coordinator's database does not know the statement ${statement}`);
     }
+  }
+
+  takeSnapshot(): Snapshot {
+    const records = [...this.records].map(([gid, rows]): [number, LogRow[]] => [gid, [...rows]]);
+    const [open, leader] = [[...this.open], { ...this.leader }];
+    const restore = (): void => {
+      refill(this.records, records);
+      this.open.clear();
+      for (const gid of open) this.open.add(gid);
+      this.leader = leader;
+    };
+    return { text: JSON.stringify([records, leader.term]), restore };
   }
 
   /** Whether a coordinator of this term may write. */

@@ -10,6 +10,7 @@ import { Leadership } from '#services/coordinator/adapters/leadership.js';
 import { GroupCommitLog } from '#services/coordinator/adapters/transaction-log.js';
 import { ActiveCoordinator, type Term } from '#services/coordinator/domain/active-coordinator.js';
 import { openTerm } from '#services/coordinator/open-term.js';
+import { firstTermOf } from '#transactions/participant/terms.js';
 import { ProcessLife } from '#simulator/kernel/process-life.js';
 import { SimulatedProcess } from '#simulator/kernel/simulated-process.js';
 import type { World } from '#simulator/kernel/world.js';
@@ -102,13 +103,14 @@ export class CoordinatorProcess {
     const leadership: Leadership = new Leadership({
       sql,
       processName: this.process.name,
-      firstTerm: () => 1,
+      firstTerm: () => firstTermOf(this.database.cluster?.epoch ?? 1),
       office: coordinator,
       failpoints,
       metrics: { coordinatorActive: noMetric, coordinatorTerm: noMetric, traffic: { term: undefined } },
       logger,
       clock: life,
     });
+    this.database.cluster?.onEpoch(life, () => leadership.beginAgain('the database is in a new epoch'));
     this.coordinator = coordinator;
     this.connection = sql;
     this.executeParts = { coordinator, failpoints, logger, trace: newTrace(life), epoch: () => 0 };
@@ -120,9 +122,13 @@ export class CoordinatorProcess {
     const trace = newTrace(life, ({ gid, what }) => {
       if (what.kind === 'ended') this.watch.outcomeTold(indexOfGid(gid), toOutcome(what.outcome));
     });
+    const { cluster } = this.database;
+    const epoch = cluster?.epoch;
     const log = new GroupCommitLog({
       sql,
       term,
+      isOver: () => cluster?.epoch !== epoch,
+      stalled: cluster && (() => this.openChannels?.askToWait()),
       fenced: () => leadership.depose(term, 'the log contains a later term'),
       metrics: { logRecords: noMetric, logWrites: noMetric },
       logger,
@@ -136,6 +142,7 @@ export class CoordinatorProcess {
         return this.channels;
       },
       depose: (why) => leadership.depose(term, why),
+      hasOwnCluster: cluster !== undefined,
       maxOpen: this.maxOpen,
       failpoints,
       trace,

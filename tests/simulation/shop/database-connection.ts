@@ -4,12 +4,15 @@ import { sqlState } from '#database/postgres/sql-state.js';
 import type { ProcessLife } from '#simulator/kernel/process-life.js';
 import type { SimulatedProcess } from '#simulator/kernel/simulated-process.js';
 import type { LockOwner, LockTable } from './lock-table.js';
+import type { SimulatedCluster } from './simulated-cluster.js';
 
 /** A simulated database. It knows statements by their name, not by their text. */
 export interface Tables {
   readonly locks: LockTable;
   /** The server, if a partition can cut it off. */
   readonly server: SimulatedProcess | undefined;
+  /** Only in a shop with a cluster for each database. */
+  readonly cluster?: SimulatedCluster | undefined;
   /** Rows that the statement locks until its end. */
   locksOf(statement: string, values: readonly unknown[]): readonly number[];
   /** Whether the statement is a periodic one, which takes no time here, so that a schedule stays short. */
@@ -77,8 +80,15 @@ export class DatabaseConnection implements Sql {
 
   /** Executes a statement, or a command without parameters, as a transaction of its own. */
   protected execute(statement: string, values: readonly unknown[]): Promise<object[]> {
-    if (this.tables.isPoll(statement) && !this.isCutOff())
-      return Promise.resolve(this.tables.execute(statement, values));
+    const { tables } = this;
+    if (tables.isPoll(statement) && !this.isCutOff())
+      return new Promise((resolve) =>
+        resolve(
+          commitIn(tables, tables.cluster?.primaries ?? 0, statement, () =>
+            tables.execute(statement, values),
+          ),
+        ),
+      );
     return new Promise((resolve, reject) => {
       const transaction = new OneStatement(this, statement, values, resolve, reject);
       this.life.act(() => transaction.start());
@@ -86,10 +96,24 @@ export class DatabaseConnection implements Sql {
   }
 }
 
+/** @param primary the count of the cluster's primaries when the transaction began */
+export function commitIn<Result>(
+  { cluster }: Tables,
+  primary: number,
+  statement: string,
+  execute: () => Result,
+): Result {
+  if (cluster === undefined) return execute();
+  const error = cluster.errorOf(primary);
+  if (error !== undefined) throw error;
+  return cluster.commit(statement, execute);
+}
+
 /** Transaction with a single statement, which is executed at its commit. */
 class OneStatement implements LockOwner {
   locks: readonly number[] = [];
   isGone = false;
+  private primary = 0;
 
   constructor(
     private readonly connection: DatabaseConnection,
@@ -104,6 +128,7 @@ class OneStatement implements LockOwner {
     if (connection.isCutOff()) return this.loseConnection();
     connection.works.add(this);
     const { tables, life } = connection;
+    this.primary = tables.cluster?.primaries ?? 0;
     const locks = tables.locksOf(statement, values);
     const { world } = life;
     const maxMs = world.delaysStatement() ? maxSlowMs : tables.maxMsOf(statement);
@@ -122,7 +147,9 @@ class OneStatement implements LockOwner {
     if (failure !== undefined && (failure !== lostConnection || random.chance(0.5)))
       return this.answer(failure);
     try {
-      const rows = tables.execute(this.statement, this.values);
+      const rows = commitIn(tables, this.primary, this.statement, () =>
+        tables.execute(this.statement, this.values),
+      );
       this.answer(failure ?? rows);
     } catch (error) {
       this.answer(error as Error);
@@ -137,8 +164,10 @@ class OneStatement implements LockOwner {
     if (life.isOver) return;
     if (connection.isCutOff()) return this.loseConnection();
     life.world.plan(life.process, life.world.random.between(0.1, 0.5), () => {
-      if (result instanceof Error) this.reject(result);
-      else this.resolve(result);
+      // A process discards the response of a primary whose lease has expired.
+      const answer = result instanceof Error ? result : (tables.cluster?.errorOf(this.primary) ?? result);
+      if (answer instanceof Error) this.reject(answer);
+      else this.resolve(answer);
     });
   }
 

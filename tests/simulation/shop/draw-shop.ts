@@ -1,6 +1,7 @@
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import type { Random } from '#simulator/kernel/random.js';
 import { branchCount, type Portion } from './orders-to-place.js';
+import type { Outage } from './simulated-cluster.js';
 
 /** Order of a customer, and its time. */
 export interface Wish {
@@ -25,6 +26,8 @@ export interface ShopPlan {
   readonly cutOff: readonly number[];
   readonly opening: readonly (readonly number[])[];
   readonly wishes: readonly Wish[];
+  /** Present if each database has a cluster of its own. */
+  readonly outages?: readonly Outage[] | undefined;
 }
 
 const maxWishes = 5;
@@ -64,4 +67,15 @@ export function drawShop(random: Random, protocol: CommitProtocolName): ShopPlan
   });
   const opening = [fill(skus), fill(accounts), []];
   return { coordinators, copies, maxOpen, cutOff, opening, wishes };
+}
+
+/** A quarter of the shops have a cluster for each database. They fail shortly after an order, alone or together. */
+export function drawOutages(random: Random, { wishes }: ShopPlan): Outage[] | undefined {
+  if (!random.chance(0.25)) return undefined;
+  return Array.from({ length: 1 + random.below(3) }, () => ({
+    cluster: random.below(branchCount + 1),
+    atMs: (wishes[random.below(wishes.length)]?.atMs ?? 0) + random.between(0, random.pick([30, 150, 1_000])),
+    cutOffMs: random.between(0, random.pick([20, 2_000, 5_000])),
+    downMs: random.chance(0.85) ? random.between(200, 4_000) : undefined,
+  }));
 }

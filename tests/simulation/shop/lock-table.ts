@@ -67,6 +67,14 @@ export class LockTable {
     if (this.waiting.length > 0) this.grant();
   }
 
+  /** After a failover, only the prepared transactions hold locks. */
+  restart(prepared: Iterable<LockOwner>): void {
+    for (const owner of this.owners.values()) owner.locks = [];
+    this.owners.clear();
+    for (const owner of prepared) for (const lock of owner.locks) this.owners.set(lock, owner);
+    this.grant();
+  }
+
   private grant(): void {
     for (const waiting of [...this.waiting]) {
       if (waiting.isOver) continue;

@@ -20,7 +20,7 @@ interface OrderRow {
 export class OrderDatabase extends ParticipantDatabase {
   /** Called for each stored order, with its idempotency key. */
   whenAdded: (gid: number, key: string) => void = () => undefined;
-  private readonly rows = new Map<number, OrderRow>();
+  readonly rows = new Map<number, OrderRow>();
 
   override locksOf(statement: string, values: readonly unknown[]): number[] {
     switch (statement) {

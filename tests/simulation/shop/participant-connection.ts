@@ -1,7 +1,14 @@
 import type { Session, Statement } from '#database/postgres/sql.js';
 import type { BranchDatabase } from '#transactions/participant/branch-database.js';
 import type { ProcessLife } from '#simulator/kernel/process-life.js';
-import { DatabaseConnection, deadlock, lockTimeout, maxSlowMs, type Tables } from './database-connection.js';
+import {
+  commitIn,
+  DatabaseConnection,
+  deadlock,
+  lockTimeout,
+  maxSlowMs,
+  type Tables,
+} from './database-connection.js';
 import { lockTimeoutMs, type LockOwner } from './lock-table.js';
 
 /** Tables that also run transactions of several statements. `Work` is what an open one has done. */
@@ -17,13 +24,22 @@ export interface TransactionalTables<Work = unknown> extends Tables {
 export class ParticipantConnection extends DatabaseConnection implements BranchDatabase {
   /** Small, so that statements also wait for a free connection. */
   readonly poolSize = 4;
-  readonly members = { epoch: 0, onEpoch: (): void => undefined };
+  readonly cluster: string | undefined;
+  readonly members: BranchDatabase['members'];
 
   constructor(
     life: ProcessLife,
     private readonly database: TransactionalTables,
   ) {
     super(life, database);
+    const { cluster } = database;
+    this.cluster = cluster?.name;
+    this.members = {
+      get epoch() {
+        return cluster?.epoch ?? 0;
+      },
+      onEpoch: (listener) => cluster?.onEpoch(life, listener),
+    };
   }
 
   async command(_name: string, text: string): Promise<string> {
@@ -53,6 +69,7 @@ class OpenTransaction implements Session, LockOwner {
   locks: readonly number[] = [];
   isGone = false;
   private readonly work: unknown;
+  private readonly primary: number;
   private lockTimeoutMs = lockTimeoutMs;
   /** The latest statement. Its error also is that of the following ones. */
   private latest: Promise<unknown> = Promise.resolve();
@@ -62,13 +79,19 @@ class OpenTransaction implements Session, LockOwner {
     private readonly database: TransactionalTables,
   ) {
     this.work = database.begin();
+    this.primary = database.cluster?.primaries ?? 0;
   }
 
   run<Row>(statement: Statement<Row>, values: readonly unknown[]): Promise<Row[]> {
     return this.next(async () => {
       await this.lock(this.database.locksOf(statement.name, values));
       await this.takeTime(0.2, 2);
-      return this.database.executeIn(this.work, statement.name, values) as Row[];
+      return commitIn(
+        this.database,
+        this.primary,
+        statement.name,
+        () => this.database.executeIn(this.work, statement.name, values) as Row[],
+      );
     });
   }
 
@@ -79,7 +102,8 @@ class OpenTransaction implements Session, LockOwner {
     return this.next(async () => {
       await this.takeTime(0.5, 2.5);
       const { world } = this.life;
-      if (text === 'ROLLBACK' || !world.failsStatement()) return this.finish(text);
+      if (text === 'ROLLBACK' || !world.failsStatement())
+        return commitIn(this.database, this.primary, text, () => this.finish(text));
       this.end();
       // PREPARE TRANSACTION can fail without an error.
       if (text === 'COMMIT' || world.random.chance(0.5)) throw deadlock;

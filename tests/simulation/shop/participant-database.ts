@@ -9,6 +9,7 @@ import { LockTable, type LockOwner } from './lock-table.js';
 import { indexOfGid, type Portion, type Transaction } from './orders-to-place.js';
 import type { TransactionalTables } from './participant-connection.js';
 import type { FenceRow, OpenWork, Prepared } from './participant-rows.js';
+import type { SimulatedCluster } from './simulated-cluster.js';
 import { commonName } from './statement-names.js';
 import { findWaiting } from './waiting-branches.js';
 
@@ -26,6 +27,7 @@ const nothingTaken: ReadonlyMap<number, number> = new Map();
  */
 export class ParticipantDatabase implements TransactionalTables<OpenWork> {
   readonly server = undefined;
+  cluster: SimulatedCluster | undefined;
   readonly value: number[];
   readonly held: number[];
   readonly fences = new Map<number, FenceRow>();
@@ -274,6 +276,7 @@ export class ParticipantDatabase implements TransactionalTables<OpenWork> {
   private executePrepared(statement: string, values: readonly unknown[]): object[] {
     const gid = typeof values[0] === 'string' ? indexOfGid(values[0]) : -1;
     switch (statement) {
+      case 'confirm-earlier-writes':
       case 'list-sets':
       case 'read-decisions':
         return [];

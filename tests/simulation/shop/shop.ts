@@ -1,4 +1,8 @@
-import type { BranchReply, BranchRequest } from '#generated/tristate/participant/v1/participant.js';
+import {
+  Phase as WirePhase,
+  type BranchReply,
+  type BranchRequest,
+} from '#generated/tristate/participant/v1/participant.js';
 import { toPhase } from '#transactions/participant/branch-message.js';
 import type { Random } from '#simulator/kernel/random.js';
 import type { World } from '#simulator/kernel/world.js';
@@ -14,6 +18,8 @@ import { OrderDesk } from './order-desk.js';
 import { branchNames, gidOf, indexOfGid, orderBranch, type Transaction } from './orders-to-place.js';
 import { ParticipantDatabase } from './participant-database.js';
 import { ParticipantProcess, serviceOf } from './participant-process.js';
+import { snapshotOf } from './participant-snapshot.js';
+import { SimulatedCluster } from './simulated-cluster.js';
 import { isCutOff, sendToCoordinators, sendToParticipant } from './shop-network.js';
 
 /**
@@ -29,6 +35,8 @@ export class Shop {
   readonly databases: ParticipantDatabase[];
   private readonly participants: ParticipantProcess[][];
   readonly customers: Customers;
+  /** Those of the branches, then the coordinator's. None if all databases share a cluster. */
+  readonly clusters: readonly SimulatedCluster[];
   private readonly promises = new NoEffectPromises();
   private nextGid = 0;
 
@@ -55,6 +63,7 @@ export class Shop {
         ? orders
         : new ParticipantDatabase(world, branch, plan.opening[branch] ?? [], this.transactions, this.laws),
     );
+    this.clusters = plan.outages === undefined ? [] : this.newClusters();
     this.participants = this.databases.map((database) => this.newParticipants(database));
     const parts = {
       world,
@@ -73,6 +82,7 @@ export class Shop {
   open(): void {
     for (const { process } of this.coordinators) this.world.start(process);
     for (const { process } of this.participants.flat()) this.world.start(process);
+    for (const outage of this.plan.outages ?? []) this.clusters[outage.cluster]?.plan(outage);
     for (const wish of this.plan.wishes) this.customers.want(wish);
   }
 
@@ -99,7 +109,7 @@ export class Shop {
 
   checkPromises(): void {
     this.promises.check(
-      (gid) => this.transactions[indexOfGid(gid)] !== undefined,
+      (gid) => this.transactions[indexOfGid(gid)] !== undefined && !this.laws.lostOrders.has(indexOfGid(gid)),
       (gid) => this.laws.statesOf(indexOfGid(gid)).includes('applied'),
     );
   }
@@ -123,6 +133,16 @@ export class Shop {
     this.laws.orderPlaced(gid);
     this.world.logLine(`key ${key} is recorded as order ${gid}`);
     if (isWithdrawn === true) this.databases[orderBranch]?.execute('order-reject', [gidOf(gid), 'cancelled']);
+  }
+
+  private newClusters(): SimulatedCluster[] {
+    const { world, log, databases, laws } = this;
+    for (const database of databases)
+      database.cluster = new SimulatedCluster(world, branchNames[database.branch] ?? '', () =>
+        snapshotOf(database, laws),
+      );
+    log.cluster = new SimulatedCluster(world, 'coordinator', () => log.takeSnapshot());
+    return [...databases, log].flatMap(({ cluster }) => cluster ?? []);
   }
 
   private newCoordinator(number: number): CoordinatorProcess {
@@ -149,6 +169,10 @@ export class Shop {
   }
 
   private sendToParticipant(from: BranchChannels, request: BranchRequest): void {
+    if (request.phase === WirePhase.WAIT) {
+      for (const one of this.participants.flat()) sendToParticipant(this.random, from, [one], request);
+      return;
+    }
     const phase = toPhase(request.phase);
     if (phase !== undefined) this.laws.messageSent(indexOfGid(request.gid), phase, request.term);
     if (isCutOff(this.world, this.plan, request)) return;

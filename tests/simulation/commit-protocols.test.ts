@@ -41,7 +41,9 @@ describe('a shop with lost, late and repeated messages, crashes, pauses and part
   });
 
   it('counts no open transactions at a coordinator that is replaced during a pause', async () => {
-    const { violation } = await inOwnTurn(() => runSchedule({ protocol: '2pc', seed: 244_421, without: ['separate-clusters'] }));
+    const { violation } = await inOwnTurn(() =>
+      runSchedule({ protocol: '2pc', seed: 244_421, without: ['separate-clusters'] }),
+    );
     expect(violation).toBeUndefined();
   });
 

@@ -10,6 +10,7 @@ type Answer = 'done' | 'refused' | undefined;
 interface Setting {
   readonly records?: LogRecord[];
   readonly repair?: 'undoing' | 'repaired';
+  readonly hasOwnCluster?: boolean;
   /** Response of a branch; undefined if it is silent. */
   readonly answer?: (branch: number, phase: RepairPhase) => Answer;
 }
@@ -23,7 +24,12 @@ const diverged: LogRecord[] = [
 ];
 
 /** Repairs of a transaction with three branches. `happened` lists all records and messages in order. */
-function newRepairsForTest({ records = diverged, repair, answer = () => 'done' }: Setting = {}) {
+function newRepairsForTest({
+  records = diverged,
+  repair,
+  hasOwnCluster = false,
+  answer = () => 'done',
+}: Setting = {}) {
   const happened: string[] = [];
   const branch = { participant: 'shop', action: 'work', payload: { amount: 1 }, routingKey: 'key' };
   const found: LoggedTransaction = {
@@ -53,10 +59,11 @@ function newRepairsForTest({ records = diverged, repair, answer = () => 'done' }
       },
     },
     isOpen: () => false,
+    hasOwnCluster,
     trace: new Trace('coordinator-1'),
     logger: createLogger({ name: 'test', service: 'coordinator', logLevel: 'silent' }),
   });
-  return { repairs, happened };
+  return { repairs, happened, transaction: found.transaction };
 }
 
 const redo = ['redo 0', 'redo 1', 'redo 2'];
@@ -142,5 +149,30 @@ describe('the repair of a diverged transaction', () => {
     repairs.close();
     await cutOff;
     expect(happened).toEqual(['redo 0']);
+  });
+});
+
+describe('the repair of a transaction about which the books disagree', () => {
+  const setting = { records: [begin, { kind: 'end' }] as LogRecord[], hasOwnCluster: true };
+
+  it.each([
+    ['committed', 'its order is CONFIRMED', { gid: 'order-1', isConfirmed: true, isStored: true }],
+    ['undone', 'its order is REJECTED', { gid: 'order-1', isConfirmed: false, isStored: true }],
+    ['undone', 'its order is lost', { gid: 'order-1', isConfirmed: false, isStored: false }],
+    ['committed', 'the log has lost it', { gid: 'order-2', isConfirmed: true, isStored: true }],
+    ['unknown-transaction', 'both have lost it', { gid: 'order-2', isConfirmed: false, isStored: false }],
+  ])('ends as %s if %s', async (result, _, { gid, isConfirmed, isStored }) => {
+    const { repairs, transaction } = newRepairsForTest(setting);
+    const mismatch = { isConfirmed, transaction: isStored ? { ...transaction, gid } : undefined };
+    expect(await repairs.repair(gid, mismatch)).toBe(result);
+  });
+
+  it.each([
+    ['in a shop with one cluster', 'order-1', false, 'saga'],
+    ['without a protocol', 'order-2', true, 'none'],
+  ] as const)('does nothing %s', async (_, gid, hasOwnCluster, protocol) => {
+    const { repairs, happened, transaction } = newRepairsForTest({ ...setting, hasOwnCluster });
+    const mismatch = { isConfirmed: true, transaction: { ...transaction, gid, protocol } };
+    expect([await repairs.repair(gid, mismatch), happened]).toEqual(['nothing-to-repair', []]);
   });
 });

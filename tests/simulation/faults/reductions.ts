@@ -38,7 +38,9 @@ export function withoutParts({ shop, faults }: Drawn, without: readonly Reductio
   return {
     shop: {
       ...shop,
-      outages: isKept('separate-clusters') ? shop.outages?.filter((_, index) => isKept(`outage-${index}`)) : undefined,
+      outages: isKept('separate-clusters')
+        ? shop.outages?.filter((_, index) => isKept(`outage-${index}`))
+        : undefined,
       wishes: shop.wishes
         .filter((_, index) => isKept(`order-${index}`))
         .map((wish, key) => ({ ...wish, key, twinAfterMs: isKept('twins') ? wish.twinAfterMs : undefined })),

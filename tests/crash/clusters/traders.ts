@@ -56,7 +56,7 @@ export class Traders {
         priceMinor: 100,
         available: 1e6,
       };
-      await insist(() => admin.call('POST', '/api/products', { body }), [201]);
+      await insist(() => admin.call('POST', '/control/products', { body }), [201]);
       products.push(body);
     }
     const traders = new Traders(customers, products);

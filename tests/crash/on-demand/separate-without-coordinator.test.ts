@@ -21,7 +21,7 @@ describe.each([8, 9])('stage %i with a cluster for each database', (stage) => {
       await insist(() => read(`/api/accounts/${customer.accountId}`), [503]);
       const body = { sku: 'NEW-1', name: 'New', priceMinor: 1, available: 1 };
       statuses.push(
-        (await new ShopClient(shop.url, shop.adminToken).call('POST', '/api/products', { body })).status,
+        (await new ShopClient(shop.url, shop.adminToken).call('POST', '/control/products', { body })).status,
       );
       for (const path of [
         `/api/products/${sku}`,

@@ -20,11 +20,13 @@ export const evolvePhases = [
 ] as const;
 export type EvolvePhase = (typeof evolvePhases)[number];
 
-export type EvolveFailpoint = `evolve.${EvolvePhase}.${'before' | 'after'}`;
+/** `evolve.switch.fenced` lies within the switch: the sources are read-only, and the record is not written yet. */
+export type EvolveFailpoint = `evolve.${EvolvePhase}.${'before' | 'after'}` | 'evolve.switch.fenced';
 
-export const evolveFailpoints: readonly EvolveFailpoint[] = evolvePhases.flatMap(
-  (phase) => [`evolve.${phase}.before`, `evolve.${phase}.after`] as const,
-);
+export const evolveFailpoints: readonly EvolveFailpoint[] = [
+  ...evolvePhases.flatMap((phase) => [`evolve.${phase}.before`, `evolve.${phase}.after`] as const),
+  'evolve.switch.fenced',
+];
 
 const skippedBy: Record<EvolveMethod, readonly EvolvePhase[]> = {
   live: ['stop'],

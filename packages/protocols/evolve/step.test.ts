@@ -26,7 +26,7 @@ function play(phases, fails: (name: string, attempts: number) => 'late' | 'error
         : { kind: 'succeeded' },
     ));
   }
-  return { status: state.status, done, tried };
+  return { status: state.status, error: state.error, done, tried };
 }
 
 describe.each(evolveMethods)('a step by the method %s', (method) => {
@@ -42,6 +42,24 @@ describe.each(evolveMethods)('a step by the method %s', (method) => {
     const { status, done } = play(phases, (name) => name === place && 'error');
     expect([status, done.at(-1), done.includes('switch')]).toEqual(['undone', 'undo', false]);
   });
+
+  it.each(places)(
+    'repeats nothing that creates, and switches only in a fenced pause, after a timeout at %s',
+    (place) => {
+      const { status, done, tried } = play(
+        phases,
+        (name, attempts) => name === place && attempts === 0 && 'late',
+      );
+      for (const phase of ['prepare', 'stop', 'start', 'copy'])
+        expect(tried.filter((name) => name === phase).length).toBeLessThanOrEqual(1);
+      const isRepeated =
+        places.indexOf(place) > switchAt || (method === 'live' && /compare|pause|fence/.test(place));
+      expect(status).toBe(isRepeated ? 'done' : 'undone');
+      const afterRelease = done.slice(done.lastIndexOf('release') + 1);
+      const guards = phases.filter((phase) => ['pause', 'fence', 'switch'].includes(phase));
+      expect(afterRelease).toEqual(expect.arrayContaining(isRepeated ? guards : ['undo']));
+    },
+  );
 
   it.each(places.slice(switchAt + 1))('is completed after a failure at %s', (place) => {
     const { status, done } = play(phases, (name, attempts) => name === place && attempts < 3 && 'error');
@@ -65,6 +83,15 @@ describe('a live step', () => {
   it('is left to the next start if it cannot be undone', () => {
     const { status, tried } = play(phases, (name) => ['copy', 'undo'].includes(name) && 'error');
     expect([status, tried.filter((name) => name === 'undo').length]).toEqual(['stuck', maxRepairAttempts]);
+  });
+
+  it('gives up a blocked undo sooner, and keeps the reason of the undo', () => {
+    const { status, error, tried } = play(
+      phases,
+      (name) => (name === 'copy' && 'error') || (name === 'undo' && 'late'),
+    );
+    expect([status, tried.filter((name) => name === 'undo').length]).toEqual(['stuck', 6]);
+    expect(error).toBe('error The step could not be undone: late');
   });
 
   it('copies nothing if the data stays in place', () => {

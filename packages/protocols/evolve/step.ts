@@ -10,6 +10,27 @@ export const maxLateAttempts = 10;
 /** Attempts of work that must succeed. They outlast the restart of a database server. */
 export const maxRepairAttempts = 60;
 
+/** An attempt that has timed out counts as this many, so that a blocked repair also ends after about a minute. */
+const attemptsPerTimeout = 10;
+
+/**
+ * Where a live step continues after a timeout before the switch. The phases that create something cannot be repeated.
+ * A fence holds only within the pause in which it was set. A late switch may have made some of the sources read-only.
+ */
+const afterTimeout: Readonly<Record<EvolvePhase, EvolvePhase | 'undo'>> = {
+  prepare: 'undo',
+  stop: 'undo',
+  start: 'undo',
+  copy: 'undo',
+  compare: 'compare',
+  pause: 'pause',
+  fence: 'pause',
+  switch: 'undo',
+  // After the switch, every failure repeats its phase.
+  open: 'open',
+  'clean-up': 'clean-up',
+};
+
 export interface StepState {
   readonly phases: readonly EvolvePhase[];
   readonly phase: EvolvePhase;
@@ -77,21 +98,25 @@ function afterSuccess(state: StepState): Transition {
 function afterFailure(state: StepState, failure: Extract<StepEvent, { kind: 'failed' }>): Transition {
   const { error } = failure;
   if (state.status === 'undoing' || recovery(failure) === 'complete') {
-    const repairAttempts = state.repairAttempts + 1;
+    const repairAttempts = state.repairAttempts + (failure.isLate ? attemptsPerTimeout : 1);
     if (repairAttempts >= maxRepairAttempts)
-      return { state: { ...state, status: 'stuck', error }, effects: [] };
+      return { state: { ...state, status: 'stuck', error: explainStuck(state, error) }, effects: [] };
     const again = state.status === 'undoing' ? [{ kind: 'undo' } as const] : effectsOf(state.phase);
     return { state: { ...state, repairAttempts }, effects: [{ kind: 'back-off' }, ...again] };
   }
   const lateAttempts = state.lateAttempts + 1;
-  if (!failure.isLate || lateAttempts >= maxLateAttempts || !state.phases.includes('pause'))
+  // A closed shop should open again instead of waiting for further attempts.
+  const phase = failure.isLate && state.phases.includes('pause') ? afterTimeout[state.phase] : 'undo';
+  if (phase === 'undo' || lateAttempts >= maxLateAttempts)
     return { state: { ...state, status: 'undoing', error }, effects: [{ kind: 'undo' }] };
-  // The fence holds only within the pause in which it was set.
-  const phase = state.phase === 'fence' ? 'pause' : state.phase;
   return {
     state: { ...state, phase, lateAttempts },
     effects: [{ kind: 'release' }, { kind: 'back-off' }, ...effectsOf(phase)],
   };
+}
+
+function explainStuck({ status, error: cause }: StepState, error: string): string {
+  return status === 'undoing' ? `${cause} The step could not be undone: ${error}` : error;
 }
 
 function enter(state: StepState, phase: EvolvePhase): Transition {

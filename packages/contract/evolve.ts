@@ -14,6 +14,16 @@ export const evolveRequestSchema = z.strictObject({
   method: z.enum(evolveMethods).optional(),
   /** Checks and returns the plan, and changes nothing. */
   dryRun: z.boolean().optional(),
+  /** Values of the chart for the stages ahead, from --values and --set. `sources` and `notices` are for messages. */
+  own: z
+    .strictObject({
+      values: z.record(z.string(), z.unknown()),
+      sources: z.array(z.string()).readonly(),
+      notices: z.array(z.string()).readonly(),
+    })
+    .optional(),
+  /** Time for which the shop was closed, if the command has started it again to continue an interrupted run. */
+  restartMs: z.number().min(0).optional(),
   /** The command that follows the run. After its end, the same request joins the run instead of being refused. */
   follower: z.strictObject({ pid: z.int(), startTime: z.string() }).optional(),
   /** Acts once, in the first step that reaches the failpoint. */
@@ -47,6 +57,10 @@ const stepSchema = z.object({
 });
 export type EvolveStepView = z.infer<typeof stepSchema>;
 
+/** A time in which requests failed: `step` closed the shop, the shop made a `restart`, or a `database` server was down. */
+const outageSchema = z.object({ cause: z.enum(['step', 'restart', 'database']), durationMs: z.number() });
+export type EvolveOutage = z.infer<typeof outageSchema>;
+
 /** A run of `evolve`, as `GET /evolve` returns it at any moment. */
 export const evolveRunSchema = z.object({
   /** `planned`: a dry run. After `failed`, the shop runs at `stage`. */
@@ -61,6 +75,21 @@ export const evolveRunSchema = z.object({
   durationMs: z.number(),
   /** Former databases, which stay read-only. */
   readOnlyDatabases: z.array(z.string()),
+  /** Values that a stage replaces, or that have no effect. */
+  notices: z.array(z.string()).optional(),
+  /** Tables, columns, indexes and other objects that a user has added. They stay in the former databases. */
+  ownObjects: z.array(z.string()).optional(),
+  outages: z.array(outageSchema).optional(),
+  /** Requests that nginx has answered with 202, 429 or 5xx during the run, by status. Absent at stages without nginx. */
+  failedRequests: z.record(z.string(), z.int()).optional(),
+  /** Orders at the end: those of this run that a timeout has rejected, and all that are PENDING. */
+  orders: z.object({ aborted: z.int(), pending: z.int() }).optional(),
+  /** Whether trial orders have reached every database at the end of the run. */
+  canWrite: z.boolean().optional(),
+  /** The command that opens the data of `stage` after a stop. */
+  upCommand: z.string().optional(),
+  /** Lines that name the other stages with data, and the commands that open them. */
+  otherData: z.array(z.string()).optional(),
   /** Checked after the last step. */
   invariants: verdictSchema.optional(),
   error: z.string().optional(),
@@ -70,3 +99,23 @@ export type EvolveRun = z.infer<typeof evolveRunSchema>;
 /** A refusal is an expected outcome: its text names the way forward. */
 export const evolveReplySchema = z.union([z.object({ refused: z.string() }), evolveRunSchema]);
 export type EvolveReply = z.infer<typeof evolveReplySchema>;
+
+/** Body of `DELETE /old-databases` at the launcher. */
+export const deleteOldRequestSchema = z
+  .strictObject({ discardsOwnObjects: z.boolean().optional() })
+  .nullish();
+
+export const deleteOldReplySchema = z.union([
+  z.object({ refused: z.string() }),
+  z.object({
+    deleted: z.array(z.string()),
+    /** The user's own objects that were deleted too. */
+    ownObjects: z.array(z.string()).optional(),
+    /** As in a run. */
+    otherData: z.array(z.string()).optional(),
+  }),
+]);
+export type DeleteOldReply = z.infer<typeof deleteOldReplySchema>;
+
+/** The detail of a phase begins with this while it is held up. */
+export const waitingPrefix = 'waiting for ';

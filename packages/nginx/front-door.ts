@@ -54,6 +54,9 @@ export const revisionHeader = 'X-Front-Door-Revision';
 /** While this file exists in nginx's folder, each response closes its connection. Needs a `revision`. */
 export const closingFile = 'closing';
 
+/** While `closingFile` exists, nginx notes status and correlation id of each failed call of the API in this file. */
+export const failedRequestsFile = 'failed-requests.log';
+
 export const viewHeader = 'X-Front-Door-View';
 
 export const bodyLimitBytes = 64 * 1024;
@@ -84,6 +87,7 @@ export function renderFrontDoor(door: FrontDoor): string {
     'http {',
     ...indent([
       ...httpLines(),
+      ...failedRequestLines(door),
       ...limitZoneLines(door),
       ...(looksForPressure(door) ? stalePageZoneLines() : []),
       ...balancingKeyLines(door.strategy),
@@ -209,12 +213,27 @@ function serverLines(door: FrontDoor): string[] {
   ];
 }
 
+function failedRequestLines({ revision }: FrontDoor): string[] {
+  if (revision === undefined) return [];
+  return [
+    '# 202 is an order whose outcome is unknown, and 499 a request whose client has given up.',
+    'map "$is_closing $status $request_uri" $has_failed {',
+    '  "~^1 (202|429|499|5..) /api/" 1;',
+    '  default 0;',
+    '}',
+    "log_format failed '$status $correlation_id';",
+    '',
+  ];
+}
+
 function closingLines({ revision }: FrontDoor): string[] {
   if (revision === undefined) return [];
   return [
     '# A reload closes idle connections, which fails a request that a client sends at that moment. So before planned',
     '# reloads, requests pass through a location that ends the keep-alive of their connection.',
-    `if (-f ${closingFile}) { rewrite ^ /_closing$uri last; }`,
+    `if (-f ${closingFile}) { set $is_closing 1; rewrite ^ /_closing$uri last; }`,
+    'uninitialized_variable_warn off;',
+    `access_log ${failedRequestsFile} failed if=$has_failed;`,
     ...block('location ^~ /_closing/', [
       'internal;',
       'keepalive_timeout 0;',

@@ -19,6 +19,10 @@ try {
   const startedAtMs = performance.now();
   const carried = await carryData({ from, to, toStage, logger, urlOf: (name) => urlOf(plan, primary, name) });
   const durationMs = Math.round(performance.now() - startedAtMs);
+  if (carried.ownObjects.length > 0)
+    logger.warn(
+      `your own objects were not copied, and stay where they are: ${carried.ownObjects.join(', ')}`,
+    );
   logger.info({ ...carried, durationMs }, `the data is in the databases of stage ${toStage}`);
 } catch (error) {
   logger.fatal({ err: error }, error instanceof Error ? error.message : String(error));

@@ -9,7 +9,7 @@ import {
   type SettledOrders,
 } from '#database/evolve/half-done-orders.js';
 import { movesBetween, type Placement } from '#database/evolve/moves.js';
-import { moveStopped } from '#database/evolve/stopped-copy.js';
+import { findUnwritable, moveStopped } from '#database/evolve/stopped-move.js';
 import { connectionOptions } from '#database/postgres/connection-options.js';
 import { migrate } from '#database/postgres/migrations.js';
 import type { Logger } from '#service-kit/logging/logger.js';
@@ -33,6 +33,8 @@ export interface CarriedData {
   readonly outcome: 'copied' | 'already-done' | 'nothing-to-move';
   readonly rowsMoved: number;
   readonly halfDoneOrders: SettledOrders;
+  /** Tables, columns and other objects that a user has added to the former databases. They stay there. */
+  readonly ownObjects: readonly string[];
 }
 
 const firstStageWithCoordinator = 10;
@@ -43,12 +45,13 @@ const noOrders = { finished: 0, cancelled: 0 };
  * Carries the data to the databases of a later stage, before that stage starts. Processes of the earlier stage may still
  * run: their writes wait, and then fail. It may be interrupted, and repeated.
  *
- * @throws Error if a target has customers' data, or if the copy differs
+ * @throws Error if a target has customers' data, if the copy fails, or if the new databases accept no writes
  */
 export async function carryData(options: CarryOptions): Promise<CarriedData> {
   const { from, to, toStage, urlOf, logger } = options;
   const moves = movesBetween(from, to);
-  if (moves.length === 0) return { outcome: 'nothing-to-move', rowsMoved: 0, halfDoneOrders: noOrders };
+  if (moves.length === 0)
+    return { outcome: 'nothing-to-move', rowsMoved: 0, halfDoneOrders: noOrders, ownObjects: [] };
   for (const move of moves)
     for (const database of [...move.from, ...move.to])
       for (const { schema, directory, table } of monolithService.migrations.filter(
@@ -58,6 +61,7 @@ export async function carryData(options: CarryOptions): Promise<CarriedData> {
   const connect: Connect = async (database) => {
     const client = new pg.Client({
       ...connectionOptions(urlOf(database)),
+      application_name: 'evolve',
       connectionTimeoutMillis: connectTimeoutMs,
     });
     // The query reports a broken connection too. Without a listener, the process would end.
@@ -65,7 +69,17 @@ export async function carryData(options: CarryOptions): Promise<CarriedData> {
     await client.connect();
     return client;
   };
-  const moved = await moveStopped(connect, moves, toStage);
+  const moved = await moveStopped(connect, moves, toStage).catch(async (error: Error) => {
+    const unwritable = await findUnwritable(connect, moves, 'from');
+    const state =
+      unwritable.length === 0
+        ? 'The former stage accepts writes.'
+        : `The former stage cannot write to ${unwritable.join(', ')}.`;
+    throw new Error(`${error.message} ${state}`, { cause: error });
+  });
+  const unwritable = await findUnwritable(connect, moves, 'to');
+  if (unwritable.length > 0)
+    throw new Error(`The data has moved, but stage ${toStage} cannot write to ${unwritable.join(', ')}.`);
   const halfDoneOrders =
     toStage < firstStageWithCoordinator ? noOrders : await settleOrders(connect, options);
   return { ...moved, halfDoneOrders };
@@ -87,7 +101,7 @@ function settleOrders(connect: Connect, { from, to, urlOf, logger }: CarryOption
     const databases = requireDatabases(
       openContextDatabases(
         { name, database: contexts.account[0], contexts },
-        { level: 'strong', readYourWrites: 'token', windowMs: 0, waitMs: 0, replicated: false },
+        { level: 'strong', readYourWrites: 'token', windowMs: 0, waitMs: 0 },
         { metrics: new Metrics({ service: name, process: name }), logger, currentReading: () => undefined },
       ),
     );

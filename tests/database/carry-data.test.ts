@@ -6,20 +6,28 @@ import { Connections } from '#database/evolve/connections.js';
 import { planCopy } from '#database/evolve/copy-plan.js';
 import { findCustomerData } from '#database/evolve/customer-data.js';
 import { movesBetween } from '#database/evolve/moves.js';
+import { errorCountSql } from '#database/evolve/logical-replication.js';
+import { findMissingRows } from '#database/evolve/missing-rows.js';
+import { migrationFolders, readNewShop } from '#database/evolve/new-shop.js';
+import { findChangedColumns, findOwnObjects } from '#database/evolve/schema-objects.js';
+import { removeTrialOrders, trialAccounts } from '#database/evolve/trial-orders.js';
 import { passFence } from '#database/evolve/write-fence.js';
 import { carryData } from '#services/monolith/carry-data.module.js';
+import { monolithService } from '#services/monolith/monolith.module.js';
 import { newOrderId, shardOfAccount } from '#services/order/domain/order-shards.js';
+import { waitUntil } from '../e2e/wait-until.js';
 import { newPostgresForTest, silent } from '../integration/postgres-for-test.js';
 
 jest.setTimeout(180_000);
 
 const postgres = newPostgresForTest();
 const urls = new Map<string, string>();
-const sql = new Connections(async (name) => {
+async function connect(name: string): Promise<pg.Client> {
   const client = new pg.Client(urls.get(name));
   await client.connect();
   return client;
-});
+}
+const sql = new Connections(connect);
 const stage7 = { account: ['shop'], inventory: ['shop'], orders: ['shop'] };
 const stage8 = { account: ['account'], inventory: ['inventory'], orders: ['order_1', 'order_2'] };
 const stage10 = { account: ['last'], inventory: ['last'], orders: ['last'] };
@@ -61,18 +69,143 @@ it("refuses a target with customers' data, and leaves both sides writable", asyn
   await addOrder('shop', accounts[0], 'REJECTED');
 });
 
-it('counts an added product as data of the target, but not the filling of a larger catalogue', async () => {
-  const insert = `INSERT INTO inventory.products (sku, name, price_minor, initial, available)
-    VALUES ($1, 'Lamp', 1, 1, 1)`;
-  await sql.query('last', insert, ['XTRA-00001']);
-  expect(await findCustomerData(sql, ['last'], [])).toEqual([]);
-  await sql.query('last', insert, ['OWN-1']);
-  expect(await findCustomerData(sql, ['last'], [])).toEqual(['added products in last']);
-  await sql.query('last', `DELETE FROM inventory.products WHERE name = 'Lamp'`);
+it('knows the migrations that the services apply', () => {
+  const known = Object.entries(migrationFolders).flatMap(([schema, folders]) =>
+    folders.map((one) => [schema, one]),
+  );
+  expect(known).toEqual(monolithService.migrations.map(({ schema, directory }) => [schema, directory]));
 });
 
-it('puts each order into the shard of its account, and makes the source read-only', async () => {
-  expect(await carry(stage7, stage8, 8)).toMatchObject({ outcome: 'copied' });
+const product = (sku: string) =>
+  `INSERT INTO inventory.products (sku, name, price_minor, initial, available) VALUES ('${sku}', 'Lamp', 1, 1, 1)`;
+const alice = (balance: number) =>
+  `INSERT INTO account.accounts VALUES (gen_random_uuid(), 'alice', '', 9, ${balance})`;
+
+it.each([
+  ['the filling of a larger catalogue', product('XTRA-00001'), []],
+  ['an account that every shop gets', alice(9), []],
+  ['a payment of that account', alice(8), ['accounts in last']],
+  ['an added product', product('OWN-1'), ['added or changed products in last']],
+  [
+    'a changed price',
+    `UPDATE inventory.products SET price_minor = 1 WHERE sku = 'RARE-3'`,
+    ['added or changed products in last'],
+  ],
+  [
+    'a debit without an order, as of an added service',
+    `INSERT INTO account.entries VALUES (gen_random_uuid(), 0, 'debit', gen_random_uuid(), 1)`,
+    ['payments in last'],
+  ],
+  ['a row in an unknown table', 'CREATE TABLE public.notes AS SELECT 1', ['notes in last']],
+])('tells whether a database was used after %s', async (_, change, expected) => {
+  const unused = { ...(await readNewShop(sql, 'last')), seededOwners: ['alice'] };
+  await sql.query('last', `BEGIN; ${change}`);
+  const found = await findCustomerData(sql, ['last'], unused);
+  await sql.query('last', 'ROLLBACK');
+  expect(found).toEqual(expected);
+});
+
+it('does not count a trial order as data, and removes it once it has ended', async () => {
+  const unused = { ...(await readNewShop(sql, 'last')), seededOwners: [] };
+  const id = await addOrder('last', trialAccounts[0], 'PENDING');
+  await sql.query('last', `INSERT INTO inventory.movements VALUES ($1, 0, 'taken', 'RARE-3', 1)`, [id]);
+  expect(await findCustomerData(sql, ['last'], unused)).toEqual([]);
+  expect(await removeTrialOrders(sql, stage10, undefined)).toBe(1);
+  await sql.query('last', `UPDATE orders.orders SET status = 'REJECTED'`);
+  expect(await removeTrialOrders(sql, stage10, undefined)).toBe(0);
+  expect(
+    await sql.query('last', 'SELECT id FROM orders.orders UNION SELECT gid FROM inventory.movements'),
+  ).toEqual([]);
+});
+
+it('has a trial account in every shard', () => {
+  for (let shards = 1; shards <= 8; shards += 1)
+    expect(new Set(trialAccounts.map((account) => shardOfAccount(account, shards))).size).toBe(shards);
+});
+
+it.each(['sync_error_count', 'sync_table_error_count'])(
+  'counts the errors of a subscription in %s',
+  async (column) => {
+    const stats = `(VALUES (16384, 2, 3, 7)) AS stats (subid, apply_error_count, ${column}, confl_insert_exists)`;
+    expect(await sql.query('shop', `SELECT ${errorCountSql}::int AS errors FROM ${stats}`)).toEqual([
+      { errors: 5 },
+    ]);
+  },
+);
+
+it('names a column of the shop that has changed', async () => {
+  const { objects } = await readNewShop(sql, 'last');
+  await sql.query('last', 'BEGIN; ALTER TABLE account.accounts ALTER owner TYPE varchar(9), DROP created_at');
+  const changed = await findChangedColumns(sql, 'last', 'account', objects);
+  await sql.query('last', 'ROLLBACK');
+  expect(changed).toEqual([
+    'column account.accounts.created_at in last is missing',
+    'column account.accounts.owner in last is character varying(9) instead of text',
+  ]);
+});
+
+it('leaves the targets as they were after a failed copy, and says that the former stage can write', async () => {
+  await sql.query('last', `ALTER TABLE orders.orders ADD CONSTRAINT refuses CHECK (status <> 'REJECTED')`);
+  await expect(carry(stage7, stage10, 10)).rejects.toThrow(
+    /violates check constraint .* The former stage accepts writes/,
+  );
+  await sql.query('last', 'ALTER TABLE orders.orders DROP CONSTRAINT refuses');
+  const changed = await sql.query('last', 'UPDATE inventory.products SET name = name RETURNING sku');
+  expect(changed).toHaveLength(194);
+});
+
+it('splits a database with objects and settings of its own, after a lost deadlock', async () => {
+  await sql.query(
+    'shop',
+    `ALTER TABLE account.accounts ADD is_vip boolean, ADD CONSTRAINT modest CHECK (balance_minor < 1e9);
+     CREATE TABLE account.notes (id serial); CREATE INDEX by_day ON orders.orders (created_at);
+     CREATE VIEW public.sales AS SELECT count(*) FROM orders.orders;
+     ALTER DATABASE ${new URL(urls.get('shop')!).pathname.slice(1)} SET timezone = 'Asia/Shanghai'`,
+  );
+  // The copy locks account, inventory and orders, in this order. It closes the cycle, and so is the one that loses.
+  const [opponent, delaying] = [await connect('shop'), await connect('shop')];
+  await opponent.query('BEGIN; LOCK orders.orders IN ROW EXCLUSIVE MODE');
+  await delaying.query('BEGIN; LOCK inventory.products IN ROW EXCLUSIVE MODE');
+  const carrying = carry(stage7, stage8, 8);
+  const waiting = `SELECT FROM pg_locks WHERE relation = $1::regclass AND NOT granted AND waitstart < now() - $2::interval`;
+  const waitsFor = (table: string, time: string) =>
+    waitUntil(
+      `a wait for ${table}`,
+      60_000,
+      async () => (await sql.query('shop', waiting, [table, time]))[0],
+    );
+  await waitsFor('inventory.products', '0 s');
+  const locked = opponent.query('LOCK account.accounts IN ROW EXCLUSIVE MODE');
+  // A session looks for a deadlock once, after a second.
+  await Promise.race([locked, waitsFor('account.accounts', '1.2 s').catch(() => undefined)]);
+  await delaying.end();
+  await locked;
+  await opponent.end();
+
+  expect(await carrying).toMatchObject({
+    outcome: 'copied',
+    ownObjects: [
+      'column account.accounts.is_vip in shop',
+      'constraint account.accounts.modest in shop',
+      'table account.notes in shop',
+      'sequence account.notes_id_seq in shop',
+      'index orders.orders.by_day in shop',
+      'view public.sales in shop',
+    ],
+  });
+  const { objects } = await readNewShop(sql, 'last');
+  expect(await findOwnObjects(sql, Object.values(stage8).flat(), objects)).toEqual([]);
+});
+
+it('finds the rows of the source in the targets, and those that only one database has', async () => {
+  expect(await findMissingRows(sql, ['shop'], Object.values(stage8).flat())).toEqual([]);
+  expect(await findMissingRows(sql, ['shop'], ['last'])).toEqual([
+    '20 rows of account.accounts in shop',
+    '21 rows of orders.orders in shop',
+  ]);
+});
+
+it('has put each order into the shard of its account, and made the source read-only', async () => {
   const shards = await Promise.all(
     stage8.orders.map((name) => sql.query(name, 'SELECT account_id FROM orders.orders')),
   );

@@ -1,10 +1,12 @@
 import { availableParallelism } from 'node:os';
 import { setTimeout as wait } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
+import { passFence } from '#database/evolve/write-fence.js';
 import { correctBooks, useEvolvingShop } from './evolving-shop.js';
 import { waitUntil } from './wait-until.js';
 
 const evolving = useEvolvingShop(7);
+const ownObjects = ['column account.accounts.is_vip in shop', 'table public.notes in shop'];
 
 /** Reads the latest subscription first. Those that count were then all copying when it was read. */
 async function countCopyingSubscriptions(): Promise<number> {
@@ -53,6 +55,18 @@ it("refuses a target with customers' data", async () => {
   expect(await evolving.sql('orders', 'TABLE orders.orders')).toEqual([{ id: 1 }]);
 });
 
+it('names the transaction for which the copy would wait, and the objects that it leaves behind', async () => {
+  await evolving.sql('postgres', `BEGIN; SELECT txid_current(); PREPARE TRANSACTION 'forgotten'`);
+  expect((await evolving.evolve('--to', '8', '--dry-run')).error).toContain(`ROLLBACK PREPARED 'forgotten'`);
+  await evolving.sql('postgres', `ROLLBACK PREPARED 'forgotten'`);
+  await evolving.sql(
+    'shop',
+    `CREATE TABLE notes AS SELECT 1; ALTER TABLE account.accounts ADD is_vip boolean;
+     ALTER DATABASE shop SET timezone = 'Asia/Shanghai'`,
+  );
+  expect(await evolving.evolve('--to', '8', '--dry-run')).toMatchObject({ exitCode: 0, ownObjects });
+});
+
 it('splits the database while customers order, refuses a second command, and outlives the first', async () => {
   const killed = evolving.evolve('--to', '8');
   const first = evolving.command;
@@ -76,16 +90,34 @@ it('splits the database while customers order, refuses a second command, and out
     stage: 8,
     invariants: { ok: true },
     readOnlyDatabases: ['shop'],
+    canWrite: true,
+    outages: [],
   });
   expect(await evolving.customers.audit()).toEqual(correctBooks);
   // These come from a busy machine.
   expect(evolving.customers.failures.filter((one) => !/^(202|503 overloaded|504)/.test(one))).toEqual([]);
+  const trialOrders = `SELECT FROM orders.orders WHERE account_id::text LIKE '00000000-%'`;
+  for (const shard of ['shop_order_1', 'shop_order_2'])
+    expect(await evolving.sql(shard, trialOrders)).toEqual([]);
   expect(await evolving.writableSides()).toEqual(['shop_account']);
   expect(await evolving.leftOvers()).toEqual([]);
   expect(await evolving.shop.status()).toMatchObject({ stage: 8 });
 });
 
-it('deletes the old database when asked', async () => {
-  expect(await evolving.evolve('--delete-old')).toEqual({ exitCode: 0, deleted: ['shop'] });
+it('keeps an old database that has a row of its own', async () => {
+  const stray = `INSERT INTO account.accounts VALUES (gen_random_uuid(), 'stray', '', 1, 1)`;
+  await evolving.sql('shop', `${passFence}; ${stray}`);
+  const { error } = await evolving.evolve('--delete-old', '--discard-own-objects');
+  expect(error).toContain('no other database has these rows: 1 row of account.accounts in shop');
+  await evolving.sql('shop', `${passFence}; DELETE FROM account.accounts WHERE owner = 'stray'`);
+});
+
+it("deletes the old database when asked, and the user's objects only when asked for that too", async () => {
+  expect((await evolving.evolve('--delete-old')).error).toContain(ownObjects.join('\n  '));
+  expect(await evolving.evolve('--delete-old', '--discard-own-objects')).toMatchObject({
+    exitCode: 0,
+    deleted: ['shop'],
+    ownObjects,
+  });
   expect(await evolving.sql('postgres', `SELECT FROM pg_database WHERE datname = 'shop'`)).toEqual([]);
 });

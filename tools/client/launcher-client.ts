@@ -1,6 +1,12 @@
 import { z } from 'zod';
 import { removedSchema } from '#contract/control/fault-schemas.js';
-import { evolveReplySchema, type EvolveReply, type EvolveRequest } from '#contract/evolve.js';
+import {
+  deleteOldReplySchema,
+  evolveReplySchema,
+  type DeleteOldReply,
+  type EvolveReply,
+  type EvolveRequest,
+} from '#contract/evolve.js';
 import {
   begunDisturbanceSchema,
   disturbanceEndSchema,
@@ -17,6 +23,8 @@ import { FrontDoorClient } from './front-door-client.js';
 
 /** The checks before a run of `evolve` read the databases. */
 const evolveTimeoutMs = 60_000;
+/** The launcher first looks up each old order in the new databases. */
+const deleteTimeoutMs = 280_000;
 
 /**
  * Asks the launcher of a shop on this machine to disturb its processes, or to evolve the shop. The launcher ends each
@@ -86,10 +94,10 @@ export class LauncherClient {
   }
 
   /** Drops the read-only databases that `evolve` has left. @returns their names */
-  deleteOldDatabases(): Promise<{ deleted: string[] } | { refused: string }> {
-    const call = { method: 'DELETE', path: '/old-databases', timeoutMs: evolveTimeoutMs } as const;
-    const schema = z.union([z.object({ deleted: z.array(z.string()) }), z.object({ refused: z.string() })]);
-    return this.admin.request(call, schema, 'The launcher could not delete the old databases');
+  deleteOldDatabases(discardsOwnObjects = false): Promise<DeleteOldReply> {
+    const body = { discardsOwnObjects };
+    const call = { method: 'DELETE', path: '/old-databases', body, timeoutMs: deleteTimeoutMs } as const;
+    return this.admin.request(call, deleteOldReplySchema, 'The launcher could not delete the old databases');
   }
 }
 

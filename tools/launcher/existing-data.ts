@@ -8,6 +8,11 @@ import { addedServices } from './values/declared-services.js';
 import { layoutOf } from './values/layout.js';
 import type { Values } from './values/values.js';
 
+/** Whether a database has the orders of this stage, with any number of shards. */
+export function isOrderDatabase({ services }: Values, name: string): boolean {
+  return new RegExp(`^${services.order.database}(_\\d)?$`).test(name);
+}
+
 /**
  * Compares the databases of a topology with those of earlier runs.
  * @returns notices
@@ -18,8 +23,7 @@ export function checkDatabases(
   planned: readonly string[],
   existing: readonly string[],
 ): string[] {
-  const isOfOrders = (name: string): boolean =>
-    new RegExp(`^${values.services.order.database}(_\\d)?$`).test(name);
+  const isOfOrders = (name: string): boolean => isOrderDatabase(values, name);
   const wanted = planned.filter(isOfOrders).length;
   const found = existing.filter(isOfOrders).length;
   if (wanted > 0 && found > 0 && wanted !== found)

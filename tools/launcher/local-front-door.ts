@@ -1,9 +1,15 @@
-import { rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
-import { closingFile, renderFrontDoor, revisionHeader, type FrontDoor } from '#nginx/front-door.js';
+import {
+  closingFile,
+  failedRequestsFile,
+  renderFrontDoor,
+  revisionHeader,
+  type FrontDoor,
+} from '#nginx/front-door.js';
 import type { UpstreamServer } from '#nginx/upstream.js';
 import { fullWeight } from '#protocols/balancing/strategy.js';
 import type { DataFolders } from './data-folder.js';
@@ -81,6 +87,21 @@ export class LocalFrontDoor {
     else writeFileSync(path, '');
   }
 
+  forgetFailedRequests(): void {
+    if (existsSync(this.failedRequestsPath)) truncateSync(this.failedRequestsPath);
+  }
+
+  /** The requests that have failed while connections were not kept, by status. Undefined without nginx. */
+  countFailedRequests(): Record<string, number> | undefined {
+    if (this.nginx === undefined) return undefined;
+    // A request that an old process has sent back appears twice, with the same correlation id.
+    const lines = new Set(readFileSync(this.failedRequestsPath, 'utf8').split('\n'));
+    const counts: Record<string, number> = {};
+    for (const [status = ''] of Array.from(lines, (line) => line.split(' ')))
+      if (status !== '') counts[status] = (counts[status] ?? 0) + 1;
+    return counts;
+  }
+
   /** Resolves when no worker has a configuration from before the latest reload. */
   async awaitFormerWorkers(): Promise<void> {
     await waitFor(() => !this.formerWorkers.some(isAlive), { timeoutMs: workersTimeoutMs });
@@ -89,6 +110,10 @@ export class LocalFrontDoor {
   close(): void {
     this.watch?.close();
     this.watch = undefined;
+  }
+
+  private get failedRequestsPath(): string {
+    return join(this.parts.folders.dataFolder, 'nginx', failedRequestsFile);
   }
 
   private async test(nginx: ProcessPlan, door: FrontDoor): Promise<() => Promise<void>> {

@@ -10,11 +10,11 @@ import { prepareFaketime, removeSharedMemory } from './clocks/faketime.js';
 import { ShiftedClocks } from './clocks/shifted-clocks.js';
 import { prepareDataFolders } from './data-folder.js';
 import type { DetachedOptions } from './detach.js';
-import { readEvolveRecord } from './evolve/evolve-record.js';
+import { endRecordedStep } from './evolve/end-step.js';
 import { Evolver } from './evolve/evolver.js';
-import { endRecordedRun } from './evolve/failover-mode.js';
 import { describeOpenedData } from './evolve/opened-data.js';
-import { ShopDatabases } from './evolve/shop-databases.js';
+import { finishStart } from './evolve/finish-start.js';
+import { recoverOptions } from './evolve/stage-values.js';
 import { LocalMachines } from './local-machines.js';
 import { hasMachines } from './values/plan-machines.js';
 import type { ExternalServers } from './external-servers.js';
@@ -25,14 +25,14 @@ import { OwnRun } from './own-run.js';
 import { serveActs, type ServedActs } from './serve-acts.js';
 import { ServerActs } from './server-acts.js';
 import { ShopParts } from './shop-parts.js';
-import { findStateFolder, openStateFolder, stateArgument, type StateFolder } from './state-folder.js';
+import { openStateFolder, type StateFolder } from './state-folder.js';
 import { ProcessSupervisor, type ProcessPlan } from './process-supervisor.js';
 import { findSystemUser } from './system-user.js';
 import type { Values } from './topology.js';
 import { addedServices } from './values/declared-services.js';
 import { checkDatabases, refuseOtherLayout } from './existing-data.js';
 import { existingRoles } from './postgres/roles.js';
-import { atOtherStage, shopValues, type ShopValuesOptions } from './shop-values.js';
+import { shopValues, type ShopValuesOptions } from './shop-values.js';
 import { applyStoredSettings } from './stored-settings.js';
 import { planTcpProxy } from './tcp-proxy/plan-tcp-proxy.js';
 import { ProxiedNetwork } from './tcp-proxy/proxied-network.js';
@@ -54,6 +54,8 @@ export interface LocalShopOptions extends ShopValuesOptions {
   readonly clockFaults?: boolean;
   /** The options of `up`, with which `evolve` starts the shop again after a crash of this process. */
   readonly restart?: DetachedOptions;
+  /** As in `ShopSite`. */
+  readonly runOptions?: string;
 }
 
 export interface StartedShop {
@@ -63,6 +65,8 @@ export interface StartedShop {
   readonly stage: number;
   readonly stageName: string;
   readonly users: readonly SeededUser[];
+  /** Lines that name the other stages with data, and the commands that open them. */
+  readonly otherData: readonly string[];
 }
 
 const gracefulStopMs = {
@@ -80,6 +84,7 @@ const stopOrder = ['nginx', 'service', 'store', 'postgres', 'redis', 'tcp-proxy'
 /** Shop that runs on this machine, started by this process. */
 export class LocalShop {
   readonly state: StateFolder;
+  private readonly options: LocalShopOptions;
   /** Of the stage at the start. */
   private readonly values: Values;
   private readonly notices: readonly string[];
@@ -100,12 +105,14 @@ export class LocalShop {
   private machines: LocalMachines | undefined;
   private ending: Promise<void> | undefined;
 
-  constructor(private readonly options: LocalShopOptions) {
+  constructor(asked: LocalShopOptions) {
+    const { options, notices: ofRecovery } = recoverOptions(asked);
     const { port, stateFolder, progress } = options;
-    const { values, notices, external } = chooseStage(options);
+    const { values, notices, external } = shopValues(options);
+    this.options = options;
     this.external = external;
     this.values = values;
-    this.notices = notices;
+    this.notices = [...ofRecovery, ...notices];
     this.state = openStateFolder(
       stateFolder,
       addedServices(values).map(([name]) => name),
@@ -184,7 +191,7 @@ export class LocalShop {
   }
 
   private async startParts(): Promise<StartedShop> {
-    const { progress, port, nodeOptions } = this.options;
+    const { progress, port, nodeOptions, runOptions = '' } = this.options;
     const folders = prepareDataFolders(this.state, findSystemUser());
     if (!this.external?.hasDatabase)
       refuseOtherLayout(this.values, folders.dataFolder, existingRoles(this.state));
@@ -200,6 +207,7 @@ export class LocalShop {
       port,
       url,
       consoleUrl,
+      runOptions,
       nodeOptions,
       network,
       external,
@@ -218,7 +226,7 @@ export class LocalShop {
         : parts.clusters.start(parts.databaseContext(planned), plan.clusters),
       parts.startStore(planned),
     ]);
-    await new ShopDatabases(parts).endRecordedStep();
+    await endRecordedStep(parts);
     // Services write at their start, and a synchronous commit needs a replica. Otherwise the services start before
     // any clone, which keeps the disk busy.
     const isSynchronous = clusters.some((cluster) => cluster.isSynchronous);
@@ -234,7 +242,7 @@ export class LocalShop {
       later.length > 0 && progress.step('replicas', () => replicas ?? startReplicas(later)),
     ]);
     const own = this.options.own?.values ?? {};
-    await endRecordedRun(parts);
+    const otherData = await finishStart(parts);
     await applyStoredSettings(client, { state, values, own, onLine: (text) => progress.line(text) });
     await this.acceptActs(parts);
     this.startMachines();
@@ -242,7 +250,7 @@ export class LocalShop {
     const [, ...otherPorts] = publicPorts(this.values, port);
     const otherUrls = otherPorts.map((other) => `http://localhost:${other}`);
     const { number: stage, name: stageName } = this.values.stage;
-    return { url: this.url, otherUrls, stage, stageName, users };
+    return { url: this.url, otherUrls, stage, stageName, users, otherData };
   }
 
   private async plan(): Promise<ShopPlan> {
@@ -289,7 +297,7 @@ export class LocalShop {
     });
     this.serverActs = acts;
     this.evolver = new Evolver(parts, {
-      valuesOf: (stage) => shopValues(atOtherStage(options, stage)).values,
+      values: options,
       allowsUnfenced: options.allowsUnfenced === true,
       restart: options.restart,
       onChange: () => this.recordTargets(parts),
@@ -309,11 +317,8 @@ export class LocalShop {
 
   private reportData({ databases }: ShopPlan): void {
     const { state, values, options } = this;
-    const existing = existingRoles(state);
-    this.notify(checkDatabases(values, databases, existing));
-    const others = existing.filter((name) => !databases.includes(name));
-    const lines = describeOpenedData(values, readEvolveRecord(state), others, stateArgument(state.path));
-    for (const line of lines) options.progress.line(line);
+    this.notify(checkDatabases(values, databases, existingRoles(state)));
+    options.progress.line(describeOpenedData(state, values));
   }
 
   private notify(notices: readonly string[]): void {
@@ -363,22 +368,6 @@ export class LocalShop {
 
 async function startReplicas(clusters: readonly StartedCluster[]): Promise<void> {
   await Promise.all(clusters.map((cluster) => cluster.startReplicas()));
-}
-
-/** After an interrupted `evolve`, only the recorded stage is known to have the data. */
-function chooseStage(options: LocalShopOptions): ReturnType<typeof shopValues> {
-  const asked = shopValues(options);
-  const state = findStateFolder(options.stateFolder);
-  const run = state && readEvolveRecord(state).run;
-  if (run === undefined) return asked;
-  if (asked.external !== undefined)
-    throw new Failure('`evolve` was interrupted in this state folder. Use another --state with --external.');
-  const { values, notices } =
-    run.stage === asked.values.stage.number ? asked : shopValues(atOtherStage(options, run.stage));
-  const notice =
-    `\`evolve\` was interrupted, so the shop starts at stage ${run.stage}, which has all data. ` +
-    `Continue with: npx tristate evolve${stateArgument(options.stateFolder)} --to ${run.to}`;
-  return { values, notices: [notice, ...notices] };
 }
 
 /** @param asked first of the ports, from --port */

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 
-import { evolveRequestSchema } from '#contract/evolve.js';
+import { deleteOldRequestSchema, evolveRequestSchema } from '#contract/evolve.js';
 import { disturbanceSchema } from '#contract/faults/disturbance.js';
 import { quotaSuspensionSchema } from '#contract/machine-schemas.js';
 import type { Evolver } from './evolve/evolver.js';
@@ -26,7 +26,8 @@ export async function serveActs(
     if (call === 'POST /evolve') return evolver?.begin(evolveRequestSchema.parse(body));
     if (call === 'GET /evolve') return evolver?.read();
     if (call === 'DELETE /evolve') return evolver?.cancel();
-    if (call === 'DELETE /old-databases') return evolver?.deleteOldDatabases();
+    if (call === 'DELETE /old-databases')
+      return evolver?.deleteOldDatabases(deleteOldRequestSchema.parse(body)?.discardsOwnObjects === true);
     if (call === 'GET /machines') return machines?.loads ?? null;
     if (call === 'POST /machines/suspension') {
       machines?.suspend(quotaSuspensionSchema.parse(body).forMs);

@@ -1,16 +1,13 @@
 import { readFileSync } from 'node:fs';
 
 import type { Progress } from '#bootstrap/progress.mjs';
-import { sharedCluster } from '#contract/database/cluster-names.js';
 import type { DataFolders } from './data-folder.js';
 import { setAsideResizedStore } from './existing-data.js';
 import type { ExternalServers } from './external-servers.js';
 import { prepareExternalStore } from './external-store.js';
 import { LocalFrontDoor } from './local-front-door.js';
 import type { PlannedStage } from './plan.js';
-import { findCluster } from './plan-clusters.js';
 import { LocalClusters } from './postgres/local-clusters.js';
-import type { Servers } from './postgres/servers.js';
 import type { DatabaseContext } from './postgres/start-database.js';
 import type { ProcessPlan, ProcessSupervisor } from './process-supervisor.js';
 import { planRedis } from './redis.js';
@@ -29,6 +26,8 @@ export interface ShopSite {
   readonly port: number;
   readonly url: string;
   readonly consoleUrl: string | undefined;
+  /** The options of `up` that are not values, for commands in messages, for example ` --port 9000 --detach`. */
+  readonly runOptions: string;
   /** NODE_OPTIONS of the services. */
   readonly nodeOptions: string | undefined;
   /** Only with network faults. */
@@ -59,29 +58,6 @@ export class ShopParts {
 
   get adminToken(): string {
     return readFileSync(this.site.state.adminTokenPath, 'utf8').trim();
-  }
-
-  /** The servers of the shared cluster, if it has replicas and has started. */
-  get servers(): Servers | undefined {
-    return this.clusters.replicated.get(sharedCluster);
-  }
-
-  set servers(servers: Servers | undefined) {
-    if (servers === undefined) this.clusters.replicated.delete(sharedCluster);
-    else this.clusters.replicated.set(sharedCluster, servers);
-  }
-
-  /** Port of the shared cluster's single server or current primary. */
-  get primaryPort(): number {
-    return this.primaryPortOf('postgres');
-  }
-
-  /** Port of the single server or current primary that stores a database of the stage. */
-  primaryPortOf(database: string, { plan, values }: PlannedStage = this.current): number {
-    const cluster = findCluster(plan.clusters, database);
-    if (cluster === undefined)
-      throw new Error(`no cluster of stage ${values.stage.number} stores ${database}`);
-    return this.clusters.primaryOf(cluster).port;
   }
 
   databaseContext(stage: PlannedStage): DatabaseContext {

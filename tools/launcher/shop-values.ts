@@ -37,7 +37,13 @@ export function atOtherStage<Options extends ShopValuesOptions>(options: Options
   const { transport } = options;
   const values = readValues(chartFolder, stage);
   const keepsTransport = transport !== undefined && transportObjection(values, transport) === undefined;
-  return { ...options, stage, stageWins: true, transport: keepsTransport ? transport : undefined };
+  return {
+    ...options,
+    stage,
+    stageWins: true,
+    pinned: undefined,
+    transport: keepsTransport ? transport : undefined,
+  };
 }
 
 function withOptions(merged: Values, options: ShopValuesOptions): Values {

@@ -37,6 +37,8 @@ export interface ValuesChoice {
   readonly own?: OwnValues | undefined;
   /** True after a change of the stage: its overlay then replaces own values, which describe another stage. */
   readonly stageWins?: boolean;
+  /** Values that replace those of the stage also with `stageWins`. */
+  readonly pinned?: Mapping | undefined;
   /** Uses the PostgreSQL and Redis that the values name, instead of starting them. */
   readonly external?: boolean;
   /** Last change of the checked values, for options such as --transport. */
@@ -57,7 +59,7 @@ export function readValues(chartFolder: string, stage: number, schema = readSche
 /** Merges values.yaml, the overlay of the stage and the user's own values. @throws Failure with every mistake in them */
 export function chooseValues(
   chartFolder: string,
-  { stage, own = noOwnValues, stageWins = false, external = false, adjust }: ValuesChoice,
+  { stage, own = noOwnValues, stageWins = false, pinned = {}, external = false, adjust }: ValuesChoice,
   schema = readSchema(chartFolder),
 ): ChosenValues {
   const notices = [...own.notices];
@@ -67,7 +69,7 @@ export function chooseValues(
   const defaults = withCurrentNames(chart.values, (notice) => notices.push(notice));
   const staged = stage === undefined ? undefined : readOverlay(stage);
   const ofStage = staged?.values ?? {};
-  const given = stageWins ? overlay(own.values, ofStage) : overlay(ofStage, own.values);
+  const given = overlay(stageWins ? overlay(own.values, ofStage) : overlay(ofStage, own.values), pinned);
   const merged = withBlanksFilled(mergeValues(defaults, given), defaults);
   const unknown = checkValues(merged, schema);
   // A service that the user has asked for together with this stage is a contradiction instead.
@@ -88,7 +90,7 @@ export function chooseValues(
     // The overlay of the default stage repeats values.yaml, so a difference between them is an edit.
     const edited = differences(readOverlay(defaultStage).values, defaults);
     const replaced = stageWins
-      ? differences(own.values, merged).filter((path) => !path.startsWith('stage.'))
+      ? differences(overlay(own.values, pinned), merged).filter((path) => !path.startsWith('stage.'))
       : differences(ofStage, defaults).filter((path) => edited.includes(path));
     const what = stageWins ? 'your values' : 'changes in values.yaml (pass them with --values or --set)';
     if (replaced.length > 0) notices.push(`Stage ${stage} replaces ${what}: ${replaced.join(', ')}`);
@@ -110,8 +112,14 @@ export function chooseValues(
   return { values: { ...adjusted, postgres: { ...adjusted.postgres, patience: slowPatience } }, notices };
 }
 
+/** The values of a stage as its files have them, without any check. */
+export function plainValues(chartFolder: string, stage: number): Mapping {
+  const { values: defaults } = readValuesFile(join(chartFolder, 'values.yaml'));
+  return mergeValues(defaults, readValuesFile(findOverlay(join(chartFolder, 'stages'), stage)).values);
+}
+
 /** Paths of those values that `other` does not have in the same way. */
-function differences(values: Mapping, other: Mapping): string[] {
+export function differences(values: object, other: Mapping): string[] {
   const others = leavesOf(other);
   return [...leavesOf(values)]
     .filter(([path, value]) => JSON.stringify(value ?? undefined) !== JSON.stringify(others.get(path)))

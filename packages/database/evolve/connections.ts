@@ -1,7 +1,41 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import type pg from 'pg';
 
-/** Opens a connection to a database of the primary. */
+/** Opens a connection to a database, on the primary of its cluster. */
 export type Connect = (database: string) => Promise<pg.Client>;
+
+/** Longest wait of a statement for a lock, or for the end of another transaction. */
+export const lockTimeoutMs = 10_000;
+/** A paused server does not confirm the end of a session. */
+const closeTimeoutMs = 1_000;
+
+/**
+ * Replace the defaults of a server, a database or a role. Those can differ between source and target, and change the
+ * text form of a value, hide rows, or end a long statement.
+ */
+const sessionSettings = {
+  TimeZone: 'UTC',
+  DateStyle: 'ISO, MDY',
+  IntervalStyle: 'postgres',
+  extra_float_digits: '3',
+  bytea_output: 'hex',
+  lc_monetary: 'C',
+  client_encoding: 'UTF8',
+  array_nulls: 'on',
+  quote_all_identifiers: 'off',
+  search_path: 'pg_catalog',
+  row_security: 'off',
+  default_transaction_isolation: 'read committed',
+  statement_timeout: '0',
+  transaction_timeout: '0',
+  idle_in_transaction_session_timeout: '0',
+  idle_session_timeout: '0',
+  lock_timeout: String(lockTimeoutMs),
+};
+
+/** Older versions of PostgreSQL lack some of the settings. */
+const applySettings = `
+  SELECT set_config(key, value, false) FROM json_each_text($1) WHERE current_setting(key, true) IS NOT NULL`;
 
 /** One connection to each database, opened at its first use. Closing them rolls back their transactions. */
 export class Connections {
@@ -15,7 +49,7 @@ export class Connections {
     text: string,
     values?: unknown[],
   ): Promise<Row[]> {
-    const client = this.clients.get(database) ?? this.connect(database);
+    const client = this.clients.get(database) ?? this.open(database);
     this.clients.set(database, client);
     return (await (await client).query<Row>(text, values)).rows;
   }
@@ -25,10 +59,22 @@ export class Connections {
     await Promise.all(databases.map((database) => this.query(database, text(database))));
   }
 
+  async hasTable(database: string, table: string): Promise<boolean> {
+    return (await this.query(database, 'SELECT WHERE to_regclass($1) IS NOT NULL', [table])).length > 0;
+  }
+
+  /** Statements that still run fail. The next query opens a new connection. */
   async close(): Promise<void> {
     const clients = [...this.clients.values()];
     this.clients.clear();
-    await Promise.allSettled(clients.map(async (client) => (await client).end()));
+    const ended = Promise.allSettled(clients.map(async (client) => (await client).end()));
+    await Promise.race([ended, delay(closeTimeoutMs, undefined, { ref: false })]);
+  }
+
+  private async open(database: string): Promise<pg.Client> {
+    const client = await this.connect(database);
+    await client.query(applySettings, [JSON.stringify(sessionSettings)]);
+    return client;
   }
 }
 

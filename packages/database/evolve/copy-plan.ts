@@ -45,7 +45,7 @@ interface TableRow {
  */
 const catalogue = `
   SELECT format('%I.%I', nspname, relname) AS name,
-    (SELECT json_agg(json_build_object('name', quote_ident(attname), 'type', format_type(atttypid, atttypmod)) ORDER BY attname)
+    (SELECT coalesce(json_agg(json_build_object('name', quote_ident(attname), 'type', format_type(atttypid, atttypmod)) ORDER BY attname), '[]')
      FROM pg_attribute WHERE attrelid = class.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = ''
        AND atttypid <> 'xid8'::regtype) AS columns,
     (SELECT json_agg(quote_ident(attname) ORDER BY array_position(conkey, attnum))
@@ -62,24 +62,36 @@ const catalogue = `
 /** The retention writes the same list to all shards. */
 const unsharded = new Set(['orders.retained']);
 
-/** Reads the tables from the catalogue. @throws Error if a target has other tables, or a table cannot be copied */
+/**
+ * Reads the tables from the catalogue of the targets, which have those of a new shop. Further tables and columns of a
+ * source stay behind.
+ *
+ * @throws Error if a database lacks a column, or a table cannot be copied
+ */
 export async function planCopy(connections: Connections, moves: readonly Move[]): Promise<CopyPlan> {
   const tables = new Map<string, Table[]>();
   const flows: Flow[] = [];
   for (const move of moves) {
-    let expected: Table[] | undefined;
-    for (const database of [...move.from, ...move.to]) {
-      const found = (await connections.query<TableRow>(database, catalogue, [move.context])).map(toTable);
-      expected ??= found;
-      if (JSON.stringify(found) !== JSON.stringify(expected))
+    let copied: Table[] | undefined;
+    for (const database of [...move.to, ...move.from]) {
+      const found = await connections.query<TableRow>(database, catalogue, [move.context]);
+      copied ??= found.map(toTable);
+      const present = columnsOf(found);
+      const missing = columnsOf(copied).filter((column) => !present.includes(column));
+      if (missing.length > 0)
         throw new Error(
-          `The schema ${move.context} of ${database} has other tables or columns than that of ${move.from[0]}.`,
+          `The database ${database} lacks these columns of ${move.to[0]}: ${missing.join(', ')}.`,
         );
-      tables.set(database, [...(tables.get(database) ?? []), ...found]);
+      tables.set(database, [...(tables.get(database) ?? []), ...copied]);
     }
-    flows.push(...(expected ?? []).flatMap((table) => flowsOf(table, move)));
+    flows.push(...(copied ?? []).flatMap((table) => flowsOf(table, move)));
   }
   return { sources: sourcesOf(moves), targets: targetsOf(moves), flows, tables };
+}
+
+/** For example `account.accounts.owner (text)`. */
+function columnsOf(tables: readonly Pick<Table, 'name' | 'columns'>[]): string[] {
+  return tables.flatMap((table) => table.columns.map(({ name, type }) => `${table.name}.${name} (${type})`));
 }
 
 export function tableList({ tables }: CopyPlan, database: string): string {

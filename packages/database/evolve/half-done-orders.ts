@@ -44,3 +44,25 @@ export async function countSettled(
   const count = (wanted: string): number => found.flat().filter(({ status }) => status === wanted).length;
   return { finished: count('CONFIRMED'), cancelled: count('REJECTED') };
 }
+
+/** Codes of a rejection that says nothing about the order: a service was too slow, or has restarted. */
+const abortCodes = ['participant-unavailable', 'coordinator-restarted', 'aborted-alone', 'cancelled'];
+
+/** Counts the aborted orders of a period, and the PENDING ones from before its end. The id of an order begins with its time. */
+export async function countTroubledOrders(
+  connections: Connections,
+  shards: readonly string[],
+  { from, to }: { readonly from: Date; readonly to: Date },
+): Promise<{ aborted: number; pending: number }> {
+  const text = `
+    SELECT (SELECT count(*)::int FROM orders.orders WHERE id BETWEEN $1 AND $2 AND code = ANY ($3)) AS aborted,
+      (SELECT count(*)::int FROM orders.orders WHERE id < $2 AND status = 'PENDING') AS pending`;
+  const idAt = (time: Date): string => time.getTime().toString(16).padStart(12, '0').padEnd(32, '0');
+  const sum = { aborted: 0, pending: 0 };
+  for (const shard of shards) {
+    const [row] = await connections.query<typeof sum>(shard, text, [idAt(from), idAt(to), abortCodes]);
+    sum.aborted += row?.aborted ?? 0;
+    sum.pending += row?.pending ?? 0;
+  }
+  return sum;
+}

@@ -1,4 +1,4 @@
-/** Copies by logical replication between databases of one server. All of it needs a superuser. */
+/** Copies by logical replication between databases of one server, or of several. All of it needs a superuser. */
 import pg from 'pg';
 import type { Connections } from './connections.js';
 import { columnList, type CopyPlan } from './copy-plan.js';
@@ -10,10 +10,14 @@ const prefix = 'evolve_';
 const marks = 'evolve_copy.marks';
 
 /** A subscription is silent while it waits for the copy of a large table. Its sender must not give it up. */
-const withoutTimeout = `options='-c wal_sender_timeout=0'`;
+const withoutTimeout = `options='-c wal_sender_timeout=0 -c statement_timeout=0 -c idle_in_transaction_session_timeout=0'`;
 
 /** A subscription retries after each error. More errors than this show a lasting one, such as a duplicate key. */
 const maxErrors = 20;
+
+/** Sums the errors of a row `stats` of pg_stat_subscription_stats. The names of these columns differ between versions. */
+export const errorCountSql = `
+  (SELECT sum(value::bigint) FROM jsonb_each_text(to_jsonb(stats)) WHERE key LIKE '%error_count')`;
 
 /** A source with one of its targets. */
 function pairsOf({ flows }: CopyPlan): { source: string; target: string }[] {
@@ -28,7 +32,7 @@ export interface Subscription {
 }
 
 /**
- * @param conninfoOf how the server connects to one of its own databases
+ * @param conninfoOf how the server of a target connects to a source
  * @returns the subscriptions, which copy nothing until they are enabled
  */
 export async function prepareReplication(
@@ -77,6 +81,8 @@ export interface CopyProgress {
   readonly rowsInProgress: number;
   /** Enabled subscriptions that have tables left to copy. */
   readonly copyingSubscriptions: number;
+  /** Positions in the sources' logs up to which the targets have applied the commits. */
+  readonly applied: string;
 }
 
 /**
@@ -91,16 +97,18 @@ export async function readCopyProgress(
   const text = `
     SELECT count(*)::int AS tables, count(*) FILTER (WHERE srsubstate = 'r')::int AS ready,
       count(DISTINCT subid) FILTER (WHERE subenabled AND srsubstate <> 'r')::int AS copying,
-      every((subenabled OR pg_subscription.subname = ANY($1)) AND apply_error_count + sync_error_count <= ${maxErrors}) AS is_enabled,
-      (SELECT coalesce(sum(tuples_processed), 0)::int FROM pg_stat_progress_copy WHERE datname = current_database()) AS rows
-    FROM pg_subscription_rel JOIN pg_subscription ON oid = srsubid JOIN pg_stat_subscription_stats ON subid = oid`;
-  const progress = { tables: 0, readyTables: 0, rowsInProgress: 0, copyingSubscriptions: 0 };
+      every((subenabled OR pg_subscription.subname = ANY($1)) AND ${errorCountSql} <= ${maxErrors}) AS is_enabled,
+      (SELECT coalesce(sum(tuples_processed), 0)::int FROM pg_stat_progress_copy WHERE datname = current_database()) AS rows,
+      (SELECT string_agg(remote_lsn::text, ' ') FROM pg_replication_origin_status) AS applied
+    FROM pg_subscription_rel JOIN pg_subscription ON oid = srsubid JOIN pg_stat_subscription_stats AS stats ON subid = oid`;
+  const progress = { tables: 0, readyTables: 0, rowsInProgress: 0, copyingSubscriptions: 0, applied: '' };
   for (const target of targets) {
     const [row] = await connections.query<{
       tables: number;
       ready: number;
       rows: number;
       copying: number;
+      applied: string | null;
       is_enabled: boolean;
     }>(target, text, [waiting.map(({ name }) => name)]);
     if (row?.is_enabled !== true)
@@ -109,12 +117,13 @@ export async function readCopyProgress(
     progress.readyTables += row.ready;
     progress.rowsInProgress += row.rows;
     progress.copyingSubscriptions += row.copying;
+    progress.applied += `${row.applied} `;
   }
   return progress;
 }
 
 /**
- * Commits a mark in each source, which also flushes the server's log.
+ * Commits a mark in each source, which also flushes the log of its server.
  * @returns the check whether all targets have applied everything before it
  */
 export async function setMark(connections: Connections, plan: CopyPlan): Promise<() => Promise<boolean>> {

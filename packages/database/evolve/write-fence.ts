@@ -53,9 +53,19 @@ export function liftFences(connections: Connections, databases: readonly string[
 }
 
 /** The side as which a database was fenced; undefined if it accepts writes. */
-export async function readFence(connections: Connections, database: string): Promise<Side | undefined> {
+async function readFence(connections: Connections, database: string): Promise<Side | undefined> {
   const text = `SELECT obj_description(oid, 'pg_namespace') AS side FROM pg_namespace WHERE nspname = $1`;
   return (await connections.query<{ side: Side }>(database, text, [schema]))[0]?.side;
+}
+
+/** Those of the databases that are fenced as this side. */
+export async function fencedAs(
+  connections: Connections,
+  side: Side,
+  databases: readonly string[],
+): Promise<string[]> {
+  const sides = await Promise.all(databases.map((database) => readFence(connections, database)));
+  return databases.filter((_, index) => sides[index] === side);
 }
 
 function fenceSql({ tables }: CopyPlan, database: string, side: Side, hint: string): string {

@@ -18,7 +18,7 @@ const stepTimeoutMs = 60_000;
 const idleTimeoutMs = 30_000;
 
 /** dist/packages/database/postgres is four folders below the project. */
-const projectRoot = fileURLToPath(new URL('../../../../', import.meta.url));
+export const projectRoot = fileURLToPath(new URL('../../../../', import.meta.url));
 
 /**
  * Applies the SQL files of `directory` (relative to the project) to `schema`. Instances that start at the

@@ -8,14 +8,19 @@ import { waitFor } from '#client/wait-for.js';
 import {
   evolveFaultActions,
   evolveRequestSchema,
+  waitingPrefix,
   type EvolveReply,
   type EvolveRequest,
   type EvolveRun,
 } from '#contract/evolve.js';
 import { startDetached } from '#launcher/detach.js';
 import { readEvolveRecord } from '#launcher/evolve/evolve-record.js';
+import { restartCommand } from '#launcher/evolve/opened-data.js';
+import { chartFolder } from '#launcher/repository.js';
 import { findLiveRun, ownProcessId, readRunRecord } from '#launcher/run-record.js';
-import { findStateFolder, stateArgument } from '#launcher/state-folder.js';
+import { findStateFolder, stateArgument, type StateFolder } from '#launcher/state-folder.js';
+import { readOwnValues, type OwnValues, type ValuesOptions } from '#launcher/values/own-values.js';
+import { readSchema } from '#launcher/values/schema.js';
 import { evolveMethods, type EvolveMethod } from '#protocols/evolve/phases.js';
 import {
   jsonOption,
@@ -26,20 +31,24 @@ import {
   type CommonOptions,
 } from '../options.js';
 import {
+  describeDeletion,
   describeEnd,
   describePhase,
   describePlan,
   describeStep,
   describeStepEnd,
+  describeWarnings,
 } from '../reports/evolve-text.js';
 import { clearStatus, showStatus } from '../status-line.js';
+import { addValuesOptions } from '../values-options.js';
 
-interface EvolveOptions extends CommonOptions {
+interface EvolveOptions extends CommonOptions, ValuesOptions {
   readonly to?: number;
   readonly method: EvolveMethod;
   readonly dryRun?: true;
   readonly events?: true;
   readonly deleteOld?: true;
+  readonly discardOwnObjects?: true;
   readonly fault?: EvolveRequest['fault'];
 }
 
@@ -48,10 +57,11 @@ const pollMs = 200;
 const exitTimeoutMs = 1_000;
 
 export function addEvolve(program: Command): void {
-  program
+  const command = program
     .command('evolve')
     .description('take the running shop to a later stage, with all its data; from stage 4 on, it stays open')
-    .option('--to <stage>', 'stage to reach, one step after the other', wholeNumber(1, 10))
+    .option('--to <stage>', 'stage to reach, one step after the other', wholeNumber(1, 10));
+  addValuesOptions(command, 'the stages ahead')
     .addOption(
       new Option(
         '--method <name>',
@@ -70,7 +80,15 @@ export function addEvolve(program: Command): void {
       new Option('--delete-old', 'delete the read-only databases that earlier runs have left').conflicts([
         'to',
         'dryRun',
+        'values',
+        'set',
+        'setString',
+        'setJson',
       ]),
+    )
+    .option(
+      '--discard-own-objects',
+      'with --delete-old: also delete the tables, indexes and views that you have added to them',
     )
     .addOption(stateOption())
     .addOption(noUrlOption())
@@ -84,77 +102,103 @@ export function addEvolve(program: Command): void {
 }
 
 async function evolve(options: EvolveOptions, command: Command): Promise<void> {
-  const { to, dryRun, json, events } = options;
+  const { to, method, dryRun, fault, json, events } = options;
   if (options.deleteOld) return deleteOld(options);
+  if (options.discardOwnObjects) return command.error('error: --discard-own-objects needs --delete-old');
   if (to === undefined) return command.error('error: name the stage to reach, for example --to 10');
-  const ended = await runTo(to, options);
+  const own = await chooseOwnValues(to, options);
+  const ended = await runTo({ to, method, dryRun, fault, own, follower: ownProcessId() }, options);
   if (json) printJson(ended);
   else if (!events) print(dryRun ? describePlan(ended) : describeEnd(ended, stateArgument(options.state)));
   else if (dryRun) print([JSON.stringify(ended)]);
   process.exitCode = ended.state === 'failed' || ended.invariants?.ok === false ? 1 : 0;
 }
 
-async function runTo(to: number, options: EvolveOptions): Promise<EvolveRun> {
-  const { method, dryRun, fault } = options;
-  const launcher = await findLauncher(options);
-  const request = {
-    to,
-    method,
-    follower: ownProcessId(),
-    ...(dryRun && { dryRun }),
-    ...(fault && { fault }),
-  };
-  const run = accepted(await launcher.evolve(request).catch(explainOldLauncher), options);
-  const last = dryRun ? run : await follow(launcher, run, options);
-  if (last.state !== 'running') return last;
-  if (await wasKilledAtSwitch(last, options)) return runTo(to, { ...options, fault: undefined });
+/** Without values of its own, the command continues an interrupted run with those that the run had. */
+async function chooseOwnValues(to: number, options: EvolveOptions): Promise<OwnValues | undefined> {
+  const given = await readOwnValues(options, readSchema(chartFolder));
+  if (given.sources.length > 0) return given;
+  const state = findStateFolder(options.state);
+  const run = state && readEvolveRecord(state).run;
+  return run?.to === to ? run.ahead : undefined;
+}
+
+async function runTo(request: EvolveRequest, options: EvolveOptions): Promise<EvolveRun> {
+  const restartMs = await restartInterrupted(options);
+  const launcher = findLauncher(options);
+  const begin = async (): Promise<EvolveRun> =>
+    accepted(await launcher.evolve({ ...request, restartMs }).catch(explainOldLauncher), options);
+  if (options.dryRun) return begin();
+  const last = await follow(launcher, begin(), options);
+  const state = findStateFolder(options.state);
+  const isRunning = state !== undefined && findLiveRun(state)?.phase === 'ready';
+  if (state === undefined || last.state === 'done' || (last.state === 'failed' && isRunning)) return last;
+  // A shop that was stopped with `down` or Ctrl-C has said so in its record, or has none.
+  if (readRunRecord(state)?.phase !== 'ready')
+    return accepted(
+      {
+        refused: `The shop was stopped. No confirmed order is lost. To continue, start it, and run this command again:\n  ${restartCommand(state)}`,
+      },
+      options,
+    );
+  if (await wasKilledAtSwitch(last, state)) return runTo({ ...request, fault: undefined }, options);
   const refused =
     'The launcher has ended, or does not respond. No confirmed order is lost. Run the command again to continue.';
   return accepted({ refused }, options);
 }
 
 /**
- * Between the switch and the reload of nginx, the old side is read-only, and the new one gets no requests. Only a
- * launcher can end that state, so the command does not leave the restart to the user.
+ * From the fence of the sources to the reload of nginx, the old side is read-only, and the new one gets no requests. Only
+ * a launcher can end that state, so the command does not leave the restart to the user.
  */
-async function wasKilledAtSwitch({ steps }: EvolveRun, options: EvolveOptions): Promise<boolean> {
-  const state = findStateFolder(options.state);
-  const step = state && readEvolveRecord(state).run?.step;
-  if (state === undefined || step?.isSwitched !== true) return false;
+async function wasKilledAtSwitch({ steps }: EvolveRun, state: StateFolder): Promise<boolean> {
+  const step = readEvolveRecord(state).run?.step;
+  if (step?.isSwitched !== true && step?.isSwitching !== true) return false;
   const phases = steps.find(({ to }) => to === step.to)?.phases ?? [];
   if (phases.some(({ name, state: reached }) => name === 'open' && reached === 'done')) return false;
-  const hasEnded = await waitFor(() => findLiveRun(state) === undefined, { timeoutMs: exitTimeoutMs });
-  // A shop that was stopped with `down` has no record of its run.
-  return hasEnded === true && readRunRecord(state) !== undefined;
+  return (await waitFor(() => findLiveRun(state) === undefined, { timeoutMs: exitTimeoutMs })) === true;
 }
 
 async function deleteOld(options: EvolveOptions): Promise<void> {
-  const reply = await (await findLauncher(options)).deleteOldDatabases();
+  await restartInterrupted(options);
+  const reply = await findLauncher(options).deleteOldDatabases(options.discardOwnObjects);
   if ('refused' in reply) throw new Failure(reply.refused);
   if (options.json) printJson(reply);
-  else
-    print([
-      reply.deleted.length === 0 ? 'There are no old databases.' : `Deleted ${reply.deleted.join(', ')}.`,
-    ]);
+  else print(describeDeletion(reply));
 }
 
-/** Starts the shop again if it has ended during an earlier run. */
-async function findLauncher({ state: path, dryRun, json, events }: EvolveOptions): Promise<LauncherClient> {
+/**
+ * Starts the shop again if it has ended during an earlier run.
+ * @returns the time for which the shop was closed; undefined if it was not started
+ */
+async function restartInterrupted({
+  state: path,
+  dryRun,
+  json,
+  events,
+}: EvolveOptions): Promise<number | undefined> {
   const state = findStateFolder(path);
-  const restart =
-    state && findLiveRun(state) === undefined ? readEvolveRecord(state).run?.restart : undefined;
-  if (state !== undefined && restart !== undefined && !dryRun) {
-    process.stderr.write(
-      '! The launcher has ended in the middle of a run. The shop starts again, in the background.\n',
-    );
-    const { json: _, ...others } = restart;
-    await startDetached({ ...others, state: state.path, ...((json ?? events) && { json: true }) });
-  }
-  const run = state && findLiveRun(state);
-  if (state === undefined || run === undefined)
+  if (state === undefined || dryRun || findLiveRun(state) !== undefined) return undefined;
+  const { restart } = readEvolveRecord(state).run ?? {};
+  if (restart === undefined) return undefined;
+  process.stderr.write(
+    '! The launcher has ended in the middle of a run. The shop starts again, in the background, and is closed meanwhile.\n',
+  );
+  const { json: _, ...others } = restart;
+  const beganAtMs = performance.now();
+  await startDetached({ ...others, state: state.path, ...((json ?? events) && { json: true }) });
+  return Math.round(performance.now() - beganAtMs);
+}
+
+function findLauncher({ state: path }: EvolveOptions): LauncherClient {
+  const state = findStateFolder(path);
+  if (state === undefined)
     throw new Failure(
-      `Nothing is running. Start the stage that has your data: \`npx tristate up${stateArgument(path)} --stage N\`.`,
+      `Nothing is running. Start a shop that can grow:\n  npx tristate up${stateArgument(path)} --stage 1 --detach`,
     );
+  const run = findLiveRun(state);
+  if (run === undefined)
+    throw new Failure(`Nothing is running. Start the stage that has your data:\n  ${restartCommand(state)}`);
   if (run.phase !== 'ready' || run.acts === undefined)
     throw new Failure(`The shop is ${run.phase}. It evolves only when it is ready.`);
   return new LauncherClient(run.acts.port, readFileSync(state.adminTokenPath, 'utf8').trim());
@@ -176,27 +220,31 @@ function accepted(reply: EvolveReply, { events }: EvolveOptions): EvolveRun {
 /** @returns the last state seen, which is `running` if the launcher has stopped responding */
 async function follow(
   launcher: LauncherClient,
-  first: EvolveRun,
+  beginning: Promise<EvolveRun>,
   options: EvolveOptions,
 ): Promise<EvolveRun> {
   const cancel = (): void => {
     process.stderr.write('\n! Cancelling: the current step is undone, or completed if it has switched.\n');
-    launcher.cancelEvolve().catch(() => undefined);
+    // A signal during the checks must not leave a run behind that begins after them.
+    beginning.then(() => launcher.cancelEvolve()).catch(() => undefined);
   };
   process.once('SIGINT', cancel).once('SIGTERM', cancel);
   const show = options.events
     ? eventPrinter()
     : progressPrinter(options.json ? process.stderr : process.stdout);
-  let run = first;
-  for (show(run); run.state === 'running'; show(run)) {
-    await delay(pollMs);
-    const reply = await launcher.readEvolve().catch(() => undefined);
-    if (reply === undefined) break;
-    run = accepted(reply, options);
+  try {
+    let run = await beginning;
+    for (show(run); run.state === 'running'; show(run)) {
+      await delay(pollMs);
+      const reply = await launcher.readEvolve().catch(() => undefined);
+      if (reply === undefined) break;
+      run = accepted(reply, options);
+    }
+    return run;
+  } finally {
+    clearStatus();
+    process.off('SIGINT', cancel).off('SIGTERM', cancel);
   }
-  clearStatus();
-  process.off('SIGINT', cancel).off('SIGTERM', cancel);
-  return run;
 }
 
 function eventPrinter(): (run: EvolveRun) => void {
@@ -215,18 +263,23 @@ function progressPrinter(stream: NodeJS.WriteStream): (run: EvolveRun) => void {
     if (!shown.has(key)) stream.write(`${lines.join('\n')}\n`);
     shown.add(key);
   };
-  return ({ state, steps }) => {
+  return (run) => {
+    const { state, steps } = run;
+    const warnings = describeWarnings(run);
     clearStatus();
+    if (warnings.length > 0) once('warnings', warnings);
     for (const step of steps.filter(({ phases }) => phases[0]?.state !== 'waiting')) {
       once(`${step.to}`, describeStep(step));
       for (const phase of step.phases) {
+        if (phase.detail.startsWith(waitingPrefix))
+          once(phase.detail, [`  ! ${phase.name} is ${phase.detail}`]);
         if (phase.state === 'running') return showStatus(`${phase.name}  ${phase.detail}`);
         if (phase.state === 'waiting') return;
         once(`${step.to} ${phase.name} ${phase.state}`, [describePhase(phase)]);
       }
       once(`${step.to} end`, [describeStepEnd(step), '']);
     }
-    if (state === 'running') showStatus('checking the invariants');
+    if (state === 'running') showStatus('checking the writes and the invariants');
   };
 }
 

@@ -3,10 +3,12 @@ import type { Command } from 'commander';
 import { inspectRemoteShop, type InspectedProcess } from '#client/inspect-remote-shop.js';
 import { busyPercent, formatCores, quotaMethodTexts, type MachineLoads } from '#contract/machines.js';
 import { formatOffset } from '#input/clock-offset.js';
+import { readEvolveRecord } from '#launcher/evolve/evolve-record.js';
+import { restartCommand } from '#launcher/evolve/opened-data.js';
 import { inspectShop, lacksActiveCoordinator, nothingRuns, type ShopStatus } from '#launcher/inspect-shop.js';
 import { isAlive } from '#launcher/process-table.js';
 import { findLostStateFolder, readRunRecord, type RunRecord } from '#launcher/run-record.js';
-import { findStateFolder } from '#launcher/state-folder.js';
+import { findStateFolder, stateArgument, type StateFolder } from '#launcher/state-folder.js';
 import { findShop } from '../find-shop.js';
 import { addShopOptions, printJson, type ShopOptions } from '../options.js';
 import { alignColumns } from '../text-table.js';
@@ -35,12 +37,21 @@ async function showLaunched({ state: path, json }: ShopOptions): Promise<boolean
   const found = state && record ? await inspectShop(state, record) : nothingRuns;
   if (json) printJson(found);
   else process.stdout.write(record ? table(found, record) : 'Nothing is running.\n');
+  if (state && record && !isAlive(record.launcher))
+    process.stderr.write(`\n! ${adviseWithoutLauncher(state)}\n`);
   return record?.phase === 'ready' && found.processes.every(isReady) && !isLeaderless(found, record);
 }
 
 /** A process that is down is missing from the status, so the planned ones count too. */
 function isLeaderless({ processes }: ShopStatus, { acts }: RunRecord): boolean {
   return lacksActiveCoordinator([...processes, ...(acts?.targets ?? [])]);
+}
+
+function adviseWithoutLauncher(state: StateFolder): string {
+  const { run } = readEvolveRecord(state);
+  return run?.restart === undefined
+    ? `The launcher has ended, so no process is restarted. To start the shop again:\n  ${restartCommand(state)}`
+    : `The launcher has ended during \`evolve\`. To continue:\n  npx tristate evolve${stateArgument(state.path)} --to ${run.to}`;
 }
 
 /** Process ids and memory are known on the machine of the shop only. */
@@ -72,7 +83,7 @@ function describeRemote(place: string, processes: readonly InspectedProcess[]): 
 
 function table(shop: ShopStatus, record: RunRecord): string {
   const { processes, totalMemoryBytes, machines } = shop;
-  const { stage, url, phase } = record;
+  const { stage, url, phase, launcher } = record;
   const rows = processes.map(({ name, kind, pid, port, state, memoryBytes, role, clockOffsetMs = 0 }) => [
     name,
     kind,
@@ -87,7 +98,8 @@ function table(shop: ShopStatus, record: RunRecord): string {
     ...rows,
     ['', '', '', '', 'sum', megabytes(totalMemoryBytes)],
   ];
-  const health = phase === 'ready' && isLeaderless(shop, record) ? 'no coordinator is active' : phase;
+  const ofShop = phase === 'ready' && isLeaderless(shop, record) ? 'no coordinator is active' : phase;
+  const health = isAlive(launcher) ? ofShop : 'without its launcher';
   return `Stage ${stage} at ${url}, ${health}\n\n${alignColumns(lines).join('\n')}\n${machines ? machineTable(machines) : ''}`;
 }
 

@@ -27,6 +27,7 @@ import {
   wholeNumber,
   type CommonOptions,
 } from '../options.js';
+import { addValuesOptions } from '../values-options.js';
 import { chartFolder } from '#launcher/repository.js';
 
 export interface UpOptions extends CommonOptions, ValuesOptions {
@@ -58,7 +59,7 @@ export function addUp(program: Command): void {
       `stage of the architecture, from \`tristate stages\`: ${stageNumbers(chartFolder).join(', ')} (default: ${defaultStage})`,
       wholeNumber(1, 10),
     );
-  addValuesOptions(command)
+  addTopologyOptions(command)
     .addOption(
       new Option(
         '--transport <name>',
@@ -115,21 +116,8 @@ export function addUp(program: Command): void {
     .action(up);
 }
 
-function addValuesOptions(command: Command): Command {
-  const collect = (text: string, earlier: string[] = []): string[] => [...earlier, text];
-  return command
-    .option(
-      '-f, --values <file>',
-      'YAML file with values of the chart, on top of those of the stage; repeatable, and later files win',
-      collect,
-    )
-    .option(
-      '--set <key=value>',
-      'value on top of all files, as in Helm, for example services.order.replicas=3; repeatable',
-      collect,
-    )
-    .option('--set-string <key=text>', 'like --set, but the value is always a text', collect)
-    .option('--set-json <key=json>', 'like --set, with a value in JSON', collect)
+function addTopologyOptions(command: Command): Command {
+  return addValuesOptions(command, 'the stage')
     .option(
       '--external',
       'use the PostgreSQL and Redis that the values name, instead of starting them; see docs/standard-engines.md',
@@ -168,6 +156,7 @@ async function up(given: UpOptions): Promise<void> {
     ...options,
     stateFolder: options.state,
     restart: options,
+    runOptions: describeRunOptions(options),
     progress,
     console: options.console ? { port: consolePort, listen } : undefined,
   });
@@ -178,7 +167,18 @@ async function up(given: UpOptions): Promise<void> {
       printJson(content);
       tellStarter({ kind: 'result', content });
     } else progress.line(welcome(started, launcher.state, startedDetached));
+    for (const line of started.otherData) progress.line(line);
   });
+}
+
+/** The options that a later `up` needs to run in the same way, besides stage, values and --state. */
+function describeRunOptions({ port, console: hasConsole, consolePort }: UpOptions): string {
+  return [
+    port === defaultPort ? '' : ` --port ${port}`,
+    consolePort === undefined ? '' : ` --console-port ${consolePort}`,
+    hasConsole ? '' : ' --no-console',
+    startedDetached ? ' --detach' : '',
+  ].join('');
 }
 
 function readHttpUrl(text: string): string {

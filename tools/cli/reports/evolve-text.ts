@@ -1,5 +1,12 @@
 import { seconds } from '#bootstrap/progress.mjs';
-import type { EvolvePhaseView, EvolveRun, EvolveStepView } from '#contract/evolve.js';
+import {
+  waitingPrefix,
+  type DeleteOldReply,
+  type EvolveOutage,
+  type EvolvePhaseView,
+  type EvolveRun,
+  type EvolveStepView,
+} from '#contract/evolve.js';
 import type { EvolveMethod } from '#protocols/evolve/phases.js';
 import { summarizeLaws, whole } from './describe-verdict.js';
 
@@ -8,6 +15,8 @@ const methodTexts: Record<EvolveMethod, string> = {
   'stop-and-copy': 'the shop closes meanwhile',
   unfenced: 'without a fence, so orders are lost',
 };
+
+const firstStageWithNginx = 4;
 
 export function describeStep({ from, to, name, method, moves }: EvolveStepView): string[] {
   return [
@@ -18,7 +27,7 @@ export function describeStep({ from, to, name, method, moves }: EvolveStepView):
 
 export function describePhase({ name, state, detail, durationMs }: EvolvePhaseView): string {
   const duration = durationMs < 1_000 ? `${durationMs} ms` : seconds(durationMs);
-  return `  ${state === 'done' ? '✓' : '✗'} ${name.padEnd(9)} ${duration.padStart(8)}  ${detail}`.trimEnd();
+  return `  ${state === 'done' ? '✓' : '✗'} ${name.padEnd(9)} ${duration.padStart(8)}  ${detail.startsWith(waitingPrefix) ? '' : detail}`.trimEnd();
 }
 
 export function describeStepEnd({ method, moves, rowsMoved, pauseMs }: EvolveStepView): string {
@@ -26,49 +35,150 @@ export function describeStepEnd({ method, moves, rowsMoved, pauseMs }: EvolveSte
   return `  ${method === 'stop-and-copy' ? `closed for ${seconds(pauseMs)}` : `pause ${whole(pauseMs)} ms`}, ${rows}`;
 }
 
-export function describePlan({ steps, stage }: EvolveRun): string[] {
-  if (steps.length === 0) return [`The shop is at stage ${stage} already.`];
+/** The user's values and objects that the run does not take along. Ends with an empty line. */
+export function describeWarnings({ notices = [], ownObjects = [] }: EvolveRun): string[] {
+  const lines = [
+    ...notices.map((notice) => `! ${notice}`),
+    ...(ownObjects.length === 0
+      ? []
+      : [
+          '! These objects of your own are not copied, and stay in the old databases:',
+          ...ownObjects.map((one) => `    ${one}`),
+        ]),
+  ];
+  return lines.length === 0 ? [] : [...lines, ''];
+}
+
+export function describePlan(run: EvolveRun): string[] {
+  const { steps, stage, otherData = [] } = run;
   const phases = (step: EvolveStepView): string => `    ${step.phases.map(({ name }) => name).join(' → ')}`;
-  return [...steps.flatMap((step) => [...describeStep(step), phases(step), '']), 'Nothing has changed.'];
+  return [
+    ...steps.flatMap((step) => [...describeStep(step), phases(step), '']),
+    ...describeWarnings(run),
+    steps.length === 0 ? `The shop is at stage ${stage} already.` : 'Nothing has changed.',
+    ...paragraph(otherData),
+  ];
 }
 
 /** @param at the option --state */
 export function describeEnd(run: EvolveRun, at: string): string[] {
-  const { steps, stage, readOnlyDatabases: readOnly, invariants, error } = run;
+  const { steps, stage, readOnlyDatabases: readOnly, invariants, error, upCommand, otherData = [] } = run;
   const laws = invariants === undefined ? [] : summarizeLaws(invariants);
-  if (steps.length === 0 && error === undefined) return [`The shop is at stage ${stage} already.`, ...laws];
-  const taken = steps.filter(({ to }) => to <= stage);
-  const longest = (isOutage: boolean): number =>
-    Math.max(
-      0,
-      ...steps
-        .filter(({ method }) => (method === 'stop-and-copy') === isOutage)
-        .map(({ pauseMs }) => pauseMs),
-    );
-  const settled = taken.find(({ to }) => to === 10)?.halfDoneOrders;
+  const hasActed = steps.length > 0 || run.canWrite !== undefined;
+  if (!hasActed && error === undefined)
+    return [`The shop is at stage ${stage} already.`, ...laws, ...paragraph(otherData)];
+  const rows = [...describeFigures(run), ...laws.map((line): Row => ['invariants', line])];
   return [
-    error === undefined
-      ? `The shop has evolved from stage ${run.from} to stage ${stage} in ${seconds(run.durationMs)}.`
-      : `\n✗ ${error}\nThe shop is at stage ${stage}, with all its data. Run the command again to continue.`,
+    ...describeOutcome(run, at),
     '',
-    `  rows moved        ${whole(run.rowsMoved)}`,
-    ...(longest(false) > 0
-      ? [`  longest pause     ${whole(longest(false))} ms, in which requests waited`]
-      : []),
-    ...(longest(true) > 0 ? [`  longest outage    ${seconds(longest(true))}, in which requests failed`] : []),
-    ...(settled === undefined
-      ? []
-      : [`  half-done orders  ${settled.finished} finished, ${settled.cancelled} cancelled`]),
-    ...laws.map((line) => `  invariants        ${line}`),
-    ...(readOnly.length === 0
-      ? []
-      : [
-          '',
-          `The old databases stay read-only: ${readOnly.join(', ')}.`,
-          `Delete them with: npx tristate evolve${at} --delete-old`,
-        ]),
-    ...(taken.length === 0
-      ? []
-      : [`After a stop, open this data with: npx tristate up${at} --stage ${stage}`]),
+    ...rows.map(([name, text]) => `  ${name.padEnd(18)}${text}`),
+    ...paragraph([
+      ...(readOnly.length === 0
+        ? []
+        : [
+            `The old databases stay read-only: ${readOnly.join(', ')}.`,
+            `Delete them with: npx tristate evolve${at} --delete-old`,
+          ]),
+      ...(upCommand === undefined ? [] : [`After a stop, open this data with: ${upCommand}`]),
+    ]),
+    ...paragraph(otherData),
   ];
+}
+
+export function describeDeletion({
+  deleted,
+  ownObjects = [],
+  otherData = [],
+}: Exclude<DeleteOldReply, { refused: string }>): string[] {
+  return [
+    deleted.length === 0 ? 'There are no old databases.' : `Deleted ${deleted.join(', ')}.`,
+    ...ownObjects.map((one) => `  with your ${one}`),
+    ...paragraph(otherData),
+  ];
+}
+
+function describeOutcome(
+  { from, stage, error, durationMs, canWrite, upCommand }: EvolveRun,
+  at: string,
+): string[] {
+  if (error === undefined && from === stage) return [`The start has completed the step to stage ${stage}.`];
+  if (error === undefined)
+    return [`The shop has evolved from stage ${from} to stage ${stage} in ${seconds(durationMs)}.`];
+  const advice =
+    canWrite === false
+      ? `Restart it with:\n  npx tristate down${at} && ${upCommand}`
+      : 'Run the command again to continue.';
+  return ['', `✗ ${error}`, `The shop is at stage ${stage}, with all its data. ${advice}`];
+}
+
+type Row = readonly [name: string, text: string];
+
+function describeFigures(run: EvolveRun): Row[] {
+  const { steps, stage, rowsMoved, outages = [], orders, canWrite } = run;
+  const pauseMs = Math.max(
+    0,
+    ...steps.filter(({ method }) => method !== 'stop-and-copy').map((step) => step.pauseMs),
+  );
+  const settled = steps.find(({ to }) => to === 10 && to <= stage)?.halfDoneOrders;
+  const rows: (readonly [string, string | false | undefined])[] = [
+    ['rows moved', whole(rowsMoved)],
+    ['longest pause', pauseMs > 0 && `${whole(pauseMs)} ms, in which requests waited`],
+    ['outages', describeOutages(outages)],
+    ['failed requests', describeFailedRequests(run)],
+    [
+      'aborted orders',
+      orders !== undefined &&
+        orders.aborted > 0 &&
+        `${whole(orders.aborted)}, rejected with 409 because a service was too slow`,
+    ],
+    ['PENDING orders', orders && describePending(orders.pending, stage)],
+    ['half-done orders', settled && `${settled.finished} finished, ${settled.cancelled} cancelled`],
+    [
+      'writes',
+      canWrite === undefined
+        ? undefined
+        : canWrite
+          ? '✓ trial orders were written, and removed again'
+          : '✗ trial orders have failed',
+    ],
+  ];
+  return rows.filter((row): row is Row => typeof row[1] === 'string');
+}
+
+const outageTexts: Record<EvolveOutage['cause'], string> = {
+  step: 'closed for a step',
+  restart: 'restart of the shop',
+  database: 'database down',
+};
+
+function describeOutages(outages: readonly EvolveOutage[]): string {
+  if (outages.length === 0) return 'none';
+  const sumMs = outages.reduce((sum, { durationMs }) => sum + durationMs, 0);
+  const causes = Object.entries(outageTexts).flatMap(([cause, text]) => {
+    const times = outages.filter((one) => one.cause === cause).map(({ durationMs }) => seconds(durationMs));
+    return times.length === 0 ? [] : `${text}: ${times.join(', ')}`;
+  });
+  return `${outages.length}, ${seconds(sumMs)} in all (${causes.join('; ')})`;
+}
+
+function describeFailedRequests({ failedRequests, steps, outages = [] }: EvolveRun): string {
+  if (failedRequests === undefined) return 'not counted, since this stage has no nginx';
+  const counts = Object.entries(failedRequests);
+  const total = counts.reduce((sum, [, count]) => sum + count, 0);
+  const counted =
+    total === 0
+      ? 'none'
+      : `${whole(total)} (${counts.map(([status, count]) => `${whole(count)} × ${status}`).join(', ')})`;
+  const wasBlind =
+    steps.some(({ from }) => from < firstStageWithNginx) || outages.some(({ cause }) => cause === 'restart');
+  return wasBlind ? `${counted} at nginx, and all that came in an outage without nginx` : counted;
+}
+
+function describePending(count: number, stage: number): string {
+  if (count === 0) return 'none';
+  return `${whole(count)}, which ${stage === 10 ? 'the coordinator finishes' : 'a retry by the customer or the step to stage 10 finishes'}`;
+}
+
+function paragraph(lines: readonly string[]): string[] {
+  return lines.length === 0 ? [] : ['', ...lines];
 }

@@ -4,12 +4,30 @@ import { dirname, join } from 'node:path';
 import type { Move } from '#database/evolve/moves.js';
 import type { DetachedOptions } from '../detach.js';
 import { dataFolderOf, readJson, type StateFolder } from '../state-folder.js';
+import type { Mapping } from '../values/mapping.js';
+import type { OwnValues } from '../values/own-values.js';
 
 export interface RecordedStep {
   readonly to: number;
   readonly moves: readonly Move[];
   /** The point of no return: from now on, the data is in the targets. */
   readonly isSwitched: boolean;
+  /** The sources may be read-only. Until nginx has turned to the new side, only a launcher can let the shop write again. */
+  readonly isSwitching?: boolean;
+  /** The databases that the step creates besides its targets, such as the coordinator's. */
+  readonly addedDatabases?: readonly string[];
+  /** The single servers that get their first replicas, and with them a record, by the name of their cluster. */
+  readonly grownClusters?: readonly string[];
+  /** The user's own `max_slot_wal_keep_size` by cluster, which the copy replaces. */
+  readonly slotLimits?: Readonly<Record<string, string>>;
+}
+
+/** The values with which a stage runs. */
+export interface RecordedValues {
+  /** All values that the user has given to `up` and to `evolve`. */
+  readonly own: OwnValues;
+  /** The differences between the running shop and the plain stage. */
+  readonly pinned: Mapping;
 }
 
 export interface RecordedRun {
@@ -18,19 +36,42 @@ export interface RecordedRun {
   readonly to: number;
   /** Automatic promotions were on, and are suspended during the run. */
   readonly resumesFailover: boolean;
+  /** The clusters whose promotions the run may suspend. Absent: the shared one. */
+  readonly clusters?: readonly string[];
+  /** Of `stage`. */
+  readonly values?: RecordedValues;
+  /** The values that the user has given to this run. */
+  readonly ahead?: OwnValues | undefined;
   /** How `evolve` starts the shop again after a crash of its launcher. */
   readonly restart?: DetachedOptions | undefined;
   readonly step?: RecordedStep | undefined;
+}
+
+/** The databases in which some stages keep their accounts, products and orders. */
+export interface RecordedData {
+  /** The stage that has opened them last. */
+  readonly stage: number;
+  readonly databases: readonly string[];
+  /** The options with which `up` opens them, besides --state, quoted for a shell. */
+  readonly upOptions: string;
+  /** `evolve` has filled them. */
+  readonly isEvolved?: boolean | undefined;
+  /** The first of the databases to which `evolve` has moved the data. */
+  readonly movedTo?: string | undefined;
 }
 
 /** The record that `evolve` keeps in the data folder. It writes each change before it acts. */
 export interface EvolveRecord {
   /** Present from the beginning of a run until all its traces are removed. */
   readonly run?: RecordedRun | undefined;
-  /** Databases whose data has moved. */
+  /** Databases whose data has moved. This list is for messages: only the fence in a database allows its deletion. */
   readonly readOnly: readonly string[];
   /** The stage after the latest switch. */
   readonly reachedStage?: number;
+  /** The latest one comes first. */
+  readonly data?: readonly RecordedData[];
+  /** A step has suspended the promotions in the store of its next stage, which keeps that mode if the step is undone. */
+  readonly isSuspendedInStore?: boolean | undefined;
 }
 
 const pathOf = (state: StateFolder): string => join(dataFolderOf(state), 'evolve.json');
@@ -56,6 +97,12 @@ export function updateRecordedRun(
   const { run } = readEvolveRecord(state);
   if (run === undefined) throw new Error(`${pathOf(state)} has lost the current run`);
   updateEvolveRecord(state, { ...others, run: { ...run, ...change } });
+}
+
+export function updateRecordedStep(state: StateFolder, change: Partial<RecordedStep>): void {
+  const step = readEvolveRecord(state).run?.step;
+  if (step === undefined) throw new Error(`${pathOf(state)} has lost the current step`);
+  updateRecordedRun(state, { step: { ...step, ...change } });
 }
 
 function flush(path: string, text?: string): void {

@@ -1,28 +1,41 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
-import { ControlClient } from '#client/control-client.js';
 import { Failure } from '#client/failure.js';
-import { FrontDoorClient } from '#client/front-door-client.js';
-import { waitFor } from '#client/wait-for.js';
-import type { EvolveReply, EvolveRequest, EvolveRun, EvolveStepView } from '#contract/evolve.js';
-import { readClusterRecord } from '#database/postgres/cluster-record.js';
-import { phasesOf, type EvolveFailpoint } from '#protocols/evolve/phases.js';
+import {
+  waitingPrefix,
+  type DeleteOldReply,
+  type EvolveReply,
+  type EvolveRequest,
+  type EvolveRun,
+  type EvolveStepView,
+} from '#contract/evolve.js';
+import { phasesOf, type EvolveFailpoint, type EvolveMethod } from '#protocols/evolve/phases.js';
 import type { DetachedOptions } from '../detach.js';
+import { clustersOf } from '../plan.js';
 import { isAlive } from '../process-table.js';
 import { findShopUser } from '../shop-lock.js';
 import type { ShopParts } from '../shop-parts.js';
-import { stateArgument } from '../state-folder.js';
-import type { Values } from '../topology.js';
+import type { ShopValuesOptions } from '../shop-values.js';
+import type { ChosenValues } from '../topology.js';
+import { noOwnValues, type OwnValues } from '../values/own-values.js';
+import { DatabaseWatch } from './database-watch.js';
 import { readEvolveRecord, updateEvolveRecord } from './evolve-record.js';
-import { endRecordedRun, setFailoverMode } from './failover-mode.js';
+import { endRecordedRun, recordsOf, setFailoverMode } from './failover-mode.js';
+import { LiveStep } from './live-step.js';
+import { deleteOldDatabases } from './old-databases.js';
+import { describeOtherData, upOptionsOf } from './opened-data.js';
 import { planNextStage, planSteps, type PlannedStep } from './plan-steps.js';
-import { refuseUnsafeSteps } from './refusals.js';
-import { runStep } from './run-step.js';
-import { ShopDatabases } from './shop-databases.js';
-import { StepPhases } from './step-phases.js';
+import { refuseLowerStage, refuseUnfinishedRun, refuseUnsafeSteps } from './refusals.js';
+import { runStep, type StepMethod } from './run-step.js';
+import { applyGivenSettings, summarize } from './run-summary.js';
+import { describeReplaced, differencesFromStage, joinOwnValues, valuesOnTheWay } from './stage-values.js';
+import { StepWork } from './step-work.js';
+import { StopAndCopyStep } from './stop-and-copy-step.js';
+import { UnfencedStep } from './unfenced-step.js';
 
 export interface EvolverOptions {
-  readonly valuesOf: (stage: number) => Values;
+  /** Those with which the shop has started. */
+  readonly values: ShopValuesOptions;
   /** Only the own shop of an experiment may lose orders. */
   readonly allowsUnfenced: boolean;
   readonly restart: DetachedOptions | undefined;
@@ -30,9 +43,18 @@ export interface EvolverOptions {
   readonly onChange: () => void;
 }
 
-const invariantsWaitMs = 15_000;
-/** Time for a restarted primary to accept writes again. */
-const recoveryTimeoutMs = 60_000;
+interface CheckedRun {
+  readonly steps: readonly PlannedStep[];
+  readonly notices: string[];
+  readonly ownObjects: string[];
+}
+
+const methods: Record<EvolveMethod, new (work: StepWork) => StepMethod> = {
+  live: LiveStep,
+  'stop-and-copy': StopAndCopyStep,
+  unfenced: UnfencedStep,
+};
+
 /** Time that the stop of the shop waits for a cancelled step. */
 const cancelTimeoutMs = 6_000;
 
@@ -40,17 +62,23 @@ const cancelTimeoutMs = 6_000;
 export class Evolver {
   private run: EvolveRun | undefined;
   private request: EvolveRequest | undefined;
+  private watch: DatabaseWatch | undefined;
+  /** The values that the user has given to `up`, and to the runs that have taken a step. */
+  private own: OwnValues;
   private beganAtMs = 0;
   private cancelling = new AbortController();
   private ended: Promise<void> = Promise.resolve();
-  /** From the checks of a request to the end of its run. */
+  /** From the checks of a request to the end of its run, and during a deletion. */
   isBusy = false;
+  private isStopping = false;
   private isStopped = false;
 
   constructor(
     private readonly shop: ShopParts,
     private readonly options: EvolverOptions,
-  ) {}
+  ) {
+    this.own = options.values.own ?? noOwnValues;
+  }
 
   /** Resolves when the run has begun. */
   async begin(request: EvolveRequest): Promise<EvolveReply> {
@@ -59,23 +87,17 @@ export class Evolver {
     try {
       if (this.shop.site.external !== undefined)
         return { refused: 'A shop with --external cannot evolve. The chart can: see docs/kubernetes.md.' };
-      const steps = await this.check(request);
+      const { steps, notices, ownObjects } = await this.check(request);
       const from = this.stage;
       const totals = { rowsMoved: 0, maxPauseMs: 0, durationMs: 0, readOnlyDatabases: [] };
-      const run: EvolveRun = {
-        state: 'planned',
-        from,
-        to: request.to,
-        stage: from,
-        steps: steps.map(viewOf),
-        ...totals,
-      };
-      if (request.dryRun === true) return run;
+      const plan = { from, to: request.to, stage: from, steps: steps.map(viewOf), notices, ownObjects };
+      const run: EvolveRun = { state: 'planned', ...plan, ...totals };
+      if (request.dryRun === true) return { ...run, otherData: await describeOtherData(this.shop) };
       this.run = Object.assign(run, { state: 'running' });
       this.request = request;
       this.beganAtMs = performance.now();
       this.cancelling = new AbortController();
-      this.ended = this.perform(run, steps);
+      this.ended = this.perform(run, steps, request);
       return this.read();
     } catch (error) {
       return { refused: messageOf(error) };
@@ -87,8 +109,16 @@ export class Evolver {
   read(): EvolveReply {
     const { run } = this;
     if (run === undefined) return { refused: 'This shop has not evolved since its start.' };
+    const [blocker] = this.watch?.blockers ?? [];
+    const withBlocker = (step: EvolveStepView): EvolveStepView => ({
+      ...step,
+      phases: step.phases.map((phase) =>
+        phase.state === 'running' ? { ...phase, detail: `${waitingPrefix}${blocker}` } : phase,
+      ),
+    });
     return {
       ...run,
+      steps: blocker === undefined ? run.steps : run.steps.map(withBlocker),
       stage: this.stage,
       rowsMoved: run.steps.reduce((sum, { rowsMoved }) => sum + rowsMoved, 0),
       maxPauseMs: Math.max(0, ...run.steps.map(({ pauseMs }) => pauseMs)),
@@ -102,23 +132,29 @@ export class Evolver {
   }
 
   async stop(): Promise<void> {
+    this.isStopping = true;
     this.cancel();
     await Promise.race([this.ended, delay(cancelTimeoutMs, undefined, { ref: false })]);
     this.isStopped = true;
   }
 
-  async deleteOldDatabases(): Promise<{ deleted: readonly string[] } | { refused: string }> {
-    const { site, current } = this.shop;
-    const { run, readOnly, reachedStage } = readEvolveRecord(site.state);
-    if (this.isBusy || run !== undefined)
-      return { refused: 'The shop is evolving. Wait for the end of that run.' };
-    if (current.plan.databases.some((name) => readOnly.includes(name)))
+  async deleteOldDatabases(discardsOwnObjects: boolean): Promise<DeleteOldReply> {
+    const { shop } = this;
+    if (shop.site.external !== undefined) return { deleted: [] };
+    if (this.isBusy) return { refused: 'The shop is evolving. Wait for the end of that run.' };
+    this.isBusy = true;
+    try {
+      refuseUnfinishedRun(shop);
       return {
-        refused: `Stage ${this.stage} has these databases open. Start stage ${reachedStage}, and delete them there.`,
+        ...(await deleteOldDatabases(shop, discardsOwnObjects)),
+        otherData: await describeOtherData(shop),
       };
-    await new ShopDatabases(this.shop).drop(readOnly);
-    updateEvolveRecord(site.state, { readOnly: [] });
-    return { deleted: readOnly };
+    } catch (error) {
+      return { refused: messageOf(error) };
+    } finally {
+      this.isBusy = false;
+      this.options.onChange();
+    }
   }
 
   private get stage(): number {
@@ -137,14 +173,9 @@ export class Evolver {
     return this.read();
   }
 
-  private async check({ to, method = 'live' }: EvolveRequest): Promise<PlannedStep[]> {
-    const { shop, options, stage } = this;
-    const at = stateArgument(shop.site.state.path);
-    if (to < stage)
-      throw new Failure(
-        `The shop is at stage ${stage}, and evolves only to later stages. \`npx tristate down${at}\` and ` +
-          `\`npx tristate up${at} --stage ${to}\` open the data that stage ${to} has.`,
-      );
+  private async check({ to, method = 'live', own: ahead = noOwnValues }: EvolveRequest): Promise<CheckedRun> {
+    const { shop, options, own } = this;
+    if (to < this.stage) refuseLowerStage(shop, to);
     if (method === 'unfenced' && !options.allowsUnfenced)
       throw new Failure(
         'The method `unfenced` loses orders. Only an experiment may use it, in a shop of its own.',
@@ -152,57 +183,107 @@ export class Evolver {
     const user = findShopUser(shop.site.state);
     if (user !== undefined && user.run !== 'load' && !options.allowsUnfenced)
       throw new Failure(`\`${user.run}\` runs on this shop (process ${user.pid}). Wait for its end.`);
-    const steps = planSteps(shop.current.values, to, method, options.valuesOf);
-    if (steps.length > 0) await refuseUnsafeSteps(shop, steps);
-    return steps;
+    const choose = (stage: number): ChosenValues =>
+      valuesOnTheWay({ ...options.values, own }, ahead, stage, to);
+    // A mistake in the given values is reported for the stage that they describe.
+    const ofTarget =
+      ahead.sources.length === 0 ? [] : choose(to).notices.filter((one) => !/^Stage \d+ replaces/.test(one));
+    const steps = planSteps(shop.current.values, to, method, (stage) => choose(stage).values);
+    const notices = [...describeReplaced(shop.current.values, steps, own, ahead), ...ofTarget];
+    return { steps, notices, ownObjects: steps.length > 0 ? await refuseUnsafeSteps(shop, steps) : [] };
   }
 
   /** Never rejects. */
-  private async perform(run: EvolveRun, steps: readonly PlannedStep[]): Promise<void> {
+  private async perform(
+    run: EvolveRun,
+    steps: readonly PlannedStep[],
+    request: EvolveRequest,
+  ): Promise<void> {
     const { shop } = this;
-    const { state, progress } = shop.site;
+    const { own: ahead, restartMs } = request;
     const fail = (error: unknown): void => void (run.error ??= messageOf(error));
-    if (steps.length > 0) {
-      await this.takeSteps(run, steps).catch(fail);
-      if (!this.isStopped) await endRecordedRun(shop).catch(fail);
-    }
+    const beganAt = new Date();
+    const watch = new DatabaseWatch(shop);
+    this.watch = watch;
     try {
-      run.readOnlyDatabases = [...readEvolveRecord(state).readOnly];
-      if (!this.isStopped && !this.cancelling.signal.aborted) run.invariants = await this.checkInvariants();
-      shop.frontDoor.keepConnections(true);
+      if (restartMs === undefined) shop.frontDoor.forgetFailedRequests();
+      if (steps.length > 0) {
+        await this.takeSteps(run, steps, watch, ahead).catch(fail);
+        if (!this.isStopped) await endRecordedRun(shop).catch(fail);
+        if (run.error === undefined && ahead !== undefined) await applyGivenSettings(shop, ahead).catch(fail);
+      }
+      this.options.onChange();
+      const isCancelled = this.cancelling.signal.aborted;
+      if (!this.isStopping) await summarize(shop, run, { watch, beganAt, restartMs, isCancelled });
     } catch (error) {
       fail(error);
     }
-    if (run.error !== undefined) progress.line(`! evolve has ended at stage ${this.stage}: ${run.error}`);
+    watch.close();
+    this.watch = undefined;
+    if (run.error !== undefined)
+      shop.site.progress.line(`! evolve has ended at stage ${this.stage}: ${run.error}`);
     run.durationMs = Math.round(performance.now() - this.beganAtMs);
     run.state = run.error === undefined ? 'done' : 'failed';
     this.isBusy = false;
   }
 
-  private async takeSteps(run: EvolveRun, steps: readonly PlannedStep[]): Promise<void> {
-    const { shop, options } = this;
-    const { state, progress } = shop.site;
-    const { signal } = this.cancelling;
-    const mode = readClusterRecord(state.clusterRecordPath)?.mode ?? steps.at(-1)?.to.postgres.failover;
-    const { restart } = options;
-    updateEvolveRecord(state, {
-      run: { stage: run.from, to: run.to, resumesFailover: mode === 'hot', restart },
-    });
+  private async takeSteps(
+    run: EvolveRun,
+    steps: readonly PlannedStep[],
+    watch: DatabaseWatch,
+    ahead: OwnValues | undefined,
+  ): Promise<void> {
+    const { shop } = this;
+    const { state, progress, runOptions } = shop.site;
+    const own = joinOwnValues(this.own, ahead);
+    this.recordRun(run, steps, ahead);
     await setFailoverMode(shop, shop.current, 'cold');
     for (const [index, view] of run.steps.entries()) {
       const planned = steps[index] as PlannedStep;
-      const next = await planNextStage(shop, planned.to);
-      const { status, error } = await runStep({
-        phases: new StepPhases(shop, { ...planned, next }, view, signal),
+      const work = new StepWork(shop, {
+        ...planned,
+        next: await planNextStage(shop, planned.to),
+        nextValues: { own, pinned: differencesFromStage(planned.to) },
+        upOptions: upOptionsOf(planned.to, runOptions),
         view,
-        signal,
+        onFenced: () => this.reach('evolve.switch.fenced'),
+      });
+      const { status, error } = await runStep({
+        method: new methods[planned.method](work),
+        databases: work.databases,
+        watch,
+        view,
+        signal: this.cancelling.signal,
         reach: (point) => this.reach(point),
         isSwitched: () => readEvolveRecord(state).run?.stage === view.to,
         isStopped: () => this.isStopped,
       });
+      if (this.stage === view.to) this.own = own;
       if (status !== 'done') throw new Failure(error ?? status);
       progress.line(`✓ evolved to stage ${view.to} (${view.name})`);
     }
+  }
+
+  private recordRun(
+    { from, to }: EvolveRun,
+    steps: readonly PlannedStep[],
+    ahead: OwnValues | undefined,
+  ): void {
+    const { shop } = this;
+    const { values } = shop.current;
+    const mode = recordsOf(shop, shop.current)[0]?.mode ?? steps.at(-1)?.to.postgres.failover;
+    const clusters = [values, ...steps.map((step) => step.to)].flatMap(clustersOf).map(({ name }) => name);
+    updateEvolveRecord(shop.site.state, {
+      run: {
+        stage: from,
+        to,
+        resumesFailover: mode === 'hot',
+        clusters: [...new Set(clusters)],
+        values: { own: this.own, pinned: differencesFromStage(values) },
+        ahead,
+        restart: this.options.restart,
+      },
+    });
   }
 
   private async reach(point: EvolveFailpoint): Promise<void> {
@@ -213,21 +294,8 @@ export class Evolver {
     this.request = rest;
     if (fault.action === 'error') throw new Failure(`The fault at ${point} has failed this phase.`);
     if (fault.action === 'kill-launcher') process.kill(process.pid, 'SIGKILL');
-    const { supervisor } = shop.site;
-    await supervisor.kill(supervisor.planned().find(({ port }) => port === shop.primaryPort)?.name ?? '');
-  }
-
-  private async checkInvariants(): Promise<NonNullable<EvolveRun['invariants']>> {
-    const { site, adminToken } = this.shop;
-    this.options.onChange();
-    const control = new ControlClient(new FrontDoorClient(`http://127.0.0.1:${site.port}`), adminToken);
-    const check = (): ReturnType<typeof control.invariants> => control.invariants(invariantsWaitMs);
-    return (
-      (await waitFor(() => check().catch(() => undefined), {
-        timeoutMs: recoveryTimeoutMs,
-        intervalMs: 500,
-      })) ?? check()
-    );
+    const [cluster] = shop.current.plan.clusters;
+    if (cluster !== undefined) await shop.site.supervisor.kill(shop.clusters.primaryOf(cluster).name);
   }
 }
 

@@ -1,41 +1,155 @@
-import { targetsOf } from '#database/evolve/moves.js';
-import { clusterDatabase, failoverRole, replicatorRole } from '#database/postgres/replication-names.js';
+/** Tells the user which stage has which data, and the command that opens it. */
+import { fencedAs } from '#database/evolve/write-fence.js';
 import { placementOf } from '../plan.js';
-import { superuser } from '../postgres/roles.js';
-import type { Values } from '../topology.js';
-import type { EvolveRecord } from './evolve-record.js';
+import { existingRoles } from '../postgres/roles.js';
+import { chartFolder } from '../repository.js';
+import type { ShopParts, ShopSite } from '../shop-parts.js';
+import { stateArgument, type StateFolder } from '../state-folder.js';
+import { readValues, type Values } from '../topology.js';
+import { readEvolveRecord, updateEvolveRecord, type RecordedData } from './evolve-record.js';
+import { ShopDatabases } from './shop-databases.js';
+import { differencesFromStage, setOptionsOf } from './stage-values.js';
 
-const withoutShopData = [superuser, clusterDatabase, failoverRole, replicatorRole];
+/** The first stage with each set of databases. */
+const firstStages = [1, 8, 10];
 
-/**
- * Lines for the start of a shop: the data that its stage opens, and how `evolve` relates it to that of other stages.
- * @param others databases of earlier runs that this stage does not use
- * @param at the option --state
- */
-export function describeOpenedData(
-  values: Values,
-  { readOnly, reachedStage, run }: EvolveRecord,
-  others: readonly string[],
-  at: string,
-): string[] {
+/** The databases with a stage's accounts, products and orders. */
+export function dataOf(values: Values): string[] {
+  return [...new Set(Object.values(placementOf(values)).flat())];
+}
+
+/** @param others the options that are not values, for example ` --port 9000` */
+export function upOptionsOf(values: Values, others: string): string {
+  return `--stage ${values.stage.number}${setOptionsOf(differencesFromStage(values))}${others}`;
+}
+
+export function upCommand({ path }: StateFolder, { upOptions }: Pick<RecordedData, 'upOptions'>): string {
+  return `npx tristate up${stateArgument(path)} ${upOptions}`;
+}
+
+/** The command that stops the running stage, and opens this data. */
+export function switchCommand(state: StateFolder, data: Pick<RecordedData, 'upOptions'>): string {
+  return `npx tristate down${stateArgument(state.path)} && ${upCommand(state, data)}`;
+}
+
+/** A line for the start of a shop. */
+export function describeOpenedData(state: StateFolder, values: Values): string {
+  const own = dataOf(values);
+  const opens = `Stage ${values.stage.number} opens the ${own.length === 1 ? 'database' : 'databases'} ${own.join(', ')}`;
+  const isOld = readEvolveRecord(state).readOnly.some((name) => own.includes(name));
+  const canEvolve = values.services.coordinator.replicas === 0 && !isOld;
+  const command = `npx tristate evolve${stateArgument(state.path)} --to 10`;
+  return `  ${opens}.${canEvolve ? ` \`${command}\` takes the data along to stage 10.` : ''}`;
+}
+
+export function recordOpenedData(state: StateFolder, values: Values, upOptions: string): void {
+  const { data = [] } = readEvolveRecord(state);
+  const databases = dataOf(values);
+  const before = data.find((one) => one.databases[0] === databases[0]);
+  const opened = { ...before, stage: values.stage.number, databases, upOptions };
+  if (JSON.stringify(data[0]) !== JSON.stringify(opened))
+    updateEvolveRecord(state, { data: [opened, ...data.filter((one) => one !== before)] });
+}
+
+/** The list of the record after the switch of a step. */
+export function withMovedData(
+  data: readonly RecordedData[],
+  { from, to, upOptions }: { readonly from: Values; readonly to: Values; readonly upOptions: string },
+): RecordedData[] {
+  const [source] = dataOf(from);
+  const databases = dataOf(to);
+  const others = data
+    .filter((one) => one.databases[0] !== databases[0])
+    .map((one) =>
+      one.databases[0] === source || one.movedTo === source ? { ...one, movedTo: databases[0] } : one,
+    );
+  return [{ stage: to.stage.number, databases, upOptions, isEvolved: true }, ...others];
+}
+
+/** The data of all stages that have run. For a folder of an earlier release, the names of the databases tell the stage. */
+export function listData({ state, runOptions }: Pick<ShopSite, 'state' | 'runOptions'>): RecordedData[] {
+  const { data = [], reachedStage = 0 } = readEvolveRecord(state);
+  const known = existingRoles(state);
+  const unlisted = ['shop', 'shop_account', 'account'].map(
+    (name) => known.includes(name) && !data.some((one) => one.databases.includes(name)),
+  );
+  const guessed = firstStages.flatMap((first, index): RecordedData[] => {
+    if (unlisted[index] !== true) return [];
+    const isEvolved = firstStages.findLast((stage) => stage <= reachedStage) === first;
+    const plain = readValues(chartFolder, isEvolved ? reachedStage : first);
+    const shards = known.filter((name) => /^shop_order(_\d)?$/.test(name)).length;
+    const values =
+      first === 8 && shards > 0 ? { ...plain, postgres: { ...plain.postgres, orderShards: shards } } : plain;
+    return [
+      {
+        stage: values.stage.number,
+        databases: dataOf(values),
+        upOptions: upOptionsOf(values, runOptions),
+        isEvolved,
+      },
+    ];
+  });
+  return [...data, ...guessed];
+}
+
+/** The command that starts the stopped shop: with the data that it has opened last, unless that is read-only. */
+export function restartCommand(state: StateFolder): string {
+  const { readOnly } = readEvolveRecord(state);
+  const all = listData({ state, runOptions: ' --detach' });
+  const open = all.find(({ databases }) => !databases.some((name) => readOnly.includes(name)));
+  return upCommand(state, open ?? { upOptions: '--stage 1 --detach' });
+}
+
+/** The data that continues the read-only data of the running stage. */
+export function findSuccessor(all: readonly RecordedData[], values: Values): RecordedData | undefined {
+  const [first] = dataOf(values);
+  const others = all.filter(({ databases }) => databases[0] !== first);
+  const movedTo = all.find(({ databases }) => databases[0] === first)?.movedTo;
+  return (
+    others.find(({ databases }) => databases[0] === movedTo) ?? others.find(({ isEvolved }) => isEvolved)
+  );
+}
+
+/** The last lines of `up` and `evolve`: each other stage that has data of the user, with the command that opens it. */
+export async function describeOtherData(shop: ShopParts): Promise<string[]> {
+  const { state } = shop.site;
+  const { values } = shop.current;
+  const databases = new ShopDatabases(shop);
+  const own = dataOf(values);
+  const all = listData(shop.site);
+  const others = all.filter((data) => data.databases[0] !== own[0]);
+  if (others.length === 0) return [];
   const { number } = values.stage;
-  const own = [...new Set(Object.values(placementOf(values)).flat())];
-  const opens = `Stage ${number} opens the ${own.length === 1 ? 'database' : 'databases'} ${own.join(', ')}`;
-  if (own.some((name) => readOnly.includes(name)))
-    return [
-      `! ${opens}, read-only: \`evolve\` has moved this data to stage ${reachedStage}.`,
-      `  To order, start that stage. There, \`npx tristate evolve${at} --delete-old\` deletes the old databases.`,
-    ];
-  // The start drops the targets of an interrupted copy.
-  const ignored = [...withoutShopData, ...readOnly, ...targetsOf(run?.step?.moves ?? [])];
-  const separate = others.filter((name) => !ignored.includes(name));
-  if (separate.length > 0)
-    return [
-      `! ${opens}. The data of other stages (${separate.join(', ')}) stays separate.`,
-      `  To take customers and orders along, start the earlier stage, and run \`npx tristate evolve${at} --to N\`.`,
-    ];
-  const hasLater = values.services.coordinator.replicas === 0;
-  return [
-    `  ${opens}.${hasLater ? ` \`npx tristate evolve${at} --to N\` takes the data to a later stage.` : ''}`,
-  ];
+  const successor = (await isReadOnly(databases, own)) ? findSuccessor(all, values) : undefined;
+  const lines: string[] = [];
+  for (const data of others.filter((one) => one !== successor)) {
+    if (!(await hasOpenData(shop, databases, data))) continue;
+    const along = data.stage < number && (await databases.findCustomerData(own)).length === 0;
+    lines.push(
+      `! Stage ${data.stage} has data of yours that stage ${number} does not show (${data.databases.join(', ')}). To open it:`,
+      `    ${switchCommand(state, data)}`,
+      ...(along
+        ? [`  From there, \`npx tristate evolve${stateArgument(state.path)} --to ${number}\` takes it along.`]
+        : []),
+    );
+  }
+  if (successor !== undefined)
+    lines.push(
+      `! Stage ${number} is read-only: \`evolve\` has moved this data to stage ${successor.stage}. To order, open that stage:`,
+      `    ${switchCommand(state, successor)}`,
+    );
+  return lines;
+}
+
+export async function isReadOnly(databases: ShopDatabases, names: readonly string[]): Promise<boolean> {
+  return (await databases.use((connections) => fencedAs(connections, 'source', names))).length > 0;
+}
+
+/** Whether databases accept writes, and are more than those of a new shop. The record speaks for servers that do not run. */
+async function hasOpenData(shop: ShopParts, databases: ShopDatabases, data: RecordedData): Promise<boolean> {
+  if (!databases.clustersOf(data.databases).every((cluster) => databases.isRunning(cluster)))
+    return !data.databases.some((name) => readEvolveRecord(shop.site.state).readOnly.includes(name));
+  const existing = await databases.existing(data.databases);
+  if (existing.length === 0 || (await isReadOnly(databases, existing))) return false;
+  return data.isEvolved === true || (await databases.findCustomerData(existing)).length > 0;
 }

@@ -1,7 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { chartFolder } from '../repository.js';
 import { listStages } from '../topology.js';
-import { describeOpenedData } from './opened-data.js';
 import { planSteps } from './plan-steps.js';
 import { neededBytes } from './refusals.js';
 
@@ -31,10 +30,12 @@ it('needs disk space for two clones, and for two copies on three servers', () =>
   expect(bytesFor(1_000, 1) - bytesFor(0, 0)).toBe(2 * 1_000 + 2 * 3 * 3);
 });
 
-it('tells a stage about the data of other stages, and points to evolve', () => {
-  const lines = describeOpenedData(valuesOf(10), { readOnly: [] }, ['postgres', 'shop'], '').join('\n');
-  expect(lines).toContain(
-    'opens the databases account, inventory, orders. The data of other stages (shop) stays separate.',
-  );
-  expect(lines).toContain('npx tristate evolve --to N');
+it('keeps one shard, and the layout, as long as the databases stay', () => {
+  const own = {
+    ...valuesOf(8),
+    postgres: { ...valuesOf(8).postgres, orderShards: 1, layout: 'separate' as const },
+  };
+  expect(planSteps(own, 9, 'live', valuesOf)).toMatchObject([
+    { moves: [], to: { postgres: { orderShards: 1, layout: 'separate' } } },
+  ]);
 });

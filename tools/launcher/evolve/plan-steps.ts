@@ -1,8 +1,9 @@
 import { Failure } from '#client/failure.js';
 import { movesBetween, type Move } from '#database/evolve/moves.js';
-import { readClusterRecord } from '#database/postgres/cluster-record.js';
+import { readClusterRecord, recordPathOf } from '#database/postgres/cluster-record.js';
 import type { EvolveMethod } from '#protocols/evolve/phases.js';
 import {
+  clustersOf,
   placementOf,
   planShop,
   portsNeeded,
@@ -14,7 +15,7 @@ import {
 import { findFreePorts } from '../ports.js';
 import type { ShopParts } from '../shop-parts.js';
 import type { Values } from '../topology.js';
-import { layoutOf } from '../values/layout.js';
+import { hasSplitData, layoutOf } from '../values/layout.js';
 
 export interface PlannedStep {
   readonly from: Values;
@@ -33,24 +34,36 @@ export function planSteps(
   const steps: PlannedStep[] = [];
   for (let from = current; from.stage.number < to;) {
     const next = withRunningServers(valuesOf(from.stage.number + 1), from);
-    if (layoutOf(next) === 'separate')
-      throw new Failure(
-        `\`evolve\` cannot copy to the clusters of postgres.layout=separate. Start stage ${next.stage.number} with \`up\`.`,
-      );
     const moves = movesBetween(placementOf(from), placementOf(next));
     if (!next.frontDoor.enabled && (from.frontDoor.enabled || moves.length > 0 || from.postgres.replicas > 0))
       throw new Failure(
         `Your values give stage ${from.stage.number} parts that stage ${next.stage.number} lacks. Start the shop without them.`,
       );
+    refuseUnmovedDatabases(from, next);
     steps.push({ from, to: next, method: from.frontDoor.enabled ? method : 'stop-and-copy', moves });
     from = next;
   }
   return steps;
 }
 
-/** Servers that run keep their number, and shards that keep their databases too. */
-function withRunningServers(next: Values, { postgres, redis, services }: Values): Values {
-  const keepsShards = postgres.orderShards > 1 && services.order.database === next.services.order.database;
+/** Only accounts, products and orders are copied, so the database of an added service cannot change its cluster. */
+function refuseUnmovedDatabases(from: Values, to: Values): void {
+  const clusterIn = (values: Values, database: string): string | undefined =>
+    clustersOf(values).find(({ databases }) => databases.includes(database))?.name;
+  const unmoved = clustersOf(from)
+    .flatMap(({ databases }) => databases)
+    .filter((database) => ![undefined, clusterIn(from, database)].includes(clusterIn(to, database)));
+  if (unmoved.length > 0)
+    throw new Failure(
+      `Stage ${to.stage.number} would have postgres.layout=${layoutOf(to)}, but \`evolve\` cannot move ${unmoved.join(', ')} to another cluster. ` +
+        `Use --set postgres.layout=${layoutOf(from)}.`,
+    );
+}
+
+/** Servers that run keep their number. Databases that stay keep their shards and their layout. */
+function withRunningServers(next: Values, running: Values): Values {
+  const { postgres, redis, services } = running;
+  const keepsDatabases = hasSplitData(running) && services.order.database === next.services.order.database;
   const failover = next.services['database-failover'];
   const hasCluster = postgres.replicas > 0;
   return {
@@ -58,7 +71,7 @@ function withRunningServers(next: Values, { postgres, redis, services }: Values)
     postgres: {
       ...next.postgres,
       ...(hasCluster && { replicas: postgres.replicas }),
-      ...(keepsShards && { orderShards: postgres.orderShards }),
+      ...(keepsDatabases && { orderShards: postgres.orderShards, layout: postgres.layout }),
     },
     redis: redis.enabled ? redis : next.redis,
     services: {
@@ -68,29 +81,34 @@ function withRunningServers(next: Values, { postgres, redis, services }: Values)
   };
 }
 
-/** New ports for the services. Servers that run keep theirs, and so does the database failover. */
+/** New ports for the services. Servers that run keep theirs, and so does a database failover that has the same clusters to watch. */
 export async function planNextStage({ site, current }: ShopParts, values: Values): Promise<PlannedStage> {
   const running = current.plan;
   const others = await findFreePorts(portsNeeded(values), [
     ...portsOf(running),
     ...publicPorts(values, site.port),
   ]);
-  const primary = readClusterRecord(site.state.clusterRecordPath)?.primary;
-  const fresh = planShop(values, { frontDoor: site.port, others }, () => primary);
+  const primaryOf = (cluster: string): string | undefined =>
+    readClusterRecord(recordPathOf(site.state.clusterRecordPath, cluster))?.primary;
+  const fresh = planShop(values, { frontDoor: site.port, others }, primaryOf);
   const clusters = fresh.clusters.map((cluster) => {
     const before = running.clusters.find(({ name }) => name === cluster.name);
     if (before === undefined) return cluster;
     const { port } = before;
     const joined = cluster.members.map((one) =>
-      one.name === (primary ?? cluster.members[0]?.name) ? { ...one, port } : one,
+      one.name === (primaryOf(cluster.name) ?? cluster.members[0]?.name) ? { ...one, port } : one,
     );
     return { ...cluster, port, members: before.members.length > 0 ? before.members : joined };
   });
-  const services = fresh.services.map(
-    (one) =>
-      running.services.find(({ name, service }) => service === 'database-failover' && name === one.name) ??
-      one,
+  const namesOf = (plan: ShopPlan): string =>
+    plan.clusters
+      .map(({ name }) => name)
+      .toSorted()
+      .join();
+  const kept = running.services.filter(
+    ({ service }) => service === 'database-failover' && namesOf(running) === namesOf(fresh),
   );
+  const services = fresh.services.map((one) => kept.find(({ name }) => name === one.name) ?? one);
   return {
     values,
     plan: {
@@ -104,12 +122,11 @@ export async function planNextStage({ site, current }: ShopParts, values: Values
 }
 
 /** A process that is down for a moment needs its port again. */
-function portsOf({ services, members, store, postgresPort, redisPort }: ShopPlan): number[] {
+function portsOf({ services, members, store, clusters, redisPort }: ShopPlan): number[] {
   return [
     ...services.flatMap(({ httpPort, callPort }) => [httpPort, callPort]),
     ...store.flatMap(({ clientPort, peerPort }) => [clientPort, peerPort]),
-    ...members.map(({ port }) => port),
-    postgresPort,
+    ...[...clusters, ...members].map(({ port }) => port),
     redisPort,
   ].filter((port) => port !== undefined);
 }

@@ -2,16 +2,28 @@ import { setTimeout as delay } from 'node:timers/promises';
 
 import { errorCode } from '#client/error-code.js';
 import { Failure } from '#client/failure.js';
-import type { EvolveStepView } from '#contract/evolve.js';
-import type { EvolveFailpoint } from '#protocols/evolve/phases.js';
+import { waitingPrefix, type EvolveStepView } from '#contract/evolve.js';
+import { isBlocked } from '#database/evolve/open-transactions.js';
+import { evolvePhases, type EvolveFailpoint, type EvolvePhase } from '#protocols/evolve/phases.js';
 import { begin, step, type StepEffect, type StepEvent, type StepState } from '#protocols/evolve/step.js';
-import { Late } from './live-copy.js';
-import type { StepPhases } from './step-phases.js';
+import type { DatabaseWatch } from './database-watch.js';
+import type { ShopDatabases } from './shop-databases.js';
+import { Late, type Report } from './waits.js';
 
 const backOffMs = 1_000;
 
+/** The work of one method for each of its phases. packages/protocols/evolve decides their order. */
+export type StepMethod = Partial<Record<EvolvePhase, (report: Report) => Promise<void>>> & {
+  /** Ends a pause without a switch. */
+  release?(): Promise<void>;
+  undo(): Promise<void>;
+};
+
 export interface StepParts {
-  readonly phases: Pick<StepPhases, 'run' | 'release' | 'undo'>;
+  readonly method: StepMethod;
+  /** Those that the method uses. */
+  readonly databases: ShopDatabases;
+  readonly watch: DatabaseWatch;
   /** Shows the state of each phase. */
   readonly view: EvolveStepView;
   readonly reach: (point: EvolveFailpoint) => Promise<void>;
@@ -31,8 +43,11 @@ export async function runStep(parts: StepParts): Promise<StepState> {
     try {
       for (const effect of effects) await execute(effect, parts);
     } catch (error) {
-      const text = parts.signal.aborted ? 'Cancelled.' : describeFailure(error, state);
-      event = { kind: 'failed', error: text, isLate: error instanceof Late, isSwitched: parts.isSwitched() };
+      const isSwitched = parts.isSwitched();
+      const isCancelled = parts.signal.aborted && state.status === 'running' && !isSwitched;
+      const isLate = !isCancelled && (error instanceof Late || isBlocked(error));
+      const text = isCancelled ? 'Cancelled.' : describeFailure(error, state, parts.watch);
+      event = { kind: 'failed', error: text, isLate, isSwitched };
     }
     ({ state, effects } = step(state, event));
   }
@@ -42,25 +57,35 @@ export async function runStep(parts: StepParts): Promise<StepState> {
 }
 
 async function execute(effect: StepEffect, parts: StepParts): Promise<void> {
-  const { phases, view, signal } = parts;
+  const { method, databases, watch, view, signal } = parts;
   if (effect.kind === 'failpoint') return parts.reach(effect.point);
   if (effect.kind === 'back-off') return delay(backOffMs);
-  if (effect.kind !== 'run') return phases[effect.kind]();
-  if (signal.aborted && !parts.isSwitched()) throw new Failure('Cancelled.');
-  const shown = view.phases.find(({ name }) => name === effect.phase);
-  if (shown === undefined) throw new Error(`this step has no phase ${effect.phase}`);
+  if (effect.kind !== 'run') return databases.during(watch.silence, async () => method[effect.kind]?.());
+  const { phase } = effect;
+  if (!parts.isSwitched()) signal.throwIfAborted();
+  const shown = view.phases.find(({ name }) => name === phase);
+  const work = method[phase];
+  if (shown === undefined || work === undefined) throw new Error(`this step has no phase ${phase}`);
+  const obeysCancel = evolvePhases.indexOf(phase) < evolvePhases.indexOf('switch');
   const beganAtMs = performance.now();
   shown.state = 'running';
   try {
-    await phases.run(effect.phase, (detail) => (shown.detail = detail));
+    const interrupt = obeysCancel ? AbortSignal.any([watch.silence, signal]) : watch.silence;
+    await databases.during(interrupt, () => work.call(method, (detail) => (shown.detail = detail)));
     shown.state = 'done';
+    if (shown.detail.startsWith(waitingPrefix)) shown.detail = '';
   } finally {
     shown.durationMs += Math.round(performance.now() - beganAtMs);
   }
 }
 
-function describeFailure(error: unknown, { phase }: StepState): string {
-  if (error instanceof Failure) return error.message;
+function describeFailure(error: unknown, { phase }: StepState, watch: DatabaseWatch): string {
+  const open = watch.blockers.length > 0 ? watch.blockers : watch.longTransactions;
+  const list = open.map((one) => `\n  ${one}`).join('');
+  if (isBlocked(error))
+    return `The phase ${phase} has waited too long for ${list === '' ? 'a lock.' : `a transaction:${list}`}`;
+  if (error instanceof Failure)
+    return `${error.message}${list === '' ? '' : ` These transactions were open:${list}`}`;
   const isDisconnected = /^(ECONN|EPIPE|57P0)/.test(String(errorCode(error)));
   const cause = error instanceof Error ? error.message : String(error);
   return `The phase ${phase} has failed. ${isDisconnected ? `PostgreSQL was unavailable: ${cause}.` : cause}`;

@@ -1,17 +1,23 @@
 import { availableParallelism } from 'node:os';
 
 import { errorCode } from '#client/error-code.js';
-import { Failure } from '#client/failure.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
-import { internalOrdersPrefix, type GateChange } from '#contract/gate.js';
+import { serverName } from '#contract/database/cluster-names.js';
+import type { GateChange } from '#contract/gate.js';
 import type { PlannedService, PlannedStage } from '../plan.js';
-import { aloneServer } from '../postgres/server.js';
+import { createClusterRoles, createDatabases } from '../postgres/roles.js';
 import { growCluster } from '../postgres/start-database.js';
 import type { ProcessPlan } from '../process-supervisor.js';
 import type { ShopParts } from '../shop-parts.js';
-import { setFailoverMode } from './failover-mode.js';
+import { releaseSingleServers } from './end-step.js';
+import { readEvolveRecord, updateEvolveRecord } from './evolve-record.js';
+import { failoverOf, recordsOf, setFailoverMode, usesStore, writeFailoverMode } from './failover-mode.js';
+import type { ShopDatabases } from './shop-databases.js';
+import { untilAborted, type Report } from './waits.js';
 
 const stopTimeoutMs = 10_500;
+/** Time after which the gates open by themselves, and for their calls outside of a pause. */
+export const gateTimeoutMs = 6_000;
 
 /** Each needs only those before it to become ready. Added services follow. */
 const startOrder = [
@@ -34,24 +40,38 @@ export class Succession {
 
   constructor(
     private readonly shop: ShopParts,
+    private readonly databases: ShopDatabases,
     readonly to: PlannedStage,
   ) {
     this.from = shop.current;
     this.before = shop.site.supervisor.planned();
   }
 
-  async startNext(report: (text: string) => void, signal: AbortSignal): Promise<void> {
+  /** Creates the databases that the next stage adds to running servers. A new cluster creates its own at its start. */
+  async createDatabases(): Promise<void> {
     const { shop, from, to } = this;
-    const storeEnvironment = await shop.prepareStore(to.values);
-    if (from.plan.members.length < to.plan.members.length) {
-      report('cloning the replicas');
-      const cluster = await growCluster(shop.databaseContext(to));
-      shop.servers = cluster.servers;
-      await setFailoverMode(shop, from, 'cold');
-      await cluster.startReplicas();
+    for (const cluster of from.plan.clusters) {
+      const next = to.plan.clusters.find(({ name }) => name === cluster.name);
+      const services = next?.databases.filter((name) => !cluster.databases.includes(name)) ?? [];
+      if (services.length === 0) continue;
+      const { port } = shop.clusters.primaryOf(cluster);
+      await createDatabases(shop.site.state, port, services);
+      const members = next?.members.map(({ name }) => name) ?? [];
+      if (members.length > 0) await createClusterRoles(shop.site.state, port, { services, members });
     }
-    if (from.plan.redisPort === undefined) await shop.startRedis(to);
-    if (from.plan.store.length === 0) await shop.startStore(to);
+  }
+
+  async startNext(report: Report): Promise<void> {
+    const { shop, from, to } = this;
+    const { signal } = this.databases;
+    const hadReplicas = from.plan.members.length > 0;
+    const synchronous = hadReplicas ? recordsOf(shop, from)[0]?.synchronous : undefined;
+    const storeEnvironment = await shop.prepareStore(to.values);
+    await this.startClusters(report);
+    if (from.plan.redisPort === undefined) await untilAborted(shop.startRedis(to), signal);
+    if (from.plan.store.length === 0) await untilAborted(shop.startStore(to), signal);
+    if (usesStore(to) && readEvolveRecord(shop.site.state).run?.resumesFailover === true)
+      updateEvolveRecord(shop.site.state, { isSuspendedInStore: true });
     this.incoming = shop.planServices(to, storeEnvironment);
     const added = to.plan.services.filter((one) => !from.plan.services.includes(one));
     const rank = ({ service }: PlannedService): number => [...startOrder, service].indexOf(service);
@@ -60,15 +80,45 @@ export class Succession {
     const isOpen = from.plan.services.every(({ name }) => shop.site.supervisor.has(name));
     const maxConcurrent = Math.max(1, availableParallelism() - (isOpen ? 1 : 0));
     while (waiting.length > 0) {
-      signal.throwIfAborted();
       report(`${added.length - waiting.length} of ${added.length} processes`);
       const names = waiting.splice(0, maxConcurrent).map(({ name }) => name);
       const plans = this.incoming.filter(({ name }) => names.includes(name));
-      await shop.site.supervisor.start(plans.map((plan) => ({ ...plan, name: `${plan.name}.next` })));
+      await untilAborted(
+        shop.site.supervisor.start(plans.map((plan) => ({ ...plan, name: `${plan.name}.next` }))),
+        signal,
+      );
     }
-    // The store of an earlier run may have brought its own mode.
-    if (added.some(({ service }) => service === 'database-failover')) await setFailoverMode(shop, to, 'cold');
+    if (added.some(({ service }) => service === 'database-failover')) {
+      // The store or a cluster of an earlier run may have brought its own modes.
+      await untilAborted(setFailoverMode(shop, to, 'cold'), signal);
+      if (
+        synchronous !== undefined &&
+        recordsOf(shop, to).some((record) => record.synchronous !== synchronous)
+      )
+        await failoverOf(shop, to)?.setSynchronous(synchronous);
+    }
     report(`${added.length} ${added.length === 1 ? 'process' : 'processes'}`);
+  }
+
+  /** Starts new clusters and new replicas, one cluster after the other, so that the customers keep a core. */
+  private async startClusters(report: Report): Promise<void> {
+    const { shop, from, to } = this;
+    const context = shop.databaseContext(to);
+    for (const cluster of to.plan.clusters) {
+      const running = from.plan.clusters.find(({ name }) => name === cluster.name);
+      if (running?.members.length === cluster.members.length) continue;
+      report(
+        running === undefined ? `starting the cluster ${serverName(cluster.name)}` : 'cloning the replicas',
+      );
+      const [started] =
+        running === undefined
+          ? await shop.clusters.start(context, [cluster])
+          : [await growCluster(context, cluster)];
+      if (started !== undefined) shop.clusters.replicated.set(cluster.name, started.servers);
+      writeFailoverMode(shop, cluster.name, 'cold');
+      this.databases.signal.throwIfAborted();
+      if (started !== undefined) await untilAborted(started.startReplicas(), this.databases.signal);
+    }
   }
 
   /** All requests that have waited arrive at once. Without this, they would meet cold code and empty pools. */
@@ -80,9 +130,6 @@ export class Succession {
       await client.call({ method: 'POST', path: '/warm-up', token });
       if (['monolith', 'inventory', 'search'].includes(service))
         await client.call({ method: 'GET', path: '/api/products?pageSize=1' });
-      // Without a token, this order is rejected before it has any effect.
-      if (['monolith', 'order'].includes(service))
-        await client.call({ method: 'POST', path: '/api/orders', body: {} });
     }
   }
 
@@ -106,23 +153,6 @@ export class Succession {
     return !(await Promise.all(results)).includes(false);
   }
 
-  /** Continues a PENDING order in an old process. */
-  async resumeOrder(id: string): Promise<void> {
-    const instance = this.gated.find(({ service }) => service === 'order' || service === 'monolith');
-    const client = new FrontDoorClient(`http://127.0.0.1:${instance?.httpPort}`, {
-      'x-consistency': 'strong',
-    });
-    const answer = await client.call({
-      method: 'POST',
-      path: `${internalOrdersPrefix}/${id}/resume`,
-      token: this.shop.adminToken,
-    });
-    if (answer.kind === 'answer' && answer.status >= 400 && answer.status < 500)
-      throw new Failure(
-        `The half-done order ${id} could not be resumed: ${instance?.name} responds ${answer.status}.`,
-      );
-  }
-
   /** Gives the new processes their names. Idempotent. */
   takeOver(): void {
     if (this.hasTakenOver) return;
@@ -142,22 +172,40 @@ export class Succession {
     return this.shop.site.supervisor.remove(names, stopTimeoutMs);
   }
 
+  /** Their data stays, and `up` opens it read-only. */
+  async stopFormerClusters(): Promise<void> {
+    for (const { name } of this.from.plan.clusters)
+      if (!this.to.plan.clusters.some((cluster) => cluster.name === name))
+        await this.shop.clusters.stop(name);
+  }
+
   /** Ends all that `startNext` has started. Idempotent. */
   async removeNext(): Promise<void> {
-    const { shop, before, from } = this;
+    const { shop, before, from, to } = this;
     const { supervisor } = shop.site;
-    const alone = before.find(({ name }) => name === aloneServer);
-    const isNew = ({ name }: ProcessPlan): boolean => !before.some((one) => one.name === name);
-    const added = supervisor.planned().filter(isNew);
-    const namesOf = (plans: ProcessPlan[]): string[] => plans.map(({ name }) => name);
-    await supervisor.remove(namesOf(added.filter(({ kind }) => kind === 'service')), stopTimeoutMs);
-    if (alone !== undefined) {
-      shop.servers?.close();
-      shop.servers = undefined;
-      const primary = added.find(({ port }) => port === from.plan.postgresPort);
+    const namesOfNew = (kind?: string): string[] =>
+      supervisor
+        .planned()
+        .filter(
+          (plan) =>
+            !before.some(({ name }) => name === plan.name) && (kind === undefined || plan.kind === kind),
+        )
+        .map(({ name }) => name);
+    await supervisor.remove(namesOfNew('service'), stopTimeoutMs);
+    // Before the replicas end, since commits would wait for them.
+    await releaseSingleServers(shop, this.databases);
+    for (const { name } of to.plan.clusters) {
+      const former = from.plan.clusters.find((cluster) => cluster.name === name);
+      const servers = shop.clusters.replicated.get(name);
+      const alone = before.find((plan) => plan.name === serverName(name));
+      if (former === undefined) await shop.clusters.stop(name);
+      if (alone === undefined) continue;
+      servers?.close();
+      shop.clusters.replicated.delete(name);
+      const primary = supervisor.planned().find(({ port }) => port === former?.port);
       if (primary !== undefined) supervisor.rename(primary.name, alone);
     }
-    await supervisor.remove(namesOf(supervisor.planned().filter(isNew)), stopTimeoutMs);
+    await supervisor.remove(namesOfNew(), stopTimeoutMs);
   }
 
   /** Starts the processes that `stopFormer` has ended. */

@@ -104,11 +104,7 @@ async function startAlone(context: DatabaseContext, cluster: PlannedCluster): Pr
 }
 
 /** Makes a running single server the primary of a cluster with replicas, without a restart. */
-export function growCluster(
-  context: DatabaseContext,
-  cluster: PlannedCluster | undefined = context.plan.clusters[0],
-): Promise<StartedCluster> {
-  if (cluster === undefined) throw new Error('the plan has no cluster');
+export function growCluster(context: DatabaseContext, cluster: PlannedCluster): Promise<StartedCluster> {
   return context.progress.step('PostgreSQL', () => startCluster(context, cluster, true));
 }
 

@@ -1,0 +1,61 @@
+/** What the databases of a new shop contain. Whatever a database has beyond that, somebody has added. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { extraSkuPrefix } from '#contract/inventory/products.js';
+import { contextNames, type ContextName } from '../config.js';
+import { projectRoot } from '../postgres/migrations.js';
+import type { Connections } from './connections.js';
+import { listObjects, type SchemaObject } from './schema-objects.js';
+
+/** The folders with the migrations of each context's schema, in the order in which its service applies them. */
+export const migrationFolders: Readonly<Record<ContextName, readonly string[]>> = {
+  account: ['services/account/adapters/migrations', 'packages/transactions/migrations'],
+  inventory: ['services/inventory/adapters/migrations', 'packages/transactions/migrations'],
+  orders: ['services/order/adapters/migrations', 'packages/transactions/migrations'],
+};
+
+export interface NewShop {
+  readonly objects: readonly SchemaObject[];
+  /** Result of `catalogueChecksum`. */
+  readonly catalogue: string;
+}
+
+/** Sales do not change this sum, and neither do the generated products of a larger catalogue. */
+export const catalogueChecksum = `
+  SELECT coalesce(sum(hashtextextended((sku, name, price_minor, initial, available + reserved + sold)::text, 0)), 0)::text AS checksum
+  FROM inventory.products WHERE sku !~ '^${extraSkuPrefix}[0-9]{5}$' OR available + reserved + sold <> initial`;
+
+/**
+ * Runs the migrations in a transaction that is rolled back, so no list of tables has to be kept up to date.
+ * @param database one whose schemas no service uses
+ */
+export async function readNewShop(connections: Connections, database: string): Promise<NewShop> {
+  await connections.query(database, 'BEGIN');
+  try {
+    for (const schema of contextNames) await connections.query(database, createSchemaSql(schema));
+    await connections.query(database, 'SET LOCAL search_path = pg_catalog');
+    const objects = await listObjects(connections, database);
+    const [row] = await connections.query<{ checksum: string }>(database, catalogueChecksum);
+    return {
+      objects: objects.filter(({ schema }) => contextNames.some((name) => name === schema)),
+      catalogue: row?.checksum ?? '',
+    };
+  } finally {
+    await connections.query(database, 'ROLLBACK');
+  }
+}
+
+function createSchemaSql(schema: ContextName): string {
+  const files = migrationFolders[schema].flatMap((folder) =>
+    readdirSync(join(projectRoot, folder))
+      .sort()
+      .map((file) => readFileSync(join(projectRoot, folder, file), 'utf8')),
+  );
+  return `
+    DO $$ BEGIN
+      IF to_regnamespace('${schema}') IS NOT NULL THEN ALTER SCHEMA ${schema} RENAME TO evolve_aside_${schema}; END IF;
+    END $$;
+    CREATE SCHEMA ${schema};
+    SET LOCAL search_path = ${schema};
+    ${files.join('\n;\n')}`;
+}

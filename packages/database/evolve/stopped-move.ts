@@ -1,0 +1,142 @@
+/** The move of the chart's Job. It has no record outside of the databases: the last fence of a source is its switch. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { contextNames } from '../config.js';
+import { requireEqual } from './compare.js';
+import { withConnections, type Connect, type Connections } from './connections.js';
+import { countRows, planCopy, type CopyPlan } from './copy-plan.js';
+import { findCustomerData } from './customer-data.js';
+import { findMissingRows } from './missing-rows.js';
+import type { Move } from './moves.js';
+import { readNewShop, type NewShop } from './new-shop.js';
+import { findOpenTransactions, isBlocked } from './open-transactions.js';
+import { findOwnObjects } from './schema-objects.js';
+import { copyRows } from './stopped-copy.js';
+import { blockWrites, fencedAs, fenceSources, fenceTargets, liftFences } from './write-fence.js';
+
+/** Writes of the running stage queue behind a waiting lock, so each attempt is short. */
+const blockTimeoutMs = 3_000;
+const maxBlockAttempts = 10;
+const blockerPollMs = 500;
+const writeTimeoutMs = 15_000;
+
+export interface StoppedMove {
+  readonly outcome: 'copied' | 'already-done';
+  readonly rowsMoved: number;
+  /** Tables, columns and other objects that a user has added to the sources. They stay there. */
+  readonly ownObjects: readonly string[];
+}
+
+/**
+ * Moves the data into migrated targets. After an interruption, a second call starts afresh or completes the move.
+ *
+ * @throws Error if a target has customers' data, or if the copy fails. Both sides then accept writes again.
+ */
+export function moveStopped(connect: Connect, moves: readonly Move[], stage: number): Promise<StoppedMove> {
+  return withConnections(connect, async (connections) => {
+    const plan = await planCopy(connections, moves);
+    const newShop = await readNewShop(connections, plan.targets[0] ?? '');
+    const ownObjects = await findOwnObjects(connections, plan.sources, newShop.objects);
+    const unfinished = await fencedAs(connections, 'target', plan.targets);
+    const isSwitched = await hasSwitched(connections, plan);
+    if (isSwitched) await requireRowsInTargets(connections, plan);
+    if (isSwitched && unfinished.length === 0) return { outcome: 'already-done', rowsMoved: 0, ownObjects };
+    if (!isSwitched) {
+      const open = plan.targets.filter((target) => !unfinished.includes(target));
+      const found = await findCustomerData(connections, open, { ...newShop, seededOwners: [] });
+      if (found.length > 0)
+        throw new Error(
+          `Stage ${stage} has data of its own (${found.join(', ')}), so nothing was copied. Drop or rename these databases, or change the stage without carrying the data.`,
+        );
+      await liftFences(connections, plan.sources);
+      await copyAndSwitch(connect, plan, stage).catch(async (error: unknown) => {
+        await withConnections(connect, (undoing) => undo(undoing, plan, newShop));
+        throw error;
+      });
+    }
+    await liftFences(connections, plan.targets);
+    return { outcome: 'copied', rowsMoved: await countRows(connections, plan), ownObjects };
+  });
+}
+
+async function hasSwitched(connections: Connections, { sources }: CopyPlan): Promise<boolean> {
+  return (await fencedAs(connections, 'source', sources)).length === sources.length;
+}
+
+async function requireRowsInTargets(connections: Connections, { sources, targets }: CopyPlan): Promise<void> {
+  const missing = await findMissingRows(connections, sources, targets);
+  if (missing.length > 0)
+    throw new Error(
+      `The data of ${sources.join(', ')} has moved to other databases than ${targets.join(', ')}, which lack ${missing.join(', ')}.`,
+    );
+}
+
+/** Each target changes in one transaction, so a failure or a crash during the copy leaves it as it was. */
+function copyAndSwitch(connect: Connect, plan: CopyPlan, stage: number): Promise<void> {
+  return withConnections(connect, async (holder) => {
+    await blockWritesPatiently(connect, holder, plan);
+    await holder.inEach(plan.targets, () => 'BEGIN');
+    await fenceTargets(holder, plan);
+    await copyRows(holder, plan, () => undefined);
+    await requireEqual(holder, plan);
+    await holder.inEach(plan.targets, () => 'COMMIT');
+    await fenceSources(holder, plan, stage);
+  });
+}
+
+/** Repeats an attempt that has lost a deadlock against an order, or has waited too long. */
+async function blockWritesPatiently(connect: Connect, holder: Connections, plan: CopyPlan): Promise<void> {
+  let blockers: string[] = [];
+  for (let attempt = 1; attempt <= maxBlockAttempts; attempt += 1) {
+    const blocking = blockWrites(holder, plan, blockTimeoutMs).then(() => true);
+    try {
+      while (!(await Promise.race([blocking, delay(blockerPollMs, false, { ref: false })])))
+        blockers = await withConnections(connect, (watching) => describeBlockers(watching, plan.sources));
+      return;
+    } catch (error) {
+      if (!isBlocked(error)) throw error;
+      await holder.close();
+    }
+  }
+  throw new Error(
+    `Nothing was copied, because ${maxBlockAttempts} attempts to block the writes have waited in vain for ${blockers.join(', and ') || 'other transactions'}.`,
+  );
+}
+
+async function describeBlockers(connections: Connections, sources: readonly string[]): Promise<string[]> {
+  const open = await Promise.all(sources.map((source) => findOpenTransactions(connections, source)));
+  return [...new Set(open.flat().flatMap(({ isBlocking, description }) => (isBlocking ? description : [])))];
+}
+
+/** A target that has committed its copy loses its schemas, which the next migration creates again. */
+async function undo(connections: Connections, plan: CopyPlan, { objects }: NewShop): Promise<void> {
+  if (await hasSwitched(connections, plan)) return;
+  await liftFences(connections, plan.sources);
+  for (const target of await fencedAs(connections, 'target', plan.targets)) {
+    // The cascade could drop a view of the user. Such a target stays fenced until the next attempt.
+    const own = await findOwnObjects(connections, [target], objects);
+    if (own.some((one) => !one.startsWith('extension '))) continue;
+    await connections.query(target, `DROP SCHEMA IF EXISTS ${contextNames.join(', ')} CASCADE`);
+    await liftFences(connections, [target]);
+  }
+}
+
+/**
+ * Commits a change of a row in each database, as a service would.
+ * @returns the databases that have rejected it, each with the reason
+ */
+export async function findUnwritable(
+  connect: Connect,
+  moves: readonly Move[],
+  side: 'from' | 'to',
+): Promise<string[]> {
+  const failures: string[] = [];
+  for (const move of moves)
+    for (const database of move[side])
+      await withConnections(connect, async (connections) => {
+        const write = connections.query(database, `UPDATE ${move.context}.retention SET only_row = true`);
+        // No setting limits the wait of a commit for a synchronous replica.
+        const isDone = await Promise.race([write, delay(writeTimeoutMs, false, { ref: false })]);
+        if (isDone === false) throw new Error(`no commit within ${writeTimeoutMs / 1_000} s`);
+      }).catch((error: Error) => failures.push(`${database} (${error.message})`));
+  return [...new Set(failures)];
+}

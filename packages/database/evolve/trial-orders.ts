@@ -1,0 +1,76 @@
+/**
+ * A trial order is a real order of an account that does not exist. It reserves stock, is refused by the account
+ * service, and is undone, so it changes no sum. `evolve` places such orders to warm new processes, and to prove that the
+ * shop can write.
+ */
+import type { Connections } from './connections.js';
+import type { Placement } from './moves.js';
+
+/** No account has one of these ids, which are no UUIDv7. Together they reach every shard, whatever their number. */
+export const trialAccounts: readonly string[] = Array.from(
+  { length: 32 },
+  (_, index) => `00000000-0000-4000-8000-${String(index).padStart(12, '0')}`,
+);
+
+/** Ids of the trial orders in these databases, which an interrupted run may have left. */
+export async function findTrialOrders(
+  connections: Connections,
+  databases: readonly string[],
+): Promise<string[]> {
+  const orders = await Promise.all(databases.map((database) => readTrialOrders(connections, database)));
+  return orders.flat().map(({ id }) => id);
+}
+
+export async function readTrialOrders(
+  connections: Connections,
+  database: string,
+): Promise<{ id: string; status: string }[]> {
+  const hasOrders = `SELECT FROM pg_attribute WHERE attrelid = to_regclass('orders.orders') AND attname = 'account_id'`;
+  if ((await connections.query(database, hasOrders)).length === 0) return [];
+  return connections.query(database, 'SELECT id, status FROM orders.orders WHERE account_id = ANY ($1)', [
+    trialAccounts,
+  ]);
+}
+
+/**
+ * Deletes the trial orders that have ended. Their fences stay until the retention deletes them, and refuse a late message.
+ * @param coordinator database of the coordinator's log, if the stage has one
+ * @returns the number of trial orders that have not ended
+ */
+export async function removeTrialOrders(
+  connections: Connections,
+  { inventory, orders }: Placement,
+  coordinator: string | undefined,
+): Promise<number> {
+  const hasLog = coordinator !== undefined && (await connections.hasTable(coordinator, 'coordinator.log'));
+  let left = 0;
+  for (const shard of orders) {
+    const found = await readTrialOrders(connections, shard);
+    const rejected = found.filter(({ status }) => status === 'REJECTED').map(({ id }) => id);
+    const ids = hasLog ? await removeEndedFromLog(connections, coordinator, rejected) : rejected;
+    left += found.length - ids.length;
+    if (ids.length === 0) continue;
+    for (const database of inventory)
+      await connections.query(database, 'DELETE FROM inventory.movements WHERE gid = ANY ($1)', [ids]);
+    // The order goes last, so that an interrupted removal finds the rest again.
+    await connections.query(shard, 'DELETE FROM orders.orders WHERE id = ANY ($1)', [ids]);
+  }
+  return left;
+}
+
+/** @returns those of the transactions that the log no longer has */
+async function removeEndedFromLog(
+  connections: Connections,
+  database: string,
+  gids: readonly string[],
+): Promise<string[]> {
+  if (gids.length === 0) return [];
+  const ended = `SELECT gid FROM coordinator.log WHERE gid = ANY ($1) AND kind = 'end'`;
+  await connections.query(database, `DELETE FROM coordinator.log WHERE gid IN (${ended})`, [gids]);
+  const open = await connections.query<{ gid: string }>(
+    database,
+    'SELECT gid FROM coordinator.log WHERE gid = ANY ($1)',
+    [gids],
+  );
+  return gids.filter((gid) => !open.some((row) => row.gid === gid));
+}

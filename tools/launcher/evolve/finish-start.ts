@@ -1,0 +1,24 @@
+import type { ShopParts } from '../shop-parts.js';
+import { readEvolveRecord } from './evolve-record.js';
+import { endRecordedRun } from './failover-mode.js';
+import { describeOtherData, recordOpenedData, upOptionsOf } from './opened-data.js';
+import { ShopDatabases } from './shop-databases.js';
+import { TrialCustomer } from './trial-customer.js';
+
+/**
+ * When the services of a shop have started: ends an interrupted run, and records which data the stage has opened.
+ * @returns lines that name the other stages with data
+ */
+export async function finishStart(shop: ShopParts): Promise<string[]> {
+  const { state, external, runOptions } = shop.site;
+  if (external?.hasDatabase === true) return [];
+  const { values } = shop.current;
+  if (readEvolveRecord(state).run !== undefined)
+    await new TrialCustomer(shop, new ShopDatabases(shop), shop.current).removeOrders();
+  await endRecordedRun(shop);
+  recordOpenedData(state, values, upOptionsOf(values, runOptions));
+  // A locked table of another stage must not fail this start.
+  return describeOtherData(shop).catch((error: Error) => [
+    `! The data of the other stages could not be read: ${error.message}`,
+  ]);
+}

@@ -1,0 +1,141 @@
+/** The user's values on their way through the stages. */
+import { shellWord } from '#bootstrap/shell-word.mjs';
+import { Failure } from '#client/failure.js';
+import { isBuiltIn } from '#contract/service-names.js';
+import { chartFolder } from '../repository.js';
+import { atOtherStage, shopValues, type ShopValuesOptions } from '../shop-values.js';
+import { findStateFolder, stateArgument } from '../state-folder.js';
+import { differences, plainValues, type ChosenValues, type Values } from '../topology.js';
+import { leavesOf, mappingOf, overlay, valueAt, type Mapping } from '../values/mapping.js';
+import { noOwnValues, type OwnValues } from '../values/own-values.js';
+import { readEvolveRecord } from './evolve-record.js';
+import type { PlannedStep } from './plan-steps.js';
+
+/** Values of servers that a step does not restart. */
+const fixedWhileRunning =
+  /^(postgres\.(sharedBuffersMb|maxPreparedTransactions)$|redis\.maxMemoryMb$|console\.|machines\.)/;
+
+/** The later values win. */
+export function joinOwnValues(earlier: OwnValues = noOwnValues, later: OwnValues = noOwnValues): OwnValues {
+  return {
+    values: overlay(earlier.values, later.values),
+    sources: [...new Set([...earlier.sources, ...later.sources])],
+    notices: later.notices,
+  };
+}
+
+/**
+ * The values of a stage on the way to the stage `to`. A stage replaces the values that `up` was given. Those given to
+ * `evolve` describe `to`, and apply to an earlier stage wherever its files agree with those of `to`.
+ */
+export function valuesOnTheWay(
+  options: ShopValuesOptions,
+  ahead: OwnValues,
+  stage: number,
+  to: number,
+): ChosenValues {
+  const [here, there] = [plainValues(chartFolder, stage), plainValues(chartFolder, to)];
+  const paths = [...leavesOf(ahead.values).keys()].filter((path) =>
+    isSame(valueAt(here, path), valueAt(there, path)),
+  );
+  const own = joinOwnValues(options.own, ahead);
+  return shopValues({ ...atOtherStage(options, stage), own, pinned: pick(ahead.values, paths) });
+}
+
+/** The values that make the plain stage into this shop, without the added services that the stage leaves out. */
+export function differencesFromStage(values: Values): Mapping {
+  const isLeftOut = ([, service = '']: string[]): boolean =>
+    !isBuiltIn(service) && values.services[service]?.replicas === 0;
+  const paths = differences(values, plainValues(chartFolder, values.stage.number));
+  return pick(
+    values,
+    paths.filter((path) => !(path.startsWith('services.') && isLeftOut(path.split('.')))),
+  );
+}
+
+/** For example ` --set postgres.orderShards=4`, quoted for a shell. */
+export function setOptionsOf(values: Mapping): string {
+  const options = Array.from(leavesOf(values), ([path, value]) => {
+    const isPlain = typeof value === 'string' ? /^[a-z/][\w./:-]*$/i.test(value) : typeof value !== 'object';
+    return isPlain
+      ? ` --set ${shellWord(`${path}=${String(value)}`)}`
+      : ` --set-json ${shellWord(`${path}=${JSON.stringify(value)}`)}`;
+  });
+  return options.join('');
+}
+
+/** Names each of the user's values that a step replaces, and each value given to `evolve` that will have no effect. */
+export function describeReplaced(
+  current: Values,
+  steps: readonly PlannedStep[],
+  own: OwnValues,
+  ahead: OwnValues,
+): string[] {
+  const last = steps.at(-1)?.to ?? current;
+  const show = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
+  const ofUp = [...leavesOf(own.values)].flatMap(([path, value]) => {
+    if (path.startsWith('stage.') || valueAt(ahead.values, path) !== undefined) return [];
+    const step = steps.find(
+      ({ from, to }) => isSame(valueAt(from, path), value) && !isSame(valueAt(to, path), value),
+    );
+    if (step === undefined) return [];
+    return `Stage ${step.to.stage.number} replaces your ${path}=${show(value)} with ${show(valueAt(step.to, path))}.`;
+  });
+  const ofEvolve = [...leavesOf(ahead.values)].flatMap(([path, value]) => {
+    const reached = valueAt(last, path);
+    if (value === null || path.startsWith('stage.')) return [];
+    if (!isSame(reached, value))
+      return `Stage ${last.stage.number} will have ${path}=${show(reached)} instead of ${show(value)}: \`evolve\` does not change this in a running shop.`;
+    const isFixed = fixedWhileRunning.test(path) && !isSame(valueAt(current, path), value);
+    return isFixed ? `${path}=${show(value)} takes full effect at the next start.` : [];
+  });
+  const advice =
+    ofUp.length === 0
+      ? []
+      : ['To choose the values of the stages ahead, pass --set or --values to `evolve`.'];
+  return [...ofUp, ...advice, ...ofEvolve];
+}
+
+/**
+ * The options with which the shop starts. After an interrupted `evolve`, only the recorded stage is known to have the
+ * data, and only with the recorded values.
+ */
+export function recoverOptions<Options extends ShopValuesOptions & { readonly stateFolder: string }>(
+  asked: Options,
+): { readonly options: Options; readonly notices: readonly string[] } {
+  const state = findStateFolder(asked.stateFolder);
+  const run = state && readEvolveRecord(state).run;
+  if (run === undefined) return { options: asked, notices: [] };
+  if (asked.external === true)
+    throw new Failure('`evolve` was interrupted in this state folder. Use another --state with --external.');
+  const command = `npx tristate evolve${stateArgument(asked.stateFolder)} --to ${run.to}${setOptionsOf(run.ahead?.values ?? {})}`;
+  const notices = [
+    `\`evolve\` was interrupted, so the shop starts at stage ${run.stage}, which has all data.${run.stage < run.to ? ` Continue with: ${command}` : ''}`,
+  ];
+  const isAsked = run.stage === shopValues(asked).values.stage.number;
+  if (run.values !== undefined) {
+    const given = isAsked ? asked.own : undefined;
+    const pinned = overlay(run.values.pinned, given?.values ?? {});
+    return {
+      options: { ...atOtherStage(asked, run.stage), own: joinOwnValues(run.values.own, given), pinned },
+      notices,
+    };
+  }
+  if (isAsked) return { options: asked, notices };
+  // The record of an earlier release has no values. Its steps have kept the replicas, and up to stage 9 the shards.
+  const kept = ['postgres.replicas', ...(run.stage === 9 ? ['postgres.orderShards'] : [])];
+  const own = run.restart?.own?.values ?? {};
+  const pinned = pick(
+    own,
+    kept.filter((path) => valueAt(own, path) !== undefined),
+  );
+  return { options: { ...atOtherStage(asked, run.stage), pinned }, notices };
+}
+
+function pick(values: object, paths: readonly string[]): Mapping {
+  return paths.reduce<Mapping>((picked, path) => overlay(picked, mappingOf(path, valueAt(values, path))), {});
+}
+
+function isSame(one: unknown, other: unknown): boolean {
+  return JSON.stringify(one) === JSON.stringify(other);
+}

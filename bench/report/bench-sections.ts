@@ -10,7 +10,7 @@ import { orderTable } from './order-report.js';
 import { profileTable } from './profile-report.js';
 import { releaseTable } from './release-report.js';
 import { readResult } from './results-folder.js';
-import { scalingTable, splitTable } from './scaling-report.js';
+import { layoutTable, scalingTable, splitTable } from './scaling-report.js';
 import { originOf, type Section, type Table } from './section.js';
 import { soakTable } from './soak-report.js';
 import { startTable } from './start-report.js';
@@ -32,6 +32,7 @@ export function benchSections(): Section[] {
     section('Single calls', 'transport', callTable),
     section('Scaling', 'scaling', scalingTable),
     section('Stage 5 beside stage 4', 'split', splitTable),
+    section('A cluster for each database', 'layout', layoutTable),
     section('Reads from replicas', 'data', replicaTable),
     section('Cache hit', 'data', cacheTable),
     section('Synchronous replication', 'data', synchronousTable),

@@ -1,6 +1,12 @@
 import { busyPercent, formatCores, quotaMethodTexts } from '#contract/machines.js';
 import { median } from '#load/median.js';
-import type { ScalingPlan, ScalingResult, SplitResult, Throughput } from '../scaling/scaling-result.js';
+import type {
+  LayoutResult,
+  ScalingPlan,
+  ScalingResult,
+  SplitResult,
+  Throughput,
+} from '../scaling/scaling-result.js';
 import { spread, type Table } from './section.js';
 
 const whole = (value: number): string => Math.round(value).toLocaleString('en-US');
@@ -56,6 +62,48 @@ export function scalingTable({ plan, cases }: ScalingResult): Table {
       `inventory and account. ${describePlan(plan, cases[0])} nginx has no quota. The runs of a load share one shop, whose instances are drained one by one. ` +
       `Orders come from 32 customers. Failed requests: ${failedOf(cases)}. The aim for reads is 80 % of linear.`,
     columns: ['load', 'instances', 'per second', 'of linear', 'busiest machines', 'idle cores'],
+    rows,
+  };
+}
+
+export function layoutTable({ plan, cases }: LayoutResult): Table {
+  const runsOf = (stage: number, layout: string): LayoutResult['cases'] =>
+    cases.filter((one) => one.stage === stage && one.layout === layout);
+  const ratios = (runs: readonly Throughput[], others: readonly Throughput[]): string =>
+    spread(
+      rates(runs).map((rate, run) => (100 * rate) / (others[run]?.perSecond ?? NaN)),
+      { unit: ' %' },
+    );
+  const shops = new Map(cases.map(({ stage, layout }) => [`${stage} ${layout}`, { stage, layout }]));
+  const rows = [...shops.values()].map(({ stage, layout }) => {
+    const runs = runsOf(stage, layout);
+    return [
+      String(stage),
+      layout,
+      spread(rates(runs)),
+      stage === 8 ? ratios(runs, runsOf(7, 'shared')) : '',
+      layout === 'separate' ? ratios(runs, runsOf(stage, 'shared')) : '',
+      busiest(runs, 4),
+      median(runs.map(({ idleCores }) => idleCores)).toFixed(1),
+      whole(Math.max(...runs.map(({ memoryBytes }) => memoryBytes)) / 2 ** 20),
+    ];
+  });
+  return {
+    method:
+      `Confirmed orders of 32 customers. Only the PostgreSQL servers are machines, ${1 + plan.replicas} in each cluster. ` +
+      `${describePlan(plan, cases[0])} The shops of stages 7 and 8, and then those of stage 10, run side by side, and are measured alternately. ` +
+      `Memory is the highest after a run, without launcher and console. Failed requests: ${failedOf(cases)}. ` +
+      'The aim for the separate stage 8 is 150 % of stage 7, and 200 % of the shared layout.',
+    columns: [
+      'stage',
+      'layout',
+      'per second',
+      'of stage 7',
+      'of shared',
+      'busiest machines',
+      'idle cores',
+      'MiB',
+    ],
     rows,
   };
 }

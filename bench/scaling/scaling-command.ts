@@ -2,7 +2,8 @@ import type { Command } from 'commander';
 import { newProgress } from '#bootstrap/progress.mjs';
 import { jsonOption, wholeNumber } from '#cli/options.js';
 import { saveAndPrint } from '../report/print-table.js';
-import { scalingTable, splitTable } from '../report/scaling-report.js';
+import { layoutTable, scalingTable, splitTable } from '../report/scaling-report.js';
+import { benchLayout } from './layout-bench.js';
 import { benchScaling } from './scaling-bench.js';
 import type { ScalingPlan } from './scaling-result.js';
 import { benchSplit } from './split-bench.js';
@@ -26,12 +27,21 @@ export function addScalingBenches(program: Command): void {
       const result = await benchSplit(planOf(options), progress());
       saveAndPrint('split', result, splitTable(result), options.json);
     });
+  withOptions(program.command('layout'), 200, 10)
+    .description(
+      'orders with one PostgreSQL cluster and with one for each database, on small database machines',
+    )
+    .option('--replicas <number>', 'replicas of each cluster', wholeNumber(0, 2), 1)
+    .action(async (options: ScalingOptions & { readonly replicas: number }) => {
+      const result = await benchLayout({ ...planOf(options), replicas: options.replicas }, progress());
+      saveAndPrint('layout', result, layoutTable(result), options.json);
+    });
 }
 
-function withOptions(command: Command, millicores: number): Command {
+function withOptions(command: Command, millicores: number, seconds = 3): Command {
   return command
     .option('--runs <number>', 'repetitions of each measurement', wholeNumber(1, 10), 3)
-    .option('--seconds <number>', 'duration of a measurement', wholeNumber(1, 60), 3)
+    .option('--seconds <number>', 'duration of a measurement', wholeNumber(1, 60), seconds)
     .option('--warm-up-seconds <number>', 'warm-up of a service, without the quotas', wholeNumber(1, 40), 10)
     .option('--millicores <number>', 'CPU of each machine', wholeNumber(50, 8_000), millicores)
     .addOption(jsonOption());

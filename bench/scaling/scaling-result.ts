@@ -28,6 +28,23 @@ export interface ScalingResult {
   readonly cases: readonly (Throughput & { readonly load: 'reads' | 'orders'; readonly instances: number })[];
 }
 
+export interface LayoutPlan extends ScalingPlan {
+  /** Of each cluster. */
+  readonly replicas: number;
+}
+
+export interface LayoutShop {
+  readonly stage: number;
+  readonly layout: 'shared' | 'separate';
+}
+
+export interface LayoutResult {
+  readonly machine: Machine;
+  readonly plan: LayoutPlan;
+  /** One for each run of each shop. */
+  readonly cases: readonly (LayoutShop & Throughput & { readonly memoryBytes: number })[];
+}
+
 export interface SplitResult {
   readonly machine: Machine;
   readonly plan: ScalingPlan;

@@ -1,6 +1,6 @@
 import type { Machine } from '#contract/machines.js';
 import { clusterOfMember, serverName, sharedCluster } from '#contract/database/cluster-names.js';
-import { clustersOf } from '../plan.js';
+import { clustersOf } from './databases.js';
 import { closest } from './schema.js';
 import type { Values } from './values.js';
 

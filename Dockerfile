@@ -10,11 +10,12 @@ RUN npm ci --ignore-scripts --no-audit --no-fund
 COPY . .
 RUN node bootstrap/build.mjs && node bootstrap/image.mjs
 
-# Packages that the bundles do not contain.
+# Packages that the bundles do not contain, without their source maps and type declarations: 31 MB.
 FROM node:24-bookworm-slim AS packages
 WORKDIR /app
 COPY package.json package-lock.json ./
-RUN npm ci --omit=dev --omit=optional --ignore-scripts --no-audit --no-fund
+RUN npm ci --omit=dev --omit=optional --ignore-scripts --no-audit --no-fund \
+ && find node_modules -type f \( -name '*.map' -o -name '*.d.ts' \) -delete
 
 FROM node:24-bookworm-slim
 LABEL org.opencontainers.image.title="tristate" \

@@ -47,10 +47,12 @@ function resetHeapFlags() {
     if (process.execArgv.some((given) => given.startsWith(flag))) setFlagsFromString(`${flag}=0`);
 }
 
+export const cachePathOf = (name) => join(codeCacheFolder, `${name.replaceAll('/', '-')}.bin`);
+
 function compile(url, name) {
   const source = readFileSync(url);
   const sourceChecksum = zlib.crc32(source);
-  const path = join(codeCacheFolder, `${name.replaceAll('/', '-')}.bin`);
+  const path = cachePathOf(name);
   const cachedData = readCache(path, sourceChecksum);
   // Node keeps a long Latin-1 text outside of the heap, where it neither counts for the limit nor causes collections.
   const text = source.toString(isAscii(source) ? 'latin1' : 'utf8');

@@ -1,9 +1,9 @@
+import assert from 'node:assert/strict';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect } from '@jest/globals';
 import { readClusterRecord } from '#database/postgres/cluster-record.js';
 import { asSuperuser } from '#launcher/postgres/roles.js';
 import { findLiveRun } from '#launcher/run-record.js';
@@ -160,10 +160,10 @@ export class Bookkeeper {
         if (status === 'CONFIRMED') stored.set(id, totalMinor);
       ({ total } = body);
     }
-    expect(stored).toEqual(this.confirmed);
+    assert.deepEqual(stored, this.confirmed);
     const spentMinor = [...this.confirmed.values()].reduce((sum, minor) => sum + minor, 0);
     const { balanceMinor } = await this.insist('GET', `/api/accounts/${this.accountId}`);
-    expect(balanceMinor).toBe(openingMinor - spentMinor);
+    assert.equal(balanceMinor, openingMinor - spentMinor);
   }
 
   private async logIn(): Promise<this> {
@@ -182,7 +182,7 @@ export class Bookkeeper {
       const answer = await this.call(method, path, options);
       return answer !== undefined && answer.status < 500 ? answer : undefined;
     });
-    expect([path, reply.status < 300 ? 'success' : reply.body]).toEqual([path, 'success']);
+    assert.ok(reply.status < 300, `${method} ${path}: ${JSON.stringify(reply.body)}`);
     return reply.body;
   }
 }

@@ -2,6 +2,7 @@
  * Plays random sequences of commands in one state folder. TRISTATE_SEQUENCE_SEED chooses the first seed, and
  * TRISTATE_SEQUENCES the number of folders.
  */
+import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, it, jest } from '@jest/globals';
 import { evolveFailpoints } from '#protocols/evolve/phases.js';
@@ -69,26 +70,28 @@ class Sequence {
   /** The running stage has its orders and sells, and the messages name every other stage with orders. */
   private async check(): Promise<void> {
     const here = dataOf(this.stage);
-    expect(await this.folder.leftOvers()).toEqual([]);
+    assert.equal((await this.folder.leftOvers()).join(), '');
     // A shop that stays unused is a rehearsal, which a later run may overwrite.
     if (!this.customers.has(here) && !this.readOnly.has(here) && this.chance(0.5))
       this.customers.set(here, await new Bookkeeper(this.folder.shop.url).register());
     await this.customers.get(here)?.expectWhole();
     const named = [...advisedStages(this.latest).keys()].map(dataOf);
-    expect(named).toEqual(expect.arrayContaining([...this.customers.keys()].filter((data) => data !== here)));
-    expect(await this.folder.shop.verify()).toMatchObject({ ok: true });
+    for (const data of this.customers.keys())
+      assert.ok(data === here || named.includes(data), `no advice leads to the data of stage ${data}`);
+    const verdict = await this.folder.shop.verify();
+    assert.ok(verdict.ok, JSON.stringify(verdict));
   }
 
   private async up(stage: number): Promise<void> {
     this.latest = await this.folder.up(stage, this.valuesFor(stage));
     if (this.latest.exitCode === 0) return;
-    expect(this.latest.text).toMatch(refusedStart);
+    assert.match(this.latest.text, refusedStart);
     await this.restart();
   }
 
   private async follow(command: string): Promise<void> {
     this.latest = await this.folder.paste(command);
-    expect(this.latest.exitCode).toBe(0);
+    assert.equal(this.latest.exitCode, 0);
   }
 
   /** Asks a stopped shop for the command that starts it. */
@@ -126,9 +129,9 @@ class Sequence {
     while (!(await Promise.race([ended, delay(500, false)]))) await customer?.tryOrder();
     const output = await running;
     await interruption;
-    if (refusedRun.test(output.text)) return expect(this.stage).toBe(from);
-    expect(output.text).not.toContain('cannot write');
-    if (event === 'none') expect([output.exitCode, this.stage]).toEqual([0, to]);
+    if (refusedRun.test(output.text)) return assert.equal(this.stage, from);
+    assert.doesNotMatch(output.text, /cannot write/);
+    if (event === 'none') assert.deepEqual([output.exitCode, this.stage], [0, to]);
     this.latest = output;
     if (folder.stage === undefined) {
       if (event === 'down') await this.restart();
@@ -146,9 +149,8 @@ class Sequence {
 
   private async deleteOld(): Promise<void> {
     const output = await this.folder.tristate('evolve --delete-old');
-    if (this.readOnly.has(dataOf(this.stage)))
-      return expect(output.text).toContain('has these databases open');
-    expect(output.exitCode).toBe(0);
+    if (this.readOnly.has(dataOf(this.stage))) return assert.match(output.text, /has these databases open/);
+    assert.equal(output.exitCode, 0);
     this.readOnly.clear();
     this.latest = output;
   }
@@ -182,7 +184,7 @@ it.each(seeds)(
   async (seed) => {
     const folder = await UsedFolder.create();
     try {
-      await new Sequence(folder, seededRandom(seed)).play();
+      await expect(new Sequence(folder, seededRandom(seed)).play()).resolves.toBeUndefined();
       console.info(`seed ${seed}${folder.transcript.match(/\n\$ .*/g)?.join('')}`);
     } catch (error) {
       console.error(

@@ -1,5 +1,6 @@
 import type { ProductPage } from '#contract/inventory/products.js';
 import { ConsistentReader } from '#database/consistency/consistent-reader.js';
+import { onlyCluster, SessionPositions } from '#database/consistency/session-positions.js';
 import { SessionTokens } from '#database/consistency/session-token.js';
 import { Sessions } from '#database/consistency/sessions.js';
 import { Problem } from '#contract/errors/problem.js';
@@ -81,7 +82,11 @@ export class SearchForTest {
   /** The token of a client that has just written something, which the database's log holds. */
   async sessionAfterWrite(): Promise<string> {
     const written = await this.database.position();
-    return sessionTokens.issue({ account: undefined, written, seen: startPosition, wroteAtMs: Date.now() });
+    const positions = new SessionPositions(
+      0,
+      new Map([[onlyCluster, { written, seen: startPosition, gaps: 0 }]]),
+    );
+    return sessionTokens.issue({ account: undefined, positions, wroteAtMs: Date.now() });
   }
 
   /** Number of updates that requests caused, by server. */

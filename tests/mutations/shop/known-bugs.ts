@@ -97,8 +97,8 @@ export const knownBugs: readonly KnownBug[] = [
   {
     bug: 'initiator: a paid transfer is answered with "nothing was written"',
     file: 'packages/transactions/initiator/initiator.ts',
-    search: 'coordinator.logger.warn(',
-    replacement: 'if (error) throw error;\n      coordinator.logger.warn(',
+    search: 'resumed).catch((error: unknown) => {',
+    replacement: 'resumed).catch((error: unknown) => {\n      if (error) throw error;',
     suite: 'tests/database/no-effect.test',
   },
   {

@@ -6,7 +6,7 @@ import type { Metrics } from '#service-kit/metrics/metrics.js';
 import { valueAt } from '#launcher/values/mapping.js';
 
 /** Commits of the earlier releases. Each has a folder here, with its files of values and its public names. */
-export const releases = ['359437f', 'c4cd0cb', '350614b3'];
+export const releases = ['359437f', 'c4cd0cb', '350614b3', '7acfcf37'];
 
 export function recordedSurface(commit: string): string[] {
   return readFileSync(`tests/releases/${commit}/surface.txt`, 'utf8').trimEnd().split('\n');

@@ -4,6 +4,7 @@ export const sqlState = {
   invalidAuthorization: '28000',
   invalidPassword: '28P01',
   undefinedTable: '42P01',
+  invalidCatalogName: '3D000',
   invalidSchemaName: '3F000',
   undefinedObject: '42704',
   duplicateObject: '42710',

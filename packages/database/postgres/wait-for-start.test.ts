@@ -33,6 +33,8 @@ describe('the start of a service', () => {
       new Problem('no-primary'),
       withState('57P03'),
       withState('25006'),
+      withState('28P01'),
+      withState('3D000'),
     );
     expect(await untilReachable(step, logger, { pollMs: 1 })).toBe('done');
   });

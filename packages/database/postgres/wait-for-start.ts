@@ -60,10 +60,19 @@ export async function untilReachable<T>(
 /** Errors of pg for a failed or broken connection have no SQLSTATE. */
 const brokenConnection = /timeout|terminated|ECONN|EPIPE|ETIMEDOUT|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH/;
 
+/**
+ * The server is no longer the primary, or has not created this role or database yet. After a change of the stage in
+ * Kubernetes, the primary creates them while the processes start.
+ */
+const passingStates: ReadonlySet<string> = new Set([
+  sqlState.readOnlyTransaction,
+  sqlState.invalidPassword,
+  sqlState.invalidCatalogName,
+]);
+
 function isUnreachable(error: unknown): boolean {
   if (error instanceof Problem) return error.code === 'no-primary' || error.code === 'upstream-unavailable';
   const state = sqlStateOf(error);
-  // Read-only: the server is no longer the primary.
-  if (state !== undefined) return isConnectionFailure(state) || state === sqlState.readOnlyTransaction;
+  if (state !== undefined) return isConnectionFailure(state) || passingStates.has(state);
   return error instanceof Error && brokenConnection.test(error.message);
 }

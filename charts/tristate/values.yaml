@@ -111,7 +111,7 @@ frontDoor:
 balancing:
   # Strategy of nginx: round-robin, weighted, least-conn, ip-hash, consistent-hash or random-two.
   frontDoor: round-robin
-  # Strategy of calls between services: one of the above, least-request or ewma.
+  # Strategy of calls between services: one of the above, least-request, ewma or pinned.
   grpc: round-robin
   # true: weights follow the load that the instances report.
   adaptive: false

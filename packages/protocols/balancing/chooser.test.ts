@@ -12,7 +12,7 @@ const shares = (strategy: ClientStrategy, weights: readonly number[], count = 6_
 const isSpread = (strategy: ClientStrategy): boolean =>
   ['consistent-hash', 'random-two', 'ewma'].includes(strategy);
 
-const ofWeights = clientStrategies.filter((strategy) => strategy !== 'ip-hash');
+const ofWeights = clientStrategies.filter((strategy) => strategy !== 'ip-hash' && strategy !== 'pinned');
 
 describe('the strategies', () => {
   test.each(ofWeights)('%s gives equal instances equal shares', (strategy) => {
@@ -31,6 +31,17 @@ describe('the strategies', () => {
       expect(Math.abs(third - 3 / 6)).toBeLessThan(tolerance);
     },
   );
+
+  test('pinned gives an instance that joins late nothing, and stays with it once the first has failed', () => {
+    const fixture = new ChooserForTest('pinned', targetsOf(100));
+    fixture.shares(1);
+    fixture.chooser.update(targetsOf(100, 100));
+    expect(fixture.shares(100)).toEqual(new Map([['a', 100]]));
+    fixture.unusable.add('a');
+    fixture.shares(1);
+    fixture.unusable.clear();
+    expect(fixture.shares(100)).toEqual(new Map([['b', 100]]));
+  });
 
   test('round-robin ignores weights, but not a slow start', () => {
     expect(shares('round-robin', [100, 300]).map((share) => share.toFixed(2))).toEqual(['0.50', '0.50']);

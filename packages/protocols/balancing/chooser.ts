@@ -42,6 +42,8 @@ export class Chooser {
   private addresses: readonly string[] = [];
   private ring = new HashRing([], []);
   private readonly turns = new WeightedTurns();
+  /** The instance at which `pinned` stays. */
+  private pinned: string | undefined;
 
   /** @param self name of the caller, which `ip-hash` uses instead of a client address */
   constructor(
@@ -85,6 +87,8 @@ export class Chooser {
         return this.byModulo(choice);
       case 'consistent-hash':
         return copies[this.ring.at(choice.key, (index) => isUsable(copies[index], choice))]?.address;
+      case 'pinned':
+        return this.asOneConnection(choice);
       case 'random-two':
         return this.betterOfTwo(
           choice,
@@ -135,6 +139,17 @@ export class Chooser {
       if (choice.isUsable(copy.address)) fewest = Math.min(fewest, copy.inFlight / copy.share);
     }
     return this.inTurn(choice, ({ share, inFlight }) => (inFlight / share === fewest ? share : 0));
+  }
+
+  /**
+   * What gRPC does behind a balancer of connections, such as a Kubernetes Service: the connection reaches a random
+   * instance, and carries every call until it breaks.
+   */
+  private asOneConnection(choice: Choice): string | undefined {
+    const usable = this.addresses.filter((address) => choice.isUsable(address));
+    if (!usable.some((address) => address === this.pinned))
+      this.pinned = usable[Math.floor(choice.random() * usable.length)];
+    return this.pinned;
   }
 
   private byModulo(choice: Choice): string | undefined {

@@ -10,7 +10,7 @@ export const frontDoorStrategies = [
 export type FrontDoorStrategy = (typeof frontDoorStrategies)[number];
 
 /** Strategies of calls between services. `ip-hash` uses the name of the caller as the client address. */
-export const clientStrategies = [...frontDoorStrategies, 'least-request', 'ewma'] as const;
+export const clientStrategies = [...frontDoorStrategies, 'least-request', 'ewma', 'pinned'] as const;
 export type ClientStrategy = (typeof clientStrategies)[number];
 
 /** Full weight, and the default. */

@@ -67,7 +67,7 @@ export const balancingTexts: LabTexts<(typeof balancingLab)['params'], Balancing
       .map(([name, { title }]) => `  ${name.padEnd(16)}${title}`)
       .join('\n')}\n\n` +
     'The lab needs nginx and no running shop. nginx runs the strategies that it supports. A client that selects its back ends\n' +
-    'itself runs least-request and ewma.',
+    'itself runs least-request, ewma and pinned.',
   steps: {
     measure: ({ scenario, strategy, round }) => `${scenario}, round ${round}: ${strategy}`,
     'measure-moved': ({ scenario, strategy }) =>

@@ -75,16 +75,24 @@ const instancesOf = (requests: readonly Request[]): string[] =>
   requests.flatMap(({ servedBy }) => (servedBy === undefined || servedBy === 'front-door' ? [] : servedBy));
 
 /** An instance is compared with the others of its service, and a service with all. */
-function shareOf({ requests, of = '' }: Selection): number | undefined {
-  const names = instancesOf(requests);
+function shareOf(counts: ReadonlyMap<string, number>, of = ''): number | undefined {
+  const sumOf = (isCounted: (name: string) => boolean): number =>
+    [...counts].reduce((sum, [name, count]) => sum + (isCounted(name) ? count : 0), 0);
   const isService = serviceOf(of) === of;
-  const rivals = isService ? names : names.filter((name) => serviceOf(name) === serviceOf(of));
-  return percent(rivals.filter((name) => name === of || serviceOf(name) === of).length, rivals.length);
+  return percent(
+    sumOf((name) => name === of || serviceOf(name) === of),
+    sumOf((name) => isService || serviceOf(name) === serviceOf(of)),
+  );
+}
+
+function countResponses(requests: readonly Request[]): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (const name of instancesOf(requests)) counts.set(name, (counts.get(name) ?? 0) + 1);
+  return counts;
 }
 
 function busiestShare({ requests }: Selection): number | undefined {
-  const counts = new Map<string, number>();
-  for (const name of instancesOf(requests)) counts.set(name, (counts.get(name) ?? 0) + 1);
+  const counts = countResponses(requests);
   const all = [...counts.values()].reduce((sum, count) => sum + count, 0);
   return percent(Math.max(0, ...counts.values()), all);
 }
@@ -177,7 +185,18 @@ export const catalogue = {
         requests.length,
       ),
   },
-  share: { title: 'Share', ...ofRequests, unit: 'percent', measure: shareOf },
+  share: {
+    title: 'Share',
+    ...ofRequests,
+    unit: 'percent',
+    measure: ({ requests, of }) => shareOf(countResponses(requests), of),
+  },
+  'message-share': {
+    title: 'Share of the messages',
+    source: 'metrics',
+    unit: 'percent',
+    measure: ({ database, of }) => database && shareOf(database.messages, of),
+  },
   'busiest-share': {
     title: 'Share of the busiest instance',
     ...ofRequests,

@@ -27,6 +27,8 @@ export interface DatabaseWork {
   readonly statements: number;
   readonly reads: number;
   readonly primaryReads: number;
+  /** The messages of the commit protocols that each instance has executed, by its name. */
+  readonly messages: ReadonlyMap<string, number>;
   /** Only a shop of the experiment's own shows them. */
   readonly rows: number | undefined;
 }

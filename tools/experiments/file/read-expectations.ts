@@ -97,10 +97,9 @@ function* problemsOf(
 ): Generator<[key: string, problem: string]> {
   const { figure: name, of, scenario, during } = figure;
   const { source } = definitionOf(figure);
-  if (name === 'share' && of === undefined)
-    yield ['figure', 'share needs an instance, such as of: inventory-2'];
-  if (name !== 'share' && of !== undefined)
-    yield ['of', `"of" belongs to share: narrow ${name} with "scenario"`];
+  const isShare = name === 'share' || name === 'message-share';
+  if (isShare && of === undefined) yield ['figure', `${name} needs an instance, such as of: inventory-2`];
+  if (!isShare && of !== undefined) yield ['of', `"of" belongs to share: narrow ${name} with "scenario"`];
   for (const key of ['scenario', 'during'] as const)
     if (figure[key] !== undefined && source !== 'requests')
       yield [key, `${name} is measured over the whole trial, so it has no "${key}"`];

@@ -9,6 +9,8 @@ interface Counters {
   readonly statements: number;
   /** By the server or cache that answered. */
   readonly reads: ReadonlyMap<string, number>;
+  /** By the instance that executed them. */
+  readonly messages: ReadonlyMap<string, number>;
   readonly rows: number | undefined;
 }
 
@@ -39,6 +41,9 @@ export async function watchDatabaseWork(
       statements: after.statements - before.statements,
       reads: [...after.reads.keys()].reduce((sum, server) => sum + readsOf(server), 0),
       primaryReads: primaries.reduce((sum, server) => sum + readsOf(server), 0),
+      messages: new Map(
+        [...after.messages].map(([name, count]) => [name, count - (before.messages.get(name) ?? 0)]),
+      ),
       rows: after.rows === undefined ? undefined : after.rows - (before.rows ?? 0),
     };
   } catch {
@@ -53,6 +58,7 @@ async function readCounters({ host, state }: ExperimentShop, services: readonly 
   ]);
   let statements = 0;
   const reads = new Map<string, number>();
+  const messages = new Map<string, number>();
   for (const [, name, labels = '', value] of texts
     .flat()
     .join('\n')
@@ -60,6 +66,11 @@ async function readCounters({ host, state }: ExperimentShop, services: readonly 
     if (name === 'sql_statement_duration_seconds_count') statements += Number(value);
     const server = name === 'reads_total' ? /from="([^"]*)"/.exec(labels)?.[1] : undefined;
     if (server !== undefined) reads.set(server, (reads.get(server) ?? 0) + Number(value));
+    const instance =
+      name === 'participant_message_duration_seconds_count'
+        ? /process="([^"]*)"/.exec(labels)?.[1]
+        : undefined;
+    if (instance !== undefined) messages.set(instance, (messages.get(instance) ?? 0) + Number(value));
   }
-  return { statements, reads, rows };
+  return { statements, reads, messages, rows };
 }

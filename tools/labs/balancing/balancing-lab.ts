@@ -28,7 +28,7 @@ const params = z.strictObject({
   strategies: z
     .array(z.enum(clientStrategies))
     .min(1)
-    .default([...clientStrategies]),
+    .default(clientStrategies.filter((strategy) => strategy !== 'pinned')),
   rounds: z.int().min(1).max(20).default(3),
   seconds: z.int().min(1).max(60).default(4).meta({ unit: 's' }),
   rate: z.int().min(1).max(5_000).default(560).meta({ unit: '/s' }),

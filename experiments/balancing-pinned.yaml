@@ -1,0 +1,21 @@
+# yaml-language-server: $schema=experiment.schema.json
+question: Does an instance that joins late get any gRPC calls?
+about: >-
+  A Kubernetes Service balances connections, and gRPC sends all calls over one long connection. So a caller stays with the
+  pod that it found first, and a further pod gets nothing. The strategy pinned does the same. Here inventory-2 is out of
+  service for the first three seconds. The cure: the caller knows all instances, and chooses one for each call.
+zh:
+  question: 后加入的实例能收到 gRPC 调用吗？
+  about: Kubernetes 的 Service 按连接做负载均衡，而 gRPC 把所有调用都放在一条长连接上。因此调用方一直使用最先连上的 Pod，新增的 Pod 收不到任何调用。pinned 策略的行为与此相同。这里 inventory-2 在前三秒不接收流量。解决办法：调用方掌握所有实例，并为每次调用单独选择。
+load: { rate: 40, duration: 15s, warm-up: 2s, scenario: order }
+variants:
+  pinned: { balance: { grpc: pinned } }
+  round-robin: { balance: { grpc: round-robin } }
+timeline:
+  - { at: 0s, for: 3s, drain: inventory-2 }
+figures:
+  - { figure: message-share, of: inventory-2 }
+expect:
+  - { figure: message-share, of: inventory-2, variant: pinned, max: 3% }
+  - { figure: message-share, of: inventory-2, variant: round-robin, min: 25% }
+  - invariants: hold

@@ -3,7 +3,10 @@
 #     docker build --tag tristate .
 #     docker buildx build --platform linux/amd64,linux/arm64 --tag tristate .
 
-FROM node:24-bookworm-slim AS build
+# The mirror of Docker's official images, as a prefix that ends in a slash.
+ARG TRISTATE_MIRROR=
+
+FROM ${TRISTATE_MIRROR}node:24-bookworm-slim AS build
 WORKDIR /app
 COPY package.json package-lock.json ./
 RUN npm ci --ignore-scripts --no-audit --no-fund
@@ -11,13 +14,13 @@ COPY . .
 RUN node bootstrap/build.mjs && node bootstrap/image.mjs
 
 # Packages that the bundles do not contain, without their source maps and type declarations: 31 MB.
-FROM node:24-bookworm-slim AS packages
+FROM ${TRISTATE_MIRROR}node:24-bookworm-slim AS packages
 WORKDIR /app
 COPY package.json package-lock.json ./
 RUN npm ci --omit=dev --omit=optional --ignore-scripts --no-audit --no-fund \
  && find node_modules -type f \( -name '*.map' -o -name '*.d.ts' \) -delete
 
-FROM node:24-bookworm-slim
+FROM ${TRISTATE_MIRROR}node:24-bookworm-slim
 LABEL org.opencontainers.image.title="tristate" \
       org.opencontainers.image.description="A shop that shows what every remote call can end in: success, failure, timeout" \
       org.opencontainers.image.licenses="Apache-2.0" \

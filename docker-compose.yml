@@ -121,7 +121,7 @@ x-store: &store
 
 x-postgres: &postgres
   <<: [*hardened, *first]
-  image: postgres:18
+  image: ${TRISTATE_MIRROR:-}postgres:18
   user: '999:999'
   entrypoint: [bash, /opt/tristate/server.sh]
   command:
@@ -192,7 +192,7 @@ services:
   secrets:
     <<: *tristate
     # Only here: Compose builds services in parallel, and several builds of one tag collide.
-    build: { context: . }
+    build: { context: ., args: { TRISTATE_MIRROR: '${TRISTATE_MIRROR:-}' } }
     user: '0:0'
     cap_add: [CHOWN, DAC_OVERRIDE, FOWNER]
     restart: 'no'
@@ -270,7 +270,7 @@ services:
 
   redis:
     <<: *hardened
-    image: redis:8
+    image: ${TRISTATE_MIRROR:-}redis:8
     user: '999:999'
     entrypoint: [redis-server]
     command:
@@ -633,7 +633,7 @@ services:
   # Like the console, it publishes its port on the loopback interface only.
   nginx:
     <<: *hardened
-    image: nginx:1.30
+    image: ${TRISTATE_MIRROR:-}nginx:1.30
     user: '1000:1000'
     entrypoint: [bash, /opt/tristate/run.sh]
     ports:

@@ -212,7 +212,7 @@ describe('the default topology', () => {
       Object.values(compose).filter((service) => image.test(service.image)).length;
     const inChart = (component: string): number =>
       workloadsOf(objects).find((workload) => workload.component === component)?.replicas ?? 0;
-    expect([inCompose(/^postgres:/), inCompose(/^redis:/)]).toEqual([plan.members.length, 1]);
+    expect([inCompose(/\bpostgres:/), inCompose(/\bredis:/)]).toEqual([plan.members.length, 1]);
     const storeMembers = Object.keys(compose).filter((name) => name.startsWith('store-'));
     expect([storeMembers.length, inChart('store')]).toEqual([plan.store.length, plan.store.length]);
     expect([inChart('postgres'), inChart('redis')]).toEqual([plan.members.length, 1]);

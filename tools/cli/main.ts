@@ -52,6 +52,17 @@ function endWithReader(error: NodeJS.ErrnoException): void {
   if (process.stdout.listenerCount('error') === 1) process.exit(0);
 }
 
+/** The commands, under their headings in `--help`. */
+const commandGroups = {
+  'Run the shop:': [addUp, addDown, addStatus, addConsole, addStages, addEvolve],
+  'Be a customer:': [addOrder, addTransfer],
+  'Look inside:': [addVerify, addTransaction, addDatabase, addMembers, addStore],
+  'Break and tune:': [addProcess, addFault, addSettings, addBalance],
+  'Measure and compare:': [addLoad, addLab, addRun, addEvolution],
+  'Other names of labs:': [addDrill, addConsistency],
+  'Set up:': [addDoctor, addSecrets],
+};
+
 export function newProgram(): Command {
   const program = new Command('tristate')
     .description('A shop that shows what every remote call can end in: success, failure, timeout.')
@@ -67,34 +78,11 @@ export function newProgram(): Command {
     )
     .hook('preAction', openRelease)
     .exitOverride();
-  const commands = [
-    addUp,
-    addDown,
-    addStatus,
-    addStages,
-    addConsole,
-    addEvolve,
-    addEvolution,
-    addRun,
-    addOrder,
-    addTransfer,
-    addLoad,
-    addFault,
-    addSettings,
-    addDatabase,
-    addMembers,
-    addStore,
-    addProcess,
-    addVerify,
-    addTransaction,
-    addDrill,
-    addLab,
-    addConsistency,
-    addBalance,
-    addSecrets,
-    addDoctor,
-  ];
-  for (const add of commands) add(program);
+  for (const [heading, commands] of Object.entries(commandGroups)) {
+    program.commandsGroup(heading);
+    for (const add of commands) add(program);
+  }
+  program.helpCommand(true);
   acceptAnySpelling(program);
   return program;
 }

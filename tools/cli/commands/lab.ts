@@ -29,7 +29,7 @@ export function addLab(program: Command): void {
   const group = addShopOptions(
     program
       .command('lab')
-      .description('run an experiment on the shop, and show what it measured')
+      .description('demonstrate one topic on the running shop, such as CAP or Raft')
       .enablePositionalOptions()
       .option('--list', 'list the labs, with the reason if one cannot run now'),
   ).action(list);

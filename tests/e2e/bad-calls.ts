@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { anyConversation, sendAll } from '#rpc/garbage-for-test.js';
@@ -42,8 +42,6 @@ export function describeBadCalls(shop: () => TestShop): void {
   });
 }
 
-/** Linux only, like the process faults of the shop. */
 function memoryMiB(pid: number): number {
-  const [, kibibytes] = /VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8')) ?? [];
-  return Number(kibibytes) / 1024;
+  return Number(execFileSync('ps', ['-o', 'rss=', '-p', String(pid)], { encoding: 'utf8' })) / 1024;
 }

@@ -10,6 +10,7 @@ import { findStateFolder, type StateFolder } from '#launcher/state-folder.js';
 import { compareBooks } from '../../crash/kills/compare-books.js';
 import { readBooks } from '../../crash/kills/read-books.js';
 import { OrderStream, type Receipt } from '../../crash/order-stream.js';
+import { correctBooks, EvolvingShop } from '../evolving-shop.js';
 import { expectOpen } from '../launched-shops.js';
 import { sendTransfer } from '../send-transfer.js';
 import { TestShop, tristate } from '../shop.js';
@@ -95,6 +96,27 @@ describe('the transfers of 350614b3', () => {
       expect([await ann.latestBalanceMinor(), await ben.latestBalanceMinor()]).toEqual([60, 40]);
       expect(await shop.verify()).toMatchObject({ ok: true });
     }));
+});
+
+describe('a folder that 7acfcf37 has evolved to stage 8', () => {
+  it('keeps its fence and its orders, and goes on to stage 10', async () => {
+    const former = join(buildRelease('7acfcf37', builds), 'bootstrap/cli.mjs');
+    const evolving = new EvolvingShop();
+    await evolving.start(7, former);
+    try {
+      const state = ['--state', evolving.shop.stateFolder];
+      expect(await tristate(['evolve', '--to', '8', ...state], former)).toMatchObject({ exitCode: 0 });
+      await tristate(['down', ...state], former);
+      await evolving.up(['--stage', '8']);
+      expect(await evolving.writableSides()).toEqual(['shop_account']);
+      expect(await evolving.evolve('--to', '10')).toMatchObject({ exitCode: 0, invariants: { ok: true } });
+      expect(await evolving.evolve('--delete-old')).toMatchObject({ exitCode: 0 });
+      expect(await evolving.writableSides()).toEqual(['account']);
+      expect(await evolving.customers.audit()).toEqual(correctBooks);
+    } finally {
+      await evolving.remove();
+    }
+  });
 });
 
 describe.each(releases.slice(1))('a rolling upgrade from %s', (commit) => {

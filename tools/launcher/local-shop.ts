@@ -220,12 +220,12 @@ export class LocalShop {
     this.reportData(plan);
     await this.startTcpProxy(plan);
     // The members of the store need no database, and start beside it.
-    const [clusters] = await Promise.all([
-      external?.hasDatabase
-        ? progress.step('your PostgreSQL', () => external.checkDatabases(plan.databases)).then(() => [])
-        : parts.clusters.start(parts.databaseContext(planned), plan.clusters),
-      parts.startStore(planned),
-    ]);
+    const store = parts.startStore(planned);
+    // Its failure is thrown where the services wait for it.
+    store.catch(() => undefined);
+    const clusters = await (external?.hasDatabase
+      ? progress.step('your PostgreSQL', () => external.checkDatabases(plan.databases)).then(() => [])
+      : parts.clusters.start(parts.databaseContext(planned), plan.clusters));
     await endRecordedStep(parts);
     // Services write at their start, and a synchronous commit needs a replica. Otherwise the services start before
     // any clone, which keeps the disk busy.
@@ -234,7 +234,7 @@ export class LocalShop {
     const later = isSynchronous ? [] : clusters;
     const replicas = later.some(({ servers }) => servers.mustClone) ? undefined : startReplicas(later);
     await parts.startRedis(planned);
-    await this.startServices(parts, storeEnvironment);
+    await this.startServices(parts, storeEnvironment, store);
     if (values.frontDoor.enabled) await progress.step('nginx', () => parts.frontDoor.serve(planned));
     const client = new FrontDoorClient(onLoopback(this.url));
     const [users] = await Promise.all([
@@ -332,7 +332,11 @@ export class LocalShop {
     await this.options.progress.step('tcp-proxy', () => this.supervisor.start([plan]));
   }
 
-  private async startServices(parts: ShopParts, storeEnvironment: Record<string, string>): Promise<void> {
+  private async startServices(
+    parts: ShopParts,
+    storeEnvironment: Record<string, string>,
+    store: Promise<void>,
+  ): Promise<void> {
     const { services } = parts.current.plan;
     const plans = parts.planServices(parts.current, storeEnvironment);
     const start = (chosen: readonly ProcessPlan[], title: string): Promise<void> =>
@@ -340,7 +344,7 @@ export class LocalShop {
     // The database failover starts first. In parallel with all other services it would get too little CPU
     // time to monitor the primary.
     const first = plans.filter((_, index) => services[index]?.service === 'database-failover');
-    if (first.length > 0) await start(first, 'database-failover');
+    await Promise.all([store, first.length > 0 && start(first, 'database-failover')]);
     const rest = plans.filter((plan) => !first.includes(plan));
     await start(rest, rest.length === 1 ? 'the shop, one process' : `services, ${rest.length} processes`);
   }

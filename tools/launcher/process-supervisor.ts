@@ -74,7 +74,7 @@ const readyTimeoutMs = 60_000;
  * check takes CPU time from them.
  */
 const serverPollMs = 20;
-const servicePollMs = 150;
+const servicePollMs = 60;
 
 const longLifeMs = 10_000;
 const firstBackoffMs = 200;

@@ -1,6 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import 'reflect-metadata';
 import type { DynamicModule, Provider, Type } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
@@ -17,6 +16,7 @@ import { createProcessParts, processPartsModule, type ProcessParts } from './pro
 import { Schemas, schemasByDatabase, type SchemaMigrations } from './schemas.js';
 import { startTracing } from '../spans/start-tracing.js';
 import { tracer } from '../spans/tracer.js';
+import { returnMemorySoon } from './return-memory.js';
 
 /** The service-specific parts of a process. */
 export interface ServiceDefinition {
@@ -72,20 +72,12 @@ export async function runProcess(service: ServiceDefinition): Promise<void> {
     goesOn();
     setFlagsFromString('--opt');
     stopOnSignal(running, parts);
-    returnMemory();
+    returnMemorySoon();
     parts.logger.info({ http: config.http, grpc: config.grpc, rpc: config.rpc }, 'ready');
   } catch (error) {
     parts.logger.fatal({ err: error }, 'the process could not start');
     process.exit(1);
   }
-}
-
-/** Collects what only the start needed. An idle process would keep this memory. */
-function returnMemory(): void {
-  setFlagsFromString('--expose-gc');
-  (runInNewContext('gc') as () => void)();
-  // The code cache is saved after this, and is valid only under the same flags.
-  setFlagsFromString('--no-expose-gc');
 }
 
 async function start(service: ServiceDefinition, parts: ProcessParts): Promise<Running> {

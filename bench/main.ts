@@ -9,6 +9,7 @@ import { addIdleBench } from './idle/idle-command.js';
 import { addLoadTesterBench } from './load-tester/load-tester-command.js';
 import { addOrderBench } from './order/order-command.js';
 import { addReleaseBench } from './release/release-command.js';
+import { addOrderRateBench } from './release/order-rate-command.js';
 import { addStartBench } from './release/start-command.js';
 import { addScalingBenches } from './scaling/scaling-command.js';
 import { addStoreBench } from './store/store-command.js';
@@ -40,6 +41,7 @@ export async function main(args: readonly string[]): Promise<void> {
   addIdleBench(program);
   addReleaseBench(program);
   addStartBench(program);
+  addOrderRateBench(program);
   addDocs(program);
   await runProgram(program, args);
 }

@@ -21,7 +21,7 @@ export interface EvolvePlan {
 
 type Way = Pick<EvolveCase, 'from' | 'to' | 'pastOrders'>;
 
-const requestsPerSecond = 50;
+const requestsPerSecond = 70;
 const pastDays = 5;
 const runTimeoutMs = 1_800_000;
 

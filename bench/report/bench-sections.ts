@@ -6,6 +6,7 @@ import { evolveTable } from './evolve-report.js';
 import { failoverTable } from './failover-report.js';
 import { closedLoopTable, openLoopTable } from './load-tester-report.js';
 import type { Machine } from './machine.js';
+import { orderRateTable } from './order-rate-report.js';
 import { orderTable } from './order-report.js';
 import { profileTable } from './profile-report.js';
 import { releaseTable } from './release-report.js';
@@ -33,6 +34,7 @@ export function benchSections(): Section[] {
     section('Scaling', 'scaling', scalingTable),
     section('Stage 5 beside stage 4', 'split', splitTable),
     section('A cluster for each database', 'layout', layoutTable),
+    section('Price of the layouts for the shared cluster', 'order-rate', orderRateTable),
     section('Reads from replicas', 'data', replicaTable),
     section('Cache hit', 'data', cacheTable),
     section('Synchronous replication', 'data', synchronousTable),

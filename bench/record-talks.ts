@@ -1,26 +1,38 @@
 import { execFile } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs, promisify } from 'node:util';
+import { outcomeOf, type Outcome } from '#contract/console/attempt-outcome.js';
+import {
+  keptDownProcess,
+  talkOrders,
+  type ShopRecording,
+  type TalkOrder,
+} from '#contract/console/exported.js';
+import type { Attempt } from '#contract/console/shop.js';
 import type { RunState } from '#contract/console/runs.js';
 import type { EvolveRun } from '#contract/evolve.js';
 import { withCleanup } from '#hosts/cleanup.js';
 import { findFreePorts } from '#launcher/ports.js';
 import { repositoryRoot } from '#launcher/repository.js';
+import { ConsoleSession } from './shop/console-session.js';
 
 const usage = `Usage: npm run record-talks [-- --port NUMBER]
 
-Grows a new shop from stage 1 to stage 10 under the console's simulated visitors, and runs the lab "cap" in it.
-The talks show these runs when a live one fails. Takes about four minutes; stop other programs first.
+Grows a new shop from stage 1 to stage 10 under the console's simulated visitors, and plays the talks' steps in it.
+The talks show these runs when a live one fails, and in an exported console. Takes about four minutes; stop other programs first.
 `;
 const folder = join(repositoryRoot, 'tools/console/page/recorded');
 const pollIntervalMs = 1_000;
 /** The visitors have placed orders by then, so that the first steps have data to keep. */
 const warmUpMs = 10_000;
-
-type ConsoleCall = <Result>(method: string, path: string, body?: object) => Promise<Result>;
+/** The console has read the first order at the new stage by then, and the events of an order are complete. */
+const betweenStepsMs = 3_000;
+/** Topology plays the frames in a loop, so a few seconds are enough. */
+const recordedMs = { healthy: 4_000, keptDown: 10_000 };
 
 export async function main(args: string[]): Promise<void> {
   const { values } = parseArgs({ args, options: { port: { type: 'string' }, help: { type: 'boolean' } } });
@@ -42,38 +54,67 @@ export async function main(args: string[]): Promise<void> {
       console: string;
       adminTokenFile: string;
     };
-    const call = await openSession(started.console, readFileSync(started.adminTokenFile, 'utf8').trim());
-    const renew = (): void => void call('POST', '/api/shop/traffic').catch(() => undefined);
+    const session = await ConsoleSession.open(
+      started.console,
+      readFileSync(started.adminTokenFile, 'utf8').trim(),
+    );
+    cleanup.defer(() => session.close());
+    const renew = (): void => void session.call('POST', '/api/shop/traffic').catch(() => undefined);
     const traffic = setInterval(renew, pollIntervalMs).unref();
+    await recordOrder(session, talkOrders.confirmed);
     await delay(warmUpMs);
-    const run = JSON.parse(await tristate('evolve', '--to', '10', '--json')) as EvolveRun;
+    const sales = [session.sales];
+    const steps: EvolveRun['steps'][number][] = [];
+    for (let stage = 2; stage <= 10; stage += 1) {
+      steps.push(
+        ...(JSON.parse(await tristate('evolve', '--to', String(stage), '--json')) as EvolveRun).steps,
+      );
+      await delay(betweenStepsMs);
+      sales.push(session.sales);
+    }
+    const recordedAt = new Date().toISOString();
+    save('evolve', { recordedAt, steps });
+    const frames = await recordFrames(session);
     clearInterval(traffic);
-    save('evolve', { recordedAt: new Date().toISOString(), steps: run.steps });
-    save('cap', await runLab(call, 'cap'));
+    const products = await session.call<ShopRecording['products']>('GET', '/api/shop/products');
+    const orders: Record<string, unknown> = {};
+    for (const [name, order] of Object.entries(talkOrders)) orders[name] = await recordOrder(session, order);
+    save('cap', await runLab(session, 'cap'));
+    const invariants = await session.call('GET', '/api/shop/invariants');
+    save('shop', { recordedAt, products, orders, invariants, frames, sales });
   });
 }
 
-async function openSession(address: string, adminToken: string): Promise<ConsoleCall> {
-  let token = '';
-  const call: ConsoleCall = async <Result>(method: string, path: string, body?: object) => {
-    const response = await fetch(new URL(path, address), {
-      method,
-      headers: { authorization: `Bearer ${token}`, ...(body && { 'content-type': 'application/json' }) },
-      ...(body && { body: JSON.stringify(body) }),
-    });
-    const text = await response.text();
-    if (!response.ok) throw new Error(`${method} ${path}: ${text}`);
-    return JSON.parse(text || 'null') as Result;
-  };
-  ({ token } = await call<{ token: string }>('POST', '/api/session', { adminToken }));
-  return call;
+/** Places an order as the page does: the fault is for the first attempt, and a timeout is retried with the same key. */
+async function recordOrder(session: ConsoleSession, { cause, ...order }: TalkOrder): Promise<object> {
+  const key = randomUUID();
+  const attempts: Attempt[] = [];
+  let outcome: Outcome | undefined;
+  do {
+    const body = { ...order, key, cause: outcome === undefined ? cause : undefined };
+    const attempt = await session.call<Attempt>('POST', '/api/shop/orders', body);
+    attempts.push(attempt);
+    outcome = outcomeOf(attempt, outcome);
+    await delay(outcome === 'timeout' ? pollIntervalMs : betweenStepsMs);
+  } while (outcome === 'timeout');
+  const gid = attempts.findLast(({ orderId }) => orderId !== undefined)?.orderId;
+  return { attempts, order: await session.call('GET', `/api/orders/${gid}/events`) };
 }
 
-async function runLab(call: ConsoleCall, kind: string): Promise<RunState> {
-  let run = await call<RunState>('POST', '/api/runs', { kind });
+async function recordFrames(session: ConsoleSession): Promise<ShopRecording['frames']> {
+  const healthy = await session.collectFrames(recordedMs.healthy);
+  await session.call('POST', `/api/processes/${keptDownProcess}`, { act: 'kill', forMs: 30_000 });
+  const keptDown = await session.collectFrames(recordedMs.keptDown);
+  await session.call('POST', '/api/heal');
+  await delay(warmUpMs);
+  return { healthy, keptDown };
+}
+
+async function runLab(session: ConsoleSession, kind: string): Promise<RunState> {
+  let run = await session.call<RunState>('POST', '/api/runs', { kind });
   while (run.state === 'running') {
     await delay(pollIntervalMs);
-    run = await call<RunState>('GET', `/api/runs/${run.id}`);
+    run = await session.call<RunState>('GET', `/api/runs/${run.id}`);
   }
   if (run.state !== 'passed') throw new Error(`The lab ${kind} failed: ${JSON.stringify(run.events.at(-1))}`);
   return run;

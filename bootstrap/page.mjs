@@ -8,6 +8,21 @@ import { root } from './folders.mjs';
 const source = 'tools/console/page';
 const target = 'dist/console';
 
+const commonOptions = {
+  absWorkingDir: root,
+  entryPoints: { page: `${source}/main.tsx`, style: `${source}/page.css`, icon: `${source}/icon.svg` },
+  bundle: true,
+  minify: true,
+  // Chinese texts need half as many bytes as with escapes.
+  charset: 'utf8',
+  format: 'esm',
+  target: ['es2023', 'chrome120', 'firefox121', 'safari17'],
+  jsx: 'automatic',
+  jsxImportSource: 'preact',
+  write: false,
+  logLevel: 'silent',
+};
+
 /**
  * Bundles the browser code of the console into dist/console/. Each file has a hash in its name, so that browsers can keep it
  * forever, and is compressed once.
@@ -17,30 +32,38 @@ export async function bundlePage() {
   rmSync(join(root, next), { recursive: true, force: true });
   mkdirSync(join(root, next, 'assets'), { recursive: true });
   const { outputFiles, metafile } = await build({
-    absWorkingDir: root,
-    entryPoints: { page: `${source}/main.tsx`, style: `${source}/page.css`, icon: `${source}/icon.svg` },
+    ...commonOptions,
     outdir: `${next}/assets`,
     entryNames: '[name]-[hash]',
     chunkNames: '[name]-[hash]',
     assetNames: '[name]-[hash]',
-    bundle: true,
     splitting: true,
-    minify: true,
-    format: 'esm',
-    target: ['es2023', 'chrome120', 'firefox121', 'safari17'],
-    jsx: 'automatic',
-    jsxImportSource: 'preact',
+    // A served page never loads the parts of an exported one.
+    external: ['*/exported/parts.js', '*/exported/recorded-console.js'],
     loader: { '.woff2': 'file', '.svg': 'copy' },
     metafile: true,
-    write: false,
-    logLevel: 'silent',
   });
   for (const { path, contents } of outputFiles)
     writeFileSync(`${path}.gz`, gzipSync(contents, { level: constants.Z_BEST_COMPRESSION }));
   const names = Object.keys(metafile.outputs).map((path) => basename(path));
   writeFileSync(join(root, next, 'index.html'), pageWith(names));
+  writeFileSync(join(root, next, 'exported.html'), await bundleAsOneFile());
   rmSync(join(root, target), { recursive: true, force: true });
   renameSync(join(root, next), join(root, target));
+}
+
+/** The same page with all its files inside it. `tristate console --export` fills in `%DATA%`. */
+async function bundleAsOneFile() {
+  const loader = { '.woff2': 'dataurl', '.svg': 'copy' };
+  const { outputFiles } = await build({ ...commonOptions, outdir: target, loader });
+  const textOf = (name) => outputFiles.find(({ path }) => basename(path) === name).text;
+  const parts = {
+    SCRIPT: textOf('page.js'),
+    STYLE: textOf('style.css'),
+    ICON: `data:image/svg+xml,${encodeURIComponent(textOf('icon.svg'))}`,
+  };
+  const page = readFileSync(join(root, source, 'exported.html'), 'utf8');
+  return page.replaceAll(/%(SCRIPT|STYLE|ICON)%/g, (_placeholder, name) => parts[name]);
 }
 
 /** Fills in the names of the files that the page loads first. */

@@ -9,7 +9,7 @@ jobs:
   version:
     runs-on: ubuntu-24.04
     steps:
-      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
       - name: The tag is the version of the package and of the chart
         run: |
           test "v$(jq -r .version package.json)" = "$GITHUB_REF_NAME"
@@ -30,7 +30,7 @@ jobs:
     timeout-minutes: 30
     permissions: { contents: read, packages: write }
     steps:
-      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
       - name: Build and push the image of one architecture
         env: { GH_TOKEN: '${{ github.token }}', ARCH: '${{ matrix.arch }}' }
         run: |
@@ -45,10 +45,10 @@ jobs:
     timeout-minutes: 30
     permissions: { contents: write, packages: write }
     steps:
-      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
-      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+      - uses: actions/setup-node@48b55a011bda9f5d6aeb4c2d9c7362e8dae4041e # v6.4.0
         with: { node-version: 24, cache: npm }
-      - uses: azure/setup-helm@b9e51907a09c216f16ebe8536097933489208112 # v4.3.0
+      - uses: azure/setup-helm@dda3372f752e03dde6b3237bc9431cdc2f7a02a2 # v5.0.0
         with: { version: v4.1.4 }
       - name: Join both architectures under one tag
         env: { GH_TOKEN: '${{ github.token }}' }
@@ -60,12 +60,16 @@ jobs:
           echo "IMAGE=$image@$digest" >>"$GITHUB_ENV"
       - run: npm run release -- --image "$IMAGE"
       - run: npm pack
-      - name: Publish the chart, and attach the package to the release
+      - run: node bootstrap/cli.mjs console --export tristate-console.html
+      - name: Publish the chart, and attach the package and the console to the release
         env: { GH_TOKEN: '${{ github.token }}' }
         run: |
           helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
           helm push dist/release/tristate-*.tgz "oci://ghcr.io/${GITHUB_REPOSITORY_OWNER,,}/charts"
-          gh release create "$GITHUB_REF_NAME" ./tristate-shop-*.tgz --verify-tag --generate-notes --notes "Image: $IMAGE"
+          # A repeated job finds the release of its first attempt.
+          gh release view "$GITHUB_REF_NAME" >/dev/null ||
+            gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes --notes "Image: $IMAGE"
+          gh release upload "$GITHUB_REF_NAME" ./tristate-shop-*.tgz tristate-console.html --clobber
       - name: Publish the package to npm, if the repository has a token
         env: { NPM_TOKEN: '${{ secrets.NPM_TOKEN }}' }
         run: |

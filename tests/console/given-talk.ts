@@ -13,16 +13,18 @@ export class GivenTalk {
   ) {}
 
   /** @param operatorUrl the address that the launcher prints */
-  static async begin(
+  static begin(
     browser: Browser,
     operatorUrl: string,
     language: string,
     name = 'outcomes',
   ): Promise<GivenTalk> {
-    const speaker = await WatchedPage.open(
-      browser,
-      operatorUrl.replace('/#', `/talk?talk=${name}&lang=${language}#`),
-    );
+    return GivenTalk.open(browser, operatorUrl.replace('/#', `/talk?talk=${name}&lang=${language}#`));
+  }
+
+  /** @param url of the speaker's window */
+  static async open(browser: Browser, url: string): Promise<GivenTalk> {
+    const speaker = await WatchedPage.open(browser, url);
     const projector = await speaker.openedWindow(() => speaker.page.locator('.talk > p button').click());
     projector.page.setDefaultTimeout(waitMs);
     const talk = new GivenTalk(speaker, projector);
@@ -65,6 +67,11 @@ export class GivenTalk {
       ...this.speaker.problems.splice(0),
       ...this.projector.problems.splice(0),
     ];
+  }
+
+  /** In the speaker's window. */
+  changeLanguage(): Promise<void> {
+    return this.speaker.page.locator('.tools button[lang]').click();
   }
 
   hasEnded(): Promise<boolean> {

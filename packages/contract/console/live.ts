@@ -118,6 +118,8 @@ export interface Sales {
   readonly confirmedOrders: number;
   /** Requests of simulated visitors that ended in a failure or a timeout. */
   readonly failedRequests: number;
+  /** Those from stage 4 on, where a load balancer hides restarts. */
+  readonly failedBehindBalancer: number;
   /** The stage at which the latest of them ended. */
   readonly lastFailureStage?: number | undefined;
   /** Their requests in each of the latest seconds. */

@@ -67,8 +67,9 @@ describe('the talk about growth, followed literally', () => {
     await shown('td.cured');
     await talk.next();
     await talk.press();
-    await shown('.summary button:enabled');
-    expect(await textOf('.summary .verdict')).toMatch(/^All \d+ invariants hold/);
+    await shown('.finale-verdict svg');
+    expect(await textOf('.finale-verdict')).toMatch(/All \d+ invariants hold/);
+    expect(await countOf('confirmed')).toBeGreaterThanOrEqual(confirmed);
     expect(await talk.hasEnded()).toBe(true);
   });
 });
@@ -81,10 +82,11 @@ describe('the same talk in Chinese, in the shop that cannot grow any more', () =
     expect(await textOf('.first-order')).toContain('下于阶段 1');
   });
 
-  it.each(stages.slice(0, -1))('falls back on the recording of stage %i, and marks it', async () => {
+  it.each(stages.slice(0, -1))('falls back on the recording of stage %i, and marks it', async (stage) => {
     await talk.next();
     await talk.press();
     await shown('.scene.recorded .phases .running');
+    expect(await textOf('h1')).toContain(`${stage - 1} → ${stage}`);
     expect(await textOf('.recording-mark')).toMatch(/^录像.*无法运行/s);
     expect(await textOf('.sales .legend')).toContain('实时：阶段 10');
   });

@@ -1,17 +1,21 @@
+import { resolve } from 'node:path';
 import type { Command } from 'commander';
 
 import { newConsoleAddress } from '#client/console-address.js';
 import { Failure } from '#client/failure.js';
 import { onLoopback } from '#client/on-loopback.js';
+import { exportConsole } from '../export-console.js';
 import { findShop, type FoundShop } from '../find-shop.js';
 import { openBrowser } from '../open-browser.js';
 import { addShopOptions, printJson, type ShopOptions } from '../options.js';
+import { prepareOutputFiles, writeOutputFile } from '../output-files.js';
 
 const idleMs = 60_000;
 
 interface ConsoleCommandOptions extends ShopOptions {
   /** False with `--no-open`. */
   readonly open: boolean;
+  readonly export?: string;
 }
 
 export function addConsole(program: Command): void {
@@ -19,8 +23,26 @@ export function addConsole(program: Command): void {
     program
       .command('console')
       .description('print an address of the web console that makes one browser the operator, and open it')
-      .option('--no-open', 'print the address only'),
-  ).action(printAddress);
+      .option('--no-open', 'print the address only')
+      .option(
+        '--export <file>',
+        'write the console as one HTML file that needs no shop: simulators, matrix and talks',
+      ),
+  ).action((options: ConsoleCommandOptions) =>
+    options.export === undefined ? printAddress(options) : writeFile(options.export, options),
+  );
+}
+
+function writeFile(file: string, { json }: ConsoleCommandOptions): void {
+  prepareOutputFiles({ export: file });
+  const page = exportConsole();
+  writeOutputFile(file, page);
+  const bytes = Buffer.byteLength(page);
+  if (json) printJson({ file: resolve(file), bytes });
+  else
+    process.stdout.write(
+      `Wrote ${file}, ${(bytes / 1e6).toFixed(1)} MB. It opens in a browser, without a network.\n`,
+    );
 }
 
 async function printAddress({ open, json, ...options }: ConsoleCommandOptions): Promise<void> {

@@ -41,6 +41,16 @@ it('remembers the stage of the latest failure', () => {
   expect(shop.sales.lastFailureStage).toBe(3);
 });
 
+it('counts the failures from stage 4 on, also while no stage responds', () => {
+  const { shop, tally } = newTally();
+  for (const stage of [3, undefined, 4, undefined]) {
+    shop.stage = stage;
+    tally.countRequest('failure');
+  }
+  tally.endSecond();
+  expect(shop.sales).toMatchObject({ failedRequests: 4, failedBehindBalancer: 2 });
+});
+
 it.each([
   ['lost', { kind: 'answer', status: 404, body: { status: 404 } }],
   ['lost', { kind: 'answer', status: 200, body: { status: 'REJECTED' } }],

@@ -5,6 +5,7 @@ import type { Answer } from '#client/front-door-client.js';
 /** The page has one bar for each. */
 const maxSeconds = 90;
 const notFound = 404;
+const firstBalancedStage = 4;
 
 type Second = Record<Outcome, number>;
 
@@ -17,6 +18,9 @@ const emptySecond = (): Second => ({ success: 0, failure: 0, timeout: 0 });
 export class SalesTally {
   private confirmedOrders = 0;
   private failedRequests = 0;
+  private failedBehindBalancer = 0;
+  /** The latest stage that has responded. A shop that is down has none. */
+  private knownStage: number | undefined;
   private lastFailureStage: number | undefined;
   private seconds: Second[] = [];
   private second = emptySecond();
@@ -30,9 +34,11 @@ export class SalesTally {
 
   countRequest(outcome: Outcome): void {
     this.second[outcome] += 1;
+    this.knownStage = this.stage() ?? this.knownStage;
     if (outcome === 'success') return;
     this.failedRequests += 1;
-    this.lastFailureStage = this.stage();
+    if ((this.knownStage ?? 0) >= firstBalancedStage) this.failedBehindBalancer += 1;
+    this.lastFailureStage = this.knownStage;
   }
 
   countSimulatedOrder(): void {
@@ -59,6 +65,8 @@ export class SalesTally {
   reset(): void {
     this.confirmedOrders = 0;
     this.failedRequests = 0;
+    this.failedBehindBalancer = 0;
+    this.knownStage = undefined;
     this.lastFailureStage = undefined;
     this.seconds = [];
     this.first = undefined;
@@ -76,8 +84,8 @@ export class SalesTally {
   }
 
   private send(): void {
-    const { confirmedOrders, failedRequests, lastFailureStage, seconds, first } = this;
-    const counts = { confirmedOrders, failedRequests, lastFailureStage, seconds };
+    const { confirmedOrders, failedRequests, failedBehindBalancer, lastFailureStage, seconds, first } = this;
+    const counts = { confirmedOrders, failedRequests, failedBehindBalancer, lastFailureStage, seconds };
     this.publish({ ...counts, ...(first && { firstOrder: first.order }) });
   }
 }

@@ -11,6 +11,7 @@ import { viewOf } from './lab-views.js';
 import { Steps } from './steps.js';
 import { hasRecording, useRecordedRun } from './use-recorded-run.js';
 import { Verdicts } from './verdicts.js';
+import { isExported } from '../shell/exported.js';
 
 /** One lab: its question, its form, its steps, and its figures as they arrive. */
 export function LabPage({ kind }: { readonly kind: RunKind }) {
@@ -26,13 +27,13 @@ export function LabPage({ kind }: { readonly kind: RunKind }) {
       <RunControls kind={kind} names={t}>
         {hasRecording(kind.id) && <RecordingButton />}
       </RunControls>
-      {recorded !== undefined && (
+      {recorded !== undefined && !isExported && (
         <RecordingMark
           recordedAt={new Date(recorded.run.startedAtMs).toISOString()}
           reason={recorded.reason}
         />
       )}
-      <Steps codes={kind.steps} run={run} texts={t.steps} />
+      {(!isExported || hasRecording(kind.id)) && <Steps codes={kind.steps} run={run} texts={t.steps} />}
       <div class={other === undefined ? 'results' : 'results compared'}>
         <Result view={view} run={run} />
         {other !== undefined && <Result view={view} run={other} />}

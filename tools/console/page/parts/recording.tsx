@@ -2,12 +2,15 @@ import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { parameter, setParameters } from '../shell/address.js';
 import { language, translations } from '../shell/language.js';
+import { isExported } from '../shell/exported.js';
 
 const texts = translations(
   {
     mark: (date: string) => `Recording of ${date}`,
     play: 'Play the recording',
     end: 'Back to the live shop',
+    run: 'Run',
+    reset: 'Reset',
     reasons: {
       asked: '',
       failed: 'The live run failed.',
@@ -19,6 +22,8 @@ const texts = translations(
     mark: (date: string) => `录像 · ${date}`,
     play: '播放录像',
     end: '回到实时画面',
+    run: '运行',
+    reset: '重置',
     reasons: {
       asked: '',
       failed: '实时运行失败。',
@@ -49,14 +54,17 @@ export function RecordingMark({ recordedAt, reason }: MarkProps): JSX.Element {
 }
 
 export function RecordingButton(): JSX.Element {
+  const t = texts();
   const isAsked = parameter('recording') !== undefined;
+  // An exported page has no live run, so this button takes the place of "Run".
+  const [play, end] = isExported ? [t.run, t.reset] : [t.play, t.end];
   return (
     <button
       type="button"
-      class="quiet"
+      class={isExported ? 'primary' : 'quiet'}
       onClick={() => setParameters({ recording: isAsked ? undefined : '' })}
     >
-      {isAsked ? texts().end : texts().play}
+      {isAsked ? end : play}
     </button>
   );
 }

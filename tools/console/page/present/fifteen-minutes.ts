@@ -99,14 +99,15 @@ Gain: every order has one outcome, even after a crash.
 
 Price: the most processes to operate.
 
-Now compare the failed requests with the number at stage 4. And there is your order from stage 1.
+Look at the failed requests: they are those of the outages before stage 4. And there is your order from stage 1.
 
 /stages/all
 The same story, measured. Strong blue is the pressure that a step cures, strong orange is what it breaks.
 The last rows are the price in latency and memory. So take a step when you meet its pressure, and not before. You have seen that you can take it later.
 
-/
-One question is left: did we lose money on the way? Press "Check money and stock". Every invariant holds, over all orders since stage 1.
+/grow/end
+These are all orders since stage 1, and the failed requests since the load balancer.
+One question is left: did we lose money on the way? Press "Check money and stock". Every invariant holds, over all those orders.
 `,
   `# 十五分钟：一家商店的十个阶段
 
@@ -202,13 +203,14 @@ One question is left: did we lose money on the way? Press "Check money and stock
 
 代价：需要运维的进程最多。
 
-现在把失败请求的数量和阶段 4 时比一比。你们在阶段 1 下的订单也还在。
+再看看失败的请求：它们来自阶段 4 之前的几次停业。你们在阶段 1 下的订单也还在。
 
 /stages/all
 同一个故事的实测数据。醒目的蓝色是这一步解决的压力，醒目的橙色是它带来的新问题。
 最后几行是延迟和内存上的代价。所以，遇到某种压力时再走那一步，不要提前。你们已经看到，以后再走也来得及。
 
-/
+/grow/end
+这是阶段 1 以来的全部订单，以及有了负载均衡之后失败的请求。
 最后一个问题：这一路上有没有丢钱？点击“核对钱和库存”。从阶段 1 以来的所有订单都算在内，每条不变量都成立。
 `,
 );

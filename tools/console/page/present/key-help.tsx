@@ -1,6 +1,7 @@
 import { Dialog } from '../parts/dialog.js';
 import { translations } from '../shell/language.js';
 import { isHelpOpen } from './keys.js';
+import { isExported } from '../shell/exported.js';
 
 const texts = translations<{
   readonly title: string;
@@ -38,20 +39,25 @@ const texts = translations<{
   },
 );
 
+/** The rows of the keys that need a running shop. */
+const faultKeys = /^[KOH]/;
+
 export function KeyHelp() {
   if (!isHelpOpen.value) return null;
   const t = texts();
   return (
     <Dialog title={t.title} close={() => (isHelpOpen.value = false)}>
       <dl class="key-help">
-        {t.keys.map(([key, effect]) => (
-          <div key={key}>
-            <dt>
-              <kbd>{key}</kbd>
-            </dt>
-            <dd>{effect}</dd>
-          </div>
-        ))}
+        {t.keys
+          .filter(([key]) => !isExported || !faultKeys.test(key))
+          .map(([key, effect]) => (
+            <div key={key}>
+              <dt>
+                <kbd>{key}</kbd>
+              </dt>
+              <dd>{effect}</dd>
+            </div>
+          ))}
       </dl>
     </Dialog>
   );

@@ -1,5 +1,7 @@
 import { effect, signal } from '@preact/signals';
-import { navigate, parameter, path } from '../shell/address.js';
+import { addressOf, navigate, parameter, path, setParameters } from '../shell/address.js';
+import { isExported } from '../shell/exported.js';
+import { language, type Language } from '../shell/language.js';
 
 /** Messages between the window of the speaker and the one on the projector. They need no server. */
 type Message =
@@ -7,9 +9,13 @@ type Message =
   | { readonly kind: 'black'; readonly isBlack: boolean }
   /** A remote control turns the pages in whichever window has the focus. */
   | { readonly kind: 'turn'; readonly by: 1 | -1 }
+  /** The notes name buttons, so both windows need the same language. */
+  | { readonly kind: 'language'; readonly language: Language }
   | { readonly kind: 'shown'; readonly address: string };
 
 const channel = new BroadcastChannel('tristate-talk');
+/** Browsers give each file an origin of its own, which no channel leaves. So an exported page writes to its other window. */
+let otherWindow = opener as Window | null;
 
 export const isBlack = signal(false);
 /** The screen on the projector, as its window reports it. */
@@ -22,6 +28,13 @@ let turnPage: ((by: 1 | -1) => void) | undefined;
 /** Connects this window to the other one. */
 export function joinTalk(): void {
   channel.addEventListener('message', ({ data }: MessageEvent<Message>) => accept(data));
+  addEventListener('message', ({ data, source }: MessageEvent<Message>) => {
+    if (isExported && source === otherWindow) accept(data);
+  });
+  effect(() => {
+    const message = { kind: 'language', language: language.value } as const;
+    if (path.peek() === '/talk') send(message);
+  });
   effect(() => {
     if (isProjector()) send({ kind: 'shown', address: path.value });
   });
@@ -38,6 +51,9 @@ function accept(message: Message): void {
     case 'turn':
       turnPage?.(message.by);
       break;
+    case 'language':
+      if (isProjector()) setParameters({ lang: message.language });
+      break;
     case 'shown':
       shownAddress.value = message.address;
       break;
@@ -45,7 +61,13 @@ function accept(message: Message): void {
 }
 
 function send(message: Message): void {
-  channel.postMessage(message);
+  if (isExported) otherWindow?.postMessage(message, '*');
+  else channel.postMessage(message);
+}
+
+export function openProjector(address: string): void {
+  const url = new URL(addressOf(address, { present: '' }), location.href);
+  otherWindow = window.open(url, 'tristate-projector', 'popup,width=1280,height=720');
 }
 
 export function showOnProjector(address: string): void {

@@ -1,12 +1,12 @@
 import { useEffect } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import { newShopCommand } from '../stages/grow/texts.js';
-import { addressOf, setParameters } from '../shell/address.js';
+import { setParameters } from '../shell/address.js';
 import { translations } from '../shell/language.js';
 import { evolveRun, shop } from '../shell/live.js';
 import { isOperator } from '../shell/session.js';
 import { useTraffic } from '../topology/use-traffic.js';
-import { blacken, isBlack, shownAddress } from './projector.js';
+import { blacken, isBlack, openProjector, shownAddress } from './projector.js';
 import { ProcessActs } from './process-acts.js';
 import {
   builtInName,
@@ -75,10 +75,8 @@ export function Screen() {
   // The counter keeps running, whatever the projector shows.
   useTraffic(name === 'growth' && index > 0 && isOperator.value);
   const open = (): void => {
-    const address = new URL(addressOf(steps[index]?.address ?? '/'), location.href);
-    address.searchParams.set('present', '');
     goTo(index);
-    window.open(address, 'tristate-projector', 'popup,width=1280,height=720');
+    openProjector(steps[index]?.address ?? '/');
   };
   const following = steps[index + 1];
   return (

@@ -14,6 +14,7 @@ import { OtherRun } from './other-run.js';
 import { ParameterForm, type ParameterNames } from './parameter-form.js';
 import { readFields, valuesOf } from './parameter-values.js';
 import { latestParameters, startRun, stopRun } from './run-store.js';
+import { isExported } from '../shell/exported.js';
 
 const texts = translations(
   {
@@ -105,7 +106,13 @@ export function RunControls({ kind, names, children }: ControlsProps) {
           {active.state === 'stopping' ? t.stopping : t.stop}
         </button>
       ) : (
-        <button type="button" class="primary" disabled={!isReady} onClick={() => void start()}>
+        <button
+          type="button"
+          class="primary"
+          hidden={isExported}
+          disabled={!isReady}
+          onClick={() => void start()}
+        >
           {isStarting.value ? t.starting : t.run}
         </button>
       )}
@@ -124,6 +131,7 @@ export function RunControls({ kind, names, children }: ControlsProps) {
 function reasonAgainst(kind: RunKind): ComponentChildren {
   const t = texts();
   const active = activeRun.value;
+  if (isExported) return undefined;
   if (shop.value?.can.includes('run-labs') === false) return t.elsewhere;
   if (active !== undefined) return <OtherRun run={active} />;
   return describeNeed(kind) ?? (isOperator.value ? undefined : t.operator);

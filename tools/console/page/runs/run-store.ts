@@ -3,6 +3,7 @@ import type { RunKind } from '#contract/console/run-kinds.js';
 import type { NewRun, RunState, RunSummary } from '#contract/console/runs.js';
 import { call } from '../shell/api.js';
 import { activeRun, run as liveRun, shop } from '../shell/live.js';
+import { isExported } from '../shell/exported.js';
 
 /** Undefined until the console has described them. */
 export const kinds = signal<readonly RunKind[] | undefined>(undefined);
@@ -14,7 +15,7 @@ const loaded = signal<Readonly<Record<string, RunState>>>({});
 // The needs of labs depend on the stage.
 const stage = computed(() => shop.value?.stage);
 effect(() => {
-  if (shop.value === undefined) return;
+  if (shop.value === undefined && !isExported) return;
   void stage.value;
   call<readonly RunKind[]>('GET', '/api/runs/kinds').then(
     (read) => {

@@ -1,6 +1,16 @@
 import { computed, signal } from '@preact/signals';
+import { isExported } from './exported.js';
 
-const url = signal(new URL(location.href));
+/** A file has no paths, so an exported page keeps the address of its screen behind `#`. */
+function readLocation(): URL {
+  return isExported ? new URL(`file:///${location.hash.replace(/^#\/*/, '')}`) : new URL(location.href);
+}
+
+function hrefOf({ pathname, search, hash }: URL): string {
+  return (isExported ? '#' : '') + pathname + search + hash;
+}
+
+const url = signal(readLocation());
 
 /** Parameters that stay in the address from screen to screen. */
 const lasting = ['lang', 'theme', 'present'] as const;
@@ -13,7 +23,7 @@ let pendingWrite: ReturnType<typeof setTimeout> | undefined;
 addEventListener('popstate', () => {
   clearTimeout(pendingWrite);
   pendingWrite = undefined;
-  url.value = new URL(location.href);
+  url.value = readLocation();
 });
 
 /** Path of the address, which names the screen and its subject. */
@@ -25,13 +35,14 @@ export function parameter(name: string): string | undefined {
 }
 
 /** The address of another screen, in the same language and theme. */
-export function addressOf(to: string): string {
+export function addressOf(to: string, parameters: Readonly<Record<string, string>> = {}): string {
   const target = new URL(to, url.value);
+  for (const [name, value] of Object.entries(parameters)) target.searchParams.set(name, value);
   for (const name of lasting) {
     const value = url.value.searchParams.get(name);
     if (value !== null && !target.searchParams.has(name)) target.searchParams.set(name, value);
   }
-  return target.pathname + target.search + target.hash;
+  return hrefOf(target);
 }
 
 export function navigate(to: string): void {
@@ -39,7 +50,7 @@ export function navigate(to: string): void {
   // The entry that the browser goes back to has the latest parameters.
   if (pendingWrite !== undefined) write();
   history.pushState(null, '', target);
-  url.value = new URL(location.href);
+  url.value = readLocation();
   scrollTo(0, 0);
 }
 
@@ -68,5 +79,5 @@ function write(): void {
   clearTimeout(pendingWrite);
   pendingWrite = undefined;
   writtenAtMs = performance.now();
-  history.replaceState(null, '', url.value);
+  history.replaceState(null, '', hrefOf(url.value));
 }

@@ -18,8 +18,21 @@ interface ProblemBody {
   readonly errors?: ReadonlyArray<{ readonly field: string; readonly message: string }>;
 }
 
+type Answer = (method: string, path: string, body: unknown) => Promise<unknown>;
+let recordedAnswer: Answer | undefined;
+
+/** An exported page has no server. @param answer returns undefined for a call that it cannot answer */
+export function answerCallsWith(answer: Answer): void {
+  recordedAnswer = answer;
+}
+
 /** Calls the console. The caller names the type from packages/contract/console. @throws ApiError */
 export async function call<Result>(method: string, path: string, body?: unknown): Promise<Result> {
+  if (recordedAnswer !== undefined) {
+    const recorded = await recordedAnswer(method, path, body);
+    if (recorded === undefined) throw new ApiError('not-found');
+    return recorded as Result;
+  }
   const response = await send(method, path, body);
   const content: unknown = response.status === 204 ? undefined : await response.json();
   if (response.ok) return content as Result;

@@ -8,6 +8,8 @@ import { KeyHelp } from '../present/key-help.js';
 import { blacken, isBlack } from '../present/projector.js';
 import { screenName, screens } from './screens.js';
 import { StageSwitchNotice } from './stage-switch.js';
+import { SourceNote } from './exported-parts.js';
+import { isExported } from './exported.js';
 
 const texts = translations(
   {
@@ -33,7 +35,7 @@ export function App() {
     <>
       <Header />
       <FaultBar />
-      <Notices />
+      {isExported ? <SourceNote /> : <Notices />}
       <KeyHelp />
       {isBlack.value && parameter('present') !== undefined && (
         <div class="black" onClick={() => blacken(false)} />

@@ -4,6 +4,7 @@ import { Link } from './link.js';
 import { shop } from './live.js';
 import { OperatorAccess } from './operator-access.js';
 import { screenName } from './screens.js';
+import { isExported } from './exported.js';
 
 const texts = translations(
   {
@@ -65,7 +66,7 @@ export function Header() {
             {t.stage(stage)}
           </Link>
         )}
-        <OperatorAccess />
+        {!isExported && <OperatorAccess />}
         <LanguageButton />
         <ThemeButton />
         <Link to="/talk" class="present-button" isCurrent={current === 'talk'}>

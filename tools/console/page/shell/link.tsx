@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { addressOf, navigate } from './address.js';
+import { isOffered } from './exported.js';
 
 interface LinkProps {
   readonly to: string;
@@ -10,6 +11,7 @@ interface LinkProps {
 
 /** Link to another screen, without a reload of the page. */
 export function Link({ to, isCurrent = false, children, class: className = '' }: LinkProps) {
+  if (!isOffered(to)) return null;
   const go = (event: MouseEvent): void => {
     if (event.ctrlKey || event.metaKey || event.shiftKey) return;
     event.preventDefault();

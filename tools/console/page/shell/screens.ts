@@ -1,5 +1,6 @@
 import type { FunctionComponent } from 'preact';
 import { lazy } from '../parts/lazy.js';
+import { isOffered } from './exported.js';
 
 interface ScreenModule {
   readonly Screen: FunctionComponent;
@@ -24,5 +25,5 @@ type ScreenName = keyof typeof screens;
 
 export function screenName(path: string): ScreenName {
   const first = path.split('/')[1] ?? '';
-  return Object.hasOwn(screens, first) ? (first as ScreenName) : '';
+  return Object.hasOwn(screens, first) && isOffered(path) ? (first as ScreenName) : '';
 }

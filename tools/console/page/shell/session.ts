@@ -1,10 +1,11 @@
 import { computed, signal } from '@preact/signals';
 import type { NewSession, OpenedSession } from '#contract/console/session.js';
 import { clearFragment, fragment } from './address.js';
+import { isExported } from './exported.js';
 
 const storageKey = 'tristate-session';
 
-export const session = signal<OpenedSession | undefined>(readStored());
+export const session = signal<OpenedSession | undefined>(isExported ? undefined : readStored());
 export const isOperator = computed(() => session.value?.role === 'operator');
 
 function readStored(): OpenedSession | undefined {

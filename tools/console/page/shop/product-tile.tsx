@@ -2,6 +2,7 @@ import type { Product } from '#contract/inventory/products.js';
 import { money } from '../shell/language.js';
 import { basket, changeQuantity } from './basket.js';
 import { productName, texts } from './texts.js';
+import { isExported } from '../shell/exported.js';
 
 const scarce = 10;
 
@@ -36,13 +37,19 @@ export function ProductTile({ product }: { readonly product: Product }) {
         <button
           type="button"
           aria-label={t.less(name)}
+          hidden={isExported}
           disabled={quantity === 0}
           onClick={() => changeQuantity(sku, -1)}
         >
           −
         </button>
-        <output>{quantity}</output>
-        <button type="button" aria-label={t.more(name)} onClick={() => changeQuantity(sku, 1)}>
+        <output>{isExported ? `× ${quantity}` : quantity}</output>
+        <button
+          type="button"
+          aria-label={t.more(name)}
+          hidden={isExported}
+          onClick={() => changeQuantity(sku, 1)}
+        >
           +
         </button>
       </div>

@@ -15,6 +15,8 @@ import { cardsOf, ExplanationCard } from './order-card.js';
 import { counts, orders, placeOrder } from './orders.js';
 import { ProductTile } from './product-tile.js';
 import { causes, texts } from './texts.js';
+import { RecordedCheckout } from '../shell/exported-parts.js';
+import { isExported } from '../shell/exported.js';
 
 const shownCards = 3;
 const manyOrders = 20;
@@ -26,7 +28,7 @@ export function Screen() {
   const running = shop.value;
   const settled = counts.value.success + counts.value.failure;
   useEffect(() => {
-    if (running?.stage === undefined) return undefined;
+    if (running?.stage === undefined && !isExported) return undefined;
     const load = (): void => void loadProducts().catch(() => undefined);
     const timer = setTimeout(load, settled === 0 ? 0 : restMs);
     return () => clearTimeout(timer);
@@ -44,7 +46,13 @@ export function Screen() {
           <ProductTile key={product.sku} product={product} />
         ))}
       </section>
-      <Checkout />
+      {isExported ? (
+        <section class="checkout">
+          <RecordedCheckout />
+        </section>
+      ) : (
+        <Checkout />
+      )}
       <section class="cards" aria-live="polite">
         {latest.length === 0
           ? outcomes.map((outcome) => <ExplanationCard key={outcome} outcome={outcome} />)

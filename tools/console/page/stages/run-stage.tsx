@@ -12,6 +12,7 @@ import { describeProblem } from '../shell/problem-texts.js';
 import { isOperator } from '../shell/session.js';
 import { planOf } from './chosen-stage.js';
 import { texts } from './texts.js';
+import { isExported } from '../shell/exported.js';
 
 /** Evolves the running shop to a stage, or starts the stage in its place, where the console can. */
 export function RunStage({ plan }: { readonly plan: StagePlan }) {
@@ -46,13 +47,14 @@ export function RunStage({ plan }: { readonly plan: StagePlan }) {
       <button
         type="button"
         class={canGrow ? undefined : 'primary'}
+        hidden={isExported}
         disabled={obstacle !== undefined || isSwitching}
         onClick={() => void start()}
       >
         {t.run(plan.number)}
       </button>
       <Command text={commandFor(plan)} />
-      <p class="muted">{problem.value ?? obstacle ?? describeData(plan)}</p>
+      {!isExported && <p class="muted">{problem.value ?? obstacle ?? describeData(plan)}</p>}
     </div>
   );
 }

@@ -57,12 +57,12 @@ export function ShareDialog({ order, close }: ShareDialogProps) {
     void (async () => {
       const written = await writeRecording(order);
       const selected = step.value === undefined ? '' : `?step=${step.value}`;
-      const shared = location.origin + addressOf(`/orders${selected}#events=${written}`);
+      const shared = new URL(addressOf(`/orders${selected}#events=${written}`), location.href).href;
       address.value = shared;
       if (shared.length <= maxCodeLength) code.value = await drawCode(shared);
     })();
   }, [order]);
-  const isLoopback = /^(localhost|127\.|\[::1\])/.test(location.hostname);
+  const isLoopback = /^(localhost|127\.|\[::1\]|$)/.test(location.hostname);
   return (
     <Dialog title={t.title} close={close}>
       <div class="share">

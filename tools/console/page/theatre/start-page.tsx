@@ -17,6 +17,7 @@ import type { MarkName } from './picture.js';
 import { openNewOrder } from './place-order.js';
 import { RecordedOrders } from './recorded-orders.js';
 import { protocols } from './texts.js';
+import { isExported } from '../shell/exported.js';
 
 const texts = translations(
   {
@@ -86,7 +87,7 @@ export function StartPage() {
       <section>
         <h1>{t.heading}</h1>
         <p>{t.explanation}</p>
-        <OrderForm />
+        {!isExported && <OrderForm />}
         <Signs />
       </section>
       <div class="lists">

@@ -1,5 +1,6 @@
 import { useEffect } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
+import { keptDownProcess } from '#contract/console/exported.js';
 import type { ShopNode } from '#contract/console/live.js';
 import { Command } from '../parts/command.js';
 import { isForPage } from '../present/keys.js';
@@ -12,6 +13,7 @@ import { actTexts, networkTexts } from './act-texts.js';
 import { chosenGroup, type ChosenGroup } from './chosen-group.js';
 import { actsOn, actWith, type NodeAct } from './node-acts.js';
 import { describeMachine, memberStates, texts } from './texts.js';
+import { isExported } from '../shell/exported.js';
 
 const keys: Readonly<Record<NodeAct['act'], string>> = {
   kill: 'k',
@@ -33,12 +35,12 @@ export function ChosenNode({ node }: { readonly node: ShopNode }) {
   const problem = useSignal<string | undefined>(undefined);
   const pointed = useSignal<NodeAct['act']>('kill');
   const acts = actsOn(node, {
-    isOperator: isOperator.value,
-    canSignalServers: shop.value?.can.includes('signal-servers') === true,
+    isOperator: isExported || isOperator.value,
+    canSignalServers: isExported || shop.value?.can.includes('signal-servers') === true,
     hasNetworkFaults: shop.value?.can.includes('network-faults') === true,
     hasClockFaults: shop.value?.can.includes('clock-faults') === true,
     instances: frame.value?.nodes.filter(({ service }) => service === node.service) ?? [],
-  });
+  }).filter(({ act }) => !isExported || (act === 'keepDown' && node.name === keptDownProcess));
   const shown = acts.find(({ act }) => act === pointed.value) ?? acts[0];
   const send = async ({ act, body }: Pick<NodeAct, 'act' | 'body'>): Promise<void> => {
     problem.value = undefined;

@@ -21,6 +21,7 @@ import { TrafficCanvas } from './traffic-canvas.js';
 import { isFromVisitors, rateOf } from './traffic-counts.js';
 import { TrafficSwitch } from './traffic-switch.js';
 import { TrafficTable } from './traffic-table.js';
+import { isExported } from '../shell/exported.js';
 
 /** Below this width in rem, the processes are a list. */
 const minPictureWidth = 42;
@@ -32,13 +33,14 @@ export function Screen() {
   const size = useSize(ref);
   const latest = frame.value;
   const minHeight = useSignal('0');
-  const hasShop = shop.value?.stage !== undefined && latest !== undefined;
+  const isRunning = isExported || shop.value?.stage !== undefined;
+  const hasShop = isRunning && latest !== undefined;
   const isList = size !== undefined && size.width < minPictureWidth * size.rem;
   return (
     <div class="topology">
       <h1 class="unseen">{t.heading}</h1>
       <div class={isList ? 'processes list' : 'processes'} ref={ref} style={{ minHeight: minHeight.value }}>
-        {!hasShop && <p class="muted">{shop.value?.stage === undefined ? t.noShop : t.loading}</p>}
+        {!hasShop && <p class="muted">{isRunning ? t.loading : t.noShop}</p>}
         {hasShop && size !== undefined && !isList && (
           <ShopPicture frame={latest} size={size} minHeight={minHeight} />
         )}
@@ -110,7 +112,7 @@ function Corner() {
   const t = texts();
   return (
     <div class="corner">
-      <TrafficSwitch />
+      {!isExported && <TrafficSwitch />}
       <div role="status">
         {takeovers.value.slice(0, maxAnnounced).map(({ name, role, former }) => (
           <p key={name} class="takeover">
@@ -186,7 +188,7 @@ function Below({ frame: { nodes } }: { readonly frame: Frame }) {
         <p class="observed muted">{t.choose}</p>
       )}
       <Totals />
-      {gid === undefined && <FollowButton />}
+      {gid === undefined && !isExported && <FollowButton />}
     </footer>
   );
 }

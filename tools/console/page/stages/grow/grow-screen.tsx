@@ -4,8 +4,8 @@ import { useEffect } from 'preact/hooks';
 import type { StagePlan } from '#contract/console/stage-plans.js';
 import { Command } from '../../parts/command.js';
 import { RecordingButton, RecordingMark } from '../../parts/recording.js';
-import { parameter, path } from '../../shell/address.js';
-import { evolveRun, shop } from '../../shell/live.js';
+import { parameter, path, setParameters } from '../../shell/address.js';
+import { evolveRun, sales, shop } from '../../shell/live.js';
 import { Link } from '../../shell/link.js';
 import { isOperator } from '../../shell/session.js';
 import { Change } from '../change.js';
@@ -15,11 +15,14 @@ import { texts as stageTexts } from '../texts.js';
 import { Timeline } from '../timeline.js';
 import { useTraffic } from '../../topology/use-traffic.js';
 import { Carried } from './carried.js';
+import { Finale } from './finale.js';
 import { Progress } from './progress.js';
 import { SalesPanel } from './sales.js';
 import { cancelGrowth, startGrowth } from './start-growth.js';
 import { newShopCommand, texts } from './texts.js';
 import { hasRecording, recording, useScene, type ShownScene } from './use-scene.js';
+import { RecordedSales } from '../../shell/exported-parts.js';
+import { isExported } from '../../shell/exported.js';
 
 /** `/grow/8`: the running shop evolves to a stage, while visitors keep buying. */
 export function Screen(): JSX.Element {
@@ -30,6 +33,7 @@ export function Screen(): JSX.Element {
   // Without a stage in the address, the page follows a run of any page or terminal.
   const isFollowing = !/\d/.test(path.value) && run !== undefined;
   const plan = isFollowing ? planOf(run.to) : chosen.value;
+  if (path.value === '/grow/end') return <Finale />;
   if (plan === undefined) return <p class="muted">{hasFailed.value ? stageTexts().unavailable : '…'}</p>;
   return <Way key={plan.number} target={plan} />;
 }
@@ -56,7 +60,7 @@ function Way({ target }: { readonly target: StagePlan }): JSX.Element {
       </header>
       <Problem to={to} scene={scene} />
       <div class={recordingReason === undefined ? 'scene' : 'scene recorded'}>
-        {recordingReason !== undefined && (
+        {recordingReason !== undefined && !isExported && (
           <RecordingMark recordedAt={recording.recordedAt} reason={recordingReason} />
         )}
         <Change plan={planOf(stage) ?? target} />
@@ -71,7 +75,11 @@ function Way({ target }: { readonly target: StagePlan }): JSX.Element {
           </div>
         ))}
       </dl>
-      <SalesPanel />
+      {isExported ? (
+        <RecordedSales stage={stage} />
+      ) : (
+        <SalesPanel sales={sales.value} stage={shop.value?.stage} />
+      )}
     </div>
   );
 }
@@ -84,13 +92,13 @@ interface SceneProps {
 function Buttons({ to, scene: { state, isBusy, recordingReason } }: SceneProps): JSX.Element {
   const t = texts();
   const isAsked = recordingReason === 'asked';
-  const isDone = state === 'done' && recordingReason === undefined;
+  const isDone = state === 'done' && (isExported || recordingReason === undefined);
   const isPast = (shop.value?.stage ?? 0) >= to;
   // In a presentation, the recording follows a refusal.
-  const canAsk = parameter('present') !== undefined || (isOperator.value && !isPast);
+  const canAsk = isExported || parameter('present') !== undefined || (isOperator.value && !isPast);
   return (
     <div class="grow-buttons">
-      {hasRecording(to) && !isDone && <RecordingButton />}
+      {hasRecording(to) && !isDone && !isExported && <RecordingButton />}
       {isBusy && isOperator.value && (
         <button type="button" class="cancel" onClick={cancelGrowth}>
           {t.cancel}
@@ -101,7 +109,7 @@ function Buttons({ to, scene: { state, isBusy, recordingReason } }: SceneProps):
           type="button"
           class="primary"
           disabled={isBusy || !canAsk}
-          onClick={() => void startGrowth(to)}
+          onClick={() => (isExported ? setParameters({ recording: '' }) : void startGrowth(to))}
         >
           {isBusy ? t.growing : t.grow(to)}
         </button>
@@ -120,7 +128,7 @@ function Problem({ to, scene: { state, problem } }: SceneProps): JSX.Element | n
         <code>{problem}</code>
       </p>
     );
-  if (state !== 'ready') return null;
+  if (state !== 'ready' || isExported) return null;
   if (stage >= to)
     return (
       <p class="obstacle">

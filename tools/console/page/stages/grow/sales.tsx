@@ -2,10 +2,10 @@ import type { JSX } from 'preact';
 import type { FirstOrder, Sales } from '#contract/console/live.js';
 import { OutcomeMark } from '../../parts/outcome-mark.js';
 import { count } from '../../shell/language.js';
-import { sales, shop } from '../../shell/live.js';
 import { defaultItems } from '../../shop/basket.js';
 import { placeOrder } from '../../shop/orders.js';
 import { texts } from './texts.js';
+import { isExported } from '../../shell/exported.js';
 
 const outcomes = ['success', 'timeout', 'failure'] as const;
 const shownSeconds = 90;
@@ -13,22 +13,26 @@ const shownSeconds = 90;
 const fullHeight = 16;
 const shownIdLength = 6;
 
-/** What the visitors see. It is always live, also beside a recording. */
-export function SalesPanel(): JSX.Element {
+interface SalesProps {
+  readonly sales: Sales | undefined;
+  readonly stage: number | undefined;
+}
+
+/** What the visitors see. With a running shop it is always live, also beside a recording. */
+export function SalesPanel({ sales, stage }: SalesProps): JSX.Element {
   const t = texts();
-  const { confirmedOrders = 0, failedRequests = 0, seconds = [], firstOrder } = sales.value ?? {};
-  const stage = shop.value?.stage;
-  const lastFailureStage = sales.value?.lastFailureStage ?? Infinity;
+  const { confirmedOrders = 0, failedRequests = 0, seconds = [], firstOrder } = sales ?? {};
+  const lastFailureStage = sales?.lastFailureStage ?? Infinity;
   return (
     <section class="sales">
       <p class="counter">
         <b data-count="confirmed">{count(confirmedOrders)}</b> {t.confirmed}
       </p>
       <p class="legend">
-        <span>{t.live(stage)}</span>
+        <span>{isExported ? t.recorded(stage ?? 1) : t.live(stage)}</span>
         <span data-count="failed">
           <OutcomeMark outcome="failure" /> {t.failedRequests(count(failedRequests))}
-          {lastFailureStage < (stage ?? 0) && t.lastFailure(lastFailureStage)}
+          {lastFailureStage < (stage ?? 0) && t.noFailureSince(lastFailureStage + 1)}
         </span>
       </p>
       <Requests seconds={seconds} />

@@ -1,0 +1,62 @@
+import { createInterface } from 'node:readline';
+import { Readable } from 'node:stream';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Frame, LiveEvent, Sales } from '#contract/console/live.js';
+
+/** An operator of the console without a browser: its calls, and its event stream. */
+export class ConsoleSession {
+  /** The latest tally of the visitors. */
+  sales: Sales | undefined;
+  private frames: Frame[] = [];
+  private token = '';
+  private readonly stream = new AbortController();
+
+  private constructor(private readonly address: string) {}
+
+  static async open(address: string, adminToken: string): Promise<ConsoleSession> {
+    const session = new ConsoleSession(address);
+    session.token = (await session.call<{ token: string }>('POST', '/api/session', { adminToken })).token;
+    await session.follow();
+    return session;
+  }
+
+  async call<Result>(method: string, path: string, body?: object): Promise<Result> {
+    const response = await this.send(method, path, body);
+    const text = await response.text();
+    if (!response.ok) throw new Error(`${method} ${path}: ${text}`);
+    return JSON.parse(text || 'null') as Result;
+  }
+
+  async collectFrames(durationMs: number): Promise<Frame[]> {
+    this.frames = [];
+    await delay(durationMs);
+    return [...this.frames];
+  }
+
+  close(): void {
+    this.stream.abort();
+  }
+
+  private async follow(): Promise<void> {
+    const { body } = await this.send('GET', '/api/live');
+    if (body === null) throw new Error('the console sends no events');
+    const lines = createInterface({ input: Readable.from(body) });
+    // `close` ends the stream with an error.
+    lines.on('error', () => undefined);
+    lines.on('line', (line) => {
+      if (!line.startsWith('data: ')) return;
+      const event = JSON.parse(line.slice('data: '.length)) as LiveEvent;
+      if (event.kind === 'sales') this.sales = event.sales;
+      if (event.kind === 'frame') this.frames.push(event.frame);
+    });
+  }
+
+  private send(method: string, path: string, body?: object): Promise<Response> {
+    return fetch(new URL(path, this.address), {
+      method,
+      signal: this.stream.signal,
+      headers: { authorization: `Bearer ${this.token}`, ...(body && { 'content-type': 'application/json' }) },
+      ...(body && { body: JSON.stringify(body) }),
+    });
+  }
+}

@@ -1,0 +1,148 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import type { Browser } from 'playwright-core';
+import { startBrowser } from '../console/browser.js';
+import { GivenTalk } from '../console/given-talk.js';
+import { WatchedPage } from '../console/watched-page.js';
+import { cliPath } from './shop.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'tristate-export-'));
+const file = join(folder, 'a new folder', 'console.html');
+const url = pathToFileURL(file).href;
+let browser: Browser;
+
+beforeAll(async () => {
+  execFileSync(process.execPath, [cliPath, 'console', '--export', file], { cwd: folder });
+  browser = await startBrowser();
+});
+afterAll(async () => {
+  await browser.close();
+  rmSync(folder, { recursive: true });
+});
+
+it('is one file of at most 3 MB', () => {
+  expect(statSync(file).size).toBeLessThan(3e6);
+});
+
+it('refuses a folder as its file', () => {
+  const { status, stderr } = spawnSync(process.execPath, [cliPath, 'console', '--export', folder]);
+  expect([status, String(stderr)]).toEqual([1, expect.stringContaining('it is a folder')]);
+});
+
+describe('a link to a screen of the exported console', () => {
+  let watched: WatchedPage;
+  const requests: string[] = [];
+  beforeAll(async () => {
+    watched = await WatchedPage.open(browser, 'about:blank', { offline: true });
+    watched.page.on('request', (request) => requests.push(request.url()));
+  });
+  afterEach(() => expectNoRequestOrError());
+  afterAll(() => watched.close());
+
+  function expectNoRequestOrError() {
+    expect(requests.filter((one) => !one.startsWith(url) && !/^(data|blob):/.test(one))).toEqual([]);
+    expect(watched.problems.splice(0)).toEqual([]);
+  }
+
+  it.each([
+    ['/', '.product', 'Recorded'],
+    ['/topology', '[data-node=inventory-1]', 'Recorded'],
+    ['/orders', '.recorded-orders', 'Recorded'],
+    ['/stages/all?cell=searches-6', '.cell-run .requests', 'Recorded'],
+    ['/stages/8', '.architecture', 'Recorded'],
+    ['/grow/8', '.first-order[data-state=confirmed]', 'Recorded'],
+    ['/labs', '.lab-list li', 'Simulated or recorded'],
+    ['/labs/commit', '.group-course', 'Simulated'],
+    ['/labs/paxos?scenario=duel', '.group-course', 'Simulated'],
+    ['/labs/heartbeat', '.sliders', 'Simulated'],
+    ['/labs/raft?scenario=leader-dies&lang=zh', '.group-course', '模拟'],
+  ])('opens %s, names its source, and offers nothing that cannot act', async (address, part, source) => {
+    const { page } = watched;
+    await page.goto(`${url}#${address}`);
+    await page.locator(part).first().waitFor();
+    expect(await page.locator('.source-note b').innerText()).toBe(source);
+    expect(await page.locator('button:disabled:visible').allInnerTexts()).toEqual([]);
+    const links = await page.locator('a').evaluateAll((all) => all.map((one) => one.getAttribute('href')));
+    expect(links.filter((link) => !/^#\/(?!experiments|load)/.test(link ?? ''))).toEqual([]);
+  });
+
+  it('keeps the choice of a simulator through a reload, and goes back', async () => {
+    const { page } = watched;
+    await page.goto(`${url}#/labs`);
+    await page.getByRole('link', { name: 'Raft' }).click();
+    await page.getByLabel('Scenario').selectOption('split-vote');
+    await page.waitForURL(/#\/labs\/raft\?scenario=split-vote/);
+    await page.reload();
+    expect(await page.getByLabel('Scenario').inputValue()).toBe('split-vote');
+    await page.goBack();
+    await page.locator('.lab-list').waitFor();
+  });
+
+  it('opens a recorded order, and saves its diagram', async () => {
+    const { page } = watched;
+    await page.goto(`${url}#/orders`);
+    await page.locator('.recorded-orders a').first().click();
+    const [download] = await Promise.all([
+      page.waitForEvent('download'),
+      page.getByRole('button', { name: 'SVG' }).click(),
+    ]);
+    expect(download.suggestedFilename()).toMatch(/\.svg$/);
+  });
+});
+
+/** For each step of a talk: what the screen shows after each button that its notes name. */
+const talks = {
+  outcomes: [
+    ['[data-outcome=success]'],
+    ['[data-outcome=failure]'],
+    ['[data-outcome=timeout] button', '[data-outcome=success] + [data-outcome=timeout]'],
+    ...Array.from({ length: 5 }, () => []),
+    ['[data-node=inventory-1][data-state=down]'],
+    ['[data-count=success]:text-is("3")'],
+    [],
+    ['.steps .current'],
+    ['.summary .verdict:text-matches("\\\\d")'],
+  ],
+  growth: [
+    ['[data-outcome=success]'],
+    [],
+    ...Array.from({ length: 9 }, () => ['.scene.recorded']),
+    [],
+    ['.finale-verdict svg'],
+  ],
+};
+
+it.each([
+  ['outcomes', 'en'],
+  ['growth', 'zh'],
+] as const)('gives the talk "%s" in %s without a shop', async (name, language) => {
+  const talk = await GivenTalk.open(browser, `${url}#/talk?talk=${name}&lang=${language}`);
+  try {
+    for (const [index, results] of talks[name].entries()) {
+      if (index > 0) await talk.next();
+      for (const result of results) {
+        await talk.press();
+        await talk.screen.locator(result).first().waitFor();
+      }
+      expect([index, await talk.flawsOfStep()]).toEqual([index, []]);
+    }
+    expect(await talk.hasEnded()).toBe(true);
+  } finally {
+    await talk.close();
+  }
+});
+
+it('changes the language of an open projector with that of the speaker', async () => {
+  const talk = await GivenTalk.open(browser, `${url}#/talk?lang=en`);
+  try {
+    await talk.changeLanguage();
+    await talk.screen.getByRole('button', { name: '支付' }).waitFor();
+    expect(await talk.screen.locator('html').getAttribute('lang')).toBe('zh');
+  } finally {
+    await talk.close();
+  }
+});

@@ -1,0 +1,43 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { ExportedData } from '#contract/console/exported.js';
+import type { RunKind } from '#contract/console/run-kinds.js';
+import { repositoryRoot } from '#launcher/repository.js';
+import { labs } from './labs.js';
+import { listLabs } from './reports/lab-list.js';
+
+/** The labs that work in a page without a shop, each with the parameters that only a shop can use. */
+const simulatedLabs: Readonly<Record<string, readonly string[]>> = {
+  commit: [],
+  heartbeat: [],
+  paxos: ['real', 'pace'],
+  raft: ['real', 'pace'],
+};
+const recordedLab = 'cap';
+/** The scenario of the lab `commit` that has two orders. The simulator runs one. */
+const unsimulatedScenario = 'isolation';
+
+/** The console as one HTML file that needs no server. */
+export function exportConsole(): string {
+  const read = (path: string): string => readFileSync(join(repositoryRoot, path), 'utf8');
+  const data: ExportedData = {
+    plans: JSON.parse(read('dist/stage-plans.json')) as ExportedData['plans'],
+    evolution: JSON.parse(read('tools/console/page/recorded/evolution.json')) as ExportedData['evolution'],
+    labs: listLabs(labs, new Set())
+      .filter(({ id }) => id in simulatedLabs || id === recordedLab)
+      .map(withoutShop),
+  };
+  // A `<` in the data could end its script element.
+  const json = JSON.stringify(data).replaceAll('<', '\\u003c');
+  return read('dist/console/exported.html').replace('%DATA%', () => json);
+}
+
+function withoutShop(lab: RunKind): RunKind {
+  const properties = Object.entries(lab.params.properties)
+    .filter(([name]) => simulatedLabs[lab.id]?.includes(name) === false)
+    .map(([name, schema]) => {
+      const choices = schema.enum?.filter((choice) => choice !== unsimulatedScenario);
+      return [name, { ...schema, ...(choices && { enum: choices }) }] as const;
+    });
+  return { ...lab, params: { ...lab.params, properties: Object.fromEntries(properties) }, missing: [] };
+}

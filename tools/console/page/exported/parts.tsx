@@ -1,0 +1,124 @@
+/** The parts of the screens that only an exported page has. */
+import type { JSX } from 'preact';
+import { useEffect } from 'preact/hooks';
+import { talkOrders, type TalkOrder, type TalkOrderName } from '#contract/console/exported.js';
+import cap from '../recorded/cap.json' with { type: 'json' };
+import evolve from '../recorded/evolve.json' with { type: 'json' };
+import { parameter, path, setParameters } from '../shell/address.js';
+import { language, money, translations } from '../shell/language.js';
+import { screenName } from '../shell/screens.js';
+import { writeBasket } from '../shop/basket-text.js';
+import { items, totalMinor } from '../shop/basket.js';
+import { placeOrder } from '../shop/orders.js';
+import { texts as shopTexts } from '../shop/texts.js';
+import { SalesPanel } from '../stages/grow/sales.js';
+import { exportedData, findRecordedOrder, shopRecording } from './recorded-console.js';
+
+const texts = translations(
+  {
+    simulated: 'Simulated',
+    recorded: 'Recorded',
+    mixed: 'Simulated or recorded',
+    simulation: "The shop's own protocol code runs in this page, on a simulated network and clock.",
+    recording: (date: string) => `This screen replays what a real shop did on ${date}.`,
+    orders: 'These are the messages of orders in a real shop.',
+    noShop: 'No shop runs behind this file. Each screen says where its data comes from.',
+    order: 'Recorded order',
+    orderNames: {
+      confirmed: 'two mugs',
+      'sold-out': 'a product is sold out',
+      'lost-response': 'a response is lost',
+      'coordinator-crash': '2PC: the coordinator crashes',
+    },
+  },
+  {
+    simulated: '模拟',
+    recorded: '录像',
+    mixed: '模拟或录像',
+    simulation: '商店自己的协议代码在此页面中运行，网络和时钟是模拟的。',
+    recording: (date: string) => `此页面回放一家真实商店在 ${date} 的运行过程。`,
+    orders: '这些是真实商店中订单的消息。',
+    noShop: '此文件背后没有运行中的商店。每个页面都会说明数据的来源。',
+    order: '录制的订单',
+    orderNames: {
+      confirmed: '两个马克杯',
+      'sold-out': '商品已售罄',
+      'lost-response': '响应丢失',
+      'coordinator-crash': '2PC：协调者崩溃',
+    },
+  },
+);
+
+/** Says whether the screen is simulated or recorded. */
+export function SourceNote(): JSX.Element {
+  const [source, explanation] = describeSource();
+  return (
+    <aside class="source-note" aria-label={source}>
+      <b>{source}</b> <span>{explanation}</span>
+    </aside>
+  );
+}
+
+function describeSource(): [source: string, explanation: string] {
+  const t = texts();
+  const screen = screenName(path.value);
+  const subject = path.value.split('/')[2];
+  const format = new Intl.DateTimeFormat(language.value, { dateStyle: 'long' });
+  const recorded = (at: string | number): [string, string] => [
+    t.recorded,
+    t.recording(format.format(new Date(at))),
+  ];
+  if (screen === 'talk' || (screen === 'labs' && !subject)) return [t.mixed, t.noShop];
+  if (screen === 'labs') return subject === 'cap' ? recorded(cap.startedAtMs) : [t.simulated, t.simulation];
+  if (screen === 'orders') return [t.recorded, t.orders];
+  if (screen === 'stages') return recorded(exportedData.evolution.recordedAt);
+  return recorded(screen === 'grow' ? evolve.recordedAt : shopRecording.recordedAt);
+}
+
+/** The checkout of the Shop screen, for the orders that have a recording. */
+export function RecordedCheckout(): JSX.Element {
+  const t = texts();
+  const order = {
+    items: items.value,
+    protocol: parameter('protocol'),
+    cause: parameter('fault'),
+  } as TalkOrder;
+  const name = findRecordedOrder(order);
+  // Without products, the basket is still empty.
+  const isUnknown = name === undefined && order.items.length > 0;
+  useEffect(() => {
+    if (isUnknown) choose('confirmed');
+  }, [isUnknown]);
+  return (
+    <>
+      <label>
+        {t.order}
+        <select value={name} onChange={(event) => choose(event.currentTarget.value as TalkOrderName)}>
+          {Object.entries(t.orderNames).map(([value, text]) => (
+            <option key={value} value={value}>
+              {text}
+            </option>
+          ))}
+        </select>
+      </label>
+      <button
+        type="button"
+        class="primary"
+        disabled={name === undefined}
+        onClick={() => placeOrder({ ...order, isRetriedByHand: parameter('retry') === 'manual' })}
+      >
+        {shopTexts().buy(money(totalMinor.value))}
+      </button>
+    </>
+  );
+}
+
+function choose(name: TalkOrderName): void {
+  const { items: chosen, protocol, cause }: TalkOrder = talkOrders[name];
+  const basket = writeBasket(Object.fromEntries(chosen.map(({ sku, quantity }) => [sku, quantity])));
+  setParameters({ basket, protocol, fault: cause, retry: cause === 'lost-response' ? 'manual' : undefined });
+}
+
+export function RecordedSales({ stage }: { readonly stage: number }): JSX.Element {
+  return <SalesPanel sales={shopRecording.sales[stage - 1]} stage={stage} />;
+}

@@ -1,0 +1,65 @@
+import { useSignal } from '@preact/signals';
+import type { JSX } from 'preact';
+import { OutcomeMark } from '../../parts/outcome-mark.js';
+import { brokenOf, checkInvariants, type CheckedInvariants } from '../../shell/invariants.js';
+import { count, translations } from '../../shell/language.js';
+import { sales } from '../../shell/live.js';
+import { describeProblem } from '../../shell/problem-texts.js';
+import { texts as shopTexts } from '../../shop/texts.js';
+
+const texts = translations(
+  {
+    heading: 'One shop, ten architectures',
+    orders: 'confirmed orders since stage 1',
+    failures: 'failed requests since stage 4',
+    question: 'Did we lose money or stock on the way?',
+  },
+  {
+    heading: '一家商店，十种架构',
+    orders: '个已确认订单，从阶段 1 算起',
+    failures: '个请求失败，从阶段 4 算起',
+    question: '这一路上有没有丢钱或丢库存？',
+  },
+);
+
+/** `/grow/end`: the result of the whole growth, as the last screen of the talk. */
+export function Finale(): JSX.Element {
+  const t = texts();
+  const found = useSignal<CheckedInvariants | undefined>(undefined);
+  const isChecking = useSignal(false);
+  const check = async (): Promise<void> => {
+    isChecking.value = true;
+    found.value = await checkInvariants();
+    isChecking.value = false;
+  };
+  const { confirmedOrders = 0, failedBehindBalancer = 0 } = sales.value ?? {};
+  return (
+    <div class="finale">
+      <h1>{t.heading}</h1>
+      <p class="finale-figure sold">
+        <b data-count="confirmed">{count(confirmedOrders)}</b> {t.orders}
+      </p>
+      <p class={failedBehindBalancer === 0 ? 'finale-figure' : 'finale-figure has-failures'}>
+        <b data-count="failed">{count(failedBehindBalancer)}</b> {t.failures}
+      </p>
+      <p class="finale-verdict" aria-live="polite">
+        {found.value === undefined ? t.question : <Verdict found={found.value} />}
+      </p>
+      <button type="button" class="primary" disabled={isChecking.value} onClick={() => void check()}>
+        {shopTexts().check}
+      </button>
+    </div>
+  );
+}
+
+function Verdict({ found }: { readonly found: CheckedInvariants }): JSX.Element {
+  const t = shopTexts();
+  if (typeof found === 'string') return <>{describeProblem(found)}</>;
+  const [broken] = brokenOf(found);
+  return (
+    <>
+      <OutcomeMark outcome={broken === undefined ? 'success' : 'failure'} />{' '}
+      {broken === undefined ? t.lawsHold(found.length) : t.lawBroken(broken)}
+    </>
+  );
+}

@@ -185,7 +185,7 @@ function Below({ frame: { nodes } }: { readonly frame: Frame }) {
       ) : selected !== undefined ? (
         <ChosenNode key={selected.name} node={selected} />
       ) : (
-        <p class="observed muted">{t.choose}</p>
+        <p class="observed muted">{isExported ? t.chooseRecorded : t.choose}</p>
       )}
       <Totals />
       {gid === undefined && !isExported && <FollowButton />}

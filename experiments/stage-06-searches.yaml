@@ -1,11 +1,12 @@
 # yaml-language-server: $schema=experiment.schema.json
 question: What does a search cost the database?
 about: >-
-  Gain: the search service finds the products in its index, and the database reads one page of them instead of the
-  whole table. Price: one more process, whose index follows the database with a delay.
+  Gain: the search service finds the products in its index, and the database reads one page of them. With its own
+  trigram index, it must read every match to count and sort them. Price: one more process, whose index follows the database with a delay.
 zh:
   question: 一次搜索要让数据库付出多少？
-  about: 收益：搜索服务在自己的索引里找到商品，数据库只需读取一页，而不是整张表。代价：多了一个进程，它的索引滞后于数据库。
+  about: 收益：搜索服务在自己的索引里找到商品，数据库只需读取一页，而使用自己的三元组索引时，它必须读取每一条匹配的记录，才能计数和排序。代价：多了一个进程，它的索引滞后于数据库。
+shop: { values: { catalogue: { products: 2000 } } }
 load: { rate: 50, duration: 5s, warm-up: 2s, scenario: search }
 variants:
   stage 5: { shop: { stage: 5 } }

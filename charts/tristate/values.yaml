@@ -55,7 +55,7 @@ services:
     replicas: 2
     database: coordinator
     databasePoolSize: 8
-  # Lists products from an index in memory. With 0 replicas, inventory scans the database instead.
+  # Lists products from an index in memory. With 0 replicas, inventory queries the database instead.
   search:
     replicas: 1
     database: inventory

@@ -84,6 +84,9 @@ export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplica
     await fillCatalogue(this.products, this.cache, this.config.catalogueProducts ?? 0).catch((err: unknown) =>
       this.logger.warn({ err }, 'the catalogue could not be filled; the next start tries again'),
     );
+    await this.products
+      .createIndexes()
+      .catch((err: unknown) => this.logger.warn({ err }, 'indexes are missing; the next start tries again'));
   }
 
   onModuleDestroy(): void {

@@ -2,12 +2,12 @@ stage:
   number: 6
   name: search
   pressure: >-
-    Each search by a part of a name scans the whole product table, on the servers that also store orders.
+    Each list and each search counts all its matches in the database, whose servers also store the orders.
   change: >-
     A search service keeps an index of all products in memory, and follows the changes in the database. It
     loads the products of a result page by primary key.
   gain: >-
-    A search costs the database a few lookups by primary key, instead of a table scan.
+    A search costs the database a few lookups by primary key, however many products match.
   newProblem: >-
     The index lags behind the database, so that a search can miss a new product. The search service can also
     fail while the rest of the shop works.

@@ -40,7 +40,8 @@ const objectsSql = `
   FROM parts JOIN relations ON oid = relation WHERE relkind = 'r'
   UNION ALL SELECT 'function', nspname, format('%I.%I', nspname, proname), NULL, NULL
   FROM pg_proc JOIN schemas ON schemas.oid = pronamespace WHERE pg_proc.oid NOT IN (TABLE of_extensions)
-  UNION ALL SELECT 'extension', '', extname, NULL, NULL FROM pg_extension WHERE extname <> 'plpgsql'
+  UNION ALL SELECT 'extension', '', extname, NULL, NULL FROM pg_extension
+    WHERE extname <> 'plpgsql' AND NOT (extname = 'pg_trgm' AND extnamespace::regnamespace::text ~ 'inventory$')
   UNION ALL SELECT 'large objects', '', count(*)::text, NULL, NULL FROM pg_largeobject_metadata HAVING count(*) > 0
   ORDER BY 3, 1`;
 

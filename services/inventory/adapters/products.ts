@@ -28,22 +28,49 @@ const plainText = [...ligatures].reduce(
   (text, [letter, letters]) => `replace(${text}, '${letter}', '${letters}')`,
   `normalize(regexp_replace(normalize(${searchedText}, NFKD), $4, '', 'g'), NFC)`,
 );
-const foldedText = `
-  CASE WHEN octet_length(name) = length(name) THEN lower(${searchedText}) ELSE translate(${plainText}, $5, $6) END`;
+
+type PageRow = ProductRow & { total: number };
+
+/** $1 limit, $2 offset. Each row contains the total. A page past the end has one row with the total only. */
+const pageOf = (products: string): string => `
+  SELECT page.*, (SELECT count(*) FROM ${products})::int AS total
+  FROM (SELECT 1) AS always
+  LEFT JOIN (SELECT ${columns} FROM ${products} ORDER BY sku COLLATE "C" LIMIT $1 OFFSET $2) AS page ON true`;
+
+export const list: Statement<PageRow> = { name: 'product-list', text: pageOf('inventory.products') };
 
 /**
- * $1 a pattern for each word, $2 limit, $3 offset, $4 ignored characters, $5 and $6 the translation of letters. Each row
- * contains the total. A page past the end has one row with the total only.
+ * $3 a pattern for each word, $4 ignored characters, $5 and $6 the translation of letters. $7 and $8 only let the indexes
+ * narrow the search: the pattern of the longest word, and the Chinese characters of all words.
  */
-const search: Statement<ProductRow & { total: number }> = {
+export const search: Statement<PageRow> = {
   name: 'product-search',
   text: `
     WITH found AS MATERIALIZED (
-      SELECT ${columns} FROM inventory.products WHERE cardinality($1::text[]) = 0 OR ${foldedText} LIKE ALL ($1)
+      SELECT ${columns} FROM inventory.products
+      WHERE octet_length(sku || name) = length(sku || name) AND lower(${searchedText}) LIKE $7
+        AND (cardinality($3::text[]) = 1 OR lower(${searchedText}) LIKE ALL ($3))
+      UNION ALL
+      SELECT ${columns} FROM inventory.products
+      WHERE octet_length(sku || name) <> length(sku || name) AND string_to_array(normalize(sku || name, NFKC), NULL) @> $8
+        AND translate(${plainText}, $5, $6) LIKE ALL ($3)
     )
-    SELECT page.*, (SELECT count(*) FROM found)::int AS total
-    FROM (SELECT 1) AS always
-    LEFT JOIN (SELECT * FROM found ORDER BY sku COLLATE "C" LIMIT $2 OFFSET $3) AS page ON true`,
+    ${pageOf('found')}`,
+};
+
+/** The parameters of `search` from $3 on. */
+export function searchParameters(words: readonly string[]): unknown[] {
+  const [longest = ''] = words.toSorted((one, other) => other.length - one.length);
+  const letters = words.join('');
+  // A name in ASCII cannot contain any other character, and null matches no row.
+  const trigrams = /^\p{ASCII}*$/u.test(letters) ? containing(longest) : null;
+  const chinese = letters.match(/\p{Script=Han}/gu) ?? [];
+  return [words.map(containing), ignoredCharacters, ...translationFor(words), trigrams, chinese];
+}
+
+const createIndexes: Statement<never> = {
+  name: 'product-create-indexes',
+  text: 'SELECT inventory.create_search_indexes()',
 };
 
 const insert: Statement<never> = {
@@ -83,16 +110,18 @@ export class PostgresProducts implements Products, PriceSource {
 
   async search({ query, page, pageSize }: ProductQuery): Promise<ProductPage> {
     const words = searchWords(query);
-    const rows = await this.reads.run(search, [
-      words.map(containing),
-      pageSize,
-      (page - 1) * pageSize,
-      ignoredCharacters,
-      ...translationFor(words),
-    ]);
+    const range = [pageSize, (page - 1) * pageSize];
+    const rows = await (words.length === 0
+      ? this.reads.run(list, range)
+      : this.reads.run(search, [...range, ...searchParameters(words)]));
     // Past the last page, the only row contains the total and no product.
     const items = rows.filter((row) => (row.sku as string | null) !== null).map(toProduct);
     return { items, total: rows[0]?.total ?? 0 };
+  }
+
+  /** Creates the indexes that the migration could not create, because of a lock or a missing extension. */
+  async createIndexes(): Promise<void> {
+    await this.primary.run(createIndexes, []);
   }
 
   async add({ sku, name, priceMinor, available }: Product): Promise<'added' | 'sku-taken'> {

@@ -24,6 +24,9 @@ export interface MachineLoads {
   readonly loads: readonly MachineLoad[];
 }
 
+/** Whether a machine runs an instance of a service, and not a server. */
+export const isInstance = (machine: string): boolean => !/(^|-)(postgres|redis|nginx)(-\d+)?$/.test(machine);
+
 /** A measurement of one second can exceed the quota a little, because CPU time is counted in steps of 10 ms. */
 export const busyPercent = ({ cores, usedCores }: MachineLoad): number =>
   Math.min(100, Math.round((100 * usedCores) / cores));

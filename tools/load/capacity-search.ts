@@ -9,10 +9,10 @@ const maxFailedPercent = 1;
 /** In a short probe, a queue that grows for ever could still be within the bound. A share of the elapsed time. */
 const maxLatencyGrowth = 0.05;
 
-/** The factor between two probes. It is squared from the third step in one direction. */
-const stride = 1.25;
+/** The factor between two probes. It is squared with each further step in one direction. */
+const stride = 1.12;
 /** The search ends when the rate that was not served is within this factor of the one that was. */
-const resolution = 1.06;
+const resolution = 1.07;
 export const maxProbes = 10;
 
 /** One constant load of a search. */
@@ -43,6 +43,14 @@ export function judgeProbe(
   return { ...figures, verdict: isGrowing ? 'queueing' : 'served' };
 }
 
+/** Whether a single stall explains why a probe was not served: half of its seconds were far within the bound. */
+export function hasStalled({ seconds }: Pick<LoadResult, 'seconds'>, maxP99Ms: number): boolean {
+  const inTime = seconds.map(
+    (one) => errorCount(one) === 0 && one.latency.quantileUs(0.99) <= maxP99Ms * 500,
+  );
+  return inTime.filter(Boolean).length >= seconds.length / 2;
+}
+
 /** A smaller gain of throughput is within the noise of a few seconds. */
 const minWarmUpGain = 1.1;
 
@@ -71,7 +79,7 @@ export function boundsOf<One extends Tried>(
 /** Strides away from the estimate until the capacity is enclosed, and then bisects. Undefined at the end. */
 export function nextRate(estimate: number, probes: readonly Tried[], maxRate: number): number | undefined {
   const { served, unserved } = boundsOf(probes);
-  const factor = stride ** Math.max(1, 2 ** (probes.length - 2));
+  const factor = stride ** (2 ** (probes.length - 1));
   let wanted = estimate;
   if (served && unserved) {
     if (unserved.rate <= served.rate * resolution) return undefined;

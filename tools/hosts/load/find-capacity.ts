@@ -1,8 +1,16 @@
 import type { MembersClient } from '#client/members-client.js';
 import { waitFor } from '#client/wait-for.js';
+import { isInstance } from '#contract/machines.js';
 import { findLiveRun } from '#launcher/run-record.js';
 import type { StateFolder } from '#launcher/state-folder.js';
-import { boundsOf, isWarmingUp, judgeProbe, nextRate, type Probe } from '#load/capacity-search.js';
+import {
+  boundsOf,
+  hasStalled,
+  isWarmingUp,
+  judgeProbe,
+  nextRate,
+  type Probe,
+} from '#load/capacity-search.js';
 import type { LoadPlan } from '#load/load-plan.js';
 import type { LoadResult } from '#load/load-result.js';
 import type { LoadProgress, runLoad } from '#load/run-load.js';
@@ -47,30 +55,25 @@ type LoadTimes = Pick<LoadPlan, 'warmUpMs' | 'durationMs'>;
 type Requests = Omit<LoadPlan, 'durationMs' | 'warmUpMs' | 'timeoutMs'>;
 
 /** A closed loop warms the shop up without overloading it, and its throughput is near the capacity. */
-export const estimate = { connections: 32, warmUpMs: 500, durationMs: 2_000 } as const;
-/** Code that is compiled later would use up the quota of a small machine, so a shop with machines warms up for longer. */
-const warmUpTimes = { minMs: 8_000, perMachineMs: 3_000, maxMs: 24_000 } as const;
-/** While the throughput still rises, the warm-up is extended by this factor, up to the maximum. */
-const extension = { factor: 1.5, maxMs: 60_000 } as const;
+export const estimate = { connections: 32, warmUpMs: 1_000, durationMs: 4_000 } as const;
+/** The warm-up is extended by the factor while the throughput still rises, up to the maximum. */
+const warmUpTimes = { minMs: 6_000, factor: 1.5, maxMs: 60_000 } as const;
+/** The least warm-up for each instance on a machine. Code that V8 compiles later would use up its small quota. */
+const responsesPerInstance = 800;
 /** Of the estimate. A probe above the capacity costs more time than one below, since the shop must calm down after it. */
-const firstProbeShare = 0.8;
-const probeTimes = { warmUpMs: 1_000, durationMs: 4_000 } as const;
+const firstProbeShare = 0.95;
+const probeTimes = { warmUpMs: 500, durationMs: 4_000 } as const;
 /** Shares of the capacity that only complete the curve. */
 const curve = { shares: [0.3, 0.6], warmUpMs: 0, durationMs: 2_000 } as const;
 /** A longer timeout would let an overloaded probe leave a queue to the next one. */
 const minTimeoutMs = 2_000;
 const calmWait = { timeoutMs: 15_000, intervalMs: 250 } as const;
 
-const closedLoopOf = ({ clients }: Requests): LoadPlan['loop'] => ({
-  kind: 'closed',
-  connections: Math.max(estimate.connections, clients),
+/** Each client needs a connection, and hundreds of them would wait beyond the timeout in a slow shop. */
+const closedLoopOf = ({ clients }: Requests): Pick<LoadPlan, 'loop' | 'clients'> => ({
+  loop: { kind: 'closed', connections: estimate.connections },
+  clients: Math.min(estimate.connections, clients),
 });
-
-function defaultWarmUpMs(state: StateFolder | undefined): number {
-  const { minMs, perMachineMs, maxMs } = warmUpTimes;
-  const count = (state && findLiveRun(state)?.machines?.machines.length) ?? 0;
-  return Math.min(maxMs, Math.max(minMs, count * perMachineMs));
-}
 
 /**
  * Lets the shop compile its code under the plan's requests, until its throughput stops rising. Its machines have no CPU
@@ -79,20 +82,25 @@ function defaultWarmUpMs(state: StateFolder | undefined): number {
 export async function warmUp(
   host: Pick<LabHost, 'defer'>,
   asked: Requests,
-  { state, send, warmUpMs = defaultWarmUpMs(state) }: Pick<CapacityOptions, 'state' | 'send' | 'warmUpMs'>,
+  { state, send, warmUpMs = warmUpTimes.minMs }: Pick<CapacityOptions, 'state' | 'send' | 'warmUpMs'>,
 ): Promise<void> {
   if (warmUpMs === 0) return;
-  const durationMs = Math.max(warmUpMs, extension.maxMs);
+  const durationMs = Math.max(warmUpMs, warmUpTimes.maxMs);
+  const machines = (state && findLiveRun(state)?.machines?.machines) ?? [];
+  const instances = machines.filter(({ name }) => isInstance(name)).length;
   const times = { warmUpMs: 0, durationMs, timeoutMs: minTimeoutMs };
-  const plan = { ...asked, ...times, loop: closedLoopOf(asked), retry: undefined, keepLog: false };
+  const plan = { ...asked, ...times, ...closedLoopOf(asked), retry: undefined, keepLog: false };
   let responsesPerSecond: number[] = [];
   const onProgress = ({ atMs, seconds }: LoadProgress): void => {
     const complete = seconds.slice(0, Math.max(0, Math.floor(atMs / 1_000)));
     responsesPerSecond = complete.map(({ latency }) => latency.count);
   };
+  const isWarm = (): boolean =>
+    responsesPerSecond.reduce((sum, count) => sum + count, 0) >= instances * responsesPerInstance &&
+    !isWarmingUp(responsesPerSecond);
   const untilWarm = async (clock: LoadClock): Promise<void> => {
-    for (let atMs = warmUpMs; await clock.until(Math.min(atMs, durationMs)); atMs *= extension.factor)
-      if (atMs >= durationMs || !isWarmingUp(responsesPerSecond)) return;
+    for (let atMs = warmUpMs; await clock.until(Math.min(atMs, durationMs)); atMs *= warmUpTimes.factor)
+      if (atMs >= durationMs || isWarm()) return;
   };
   await withoutQuotas(state, durationMs + 2 * minTimeoutMs, () =>
     besideLoad(host, plan, untilWarm, { send, onProgress, endsWithWork: true }),
@@ -128,29 +136,24 @@ export async function findCapacity(
   };
   const run = (changes: Partial<LoadPlan> & LoadTimes): Promise<{ load: LoadResult; done: CpuUse }> =>
     besideLoad(host, { ...plan, ...changes }, watchCpu, { send });
-  const probe = async (rate: number, times: LoadTimes): Promise<MeasuredProbe> => {
+  const probe = async (rate: number, times: LoadTimes, mayRepeat = false): Promise<MeasuredProbe> => {
     report(`${rate} requests/s`);
     await awaitCalm(members);
     const loop = { ...plan.loop, kind: 'open', shape: { kind: 'constant', rate } } as const;
-    const { load, done: cpu } = await run({
-      loop,
-      ...times,
-      workers: workersFor?.(rate) ?? plan.workers,
-    });
-    return { ...judgeProbe(rate, load, maxP99Ms), cpu };
+    const { load, done: cpu } = await run({ loop, ...times, workers: workersFor?.(rate) ?? plan.workers });
+    const judged = judgeProbe(rate, load, maxP99Ms);
+    if (mayRepeat && judged.verdict !== 'served' && hasStalled(load, maxP99Ms)) return probe(rate, times);
+    return { ...judged, cpu };
   };
   report('warm-up');
   await warmUp(host, plan, { state, send, warmUpMs });
-  const { load } = await run({
-    warmUpMs: estimate.warmUpMs,
-    durationMs: estimate.durationMs,
-    loop: closedLoopOf(plan),
-  });
+  const { connections: _connections, ...estimateTimes } = estimate;
+  const { load } = await run({ ...estimateTimes, ...closedLoopOf(plan) });
   // `rates.answered` leaves out the requests in flight at the end, which are many of those of a slow shop.
   const throughput = (load.total.latency.count * 1_000) / estimate.durationMs;
   const probes: MeasuredProbe[] = [];
   const next = (): number | undefined => nextRate(firstProbeShare * throughput, probes, maxRate);
-  for (let rate = next(); rate !== undefined; rate = next()) probes.push(await probe(rate, probeTimes));
+  for (let rate = next(); rate !== undefined; rate = next()) probes.push(await probe(rate, probeTimes, true));
   const { served, unserved } = boundsOf(probes);
   const rate = served?.rate ?? 0;
   const lowest = Math.min(...probes.map((one) => one.rate));

@@ -1,15 +1,15 @@
 import { expect, test } from '@jest/globals';
-import { boundsOf, hasStalled, isWarmingUp, judgeProbe, nextRate } from './capacity-search.js';
+import { boundsOf, isStall, isWarmingUp, judgeProbe, nextRate } from './capacity-search.js';
 import { newCounts } from './load-result.js';
 
-function search(capacity: number, estimate: number, maxRate = 20_000) {
+function search(capacity: number, estimate: number, maxRate = 20_000, spoiledProbes = 0) {
   const probes: { rate: number; verdict: 'served' | 'slow' }[] = [];
   for (
     let rate = nextRate(estimate, probes, maxRate);
     rate !== undefined;
     rate = nextRate(estimate, probes, maxRate)
   )
-    probes.push({ rate, verdict: rate <= capacity ? 'served' : 'slow' });
+    probes.push({ rate, verdict: rate <= capacity && probes.length >= spoiledProbes ? 'served' : 'slow' });
   return { found: boundsOf(probes).served?.rate ?? 0, probes: probes.length };
 }
 
@@ -50,7 +50,11 @@ test.each([
     second.latency.record(ms * 1_000);
     return second;
   });
-  expect(hasStalled({ seconds }, 500)).toBe(expected);
+  expect(isStall({ seconds }, 500)).toBe(expected);
+});
+
+test.each([1, 2, 3])('a disturbance that spoils the first %d probes costs at most a quarter', (spoiledProbes) => {
+  expect(search(360, 340, 20_000, spoiledProbes).found).toBeGreaterThanOrEqual(0.75 * 360);
 });
 
 test('the search ends at a shop that serves nothing, and at the highest rate', () => {

@@ -13,6 +13,8 @@ const maxLatencyGrowth = 0.05;
 const stride = 1.12;
 /** The search ends when the rate that was not served is within this factor of the one that was. */
 const resolution = 1.07;
+/** A result far below this share of the estimate is checked by a probe there: a vacuum can spoil several probes in a row. */
+const recheckShare = 0.85;
 export const maxProbes = 10;
 
 /** One constant load of a search. */
@@ -44,11 +46,10 @@ export function judgeProbe(
 }
 
 /** Whether a single stall explains why a probe was not served: half of its seconds were far within the bound. */
-export function hasStalled({ seconds }: Pick<LoadResult, 'seconds'>, maxP99Ms: number): boolean {
-  const inTime = seconds.map(
-    (one) => errorCount(one) === 0 && one.latency.quantileUs(0.99) <= maxP99Ms * 500,
-  );
-  return inTime.filter(Boolean).length >= seconds.length / 2;
+export function isStall({ seconds }: Pick<LoadResult, 'seconds'>, maxP99Ms: number): boolean {
+  const quickUs = (maxP99Ms * 1_000) / 2;
+  const quick = seconds.filter((one) => errorCount(one) === 0 && one.latency.quantileUs(0.99) <= quickUs);
+  return quick.length >= seconds.length / 2;
 }
 
 /** A smaller gain of throughput is within the noise of a few seconds. */
@@ -82,8 +83,9 @@ export function nextRate(estimate: number, probes: readonly Tried[], maxRate: nu
   const factor = stride ** (2 ** (probes.length - 1));
   let wanted = estimate;
   if (served && unserved) {
-    if (unserved.rate <= served.rate * resolution) return undefined;
-    wanted = Math.sqrt(served.rate * unserved.rate);
+    const isEnclosed = unserved.rate <= served.rate * resolution;
+    if (isEnclosed && served.rate * resolution >= recheckShare * estimate) return undefined;
+    wanted = isEnclosed ? recheckShare * estimate : Math.sqrt(served.rate * unserved.rate);
   } else if (served) wanted = Math.ceil(served.rate * Math.min(factor, 2));
   else if (unserved) wanted = Math.floor(unserved.rate / Math.min(factor, 4));
   const rate = Math.min(maxRate, Math.max(1, Math.round(wanted)));

@@ -3,14 +3,7 @@ import { waitFor } from '#client/wait-for.js';
 import { isInstance } from '#contract/machines.js';
 import { findLiveRun } from '#launcher/run-record.js';
 import type { StateFolder } from '#launcher/state-folder.js';
-import {
-  boundsOf,
-  hasStalled,
-  isWarmingUp,
-  judgeProbe,
-  nextRate,
-  type Probe,
-} from '#load/capacity-search.js';
+import { boundsOf, isStall, isWarmingUp, judgeProbe, nextRate, type Probe } from '#load/capacity-search.js';
 import type { LoadPlan } from '#load/load-plan.js';
 import type { LoadResult } from '#load/load-result.js';
 import type { LoadProgress, runLoad } from '#load/run-load.js';
@@ -122,12 +115,8 @@ export async function findCapacity(
   asked: Requests,
   { maxP99Ms, maxRate, state, members, workersFor, send, warmUpMs, withCurve, report }: CapacityOptions,
 ): Promise<Capacity> {
-  const plan = {
-    ...asked,
-    retry: undefined,
-    keepLog: false,
-    timeoutMs: Math.max(minTimeoutMs, 2 * maxP99Ms),
-  };
+  const timeoutMs = Math.max(minTimeoutMs, 2 * maxP99Ms);
+  const plan = { ...asked, retry: undefined, keepLog: false, timeoutMs };
   const watchCpu = async (clock: LoadClock): Promise<CpuUse> => {
     await clock.until(0);
     const takeUse = newCpuMeter(state);
@@ -142,7 +131,7 @@ export async function findCapacity(
     const loop = { ...plan.loop, kind: 'open', shape: { kind: 'constant', rate } } as const;
     const { load, done: cpu } = await run({ loop, ...times, workers: workersFor?.(rate) ?? plan.workers });
     const judged = judgeProbe(rate, load, maxP99Ms);
-    if (mayRepeat && judged.verdict !== 'served' && hasStalled(load, maxP99Ms)) return probe(rate, times);
+    if (mayRepeat && judged.verdict !== 'served' && isStall(load, maxP99Ms)) return probe(rate, times);
     return { ...judged, cpu };
   };
   report('warm-up');
@@ -159,11 +148,6 @@ export async function findCapacity(
   const lowest = Math.min(...probes.map((one) => one.rate));
   for (const lower of new Set(curve.shares.map((share) => Math.round(share * rate))))
     if (withCurve === true && lower > 0 && lower < lowest) probes.push(await probe(lower, curve));
-  const workers = workersFor?.(rate) ?? plan.workers;
-  return {
-    rate,
-    maxP99Ms,
-    bottleneck: nameBottleneck(unserved?.cpu, workers),
-    probes: probes.toSorted((one, other) => one.rate - other.rate),
-  };
+  const bottleneck = nameBottleneck(unserved?.cpu, workersFor?.(rate) ?? plan.workers);
+  return { rate, maxP99Ms, bottleneck, probes: probes.toSorted((one, other) => one.rate - other.rate) };
 }

@@ -201,7 +201,8 @@ function addCapacityOptions(command: Command): Command {
     );
 }
 
-const maxPreparationMs = 30_000;
+/** The launcher's limit. Each new account needs 0.3 s of CPU time. */
+const maxPreparationMs = 120_000;
 
 async function searchCapacity(options: LoadCommandOptions): Promise<void> {
   const { html, strategy, workers, inCluster, p99: maxP99Ms = defaultMaxP99Ms } = options;

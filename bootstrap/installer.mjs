@@ -30,8 +30,11 @@ export function findInstaller(parts, has = findProgram) {
   const command = isLinux ? findManualCommand(parts, has) : undefined;
   if (command) return { shown: command, authorize: () => false };
   const formulas = [...new Set(parts.map(({ brew }) => brew))];
-  const shown = `brew install ${formulas.join(' ')}`;
+  const pipxCommands = parts.flatMap(({ pipx }) => (pipx ? [`pipx install ${shellWord(pipx)}`] : []));
+  const shown = [`brew install ${formulas.join(' ')}`, ...pipxCommands].join(' && ');
   const brew = findProgram('brew');
+  if (brew && pipxCommands.length > 0)
+    return { shown, note: '`pipx ensurepath` puts its programs on the PATH.', authorize: () => false };
   if (brew) return { shown, authorize: () => true, run: () => runCommand(brew, ['install', ...formulas]) };
   const note = "This needs Homebrew (https://brew.sh). Your system's own packages work too.";
   return { shown, note, authorize: () => false };

@@ -5,6 +5,8 @@ export interface SystemPart {
   readonly program: string;
   readonly apt: string;
   readonly brew: string;
+  /** The Python package, for a program that Homebrew lacks. */
+  readonly pipx?: string;
   readonly dnf?: string;
   readonly pacman?: string;
 }

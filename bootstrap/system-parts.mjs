@@ -44,7 +44,8 @@ export const clockParts = [
 ];
 
 const etcd = { program: 'etcd', apt: 'etcd-server', brew: 'etcd' };
-const patroni = { program: 'patroni', apt: 'patroni', brew: 'patroni' };
+// Homebrew has no formula for Patroni.
+const patroni = { program: 'patroni', apt: 'patroni', brew: 'pipx', pipx: 'patroni[etcd3,psycopg3]' };
 
 /** Programs of `npm run test:engines`. */
 export const engineParts = [

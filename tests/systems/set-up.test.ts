@@ -113,6 +113,15 @@ it.each([
   expect(stdout.trim()).toBe(command);
 });
 
+it('names pipx for Patroni, which Homebrew lacks', () => {
+  const { stdout } = evaluate(`
+    Object.defineProperty(process, 'platform', { value: 'darwin' });
+    const { findInstaller } = await import('#bootstrap/installer.mjs');
+    const { engineParts } = await import('#bootstrap/system-parts.mjs');
+    console.log(findInstaller(engineParts).shown);`);
+  expect(stdout.trim()).toBe("brew install etcd pipx haproxy redis && pipx install 'patroni[etcd3,psycopg3]'");
+});
+
 it("passes over Ubuntu's Chromium, which is a snap", () => {
   for (const name of ['chromium', 'chromium-browser']) addProgram(`bin/${name}`, 'exec /snap/bin/chromium');
   addProgram('bin/google-chrome');

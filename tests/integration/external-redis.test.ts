@@ -243,6 +243,21 @@ describe('Redis under Sentinel', () => {
       }),
     2 * failoverMs,
   );
+
+  it('is found by a Sentinel that admits only a named user', () =>
+    withSentinel(async ({ primary, sentinel }) => {
+      await sentinel.direct.call('ACL', 'SETUSER', 'watcher', 'on', '>secret', '+@all', '&*');
+      await sentinel.direct.call('ACL', 'SETUSER', 'default', 'off');
+      await primary.direct.call('ACL', 'SETUSER', 'shop', 'on', '>secret', '+@all', '~*', '&*');
+      const config = {
+        url: 'redis://shop:secret@shop?sentinelUsername=watcher',
+        sentinels: [`127.0.0.1:${sentinel.port}`],
+      };
+      const store = new CacheStore(config, newMetricsForTest(), silent);
+      opened.push(store);
+      await waitUntil('a write', deadlineMs, () => store.run('set', (redis) => redis.set('key', 'value')));
+      expect(await primary.direct.get('key')).toBe('value');
+    }));
 });
 
 describe('an external Redis', () => {

@@ -43,7 +43,7 @@ jobs:
     needs: image
     runs-on: ubuntu-24.04
     timeout-minutes: 30
-    permissions: { contents: write, packages: write }
+    permissions: { contents: write, packages: write, id-token: write }
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
       - uses: actions/setup-node@48b55a011bda9f5d6aeb4c2d9c7362e8dae4041e # v6.4.0
@@ -59,7 +59,10 @@ jobs:
           digest=$(docker buildx imagetools inspect "$image" --format '{{json .Manifest}}' | jq -r .digest)
           echo "IMAGE=$image@$digest" >>"$GITHUB_ENV"
       - run: npm run release -- --image "$IMAGE"
-      - run: npm pack
+      - name: Pack, with the repository that npm's trusted publishing compares
+        run: |
+          npm pkg set repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
+          npm pack
       - run: node bootstrap/cli.mjs console --export tristate-console.html
       - name: Publish the chart, and attach the package and the console to the release
         env: { GH_TOKEN: '${{ github.token }}' }
@@ -70,10 +73,6 @@ jobs:
           gh release view "$GITHUB_REF_NAME" >/dev/null ||
             gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes --notes "Image: $IMAGE"
           gh release upload "$GITHUB_REF_NAME" ./tristate-shop-*.tgz tristate-console.html --clobber
-      - name: Publish the package to npm, if the repository has a token
-        env: { NPM_TOKEN: '${{ secrets.NPM_TOKEN }}' }
-        run: |
-          [ -n "$NPM_TOKEN" ] || { echo '::notice::Without the secret NPM_TOKEN, the package is not sent to npm.'; exit; }
-          registry=$(npm config get registry)
-          npm config set "${registry#https:}:_authToken" "$NPM_TOKEN"
-          npm publish ./tristate-shop-*.tgz
+      - name: Publish the package to npm, which must list this workflow as a trusted publisher
+        if: vars.PUBLISH_TO_NPM == 'true'
+        run: npm publish ./tristate-shop-*.tgz

@@ -1,12 +1,14 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import type { Command } from 'commander';
+import { Help, type Command, type Option } from 'commander';
 import { newProgram } from './main.js';
 import { repositoryRoot } from '#launcher/repository.js';
 
 const page = join(repositoryRoot, 'docs/commands.md');
 const helpWidth = 110;
+/** The page explains these once. */
+const commonFlags = ['--state', '--url', '--admin-token-file', '--json', '--events'];
 
 test('docs/commands.md has the help text of every command; UPDATE=1 rewrites it', () => {
   const rendered = renderPage(newProgram());
@@ -16,20 +18,25 @@ test('docs/commands.md has the help text of every command; UPDATE=1 rewrites it'
 
 function renderPage(program: Command): string {
   const commands = program.commands.flatMap(withSubcommands);
+  const common = commonOptionsOf(commands);
   return [
     '# Commands',
     '',
     '<!-- Generated from the help texts: UPDATE=1 npm test -- commands-page -->',
     '',
-    'Run each command as `npx tristate COMMAND`. `--help` prints the text below, and `--json` prints the result as JSON.',
+    'Run each command as `npx tristate COMMAND`. `--help` prints the text below, together with the common options.',
     '`npx tristate --kube NAMESPACE/RELEASE COMMAND` uses a shop in [Kubernetes](kubernetes.md), for each command with `--url`.',
+    '',
+    '| common option | meaning |',
+    '|---|---|',
+    ...common.map((option) => `| \`${option.flags}\` | ${new Help().optionDescription(option)} |`),
     '',
     '| command | purpose |',
     '|---|---|',
     ...commands.map(rowOf),
     ...commands
       .filter((command) => !isAlias(command))
-      .flatMap((command) => ['', `## ${nameOf(command)}`, '', '```text', helpOf(command), '```']),
+      .flatMap((command) => ['', `## ${nameOf(command)}`, '', '```text', helpOf(command, common), '```']),
     '',
   ].join('\n');
 }
@@ -63,8 +70,21 @@ function purposeOf(command: Command): string {
   return command.description().replaceAll('|', '\\|');
 }
 
-/** Output of `--help` on a wide terminal without colours. */
-function helpOf(command: Command): string {
+/** In the words of `lab cap`, which has all of them. */
+function commonOptionsOf(commands: Command[]): Option[] {
+  const { options } = commands.find((command) => nameOf(command) === 'lab cap');
+  return commonFlags.map((flag) => options.find(({ long }) => long === flag));
+}
+
+/** Output of `--help` on a wide terminal without colours. It only names the common options. */
+function helpOf(command: Command, common: Option[]): string {
+  const isCommon = ({ flags, description }: Option): boolean =>
+    common.some((option) => option.flags === flags && option.description === description);
+  const named = command.options.filter(isCommon).map(({ long }) => long);
+  command.configureHelp({
+    ...command.configureHelp(),
+    visibleOptions: ({ options }) => options.filter((option) => !option.hidden && !isCommon(option)),
+  });
   let text = '';
   command.configureOutput({
     writeOut: (part) => (text += part),
@@ -72,5 +92,5 @@ function helpOf(command: Command): string {
     getOutHasColors: () => false,
   });
   command.outputHelp();
-  return text.trim();
+  return named.length === 0 ? text.trim() : `${text.trim()}\n\nCommon options: ${named.join(', ')}`;
 }

@@ -1,7 +1,6 @@
 import type { Link } from './parts.js';
 import type { Box, Placement } from './place.js';
 
-const innerBend = 18;
 /** Distance of a straight line from the boxes that it passes, and from the corners of its ends. */
 const clearance = 9;
 const step = 2;
@@ -15,8 +14,8 @@ interface Extent {
 }
 
 /**
- * Path between two boxes: a straight line where it meets no other box, otherwise a curve. Boxes of the same level are
- * connected beside them.
+ * Path between two boxes: a straight line where it meets no other box, otherwise a curve. Boxes of the same level must be
+ * neighbours.
  */
 export function connect(one: Box, other: Box, kind: Link['kind'], { direction, parts }: Placement): string {
   const isAcross = direction === 'across';
@@ -27,12 +26,7 @@ export function connect(one: Box, other: Box, kind: Link['kind'], { direction, p
   const point = (along: number, aside: number): string =>
     (isAcross ? [along, aside] : [aside, along]).map((value) => Math.round(value * 10) / 10).join(' ');
   const [from, to] = [extentOf(one), extentOf(other)];
-  if (to.start < from.end) {
-    if (kind === 'watch') return touch(from, to, point);
-    const side = Math.max(from.end, to.end);
-    const [start, end] = [middle(from), middle(to)];
-    return `M${point(side, start)} C${point(side + innerBend, start)} ${point(side + innerBend, end)} ${point(side, end)}`;
-  }
+  if (to.start < from.end) return touch(from, to, point);
   const between = parts
     .map(({ box }) => extentOf(box))
     .filter(({ start, end }) => start >= from.end && end <= to.start);

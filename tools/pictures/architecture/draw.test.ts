@@ -47,12 +47,12 @@ test('emphasizes what a stage adds to the one before', () => {
   expect(emphasized(5)).toEqual(['postgres 2', 'postgres 3', 'database-failover 1']);
   expect(emphasized(8)).toEqual(['account', 'inventory', 'order 1', 'order 2']);
   expect(emphasized(9)).toEqual([
+    'account 1',
+    'account 2',
     'order 1',
     'order 2',
     'inventory 1',
     'inventory 2',
-    'account 1',
-    'account 2',
   ]);
 });
 

@@ -16,8 +16,8 @@ export interface Group {
 }
 
 /**
- * Connection of two groups, or of a whole level. `choice` goes to one of several instances, `inner` connects groups of
- * the same level, and `watch` only monitors.
+ * Connection of two groups, or of a whole level. `choice` goes to one of several instances, `inner` connects neighbours
+ * in a level, and `watch` only monitors.
  */
 export interface Link {
   readonly from: string;
@@ -48,6 +48,9 @@ const levelsAfter = [
 ];
 /** Without a coordinator, Redis needs no level of its own. */
 const levelsAfterWithoutCoordinator = [['postgres', 'database-failover', 'redis']];
+
+/** Without a coordinator, order calls the other two itself. It stands between them, so that no lines cross. */
+const aroundOrder = ['monolith', 'account', 'order', 'inventory'];
 
 /** The groups in the level of the services: all that have no place in another. */
 export function servicesAmong(groups: readonly string[]): string[] {
@@ -86,7 +89,9 @@ export function arrange(plan: StagePlan, visitorsTitle: string, before?: StagePl
     groups.set(node.service, [...parts, partOf(node, parts.length, plan)]);
   }
   const after = groups.has('coordinator') ? levelsAfter : levelsAfterWithoutCoordinator;
-  const levels = [...levelsBefore, servicesAmong([...groups.keys()]), ...after]
+  const serviceNames = servicesAmong([...groups.keys()]);
+  const ordered = groups.has('coordinator') ? serviceNames : [...new Set([...aroundOrder, ...serviceNames])];
+  const levels = [...levelsBefore, ordered, ...after]
     .map((names) =>
       names.flatMap((service) => {
         const parts = groups.get(service);

@@ -13,7 +13,7 @@ const direction = signal<Direction>(narrow.matches ? 'down' : 'across');
 narrow.addEventListener('change', ({ matches }) => (direction.value = matches ? 'down' : 'across'));
 
 /** The architecture before and now. The boxes move from their former places, so that a change is visible. */
-export function Change({ plan }: { readonly plan: StagePlan }) {
+export function Change({ plan, marksNew = true }: { readonly plan: StagePlan; readonly marksNew?: boolean }) {
   const t = texts();
   const figures = useRef<HTMLDivElement>(null);
   const before = planOf(plan.number - 1);
@@ -38,7 +38,7 @@ export function Change({ plan }: { readonly plan: StagePlan }) {
       )}
       <figure>
         <figcaption>{t.now(plan.number)}</figcaption>
-        <Picture shape={draw(plan, before)} />
+        <Picture shape={draw(plan, marksNew ? before : undefined)} />
       </figure>
     </div>
   );

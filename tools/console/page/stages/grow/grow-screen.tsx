@@ -63,7 +63,7 @@ function Way({ target }: { readonly target: StagePlan }): JSX.Element {
         {recordingReason !== undefined && !isExported && (
           <RecordingMark recordedAt={recording.recordedAt} reason={recordingReason} />
         )}
-        <Change plan={planOf(stage) ?? target} />
+        <Change plan={planOf(stage) ?? target} marksNew={stage === told.number} />
         <Carried stage={stage} />
         <Progress scene={scene} to={to} />
       </div>

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import type { EvolveStepView } from '#contract/evolve.js';
 import { count, duration } from '../../shell/language.js';
-import { durationOf, type Scene } from './scene.js';
+import { countOf, durationOf, type Scene } from './scene.js';
 import { texts } from './texts.js';
 
 const firstBalancedStage = 4;
@@ -28,7 +28,8 @@ function describeScene({ state, stage, step }: Scene, to: number): string {
   if (state === 'failed') return t.failed(stage);
   if (state === 'done') return describeResult(step);
   const phase = step.phases.find((one) => one.state !== 'done');
-  return `${phase === undefined ? t.checking : t.phases[phase.name]} …`;
+  if (phase === undefined) return `${t.checking} …`;
+  return `${t.phases[phase.name]} … ${countOf(phase)}`.trimEnd();
 }
 
 function describeResult(step: EvolveStepView): string {

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { liveScene, recordedScene } from './scene.js';
+import { countOf, liveScene, recordedScene } from './scene.js';
 
 const step = (to, ...states) => ({
   from: to - 1,
@@ -21,6 +21,13 @@ it('follows the step in progress, and shows earlier steps of the run as done', (
 
 it('shows a run that fails after its last phase as failed', () => {
   expect(liveScene({ state: 'failed', stage: 8, to: 8, steps: [step(8)] }, 8).state).toBe('failed');
+});
+
+it('counts the processes of a live phase, and not the final ones of a recorded phase', () => {
+  const details = ['3 of 12 processes', '7 of 45 tables, 1,200 rows', 'waiting for session 4 of 9', ''];
+  expect(details.map((detail) => countOf({ detail }))).toEqual(['3 / 12', '7 / 45', '', '']);
+  const recorded = { ...step(8), phases: [{ name: 'copy', detail: '45 of 45 tables', durationMs: 1_000 }] };
+  expect(countOf(recordedScene(recorded, 500).step.phases[0])).toBe('');
 });
 
 it('replays a step at its own pace, and changes the picture at the switch', () => {

@@ -1,4 +1,4 @@
-import type { EvolveRun, EvolveStepView } from '#contract/evolve.js';
+import type { EvolvePhaseView, EvolveRun, EvolveStepView } from '#contract/evolve.js';
 
 /** One moment of the way to a stage, from the running shop or from the recording. */
 export interface Scene {
@@ -24,6 +24,11 @@ export function durationOf({ phases }: EvolveStepView): number {
   return phases.reduce((sum, { durationMs }) => sum + durationMs, 0);
 }
 
+/** The started processes or copied tables of a phase, in any language: `3 of 12 processes` → `3 / 12`. */
+export function countOf({ detail }: Pick<EvolvePhaseView, 'detail'>): string {
+  return /^(\d+) of (\d+)/.exec(detail)?.slice(1).join(' / ') ?? '';
+}
+
 /** A finished step as it looked `atMs` after its start. */
 export function recordedScene(step: EvolveStepView, atMs: number): Scene {
   let endMs = 0;
@@ -31,7 +36,8 @@ export function recordedScene(step: EvolveStepView, atMs: number): Scene {
     const hasBegun = atMs >= endMs;
     endMs += phase.durationMs;
     const state = atMs >= endMs ? 'done' : hasBegun ? 'running' : 'waiting';
-    return { ...phase, state } as const;
+    // The recording has only the last detail of a phase.
+    return { ...phase, state, detail: state === 'done' ? phase.detail : '' } as const;
   });
   const hasSwitched = phases.some(({ name, state }) => name === 'switch' && state === 'done');
   return {

@@ -203,7 +203,7 @@ class ConsoleBench {
     await page.close();
     return [
       {
-        name: `growth of the memory in ${heapMinutes} minutes`,
+        name: `growth of the memory in ${heapMinutes} min`,
         unit: 'MB',
         value: grownBytes / 1e6,
         bound: { max: 20 },

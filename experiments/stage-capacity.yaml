@@ -1,20 +1,27 @@
 # yaml-language-server: $schema=experiment.schema.json
-question: Which stage serves more customers, and what stops it?
+question: Which stage serves more browsing customers, and what stops it?
 about: >-
-  Each machine of a stage gets a fifth of a core, so a stage with more machines has more CPU time, as it would in a data
-  centre. All stages get the load tester's default mix, with 10 % orders, and a catalogue of 2,000 products. The report
-  names the machine that limits each stage. `tristate evolution` measures this for all ten stages.
+  Each instance and each server behind nginx gets a tenth of a core, so a stage with more machines has more CPU time, as it
+  would in a data centre. Customers list, search and read 2,000 products. The report names the machine that limits each stage.
+  `tristate evolution` measures several such shops of each stage, also during a sale.
 zh:
-  question: 哪个阶段能服务更多顾客，瓶颈又在哪里？
-  about: 每台机器分到五分之一个核，因此机器更多的阶段拥有更多 CPU 时间，就像在数据中心里一样。所有阶段都使用压测工具的默认请求组合（10% 是订单）和 2,000 件商品。报告会指出限制每个阶段的机器。`tristate evolution` 会测量全部十个阶段。
-shop: { values: { machines: { cpu: 0.2 }, catalogue: { products: 2000 } } }
-# The default scenarios. The number of clients is a multiple of the three instances from which they choose at stage 3.
-load: { rate: 20, duration: 3s, clients: 18 }
+  question: 哪个阶段能服务更多浏览的顾客，瓶颈又在哪里？
+  about: nginx 之后的每个实例和每台服务器都分到十分之一个核，因此机器更多的阶段拥有更多 CPU 时间，就像在数据中心里一样。顾客浏览、搜索和查看 2,000 件商品。报告会指出限制每个阶段的机器。`tristate evolution` 会在每个阶段测量多家这样的商店，也会测量促销时的容量。
+shop: { values: { machines: { cpu: 0.1, overrides: { nginx: 0.4 } }, catalogue: { products: 2000 } } }
+# The number of clients is a multiple of the five instances from which they choose at stage 3.
+load: { rate: 20, duration: 3s, clients: 30, scenario: { browse: 45, search: 15, hot-sku: 35, absent-sku: 5 } }
+# Five instances fill the one database of stage 3. No later stage adds any to the monolith.
 variants:
   stage 1: { shop: { stage: 1 } }
   stage 2: { shop: { stage: 2 } }
-  stage 5: { shop: { stage: 5 } }
+  stage 3: { shop: { stage: 3, values: &balanced { services: { monolith: { replicas: 5 } } } } }
+  stage 4: { shop: { stage: 4, values: *balanced } }
+  stage 5: { shop: { stage: 5, values: *balanced } }
+  stage 6: { shop: { stage: 6, values: { services: &searching { monolith: { replicas: 5 }, search: { replicas: 3 } } } } }
+  stage 7: { shop: { stage: 7, values: { services: *searching } } }
+  stage 8: { shop: { stage: 8, values: { services: *searching, postgres: { layout: separate } } } }
+  stage 9: { shop: { stage: 9, values: &split { services: { order: { replicas: 4 }, search: { replicas: 3 } }, postgres: { layout: separate } } } }
+  stage 10: { shop: { stage: 10, values: *split } }
 figures: [capacity]
 expect:
   - invariants: hold
-  - { figure: lost-orders, max: 0 }

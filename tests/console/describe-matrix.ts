@@ -49,11 +49,11 @@ export function describeMatrix(console: () => ConsoleUnderTest, { theme, languag
 
   itIfRecorded('leads with the capacity of each stage, which opens with its busiest machines', async () => {
     const page = await open('');
-    const cells = recording.capacity?.cells ?? [];
+    const cells = [...recording.capacity!.cells, ...recording.sale!.cells];
     expect(await page.locator('.matrix tbody:first-of-type [data-capacity] > span').allInnerTexts()).toEqual(
       cells.map(({ rate }) => formatFigure(rate.median, 'per-second')),
     );
-    await page.locator('[data-capacity="2"]').click();
+    await page.locator('[data-capacity="capacity-2"]').click();
     const busiest = page.getByRole('dialog').locator('.machines-plot .busiest text').first();
     expect(await busiest.textContent()).toBe(cells[1]!.machines[0]!.name);
     expect(await watched.inaccessibleElements()).toEqual([]);

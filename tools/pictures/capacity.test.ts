@@ -7,7 +7,7 @@ const before = cellOf(1, [90, 100, 102]);
 test.each([
   [[150, 160, 170], 'gain', '+60 %'],
   [[101, 130, 140], 'same', '+30 %'],
-  [[120, 120, 120], 'same', '+20 %'],
+  [[112, 112, 112], 'same', '+12 %'],
   [[60, 70, 95], 'same', '−30 %'],
   [[60, 70, 85], 'loss', '−30 %'],
 ])('after 90 to 102 requests a second, %j is: %s', (rates, kind, percent) => {

@@ -1,16 +1,20 @@
-import type { CapacityCell, CapacityRow } from '#contract/console/evolution.js';
+import type { CapacityCell, CapacityRow, Evolution } from '#contract/console/evolution.js';
 import { drawRow } from './matrix.js';
 import { shape, type Shape } from './shape.js';
 
-/** A customer sends one request in this time, and reads the page for the rest of it. */
-export const secondsPerClick = 10;
-/** The searches in one shop understate the spread: shops with the same bottleneck and the same work differ by up to this. */
-const minFactor = 1.25;
+/** A search repeats within this factor, so a smaller difference may be chance even if it has appeared in every shop. */
+const minFactor = 1.15;
 
 /** More would not fit on a projector. */
 const maxDrawnMachines = 4;
 
-export const customersOf = ({ rate }: CapacityCell): number => rate.median * secondsPerClick;
+/** Browsing, and then the sale. */
+export const capacityRowsOf = ({ capacity, sale }: Pick<Evolution, 'capacity' | 'sale'>): CapacityRow[] =>
+  [capacity, sale].filter((row) => row !== undefined);
+
+/** The name of a row in links, which is also its field in the recording. */
+export const idOf = ({ workload }: CapacityRow): 'capacity' | 'sale' =>
+  workload.percent.order === 100 ? 'sale' : 'capacity';
 
 export interface CapacityStep {
   readonly before: CapacityCell;

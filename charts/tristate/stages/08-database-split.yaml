@@ -2,12 +2,13 @@ stage:
   number: 8
   name: database-split
   pressure: >-
-    Accounts, products and orders share one database. They can only be migrated, restored and scaled together.
+    Accounts, products and orders share one database. Its primary takes every write, and they can only be
+    migrated and restored together.
   change: >-
     Accounts and products get a database each. Orders are sharded by account over two databases. An order is
     now a sequence of local transactions.
   gain: >-
-    Each database can be migrated, restored and moved separately. More shards store more orders.
+    Each database can be migrated and restored separately. On servers of their own, they confirm more orders.
   newProblem: >-
     If a process crashes between two of the transactions, stock stays reserved and the order stays pending
     until the customer retries.

@@ -13,8 +13,10 @@ export interface Evolution {
     /** Share of each kind of request. */
     readonly percent: Readonly<Record<string, number>> & { readonly order: number };
   };
-  /** Leads the matrix. Absent if it was not measured. */
+  /** The capacity for customers who browse. Leads the matrix. Absent if it was not measured. */
   readonly capacity?: CapacityRow;
+  /** The capacity for orders, of the same shops. */
+  readonly sale?: CapacityRow;
   /** Under `load`, while an instance dies. */
   readonly stages: readonly StageFigures[];
   readonly matrix: readonly MatrixRow[];
@@ -37,7 +39,13 @@ export interface CapacityRow extends Pick<Evolution, 'recordedAt' | 'machine'> {
 
 export interface CapacityCell {
   readonly stage: number;
-  /** Requests per second: of each search, and their spread. */
+  /** The sum of the quotas of all machines. */
+  readonly cores: number;
+  /** Instances of all services that serve customers. */
+  readonly instances: number;
+  /** PostgreSQL clusters. */
+  readonly clusters: number;
+  /** Requests per second: of each shop, and their spread. */
   readonly rates: readonly number[];
   readonly rate: Spread;
   /**

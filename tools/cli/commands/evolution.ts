@@ -13,7 +13,7 @@ import { findName } from '#input/names.js';
 import { planStage } from '#launcher/plan-stage.js';
 import { chartFolder, repositoryRoot } from '#launcher/repository.js';
 import { listStages, stageNumbers } from '#launcher/topology.js';
-import { duration, jsonOption, noUrlOption, printJson } from '../options.js';
+import { duration, jsonOption, noUrlOption, printJson, wholeNumber } from '../options.js';
 import { prepareOutputFiles, writeOutputFile } from '../output-files.js';
 import { renderEvolution } from '../reports/evolution-html.js';
 import { describeEvolution, formatEvolution } from '../reports/evolution-text.js';
@@ -26,6 +26,7 @@ interface EvolutionOptions {
   readonly stages: readonly number[];
   readonly pressures?: readonly Choice[];
   readonly seconds: number;
+  readonly shops: number;
   readonly html?: string;
   readonly record?: true;
   readonly recorded?: true;
@@ -46,6 +47,7 @@ export function addEvolution(program: Command): void {
       duration(4, 120, 's'),
       12,
     )
+    .option('--shops <number>', 'new shops of each stage whose capacity is measured', wholeNumber(2, 9), 3)
     .option('--html <file>', 'file for a page with the pictures, texts and figures of all stages')
     .option('--record', 'keep the result for the console, which shows it after the next build')
     .addOption(
@@ -62,7 +64,7 @@ Pressures: ${choices.join(', ')}.
 instance-dies always runs, except with capacity alone. --record then replaces only the capacity of the chosen stages.
 The capacity needs Linux or WSL 2; on other systems the default leaves it out.
 
-Each stage starts with new data, in a folder of its own. Its capacity takes about two minutes, and all other pressures two
+Each stage starts with new data, in a folder of its own. Its capacity takes five to ten minutes, and all other pressures two
 more. The load and the shop need CPU time: stop other programs first. --recorded shows the figures of an earlier run at once.
 `;
 
@@ -128,7 +130,7 @@ function run(options: EvolutionOptions): Promise<Evolution> {
   return runEvolution({
     stages,
     pressures: pressures.filter((name) => name !== 'capacity'),
-    withCapacity: pressures.includes('capacity'),
+    capacityShops: pressures.includes('capacity') ? options.shops : 0,
     seconds,
     step: (title, work) => progress.step(title, work),
     onInterrupt: (partial) => reportInterrupted(partial, options),
@@ -139,7 +141,12 @@ function run(options: EvolutionOptions): Promise<Evolution> {
 function toRecording(result: Evolution): Evolution {
   const kept = readRecording();
   const capacity = result.capacity ? mergeCapacity(kept.capacity, result.capacity) : kept.capacity;
-  return { ...(result.stages.length > 0 ? result : kept), ...(capacity && { capacity }) };
+  const sale = result.sale ? mergeCapacity(kept.sale, result.sale) : kept.sale;
+  return {
+    ...(result.stages.length > 0 ? result : kept),
+    ...(capacity && { capacity }),
+    ...(sale && { sale }),
+  };
 }
 
 function readRecording(): Evolution {

@@ -64,18 +64,31 @@ test('each cell of the matrix opens its run, and says what its stage has changed
 test('page and text lead with the capacity, and say where a step adds none or the computer was the limit', () => {
   const cellOf = (stage, median, limiter) => ({
     ...{ stage, limiter, rates: [median], rate: { min: median - 5, median, max: median + 5 } },
-    ...{ bottleneck: limiter, machines: [], isStandIn: stage === 3, doubts: [] },
+    ...{
+      bottleneck: limiter,
+      machines: [],
+      cores: stage / 10,
+      clusters: 1,
+      isStandIn: stage === 3,
+      doubts: [],
+    },
   });
-  const workload = { percent: { order: 10 }, products: 2_000, coresPerMachine: 0.2, maxP99Ms: 500 };
+  const workload = {
+    percent: { order: 10 },
+    products: 2_000,
+    coresPerMachine: 0.2,
+
+    maxP99Ms: 500,
+  };
   const cells = [cellOf(1, 100, 'app + DB'), cellOf(2, 150, 'database'), cellOf(3, 155, 'computer')];
   const capacity = { ...evolution, experiment: 'x', workload, cells };
   const alone = { ...evolution, stages: [], matrix: [], runs: [], capacity };
   const text = describeEvolution(alone);
-  expect(text).toMatch(/^2 +1,500 +150\/s +145–155 +\+50 % +█+ +database$/m);
-  expect(text).toMatch(/^3 .* no gain +█+ +this computer, not the stage$/m);
+  expect(text).toMatch(/^2 +0.2 +150\/s +145–155 +\+50 % +█+ +database$/m);
+  expect(text).toMatch(/^3 .* same +█+ +this computer, not the stage$/m);
   expect(text).toContain('stand-in');
   const page = renderEvolution(alone, listStages(chartFolder).map(planStage));
-  expect(page).toContain('<span>155/s</span><small>no gain</small>');
+  expect(page).toContain('<span>155/s</span><small>same</small>');
   expect(page).toContain('<div class="run" id="capacity-at-3">');
   expect(page).not.toContain('An instance dies</h2>');
 });

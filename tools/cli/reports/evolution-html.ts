@@ -1,5 +1,6 @@
 import type { Evolution, StageFigures } from '#contract/console/evolution.js';
 import type { StagePlan } from '#contract/console/stage-plans.js';
+import { capacityRowsOf } from '#pictures/capacity.js';
 import { escapeHtml } from '#pictures/escape-html.js';
 import { drawArchitecture, heightOfAll } from '#pictures/architecture/draw.js';
 import { drawConfirmedOrders } from '#pictures/confirmed-orders.js';
@@ -36,7 +37,7 @@ export function renderEvolution(evolution: Evolution, plans: readonly StagePlan[
     ...(stages.length > 0 ? instanceDies : []),
     ...plans.map((plan) => renderStage(plan, plans, evolution)),
     ...renderRuns(evolution),
-    ...(capacity?.cells.map((cell) => renderCapacityRun(capacity, cell)) ?? []),
+    ...capacityRowsOf(evolution).flatMap((row) => row.cells.map((cell) => renderCapacityRun(row, cell))),
   ]);
 }
 

@@ -1,7 +1,8 @@
 import type { Evolution } from '#contract/console/evolution.js';
+import { capacityRowsOf } from '#pictures/capacity.js';
 import { formatFigure } from '#pictures/figure-text.js';
 import { whole } from './figures.js';
-import { describeCapacities } from './stage-capacity-text.js';
+import { describeCapacities, describeWorkload } from './stage-capacity-text.js';
 import { renderTable } from '../text-table.js';
 
 const header = [
@@ -15,7 +16,8 @@ const signs = { good: '✓', partly: '~', bad: '✗', price: ' ' } as const;
 export function describeEvolution(evolution: Evolution): string {
   const { capacity, stages } = evolution;
   return [
-    ...(capacity === undefined ? [] : [describeCapacities(capacity)]),
+    ...capacityRowsOf(evolution).map(describeCapacities),
+    ...(capacity === undefined ? [] : [describeWorkload(capacity).join('\n')]),
     ...(stages.length === 0 ? [] : [describePressures(evolution)]),
   ].join('\n\n');
 }

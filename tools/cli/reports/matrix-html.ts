@@ -1,4 +1,5 @@
 import type { Evolution, MatrixRow, MatrixRun } from '#contract/console/evolution.js';
+import { capacityRowsOf } from '#pictures/capacity.js';
 import { escapeHtml } from '#pictures/escape-html.js';
 import { drawLatency, drawOutcomes, maxLatencyOf, maxRateOf } from '#pictures/course.js';
 import { formatFigure } from '#pictures/figure-text.js';
@@ -11,7 +12,7 @@ const anchorOf = (experiment: string, stage: number): string => `${experiment}-a
 
 /** Pressures by stages. Each cell links to its run. */
 export function renderMatrix(
-  { stages: measured, matrix, capacity }: Evolution,
+  { stages: measured, matrix, capacity, sale }: Evolution,
   titles: readonly { readonly number: number; readonly title: string }[],
 ): string {
   const stages = (measured.length > 0 ? measured : (capacity?.cells ?? [])).map(({ stage }) => stage);
@@ -29,7 +30,7 @@ export function renderMatrix(
     '<span class="rating cured">cured here</span> <span class="rating broken">broken here</span></p>',
     '<div class="wide"><table class="matrix">',
     `<thead><tr><th scope="col">Stage</th>${head.join('')}</tr></thead>`,
-    capacity === undefined ? '' : renderCapacityRows(capacity, stages),
+    renderCapacityRows(capacityRowsOf({ capacity, sale }), stages),
     group('Pressure · lower is better', true),
     group('Price', false),
     '</table></div>',

@@ -1,10 +1,4 @@
-import type {
-  CapacityCell,
-  Evolution,
-  MatrixRow,
-  MatrixRun,
-  StageFigures,
-} from '#contract/console/evolution.js';
+import type { Evolution, MatrixRow, MatrixRun, StageFigures } from '#contract/console/evolution.js';
 import type { TrialPhase } from '#contract/console/experiment.js';
 import { withCleanup } from '#hosts/cleanup.js';
 import { requireResponses } from '#hosts/observe/require-responses.js';
@@ -26,14 +20,15 @@ import {
   type PressureName,
   type RowDefinition,
 } from './pressures.js';
-import { measureStageCapacity, toCapacityRow } from './stage-capacity.js';
+import { measureStageCapacity, toCapacityRow, type StageCapacity } from './stage-capacity.js';
 import { figuresOf } from './stage-figures.js';
 
 export interface EvolutionOptions {
   readonly stages: readonly number[];
   /** `instance-dies` runs with any of them. */
   readonly pressures: readonly PressureName[];
-  readonly withCapacity: boolean;
+  /** Shops of each stage whose capacity is measured; may be 0. */
+  readonly capacityShops: number;
   /** Duration of the load during which an instance dies. */
   readonly seconds: number;
   /** Shows the progress of a stage. */
@@ -58,7 +53,7 @@ interface StageResult {
 export function runEvolution({
   stages,
   pressures: names,
-  withCapacity,
+  capacityShops,
   seconds,
   step,
   onInterrupt,
@@ -69,7 +64,7 @@ export function runEvolution({
   return withCleanup(async (cleanup) => {
     const shops = new OwnShops(cleanup);
     const results: StageResult[] = [];
-    const capacities: CapacityCell[] = [];
+    const capacities: StageCapacity[] = [];
     const summarize = (): Evolution => {
       const runs = results.flatMap((result) => result.runs);
       const { rate: requestsPerSecond, scenario } = first.variant.load;
@@ -81,7 +76,13 @@ export function runEvolution({
           percent: { ...scenario, order: scenario.order ?? 0 },
           seconds,
         },
-        ...(capacities.length > 0 && { capacity: toCapacityRow(capacities) }),
+        ...(capacities.length > 0 && {
+          capacity: toCapacityRow(capacities.map(({ capacity }) => capacity)),
+          sale: toCapacityRow(
+            capacities.map(({ sale }) => sale),
+            'sale',
+          ),
+        }),
         stages: results.map(({ figures }) => figures),
         matrix: [...gainRows, ...priceRows].flatMap((row) => toRow(row, pressures, runs)),
         runs,
@@ -90,7 +91,8 @@ export function runEvolution({
     cleanup.onInterrupt(() => onInterrupt(summarize()));
     for (const stage of stages)
       await step(`stage ${stage}`, async (report) => {
-        if (withCapacity) capacities.push(await measureStageCapacity(stage, shops, report));
+        if (capacityShops > 0)
+          capacities.push(await measureStageCapacity(stage, capacityShops, shops, report));
         if (pressures.length > 0) results.push(await measureStage(stage, pressures, shops, report));
       });
     return summarize();

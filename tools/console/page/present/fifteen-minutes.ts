@@ -15,23 +15,24 @@ Its first customer is this room. Press "Buy". We will look for this order after 
 This is the whole shop: one process and one database. An order is one local transaction.
 Simulated visitors are buying now. Watch three things at the bottom: the counter of confirmed orders, the failed requests, and your order.
 The console counts them as a customer would, outside the shop.
-The corner of the picture says how many customers this stage carries. That was recorded with equal, small machines at all stages.
+The corner of the picture has two recorded capacities, each with its bottleneck: customers who browse, and a sale, in which all of them order.
+All stages had equal, small machines, and the indexes that a good team would add first.
 
 /grow/2
 Pressure: application and database compete for one machine.
 
 Step: the database gets its own. Press "Grow to stage 2". The orange bars are an outage: nothing stands in front of the shop to hide a restart.
 
-Gain: each can be sized and replaced alone. This one computer only pretends to be two.
+Gain: two machines do the work of one, so both capacities rise. This one computer only pretends to be two.
 
 Price: every query crosses a network, and there is still only one process.
 
 /grow/3
-Pressure: when that process dies, the shop is closed.
+Pressure: that process limits browsing, and when it dies, the shop is closed.
 
 Step: three instances without state. Press "Grow to stage 3". This is our second outage.
 
-Gain: a crash takes only a third of the requests with it.
+Gain: a crash takes only a third of the requests with it. Browsing grows until the database is full. A sale hardly gains: it had nearly filled the database already.
 
 Price: every client must know all addresses, and which of them work.
 
@@ -40,7 +41,7 @@ Pressure: clients should not have to do that.
 
 Step: a load balancer. Press "Grow to stage 4". This is the last outage. Remember the number of failed requests.
 
-Gain: one address, and behind it we can exchange anything. Every later step depends on that.
+Gain: one address, and behind it we can exchange anything. Every later step depends on that. It adds no capacity, since the database is still the limit.
 
 Price: one more hop, and all instances still query one database.
 
@@ -49,16 +50,16 @@ Pressure: most queries are reads, and the database is a single point of failure.
 
 Step: two replicas join the running primary. Press "Grow to stage 5". The new processes start beside the old ones, and requests wait for a moment at the switch.
 
-Gain: replicas take the reads, and one takes over if the primary fails.
+Gain: replicas take the reads, so browsing grows. One takes over if the primary fails.
 
-Price: replicas lag, so a read can be stale.
+Price: replicas lag, so a read can be stale. And they take no order from the primary: it also has to send them its log.
 
 /grow/6
-Pressure: every search scans the product table.
+Pressure: lists and searches are most of the work, and even with indexes the database counts all their matches.
 
 Step: a search service with its own index. Press "Grow to stage 6". The counter keeps running.
 
-Gain: a search reads one page of rows.
+Gain: a search reads one page of rows, on machines of its own. Browsing grows again. The sale only returns to its level of stage 4: that is the spread of the measurement, and no effect of the search.
 
 Price: one more process, and an index that can miss a new product.
 
@@ -67,17 +68,17 @@ Pressure: everyone reads the same few products.
 
 Step: a cache. Press "Grow to stage 7".
 
-Gain: those reads hardly reach the database.
+Gain: those reads hardly reach the database. That protects it, and adds no capacity here: the limit is the search.
 
 Price: another copy that can be stale. So far we have only added things. No order has had to move.
 
 /grow/8
-Pressure: accounts, products and orders share one database, so one migration locks all three.
+Pressure: a sale has hardly grown since stage 2, because one primary takes every write. And one migration locks accounts, products and orders.
 
 Step: split it, under load. This is the risky one. Press "Grow to stage 8". Copy while selling, compare, hold the requests, fence the old database, switch.
 Without the fence, a late order lands in the old database and is lost. Look: your order has moved, and is still there.
 
-Gain: each database can be changed alone.
+Gain: each database can be changed alone, and get its own servers. The recording has those, so the sale grows.
 
 Price: an order is no longer one transaction, so a crash can leave it half done.
 
@@ -88,14 +89,14 @@ Step: three applications, each with its own data. Press "Grow to stage 9".
 
 Gain: customers can browse while the order service is down.
 
-Price: calls between them can time out, and half-done orders remain.
+Price: calls between them can time out, and half-done orders remain. Why fewer orders now? Each one makes remote calls, which cost CPU time.
 
 /grow/10
 Pressure: half-done orders stay unfinished.
 
 Step: a coordinator logs each decision. Press "Grow to stage 10". The data moves once more, and half-done orders are settled first.
 
-Gain: every order has one outcome, even after a crash.
+Gain: every order has one outcome, even after a crash. The sale grows too, since one message and one statement now carry many orders.
 
 Price: the most processes to operate.
 
@@ -103,7 +104,7 @@ Look at the failed requests: they are those of the outages before stage 4. And t
 
 /stages/all
 The same story, measured. Strong blue is the pressure that a step cures, strong orange is what it breaks.
-The last rows are the price in latency and memory. So take a step when you meet its pressure, and not before. You have seen that you can take it later.
+The cores and the last rows are the price in machines, latency and memory. So take a step when you meet its pressure, and not before. You have seen that you can take it later.
 
 /grow/end
 These are all orders since stage 1, and the failed requests since the load balancer.
@@ -119,23 +120,24 @@ One question is left: did we lose money on the way? Press "Check money and stock
 这就是整家商店：一个进程，一个数据库。一个订单就是一个本地事务。
 模拟访客正在购买。请留意下方的三样东西：已确认订单的计数、失败的请求，还有你们的订单。
 这些数字由控制台站在顾客的角度、在商店之外统计。
-图的一角是这个阶段能承载的顾客数。它是事先录制的，所有阶段都使用同样大小的小机器。
+图的一角是两种事先录制的容量和各自的瓶颈：顾客浏览时的容量，以及人人下单的促销时的容量。
+所有阶段都使用同样大小的小机器，也都已加上一个称职的团队会先加的索引。
 
 /grow/2
 压力：应用和数据库争用一台机器。
 
 做法：给数据库单独一台机器。点击“演进到阶段 2”。橙色的柱子就是停业：商店前面没有任何东西能掩盖重启。
 
-收益：两者可以分别扩容和更换。这里只有一台电脑，第二台机器只是示意。
+收益：两台机器分担一台的工作，两种容量都上升。这里只有一台电脑，第二台机器只是示意。
 
 代价：每次查询都要经过网络，而且仍然只有一个进程。
 
 /grow/3
-压力：这个进程一宕机，商店就停业。
+压力：这个进程限制了浏览容量；它一宕机，商店就停业。
 
 做法：三个无状态实例。点击“演进到阶段 3”。这是第二次停业。
 
-收益：一次崩溃只影响三分之一的请求。
+收益：一次崩溃只影响三分之一的请求。浏览容量上升，直到数据库满载。促销几乎没有提升：它早已让数据库接近满载。
 
 代价：每个客户端都要知道所有地址，还要判断哪些可用。
 
@@ -144,7 +146,7 @@ One question is left: did we lose money on the way? Press "Check money and stock
 
 做法：加上负载均衡。点击“演进到阶段 4”。这是最后一次停业，请记住失败请求的数量。
 
-收益：只有一个地址，它后面的一切都可以更换。之后的每一步都依靠这一点。
+收益：只有一个地址，它后面的一切都可以更换。之后的每一步都依靠这一点。容量不变，因为瓶颈仍是数据库。
 
 代价：多了一跳，而且所有实例仍然查询同一个数据库。
 
@@ -153,16 +155,16 @@ One question is left: did we lose money on the way? Press "Check money and stock
 
 做法：两个副本加入运行中的主库。点击“演进到阶段 5”。新进程在旧进程旁边启动，切换时请求只需稍等片刻。
 
-收益：副本分担读取；主库故障时，由一个副本接替。
+收益：副本分担读取，浏览容量上升；主库故障时，由一个副本接替。
 
-代价：副本有延迟，可能读到旧数据。
+代价：副本有延迟，可能读到旧数据。副本不能替主库处理订单，主库还要向它们发送日志。
 
 /grow/6
-压力：每次搜索都要扫描整张商品表。
+压力：列表和搜索占了大部分工作；即使有索引，数据库也要统计全部匹配的商品。
 
 做法：自带索引的搜索服务。点击“演进到阶段 6”。计数没有停。
 
-收益：一次搜索只读取一页数据。
+收益：一次搜索只读取一页数据，而且在自己的机器上完成。浏览容量再次上升。促销只是回到了阶段 4 的水平：这是测量的波动，与搜索无关。
 
 代价：多了一个进程，索引还可能漏掉新商品。
 
@@ -171,17 +173,17 @@ One question is left: did we lose money on the way? Press "Check money and stock
 
 做法：加上缓存。点击“演进到阶段 7”。
 
-收益：这些读取几乎不再到达数据库。
+收益：这些读取几乎不再到达数据库。这保护了数据库，但在这里不增加容量：瓶颈是搜索。
 
 代价：又多了一份可能过期的数据。到目前为止我们只做加法，还没有订单需要搬家。
 
 /grow/8
-压力：账户、商品和订单共用一个数据库，一次迁移就会锁住全部。
+压力：阶段 2 之后促销容量几乎没有提升，因为一个主库承担所有写入。而且一次迁移就会同时锁住账户、商品和订单。
 
 做法：带着负载拆库，这是最危险的一步。点击“演进到阶段 8”。边营业边复制，比对，暂缓请求，隔离旧库，切换。
 如果不隔离，迟到的订单会写进旧库，从此丢失。请看：你们的订单搬了家，仍然存在。
 
-收益：每个数据库可以单独变更。
+收益：每个数据库可以单独变更，也可以有自己的服务器。录制时正是如此，所以促销容量上升。
 
 代价：订单不再是一个事务，崩溃可能让它停在半途。
 
@@ -192,14 +194,14 @@ One question is left: did we lose money on the way? Press "Check money and stock
 
 收益：订单服务宕机时，顾客仍能浏览商品。
 
-代价：应用之间的调用可能超时，半完成的订单依然存在。
+代价：应用之间的调用可能超时，半完成的订单依然存在。为什么订单反而少了？因为每个订单都要远程调用，而调用消耗 CPU 时间。
 
 /grow/10
 压力：半完成的订单没有人收尾。
 
 做法：由协调者记录每个决定。点击“演进到阶段 10”。数据再搬一次家，半完成的订单会先被了结。
 
-收益：即使发生崩溃，每个订单也只有一个结果。
+收益：即使发生崩溃，每个订单也只有一个结果。促销容量也上升了，因为一条消息和一条语句现在能处理许多订单。
 
 代价：需要运维的进程最多。
 
@@ -207,7 +209,7 @@ One question is left: did we lose money on the way? Press "Check money and stock
 
 /stages/all
 同一个故事的实测数据。醒目的蓝色是这一步解决的压力，醒目的橙色是它带来的新问题。
-最后几行是延迟和内存上的代价。所以，遇到某种压力时再走那一步，不要提前。你们已经看到，以后再走也来得及。
+核数和最后几行是机器、延迟和内存上的代价。所以，遇到某种压力时再走那一步，不要提前。你们已经看到，以后再走也来得及。
 
 /grow/end
 这是阶段 1 以来的全部订单，以及有了负载均衡之后失败的请求。

@@ -30,12 +30,14 @@ A shop that must stay open needs more instances, and a load balancer in front of
 So why not stop at stage 4?
 
 /stages/all?focus=4
-The top row is the capacity, each other row a pressure, each column a stage, and each cell a measured run. Read down the column of stage 4.
+The two top rows are the capacity for browsing and for a sale. Each row below the cores is a pressure, each column a stage, and each cell a measured run. Read down the column of stage 4.
 It withstands the death of an instance. But one database still does all the work, and one program has all the code.
 If your shop never meets the pressures below that one, do stop here.
 
 /stages/all
-Follow the strong blue cells down the stairs: each later step cures a pressure. Stage 2 only adds capacity. Below each capacity stands the machine that limits it.
+Follow the strong blue cells down the stairs: each later step cures a pressure. Below each capacity stands the machine that limits it.
+Browsing gains at stages 2, 3, 5 and 6, where a step relieves that machine. A sale is limited by one primary until stage 8 gives each database its own.
+It loses at stage 9, where each order makes remote calls, and gains at stage 10, which sends many orders in one message.
 Strong orange is what a step breaks. Replicas bring stale reads, and split databases bring half-done orders.
 The last rows are the price in time and memory. So take a step when you meet its pressure, and not before.
 
@@ -88,12 +90,14 @@ Press "Check money and stock". After all these faults, every invariant holds.
 商店要持续营业，就需要更多实例，前面还需要负载均衡。现在一个实例宕机，几乎没有人察觉。那么，为什么不停在阶段 4？
 
 /stages/all?focus=4
-最上面一行是容量，其余每一行是一种压力，每一列是一个阶段，每一格是一次实测。请沿着阶段 4 这一列往下看。
+最上面两行是浏览和促销时的容量，核数以下的每一行是一种压力，每一列是一个阶段，每一格是一次实测。请沿着阶段 4 这一列往下看。
 它经得住一个实例宕机，但所有工作仍由一个数据库承担，所有代码仍在一个程序里。
 如果你的商店永远遇不到这一行以下的压力，那就停在这里。
 
 /stages/all
-沿着醒目的蓝色格子逐级往下看：之后的每一步都解决一种压力。阶段 2 只增加容量。每个容量下面是限制它的那台机器。
+沿着醒目的蓝色格子逐级往下看：之后的每一步都解决一种压力。每个容量下面是限制它的那台机器。
+浏览容量在阶段 2、3、5、6 提升，因为这几步缓解了那台机器的压力。促销受限于唯一的主库，直到阶段 8 给每个数据库配上自己的主库。
+阶段 9 的每个订单都要远程调用，所以促销容量下降；阶段 10 把许多订单合并成一条消息，容量又上升。
 醒目的橙色是这一步带来的新问题：副本带来过期读，拆分数据库带来半完成的订单。
 最后几行是时间和内存上的代价。所以，遇到某种压力时再走那一步，不要提前。
 

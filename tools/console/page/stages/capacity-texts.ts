@@ -1,5 +1,4 @@
 import type { CapacityRow } from '#contract/console/evolution.js';
-import { secondsPerClick } from '#pictures/capacity.js';
 import { count, translations } from '../shell/language.js';
 
 type Workload = CapacityRow['workload'];
@@ -21,35 +20,39 @@ const chineseLimiters: Readonly<Record<string, string>> = {
 
 export const texts = translations(
   {
-    capacity: 'Capacity',
-    measure: 'higher is better',
-    customers: 'Customers',
+    rows: { capacity: 'Browsing', sale: 'Sale' },
+    measure: { capacity: 'requests, higher is better', sale: 'orders, higher is better' },
+    cores: 'Cores',
+    coresMeasure: 'of all machines',
+    clusters: (clusters: number) => `${clusters} DB clusters`,
     bottleneck: 'Bottleneck',
-    noGain: 'no gain',
+    same: 'same',
     limiter: (name: string) => name,
-    carries: (customers: string, limiter: string) => `${customers} customers · bottleneck: ${limiter}`,
+    carries: (cores: number, limiter: string) => `${cores} cores · bottleneck: ${limiter}`,
     computer: 'The computer of the recording was the limit: the stage could serve more.',
     machines: 'The busiest machines, just above the capacity',
-    workload: ({ coresPerMachine, products, percent, maxP99Ms }: Workload) =>
-      `Capacity is the highest rate with a p99 of at most ${maxP99Ms} ms, as the median of three searches. ` +
-      `Each machine has ${coresPerMachine} core. All stages get ${count(products)} products and the same requests, ` +
-      `${percent.order}\u00a0% of them orders. A customer clicks every ${secondsPerClick} s.`,
+    workload: ({ coresPerMachine, products, maxP99Ms }: Workload) =>
+      `Capacity is the highest rate with a p99 of at most ${maxP99Ms} ms, as the median of separate shops with ${count(products)} products. ` +
+      `Each machine behind nginx has ${coresPerMachine} core. ` +
+      'From stage 8 on, each database has a PostgreSQL cluster of its own.',
     standIn: "Signals stood in for the kernel's quota.",
     experiment: 'Open the experiment with this workload',
   },
   {
-    capacity: '容量',
-    measure: '越高越好',
-    customers: '顾客数',
+    rows: { capacity: '浏览', sale: '促销' },
+    measure: { capacity: '请求数，越高越好', sale: '订单数，越高越好' },
+    cores: '核数',
+    coresMeasure: '所有机器合计',
+    clusters: (clusters: number) => `${clusters} 个库集群`,
     bottleneck: '瓶颈',
-    noGain: '无提升',
+    same: '持平',
     limiter: (name: string) => chineseLimiters[name] ?? name,
-    carries: (customers: string, limiter: string) => `${customers} 位顾客 · 瓶颈：${limiter}`,
+    carries: (cores: number, limiter: string) => `${cores} 个核 · 瓶颈：${limiter}`,
     computer: '瓶颈是录制所用的电脑：这个阶段还能服务更多。',
     machines: '略高于容量时最繁忙的机器',
-    workload: ({ coresPerMachine, products, percent, maxP99Ms }: Workload) =>
-      `容量是 p99 不超过 ${maxP99Ms} ms 的最高速率，取三次查找的中位数。每台机器有 ${coresPerMachine} 个核。` +
-      `所有阶段都使用 ${count(products)} 件商品和相同的请求，其中 ${percent.order} % 是订单。每位顾客每 ${secondsPerClick} 秒点击一次。`,
+    workload: ({ coresPerMachine, products, maxP99Ms }: Workload) =>
+      `容量是 p99 不超过 ${maxP99Ms} ms 的最高速率，取多家商店的中位数，每家有 ${count(products)} 件商品。` +
+      `nginx 之后的每台机器有 ${coresPerMachine} 个核。从阶段 8 起，每个数据库有自己的 PostgreSQL 集群。`,
     standIn: '内核配额由信号代替。',
     experiment: '打开使用相同负载的实验',
   },

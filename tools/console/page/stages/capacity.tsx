@@ -1,11 +1,10 @@
-import type { JSX } from 'preact';
+import { Fragment, type JSX } from 'preact';
 import type { CapacityCell, CapacityRow } from '#contract/console/evolution.js';
-import { customersOf, drawCapacities, drawMachines, drawStep, stepTo } from '#pictures/capacity.js';
+import { drawCapacities, drawMachines, drawStep, idOf, stepTo } from '#pictures/capacity.js';
 import { formatFigure, formatRange } from '#pictures/figure-text.js';
 import { Dialog } from '../parts/dialog.js';
 import { Picture } from '../parts/picture.js';
 import { setParameters } from '../shell/address.js';
-import { count } from '../shell/language.js';
 import { Link } from '../shell/link.js';
 import { texts } from './capacity-texts.js';
 import { texts as matrixTexts } from './matrix-texts.js';
@@ -16,72 +15,84 @@ interface CellProps {
 }
 
 interface RowsProps {
-  readonly row: CapacityRow;
+  readonly rows: readonly CapacityRow[];
   readonly stages: readonly number[];
   readonly focus: number;
 }
 
-function describeStep({ row, cell }: CellProps): string {
+export function describeStep({ row, cell }: CellProps): string {
   if (cell.doubts.length > 0) return '?';
   const step = stepTo(row, cell);
-  return step?.kind === 'same' ? texts().noGain : (step?.percent ?? '');
+  return step?.kind === 'same' ? texts().same : (step?.percent ?? '');
 }
 
 /** The leading rows of the matrix. */
-export function CapacityRows({ row, stages, focus }: RowsProps): JSX.Element {
+export function CapacityRows({ rows, stages, focus }: RowsProps): JSX.Element {
   const t = texts();
-  const cells = stages.map((stage) => ({ stage, cell: row.cells.find((one) => one.stage === stage) }));
-  const textRow = (title: string, textOf: (cell: CapacityCell) => string, name: string): JSX.Element => (
-    <tr class={name}>
-      <th scope="row">{title}</th>
-      {cells.map(({ stage, cell }) => (
-        <td key={stage} data-stage={stage}>
-          {cell === undefined ? '–' : textOf(cell)}
-        </td>
-      ))}
-    </tr>
-  );
+  const cellsOf = (row: CapacityRow | undefined, show: (cell: CapacityCell) => JSX.Element): JSX.Element[] =>
+    stages.map((stage) => {
+      const cell = row?.cells.find((one) => one.stage === stage);
+      return <Fragment key={stage}>{cell ? show(cell) : <td data-stage={stage}>–</td>}</Fragment>;
+    });
   return (
     <tbody class="capacity">
-      <tr>
+      {rows.map((row) => (
+        <Fragment key={idOf(row)}>
+          <tr>
+            <th scope="row">
+              {t.rows[idOf(row)]} <small>{t.measure[idOf(row)]}</small>
+            </th>
+            {cellsOf(row, (cell) => (
+              <RateCell row={row} cell={cell} hasFocus={cell.stage === focus} />
+            ))}
+          </tr>
+          <tr class="limiters">
+            <th scope="row">{t.bottleneck}</th>
+            {cellsOf(row, ({ stage, limiter }) => (
+              <td data-stage={stage}>{t.limiter(limiter)}</td>
+            ))}
+          </tr>
+        </Fragment>
+      ))}
+      <tr class="cores">
         <th scope="row">
-          {t.capacity} <small>{t.measure}</small>
+          {t.cores} <small>{t.coresMeasure}</small>
         </th>
-        {cells.map(({ stage, cell }) => {
-          const classes = ['rate', cell && stepTo(row, cell)?.kind, stage === focus && 'focus'];
-          return (
-            <td key={stage} data-stage={stage} class={classes.filter(Boolean).join(' ')}>
-              {cell && (
-                <button
-                  type="button"
-                  data-capacity={stage}
-                  onClick={() => setParameters({ cell: `capacity-${stage}` })}
-                >
-                  <Picture shape={drawStep(row, cell)} />
-                  <span>{formatFigure(cell.rate.median, 'per-second')}</span>
-                  <small>{describeStep({ row, cell }) || '\u00a0'}</small>
-                </button>
-              )}
-            </td>
-          );
-        })}
+        {cellsOf(rows[0], ({ stage, cores, clusters }) => (
+          <td data-stage={stage}>
+            {cores.toFixed(1)}
+            {clusters > 1 && <small>{t.clusters(clusters)}</small>}
+          </td>
+        ))}
       </tr>
-      {textRow(t.customers, (cell) => count(customersOf(cell)), 'customers')}
-      {textRow(t.bottleneck, ({ limiter }) => t.limiter(limiter), 'limiters')}
     </tbody>
   );
 }
 
-/** How many customers a stage carries, in one line. */
+function RateCell({ row, cell, hasFocus }: CellProps & { readonly hasFocus: boolean }): JSX.Element {
+  const classes = ['rate', stepTo(row, cell)?.kind, hasFocus && 'focus'];
+  const id = `${idOf(row)}-${cell.stage}`;
+  return (
+    <td data-stage={cell.stage} class={classes.filter(Boolean).join(' ')}>
+      <button type="button" data-capacity={id} onClick={() => setParameters({ cell: id })}>
+        <Picture shape={drawStep(row, cell)} />
+        <span>{formatFigure(cell.rate.median, 'per-second')}</span>
+        <small>{describeStep({ row, cell }) || '\u00a0'}</small>
+      </button>
+    </td>
+  );
+}
+
+/** The capacity of a stage under one workload, in one line. */
 export function CapacityLine({ row, cell }: CellProps): JSX.Element {
   const t = texts();
-  const step = describeStep({ row, cell });
+  const [title, step] = [t.rows[idOf(row)], describeStep({ row, cell })];
   return (
     <p>
       <b class={stepTo(row, cell)?.kind === 'gain' ? 'rating cured' : 'rating good'}>
-        {step === '' ? t.capacity : `${t.capacity}: ${step}`}
+        {step === '' ? title : `${title}: ${step}`}
       </b>{' '}
-      {t.carries(count(customersOf(cell)), t.limiter(cell.limiter))}
+      {formatFigure(cell.rate.median, 'per-second')} · {t.carries(cell.cores, t.limiter(cell.limiter))}
     </p>
   );
 }
@@ -91,16 +102,16 @@ export function CapacityRun({ row, cell, close }: CellProps & { readonly close: 
   const [t, common] = [texts(), matrixTexts()];
   const { stage, rate, limiter, isStandIn, doubts } = cell;
   return (
-    <Dialog title={common.runOf(stage, t.capacity)} close={close}>
+    <Dialog title={common.runOf(stage, t.rows[idOf(row)])} close={close}>
       <div class="cell-run">
         <p>
           <b>{formatFigure(rate.median, 'per-second')}</b>
           <span class="muted">{formatRange(rate, 'per-second')}</span> ·{' '}
-          {t.carries(count(customersOf(cell)), t.limiter(limiter))}
+          {t.carries(cell.cores, t.limiter(limiter))}
         </p>
         {limiter === 'computer' && <p>{t.computer}</p>}
         {doubts.length > 0 && <p>{common.doubtful}</p>}
-        <Picture shape={drawCapacities(row, stage, common.atEachStage(t.capacity))} />
+        <Picture shape={drawCapacities(row, stage, common.atEachStage(t.rows[idOf(row)]))} />
         <p class="muted">{t.machines}</p>
         <Picture shape={drawMachines(cell, t.machines)} />
         <p class="muted requests">

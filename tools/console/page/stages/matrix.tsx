@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import type { MatrixRow } from '#contract/console/evolution.js';
+import { capacityRowsOf, idOf } from '#pictures/capacity.js';
 import { formatFigure } from '#pictures/figure-text.js';
 import { cellStyleOf, changeAt } from '#pictures/matrix.js';
 import { parameter, setParameters } from '../shell/address.js';
@@ -16,7 +17,9 @@ interface MatrixProps {
 }
 
 /** Pressures by stages. `?cell=searches-6` opens the run of a cell. */
-export function Matrix({ recording: { stages, matrix, capacity }, focus }: MatrixProps): JSX.Element {
+export function Matrix({ recording, focus }: MatrixProps): JSX.Element {
+  const { stages, matrix } = recording;
+  const capacities = capacityRowsOf(recording);
   const t = texts();
   const [, id, stage] = /^(.+)-(\d+)$/.exec(parameter('cell') ?? '') ?? [];
   const opened = matrix.find((row) => row.id === id);
@@ -34,7 +37,8 @@ export function Matrix({ recording: { stages, matrix, capacity }, focus }: Matri
         {rows(isGain)}
       </tbody>
     );
-  const openedCapacity = id === 'capacity' && capacity?.cells.find((cell) => cell.stage === Number(stage));
+  const capacity = capacities.find((row) => idOf(row) === id);
+  const openedCapacity = capacity?.cells.find((cell) => cell.stage === Number(stage));
   const close = (): void => setParameters({ cell: undefined });
   return (
     <div class="matrix-frame">
@@ -51,7 +55,9 @@ export function Matrix({ recording: { stages, matrix, capacity }, focus }: Matri
             ))}
           </tr>
         </thead>
-        {capacity && <CapacityRows row={capacity} stages={stages.map((one) => one.stage)} focus={focus} />}
+        {capacities.length > 0 && (
+          <CapacityRows rows={capacities} stages={stages.map((one) => one.stage)} focus={focus} />
+        )}
         {group(t.pressure, true)}
         {group(t.price, false)}
       </table>

@@ -1,4 +1,5 @@
 import { useEffect } from 'preact/hooks';
+import { capacityRowsOf } from '#pictures/capacity.js';
 import { useSignal } from '@preact/signals';
 import { isForPage } from '../present/keys.js';
 import { navigate } from '../shell/address.js';
@@ -45,7 +46,7 @@ export function Screen() {
         <RunStage plan={plan} />
       </header>
       <Change plan={plan} />
-      <StepEffects rows={recorded.matrix} capacity={recorded.capacity} stage={plan.number} />
+      <StepEffects rows={recorded.matrix} capacities={capacityRowsOf(recorded)} stage={plan.number} />
       <StoryTexts plan={plan} />
       <Matrix recording={recorded} focus={plan.number} />
     </div>

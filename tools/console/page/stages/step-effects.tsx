@@ -8,18 +8,20 @@ const changes = ['cured', 'eased', 'broken'] as const;
 
 interface EffectsProps {
   readonly rows: readonly MatrixRow[];
-  readonly capacity: CapacityRow | undefined;
+  readonly capacities: readonly CapacityRow[];
   readonly stage: number;
 }
 
 /** The capacity of a stage, and the rows of the matrix that the step to it changes. */
-export function StepEffects({ rows, capacity, stage }: EffectsProps): JSX.Element {
-  const carried = capacity?.cells.find((cell) => cell.stage === stage);
+export function StepEffects({ rows, capacities, stage }: EffectsProps): JSX.Element {
   const t = texts();
   const indexIn = ({ cells }: MatrixRow): number => cells.findIndex((cell) => cell.stage === stage);
   return (
     <div class="effects">
-      {capacity && carried && <CapacityLine row={capacity} cell={carried} />}
+      {capacities.map((row) => {
+        const cell = row.cells.find((one) => one.stage === stage);
+        return cell && <CapacityLine key={row.experiment} row={row} cell={cell} />;
+      })}
       {changes.map((change) => {
         const changed = rows.filter((row) => changeAt(row, indexIn(row)) === change);
         if (changed.length === 0) return null;

@@ -1,23 +1,34 @@
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { customersOf } from '#pictures/capacity.js';
-import { count } from '../../shell/language.js';
+import { capacityRowsOf, idOf } from '#pictures/capacity.js';
+import { formatFigure } from '#pictures/figure-text.js';
+import { describeStep } from '../capacity.js';
 import { texts as capacityTexts } from '../capacity-texts.js';
 import { loadRecording, recording } from '../recording.js';
 import { texts } from './texts.js';
 
-/** How many customers a stage has carried in the recording of the matrix, and which machine has limited it. */
+/** The capacity of a stage in the recording of the matrix, and the machine that has limited it. */
 export function Carried({ stage }: { readonly stage: number }): JSX.Element | null {
   useEffect(() => void loadRecording().catch(() => undefined), []);
-  const row = recording.value?.capacity;
-  const cell = row?.cells.find((one) => one.stage === stage);
-  if (row === undefined || cell === undefined) return null;
-  const [t, { limiter, workload }] = [texts(), capacityTexts()];
+  const rows = capacityRowsOf(recording.value ?? {});
+  if (rows[0] === undefined) return null;
+  const [t, { rows: titles, limiter, workload }] = [texts(), capacityTexts()];
   return (
-    <p class="carried" title={workload(row.workload)}>
+    <p class="carried" title={workload(rows[0].workload)}>
       <span class="muted">{t.recordedCapacity}</span>
-      <b>{t.customers(count(customersOf(cell)))}</b>
-      <span class="muted">{t.bottleneck(limiter(cell.limiter))}</span>
+      {rows.map((row) => {
+        const cell = row.cells.find((one) => one.stage === stage);
+        if (cell === undefined) return null;
+        const notes = [describeStep({ row, cell }), t.bottleneck(limiter(cell.limiter))];
+        return (
+          <span key={row.experiment}>
+            <b>
+              {titles[idOf(row)]} {formatFigure(cell.rate.median, 'per-second')}
+            </b>{' '}
+            <span class="muted">{notes.filter(Boolean).join(' · ')}</span>
+          </span>
+        );
+      })}
     </p>
   );
 }

@@ -1,0 +1,18 @@
+# yaml-language-server: $schema=experiment.schema.json
+question: Which stage confirms more orders during a sale?
+about: >-
+  All requests are orders, on the machines of `stage-capacity`. Replicas, search and cache take no write from the primary. Stage 8
+  does, with a PostgreSQL cluster for each database. `tristate evolution` measures this load at all ten stages.
+zh:
+  question: 促销时，哪个阶段能确认更多订单？
+  about: 所有请求都是订单，机器与 `stage-capacity` 相同。副本、搜索和缓存都不能替主库分担写入；阶段 8 为每个数据库配一个 PostgreSQL 集群，才做到了这一点。`tristate evolution` 会在全部十个阶段测量这个负载。
+shop: { values: { machines: { cpu: 0.1, overrides: { nginx: 0.4 } }, catalogue: { products: 2000 } } }
+# A few accounts would fall unevenly on the shards.
+load: { rate: 10, duration: 3s, clients: 120, scenario: { order: 100 } }
+variants:
+  stage 7: { shop: { stage: 7, values: { services: &services { monolith: { replicas: 5 }, search: { replicas: 3 } } } } }
+  stage 8: { shop: { stage: 8, values: { services: *services, postgres: { layout: separate } } } }
+figures: [capacity]
+expect:
+  - invariants: hold
+  - { figure: lost-orders, max: 0 }

@@ -9,7 +9,8 @@ zh:
   about: nginx 之后的每个实例和每台服务器都分到十分之一个核，因此机器更多的阶段拥有更多 CPU 时间，就像在数据中心里一样。顾客浏览、搜索和查看 2,000 件商品。报告会指出限制每个阶段的机器。`tristate evolution` 会在每个阶段测量多家这样的商店，也会测量促销时的容量。
 shop: { values: { machines: { cpu: 0.1, overrides: { nginx: 0.4 } }, catalogue: { products: 2000 } } }
 # The number of clients is a multiple of the five instances from which they choose at stage 3.
-load: { rate: 20, duration: 3s, clients: 30, scenario: { browse: 45, search: 15, hot-sku: 35, absent-sku: 5 } }
+load:
+  { rate: 20, duration: 3s, clients: 30, scenario: { browse: 45, search: 15, hot-sku: 35, absent-sku: 5 } }
 # Five instances fill the one database of stage 3. No later stage adds any to the monolith.
 variants:
   stage 1: { shop: { stage: 1 } }
@@ -17,10 +18,25 @@ variants:
   stage 3: { shop: { stage: 3, values: &balanced { services: { monolith: { replicas: 5 } } } } }
   stage 4: { shop: { stage: 4, values: *balanced } }
   stage 5: { shop: { stage: 5, values: *balanced } }
-  stage 6: { shop: { stage: 6, values: { services: &searching { monolith: { replicas: 5 }, search: { replicas: 3 } } } } }
+  stage 6:
+    {
+      shop:
+        { stage: 6, values: { services: &searching { monolith: { replicas: 5 }, search: { replicas: 3 } } } },
+    }
   stage 7: { shop: { stage: 7, values: { services: *searching } } }
   stage 8: { shop: { stage: 8, values: { services: *searching, postgres: { layout: separate } } } }
-  stage 9: { shop: { stage: 9, values: &split { services: { order: { replicas: 4 }, search: { replicas: 3 } }, postgres: { layout: separate } } } }
+  stage 9:
+    {
+      shop:
+        {
+          stage: 9,
+          values:
+            &split {
+              services: { order: { replicas: 4 }, search: { replicas: 3 } },
+              postgres: { layout: separate },
+            },
+        },
+    }
   stage 10: { shop: { stage: 10, values: *split } }
 figures: [capacity]
 expect:

@@ -10,7 +10,11 @@ shop: { values: { machines: { cpu: 0.1, overrides: { nginx: 0.4 } }, catalogue: 
 # A few accounts would fall unevenly on the shards.
 load: { rate: 10, duration: 3s, clients: 120, scenario: { order: 100 } }
 variants:
-  stage 7: { shop: { stage: 7, values: { services: &services { monolith: { replicas: 5 }, search: { replicas: 3 } } } } }
+  stage 7:
+    {
+      shop:
+        { stage: 7, values: { services: &services { monolith: { replicas: 5 }, search: { replicas: 3 } } } },
+    }
   stage 8: { shop: { stage: 8, values: { services: *services, postgres: { layout: separate } } } }
 figures: [capacity]
 expect:

@@ -44,7 +44,11 @@ const value = Buffer.alloc(valueBytes, 'x');
 const put: Load['request'] = (client, index) => client.put({ key: keyOf(index), value }, deadlineMs);
 
 const loads: readonly Load[] = [
-  ...[1, 16, 64].map((clients) => ({ name: `puts, ${clients} ${clients === 1 ? 'client' : 'clients'}`, clients, request: put })),
+  ...[1, 16, 64].map((clients) => ({
+    name: `puts, ${clients} ${clients === 1 ? 'client' : 'clients'}`,
+    clients,
+    request: put,
+  })),
   {
     name: 'linearizable reads, 16 clients',
     clients: 16,

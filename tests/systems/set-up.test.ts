@@ -119,7 +119,9 @@ it('names pipx for Patroni, which Homebrew lacks', () => {
     const { findInstaller } = await import('#bootstrap/installer.mjs');
     const { engineParts } = await import('#bootstrap/system-parts.mjs');
     console.log(findInstaller(engineParts).shown);`);
-  expect(stdout.trim()).toBe("brew install etcd pipx haproxy redis && pipx install 'patroni[etcd3,psycopg3]'");
+  expect(stdout.trim()).toBe(
+    "brew install etcd pipx haproxy redis && pipx install 'patroni[etcd3,psycopg3]'",
+  );
 });
 
 it("passes over Ubuntu's Chromium, which is a snap", () => {

@@ -53,9 +53,12 @@ test.each([
   expect(isStall({ seconds }, 500)).toBe(expected);
 });
 
-test.each([1, 2, 3])('a disturbance that spoils the first %d probes costs at most a quarter', (spoiledProbes) => {
-  expect(search(360, 340, 20_000, spoiledProbes).found).toBeGreaterThanOrEqual(0.75 * 360);
-});
+test.each([1, 2, 3])(
+  'a disturbance that spoils the first %d probes costs at most a quarter',
+  (spoiledProbes) => {
+    expect(search(360, 340, 20_000, spoiledProbes).found).toBeGreaterThanOrEqual(0.75 * 360);
+  },
+);
 
 test('the search ends at a shop that serves nothing, and at the highest rate', () => {
   expect([search(0, 100).found, search(Infinity, 100, 200).found]).toEqual([0, 200]);

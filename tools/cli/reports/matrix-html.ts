@@ -1,5 +1,4 @@
 import type { Evolution, MatrixRow, MatrixRun } from '#contract/console/evolution.js';
-import { capacityRowsOf } from '#pictures/capacity.js';
 import { escapeHtml } from '#pictures/escape-html.js';
 import { drawLatency, drawOutcomes, maxLatencyOf, maxRateOf } from '#pictures/course.js';
 import { formatFigure } from '#pictures/figure-text.js';
@@ -30,7 +29,10 @@ export function renderMatrix(
     '<span class="rating cured">cured here</span> <span class="rating broken">broken here</span></p>',
     '<div class="wide"><table class="matrix">',
     `<thead><tr><th scope="col">Stage</th>${head.join('')}</tr></thead>`,
-    renderCapacityRows(capacityRowsOf({ capacity, sale }), stages),
+    renderCapacityRows(
+      [capacity, sale].filter((row) => row !== undefined),
+      stages,
+    ),
     group('Pressure · lower is better', true),
     group('Price', false),
     '</table></div>',

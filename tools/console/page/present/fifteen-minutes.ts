@@ -104,7 +104,7 @@ Look at the failed requests: they are those of the outages before stage 4. And t
 
 /stages/all
 The same story, measured. Strong blue is the pressure that a step cures, strong orange is what it breaks.
-The cores and the last rows are the price in machines, latency and memory. So take a step when you meet its pressure, and not before. You have seen that you can take it later.
+The last rows are the price in latency and memory. So take a step when you meet its pressure, and not before. You have seen that you can take it later.
 
 /grow/end
 These are all orders since stage 1, and the failed requests since the load balancer.
@@ -209,7 +209,7 @@ One question is left: did we lose money on the way? Press "Check money and stock
 
 /stages/all
 同一个故事的实测数据。醒目的蓝色是这一步解决的压力，醒目的橙色是它带来的新问题。
-核数和最后几行是机器、延迟和内存上的代价。所以，遇到某种压力时再走那一步，不要提前。你们已经看到，以后再走也来得及。
+最后几行是延迟和内存上的代价。所以，遇到某种压力时再走那一步，不要提前。你们已经看到，以后再走也来得及。
 
 /grow/end
 这是阶段 1 以来的全部订单，以及有了负载均衡之后失败的请求。

@@ -30,7 +30,7 @@ A shop that must stay open needs more instances, and a load balancer in front of
 So why not stop at stage 4?
 
 /stages/all?focus=4
-The two top rows are the capacity for browsing and for a sale. Each row below the cores is a pressure, each column a stage, and each cell a measured run. Read down the column of stage 4.
+The two top rows are the capacity for browsing and for a sale. Each further row is a pressure, each column a stage, and each cell a measured run. Read down the column of stage 4.
 It withstands the death of an instance. But one database still does all the work, and one program has all the code.
 If your shop never meets the pressures below that one, do stop here.
 
@@ -90,7 +90,7 @@ Press "Check money and stock". After all these faults, every invariant holds.
 商店要持续营业，就需要更多实例，前面还需要负载均衡。现在一个实例宕机，几乎没有人察觉。那么，为什么不停在阶段 4？
 
 /stages/all?focus=4
-最上面两行是浏览和促销时的容量，核数以下的每一行是一种压力，每一列是一个阶段，每一格是一次实测。请沿着阶段 4 这一列往下看。
+最上面两行是浏览和促销时的容量，其余每一行是一种压力，每一列是一个阶段，每一格是一次实测。请沿着阶段 4 这一列往下看。
 它经得住一个实例宕机，但所有工作仍由一个数据库承担，所有代码仍在一个程序里。
 如果你的商店永远遇不到这一行以下的压力，那就停在这里。
 

@@ -118,6 +118,12 @@ it('does not count a trial order as data, and removes it once it has ended', asy
   ).toEqual([]);
 });
 
+it('leaves the rejected order of an account whose id was typed by hand', async () => {
+  const id = await addOrder('last', '00000000-0000-4000-8000-000000000001', 'REJECTED');
+  await removeTrialOrders(sql, stage10, undefined);
+  expect(await sql.query('last', 'DELETE FROM orders.orders RETURNING id')).toEqual([{ id }]);
+});
+
 it('has a trial account in every shard', () => {
   for (let shards = 1; shards <= 8; shards += 1)
     expect(new Set(trialAccounts.map((account) => shardOfAccount(account, shards))).size).toBe(shards);

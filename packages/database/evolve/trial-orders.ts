@@ -6,10 +6,13 @@
 import type { Connections } from './connections.js';
 import type { Placement } from './moves.js';
 
-/** No account has one of these ids, which are no UUIDv7. Together they reach every shard, whatever their number. */
+/**
+ * No account has one of these ids: the shop issues only UUIDv7, and the random prefix keeps them apart from the ids that
+ * people type into their own test data. Together they reach every shard, whatever their number.
+ */
 export const trialAccounts: readonly string[] = Array.from(
   { length: 32 },
-  (_, index) => `00000000-0000-4000-8000-${String(index).padStart(12, '0')}`,
+  (_, index) => `8fd96160-7337-4c3b-96d1-${String(index).padStart(12, '0')}`,
 );
 
 /** Ids of the trial orders in these databases, which an interrupted run may have left. */

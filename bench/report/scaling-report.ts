@@ -60,7 +60,7 @@ export function scalingTable({ plan, cases }: ScalingResult): Table {
     method:
       'Stage 10. Reads of one product with 1 to 4 inventory instances, and sagas with 1 to 4 instances each of order, ' +
       `inventory and account. ${describePlan(plan, cases[0])} nginx has no quota. The runs of a load share one shop, whose instances are drained one by one. ` +
-      `Orders come from 32 customers. Failed requests: ${failedOf(cases)}. The aim for reads is 80 % of linear.`,
+      `Each row has 32 customers for each instance. Failed requests: ${failedOf(cases)}. The aim for reads is 80 % of linear.`,
     columns: ['load', 'instances', 'per second', 'of linear', 'busiest machines', 'idle cores'],
     rows,
   };

@@ -11,7 +11,7 @@ import { toMix, type ScenarioWeights } from '#load/scenarios.js';
 import type { BenchShop } from '../shop/bench-shop.js';
 import type { Throughput } from './scaling-result.js';
 
-const customers = 32;
+const warmUpConnections = 32;
 /** The queues fill during this time. */
 const rampUpMs = 1_000;
 const timeoutMs = 10_000;
@@ -28,6 +28,7 @@ export class ClosedLoop {
     shop: BenchShop,
     weights: ScenarioWeights,
     headers?: Record<string, string>,
+    customers = warmUpConnections,
   ): Promise<ClosedLoop> {
     const { plan } = await withoutQuotas(shop.shop.state, maxSuspensionMs, () =>
       planShopLoad(new FrontDoorClient(`http://127.0.0.1:${shop.port}`), {
@@ -46,7 +47,7 @@ export class ClosedLoop {
 
   async warmUp(seconds: number): Promise<void> {
     await withoutQuotas(this.shop.shop.state, maxSuspensionMs, () =>
-      runLoad(this.planOf(customers, seconds)),
+      runLoad(this.planOf(warmUpConnections, seconds)),
     );
   }
 
@@ -70,6 +71,7 @@ export class ClosedLoop {
   }
 
   private planOf(connections: number, seconds: number): LoadPlan {
-    return { ...this.plan, loop: { kind: 'closed', connections }, durationMs: seconds * 1_000 };
+    const clients = Math.min(connections, this.plan.clients);
+    return { ...this.plan, clients, loop: { kind: 'closed', connections }, durationMs: seconds * 1_000 };
   }
 }

@@ -8,20 +8,19 @@ import { ClosedLoop } from './closed-loop.js';
 import type { ScalingPlan, ScalingResult } from './scaling-result.js';
 
 const maxInstances = 4;
+/** With a fixed number of customers, more instances would make smaller sets, which cost the primary more for each order. */
+const customersPerInstance = 32;
 const reconnectSeconds = 3;
 const loads = [
   {
     load: 'reads',
     weights: { 'hot-sku': 1 },
     services: ['inventory'],
-    connectionsFor: (instances: number) => 32 * instances,
   },
-  // More concurrent orders only wait for locks in a small primary, until they time out.
   {
     load: 'orders',
     weights: { order: 1 },
     services: ['order', 'inventory', 'account'],
-    connectionsFor: () => 32,
   },
 ] as const;
 
@@ -45,7 +44,7 @@ export async function benchScaling(plan: ScalingPlan, progress: Progress): Promi
 /** Drains one instance of each service after each measurement, so that all measurements have warm instances. */
 async function scaleDown(
   shop: BenchShop,
-  { load, weights, services, connectionsFor }: (typeof loads)[number],
+  { load, weights, services }: (typeof loads)[number],
   { runs, seconds, warmUpSeconds }: ScalingPlan,
   progress: Progress,
 ): Promise<Case[]> {
@@ -53,14 +52,14 @@ async function scaleDown(
     new FrontDoorClient(`http://127.0.0.1:${shop.port}`),
     shop.adminToken,
   );
-  const loop = await ClosedLoop.open(shop, weights);
+  const loop = await ClosedLoop.open(shop, weights, undefined, customersPerInstance * maxInstances);
   await progress.step('warm-up', () => loop.warmUp(warmUpSeconds * services.length));
   const cases: Case[] = [];
   for (let run = 0; run < runs; run++) {
     const drained: string[] = [];
     for (let instances = maxInstances; instances > 0; instances--) {
       const measured = await progress.step(`${load}, instances: ${instances}`, () =>
-        loop.measure(connectionsFor(instances), seconds),
+        loop.measure(customersPerInstance * instances, seconds),
       );
       cases.push({ load, instances, ...measured });
       const last = instances > 1 ? services.map((service) => `${service}-${instances}`) : [];

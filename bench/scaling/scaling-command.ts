@@ -15,7 +15,7 @@ interface ScalingOptions extends Omit<ScalingPlan, 'cores'> {
 
 export function addScalingBenches(program: Command): void {
   const progress = () => newProgress({ stream: process.stderr });
-  withOptions(program.command('scaling'), 150)
+  withOptions(program.command('scaling'), 150, 10)
     .description('reads and orders with 1 to 4 instances, on machines with a CPU quota')
     .action(async (options: ScalingOptions) => {
       const result = await benchScaling(planOf(options), progress());

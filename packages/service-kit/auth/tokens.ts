@@ -13,14 +13,18 @@ const issuer = 'tristate';
 
 const claims = z.object({ sub: z.uuid(), owner: z.string() });
 
-function newSigner(tokenKey: string, hasPublicKey: boolean): (payload: Record<string, unknown>) => string {
+export type Sign = (principal: Principal) => string;
+
+/** For a process that checks no tokens. The verifier of `Tokens` prints a warning about its cache. */
+export function newSigner(tokenKey: string, hasPublicKey: boolean): Sign {
   const key = hasPublicKey ? signingKeyOf(tokenKey).export({ type: 'pkcs8', format: 'pem' }) : tokenKey;
-  return createSigner({
+  const sign = createSigner({
     key,
     algorithm: hasPublicKey ? 'EdDSA' : 'HS256',
     expiresIn: lifetimeMs,
     iss: issuer,
   });
+  return ({ accountId, owner }) => sign({ sub: accountId, owner });
 }
 
 type Check = (token: string) => unknown;
@@ -44,7 +48,7 @@ function newCheck(key: string, algorithm: 'EdDSA' | 'HS256'): Check {
  * that has a public key, and otherwise with HMAC-SHA256.
  */
 export class Tokens {
-  private readonly sign: ((payload: Record<string, unknown>) => string) | undefined;
+  private readonly sign: Sign | undefined;
   private readonly checks: Check[] = [];
 
   /** @param key undefined in a service that may not sign */
@@ -56,7 +60,7 @@ export class Tokens {
 
   issue(principal: Principal): string {
     if (this.sign === undefined) throw new Error('This service has no key that signs tokens');
-    return this.sign({ sub: principal.accountId, owner: principal.owner });
+    return this.sign(principal);
   }
 
   /** The principal of a token, or the reason why it is not accepted. */

@@ -7,7 +7,7 @@ import { Failure } from '#client/failure.js';
 import { describeAnswer, FrontDoorClient } from '#client/front-door-client.js';
 import { waitFor } from '#client/wait-for.js';
 import { readTrialOrders, removeTrialOrders, trialAccounts } from '#database/evolve/trial-orders.js';
-import type { Tokens } from '#service-kit/auth/tokens.js';
+import type { Sign } from '#service-kit/auth/tokens.js';
 import { placementOf, type PlannedStage } from '../plan.js';
 import type { ShopParts } from '../shop-parts.js';
 import { resumeOrder } from './resume-order.js';
@@ -70,11 +70,11 @@ export class TrialCustomer {
       placementOf(this.stage.values).inventory[0] ?? '',
       'SELECT sku FROM inventory.products ORDER BY available DESC, sku LIMIT 1',
     );
-    const tokens = await this.openTokens();
+    const sign = await this.openSigner();
     for (const port of ports) {
       const client = new FrontDoorClient(`http://127.0.0.1:${port}`);
       for (const accountId of accounts)
-        await this.place(client, tokens.issue({ accountId, owner: 'evolve' }), product?.sku ?? 'NONE');
+        await this.place(client, sign({ accountId, owner: 'evolve' }), product?.sku ?? 'NONE');
     }
     await this.removeOrders();
   }
@@ -103,13 +103,13 @@ export class TrialCustomer {
     }
   }
 
-  private async openTokens(): Promise<Tokens> {
-    const read = (name: string): string | undefined => {
-      const path = join(this.shop.site.state.secretsFolder, name);
-      return existsSync(path) ? readFileSync(path, 'utf8').trim() : undefined;
-    };
+  private async openSigner(): Promise<Sign> {
+    const pathOf = (name: string): string => join(this.shop.site.state.secretsFolder, name);
     // Most launchers never sign a token, and start sooner without this module.
-    const { Tokens } = await import('#service-kit/auth/tokens.js');
-    return new Tokens(read('token-key'), read('token-public-key'));
+    const { newSigner } = await import('#service-kit/auth/tokens.js');
+    return newSigner(
+      readFileSync(pathOf('token-key'), 'utf8').trim(),
+      existsSync(pathOf('token-public-key')),
+    );
   }
 }

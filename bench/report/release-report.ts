@@ -5,35 +5,22 @@ interface Row {
   readonly name: string;
   readonly digits: number;
   readonly aim: string;
-  /** @param throughput the higher one of both versions, so that a slow closed loop cannot raise a share */
-  readonly of: (round: ReleaseRound, throughput: number) => number;
+  readonly of: (round: ReleaseRound) => number;
 }
 
 const rows: readonly Row[] = [
   { name: '`npm start` with new data, s', digits: 1, aim: '7', of: (round) => round.startSeconds },
   { name: 'experiment beyond its load, s', digits: 1, aim: '15', of: (round) => round.overheadSeconds },
-  { name: 'throughput, orders/s', digits: 0, aim: '', of: (round) => round.throughput },
-  { name: 'in time during the overload, orders/s', digits: 0, aim: '', of: (round) => round.goodput },
-  {
-    name: 'in time, % of the higher throughput of the round',
-    digits: 0,
-    aim: '80',
-    of: ({ goodput }, throughput) => (100 * goodput) / throughput,
-  },
 ];
 
 export function releaseTable({ rounds }: ReleaseResult): Table {
   return {
     method:
-      `This version and the previous release are measured alternately; median and range of ${rounds.length} rounds. ` +
-      'The experiment has one trial at stage 5, with 10 s of load. The overload lab of that release loads both shops: it takes the ' +
-      'throughput of 48 visitors in a closed loop, and offers four times as much with load shedding. Each ratio is taken within a round.',
-    columns: ['figure', 'previous release', 'this version', 'ratio', 'aim'],
+      `This version and version 0.2.0 are measured alternately; median and range of ${rounds.length} rounds. ` +
+      'The experiment has one trial at stage 5, with 10 s of load. Each ratio is taken within a round.',
+    columns: ['figure', '0.2.0', 'this version', 'ratio', 'aim'],
     rows: rows.map(({ name, digits, aim, of }) => {
-      const pairs = rounds.map(({ former, current }) => {
-        const throughput = Math.max(former.throughput, current.throughput);
-        return { former: of(former, throughput), current: of(current, throughput) };
-      });
+      const pairs = rounds.map(({ former, current }) => ({ former: of(former), current: of(current) }));
       const ofVersion = (version: 'former' | 'current'): string =>
         spread(
           pairs.map((pair) => pair[version]),

@@ -21,6 +21,7 @@ const result: BaseResult = {
   deadlineMs: 1_000,
   atOnce: 48,
   capacity: summary({ good: 200 }, { good: 800 }),
+  orderThroughput: 125,
   without: summary({ good: 20, pending: 100, timeout: 680 }, { good: 400, timeout: 2_800 }),
   with: summary({ good: 180, refused: 620 }, { good: 1_000, degraded: 2_000, failed: 200 }),
   observed: summary({ good: 10, refused: 30 }, { good: 100, refused: 60 }),
@@ -64,12 +65,10 @@ describe('the report of an overload', () => {
     expect(baseLab.judge(poor)).toEqual(baseLab.judge(result));
   });
 
-  test('compares the loads with the capacity, and reports the invariants', () => {
+  test('compares the orders with their throughput, and reports the invariants', () => {
     const { texts } = labEntry(baseLab, baseTexts);
     expect(baseLab.judge(result).map((verdict) => renderEvent(texts, verdict))).toEqual([
-      expect.stringMatching(
-        /^✓ .* 10 % were .* without load shedding, 90 % with it; of orders and pages together, 42 % and 318 %/,
-      ),
+      '✓ Under overload the shop kept 8 % of its order throughput without load shedding, and 72 % with it.',
       '✓ All 1 invariants hold.',
     ]);
   });

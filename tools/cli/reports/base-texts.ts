@@ -8,7 +8,7 @@ import type { LabTexts } from './lab-texts.js';
 export const baseTexts: LabTexts<(typeof baseLab)['params'], BaseEvent, BaseResult> = {
   summary: 'overload the shop, with and without load shedding, and count responses in time',
   params: {
-    seconds: 'duration of each of the three loads',
+    seconds: 'duration of each load',
     factor: 'load as a multiple of the capacity',
     deadline: 'time after which a response is too late',
     pages: 'product pages for each order',
@@ -31,9 +31,9 @@ export const baseTexts: LabTexts<(typeof baseLab)['params'], BaseEvent, BaseResu
     brokenLaws: (verdict?.laws ?? []).filter(({ ok }) => !ok).map(({ name }) => name),
   }),
   verdicts: {
-    goodput: ({ orders, all }) =>
-      `Of the orders at capacity, ${percent(orders.without)} were confirmed in time without load shedding, ` +
-      `${percent(orders.with)} with it; of orders and pages together, ${percent(all.without)} and ${percent(all.with)}.`,
+    goodput: ({ orders }) =>
+      `Under overload the shop kept ${percent(orders.without)} of its order throughput without load shedding, ` +
+      `and ${percent(orders.with)} with it.`,
     invariants: describeInvariants,
   },
 };
@@ -73,7 +73,12 @@ function renderLoads(result: BaseResult): string {
     ...rowsOf('order', 'orders'),
     ...rowsOf('page', 'product pages'),
   ];
-  return [...alignColumns(rows, 'right'), '', `Good is a response within ${deadlineMs} ms.`].join('\n');
+  return [
+    ...alignColumns(rows, 'right'),
+    '',
+    `Good is a response within ${deadlineMs} ms.`,
+    `The order throughput is ${whole(result.orderThroughput)} good orders per second, measured without any pages.`,
+  ].join('\n');
 }
 
 function offeredOf({ order, page }: Summary): number {

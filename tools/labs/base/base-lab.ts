@@ -12,7 +12,7 @@ import { requireResponses } from '#hosts/observe/require-responses.js';
 import { estimate, findCapacity } from '#hosts/load/find-capacity.js';
 import { defaultMaxP99Ms } from '#load/capacity-search.js';
 import { reachTarget, requireTarget } from '#load/load-target.js';
-import { openLoop } from './loads.js';
+import { closedLoop, openLoop } from './loads.js';
 import { Observer } from './observer.js';
 import type { EndingCounts, Summary } from './tally.js';
 import { Visitors } from './visitors.js';
@@ -24,6 +24,8 @@ export interface BaseResult {
   readonly atOnce: number;
   /** The shop at the rate of its capacity, without load shedding. */
   readonly capacity: Summary;
+  /** Orders per second that the shop confirms in time when it gets no other request. */
+  readonly orderThroughput: number;
   readonly without: Summary;
   readonly with: Summary;
   /** The shop during load shedding, as a visitor in a process without other work sees it. */
@@ -51,7 +53,7 @@ export type BaseEvent =
   | Verdict<'goodput', { readonly orders: Shares; readonly all: Shares }>
   | InvariantsVerdict;
 
-/** Of the capacity, 0 to 1. */
+/** For orders, of their throughput. For all requests, of the capacity, which cheap stale pages can exceed. */
 interface Shares {
   readonly without: number;
   readonly with: number;
@@ -65,6 +67,8 @@ const params = z.strictObject({
 });
 
 const atOnce = estimate.connections;
+/** Many visitors fill the sets of a fast shop, but would wait beyond the deadline in a slow one. The better loop counts. */
+const orderingAtOnce = [24, 96];
 const customers = 24;
 /** A new process compiles its code during this time. */
 const warmUpSeconds = 20;
@@ -103,6 +107,10 @@ export const baseLab: Lab<typeof params, BaseEvent, BaseResult> = {
     emit({ kind: 'step', code: 'warm-up', seconds: warmUpSeconds });
     const rate = await searchCapacity(host, visitors);
     await rest(host, emit);
+    let orderThroughput = 0;
+    for (const count of orderingAtOnce)
+      orderThroughput = Math.max(orderThroughput, await closedLoop(visitors, count, seconds));
+    await rest(host, emit);
     emit({ kind: 'step', code: 'measure-capacity', perSecond: rate, seconds, atOnce });
     const capacity = await openLoop(visitors, rate, plan);
     emit({ kind: 'act', code: 'capacity', ...capacity });
@@ -125,16 +133,26 @@ export const baseLab: Lab<typeof params, BaseEvent, BaseResult> = {
     requireResponses(totalOf(shedding) + refused, 'the overload with shedding');
     await rest(host, emit);
     const verdict = await checkInvariants(host.control);
-    return { factor, deadlineMs, atOnce, capacity, without, with: shedding, observed, verdict };
+    return {
+      factor,
+      deadlineMs,
+      atOnce,
+      capacity,
+      orderThroughput,
+      without,
+      with: shedding,
+      observed,
+      verdict,
+    };
   },
 
-  judge({ capacity, without, with: shedding, verdict }) {
-    // Of the rate that the search has found. A poor run at that rate must not raise the shares.
-    const shares = (of: (summary: Summary) => number, offered: number): Shares => {
-      const share = (summary: Summary): number => of(summary) / Math.max(1, offered);
+  judge({ capacity, orderThroughput, without, with: shedding, verdict }) {
+    const shares = (of: (summary: Summary) => number, reference: number): Shares => {
+      const share = (summary: Summary): number => of(summary) / Math.max(1, reference);
       return { without: share(without), with: share(shedding) };
     };
-    const orders = shares(({ order }) => order.goodputPerSecond, capacity.order.offeredPerSecond);
+    // Shedding gives orders the CPU time of the pages, so the orders within the capacity of the mix are no upper bound.
+    const orders = shares(({ order }) => order.goodputPerSecond, orderThroughput);
     const all = shares(totalOf, capacity.order.offeredPerSecond + capacity.page.offeredPerSecond);
     return [{ kind: 'verdict', code: 'goodput', ok: true, orders, all }, judgeInvariants(verdict)];
   },

@@ -14,6 +14,19 @@ export interface LoadPlan {
   readonly report?: (counts: EndingCounts) => void;
 }
 
+/** Orders alone, of visitors who each wait for their response. @returns orders per second that were confirmed in time */
+export async function closedLoop(visitors: Visitors, atOnce: number, seconds: number): Promise<number> {
+  const startedAtMs = performance.now();
+  const elapsedSeconds = (): number => (performance.now() - startedAtMs) / msPerSecond;
+  let confirmed = 0;
+  const order = async (): Promise<void> => {
+    while (elapsedSeconds() < seconds && !visitors.isClosed)
+      if ((await visitors.visit('order')).ending === 'good') confirmed += 1;
+  };
+  await Promise.all(Array.from({ length: atOnce }, order));
+  return confirmed / elapsedSeconds();
+}
+
 /** A constant rate of requests, whatever the responses are. */
 export async function openLoop(
   visitors: Visitors,

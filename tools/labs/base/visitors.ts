@@ -54,10 +54,10 @@ export class Visitors {
     }
   }
 
-  /** Sends the next request of the mix, and waits until the deadline at most. */
-  async visit(): Promise<Visit> {
+  /** Sends the next request of the mix, or one of that kind, and waits until the deadline at most. */
+  async visit(only?: Kind): Promise<Visit> {
     const number = (this.visits += 1);
-    const kind: Kind = number % (this.plan.pagesPerOrder + 1) === 0 ? 'order' : 'page';
+    const kind: Kind = only ?? (number % (this.plan.pagesPerOrder + 1) === 0 ? 'order' : 'page');
     const connection = this.take();
     if (connection === undefined) return { kind, ending: 'timeout', latencyMs: this.plan.deadlineMs };
     const startedAtMs = performance.now();

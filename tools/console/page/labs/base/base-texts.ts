@@ -29,7 +29,7 @@ export const baseTexts = labTexts<(typeof baseLab)['params'], BaseEvent>(
     },
     verdicts: {
       goodput: ({ orders }) =>
-        `Of the orders at capacity, ${percent(orders.without)} succeed in time without load shedding, and ${percent(orders.with)} with it.`,
+        `Under overload the shop keeps ${percent(orders.without)} of its order throughput without load shedding, and ${percent(orders.with)} with it.`,
     },
   },
   {
@@ -49,7 +49,7 @@ export const baseTexts = labTexts<(typeof baseLab)['params'], BaseEvent>(
     },
     verdicts: {
       goodput: ({ orders }) =>
-        `与容量相比，不丢弃请求时有 ${percent(orders.without)} 的订单按时成功，丢弃时有 ${percent(orders.with)}。`,
+        `过载时，不丢弃请求只能保住 ${percent(orders.without)} 的订单吞吐量，丢弃部分请求则能保住 ${percent(orders.with)}。`,
     },
   },
 );

@@ -24,7 +24,7 @@ export function Carried({ stage }: { readonly stage: number }): JSX.Element | nu
           <span key={row.experiment}>
             <b>
               {titles[idOf(row)]} {formatFigure(cell.rate.median, 'per-second')}
-            </b>{' '}
+            </b>
             <span class="muted">{notes.filter(Boolean).join(' · ')}</span>
           </span>
         );

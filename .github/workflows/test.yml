@@ -44,6 +44,6 @@ jobs:
           kubectl_version: v1.37.0
           cluster_name: tristate
           config: deploy/kind/cluster.yaml
-      - run: docker build --tag tristate:0.3.0 .
-      - run: kind load docker-image tristate:0.3.0 --name tristate
+      - run: docker build --tag tristate:0.4.0 .
+      - run: kind load docker-image tristate:0.4.0 --name tristate
       - run: npm run test:cluster -- --context kind-tristate

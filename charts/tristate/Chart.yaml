@@ -2,8 +2,8 @@ apiVersion: v2
 name: tristate
 description: A shop that shows what every remote call can end in, success, failure, timeout.
 type: application
-version: 0.3.0
-appVersion: 0.3.0
+version: 0.4.0
+appVersion: 0.4.0
 kubeVersion: '>=1.30.0-0'
 keywords: [distributed-systems, microservices, two-phase-commit, saga, failover, demo]
 # The icon of the web console, so that the package needs no other site.
@@ -13,7 +13,7 @@ annotations:
   artifacthub.io/license: Apache-2.0
   artifacthub.io/images: |
     - name: tristate
-      image: tristate:0.3.0
+      image: tristate:0.4.0
       platforms: [linux/amd64, linux/arm64]
     - name: postgres
       image: postgres:18
@@ -23,12 +23,6 @@ annotations:
       image: nginx:1.30
   artifacthub.io/changes: |
     - kind: added
-      description: Global values, use as a dependency, blank keys, and user ids that OpenShift assigns.
+      description: With postgres.layout=separate, each database has a PostgreSQL cluster of its own.
     - kind: added
-      description: With evolve.enabled, an upgrade to a later stage carries the data.
-    - kind: security
-      description: nginx 1.30, the stable line.
-    - kind: added
-      description: Redis Sentinel, and a values file for Patroni, Sentinel and etcd.
-    - kind: added
-      description: CPU limits for each machine, and the ejection of failing instances.
+      description: The balancing strategy pinned, which keeps all gRPC calls on one connection.

@@ -249,7 +249,7 @@ machines:
 
 image:
   repository: tristate
-  # Empty: the appVersion of the chart. A digest fixes the content: 0.3.0@sha256:…
+  # Empty: the appVersion of the chart. A digest fixes the content: 0.4.0@sha256:…
   tag: ''
   pullPolicy: IfNotPresent
 

@@ -10,7 +10,8 @@ import type { ScalingPlan, ScalingResult } from './scaling-result.js';
 const maxInstances = 4;
 /** With a fixed number of customers, more instances would make smaller sets, which cost the primary more for each order. */
 const customersPerInstance = 32;
-const reconnectSeconds = 3;
+/** The primary needs a while to open connections and prepare statements, and to finish the work of the warm-up. */
+const settleSeconds = 20;
 const loads = [
   {
     load: 'reads',
@@ -56,6 +57,7 @@ async function scaleDown(
   await progress.step('warm-up', () => loop.warmUp(warmUpSeconds * services.length));
   const cases: Case[] = [];
   for (let run = 0; run < runs; run++) {
+    await progress.step('settle', () => loop.measure(customersPerInstance * maxInstances, settleSeconds));
     const drained: string[] = [];
     for (let instances = maxInstances; instances > 0; instances--) {
       const measured = await progress.step(`${load}, instances: ${instances}`, () =>
@@ -67,8 +69,6 @@ async function scaleDown(
       drained.push(...last);
     }
     for (const name of drained) await members.undrain(name);
-    // A drained instance closes its idle database connections. Opening them again must not count in the next run.
-    if (run < runs - 1) await progress.step('warm-up', () => loop.warmUp(reconnectSeconds));
   }
   await shop.checkInvariants();
   return cases;

@@ -15,6 +15,16 @@ test.each([
   expect(stepTo({ cells: [before, cell] }, cell)).toMatchObject({ kind, percent });
 });
 
+test.each([
+  [[60, 70, 95], [96, 98, 99], 'same'],
+  [[60, 70, 95], [140, 150, 160], 'gain'],
+  [[60, 70, 85], [96, 98, 99], 'gain'],
+  [[101, 130, 140], [95, 98, 99], 'same'],
+])('after 90 to 102 requests a second and then %j, %j is: %s', (second, third, kind) => {
+  const cells = [before, cellOf(2, second), cellOf(3, third)];
+  expect(stepTo({ cells }, cells[2]).kind).toBe(kind);
+});
+
 test('a step needs the stage before, and two figures without a doubt', () => {
   const cells = [before, cellOf(2, [200, 200, 200], ['starved']), cellOf(4, [300, 300, 300])];
   expect(cells.map((cell) => stepTo({ cells }, cell))).toEqual([undefined, undefined, undefined]);

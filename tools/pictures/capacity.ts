@@ -25,17 +25,20 @@ export interface CapacityStep {
 }
 
 /** The change since the previous stage. Undefined if that stage is missing, or if either figure is doubtful. */
-export function stepTo(
-  { cells }: CapacityRow,
-  { stage, rate, doubts }: CapacityCell,
-): CapacityStep | undefined {
-  const before = cells.find((cell) => cell.stage === stage - 1);
+export function stepTo(row: CapacityRow, { stage, rate, doubts }: CapacityCell): CapacityStep | undefined {
+  const before = row.cells.find((cell) => cell.stage === stage - 1);
   if (before === undefined || before.rate.median === 0 || doubts.length + before.doubts.length > 0)
     return undefined;
   const factor = rate.median / before.rate.median;
   const percent = `${factor < 1 ? '−' : '+'}${Math.round(Math.abs(factor - 1) * 100)} %`;
-  if (rate.min > before.rate.max && factor > minFactor) return { before, kind: 'gain', percent };
-  return { before, kind: rate.max < before.rate.min && factor < 1 / minFactor ? 'loss' : 'same', percent };
+  // Two stages that count as the same must both be beaten. Otherwise the return from a chance dip would be a gain.
+  const previous = stepTo(row, before);
+  const references = previous?.kind === 'same' ? [before, previous.before] : [before];
+  const factors = references.map((cell) => rate.median / cell.rate.median);
+  if (rate.min > before.rate.max && Math.min(...factors) > minFactor)
+    return { before, kind: 'gain', percent };
+  const isLoss = rate.max < before.rate.min && Math.max(...factors) < 1 / minFactor;
+  return { before, kind: isLoss ? 'loss' : 'same', percent };
 }
 
 /** The bar of a stage beside that of the stage before, each with its range, on the scale of the whole row. */

@@ -61,6 +61,6 @@ export function describeWorkload({ workload, cells, machine, recordedAt }: Capac
       ? []
       : [`Each database has a PostgreSQL cluster of its own at stage ${separate.join(', ')}.`]),
     `Median of ${cells[0]?.rates.length} shops on ${machine.cores} cores, ${recordedAt.slice(0, 10)}. ` +
-      '"Same" means that a difference is within 15 %, or has not appeared in every shop.',
+      '"Same" means that a difference is within 15 %, has not appeared in every shop, or only reverses such a difference.',
   ];
 }

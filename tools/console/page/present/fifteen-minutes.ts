@@ -59,7 +59,7 @@ Pressure: lists and searches are most of the work, and even with indexes the dat
 
 Step: a search service with its own index. Press "Grow to stage 6". The counter keeps running.
 
-Gain: a search reads one page of rows, on machines of its own. Browsing grows again. The sale only returns to its level of stage 4: that is the spread of the measurement, and no effect of the search.
+Gain: a search reads one page of rows, on machines of its own. Browsing grows again. The sale stays at its level of stage 4, since search takes no write from the primary.
 
 Price: one more process, and an index that can miss a new product.
 
@@ -164,7 +164,7 @@ One question is left: did we lose money on the way? Press "Check money and stock
 
 做法：自带索引的搜索服务。点击“演进到阶段 6”。计数没有停。
 
-收益：一次搜索只读取一页数据，而且在自己的机器上完成。浏览容量再次上升。促销只是回到了阶段 4 的水平：这是测量的波动，与搜索无关。
+收益：一次搜索只读取一页数据，而且在自己的机器上完成。浏览容量再次上升。促销仍停留在阶段 4 的水平，因为搜索不能替主库分担写入。
 
 代价：多了一个进程，索引还可能漏掉新商品。
 

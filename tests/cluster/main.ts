@@ -19,6 +19,7 @@ export async function main(args: readonly string[]): Promise<void> {
     .option('--context <name>', 'context of kubectl, whose nodes have the image tristate:0.4.0')
     .option('--list', 'print the names of the checks that would run, and start nothing')
     .option('--keep', 'keep the new cluster until Ctrl-C, instead of any check')
+    .option('--volumes-on-disk', 'keep the volumes of the new cluster on disk, instead of in memory')
     .addHelpText(
       'after',
       `\nAll checks take about 40 minutes. A pattern such as "layout" runs a part of them alone.
@@ -34,9 +35,13 @@ interface Options {
   readonly context?: string;
   readonly keep?: boolean;
   readonly list?: boolean;
+  readonly volumesOnDisk?: boolean;
 }
 
-async function testCluster(pattern = '', { context, keep = false, list = false }: Options): Promise<void> {
+async function testCluster(
+  pattern = '',
+  { context, keep = false, list = false, volumesOnDisk }: Options,
+): Promise<void> {
   const checks = new ChartChecks(context === undefined);
   const [install, ...others] = checks.all();
   const chosen = others.filter(([name]) => new RegExp(pattern, 'i').test(name));
@@ -51,6 +56,7 @@ async function testCluster(pattern = '', { context, keep = false, list = false }
   // A killed run has left its files.
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true, mode: 0o700 });
+  if (volumesOnDisk === true) writeFileSync(path.join(folder, 'volumes-on-disk'), '');
   const withRelease = !keep && chosen.some(([, , needs]) => needs?.release === true);
   const cluster =
     context === undefined ? await startCluster(folder, withRelease) : existingCluster(folder, context);

@@ -31,9 +31,15 @@ function renderPage(program: Command): string {
     '|---|---|',
     ...common.map((option) => `| \`${option.flags}\` | ${new Help().optionDescription(option)} |`),
     '',
-    '| command | purpose |',
-    '|---|---|',
-    ...commands.map(rowOf),
+    ...[...new Set(program.commands.map((command) => command.helpGroup()))]
+      .map((group) => {
+        const members = program.commands.filter((command) => command.helpGroup() === group);
+        const links = members.flatMap(withSubcommands).filter((command) => !isAlias(command));
+        return `- **${group}** ${links.map(linkOf).join(', ')}`;
+      })
+      .filter((line) => !line.endsWith('** ')),
+    '',
+    ...commands.filter(isAlias).map((command) => `- \`${nameOf(command)}\` is ${command.summary()}.`),
     ...commands
       .filter((command) => !isAlias(command))
       .flatMap((command) => ['', `## ${nameOf(command)}`, '', '```text', helpOf(command, common), '```']),
@@ -41,9 +47,8 @@ function renderPage(program: Command): string {
   ].join('\n');
 }
 
-function rowOf(command: Command): string {
-  if (isAlias(command)) return `| ${nameOf(command)} | ${command.summary()} |`;
-  return `| [${nameOf(command)}](#${anchorOf(command)}) | ${purposeOf(command)} |`;
+function linkOf(command: Command): string {
+  return `[${nameOf(command)}](#${anchorOf(command)})`;
 }
 
 /** Only the second name of a lab has a summary. */
@@ -64,10 +69,6 @@ function nameOf(command: Command): string {
 
 function anchorOf(command: Command): string {
   return nameOf(command).replaceAll(' ', '-');
-}
-
-function purposeOf(command: Command): string {
-  return command.description().replaceAll('|', '\\|');
 }
 
 /** In the words of `lab cap`, which has all of them. */

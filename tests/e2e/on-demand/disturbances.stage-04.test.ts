@@ -23,7 +23,12 @@ async function readMany(count: number) {
 }
 
 it('has the planned targets, and a primary although its server is alone', async () => {
-  expect(sorted(await local().listTargets())).toEqual(sorted(plannedTargets(readValues(chartFolder, 4))));
+  // This shop runs without `--clock-faults`.
+  const planned = plannedTargets(readValues(chartFolder, 4)).map((target) => ({
+    ...target,
+    verbs: target.verbs.filter((verb) => verb !== 'clock'),
+  }));
+  expect(sorted(await local().listTargets())).toEqual(sorted(planned));
   expect([await local().findRole('primary'), await local().findRole('replica')]).toEqual([
     'postgres',
     undefined,

@@ -2,10 +2,11 @@
 question: Which stage confirms more orders during a sale?
 about: >-
   All requests are orders, on the machines of `stage-capacity`. Replicas, search and cache take no write from the primary. Stage 8
-  does, with a PostgreSQL cluster for each database. `tristate evolution` measures this load at all ten stages.
+  does, with a PostgreSQL cluster for each database. Its price: the search overloads it, and without a coordinator an order that times out
+  stays PENDING until its customer retries. `tristate evolution` measures this load at all ten stages.
 zh:
   question: 促销时，哪个阶段能确认更多订单？
-  about: 所有请求都是订单，机器与 `stage-capacity` 相同。副本、搜索和缓存都不能替主库分担写入；阶段 8 为每个数据库配一个 PostgreSQL 集群，才做到了这一点。`tristate evolution` 会在全部十个阶段测量这个负载。
+  about: 所有请求都是订单，机器与 `stage-capacity` 相同。副本、搜索和缓存都不能替主库分担写入；阶段 8 为每个数据库配一个 PostgreSQL 集群，才做到了这一点。代价：查找容量时会出现过载，而没有协调者，超时的订单会一直处于 PENDING，直到顾客重试。`tristate evolution` 会在全部十个阶段测量这个负载。
 shop: { values: { machines: { cpu: 0.1, overrides: { nginx: 0.4 } }, catalogue: { products: 2000 } } }
 # A few accounts would fall unevenly on the shards.
 load: { rate: 10, duration: 3s, clients: 120, scenario: { order: 100 } }
@@ -18,5 +19,5 @@ variants:
   stage 8: { shop: { stage: 8, values: { services: *services, postgres: { layout: separate } } } }
 figures: [capacity]
 expect:
-  - invariants: hold
+  - { invariants: hold, variant: stage 7 }
   - { figure: lost-orders, max: 0 }

@@ -1,18 +1,18 @@
 # yaml-language-server: $schema=experiment.schema.json
 question: Do retries keep the shop down after the database is back?
 about: >-
-  The database stops for three seconds, at less than half of the shop's capacity. Eager clients then send five times the
-  load, the shop answers each attempt too late, and the outage feeds itself. A budget for retries ends it from the side
-  of the clients, and load shedding from the side of the shop.
+  The database stops for three seconds, at less than half of the shop's capacity. Eager clients then send up to ten times
+  the load, the shop answers each attempt too late, and the outage feeds itself. A budget for retries ends it from the
+  side of the clients, and load shedding from the side of the shop.
 zh:
   question: 数据库恢复之后，重试会让商店继续瘫痪吗？
-  about: 负载不到容量的一半时，数据库暂停三秒。急切的客户端随即发出五倍的负载，每次尝试都得不到及时响应，故障便自我维持下去。重试预算从客户端一侧结束它，过载保护则从商店一侧结束它。
+  about: 负载不到容量的一半时，数据库暂停三秒。急切的客户端随即发出最多十倍的负载，每次尝试都得不到及时响应，故障便自我维持下去。重试预算从客户端一侧结束它，过载保护则从商店一侧结束它。
 shop: { stage: 1, values: { overload: { enabled: false } } }
 load: { rate: 45%, duration: 25s, scenario: order, timeout: 1s }
 variants:
-  eager: { load: { retry: { attempts: 5 } } }
-  budget: { load: { retry: { attempts: 5, backoff: 200ms, budget: 10% } } }
-  shedding: { load: { retry: { attempts: 5 } }, shop: { values: { overload: { enabled: true } } } }
+  eager: { load: { retry: { attempts: 10 } } }
+  budget: { load: { retry: { attempts: 10, backoff: 200ms, budget: 10% } } }
+  shedding: { load: { retry: { attempts: 10 } }, shop: { values: { overload: { enabled: true } } } }
 timeline:
   - { at: 3s, for: 3s, pause: primary }
 figures: [recovery-time, amplification]

@@ -1,6 +1,8 @@
+import { join } from 'node:path';
 import { describe, expect, it, jest } from '@jest/globals';
 import { ControlClient } from '#client/control-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
+import { readClusterRecord } from '#database/postgres/cluster-record.js';
 import { useShop } from '../../e2e/shop.js';
 import { Customer, plentifulProducts, ShopClient } from '../../e2e/shop-client.js';
 import { waitUntil } from '../../e2e/wait-until.js';
@@ -21,6 +23,24 @@ describe('an answer that promises no effect is true, if the primary is killed', 
       ),
     );
 
+  /**
+   * Resolves to the name of the primary when a replica may replace it. Shortly after a promotion none may: only the new
+   * primary is certain to have all acknowledged writes, and a replica may still be cloned.
+   */
+  async function findReplaceablePrimary(control: ControlClient): Promise<string> {
+    let state = '';
+    const find = async () => {
+      const cluster = await control.database.read();
+      const record = readClusterRecord(join(shop().stateFolder, 'cluster.json'));
+      state = JSON.stringify({ cluster, record });
+      const { primary, members, synchronousReplicas } = cluster;
+      if (primary === null || record?.primary !== primary) return undefined;
+      const allConfirm = synchronousReplicas === members.length - 1;
+      return allConfirm && !record.synchronousReplicas.includes(primary) ? primary : undefined;
+    };
+    return waitUntil('replicas with all acknowledged writes', patientMs, find, () => state);
+  }
+
   it.each([
     ['between the intent and the branches', 'coordinator.execute.after-receive'],
     ['between the branches and the record of their outcome', 'coordinator.execute.before-reply'],
@@ -30,7 +50,8 @@ describe('an answer that promises no effect is true, if the primary is killed', 
     await succeeds('synchronous replication', () => control.database.setSynchronous('flush'));
     await succeeds('a write that a replica confirms', () => Customer.open(url, 1));
     const [{ sku }] = await plentifulProducts(new ShopClient(url));
-    const primary = (await shop().status()).processes.find(({ role }) => role === 'primary')!;
+    const primaryName = await findReplaceablePrimary(control);
+    const primary = (await shop().status()).processes.find(({ name }) => name === primaryName)!;
     await control.faults.add({ point, action: 'delay', durationMs: 900, ttlMs: 60_000 });
 
     const writes = await WriteStream.start(url, adminToken, sku);
@@ -46,13 +67,15 @@ describe('an answer that promises no effect is true, if the primary is killed', 
         );
       }
       process.kill(primary.pid, 'SIGKILL');
-      await waitUntil('the former primary as a replica', patientMs, async () => {
-        const back = (await shop().status()).processes.find(({ name }) => name === primary.name);
+      let back: typeof primary | undefined;
+      const isReplica = async () => {
+        back = (await shop().status()).processes.find(({ name }) => name === primaryName);
         return (
           (back?.state === 'ready' && back.pid !== primary.pid && back.role?.startsWith('replica')) ||
           undefined
         );
-      });
+      };
+      await waitUntil('the former primary as a replica', patientMs, isReplica, () => JSON.stringify(back));
     } finally {
       await writes.stop();
       await succeeds('the end of the fault', () => control.faults.clearAll());

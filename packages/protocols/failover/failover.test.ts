@@ -192,6 +192,17 @@ describe('a failover', () => {
     expect(watched.pass(10_000)).toMatchObject({ kind: 'act', renew: true, actions: [] });
   });
 
+  test('hears all replicas before a synchronous promotion if its record was lost', () => {
+    watched.start({ synchronous: 'flush' });
+    watched.says('a', { epoch: 5, epochPrimary: 'b', lsn: 50n });
+    watched.says('b', undefined);
+    watched.says('c', undefined);
+    expect(watched.remember(watched.pass(0))).toMatchObject({ epoch: 5, synchronousReplicas: ['a', 'c'] });
+    expect(watched.remember(watched.pass(60_000))).toMatchObject({ epoch: 5, phase: 'stuck' });
+    watched.says('c', { epoch: 5, epochPrimary: 'b', lsn: 90n });
+    expect(watched.remember(watched.pass(1_000))).toMatchObject({ epoch: 6, primary: 'c' });
+  });
+
   test('waits for a command in cold mode', () => {
     watched.start({ mode: 'cold' });
     watched.says('a', undefined);

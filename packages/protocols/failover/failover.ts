@@ -1,7 +1,7 @@
 import { choosePrimary, type Command } from './choose-primary.js';
 import { isBeyondHelp, timings, type Action, type Memory, type Seen } from './cluster.js';
 import { Lease } from './lease.js';
-import { isInForce, SynchronousSet } from './synchronous-set.js';
+import { assumeSet, isInForce, SynchronousSet } from './synchronous-set.js';
 
 export type Decision<M extends Memory> =
   /** State to write to disk. `remembered` confirms it, and no other action happens before. */
@@ -131,7 +131,8 @@ export class Failover<M extends Memory> {
     const [latest] = this.fresh(nowMs).sort((one, other) => other.epoch - one.epoch);
     if (latest?.epochPrimary === undefined || latest.epoch <= this.current.epoch) return undefined;
     const { name, epoch, epochPrimary: primary } = latest;
-    const change = { epoch, primary, phase: 'steady' as const, synchronousReplicas: [] };
+    const synchronousReplicas = assumeSet(this.current.synchronous, this.members, primary);
+    const change = { epoch, primary, phase: 'steady' as const, synchronousReplicas };
     return this.remember(change, `the record was lost, and ${name} knows epoch ${epoch}`);
   }
 

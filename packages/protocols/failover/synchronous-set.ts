@@ -90,6 +90,15 @@ export class SynchronousSet {
   }
 }
 
+/** Set for a record that was lost. Any replica may have confirmed a commit, so a promotion must hear from all. */
+export function assumeSet(
+  synchronous: Memory['synchronous'],
+  members: readonly string[],
+  primary: string,
+): string[] {
+  return synchronous === 'none' ? [] : members.filter((name) => name !== primary);
+}
+
 /** Replicas whose confirmation counts for commits now. */
 export function confirming(memory: Memory, primary: Seen): number {
   const { names } = primary.sending;

@@ -3,6 +3,7 @@ import type { Logger } from '#service-kit/logging/logger.js';
 import { groupByCluster } from '#contract/database/cluster-names.js';
 import type { DatabaseConfig } from '#database/config.js';
 import { readClusterRecord, recordPathOf, writeClusterRecord } from '#database/postgres/cluster-record.js';
+import { assumeSet } from '#protocols/failover/synchronous-set.js';
 import { MemberLink } from './member-link.js';
 
 const timeoutMs = 3_000;
@@ -54,13 +55,14 @@ async function recoverRecord(
     undefined,
   );
   if (latest === undefined) return;
+  const names = database.members.map(({ name }) => name);
   writeClusterRecord(recordPath, {
     epoch: latest.epoch,
     primary: latest.primary,
     phase: 'steady',
     mode,
     synchronous,
-    synchronousReplicas: [],
+    synchronousReplicas: assumeSet(synchronous, names, latest.primary),
     cloneOrders: {},
     history: [],
   });

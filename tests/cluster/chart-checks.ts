@@ -10,6 +10,7 @@ import { helm, kubectl, namespace, run, tristate } from './commands.js';
 import { buildFormerRelease, formerRelease } from './former-release.js';
 import { layoutChecks } from './layout-checks.js';
 import { loadChecks } from './load-checks.js';
+import { loseRecordWhileServersAreDown } from './lost-record-check.js';
 import { useOperatorDatabase } from './operator-database.js';
 import { allReady, describePods, ofShop, pods, replaced } from './pods.js';
 import { RegularCustomer } from './regular-customer.js';
@@ -68,6 +69,11 @@ export class ChartChecks {
       ['all invariants hold', () => tristate('verify').then(() => undefined)],
       ['only volumes remain of a removed release', () => this.uninstall()],
       ['an order of stage 4 is carried to stages 8 and 10', () => this.evolve(), { installation: false }],
+      [
+        'a lost failover record is restored from stopped servers',
+        () => this.loseRecord(),
+        { installation: false },
+      ],
       ...layoutChecks({
         install: (...options) => this.uninstall().then(() => this.installRelease(chartFolder, ...options)),
         upgrade: (...options) => upgrade(chartFolder, ...options),
@@ -278,6 +284,19 @@ export class ChartChecks {
     }
     await this.uninstall();
     return figures.join('; ');
+  }
+
+  /** At a stage without a store, which would keep the record. */
+  private async loseRecord(): Promise<void> {
+    await this.uninstall();
+    await this.installRelease(chartFolder, ...overlayOf('05-read-write-split'));
+    const customer = await RegularCustomer.open(this.url);
+    // The promotion begins a later epoch than that of a new record.
+    await customer.orderDuring(() => deletePrimary());
+    await loseRecordWhileServersAreDown();
+    await customer.orderDuring(() => findPrimary());
+    await customer.requireAllOrders();
+    await tristate('verify');
   }
 
   private async autoscale(): Promise<string> {

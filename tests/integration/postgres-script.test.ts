@@ -146,7 +146,7 @@ class ScriptForTest {
     return this.output.split('database system is ready to accept connections').length - 1;
   }
 
-  async remove(): Promise<void> {
+  async stop(): Promise<void> {
     const { child } = this;
     if (child?.exitCode === null && child.signalCode === null) {
       // Also ends child processes of the script, which write to the same output.
@@ -154,6 +154,10 @@ class ScriptForTest {
       child.kill('SIGTERM');
       await ended;
     }
+  }
+
+  async remove(): Promise<void> {
+    await this.stop();
     rmSync(this.folders.dataFolder, { recursive: true, force: true });
     rmSync(this.folder, { recursive: true, force: true });
   }
@@ -256,6 +260,21 @@ describeOnLinux('a member of a cluster (needs Linux)', () => {
     expect(failover.requests).toContain('GET /control/database/orders/postgres-1?data=no');
     failover.record = { ...failover.record, epoch: 4, create: 'yes' };
     await server.admits('first', 'of-first');
+  });
+
+  it('starts with its data if the database failover has lost its record, and is not cloned', async () => {
+    failover.record = { ...failover.record, create: 'yes' };
+    await server.start(address);
+    await server.admits('first', 'of-first');
+    await server.stop();
+
+    failover.record = { ...failover.record, epoch: 1, primary: 'postgres-2', create: 'no' };
+    await server.start(address);
+    await server.says('starts in its former role');
+    const asked = failover.requests.length;
+    await waitUntil('two more records', deadlineMs, () => failover.requests.length >= asked + 2 || undefined);
+    await server.admits('first', 'of-first');
+    expect(server.starts).toBe(2);
   });
 
   it('hands over before a planned stop if it is the primary', async () => {

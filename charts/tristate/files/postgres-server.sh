@@ -31,6 +31,8 @@ readonly quick_deaths_before_clone=4
 readonly long_life_seconds=10
 # Recovery of the shop after a promotion has priority: a clone would compete for disk and CPU.
 readonly clone_after_seconds=3
+# Status of `read_record`.
+readonly record_is_lost=2
 export PGPASSFILE=$scratch/replicator.pgpass PGCONNECT_TIMEOUT=3 LC_ALL=C TZ=UTC
 
 server=''
@@ -97,7 +99,7 @@ read_record() {
   known=$(cat "$volume/epoch" 2>/dev/null || echo 0)
   if ((epoch < known)); then
     complain "the database failover reports epoch $epoch after epoch $known: it has lost its record"
-    return 1
+    return "$record_is_lost"
   fi
   ((epoch == known)) || echo "$epoch" >"$volume/epoch"
 }
@@ -220,6 +222,10 @@ prepare() {
       else
         follow && return
       fi
+    elif (($? == record_is_lost)) && has_data; then
+      # The database failover restores its record from running servers. Without a lease this one gets no writes.
+      say 'starts in its former role, so that the record can be restored from its tables'
+      return 0
     else
       complain 'waits for the database failover, which records the primary'
     fi

@@ -9,6 +9,7 @@ const page = join(repositoryRoot, 'docs/commands.md');
 const helpWidth = 110;
 /** The page explains these once. */
 const commonFlags = ['--state', '--url', '--admin-token-file', '--json', '--events'];
+const usualFlags = commonFlags.slice(0, 4);
 
 test('docs/commands.md has the help text of every command; UPDATE=1 rewrites it', () => {
   const rendered = renderPage(newProgram());
@@ -25,6 +26,7 @@ function renderPage(program: Command): string {
     '<!-- Generated from the help texts: UPDATE=1 npm test -- commands-page -->',
     '',
     'Run each command as `npx tristate COMMAND`. `--help` prints the text below, together with the common options.',
+    'A command has the first four of them, unless its section names others.',
     '`npx tristate --kube NAMESPACE/RELEASE COMMAND` uses a shop in [Kubernetes](kubernetes.md), for each command with `--url`.',
     '',
     '| common option | meaning |',
@@ -77,7 +79,8 @@ function commonOptionsOf(commands: Command[]): Option[] {
   return commonFlags.map((flag) => options.find(({ long }) => long === flag));
 }
 
-/** Output of `--help` on a wide terminal without colours. It only names the common options. */
+/** Output of `--help` on a wide terminal without colours. It omits what the page says elsewhere: the common options, the subcommands, and a
+ * usage without arguments. */
 function helpOf(command: Command, common: Option[]): string {
   const isCommon = ({ flags, description }: Option): boolean =>
     common.some((option) => option.flags === flags && option.description === description);
@@ -85,6 +88,7 @@ function helpOf(command: Command, common: Option[]): string {
   command.configureHelp({
     ...command.configureHelp(),
     visibleOptions: ({ options }) => options.filter((option) => !option.hidden && !isCommon(option)),
+    visibleCommands: () => [],
   });
   let text = '';
   command.configureOutput({
@@ -93,5 +97,10 @@ function helpOf(command: Command, common: Option[]): string {
     getOutHasColors: () => false,
   });
   command.outputHelp();
-  return named.length === 0 ? text.trim() : `${text.trim()}\n\nCommon options: ${named.join(', ')}`;
+  const hasArguments = command.registeredArguments.length > 0;
+  const own = (hasArguments ? text : text.replace(/^Usage: .*/, ''))
+    .replaceAll(/^(Arguments|Options):\n/gm, '')
+    .trim();
+  const isUsual = named.length === usualFlags.length && usualFlags.every((flag) => named.includes(flag));
+  return isUsual ? own : `${own}\n\nCommon options: ${named.join(', ') || 'none'}`;
 }

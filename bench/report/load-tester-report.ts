@@ -1,6 +1,7 @@
 import { renderTable } from '#cli/text-table.js';
+import { median } from '#load/median.js';
 import type { LoadTesterResult } from '../load-tester/load-tester-result.js';
-import type { Table } from './section.js';
+import { spread, type Table } from './section.js';
 
 export function renderLoadTesterReport(result: LoadTesterResult): string {
   return [
@@ -48,20 +49,35 @@ function openLoopRows({ rates }: Pick<LoadTesterResult, 'rates'>): string[][] {
   );
 }
 
-export function closedLoopTable(result: LoadTesterResult): Table {
+export function closedLoopTable({ connections, highest: { rounds }, seconds }: LoadTesterResult): Table {
+  const wrk = rounds.map(({ wrkPerSecond }) => wrkPerSecond);
+  const load = rounds.map(({ loadPerSecond }) => loadPerSecond);
+  const ratios = rounds.map(({ wrkPerSecond, loadPerSecond }) => loadPerSecond / wrkPerSecond);
   return {
-    method: `The highest rate of \`tristate load\` and of wrk against the same bare HTTP server, in turn. Each round takes ${result.seconds} s.`,
-    columns: closedLoopHeader(result),
-    rows: closedLoopRows(result),
+    method:
+      `The highest rate of \`tristate load\` and of wrk against the same bare HTTP server, in turn, with ${connections} ` +
+      `connections. Median and range of ${rounds.length} rounds of ${seconds} s.`,
+    columns: closedLoopHeader({ connections }).slice(1),
+    rows: [[spread(wrk), spread(load), spread(ratios, { digits: 2 })]],
   };
 }
 
-export function openLoopTable(result: LoadTesterResult): Table {
+export function openLoopTable({ rates, seconds }: LoadTesterResult): Table {
   return {
     method:
       'Requests at a fixed rate against a bare HTTP server. *Sent* is the share that left within the run, and *delay* how ' +
-      `late they left. The p99 is computed a second time from the log of all requests. Each round takes ${result.seconds} s.`,
-    columns: openLoopHeader,
-    rows: openLoopRows(result),
+      `late they left. The p99 is computed a second time from the log of all requests. Medians of rounds of ${seconds} s.`,
+    columns: openLoopHeader.filter((column) => column !== 'round'),
+    rows: rates.map(({ rate, rounds }) => [
+      `${rate}/s`,
+      `${(median(rounds.map(({ sentShare }) => sentShare)) * 100).toFixed(2)} %`,
+      spread(
+        rounds.map(({ sendDelayP99Ms }) => sendDelayP99Ms),
+        { digits: 2 },
+      ),
+      median(rounds.map(({ p99Ms }) => p99Ms)).toFixed(2),
+      median(rounds.map(({ reckonedP99Ms }) => reckonedP99Ms)).toFixed(2),
+      String(rounds.reduce((sum, { errors }) => sum + errors, 0)),
+    ]),
   };
 }

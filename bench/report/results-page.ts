@@ -39,36 +39,49 @@ const introduction = `# Results
 Each subject has one table, with its method, command and machine. The load generator always shared the two cores with the
 shop, and the speed of the machine varied between runs. So compare figures within a table, and not between tables or with
 other machines. *p50* and *p99* are percentiles of the latency. [benchmarks.md](benchmarks.md) explains the benchmarks, and
-the files in \`bench/results/\` have the single rounds and the measured commit. The benchmarks ran one after the other, so the load
-average before a run includes the previous one.`;
+the files in \`bench/results/\` have the single rounds, the load average and the measured commit.`;
 
 export function renderResultsPage(sections: readonly Section[]): string {
   const leading = [...leadingQuestions.keys()].flatMap((title) =>
     sections.filter((one) => one.title === title),
   );
   const others = sections.filter((one) => !leading.includes(one));
+  const letters = letterMachines(sections);
+  const render = (section: Section): string => renderSection(section, letters);
   const parts = [
     introduction,
     leading.map(({ title }) => `- [${leadingQuestions.get(title)}](#${anchorOf(title)})`).join('\n'),
-    '[Further results](#further-results) lists all other tables.',
-    ...leading.map(renderSection),
+    ...leading.map(render),
     '## Further results',
-    others.map(({ title }) => `[${title}](#${anchorOf(title)})`).join(' ·\n'),
-    ...others.map(renderSection),
+    'The other benchmarks follow, and then the tables of labs and tests in alphabetical order.',
+    ...others.map(render),
+    '## Machines',
+    [...letters].map(([machine, letter]) => `- ${letter}: ${machine}`).join('\n'),
   ];
   return `${parts.join('\n\n')}\n`;
 }
 
-function renderSection({ title, command, measured }: Section): string {
+/** The machines of the benchmarks, which the page describes once. A copied table has only a short remark. */
+function letterMachines(sections: readonly Section[]): ReadonlyMap<string, string> {
+  const machines = sections.flatMap(({ measured }) =>
+    measured?.peers === undefined ? [] : [measured.machine],
+  );
+  return new Map([...new Set(machines)].map((machine, index) => [machine, String.fromCodePoint(65 + index)]));
+}
+
+function renderSection({ title, command, measured }: Section, letters: ReadonlyMap<string, string>): string {
   if (measured === undefined) return `## ${title}\n\nNot measured yet: \`${command}\`.`;
-  const { method, columns, rows, machine, date } = measured;
-  const source = command === undefined ? 'none in this repository' : `\`${command}\``;
-  return [
-    `## ${title}`,
-    method,
-    renderMarkdownTable(columns, rows),
-    `- Command: ${source}\n- Machine, on ${date}: ${machine}`,
-  ].join('\n\n');
+  const { method, columns, rows, machine, date, peers } = measured;
+  const letter = letters.get(machine);
+  const origin = [
+    command === undefined ? 'No command in this repository' : `\`${command}\``,
+    date,
+    letter === undefined ? machine : `[machine ${letter}](#machines)`,
+    peers,
+  ];
+  return [`## ${title}`, method, renderMarkdownTable(columns, rows), origin.filter(Boolean).join('; ')].join(
+    '\n\n',
+  );
 }
 
 function anchorOf(title: string): string {

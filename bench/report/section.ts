@@ -22,14 +22,23 @@ export interface Origin {
   /** Kept in the result file, and not shown. */
   readonly commit: string;
   readonly machine: string;
+  /** Versions of the programs with which the shop was compared. */
+  readonly peers?: string;
 }
 
-export function originOf({ cpu, cores, memoryGiB, versions, commit, date, loadAverage }: Machine): Origin {
-  const programs = Object.entries(versions).map(([name, version]) => `${name} ${version}`);
+const programsOfShop = new Set(['node', 'postgres', 'nginx', 'redis']);
+
+export function originOf({ cpu, cores, memoryGiB, versions, commit, date }: Machine): Origin {
+  const list = (isOfShop: boolean): string =>
+    Object.entries(versions)
+      .filter(([name]) => programsOfShop.has(name) === isOfShop)
+      .map(([name, version]) => `${name} ${version}`)
+      .join(', ');
   return {
     date: date.slice(0, 10),
     commit,
-    machine: `${cpu}, ${cores} cores, ${memoryGiB} GiB, load average ${loadAverage} before the run; ${programs.join(', ')}`,
+    machine: `${cpu}, ${cores} cores, ${memoryGiB} GiB; ${list(true)}`,
+    peers: list(false),
   };
 }
 

@@ -4,7 +4,7 @@ import { median } from '#load/median.js';
 import type { Table } from './section.js';
 
 /** Deletions and garbage collections make single samples jump. */
-const samplesPerRow = 4;
+const samplesPerRow = 8;
 
 export const soakHeader = [
   'minute',

@@ -39,7 +39,7 @@ describe('README.md and README.zh-CN.md', () => {
 
 describe('docs/topics.md and docs/topics.zh-CN.md', () => {
   const topics = (text: string): string[][] =>
-    [...text.matchAll(/^\| \[.*\]\((.+?)\) \|.*\|(.*)\| `(.+)` \|$/gm)].map((row) => row.slice(1));
+    [...text.matchAll(/^\| \[.*\]\((.+?)\) \|.*\| (● )?`(.+)` \|$/gm)].map((row) => row.slice(1));
 
   it('have the same pages and commands, in the same order', () => {
     expect(topics(read('docs/topics.md')).length).toBeGreaterThan(20);

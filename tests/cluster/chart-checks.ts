@@ -7,7 +7,7 @@ import { chartFolder } from '../chart/tools.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { scaleUpAndDown } from './autoscaling-check.js';
 import { helm, kubectl, namespace, run, tristate } from './commands.js';
-import { buildFormerRelease, formerRelease } from './former-release.js';
+import { buildFormerRelease, formerReleases } from './former-release.js';
 import { layoutChecks } from './layout-checks.js';
 import { loadChecks } from './load-checks.js';
 import { loseRecordWhileServersAreDown } from './lost-record-check.js';
@@ -35,7 +35,7 @@ const databaseSchema = z.object({ primary: z.string().nullable() });
 type Check = [
   name: string,
   check: () => Promise<string | void>,
-  needs?: { installation: false; release?: true },
+  needs?: { installation: false; release?: string },
 ];
 
 const upgrade = (chart: string, ...args: string[]): Promise<string> =>
@@ -47,7 +47,7 @@ const rollback = (): Promise<string> => helm('rollback', 'shop', '--wait', '--ti
 export class ChartChecks {
   private url = '';
 
-  /** @param isOwnCluster false: its nodes lack the image of the former release, and have their own memory limits */
+  /** @param isOwnCluster false: its nodes lack the images of former releases, and have their own memory limits */
   constructor(private readonly isOwnCluster: boolean) {}
 
   all(): [Check, ...Check[]] {
@@ -80,11 +80,11 @@ export class ChartChecks {
         underLoad: (work) => this.underLoad(work, maxFailed.crash),
       }).map(([name, check]): Check => [name, check, { installation: false }]),
       ['an autoscaler adds and removes instances', () => this.autoscale(), { installation: false }],
-      [
-        `orders of ${formerRelease} survive the upgrade`,
-        () => this.upgradeRelease(),
-        { installation: false, release: true },
-      ],
+      ...formerReleases.map((release): Check => [
+        `orders of ${release} survive the upgrade`,
+        () => this.upgradeRelease(release),
+        { installation: false, release },
+      ]),
       ["the developer's tutorial needs at most 3 GiB", () => this.followTutorial(), { installation: false }],
       ['a second sync of the rendered chart replaces no pod', () => this.sync()],
       ['a PostgreSQL like that of CloudNativePG keeps the data', () => useOperatorDatabase()],
@@ -305,19 +305,16 @@ export class ChartChecks {
     return this.underLoad(scaleUpAndDown);
   }
 
-  private async upgradeRelease(): Promise<string> {
+  private async upgradeRelease(release: string): Promise<string> {
     if (!this.isOwnCluster) return 'skipped, because the nodes lack its image';
     await this.uninstall();
-    const formerChart = path.join(buildFormerRelease(), 'charts/tristate');
+    const formerChart = path.join(buildFormerRelease(release), 'charts/tristate');
     // The nodes have only the current image of nginx.
-    const images = `image.tag=${formerRelease},images.nginx=nginx:1.30`;
+    const images = `image.tag=${release},images.nginx=nginx:1.30`;
     await this.installRelease(formerChart, '--set-string', images);
     const customer = await RegularCustomer.open(this.url);
     const stop = await customer.orderDuring(() => upgrade(chartFolder, '--set', 'image.tag=').then(allReady));
-    assert.doesNotMatch(
-      await kubectl('get', 'pods', '--output', 'jsonpath={..image}'),
-      new RegExp(formerRelease),
-    );
+    assert.doesNotMatch(await kubectl('get', 'pods', '--output', 'jsonpath={..image}'), new RegExp(release));
     await customer.requireAllOrders();
     await tristate('verify');
     return stop;

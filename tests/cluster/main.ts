@@ -57,9 +57,9 @@ async function testCluster(
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   if (volumesOnDisk === true) writeFileSync(path.join(folder, 'volumes-on-disk'), '');
-  const withRelease = !keep && chosen.some(([, , needs]) => needs?.release === true);
+  const releases = keep ? [] : chosen.flatMap(([, , needs]) => needs?.release ?? []);
   const cluster =
-    context === undefined ? await startCluster(folder, withRelease) : existingCluster(folder, context);
+    context === undefined ? await startCluster(folder, releases) : existingCluster(folder, context);
   try {
     if (typeof cluster === 'string') {
       process.stdout.write(`The cluster is not tested: ${cluster}.\n`);

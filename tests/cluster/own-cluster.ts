@@ -8,7 +8,7 @@ import { buildFromOutput } from '../containers/image.js';
 import { installPackages, run, works } from '../containers/run.js';
 import { root } from '../chart/tools.js';
 import { waitUntil } from '../e2e/wait-until.js';
-import { buildFormerRelease, formerRelease } from './former-release.js';
+import { buildFormerRelease } from './former-release.js';
 import { addKubernetes } from './kubernetes-programs.js';
 
 export interface Cluster {
@@ -21,16 +21,16 @@ const startMs = 300_000;
 
 /**
  * Starts a cluster of two nodes with the images.
- * @param withRelease adds the image of the former release
+ * @param releases the commits of the former releases whose images the nodes also get
  * @returns the reason if that is impossible
  */
-export async function startCluster(folder: string, withRelease: boolean): Promise<Cluster | string> {
+export async function startCluster(folder: string, releases: readonly string[]): Promise<Cluster | string> {
   const engine = await findEngine();
   if (typeof engine === 'string') return engine;
   try {
     if (!findPrograms()) return 'Kubernetes, Helm, etcd, CoreDNS and the CNI plugins cannot be installed';
     if (provideBaseImages(engine) === undefined) return 'the base images can neither be pulled nor made';
-    saveImages(engine, path.join(folder, 'images.tar'), withRelease);
+    saveImages(engine, path.join(folder, 'images.tar'), releases);
   } finally {
     await engine.stop();
   }
@@ -46,15 +46,15 @@ function findPrograms(): boolean {
 }
 
 /** Also the image in which the containers of a pod share their network. */
-function saveImages(engine: Engine, file: string, withRelease: boolean): void {
+function saveImages(engine: Engine, file: string, releases: readonly string[]): void {
   const { environment } = engine;
   buildFromOutput(engine, 'tristate:0.4.0');
   const pause = String.raw`FROM node:24-bookworm-slim\nUSER 65535\nENTRYPOINT ["sleep", "infinity"]\n`;
   run('bash', ['-c', `printf '${pause}' | docker build --quiet --tag tristate-pause -`], environment);
   const images = ['tristate-pause', 'tristate:0.4.0', 'postgres:18', 'redis:8', 'nginx:1.30'];
-  if (withRelease) {
-    images.push(`tristate:${formerRelease}`);
-    buildFromOutput(engine, `tristate:${formerRelease}`, buildFormerRelease());
+  for (const release of releases) {
+    images.push(`tristate:${release}`);
+    buildFromOutput(engine, `tristate:${release}`, buildFormerRelease(release));
   }
   run('docker', ['save', '--output', file, ...images], environment);
 }

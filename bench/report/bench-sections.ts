@@ -46,7 +46,7 @@ export function benchSections(): Section[] {
     section('Invariants of a month', 'verify', verifyTable),
     section('Evolve', 'evolve', evolveTable),
     section('Soak', 'soak', soakTable),
-    section('Beside the previous release', 'release', releaseTable),
+    section('Beside version 0.2.0', 'release', releaseTable),
     section('Warm start', 'start', startTable),
   ];
 }

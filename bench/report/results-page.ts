@@ -26,7 +26,7 @@ export function readSections(): Section[] {
 export const leadingQuestions: ReadonlyMap<string, string> = new Map([
   ['Capacity of the stages', 'How many customers does each stage carry, and what limits it?'],
   ['Evolve', 'Does the shop keep selling while it grows?'],
-  ['Beside the previous release', 'How long do a first start and an experiment take?'],
+  ['Beside version 0.2.0', 'How long do a first start and an experiment take?'],
   ['Saga beside DBOS', 'How fast is an order, compared with a workflow library?'],
   ['Database failover with Patroni', 'How long do writes stop when the primary dies?'],
   ['Idle shop', 'How much CPU time and memory does the shop need?'],

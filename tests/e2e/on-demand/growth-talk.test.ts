@@ -52,7 +52,8 @@ describe('the talk about growth, followed literally', () => {
   it.each(stages)('grows to stage %i, keeps selling, and finds the first order', async (stage) => {
     await talk.next();
     await talk.press();
-    await shown('.grow[data-state=done] .scene:not(.recorded)');
+    await shown('.grow[data-state=done] .scene:not(.recorded), .obstacle[role=alert]');
+    expect(await talk.screen.locator('.obstacle[role=alert]').allInnerTexts()).toEqual([]);
     await talk.screen.getByText(`still there at stage ${stage}`).waitFor();
     const atSwitch = await countOf('confirmed');
     expect(atSwitch).toBeGreaterThanOrEqual(confirmed);

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { Problem } from '#contract/errors/problem.js';
 import { Book } from '#generated/tristate/audit/v1/audit.js';
 import { PreparedTransactions } from '#transactions/participant/prepared-transactions.js';
 import { ThreePhaseBranches } from '#transactions/participant/three-phase-branches.js';
@@ -67,13 +68,14 @@ describe('the conservation laws', () => {
   const doctor = (text: string, values: readonly unknown[] = []): Promise<unknown> =>
     database.run({ name: `doctor-${++doctored}`, text }, values);
 
+  const newBooks = () => ({
+    account: new AccountAudit(database),
+    inventory: new InventoryAudit(database),
+    order: new OrderAudit(database),
+  });
+
   const brokenLaws = async (): Promise<string[]> => {
-    const books = {
-      account: new AccountAudit(database),
-      inventory: new InventoryAudit(database),
-      order: new OrderAudit(database),
-    };
-    const { ok, laws } = await checkInvariants(books, 0);
+    const { ok, laws } = await checkInvariants(newBooks(), 0);
     const broken = laws.filter((law) => !law.ok).map(({ name }) => name);
     expect(ok).toBe(broken.length === 0);
     return broken;
@@ -241,6 +243,28 @@ describe('the conservation laws', () => {
       'account: what is held of each account is what its holds say',
       'inventory: what is reserved is what the reservations say',
     ]);
+  });
+
+  describe('with a service that fails once', () => {
+    const checkAfter = (error: Error, waitMs: number) => {
+      const books = newBooks();
+      jest.spyOn(books.inventory, 'summarize').mockRejectedValueOnce(error);
+      return checkInvariants(books, waitMs);
+    };
+
+    it.each(['upstream-unavailable', 'no-primary'] as const)('are checked again after %s', async (code) => {
+      expect(await checkAfter(new Problem(code), deadlineMs)).toMatchObject({ ok: true });
+    });
+
+    it('are not checked again when the time is over', async () => {
+      const error = new Problem('upstream-unavailable');
+      await expect(checkAfter(error, 0)).rejects.toBe(error);
+    });
+
+    it('are not checked again after an error that waiting cannot cure', async () => {
+      const error = new Problem('internal');
+      await expect(checkAfter(error, deadlineMs)).rejects.toBe(error);
+    });
   });
 
   it('see an order of three-phase commit whose branches decided differently, until it is repaired', async () => {

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Problem } from '#contract/errors/problem.js';
 import { Book, type Total } from '#generated/tristate/audit/v1/audit.js';
 import type { AuditSource } from '#transactions/audit/audit.js';
 import { BookComparison } from './book-comparison.js';
@@ -95,9 +96,27 @@ function checksOfOrders({ order, account, inventory, added = [] }: Books): Omit<
 
 type Checked = CrossCheck & { readonly violations: Violations };
 
-/** Checks the invariants on the running shop. Repeats until all of them hold, or `waitMs` is over. */
+/**
+ * Checks the invariants on the running shop. Repeats until all of them hold, or `waitMs` is over. A service or a
+ * database that is restarting has the same time to respond again.
+ */
 export async function checkInvariants(books: Books, waitMs: number): Promise<Verdict> {
   const giveUpAtMs = Date.now() + waitMs;
+  for (;;) {
+    try {
+      return await checkUntil(books, giveUpAtMs);
+    } catch (error) {
+      if (!isUnavailable(error) || Date.now() >= giveUpAtMs) throw error;
+    }
+    await sleep(betweenReadingsMs);
+  }
+}
+
+function isUnavailable(error: unknown): boolean {
+  return error instanceof Problem && (error.code === 'upstream-unavailable' || error.code === 'no-primary');
+}
+
+async function checkUntil(books: Books, giveUpAtMs: number): Promise<Verdict> {
   const checks = await crossChecksOf(books);
   let checked: readonly Checked[] = [];
   for (;;) {

@@ -93,6 +93,13 @@ export class ShopClient {
     return this.call('GET', path, options);
   }
 
+  /** Body of a GET that must succeed. Otherwise the error shows the response. */
+  async read(path: string, options: CallOptions = {}): Promise<unknown> {
+    const { status, body, text } = await this.get(path, options);
+    if (status !== 200) throw new Error(`GET ${path} responded with ${status}: ${text}`);
+    return body;
+  }
+
   postOrder(order: OrderRequest, idempotencyKey: string = randomUUID()): Promise<Answer> {
     return this.call('POST', '/api/orders', { body: order, headers: { 'idempotency-key': idempotencyKey } });
   }
@@ -100,11 +107,11 @@ export class ShopClient {
   /** @param consistency a level of X-Consistency */
   async product(sku: string, consistency?: string): Promise<Product> {
     const headers = consistency === undefined ? {} : { 'x-consistency': consistency };
-    return productSchema.parse((await this.get(`/api/products/${sku}`, { headers })).body);
+    return productSchema.parse(await this.read(`/api/products/${sku}`, { headers }));
   }
 
   async order(id: string): Promise<Order> {
-    return orderSchema.parse((await this.get(`/api/orders/${id}`)).body);
+    return orderSchema.parse(await this.read(`/api/orders/${id}`));
   }
 }
 
@@ -132,14 +139,13 @@ export class Customer extends ShopClient {
   }
 
   async balanceMinor(): Promise<number> {
-    return accountSchema.parse((await this.get(`/api/accounts/${this.accountId}`)).body).balanceMinor;
+    return accountSchema.parse(await this.read(`/api/accounts/${this.accountId}`)).balanceMinor;
   }
 
   /** Includes transfers from other customers. The session token does not cover them, so a replica may lack them. */
   async latestBalanceMinor(): Promise<number> {
     const headers = { 'x-consistency': 'strong' };
-    const { body } = await this.get(`/api/accounts/${this.accountId}`, { headers });
-    return accountSchema.parse(body).balanceMinor;
+    return accountSchema.parse(await this.read(`/api/accounts/${this.accountId}`, { headers })).balanceMinor;
   }
 }
 
@@ -148,7 +154,7 @@ export async function listProducts(client: ShopClient): Promise<Product[]> {
   const products: Product[] = [];
   for (let page = 1; ; page++) {
     const { items, total } = productPageSchema.parse(
-      (await client.get(`/api/products?page=${page}&pageSize=50`)).body,
+      await client.read(`/api/products?page=${page}&pageSize=50`),
     );
     products.push(...items);
     if (items.length === 0 || products.length >= total) return products;

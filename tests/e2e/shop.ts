@@ -171,7 +171,9 @@ export class TestShop {
   async verify(...options: string[]): Promise<Verdict> {
     const { stdout, stderr } = await tristate(['verify', ...options, '--state', this.stateFolder, '--json']);
     if (stdout === '') throw new Error(`tristate verify printed nothing: ${stderr}`);
-    return verdictSchema.parse(JSON.parse(stdout));
+    const verdict = verdictSchema.safeParse(JSON.parse(stdout));
+    if (!verdict.success) throw new Error(`tristate verify printed no verdict: ${stdout}`);
+    return verdict.data;
   }
 
   /** Stops all processes and deletes the data, also after a failed start. Every suite ends with this. */

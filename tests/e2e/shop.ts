@@ -67,7 +67,7 @@ export function isRunning(pid: number): boolean {
 }
 
 /** On a busy machine, a primary that is slow for three seconds must not cause a failover. */
-const patient = ['postgres.patience=3'];
+export const patient = ['postgres.patience=3'];
 
 export interface TestShopOptions {
   readonly folderPrefix?: string | undefined;

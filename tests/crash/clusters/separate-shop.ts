@@ -5,7 +5,7 @@ import { FrontDoorClient } from '#client/front-door-client.js';
 import { passwordOf, superuser } from '#launcher/postgres/roles.js';
 import { readRunRecord } from '#launcher/run-record.js';
 import { findStateFolder } from '#launcher/state-folder.js';
-import { useShop, type TestShop } from '../../e2e/shop.js';
+import { patient, useShop, type TestShop } from '../../e2e/shop.js';
 import { Customer, plentifulProducts, ShopClient } from '../../e2e/shop-client.js';
 import { waitUntil } from '../../e2e/wait-until.js';
 import { insist } from './traders.js';
@@ -14,7 +14,8 @@ const patientMs = 120_000;
 
 /** A shop with a cluster of two servers for each database. */
 export function useSeparateShop(stage: number, ...settings: string[]): () => SeparateShop {
-  const shop = useShop(stage, { settings: ['postgres.layout=separate', 'postgres.replicas=1', ...settings] });
+  const layout = ['postgres.layout=separate', 'postgres.replicas=1'];
+  const shop = useShop(stage, { settings: [...patient, ...layout, ...settings] });
   return () => new SeparateShop(shop());
 }
 

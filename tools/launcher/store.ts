@@ -9,6 +9,7 @@ import { nodeEnvironment } from './node-environment.js';
 import { repositoryRoot } from './repository.js';
 import { stateMarker } from './services.js';
 import type { StateFolder } from './state-folder.js';
+import { throughProxies } from './tcp-proxy/through-proxies.js';
 import type { Values } from './topology.js';
 
 /** The shop writes a few keys again and again. Older revisions of them are of no use. */
@@ -35,10 +36,8 @@ export function planStoreMember(
 ): ProcessPlan {
   const data = join(folders.dataFolder, name);
   mkdirSync(data, { recursive: true, mode: 0o700 });
-  const members = store
-    .map((member) => `${member.name}=127.0.0.1:${member.proxyPorts.get(name) ?? member.peerPort}`)
-    .join(',');
-  return {
+  const members = store.map((member) => `${member.name}=127.0.0.1:${member.peerPort}`).join(',');
+  const plan: ProcessPlan = {
     name,
     kind: 'store',
     port: clientPort,
@@ -69,6 +68,12 @@ export function planStoreMember(
     startAttempts: 1,
     isReady: () => answersOk(clientPort, '/readyz'),
   };
+  // Proxy addresses in `--members` would not be enough: members also tell each other their real addresses.
+  const routes = store.flatMap((peer) => {
+    const proxyPort = peer.proxyPorts.get(name);
+    return proxyPort === undefined ? [] : [[peer.peerPort, proxyPort] as const];
+  });
+  return throughProxies(plan, routes);
 }
 
 /** Time without a leader before an election. A busy machine needs more. */

@@ -1,12 +1,9 @@
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-
 import { serverName } from '#contract/database/cluster-names.js';
 import type { ShopPlan } from '../plan.js';
 import { findFreePorts } from '../ports.js';
 import type { ProcessPlan } from '../process-supervisor.js';
-import { repositoryRoot } from '../repository.js';
 import type { TcpProxyOptions } from './tcp-proxy.js';
+import { throughProxies } from './through-proxies.js';
 
 /** A port of a process. Its clients know it as `knownPort`. */
 interface Destination {
@@ -23,8 +20,6 @@ interface Route {
 
 /** nginx, or the customers where there is none. */
 const entrance = 'clients';
-
-const redirectModule = join(repositoryRoot, 'dist/tools/launcher/tcp-proxy/redirect-connections.js');
 
 /** A proxy from each service to each port of the shop, and one before each service. So every connection has two known ends. */
 export class ProxiedNetwork {
@@ -71,12 +66,8 @@ export class ProxiedNetwork {
   /** Makes a service connect through its proxies. */
   redirect(service: ProcessPlan): ProcessPlan {
     const own = this.routes.filter(({ from }) => from === service.name);
-    const ports = Object.fromEntries(own.map(({ to, listenPort }) => [to.knownPort, listenPort]));
-    return {
-      ...service,
-      args: [`--import=${pathToFileURL(redirectModule).href}`, ...service.args],
-      environment: { ...service.environment, TRISTATE_PROXY_PORTS: JSON.stringify(ports) },
-    };
+    const routes = own.map(({ to, listenPort }) => [to.knownPort, listenPort] as const);
+    return throughProxies(service, routes);
   }
 }
 

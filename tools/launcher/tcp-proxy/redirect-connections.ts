@@ -1,8 +1,8 @@
 import { Socket } from 'node:net';
 
 /**
- * Loaded before a service of a shop with network faults. It leads the connections of this process through its own
- * proxies, as a rule of a firewall would. So the service keeps the real addresses, also those that it learns at run time.
+ * Loaded before a service or a store member of a shop with network faults. It leads the connections of this process through
+ * its own proxies, as a rule of a firewall would. So the process keeps the real addresses, also those that it learns at run time.
  */
 const proxyPorts = JSON.parse(process.env['TRISTATE_PROXY_PORTS'] ?? '{}') as Record<string, number>;
 

@@ -1,5 +1,7 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
 import { CustomerSession } from '#client/customer-session.js';
+import { listStoreMembers } from '#client/store-members.js';
 import { plannedRoles, type Role } from '#hosts/disturbance.js';
 import { asSuperuser } from '#launcher/postgres/roles.js';
 import { openStateFolder } from '#launcher/state-folder.js';
@@ -9,6 +11,9 @@ import { deadlineMs, forMs, useHosts } from './disturbed-shop.js';
 
 const shop = useShop(10, { hasNetworkFaults: true });
 const { local, remote, readUntil } = useHosts(shop);
+
+/** Long enough for the keepalive of gRPC to give up a silent connection, and for the next attempt. */
+const reconnectMs = 25_000;
 
 const holderOf = (role: Role, host = local(), former?: string) =>
   waitUntil(`a process with the role ${role}`, deadlineMs, async () => {
@@ -88,6 +93,20 @@ it('a replica that is cut off receives no log', async () => {
   await cut.end();
   await waitUntil('further log', deadlineMs, async () =>
     (await received())[0].lsn === before[0].lsn ? undefined : true,
+  );
+});
+
+it('a member of the store stays cut off when it reconnects to the others', async () => {
+  const former = await holderOf('store-leader');
+  const cut = await local().disturb(former, { verb: 'cut', forMs });
+  await holderOf('store-leader', local(), former);
+  const stateOfFormer = async () =>
+    (await listStoreMembers(local().storeMembers())).find(({ name }) => name === former)?.state;
+  await delay(reconnectMs);
+  expect((await stateOfFormer())?.role).toBe('no leader');
+  await cut.end();
+  await waitUntil(`the return of ${former}`, deadlineMs, async () =>
+    (await stateOfFormer())?.role === 'follower' ? true : undefined,
   );
 });
 

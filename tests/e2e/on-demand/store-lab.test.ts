@@ -9,7 +9,7 @@ it.each(storeFaults)(
   async (fault) => {
     const options = ['--fault', fault, '--rounds', '2', '--state', shop().stateFolder, '--json'];
     const { exitCode, stdout, stderr } = await tristate(['drill', 'store', ...options]);
-    expect({ exitCode, stderr }).toMatchObject({ exitCode: 0 });
+    if (exitCode !== 0) throw new Error(`drill store ended with ${exitCode}\n${stdout}\n${stderr}`);
     expect(JSON.parse(stdout)).toMatchObject({ summary: { lost: 0, stale: 0, undecided: 0 } });
   },
 );

@@ -5,12 +5,13 @@ import { describeConsole } from '../console/describe-console.js';
 import { runsAll } from '../run/runs-all.js';
 import { bestEffortShop, describeContract } from './contract.js';
 import { expectProblem } from './expect-problem.js';
-import { useTracedShop } from './tracing.js';
+import { useShop } from './shop.js';
+import { describeTracing } from './tracing.js';
 import { ShopClient } from './shop-client.js';
 import { describeSilentApplications } from './silent-applications.js';
 
 describe('stage 9, applications that call each other over REST', () => {
-  const shop = useTracedShop(9);
+  const shop = useShop(9);
   describeContract(() => bestEffortShop(shop()));
   describeConsole(shop, { theme: 'light', language: 'zh', cause: 'pause', hasScreens: runsAll });
 
@@ -44,3 +45,5 @@ describe('stage 9, applications that call each other over REST', () => {
     expectProblem(await new ShopClient(url, adminToken).get(path), 404, 'not-found');
   });
 });
+
+describeTracing(9);

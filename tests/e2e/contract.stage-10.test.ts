@@ -5,12 +5,13 @@ import { describeBadRequests } from './bad-requests.js';
 import { describeConsistency } from './consistency.js';
 import { asAsked, describeContract, everyProtocol, type Shop } from './contract.js';
 import { placeOrder } from './place-order.js';
-import { useTracedShop } from './tracing.js';
+import { useShop } from './shop.js';
+import { describeTracing } from './tracing.js';
 import { describeSettings } from './settings.js';
 import { Customer, plentifulProducts, ShopClient } from './shop-client.js';
 
 describe('stage 10, services', () => {
-  const shop = useTracedShop(10);
+  const shop = useShop(10);
   describe('bad requests', () => describeBadRequests(shop));
   const contractShop = (): Shop => ({
     url: shop().url,
@@ -43,3 +44,5 @@ describe('stage 10, services', () => {
 
   describeAnyText(shop);
 });
+
+describeTracing(10);

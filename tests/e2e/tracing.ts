@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { CollectorForTest, type CollectedSpan } from '#service-kit/spans/collector-for-test.js';
 import { finalOrder } from './place-order.js';
-import { useShop, type TestShop, type TestShopOptions } from './shop.js';
+import { patient, useShop, type TestShop, type TestShopOptions } from './shop.js';
 import { Customer, plentifulProducts, ShopClient } from './shop-client.js';
 import { waitUntil } from './wait-until.js';
 
@@ -14,27 +14,27 @@ const transaction = `${request} > order Coordinator/Execute > coordinator Coordi
 const newTraceId = (): string => randomBytes(16).toString('hex');
 
 /**
- * A shop of stage 9 or 10 with a collector, and the tests of its traces. Only requests with a `traceparent` are
- * sampled, so the other tests of the shop send no spans.
+ * The traces of stage 9 or 10, in a shop of their own with a long order deadline. An order whose prices come too late
+ * is resumed in the background, outside the caller's trace. Only requests with a `traceparent` are sampled.
  */
-export function useTracedShop(stage: 9 | 10, options: TestShopOptions = {}): () => TestShop {
-  const collector = new CollectorForTest();
-  beforeAll(() => collector.start());
-  const environment = (): Record<string, string> => ({
-    OTEL_EXPORTER_OTLP_ENDPOINT: collector.url,
-    OTEL_EXPORTER_OTLP_PROTOCOL: 'http/json',
-    OTEL_EXPORTER_OTLP_HEADERS: 'x-tenant=course',
-    OTEL_RESOURCE_ATTRIBUTES: 'deployment.environment.name=test',
-    OTEL_TRACES_SAMPLER: 'parentbased_always_off',
-    OTEL_BSP_SCHEDULE_DELAY: '50',
-  });
-  const shop = useShop(stage, { ...options, environment });
-  afterAll(() => collector.stop());
-  describe('tracing', () => {
+export function describeTracing(stage: 9 | 10, transport?: TestShopOptions['transport']): void {
+  describe(`tracing at stage ${stage}, over ${transport ?? 'its default transport'}`, () => {
+    const collector = new CollectorForTest();
+    beforeAll(() => collector.start());
+    const environment = (): Record<string, string> => ({
+      OTEL_EXPORTER_OTLP_ENDPOINT: collector.url,
+      OTEL_EXPORTER_OTLP_PROTOCOL: 'http/json',
+      OTEL_EXPORTER_OTLP_HEADERS: 'x-tenant=course',
+      OTEL_RESOURCE_ATTRIBUTES: 'deployment.environment.name=test',
+      OTEL_TRACES_SAMPLER: 'parentbased_always_off',
+      OTEL_BSP_SCHEDULE_DELAY: '50',
+    });
+    const settings = [...patient, `orders.deadlineMs=${DEADLINE_MS}`];
+    const shop = useShop(stage, { transport, settings, environment });
+    afterAll(() => collector.stop());
     describeCalls(shop, collector, stage);
     if (stage === 10) describeTransactions(shop, collector);
   });
-  return shop;
 }
 
 function describeCalls(shop: () => TestShop, collector: CollectorForTest, stage: number): void {

@@ -1,0 +1,339 @@
+import assert from 'node:assert/strict';
+import { setTimeout as delay } from 'node:timers/promises';
+import { productPageSchema } from '../e2e/shop-client.js';
+import { waitUntil } from '../e2e/wait-until.js';
+import { audit, correctBooks, forEachInParallel, readAccount, readStock, type Audit } from './audit.js';
+import { asksForRetry, Connection, describeReply, pausesUntil, strong, type Reply } from './connection.js';
+import { Deal, type Account, type OrderBody, type TransferBody } from './deal.js';
+import { defaultPlan, planOrder, planTransfer, richMinor, type Plan } from './plan.js';
+
+export interface StreamOptions {
+  /** Without it, each account has one deal in flight. With it, requests start at this rate however slow the shop is. */
+  readonly requestsPerSecond?: number;
+  /** With a rate: the reads of the catalogue between two deals. Default 0. */
+  readonly readsPerDeal?: number;
+  /** Without a rate: the pause of an account after each deal. Default 0. */
+  readonly pauseMs?: number;
+  /** If false, each request gets one attempt, and `settle` retries the open deals. Default true. */
+  readonly retries?: boolean;
+}
+
+/** A stream ends by itself after this many deals. */
+const maxDeals = 50_000;
+const plentyInStock = 10_000;
+
+/**
+ * The customer of all tests that break a shop. It places orders and transfers from one or more accounts, retries an
+ * unknown outcome under the same idempotency key, and records every answer. `audit` compares these books with the shop.
+ * It uses only the public HTTP API, so it works with earlier releases too, and does not depend on `verify`.
+ */
+export class TestCustomer {
+  readonly accounts: Account[] = [];
+  deals: Deal[] = [];
+  /** Of the streams: the number of requests, each first answer other than 200 and 201, and the slowest first answer. */
+  readonly firstAttempts = { count: 0, failures: [] as string[], maxLatencyMs: 0 };
+  /** Reads of the streams that have ended with a wrong answer. */
+  readonly wrongReads: string[] = [];
+  private readonly visitor: Connection;
+  private readonly openingStock = new Map<string, number>();
+  private readonly turns = new Map<Account, number>();
+  private stream: { readonly stopping: AbortController; readonly ended: Promise<unknown> } | undefined;
+
+  private constructor(
+    private readonly url: () => string,
+    private plan: Plan,
+  ) {
+    this.visitor = new Connection(url, plan);
+  }
+
+  /** Registers the accounts of the plan. Pass a function if the shop's URL may change. */
+  static async open(url: string | (() => string), plan: Partial<Plan> = {}): Promise<TestCustomer> {
+    const customer = new TestCustomer(typeof url === 'string' ? () => url : url, { ...defaultPlan, ...plan });
+    // One after the other, because each account costs the shop two password hashes.
+    for (const balanceMinor of customer.plan.balances) await customer.register(balanceMinor);
+    await customer.chooseProducts();
+    return customer;
+  }
+
+  get confirmed(): Deal[] {
+    return this.deals.filter(({ status }) => status === 'CONFIRMED');
+  }
+
+  get openDeals(): Deal[] {
+    return this.deals.filter(({ isOpen }) => isOpen);
+  }
+
+  /** The longest time between two confirmations. */
+  get writeGapMs(): number {
+    const timesMs = this.confirmed.map(({ endedAtMs }) => endedAtMs).sort((a, b) => a - b);
+    return Math.max(...timesMs.slice(1).map((atMs, index) => atMs - (timesMs[index] ?? 0)));
+  }
+
+  /** Opens a further account. `owner-taken` means that an attempt without a response has opened it. */
+  async register(openingBalanceMinor = richMinor): Promise<Account> {
+    const connection = new Connection(this.url, this.plan);
+    const body = { ...connection.credentials, openingBalanceMinor };
+    const reply = await connection.insist({ path: '/api/accounts', body });
+    assert.ok(reply.status === 201 || reply.code === 'owner-taken', `a new account: ${describeReply(reply)}`);
+    if (!(await connection.logIn())) {
+      assert.ok(this.plan.allowsLosses, `${body.owner} got ${describeReply(reply)}, and cannot log in`);
+      return this.register(openingBalanceMinor);
+    }
+    const claims = Buffer.from(connection.token?.split('.')[1] ?? '', 'base64url').toString();
+    const { sub: id } = JSON.parse(claims) as { sub: string };
+    const account = { id, connection, opening: { balanceMinor: openingBalanceMinor, orders: 0 } };
+    this.accounts.push(account);
+    return account;
+  }
+
+  /** Makes one attempt to place an order, and never throws. `finish` or `settle` waits for the outcome. */
+  tryOrder(body: Partial<OrderBody> = {}, payerIndex = 0): Promise<Deal> {
+    return this.record(payerIndex, { ...planOrder(this.plan, payerIndex), ...body }).attempt();
+  }
+
+  /** Like `tryOrder`, for a transfer to another account of the customer. */
+  tryTransfer(body: Partial<TransferBody> = {}, payerIndex = 0): Promise<Deal> {
+    return this.record(payerIndex, { ...planTransfer(this.accounts, payerIndex), ...body }).attempt();
+  }
+
+  /** Places one order, and waits for its outcome. */
+  async order(body: Partial<OrderBody> = {}, payerIndex = 0): Promise<Deal> {
+    return this.finish(await this.tryOrder(body, payerIndex));
+  }
+
+  /**
+   * Makes one attempt for each of `count` deals of the plan, as many at a time as there are accounts. Only an
+   * `overloaded` is retried, because it is normal on a busy machine. `onPlaced` gets the number of finished attempts.
+   */
+  async place(count: number, onPlaced: (placed: number) => void = () => undefined): Promise<void> {
+    let [started, placed] = [0, 0];
+    const worker = async (): Promise<void> => {
+      while (started < count) {
+        const deal = await this.planNext(started++ % this.accounts.length).attempt();
+        for (const pauseMs of pausesUntil(deal.startedAtMs + this.plan.answerTimeoutMs)) {
+          if (deal.answer?.code !== 'overloaded') break;
+          await delay(pauseMs);
+          await deal.attempt();
+        }
+        onPlaced(++placed);
+      }
+    };
+    await Promise.all(this.accounts.map(worker));
+  }
+
+  /** Places the deals of the plan in the background until `stop`. */
+  start(options: StreamOptions = {}): void {
+    assert.equal(this.stream, undefined, 'The customer has a stream already');
+    const stopping = new AbortController();
+    const ended =
+      options.requestsPerSecond === undefined
+        ? Promise.all(this.accounts.map((_, index) => this.keepDealing(index, options, stopping.signal)))
+        : this.visitAtRate(options.requestsPerSecond, options, stopping.signal);
+    // `stop` reports the failure.
+    ended.catch(() => undefined);
+    this.stream = { stopping, ended };
+  }
+
+  /** Waits for the attempts in flight, and leaves their retries to `settle`. So the shop may be down. */
+  async stop(): Promise<void> {
+    const { stream } = this;
+    this.stream = undefined;
+    stream?.stopping.abort();
+    await stream?.ended;
+  }
+
+  /** Runs a stream during `work`. Each kind and protocol is confirmed `times` before the work, and again after it. */
+  async during(work: () => Promise<unknown>, options: StreamOptions = {}, times = 1): Promise<void> {
+    this.start(options);
+    try {
+      await this.untilConfirmed(times);
+      await work();
+      await this.untilConfirmed(times);
+    } finally {
+      await this.stop();
+    }
+    await this.settle();
+  }
+
+  /** Waits until the stream has begun further deals of each kind and protocol, and `times` of each are confirmed. */
+  async untilConfirmed(times = 1): Promise<void> {
+    const { kinds, protocols, deadlineMs } = this.plan;
+    const first = this.deals.length;
+    const isConfirmed = (kind: string, protocol: string | undefined): boolean =>
+      this.deals
+        .slice(first)
+        .filter(
+          (deal) => deal.status === 'CONFIRMED' && deal.kind === kind && deal.body.protocol === protocol,
+        ).length >= times;
+    await waitUntil(
+      'a confirmation of each kind and protocol',
+      deadlineMs,
+      () => kinds.every((kind) => protocols.every((protocol) => isConfirmed(kind, protocol))) || undefined,
+      () => `The latest deals: ${this.deals.slice(-this.accounts.length).join('\n')}`,
+    );
+  }
+
+  /** Retries or polls until the deal has an outcome, or until `stopped` aborts. */
+  async finish(
+    deal: Deal,
+    deadlineMs = performance.now() + this.plan.deadlineMs,
+    stopped?: AbortSignal,
+  ): Promise<Deal> {
+    const { whilePending, allowsLosses } = this.plan;
+    const pauses = pausesUntil(deadlineMs);
+    while (deal.isOpen && stopped?.aborted !== true) {
+      const isGone = allowsLosses && deal.answer?.status === 404;
+      const polls = deal.status === 'PENDING' && whilePending === 'poll' && !isGone;
+      await (polls ? deal.poll(this.plan.usesSession ? {} : strong) : deal.attempt());
+      if (!deal.isOpen) break;
+      const pause = pauses.next();
+      if (pause.done === true) throw new Error(`The ${deal.toString()} has no outcome in time`);
+      await delay(pause.value);
+    }
+    return deal;
+  }
+
+  /** Stops the stream, and waits for the outcome of every deal. @throws Error if a deal is still open at the deadline */
+  async settle(): Promise<Deal[]> {
+    await this.stop();
+    const deadlineMs = performance.now() + this.plan.deadlineMs;
+    await forEachInParallel(this.openDeals, (deal) => this.finish(deal, deadlineMs));
+    return this.deals;
+  }
+
+  /**
+   * Settles the deals, and compares the books with the shop. The result equals `correctBooks` in a correct shop.
+   * @param onlyReads omits the logins and the repetition of each deal under its key, for example for read-only data
+   */
+  async audit({ onlyReads = false } = {}): Promise<Audit> {
+    const { accounts, openingStock, readHeaders } = this;
+    return audit(
+      { accounts, deals: await this.settle(), openingStock, readHeaders },
+      this.visitor,
+      onlyReads,
+    );
+  }
+
+  /** Throws unless the audit is clean. Returns the number of losses, which is 0 unless the plan allows losses. */
+  async requireCorrectBooks(options: { onlyReads?: boolean } = {}): Promise<number> {
+    const found = await this.audit(options);
+    assert.deepEqual(this.plan.allowsLosses ? { ...found, lost: [], changed: [] } : found, correctBooks);
+    assert.deepEqual(this.wrongReads, []);
+    return found.lost.length + found.changed.length;
+  }
+
+  /** Forgets all deals, and starts from the current balances and stock. It is cheaper than new accounts. */
+  async openNewBooks(
+    changes: Partial<Omit<Plan, 'balances' | 'usesSession' | 'answerTimeoutMs'>> = {},
+  ): Promise<void> {
+    this.plan = { ...this.plan, ...changes };
+    this.deals = [];
+    await forEachInParallel(this.accounts, async (account) => {
+      account.opening = await readAccount(account, strong);
+    });
+    await this.chooseProducts();
+  }
+
+  /** A session covers the customer's orders, but not the money that another account sends. */
+  private get readHeaders(): Record<string, string> {
+    return this.plan.usesSession && !this.plan.kinds.includes('transfer') ? {} : strong;
+  }
+
+  private async chooseProducts(): Promise<void> {
+    let { skus } = this.plan;
+    if (skus.length === 0) {
+      const { body } = await this.visitor.insist({ path: '/api/products?pageSize=100' });
+      const plentiful = productPageSchema
+        .parse(body)
+        .items.filter(({ available }) => available >= plentyInStock);
+      skus = plentiful.map(({ sku }) => sku);
+    }
+    skus = skus.slice(0, this.accounts.length + this.plan.itemsPerOrder - 1);
+    this.plan = { ...this.plan, skus };
+    this.openingStock.clear();
+    if (!this.plan.checksStock) return;
+    await forEachInParallel(skus, async (sku) =>
+      this.openingStock.set(sku, await readStock(this.visitor, sku)),
+    );
+  }
+
+  private planNext(payerIndex: number): Deal {
+    const { kinds, protocols, soldOut } = this.plan;
+    const payer = this.accounts[payerIndex] as Account;
+    const turn = this.turns.get(payer) ?? payerIndex;
+    this.turns.set(payer, turn + 1);
+    const protocol = protocols[turn % protocols.length];
+    if (kinds[Math.floor(turn / protocols.length) % kinds.length] === 'transfer')
+      return this.record(payerIndex, { ...planTransfer(this.accounts, payerIndex), protocol });
+    if (soldOut !== undefined && this.deals.length % 10 === 7)
+      return this.record(payerIndex, { items: [{ sku: soldOut, quantity: 1 }], protocol });
+    return this.record(payerIndex, { ...planOrder(this.plan, payerIndex), protocol });
+  }
+
+  private record(payerIndex: number, body: Deal['body']): Deal {
+    const deal = new Deal(this.accounts[payerIndex] as Account, body);
+    this.deals.push(deal);
+    return deal;
+  }
+
+  private async keepDealing(payerIndex: number, options: StreamOptions, stopped: AbortSignal): Promise<void> {
+    while (!stopped.aborted && this.deals.length < maxDeals) {
+      const deal = await this.dealInStream(payerIndex, options, stopped);
+      if (this.plan.usesSession && deal.status === 'CONFIRMED') await this.readOwnWrite(deal);
+      await delay(options.pauseMs ?? 0);
+    }
+  }
+
+  private async readOwnWrite(deal: Deal): Promise<void> {
+    const headers = { 'x-consistency': 'read-your-writes' };
+    const { body } = await deal.payer.connection.insist({ path: deal.path ?? '', headers });
+    if (body['status'] !== 'CONFIRMED' && !this.plan.allowsLosses)
+      this.wrongReads.push(
+        `${deal.toString()} is CONFIRMED, but its session reads ${String(body['status'])}`,
+      );
+  }
+
+  private async visitAtRate(perSecond: number, options: StreamOptions, stopped: AbortSignal): Promise<void> {
+    const visits: Promise<unknown>[] = [];
+    const beganAtMs = performance.now();
+    while (!stopped.aborted && this.deals.length < maxDeals) {
+      const visit =
+        visits.length % (1 + (options.readsPerDeal ?? 0)) === 0
+          ? this.dealInStream(this.deals.length % this.accounts.length, options, stopped)
+          : this.readInStream(visits.length, options);
+      visit.catch(() => undefined);
+      visits.push(visit);
+      await delay(Math.max(0, beganAtMs + (visits.length * 1_000) / perSecond - performance.now()));
+    }
+    await Promise.all(visits);
+  }
+
+  private async dealInStream(
+    payerIndex: number,
+    { retries }: StreamOptions,
+    stopped: AbortSignal,
+  ): Promise<Deal> {
+    const deal = await this.planNext(payerIndex).attempt();
+    this.countFirstAttempt(deal.answer as Reply, deal.startedAtMs);
+    return retries === false ? deal : this.finish(deal, undefined, stopped);
+  }
+
+  /** Reads a product or a page of the catalogue, in turn. */
+  private async readInStream(number: number, { retries }: StreamOptions): Promise<void> {
+    const sku = this.plan.skus[Math.floor(number / 2) % this.plan.skus.length];
+    const request = { path: number % 2 === 0 ? `/api/products/${sku}` : '/api/products?pageSize=10' };
+    const startedAtMs = performance.now();
+    const first = await this.visitor.send(request);
+    this.countFirstAttempt(first, startedAtMs);
+    if (first.status === 200 || retries === false) return;
+    const last = asksForRetry(first) && first.status !== 500 ? await this.visitor.insist(request) : first;
+    if (last.status !== 200) this.wrongReads.push(`${request.path}: ${describeReply(last)}`);
+  }
+
+  private countFirstAttempt(reply: Reply, startedAtMs: number): void {
+    const { firstAttempts } = this;
+    firstAttempts.count += 1;
+    firstAttempts.maxLatencyMs = Math.max(firstAttempts.maxLatencyMs, performance.now() - startedAtMs);
+    if (reply.status !== 200 && reply.status !== 201) firstAttempts.failures.push(describeReply(reply));
+  }
+}

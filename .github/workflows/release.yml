@@ -63,7 +63,7 @@ jobs:
         run: |
           npm pkg set repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
           npm pack
-      - run: node bootstrap/cli.mjs console --export tristate-console.html
+      - run: node bootstrap/tristate.mjs console --export tristate-console.html
       - name: Publish the chart, and attach the package and the console to the release
         env: { GH_TOKEN: '${{ github.token }}' }
         run: |

@@ -1,7 +1,7 @@
 // Runs a bundled program with V8's code cache: the bytecode of an earlier start, which saves parsing and compiling.
 // The cache is only a shortcut. If it is missing, stale, damaged or cannot be written, the program compiles as usual.
 import { isAscii } from 'node:buffer';
-import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -12,6 +12,8 @@ import * as zlib from 'node:zlib';
 import { codeCacheFolder } from './user-folders.mjs';
 
 const CHECKSUM_BYTES = 4;
+/** Writing a cache takes less than a second, so the writer of an older temporary file was killed. */
+const MAX_WRITE_MS = 60_000;
 
 /** The script that this process has compiled without a usable cache, until its cache is written. */
 let unsaved;
@@ -51,26 +53,37 @@ export const cachePathOf = (name) => join(codeCacheFolder, `${name.replaceAll('/
 
 function compile(url, name) {
   const source = readFileSync(url);
-  const sourceChecksum = zlib.crc32(source);
+  const key = zlib.crc32(source, zlib.crc32(describeRuntime()));
   const path = cachePathOf(name);
-  const cachedData = readCache(path, sourceChecksum);
+  const cachedData = readCache(path, key);
   // Node keeps a long Latin-1 text outside of the heap, where it neither counts for the limit nor causes collections.
   const text = source.toString(isAscii(source) ? 'latin1' : 'utf8');
   const script = new Script(text, { filename: url.href, cachedData });
-  // V8 rejects the cache of another version, and one that was made under other flags.
-  if (cachedData === undefined || script.cachedDataRejected) unsaved = { script, path, sourceChecksum };
+  // V8 rejects a cache that was made under other flags.
+  if (cachedData === undefined || script.cachedDataRejected) unsaved = { script, path, key };
   return script.runInThisContext();
 }
 
 /**
- * A cache file begins with one checksum of the source and the bytecode. V8 itself compares only the length of the source,
- * and would crash on damaged bytecode.
+ * Identifies this build of Node. V8's own check of the version misses the patches of Node and of distributions:
+ * Node 20.20.2 accepts the bytecode of 20.20.0, and then crashes (https://github.com/nodejs/node/issues/62781).
  */
-function readCache(path, sourceChecksum) {
+function describeRuntime() {
+  // A distribution can patch Node without changing its version. The file is absent if an upgrade has just removed it.
+  const program = statSync(process.execPath, { throwIfNoEntry: false });
+  const build = [program?.size, Math.floor(program?.mtimeMs / 1_000)];
+  return [process.version, process.versions.v8, process.platform, process.arch, ...build].join(' ');
+}
+
+/**
+ * A cache file begins with one checksum of the runtime, the source and the bytecode. V8 itself compares only the length
+ * of the source, and would crash on damaged bytecode. Each program has one file, so a new cache replaces the stale cache.
+ */
+function readCache(path, key) {
   try {
     const file = readFileSync(path);
     const bytecode = file.subarray(CHECKSUM_BYTES);
-    return file.readUInt32BE() === zlib.crc32(bytecode, sourceChecksum) ? bytecode : undefined;
+    return file.readUInt32BE() === zlib.crc32(bytecode, key) ? bytecode : undefined;
   } catch {
     return undefined;
   }
@@ -79,7 +92,7 @@ function readCache(path, sourceChecksum) {
 /** Writes the bytecode of all functions that have run so far, unless this process has started from the cache. */
 export function saveCodeCache() {
   if (unsaved === undefined) return;
-  const { script, path, sourceChecksum } = unsaved;
+  const { script, path, key } = unsaved;
   unsaved = undefined;
   // Instances of a service write at the same time, so each writes a file of its own, and renames it.
   const ownPath = `${path}.${process.pid}`;
@@ -91,10 +104,19 @@ export function saveCodeCache() {
     isCreated = true;
     const bytecode = script.createCachedData();
     const checksum = Buffer.alloc(CHECKSUM_BYTES);
-    checksum.writeUInt32BE(zlib.crc32(bytecode, sourceChecksum));
+    checksum.writeUInt32BE(zlib.crc32(bytecode, key));
     writeFileSync(ownPath, Buffer.concat([checksum, bytecode]));
     renameSync(ownPath, path);
+    removeAbandonedFiles();
   } catch {
     if (isCreated) rmSync(ownPath, { force: true });
+  }
+}
+
+/** Removes the temporary files of processes that were killed while they wrote their cache. */
+function removeAbandonedFiles() {
+  for (const name of readdirSync(codeCacheFolder).filter((file) => /\.bin\.\d+$/.test(file))) {
+    const path = join(codeCacheFolder, name);
+    if (Date.now() - statSync(path).mtimeMs > MAX_WRITE_MS) rmSync(path, { force: true });
   }
 }

@@ -1,5 +1,14 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -60,7 +69,32 @@ describe('the code cache', () => {
     expect(inode()).not.toBe(damaged);
   });
 
-  it('is replaced if V8 rejects it, as after an upgrade of Node', () => {
+  it.each([
+    ['version', "Object.defineProperty(process, 'version', { value: 'v20.0.0' })"],
+    ['version of V8', "Object.defineProperty(process.versions, 'v8', { value: '1.0-node.1' })"],
+    ['architecture', "Object.defineProperty(process, 'arch', { value: 'other' })"],
+    ['executable of the same version', "process.execPath = '/bin/sh'"],
+  ])('is replaced if a Node with another %s has written it, although V8 would accept it', (_, imitation) => {
+    runProgram('console.log("ran")', ['--import', `data:text/javascript,${imitation}`]);
+    const ofOtherNode = inode();
+    expect(runProgram('console.log("ran")')).toBe('ran');
+    expect(inode()).not.toBe(ofOtherNode);
+    expect(readdirSync(join(folder, 'cache'))).toEqual(['program.bin']);
+  });
+
+  it('loses the temporary file of a killed writer, and no other file', () => {
+    mkdirSync(join(folder, 'cache'));
+    for (const name of ['killed.bin.1', 'other.bin', 'writing.bin.2']) {
+      const path = join(folder, 'cache', name);
+      const writtenAt = name.startsWith('writing') ? new Date(Date.now() + 3_600_000) : new Date(0);
+      writeFileSync(path, '');
+      utimesSync(path, writtenAt, writtenAt);
+    }
+    runProgram('');
+    expect(readdirSync(join(folder, 'cache'))).toEqual(['other.bin', 'program.bin', 'writing.bin.2']);
+  });
+
+  it('is replaced if V8 rejects it, as under other flags', () => {
     runProgram('console.log("ran")', ['--no-opt']);
     const rejected = inode();
     expect(runProgram('console.log("ran")')).toBe('ran');

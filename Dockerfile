@@ -5,19 +5,24 @@
 
 # The mirror of Docker's official images, as a prefix that ends in a slash.
 ARG TRISTATE_MIRROR=
+# The URL of a mirror of npm's registry. The build does not see the npm settings of its host.
+ARG TRISTATE_NPM_MIRROR=
 
 FROM ${TRISTATE_MIRROR}node:24-bookworm-slim AS build
+ARG TRISTATE_NPM_MIRROR
 WORKDIR /app
 COPY package.json package-lock.json ./
-RUN npm ci --ignore-scripts --no-audit --no-fund
+RUN npm ci --ignore-scripts --no-audit --no-fund ${TRISTATE_NPM_MIRROR:+--registry="$TRISTATE_NPM_MIRROR"}
 COPY . .
 RUN node bootstrap/build.mjs && node bootstrap/image.mjs
 
 # Packages that the bundles do not contain, without their source maps and type declarations: 31 MB.
 FROM ${TRISTATE_MIRROR}node:24-bookworm-slim AS packages
+ARG TRISTATE_NPM_MIRROR
 WORKDIR /app
 COPY package.json package-lock.json ./
 RUN npm ci --omit=dev --omit=optional --ignore-scripts --no-audit --no-fund \
+      ${TRISTATE_NPM_MIRROR:+--registry="$TRISTATE_NPM_MIRROR"} \
  && find node_modules -type f \( -name '*.map' -o -name '*.d.ts' \) -delete
 
 FROM ${TRISTATE_MIRROR}node:24-bookworm-slim

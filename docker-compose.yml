@@ -192,7 +192,9 @@ services:
   secrets:
     <<: *tristate
     # Only here: Compose builds services in parallel, and several builds of one tag collide.
-    build: { context: ., args: { TRISTATE_MIRROR: '${TRISTATE_MIRROR:-}' } }
+    build:
+      context: .
+      args: { TRISTATE_MIRROR: '${TRISTATE_MIRROR:-}', TRISTATE_NPM_MIRROR: '${TRISTATE_NPM_MIRROR:-}' }
     user: '0:0'
     cap_add: [CHOWN, DAC_OVERRIDE, FOWNER]
     restart: 'no'

@@ -1,1 +1,1 @@
-export function findFaketime(): string | undefined;
+export function findFaketime(options?: { forThreads?: boolean }): string | undefined;

@@ -6,8 +6,15 @@ import { findFaketime } from '#bootstrap/find-faketime.mjs';
 import type { Progress } from '#bootstrap/progress.mjs';
 import { Failure } from '#client/failure.js';
 
-/** The variables with which a process loads libfaketime. Only its wall clock changes. */
-export function faketimeEnvironment(library: string): Record<string, string> {
+type Environment = Readonly<Record<string, string>>;
+
+/** The variables with which each kind of process loads libfaketime. Only its wall clock changes. */
+export interface FaketimeEnvironments {
+  readonly service: Environment;
+  readonly postgres: Environment;
+}
+
+function environmentFor(library: string): Environment {
   return {
     ...(process.platform === 'darwin'
       ? { DYLD_INSERT_LIBRARIES: library, DYLD_FORCE_FLAT_NAMESPACE: '1' }
@@ -22,6 +29,13 @@ export function faketimeEnvironment(library: string): Record<string, string> {
   };
 }
 
+/**
+ * For builds of libfaketime in which that workaround cannot be turned off, such as those for ARM and of Ubuntu 22.04.
+ * There each timed wait of a thread returns at once, so Node spins through a `pause`. With these variables, each such wait
+ * lasts 10 ms, after which Node checks its deadline. Other builds of version 0.9.8 would never end such a wait.
+ */
+const pollingWaits = { FAKETIME_FORCE_MONOTONIC_FIX: '1', FAKETIME_WAIT_MS: '10' };
+
 /** Versions up to 0.9.10 ignore FAKETIME_DISABLE_SHM, and leave two files behind a process that is killed. */
 export function removeSharedMemory(pid: number): void {
   for (const name of [`faketime_shm_${pid}`, `sem.faketime_sem_${pid}`]) {
@@ -35,25 +49,49 @@ export function removeSharedMemory(pid: number): void {
 
 const trialOffsetMs = 86_400_000;
 const trialTimeoutMs = 30_000;
+/** A process that sleeps through the wait of the trial uses less than a millisecond. */
+const maxWaitCpuMs = 10;
+/** Prints the wall clock, and the CPU time of a timed wait. */
+const trialProgram = `
+  const cell = new Int32Array(new SharedArrayBuffer(4));
+  const before = process.cpuUsage();
+  Atomics.wait(cell, 0, 0, 200);
+  const { user, system } = process.cpuUsage(before);
+  console.log(Date.now() + ' ' + (user + system) / 1000);`;
 
 /**
  * Installs libfaketime if it is missing, and tries it on a process of Node.
  *
- * @returns the path of the library
  * @throws Failure that says why no clock can be shifted on this machine
  */
-export async function prepareFaketime(progress: Progress): Promise<string> {
+export async function prepareFaketime(progress: Progress): Promise<FaketimeEnvironments> {
   const { clockParts, ensureSystemParts } = await import('#bootstrap/system-parts.mjs');
   await ensureSystemParts(progress, clockParts).catch((error: Error) => {
     throw new Failure(`Clocks cannot be shifted without libfaketime. ${error.message}`);
   });
   const library = findFaketime() ?? '';
-  const env = { ...faketimeEnvironment(library), FAKETIME: `+${trialOffsetMs / 1_000}` };
-  const trial = promisify(execFile)(process.execPath, ['-p', 'Date.now()'], { env, timeout: trialTimeoutMs });
-  const { stdout } = await trial.catch(() => ({ stdout: '' }));
-  if (Math.abs(Number(stdout) - Date.now() - trialOffsetMs) < trialTimeoutMs) return library;
+  // PostgreSQL has no threads, and reads the clock in signal handlers. There, version 0.9.8 for threads can deadlock.
+  const postgres = environmentFor(findFaketime({ forThreads: false }) ?? library);
+  return { service: await tryOnNode(library), postgres };
+}
+
+/** @returns the variables with which this library works in Node @throws Failure if it does not shift Node's clock */
+export async function tryOnNode(library: string): Promise<Environment> {
+  const environment = environmentFor(library);
+  const env = { ...environment, FAKETIME: `+${trialOffsetMs / 1_000}` };
+  const trial = promisify(execFile)(process.execPath, ['-e', trialProgram], { env, timeout: trialTimeoutMs });
+  const { stdout, stderr } = await trial.catch(
+    (error: { stderr?: string; signal?: string; code?: unknown }) => ({
+      stdout: '',
+      stderr: error.stderr || `Node ended with ${error.signal ?? String(error.code)}.`,
+    }),
+  );
+  const [clockMs = 0, waitCpuMs = 0] = stdout.split(' ').map(Number);
+  if (Math.abs(clockMs - Date.now() - trialOffsetMs) < trialTimeoutMs)
+    return waitCpuMs > maxWaitCpuMs ? { ...environment, ...pollingWaits } : environment;
+  const advice = `The library must be built for the architecture of this Node (${process.arch}), and Node must not be linked statically.`;
   throw new Failure(
-    `Clocks cannot be shifted on this machine: ${library} has no effect on ${process.execPath}. ` +
-      'A Node that is linked statically, or signed for macOS, does not load it.',
+    `Clocks cannot be shifted on this machine: ${library} has no effect on ${process.execPath}.\n` +
+      `${stderr}\n${advice}`.trim(),
   );
 }

@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { waitFor } from '#client/wait-for.js';
 import type { ProcessPlan } from '../process-supervisor.js';
 import type { StateFolder } from '../state-folder.js';
-import { faketimeEnvironment } from './faketime.js';
+import type { FaketimeEnvironments } from './faketime.js';
 import { hasShiftableClock, measureOffsetMs } from './measure-offset.js';
 
 /** libfaketime notices a new offset at the next full second. */
@@ -24,7 +24,7 @@ export class ShiftedClocks {
 
   /** @param dataFolder PostgreSQL's user can read it */
   constructor(
-    private readonly library: string,
+    private readonly faketime: FaketimeEnvironments,
     private readonly state: StateFolder,
     dataFolder: string,
   ) {
@@ -40,7 +40,11 @@ export class ShiftedClocks {
     // A process of `evolve` loses its suffix while it runs.
     const name = process.name.replace(/\.next$/, '');
     this.write(name);
-    return { ...faketimeEnvironment(this.library), FAKETIME_TIMESTAMP_FILE: join(this.folder, name) };
+    const { postgres, service } = this.faketime;
+    return {
+      ...(process.kind === 'postgres' ? postgres : service),
+      FAKETIME_TIMESTAMP_FILE: join(this.folder, name),
+    };
   }
 
   /** Offsets add up, so that each fault can end on its own. */

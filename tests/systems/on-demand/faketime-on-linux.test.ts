@@ -1,0 +1,42 @@
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect } from '@jest/globals';
+import { findFaketime } from '#bootstrap/find-faketime.mjs';
+import { newProgress } from '#bootstrap/progress.mjs';
+import { prepareFaketime, tryOnNode } from '#launcher/clocks/faketime.js';
+import { itIf } from '../../run/it-if.js';
+
+const onLinux = process.platform === 'linux';
+const folder = mkdtempSync(join(tmpdir(), 'tristate-faketime-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+itIf(onLinux)('gives Node the library for threads, and PostgreSQL the library without a lock', async () => {
+  const { service, postgres } = await prepareFaketime(newProgress());
+  expect(service.LD_PRELOAD).toMatch(/libfaketimeMT\.so\.1$/);
+  expect(postgres.LD_PRELOAD).toMatch(/libfaketime\.so\.1$/);
+});
+
+itIf(onLinux)('lets Node poll if the library applies its monotonic fix in any case, as on ARM', async () => {
+  const forcesFix = join(folder, 'forces-fix.so');
+  const source = `#include <stdlib.h>
+    __attribute__((constructor)) static void force(void) { setenv("FAKETIME_FORCE_MONOTONIC_FIX", "1", 1); }`;
+  execFileSync('cc', ['-shared', '-fPIC', '-x', 'c', '-o', forcesFix, '-'], { input: source });
+  const environment = await tryOnNode(`${findFaketime()}:${forcesFix}`);
+  const program = `
+    const before = process.cpuUsage();
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2000);
+    const { user, system } = process.cpuUsage(before);
+    console.log(String((user + system) / 1000));`;
+  const env = { ...environment, FAKETIME: '-1d' };
+  const cpuMs = Number(execFileSync(process.execPath, ['-e', program], { env, timeout: 60_000 }));
+  // A wait that spins uses all the CPU time that it gets.
+  expect(cpuMs).toBeLessThan(100);
+});
+
+itIf(onLinux)("reports the loader's reason if the library does not load", async () => {
+  const broken = join(folder, 'broken.so');
+  writeFileSync(broken, '');
+  await expect(tryOnNode(broken)).rejects.toThrow(/has no effect[^]*cannot be preloaded[^]*architecture/);
+});

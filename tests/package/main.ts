@@ -54,6 +54,11 @@ async function checkContent(steps: Steps, user: NewUser, { folder, program }: In
   await steps.run('it prints its version', () =>
     assert.equal(user.run(program, '--version').trim(), readVersion()),
   );
+  await steps.run('the command in its advice runs this installation', () => {
+    const [, command] = /^ +(.+) run --list$/m.exec(user.run(program, 'run', '--help')) ?? [];
+    assert.equal(command, folder.startsWith(user.prefix) ? 'tristate' : 'npx tristate');
+    assert.equal(user.run('sh', '-c', `${command} --version`).trim(), readVersion());
+  });
   await steps.run('it contains the whole chart', () => {
     run('diff', ['-r', chartFolder, path.join(folder, 'charts/tristate')]);
   });

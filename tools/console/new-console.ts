@@ -99,7 +99,7 @@ export function newConsole(config: ConsoleConfig, logger: Logger, parent: Parent
   serveProcesses(app, acts);
   serveShop(app, { shop, customers, placed, sales, ...faultsBy(acts) });
   serveTheatre(app, new OrderEvents(shop), placed);
-  servePage(app);
+  servePage(app, config.command);
   observer.start();
   app.addHook('onClose', () => {
     observer.close();

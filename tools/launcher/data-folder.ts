@@ -60,7 +60,7 @@ function choosePostgres(dataFolder: string, user: SystemUser | undefined): Postg
   const usable = listUsablePostgres(user);
   const [newest] = usable;
   if (!newest)
-    throw new Failure('PostgreSQL is missing. `npm start` installs it, or prints the command for it.');
+    throw new Failure('PostgreSQL is missing. `npx tristate up` installs it, or prints the command for it.');
   const major = majorOfData(dataFolder);
   if (major === undefined) return newest;
   const chosen = usable.find((installed) => installed.major === major);

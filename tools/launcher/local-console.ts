@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { findOwnCommand } from '#bootstrap/own-command.mjs';
 import type { Progress } from '#bootstrap/progress.mjs';
 import { newConsoleAddress } from '#client/console-address.js';
 import { errorCode } from '#client/error-code.js';
@@ -105,6 +106,7 @@ export class LocalConsole {
   private plan(): ProcessPlan {
     const { port } = this;
     const { state, listen, shopPort, onMessage } = this.parts;
+    const ownCommand = findOwnCommand();
     return {
       name,
       kind: 'console',
@@ -123,6 +125,7 @@ export class LocalConsole {
         TRISTATE_CONSOLE_WHERE: 'local',
         TRISTATE_CONSOLE_STATE_FOLDER: state.path,
         TRISTATE_CONSOLE_RUNS_FOLDER: state.runsFolder,
+        ...(ownCommand !== undefined && { TRISTATE_CONSOLE_COMMAND: ownCommand }),
         TRISTATE_SECRETS_DIR: state.secretsFolder,
       },
       workingFolder: state.path,

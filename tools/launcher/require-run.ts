@@ -1,3 +1,4 @@
+import { isCheckout } from '#bootstrap/folders.mjs';
 import { Failure } from '#client/failure.js';
 import { isAlive } from './process-table.js';
 import { findLostStateFolder, readRunRecord, type RunRecord } from './run-record.js';
@@ -14,7 +15,9 @@ export function requireRun(path: string): { state: StateFolder; run: RunRecord }
   if (!state && trouble !== undefined) throw new Failure(trouble);
   const run = state && readRunRecord(state);
   if (!state || !run || !ownsItsPort(run)) {
-    throw new Failure('Nothing is running. Start the shop with `npm start` or `npx tristate up`.');
+    throw new Failure(
+      `Nothing is running. Start the shop with ${isCheckout ? '`npm start` or ' : ''}\`npx tristate up\`.`,
+    );
   }
   return { state, run };
 }

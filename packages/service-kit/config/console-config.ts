@@ -20,6 +20,8 @@ export interface ConsoleConfig {
   readonly stateFolder: string | undefined;
   /** Folder for the events of labs. They outlive the console. */
   readonly runsFolder: string;
+  /** The command that the page advises, if it is not `npx tristate`. */
+  readonly command?: string | undefined;
   readonly logLevel: string;
 }
 
@@ -30,6 +32,7 @@ const environmentSchema = z.object({
   TRISTATE_CONSOLE_URL: consoleUrl,
   TRISTATE_CONSOLE_STATE_FOLDER: z.string().min(1).optional(),
   TRISTATE_CONSOLE_RUNS_FOLDER: z.string().min(1).default('/tmp'),
+  TRISTATE_CONSOLE_COMMAND: z.string().min(1).optional(),
   TRISTATE_SECRETS_DIR: z.string().min(1),
   TRISTATE_LOG_LEVEL: z.enum(['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent']).default('info'),
 });
@@ -54,6 +57,7 @@ export function readConsoleConfig(
     adminTokenFile,
     stateFolder: env.TRISTATE_CONSOLE_STATE_FOLDER,
     runsFolder: env.TRISTATE_CONSOLE_RUNS_FOLDER,
+    command: env.TRISTATE_CONSOLE_COMMAND,
     logLevel: env.TRISTATE_LOG_LEVEL,
   });
 }

@@ -32,9 +32,17 @@ const pageHeaders = {
   'X-Content-Type-Options': 'nosniff',
 };
 
-/** Serves the page, and the files that it loads. The build has compressed them and put a hash into their names. */
-export function servePage(app: FastifyInstance): void {
-  const page = readFileSync(join(pageFolder, 'index.html'));
+/**
+ * Serves the page, and the files that it loads. The build has compressed them and put a hash into their names.
+ * @param command the page shows it instead of `npx tristate`
+ */
+export function servePage(app: FastifyInstance, command?: string): void {
+  const meta =
+    command === undefined ? '' : `<meta name="command" content="${encodeURIComponent(command)}" />`;
+  const page = readFileSync(join(pageFolder, 'index.html'), 'utf8').replace(
+    '<title>',
+    () => `${meta}<title>`,
+  );
   const files = readdirSync(join(pageFolder, 'assets')).filter((name) => name.endsWith('.gz'));
   for (const file of files) {
     const name = file.slice(0, -'.gz'.length);

@@ -6,6 +6,7 @@ import { App } from './shell/app.js';
 import { isExported } from './shell/exported.js';
 import { followShop, sales } from './shell/live.js';
 import { readAddress } from './shell/operator-access.js';
+import { showOwnCommand } from './shell/own-command.js';
 
 if (isExported) {
   const { answer, playFrames, shopRecording } = await import('./exported/recorded-console.js');
@@ -18,6 +19,7 @@ if (isExported) {
   addEventListener('hashchange', () => void readAddress());
   void followShop();
 }
+showOwnCommand();
 listenToKeys();
 joinTalk();
 render(<App />, document.body);

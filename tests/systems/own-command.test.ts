@@ -1,0 +1,62 @@
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { readVersion, root } from '#bootstrap/folders.mjs';
+
+// The name needs quotes in a shell, and escapes in JSON.
+const home = realpathSync(mkdtempSync(join(tmpdir(), `tristate o'brien "$& `)));
+const installed = join(home, 'package');
+const program = join(installed, 'bootstrap/tristate.mjs');
+
+function link(target, path) {
+  mkdirSync(dirname(join(home, path)), { recursive: true });
+  symlinkSync(target, join(home, path));
+}
+
+beforeAll(() => {
+  for (const path of ['package.json', 'bootstrap', 'charts/tristate', 'dist/bundle/cli'])
+    cpSync(join(root, path), join(installed, path), { recursive: true });
+  link(process.execPath, 'node/node');
+  link(program, 'global/tristate');
+  link(program, 'project/node_modules/.bin/tristate');
+  link('/bin/sh', 'unrelated/tristate');
+  mkdirSync(join(home, 'project/source'));
+});
+afterAll(() => rmSync(home, { recursive: true }));
+
+function run(command, args, { folder = '.', path = [] }) {
+  const PATH = [...path, 'node'].map((one) => join(home, one)).join(':');
+  return spawnSync(command, args, { cwd: join(home, folder), env: { HOME: home, PATH }, encoding: 'utf8' });
+}
+
+/** @returns the command that an error advises, which must be the same in text and in JSON */
+function advisedCommand(place, script = program) {
+  const args = [script, 'verify', '--state', join(home, 'state')];
+  const { stderr } = run(process.execPath, args, place);
+  expect(JSON.parse(run(process.execPath, [...args, '--json'], place).stdout).error).toBe(stderr.trim());
+  return /`([^`]+) up`/.exec(stderr)[1];
+}
+
+it('a checkout advises npx', () => {
+  expect(advisedCommand({}, join(root, 'bootstrap/tristate.mjs'))).toBe('npx tristate');
+});
+
+it('an installation in a project advises npx within that project', () => {
+  expect(advisedCommand({ folder: 'project/source' })).toBe('npx tristate');
+});
+
+it('a global installation advises its name', () => {
+  expect(advisedCommand({ path: ['global'] })).toBe('tristate');
+});
+
+it.each([
+  ['is not on the PATH', []],
+  ['comes after another program of its name', ['unrelated', 'global']],
+  ['is on the PATH only while npm runs it', ['project/node_modules/.bin']],
+])('an installation that %s advises a path that runs it', (_, path) => {
+  const command = advisedCommand({ path });
+  expect(command).toMatch(/^node .*tristate\.mjs'$/);
+  expect(run('/bin/sh', ['-c', `${command} --version`], {}).stdout.trim()).toBe(readVersion());
+});

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { sumManifests } from '#kube/chart-needs.js';
 import { chartNeeds } from '#kube/cluster-room.js';
 import { containersOf, mebibytes, processors, workloadsOf, type Workload } from './pods.js';
 import { objectsOf, render, valueFiles } from './render.js';
@@ -147,6 +148,22 @@ describe('the default install', () => {
     expect(chartNeeds).toMatchObject({ milliCpus: 900, memoryBytes: 1.6 * 2 ** 30 });
     expect(workloads.reduce((pods, { replicas }) => pods + replicas, 0)).toBeLessThanOrEqual(chartNeeds.pods);
   });
+});
+
+// This file of values is meant for a cluster of several nodes.
+it.each(valueFiles.filter((file) => file !== 'ci/high-availability-values.yaml'))(
+  'the pods of %s fit on kind with two CPUs and 3 GiB',
+  (file) => {
+    const { milliCpus, memoryBytes } = sumManifests(render(file));
+    expect(milliCpus).toBeGreaterThan(0);
+    expect(milliCpus).toBeLessThanOrEqual(chartNeeds.milliCpus);
+    expect(memoryBytes).toBeLessThanOrEqual(2.5 * 2 ** 30);
+  },
+);
+
+it('counts a workload with an autoscaler with its minimum of pods', () => {
+  const sum = (isScaled) => sumManifests(render(undefined, `autoscaling.enabled=${isScaled}`));
+  expect(sum(true)).toEqual(sum(false));
 });
 
 it('gives the Secrets of databases outside of the chart only to the services that use them', () => {

@@ -1,14 +1,16 @@
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { ensureChartTools } from '#bootstrap/chart-tools.mjs';
+import { newProgress } from '#bootstrap/progress.mjs';
 import type { Check } from '#cli/doctor/check.js';
 import { findFreePorts } from '#launcher/ports.js';
 import { openStateFolder } from '#launcher/state-folder.js';
-import { root } from '../chart/tools.js';
+import { findHelm, root } from '../chart/tools.js';
 
 let folder = '';
 let port = 0;
@@ -67,6 +69,19 @@ it('names the version of PostgreSQL that existing data needs', () => {
   openStateFolder(path.join(folder, 'state'));
   write('state/data/postgres-1/PG_VERSION', '99\n');
   expect(problems()).toEqual({ PostgreSQL: expect.stringMatching(/needs version 99.* postgresql[-@]99$/) });
+});
+
+it('asks for a segment of shared memory for each PostgreSQL server of the given values', () => {
+  write(
+    'few-segments.cjs',
+    `const fs = require('fs'), { existsSync, readFileSync } = fs, limit = '/proc/sys/kernel/shmmni';
+    fs.existsSync = (path) => path === limit || existsSync(path);
+    fs.readFileSync = (path, ...rest) => (path === limit ? '2' : readFileSync(path, ...rest));`,
+  );
+  const needs = (options) =>
+    problems(`doctor ${options}`, 'export NODE_OPTIONS=--require=./few-segments.cjs')['shared memory'];
+  expect(needs('')).toMatch(/needs 3 segments.* of this machine's 2\./);
+  expect(needs('--set postgres.layout=separate')).toMatch(/needs 12 segments.*postgres\.layout=shared/);
 });
 
 describe('a new state folder', () => {
@@ -137,6 +152,29 @@ describe('with --kube', () => {
     expect(problems('doctor --kube')).toEqual({
       'cluster CPU': expect.stringMatching(/^550m free.*helm install/),
       'cluster memory': expect.stringMatching(/^0\.9 GiB free/),
+    });
+  });
+
+  it('judges the values that will be installed', async () => {
+    await ensureChartTools(newProgress());
+    imitateCluster([node('one')], [ofKind]);
+    const helm = findHelm();
+    if (path.isAbsolute(helm)) symlinkSync(helm, path.join(folder, 'bin/helm'));
+    const separate = `doctor --kube --values '${root}/charts/tristate/ci/separate-clusters-values.yaml'`;
+    expect(problems(separate)).toEqual({});
+    expect(problems(`${separate} --set resources.postgres.requests.cpu=100m`)).toEqual({
+      'cluster CPU': expect.stringMatching(/^1050m free; these values request 1370m/),
+    });
+    imitateCluster([node('one')], [pod({ containers: containers('1600m') })]);
+    expect(problems('doctor --kube --stage 1')).toEqual({});
+  });
+
+  it('finds that the pending pods of an installed shop do not fit', () => {
+    const labels = { 'app.kubernetes.io/instance': 'shop', 'app.kubernetes.io/part-of': 'tristate' };
+    const own = (phase, nodeName) => pod({ nodeName, containers: containers('700m') }, phase, labels);
+    imitateCluster([node('one')], [ofKind, own('Running', 'one'), own('Pending', undefined)]);
+    expect(problems('doctor --kube')).toEqual({
+      'cluster CPU': expect.stringMatching(/^1050m free; the installed shop requests 1400m/),
     });
   });
 

@@ -4,11 +4,19 @@ import { Kubectl } from './kubectl.js';
 /** Bounds of the default installation. A test compares them with the rendered chart. */
 export const chartNeeds = { version: '1.30', milliCpus: 900, memoryBytes: 1.6 * 2 ** 30, pods: 25 } as const;
 
+export interface Resources {
+  readonly milliCpus: number;
+  readonly memoryBytes: number;
+  readonly pods: number;
+}
+
 export interface ClusterRoom {
   /** The version of each node that accepts ordinary pods. */
   readonly versions: readonly string[];
   /** The total resources of those nodes, less the requests of their pods. */
-  readonly free: { readonly milliCpus: number; readonly memoryBytes: number; readonly pods: number };
+  readonly free: Resources;
+  /** The requests of the shop's own pods, including those that are pending. */
+  readonly installed: Resources;
 }
 
 /** Reads a quantity of Kubernetes, such as 250m, 1.5Gi, 500M or 1e9. */
@@ -18,7 +26,7 @@ function readQuantity(text: string): number {
   return Number(digits) * (binary ? 1024 : 1000) ** power;
 }
 
-const quantities = z.record(z.string(), z.string().transform(readQuantity)).default({});
+const quantities = z.record(z.string(), z.coerce.string().transform(readQuantity)).default({});
 const resources = z.object({ requests: quantities }).optional();
 const containers = z.array(z.object({ resources, restartPolicy: z.string().optional() })).default([]);
 const nodeSchema = z.object({
@@ -29,19 +37,21 @@ const nodeSchema = z.object({
   }),
   status: z.object({ allocatable: quantities, nodeInfo: z.object({ kubeletVersion: z.string() }) }),
 });
+export const podSpecSchema = z.object({
+  nodeName: z.string().optional(),
+  containers,
+  initContainers: containers,
+  resources,
+  overhead: quantities,
+});
 const podSchema = z.object({
   metadata: z.object({ namespace: z.string(), labels: z.record(z.string(), z.string()).default({}) }),
-  spec: z.object({
-    nodeName: z.string().optional(),
-    containers,
-    initContainers: containers,
-    resources,
-    overhead: quantities,
-  }),
+  spec: podSpecSchema,
   status: z.object({ phase: z.string() }),
 });
 
 type Pod = z.output<typeof podSchema>;
+type PodSpec = Pod['spec'];
 
 const sum = (amounts: readonly number[]): number => amounts.reduce((total, amount) => total + amount, 0);
 
@@ -55,23 +65,24 @@ export async function readClusterRoom(release: string | undefined): Promise<Clus
     ({ spec }) => !spec.unschedulable && spec.taints.every(({ effect }) => effect === 'PreferNoSchedule'),
   );
   const names = new Set(nodes.map(({ metadata }) => metadata.name));
-  const pods = allPods.items.filter(
-    (pod) =>
-      names.has(pod.spec.nodeName ?? '') &&
-      !['Succeeded', 'Failed'].includes(pod.status.phase) &&
-      !isOfShop(pod, release),
-  );
+  const pods = allPods.items.filter(({ status }) => !['Succeeded', 'Failed'].includes(status.phase));
+  const others = pods.filter((pod) => names.has(pod.spec.nodeName ?? '') && !isOfShop(pod, release));
+  const used = sumRequests(others.map(({ spec }) => spec));
   const capacity = (name: string): number => sum(nodes.map(({ status }) => status.allocatable[name] ?? 0));
-  const free = (name: string): number =>
-    Math.max(0, capacity(name) - sum(pods.map((pod) => requestOf(pod, name))));
   return {
     versions: nodes.map(({ status }) => status.nodeInfo.kubeletVersion.replace(/^v/, '')),
     free: {
-      milliCpus: Math.round(free('cpu') * 1_000),
-      memoryBytes: free('memory'),
-      pods: capacity('pods') - pods.length,
+      milliCpus: Math.max(0, Math.round(capacity('cpu') * 1_000) - used.milliCpus),
+      memoryBytes: Math.max(0, capacity('memory') - used.memoryBytes),
+      pods: capacity('pods') - used.pods,
     },
+    installed: sumRequests(pods.filter((pod) => isOfShop(pod, release)).map(({ spec }) => spec)),
   };
+}
+
+export function sumRequests(pods: readonly PodSpec[]): Resources {
+  const total = (name: string): number => sum(pods.map((pod) => requestOf(pod, name)));
+  return { milliCpus: Math.round(total('cpu') * 1_000), memoryBytes: total('memory'), pods: pods.length };
 }
 
 function isOfShop({ metadata: { namespace, labels } }: Pod, release: string | undefined): boolean {
@@ -81,7 +92,7 @@ function isOfShop({ metadata: { namespace, labels } }: Pod, release: string | un
 }
 
 /** As the scheduler counts: init containers run one after the other, but sidecars keep running. */
-function requestOf({ spec }: Pod, name: string): number {
+function requestOf(spec: PodSpec, name: string): number {
   let sidecars = 0;
   let atStart = 0;
   for (const container of spec.initContainers) {

@@ -148,7 +148,7 @@ function numberOf(overlay: string): number {
   return Number(overlay.slice(0, 2));
 }
 
-function findOverlay(folder: string, stage: number): string {
+export function findOverlay(folder: string, stage: number): string {
   const overlays = overlaysIn(folder);
   const found = overlays.find((name) => numberOf(name) === stage);
   if (found === undefined) {

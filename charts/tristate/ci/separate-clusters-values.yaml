@@ -4,3 +4,7 @@ postgres:
   layout: separate
   replicas: 1
   synchronous: flush
+# With these requests, the eight servers fit on kind with two CPUs, of which Kubernetes itself requests 950m.
+resources:
+  postgres:
+    requests: { cpu: 40m }

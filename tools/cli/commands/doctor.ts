@@ -1,5 +1,9 @@
 import type { Command } from 'commander';
 
+import { chartFolder } from '#launcher/repository.js';
+import { shopValues } from '#launcher/shop-values.js';
+import { readOwnValues, type ValuesOptions } from '#launcher/values/own-values.js';
+import { readSchema } from '#launcher/values/schema.js';
 import type { Check } from '../doctor/check.js';
 import { checkCluster } from '../doctor/cluster-checks.js';
 import { checkMachine } from '../doctor/machine-checks.js';
@@ -11,14 +15,16 @@ import {
   wholeNumber,
   type CommonOptions,
 } from '../options.js';
+import { addValuesOptions } from '../values-options.js';
 
-interface DoctorOptions extends CommonOptions {
+interface DoctorOptions extends CommonOptions, ValuesOptions {
+  readonly stage?: number;
   readonly port: number;
   readonly kube?: string | true;
 }
 
 export function addDoctor(program: Command): void {
-  program
+  const doctorCommand = program
     .command('doctor')
     .description(
       'check whether the shop can start here, and print a fix for each problem; exit code 1 if a check fails',
@@ -28,14 +34,23 @@ export function addDoctor(program: Command): void {
       '--kube [release]',
       "also check that the cluster of kubectl's context has room for the chart; the pods of this release, or of any shop, count as room",
     )
+    .option(
+      '--stage <number>',
+      'stage that you will start, or with --kube install (default: 10)',
+      wholeNumber(1, 10),
+    );
+  addValuesOptions(doctorCommand, 'the stage')
     .addOption(stateOption())
     .addOption(jsonOption())
     .action((_: unknown, command: Command) => doctor(allOptions<DoctorOptions>(command)));
 }
 
-async function doctor({ state, port, kube, json }: DoctorOptions): Promise<void> {
-  const checks = await checkMachine(state, port);
-  if (kube !== undefined) checks.push(...(await checkCluster(kube === true ? undefined : kube)));
+async function doctor(options: DoctorOptions): Promise<void> {
+  const { state, port, stage, kube, json } = options;
+  const choice = { stage, own: await readOwnValues(options, readSchema(chartFolder)) };
+  // With --kube, the values describe the release, and may be impossible on one machine.
+  const checks = await checkMachine(state, port, shopValues(kube === undefined ? choice : {}).values);
+  if (kube !== undefined) checks.push(...(await checkCluster(kube === true ? undefined : kube, choice)));
   const failures = checks.filter(({ status }) => status === 'failed').length;
   const verdict =
     failures === 0 ? 'The shop has what it needs.' : `${failures} of ${checks.length} checks failed.`;

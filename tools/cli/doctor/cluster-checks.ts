@@ -1,17 +1,27 @@
 import { Failure } from '#client/failure.js';
 import { findProgram } from '#bootstrap/find-program.mjs';
-import { chartNeeds, readClusterRoom, type ClusterRoom } from '#kube/cluster-room.js';
+import { readChartNeeds } from '#kube/chart-needs.js';
+import { chartNeeds, readClusterRoom, type ClusterRoom, type Resources } from '#kube/cluster-room.js';
 import { failed, gibibytes, isAtLeast, passed, type Check } from './check.js';
 import { shellWord } from '#bootstrap/shell-word.mjs';
 import { chartFolder } from '#launcher/repository.js';
+import { findOverlay, type ValuesChoice } from '#launcher/topology.js';
 
 /**
- * Checks whether the default installation of the chart fits into the cluster of kubectl's context.
+ * Checks whether the chart fits into the cluster of kubectl's context.
  * @param release RELEASE or NAMESPACE/RELEASE; its pods count as room, since an upgrade replaces them
+ * @param choice the values to install; without any, both the default values and the installed shop must fit
+ * @throws Failure if Helm is missing, or refuses the chosen values
  */
-export async function checkCluster(release: string | undefined): Promise<Check[]> {
+export async function checkCluster(
+  release: string | undefined,
+  { stage, own }: ValuesChoice,
+): Promise<Check[]> {
+  const files = stage === undefined ? [] : [findOverlay(`${chartFolder}/stages`, stage)];
+  const hasValues = files.length > 0 || (own?.sources.length ?? 0) > 0;
+  const chosen = hasValues ? readChartNeeds(chartFolder, files, own?.values ?? {}) : undefined;
   try {
-    return judgeRoom(await readClusterRoom(release));
+    return judgeRoom(await readClusterRoom(release), chosen);
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
     const install =
@@ -21,7 +31,7 @@ export async function checkCluster(release: string | undefined): Promise<Check[]
   }
 }
 
-function judgeRoom({ versions, free }: ClusterRoom): Check[] {
+function judgeRoom({ versions, free, installed }: ClusterRoom, chosen: Resources | undefined): Check[] {
   if (versions.length === 0)
     return [
       failed(
@@ -33,9 +43,15 @@ function judgeRoom({ versions, free }: ClusterRoom): Check[] {
   const old = versions.find((version) => !isAtLeast(version, chartNeeds.version));
   const values = shellWord(`${chartFolder}/stages/01-single.yaml`);
   const smallest = `helm install shop ${shellWord(chartFolder)} --namespace shop --create-namespace --values ${values}`;
+  const whatMustFit = (resource: keyof Resources): [who: string, needs: Resources] => {
+    if (chosen !== undefined) return ['these values request', chosen];
+    if (installed[resource] > chartNeeds[resource]) return ['the installed shop requests', installed];
+    return ['stage 10 requests up to', chartNeeds];
+  };
   const compare = (name: string, resource: keyof typeof free, show: (amount: number) => string): Check => {
-    const found = `${show(free[resource])} free; stage 10 requests up to ${show(chartNeeds[resource])}`;
-    return free[resource] >= chartNeeds[resource]
+    const [who, needs] = whatMustFit(resource);
+    const found = `${show(free[resource])} free; ${who} ${show(needs[resource])}`;
+    return free[resource] >= needs[resource]
       ? passed(name, found)
       : failed(name, `${found}. Enlarge the cluster, or install stage 1.`, smallest);
   };

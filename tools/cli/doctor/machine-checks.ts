@@ -1,13 +1,15 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, statfsSync } from 'node:fs';
+import { statfsSync } from 'node:fs';
 import { totalmem } from 'node:os';
 
 import { shellWord } from '#bootstrap/shell-word.mjs';
 import { findProblemOfNewFolder, findWriteProblem, nearestExisting } from '#launcher/folder-problem.js';
+import { portsNeeded } from '#launcher/plan.js';
 import { findFreePorts, probePort } from '#launcher/ports.js';
-import { listSegments } from '#launcher/postgres/shared-memory.js';
+import { countServers, findShortage, readSegmentBudget } from '#launcher/postgres/segment-budget.js';
 import { findLiveRun } from '#launcher/run-record.js';
-import { findStateFolder, stateArgument, type StateFolder } from '#launcher/state-folder.js';
+import { dataFolderOf, findStateFolder, stateArgument, type StateFolder } from '#launcher/state-folder.js';
+import type { Values } from '#launcher/topology.js';
 import { failed, gibibyte, gibibytes, passed, warned, type Check } from './check.js';
 import { checkPrograms } from './program-checks.js';
 
@@ -17,23 +19,22 @@ const needs = {
   openFiles: 1_024,
   processes: 512,
   memoryBytes: 1.5 * gibibyte,
-  sharedMemorySegments: 3,
   diskBytes: gibibyte,
 };
 
-/** Checks whether `tristate up` can start with this state folder and port. It leaves nothing behind. */
-export async function checkMachine(path: string, port: number): Promise<Check[]> {
+/** Checks whether `tristate up` can start with this state folder, port and values. It leaves nothing behind. */
+export async function checkMachine(path: string, port: number, values: Values): Promise<Check[]> {
   const writeProblem = findWriteProblem(path);
   const state = writeProblem === undefined ? findStateFolder(path) : undefined;
   const problem = state ? undefined : findProblemOfNewFolder(path);
   return [
     ...checkPrograms(state),
     await checkPort(port, path, state),
-    await checkPortRange(),
+    await checkPortRange(Math.max(needs.ports, portsNeeded(values))),
     checkLimit('open files', '-n', 'nofile', needs.openFiles),
     checkLimit('processes', '-u', 'nproc', needs.processes),
     checkMemory(path),
-    await checkSharedMemory(),
+    await checkSharedMemory(state, countServers(values)),
     problem === undefined
       ? passed('state folder', path)
       : failed('state folder', problem, 'npx tristate up --state ~/tristate-state'),
@@ -53,9 +54,9 @@ async function checkPort(port: number, path: string, state: StateFolder | undefi
   return failed('port', `${port} ${reason}.`, `npx tristate up${stateArgument(path)} --port ${other}`);
 }
 
-function checkPortRange(): Promise<Check> {
-  return findFreePorts(needs.ports).then(
-    () => passed('other ports', `at least ${needs.ports} are free`),
+function checkPortRange(count: number): Promise<Check> {
+  return findFreePorts(count).then(
+    () => passed('other ports', `at least ${count} are free`),
     (error: Error) => failed('other ports', error.message, 'export TRISTATE_PORTS=10000-19999'),
   );
 }
@@ -83,24 +84,17 @@ function checkMemory(path: string): Check {
   return warned('memory', found, `npx tristate up${stateArgument(path)} --stage 1`);
 }
 
-/** Each PostgreSQL server needs one segment of System V shared memory. */
-async function checkSharedMemory(): Promise<Check> {
+async function checkSharedMemory(state: StateFolder | undefined, servers: number): Promise<Check> {
   const name = 'shared memory';
-  const limit = maxSegments();
-  if (!(limit > 0)) return passed(name, 'no known limit');
-  const segments = await listSegments();
-  const found = `${Math.max(0, limit - segments.length)} of ${limit} segments are free`;
-  if (limit - segments.length >= needs.sharedMemorySegments) return passed(name, found);
-  const unused = segments.filter(({ attachedProcesses }) => attachedProcesses === 0);
-  const fix = unused.length === 0 ? 'ipcs -m -p' : `ipcrm ${unused.map(({ id }) => `-m ${id}`).join(' ')}`;
-  const problem = `${found}; the shop needs ${needs.sharedMemorySegments}. No process is attached to ${unused.length}.`;
-  return failed(name, problem, fix);
-}
-
-function maxSegments(): number {
-  const linuxSetting = '/proc/sys/kernel/shmmni';
-  if (existsSync(linuxSetting)) return Number(readFileSync(linuxSetting, 'utf8'));
-  return Number(spawnSync('sysctl', ['-n', 'kern.sysv.shmmni'], { encoding: 'utf8' }).stdout);
+  const budget = await readSegmentBudget(state && dataFolderOf(state));
+  const shortage = findShortage(budget, servers);
+  if (shortage !== undefined) return failed(name, shortage.problem, shortage.fix);
+  const { limit, others } = budget;
+  if (limit === Infinity) return passed(name, 'no known limit');
+  return passed(
+    name,
+    `${limit - others.length} of ${limit} segments are available; the shop needs ${servers}`,
+  );
 }
 
 function checkDisk(path: string): Check {

@@ -1,0 +1,59 @@
+import { execFileSync } from 'node:child_process';
+import { parseAllDocuments } from 'yaml';
+import { z } from 'zod';
+
+import { errorCode } from '#client/error-code.js';
+import { Failure } from '#client/failure.js';
+import { podSpecSchema, sumRequests, type Resources } from './cluster-room.js';
+
+const helmTimeoutMs = 60_000;
+const maxOutputBytes = 64 * 1024 * 1024;
+
+const workloadSchema = z.object({
+  kind: z.enum(['Deployment', 'StatefulSet']),
+  metadata: z.object({ name: z.string() }),
+  spec: z.object({ replicas: z.int().optional(), template: z.object({ spec: podSpecSchema }) }),
+});
+const autoscalerSchema = z.object({
+  kind: z.literal('HorizontalPodAutoscaler'),
+  spec: z.object({ minReplicas: z.int(), scaleTargetRef: z.object({ name: z.string() }) }),
+});
+
+/**
+ * Renders the chart with Helm, and adds up the requests of its pods.
+ * @param files of values, such as that of a stage
+ * @param values on top of these files
+ * @throws Failure if Helm is missing, or refuses the values
+ */
+export function readChartNeeds(chartFolder: string, files: readonly string[], values: object): Resources {
+  const args = ['template', 'shop', chartFolder, ...[...files, '-'].flatMap((file) => ['--values', file])];
+  const limits = { timeout: helmTimeoutMs, maxBuffer: maxOutputBytes };
+  let manifests: string;
+  try {
+    manifests = execFileSync('helm', args, {
+      input: JSON.stringify(values),
+      encoding: 'utf8',
+      stdio: 'pipe',
+      ...limits,
+    });
+  } catch (error) {
+    if (errorCode(error) === 'ENOENT')
+      throw new Failure('Helm is missing. It computes what these values request.');
+    const { stderr, message } = error as Error & { stderr?: string };
+    throw new Failure(`\`helm template\` failed: ${stderr?.trim() || message}`, { cause: error });
+  }
+  return sumManifests(manifests);
+}
+
+/** The requests of all pods that keep running. A workload with an autoscaler counts with its minimum. */
+export function sumManifests(manifests: string): Resources {
+  const objects = parseAllDocuments(manifests).map((document) => document.toJS() as unknown);
+  const autoscalers = objects.flatMap((object) => autoscalerSchema.safeParse(object).data?.spec ?? []);
+  const workloads = objects.flatMap((object) => workloadSchema.safeParse(object).data ?? []);
+  return sumRequests(
+    workloads.flatMap(({ metadata, spec }) => {
+      const autoscaler = autoscalers.find(({ scaleTargetRef }) => scaleTargetRef.name === metadata.name);
+      return Array.from({ length: autoscaler?.minReplicas ?? spec.replicas ?? 1 }, () => spec.template.spec);
+    }),
+  );
+}

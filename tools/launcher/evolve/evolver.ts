@@ -20,7 +20,7 @@ import type { ChosenValues } from '../topology.js';
 import { noOwnValues, type OwnValues } from '../values/own-values.js';
 import { DatabaseWatch } from './database-watch.js';
 import { readEvolveRecord, updateEvolveRecord } from './evolve-record.js';
-import { endRecordedRun, recordsOf, setFailoverMode } from './failover-mode.js';
+import { endRecordedRun, recordsOf, setFailoverMode } from './cluster-settings.js';
 import { LiveStep } from './live-step.js';
 import { deleteOldDatabases } from './old-databases.js';
 import { describeOtherData, upOptionsOf } from './opened-data.js';

@@ -1,6 +1,6 @@
 import type { ShopParts } from '../shop-parts.js';
 import { readEvolveRecord } from './evolve-record.js';
-import { endRecordedRun } from './failover-mode.js';
+import { endRecordedRun } from './cluster-settings.js';
 import { describeOtherData, recordOpenedData, upOptionsOf } from './opened-data.js';
 import { ShopDatabases } from './shop-databases.js';
 import { TrialCustomer } from './trial-customer.js';

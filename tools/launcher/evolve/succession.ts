@@ -11,7 +11,7 @@ import type { ProcessPlan } from '../process-supervisor.js';
 import type { ShopParts } from '../shop-parts.js';
 import { releaseSingleServers } from './end-step.js';
 import { readEvolveRecord, updateEvolveRecord } from './evolve-record.js';
-import { failoverOf, recordsOf, setFailoverMode, usesStore, writeFailoverMode } from './failover-mode.js';
+import { failoverOf, recordsOf, setFailoverMode, usesStore, writeFailoverMode } from './cluster-settings.js';
 import type { ShopDatabases } from './shop-databases.js';
 import { untilAborted, type Report } from './waits.js';
 

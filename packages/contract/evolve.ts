@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { evolveFailpoints, evolveMethods, evolvePhases } from '#protocols/evolve/phases.js';
+import { failoverModes, synchronousModes } from './choices.js';
 import { verdictSchema } from './control/schemas.js';
 
 /** `kill-launcher` and `kill-primary` send SIGKILL. `error` fails the phase. */
@@ -61,6 +62,25 @@ export type EvolveStepView = z.infer<typeof stepSchema>;
 const outageSchema = z.object({ cause: z.enum(['step', 'restart', 'database']), durationMs: z.number() });
 export type EvolveOutage = z.infer<typeof outageSchema>;
 
+/** The PostgreSQL servers of a stage, as they describe themselves. */
+const serversSchema = z.object({
+  layout: z.enum(['shared', 'separate']),
+  clusters: z.array(
+    z.object({
+      /** Empty if all databases share one cluster. */
+      name: z.string(),
+      /** The databases of the stage that the primary has. */
+      databases: z.array(z.string()),
+      /** The replicas that receive the primary's log. */
+      replicas: z.int(),
+      synchronous: z.enum(synchronousModes),
+      /** Absent without replicas. */
+      failover: z.enum(failoverModes).optional(),
+    }),
+  ),
+});
+export type EvolveServers = z.infer<typeof serversSchema>;
+
 /** A run of `evolve`, as `GET /evolve` returns it at any moment. */
 export const evolveRunSchema = z.object({
   /** `planned`: a dry run. After `failed`, the shop runs at `stage`. */
@@ -86,6 +106,8 @@ export const evolveRunSchema = z.object({
   orders: z.object({ aborted: z.int(), pending: z.int() }).optional(),
   /** Whether trial orders have reached every database at the end of the run. */
   canWrite: z.boolean().optional(),
+  /** Read back at the end of the run. The run fails if they differ from the recorded state of `stage`. */
+  servers: serversSchema.optional(),
   /** The command that opens the data of `stage` after a stop. */
   upCommand: z.string().optional(),
   /** Lines that name the other stages with data, and the commands that open them. */

@@ -1,9 +1,11 @@
-import { mkdtempSync, readdirSync, renameSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { Failure } from '#client/failure.js';
 import { clusterOfDatabase, clusterOfMember, sharedCluster } from '#contract/database/cluster-names.js';
 import { clustersOf } from './plan.js';
+import { existingRoles } from './postgres/roles.js';
+import { dataFolderOf, type StateFolder } from './state-folder.js';
 import { addedServices } from './values/declared-services.js';
 import { layoutOf } from './values/layout.js';
 import type { Values } from './values/values.js';
@@ -11,6 +13,19 @@ import type { Values } from './values/values.js';
 /** Whether a database has the orders of this stage, with any number of shards. */
 export function isOrderDatabase({ services }: Values, name: string): boolean {
   return new RegExp(`^${services.order.database}(_\\d)?$`).test(name);
+}
+
+/**
+ * Compares a topology with the data of earlier runs. It only reads files, so it can precede the stop of a serving shop.
+ * @returns notices
+ * @throws Failure if the shop would not find that data
+ */
+export function checkExistingData(values: Values, state: StateFolder, hasOwnServers: boolean): string[] {
+  const existing = existingRoles(state);
+  const dataFolder = dataFolderOf(state);
+  if (hasOwnServers && existsSync(dataFolder)) refuseOtherLayout(values, dataFolder, existing);
+  const planned = clustersOf(values).flatMap(({ databases }) => databases);
+  return checkDatabases(values, planned, existing);
 }
 
 /**

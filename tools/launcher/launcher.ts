@@ -1,7 +1,9 @@
 import type { SharedProgress } from '#bootstrap/progress.mjs';
+import { recoverOptions } from './evolve/restore-state.js';
 import { LocalConsole, type ConsoleOptions } from './local-console.js';
 import type { LocalShopOptions, StartedShop } from './local-shop.js';
 import { OwnRun } from './own-run.js';
+import { findLiveRun } from './run-record.js';
 import { endShopUser } from './shop-lock.js';
 import { shopValues } from './shop-values.js';
 import { StageChange } from './stage-change.js';
@@ -31,7 +33,7 @@ export class Launcher {
 
   constructor(private readonly options: LauncherOptions) {
     const { port, stateFolder, progress, console: consoleOptions } = options;
-    const { values } = shopValues(options);
+    const { values } = shopValues(recoverOptions(options, stateFolder).options);
     this.state = openStateFolder(stateFolder);
     this.run = new OwnRun(this.state, { stage: values.stage.number, url: `http://localhost:${port}` });
     this.shop = new SwitchableShop({ ...options, run: this.run });
@@ -59,6 +61,8 @@ export class Launcher {
   /** Starts console and shop at the same time. After an error, it ends both and throws. */
   async start(): Promise<StartedLauncher> {
     try {
+      // The claim ends the processes of a crashed launcher, which may still be selling. It refuses if a launcher runs.
+      if (findLiveRun(this.state) === undefined) this.shop.checkData();
       await this.run.claim((text) => this.options.progress.line(text));
       const consoleUrl = await this.console?.choosePort();
       const [started] = await Promise.all([this.shop.start(consoleUrl), this.console?.start()]);

@@ -14,7 +14,7 @@ import { endRecordedStep } from './evolve/end-step.js';
 import { Evolver } from './evolve/evolver.js';
 import { describeOpenedData } from './evolve/opened-data.js';
 import { finishStart } from './evolve/finish-start.js';
-import { recoverOptions } from './evolve/stage-values.js';
+import { recoverOptions, settingsToRestore } from './evolve/restore-state.js';
 import { LocalMachines } from './local-machines.js';
 import { hasMachines } from './values/plan-machines.js';
 import type { ExternalServers } from './external-servers.js';
@@ -29,11 +29,10 @@ import { openStateFolder, type StateFolder } from './state-folder.js';
 import { ProcessSupervisor, type ProcessPlan } from './process-supervisor.js';
 import { findSystemUser } from './system-user.js';
 import type { Values } from './topology.js';
+import type { Mapping } from './values/mapping.js';
 import { addedServices } from './values/declared-services.js';
-import { checkDatabases, refuseOtherLayout } from './existing-data.js';
-import { existingRoles } from './postgres/roles.js';
-import { shopValues, type ShopValuesOptions } from './shop-values.js';
-import { applyStoredSettings } from './stored-settings.js';
+import { checkExistingData } from './existing-data.js';
+import { atOtherStage, shopValues, type ShopValuesOptions } from './shop-values.js';
 import { planTcpProxy } from './tcp-proxy/plan-tcp-proxy.js';
 import { ProxiedNetwork } from './tcp-proxy/proxied-network.js';
 import { TcpProxyClient } from './tcp-proxy/tcp-proxy-client.js';
@@ -84,7 +83,9 @@ const stopOrder = ['nginx', 'service', 'store', 'postgres', 'redis', 'tcp-proxy'
 /** Shop that runs on this machine, started by this process. */
 export class LocalShop {
   readonly state: StateFolder;
-  private readonly options: LocalShopOptions;
+  /** After an interrupted `evolve`, they describe the recorded stage. */
+  readonly options: LocalShopOptions;
+  private readonly requested: Mapping;
   /** Of the stage at the start. */
   private readonly values: Values;
   private readonly notices: readonly string[];
@@ -106,10 +107,11 @@ export class LocalShop {
   private ending: Promise<void> | undefined;
 
   constructor(asked: LocalShopOptions) {
-    const { options, notices: ofRecovery } = recoverOptions(asked);
+    const { options, requested, notices: ofRecovery } = recoverOptions(asked, asked.stateFolder);
     const { port, stateFolder, progress } = options;
     const { values, notices, external } = shopValues(options);
     this.options = options;
+    this.requested = requested;
     this.external = external;
     this.values = values;
     this.notices = [...ofRecovery, ...notices];
@@ -172,6 +174,17 @@ export class LocalShop {
     return (this.parts?.current.values ?? this.values).stage.number;
   }
 
+  /** The options that start the serving stage again as it runs now, also after `evolve`. */
+  get currentOptions(): LocalShopOptions {
+    const own = this.evolver?.own ?? this.options.own;
+    return { ...atOtherStage(this.options, this.stage), own, complete: this.parts?.current.values };
+  }
+
+  /** Changes nothing. @returns notices @throws Failure if this shop would not find the data of earlier runs */
+  checkData(): string[] {
+    return checkExistingData(this.values, this.state, this.external?.hasDatabase !== true);
+  }
+
   get isEvolving(): boolean {
     return this.evolver?.isBusy === true;
   }
@@ -193,8 +206,7 @@ export class LocalShop {
   private async startParts(): Promise<StartedShop> {
     const { progress, port, nodeOptions, runOptions = '' } = this.options;
     const folders = prepareDataFolders(this.state, findSystemUser());
-    if (!this.external?.hasDatabase)
-      refuseOtherLayout(this.values, folders.dataFolder, existingRoles(this.state));
+    this.notify(this.checkData());
     const plan = await this.plan();
     const { state, values, supervisor, url, consoleUrl, network, external } = this;
     if (this.options.clockFaults === true)
@@ -217,7 +229,7 @@ export class LocalShop {
     const planned = parts.current;
     this.parts = parts;
     const storeEnvironment = await parts.prepareStore(values);
-    this.reportData(plan);
+    progress.line(describeOpenedData(state, values));
     await this.startTcpProxy(plan);
     // The members of the store need no database, and start beside it.
     const store = parts.startStore(planned);
@@ -227,6 +239,7 @@ export class LocalShop {
       ? progress.step('your PostgreSQL', () => external.checkDatabases(plan.databases)).then(() => [])
       : parts.clusters.start(parts.databaseContext(planned), plan.clusters));
     await endRecordedStep(parts);
+    const settings = settingsToRestore(state, values);
     // Services write at their start, and a synchronous commit needs a replica. Otherwise the services start before
     // any clone, which keeps the disk busy.
     const isSynchronous = clusters.some((cluster) => cluster.isSynchronous);
@@ -241,9 +254,7 @@ export class LocalShop {
       progress.step('users', () => seedUsers(this.state, client)),
       later.length > 0 && progress.step('replicas', () => replicas ?? startReplicas(later)),
     ]);
-    const own = this.options.own?.values ?? {};
-    const otherData = await finishStart(parts);
-    await applyStoredSettings(client, { state, values, own, onLine: (text) => progress.line(text) });
+    const otherData = await finishStart(parts, settings, this.requested);
     await this.acceptActs(parts);
     this.startMachines();
     this.run.update({ phase: 'ready' });
@@ -313,12 +324,6 @@ export class LocalShop {
       return kind === 'tcp-proxy' ? [] : [{ name, kind, port, service }];
     });
     this.run.update({ stage: this.stage, acts: { port: this.acts.port, targets } });
-  }
-
-  private reportData({ databases }: ShopPlan): void {
-    const { state, values, options } = this;
-    this.notify(checkDatabases(values, databases, existingRoles(state)));
-    options.progress.line(describeOpenedData(state, values));
   }
 
   private notify(notices: readonly string[]): void {

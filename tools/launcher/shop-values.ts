@@ -3,11 +3,23 @@ import type { RemoteTransport } from '#contract/choices.js';
 import { ExternalServers } from './external-servers.js';
 import { chartFolder } from './repository.js';
 import { withExternalStore } from './store.js';
-import { chooseValues, readValues, type ChosenValues, type Values, type ValuesChoice } from './topology.js';
+import {
+  chooseValues,
+  contradictions,
+  plainValues,
+  readValues,
+  type ChosenValues,
+  type Values,
+  type ValuesChoice,
+} from './topology.js';
+import { withBlanksFilled } from './values/blanks.js';
 import { missingPrograms } from './values/declared-services.js';
+import { checkValues, readSchema } from './values/schema.js';
 import { transportObjection, withTransport } from './with-transport.js';
 
 export interface ShopValuesOptions extends ValuesChoice {
+  /** All values of a stage that has run before. Neither the files of the chart nor `own` change them. */
+  readonly complete?: Values | undefined;
   /** Leads all connections through TCP proxies, independent of the values. */
   readonly networkFaults?: boolean;
   /** Number of replicas; replaces the one in the values. */
@@ -26,7 +38,11 @@ export interface ShopValuesOptions extends ValuesChoice {
 export function shopValues(
   options: ShopValuesOptions,
 ): ChosenValues & { readonly external?: ExternalServers } {
-  const chosen = chooseValues(chartFolder, { ...options, adjust: (values) => withOptions(values, options) });
+  const adjust = (values: Values): Values => withOptions(values, options);
+  const chosen =
+    options.complete === undefined
+      ? chooseValues(chartFolder, { ...options, adjust })
+      : { values: adjust(checkComplete(options.complete)), notices: [] };
   const missing = missingPrograms(chosen.values);
   if (missing.length > 0) throw new Failure(missing.join('\n'));
   return options.external === true ? { ...chosen, external: new ExternalServers(chosen.values) } : chosen;
@@ -42,8 +58,19 @@ export function atOtherStage<Options extends ShopValuesOptions>(options: Options
     stage,
     stageWins: true,
     pinned: undefined,
+    complete: undefined,
     transport: keepsTransport ? transport : undefined,
   };
+}
+
+/** A key that the chart has gained since the values were recorded gets its default. @throws Failure with every mistake */
+function checkComplete(complete: Values): Values {
+  const filled = withBlanksFilled({ ...complete }, plainValues(chartFolder, complete.stage.number));
+  const values = filled as unknown as Values;
+  const unknown = checkValues(filled, readSchema(chartFolder));
+  const complaints = unknown.length > 0 ? unknown : contradictions(values);
+  if (complaints.length > 0) throw new Failure(`Invalid topology:\n  ${complaints.join('\n  ')}`);
+  return values;
 }
 
 function withOptions(merged: Values, options: ShopValuesOptions): Values {

@@ -3,7 +3,7 @@ import { Failure } from '#client/failure.js';
 import { LocalShop, type LocalShopOptions, type StartedShop } from './local-shop.js';
 import type { OwnRun } from './own-run.js';
 import { lockShop } from './shop-lock.js';
-import { atOtherStage, shopValues } from './shop-values.js';
+import { atOtherStage } from './shop-values.js';
 
 export interface SwitchableShopOptions extends LocalShopOptions {
   readonly run: OwnRun;
@@ -13,7 +13,9 @@ export interface SwitchableShopOptions extends LocalShopOptions {
 export class SwitchableShop {
   /** The shop that was ready last. */
   private ready: LocalShop;
-  private readonly firstStage: number;
+  private readonly firstOptions: LocalShopOptions;
+  /** A stage that has run here starts again with the same values, which `evolve` may have chosen. */
+  private readonly optionsByStage = new Map<number, LocalShopOptions>();
   private shop: LocalShop;
   private consoleUrl: string | undefined;
   private isStarted = false;
@@ -22,11 +24,17 @@ export class SwitchableShop {
   constructor(private readonly options: SwitchableShopOptions) {
     this.shop = new LocalShop(options);
     this.ready = this.shop;
-    this.firstStage = shopValues(options).values.stage.number;
+    this.firstOptions = this.shop.options;
+    this.optionsByStage.set(this.stage, this.firstOptions);
   }
 
   get stage(): number {
     return this.ready.stage;
+  }
+
+  /** @throws Failure if the shop would not find the data of earlier runs */
+  checkData(): void {
+    this.shop.checkData();
   }
 
   async start(consoleUrl: string | undefined): Promise<StartedShop> {
@@ -56,7 +64,9 @@ export class SwitchableShop {
       if (!this.isStarted) throw new Failure('The shop is still starting.');
       if (this.shop.isEvolving) throw new Failure('The shop is evolving.');
       unlock = lockShop(this.shop.state, `change to stage ${stage}`);
+      this.optionsByStage.set(this.stage, this.ready.currentOptions);
       const next = this.newShop(stage);
+      next.checkData();
       enter('stopping');
       await progress.step(`stop stage ${this.stage}`, () => this.shop.stop());
       enter('starting');
@@ -94,7 +104,7 @@ export class SwitchableShop {
   }
 
   private newShop(stage: number): LocalShop {
-    return new LocalShop(stage === this.firstStage ? this.options : atOtherStage(this.options, stage));
+    return new LocalShop(this.optionsByStage.get(stage) ?? atOtherStage(this.firstOptions, stage));
   }
 }
 

@@ -16,6 +16,8 @@ import {
 import { startDetached } from '#launcher/detach.js';
 import { readEvolveRecord } from '#launcher/evolve/evolve-record.js';
 import { restartCommand } from '#launcher/evolve/opened-data.js';
+import { checkBeforeRestart } from '#launcher/evolve/plan-run.js';
+import { restartOptions } from '#launcher/evolve/restore-state.js';
 import { chartFolder } from '#launcher/repository.js';
 import { findLiveRun, ownProcessId, readRunRecord } from '#launcher/run-record.js';
 import { findStateFolder, stateArgument, type StateFolder } from '#launcher/state-folder.js';
@@ -124,7 +126,7 @@ async function chooseOwnValues(to: number, options: EvolveOptions): Promise<OwnV
 }
 
 async function runTo(request: EvolveRequest, options: EvolveOptions): Promise<EvolveRun> {
-  const restartMs = await restartInterrupted(options);
+  const restartMs = await restartInterrupted(options, request);
   const launcher = findLauncher(options);
   const begin = async (): Promise<EvolveRun> =>
     accepted(await launcher.evolve({ ...request, restartMs }).catch(explainOldLauncher), options);
@@ -171,22 +173,20 @@ async function deleteOld(options: EvolveOptions): Promise<void> {
  * Starts the shop again if it has ended during an earlier run.
  * @returns the time for which the shop was closed; undefined if it was not started
  */
-async function restartInterrupted({
-  state: path,
-  dryRun,
-  json,
-  events,
-}: EvolveOptions): Promise<number | undefined> {
+async function restartInterrupted(
+  { state: path, dryRun, json, events }: EvolveOptions,
+  request?: EvolveRequest,
+): Promise<number | undefined> {
   const state = findStateFolder(path);
   if (state === undefined || dryRun || findLiveRun(state) !== undefined) return undefined;
-  const { restart } = readEvolveRecord(state).run ?? {};
+  const restart = restartOptions(state);
   if (restart === undefined) return undefined;
+  checkBeforeRestart(restart, request);
   process.stderr.write(
     '! The launcher has ended in the middle of a run. The shop starts again, in the background, and is closed meanwhile.\n',
   );
-  const { json: _, ...others } = restart;
   const beganAtMs = performance.now();
-  await startDetached({ ...others, state: state.path, ...((json ?? events) && { json: true }) });
+  await startDetached({ ...restart, ...((json ?? events) && { json: true }) });
   return Math.round(performance.now() - beganAtMs);
 }
 

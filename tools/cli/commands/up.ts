@@ -13,6 +13,7 @@ import { parseHttpUrl } from '#input/http-url.js';
 import { formerNameNotice, formerNames } from '#contract/former-names.js';
 import { prepareFaketime } from '#launcher/clocks/faketime.js';
 import { startDetached, startedDetached, tellStarter, valuesOfStarter } from '#launcher/detach.js';
+import { recoverOptions } from '#launcher/evolve/restore-state.js';
 import { Launcher, type StartedLauncher } from '#launcher/launcher.js';
 import { runUntilStopped } from '#launcher/run-until-stopped.js';
 import { stateArgument, type StateFolder } from '#launcher/state-folder.js';
@@ -143,7 +144,7 @@ async function up(given: UpOptions): Promise<void> {
   if (options.dryRun) return printValues(shopValues(options), options);
   if (options.detach) {
     // Reports mistakes in the values before a state folder or a process exists.
-    shopValues(options);
+    shopValues(recoverOptions(options, options.state).options);
     // Only this process can ask for a password.
     if (options.clockFaults) await prepareFaketime(newProgress({ stream: process.stderr }));
     const result = await startDetached(options);

@@ -5,6 +5,7 @@ import {
   type EvolveOutage,
   type EvolvePhaseView,
   type EvolveRun,
+  type EvolveServers,
   type EvolveStepView,
 } from '#contract/evolve.js';
 import type { EvolveMethod } from '#protocols/evolve/phases.js';
@@ -65,13 +66,19 @@ export function describeEnd(run: EvolveRun, at: string): string[] {
   const { steps, stage, readOnlyDatabases: readOnly, invariants, error, upCommand, otherData = [] } = run;
   const laws = invariants === undefined ? [] : summarizeLaws(invariants);
   const hasActed = steps.length > 0 || run.canWrite !== undefined;
+  const servers = run.servers === undefined ? [] : describeServers(run.servers);
   if (!hasActed && error === undefined)
-    return [`The shop is at stage ${stage} already.`, ...laws, ...paragraph(otherData)];
-  const rows = [...describeFigures(run), ...laws.map((line): Row => ['invariants', line])];
+    return [
+      `The shop is at stage ${stage} already.`,
+      ...servers.map(describeRow),
+      ...laws,
+      ...paragraph(otherData),
+    ];
+  const rows = [...describeFigures(run), ...servers, ...laws.map((line): Row => ['invariants', line])];
   return [
     ...describeOutcome(run, at),
     '',
-    ...rows.map(([name, text]) => `  ${name.padEnd(18)}${text}`),
+    ...rows.map(describeRow),
     ...paragraph([
       ...(readOnly.length === 0
         ? []
@@ -112,6 +119,28 @@ function describeOutcome(
 }
 
 type Row = readonly [name: string, text: string];
+
+function describeRow([name, text]: Row): string {
+  return `  ${name.padEnd(18)}${text}`;
+}
+
+function describeServers({ layout, clusters }: EvolveServers): Row[] {
+  // For example `flush`, or `flush (account); none (inventory, orders)` if the clusters differ.
+  const describe = (key: 'replicas' | 'synchronous' | 'failover'): string => {
+    const settings = [...new Set(clusters.map((cluster) => cluster[key]))];
+    if (settings.length === 1) return String(settings[0]);
+    const namesWith = (setting: unknown): string[] =>
+      clusters.filter((cluster) => cluster[key] === setting).map(({ name }) => name);
+    return settings.map((setting) => `${setting} (${namesWith(setting).join(', ')})`).join('; ');
+  };
+  const hasFailover = clusters.some(({ failover }) => failover !== undefined);
+  return [
+    ['layout', layout === 'shared' ? layout : `${layout}, ${clusters.length} clusters`],
+    ['replicas', describe('replicas')],
+    ['synchronous', describe('synchronous')],
+    ...(hasFailover ? [['failover', describe('failover')] as const] : []),
+  ];
+}
 
 function describeFigures(run: EvolveRun): Row[] {
   const { steps, stage, rowsMoved, outages = [], orders, canWrite } = run;

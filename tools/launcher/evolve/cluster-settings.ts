@@ -1,30 +1,13 @@
-/**
- * Automatic promotions are suspended during a run. A promotion would lose the slots of the copy, and with asynchronous
- * replicas perhaps confirmed orders. A crashed primary restarts instead, with both.
- */
+/** Changes the synchronous mode and the failover mode of clusters. */
 import { ControlClient } from '#client/control-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
-import { waitFor } from '#client/wait-for.js';
-import type { FailoverMode } from '#contract/choices.js';
-import { sharedCluster } from '#contract/database/cluster-names.js';
-import {
-  readClusterRecord,
-  recordPathOf,
-  writeClusterRecord,
-  type ClusterRecord,
-} from '#database/postgres/cluster-record.js';
+import { serverName } from '#contract/database/cluster-names.js';
+import { readClusterRecord, recordPathOf, writeClusterRecord } from '#database/postgres/cluster-record.js';
 import type { PlannedStage } from '../plan.js';
+import { retrySetUp } from '../retry-set-up.js';
 import type { ShopParts } from '../shop-parts.js';
-import { readEvolveRecord, updateEvolveRecord } from './evolve-record.js';
-
-const timeoutMs = 30_000;
-
-/** The records of a stage's clusters. A server that has never had replicas has none. */
-export function recordsOf({ site }: ShopParts, { plan }: PlannedStage): ClusterRecord[] {
-  return plan.clusters.flatMap(
-    ({ name }) => readClusterRecord(recordPathOf(site.state.clusterRecordPath, name)) ?? [],
-  );
-}
+import type { Values } from '../topology.js';
+import type { SettingsByCluster } from './stage-state.js';
 
 /** The database failover of a stage; undefined if it has none. */
 export function failoverOf(shop: ShopParts, { plan }: PlannedStage): ControlClient['database'] | undefined {
@@ -33,43 +16,52 @@ export function failoverOf(shop: ShopParts, { plan }: PlannedStage): ControlClie
   return client && new ControlClient(client, shop.adminToken).database;
 }
 
-/** @param stage if it has no database failover, none may be running */
-export async function setFailoverMode(
+/**
+ * Automatic promotions are suspended during a run. A promotion would lose the slots of the copy, and with asynchronous
+ * replicas perhaps confirmed orders. A crashed primary restarts instead, with both.
+ */
+export function withoutPromotions(clusters: SettingsByCluster): SettingsByCluster {
+  return Object.fromEntries(
+    Object.entries(clusters).map(([name, settings]) => [name, { ...settings, failover: 'cold' }]),
+  );
+}
+
+/** Gives the clusters of a stage their settings, through the running database failover of that stage. Idempotent. */
+export async function applyClusterSettings(
   shop: ShopParts,
   stage: PlannedStage,
-  mode: FailoverMode,
+  settings: SettingsByCluster,
 ): Promise<void> {
   const failover = failoverOf(shop, stage);
-  if (failover === undefined) {
-    for (const { name } of stage.plan.clusters) writeFailoverMode(shop, name, mode);
-    return;
-  }
-  const set = (): Promise<boolean> => failover.setMode(mode).then(() => true);
+  if (failover === undefined) return;
   // A new instance needs a moment to become the active one.
-  if (!(await waitFor(() => set().catch(() => false), { timeoutMs, intervalMs: 200 }))) await set();
+  await retrySetUp(async () => {
+    const changes = (await failover.readAll()).map(async ({ name, synchronous }) => {
+      const wanted = settings[name];
+      if (wanted === undefined) return;
+      const cluster = failover.of(stage.plan.clusters.length > 1 ? name : undefined);
+      // Also if the mode is the same: this rewrites the file, which the failover of an undone step may have changed.
+      await cluster.setMode(wanted.failover);
+      if (synchronous === wanted.synchronous) return;
+      await cluster.setSynchronous(wanted.synchronous);
+      shop.site.progress.line(
+        `✓ postgres.synchronous of ${serverName(name)} changed from ${synchronous} to ${wanted.synchronous}`,
+      );
+    });
+    await Promise.all(changes);
+  });
 }
 
 /** For a cluster that no database failover watches. */
-export function writeFailoverMode({ site }: ShopParts, cluster: string, mode: FailoverMode): void {
+export function writeClusterSettings({ site }: ShopParts, cluster: string, all: SettingsByCluster): void {
   const path = recordPathOf(site.state.clusterRecordPath, cluster);
   const record = readClusterRecord(path);
-  if (record !== undefined) writeClusterRecord(path, { ...record, mode });
-}
-
-/** Restores the mode of all clusters, and removes the run from the record. */
-export async function endRecordedRun(shop: ShopParts): Promise<void> {
-  const { current, site } = shop;
-  const { run, isSuspendedInStore } = readEvolveRecord(site.state);
-  const resumesInStore = isSuspendedInStore === true && usesStore(current);
-  if (run?.resumesFailover === true || resumesInStore) await setFailoverMode(shop, current, 'hot');
-  if (resumesInStore) updateEvolveRecord(site.state, { isSuspendedInStore: undefined });
-  if (run === undefined) return;
-  for (const cluster of run.resumesFailover ? (run.clusters ?? [sharedCluster]) : [])
-    if (!current.plan.clusters.some(({ name }) => name === cluster)) writeFailoverMode(shop, cluster, 'hot');
-  if (run.step === undefined) updateEvolveRecord(site.state, { run: undefined });
+  const settings = all[cluster];
+  if (record === undefined || settings === undefined) return;
+  writeClusterRecord(path, { ...record, mode: settings.failover, synchronous: settings.synchronous });
 }
 
 /** Whether the database failover of a stage keeps its records in a store. */
-export function usesStore({ values: { store, postgres } }: PlannedStage): boolean {
+export function usesStore({ store, postgres }: Values): boolean {
   return postgres.replicas > 0 && (store.replicas > 0 || store.external.length > 0);
 }

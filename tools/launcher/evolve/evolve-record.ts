@@ -4,8 +4,9 @@ import { dirname, join } from 'node:path';
 import type { Move } from '#database/evolve/moves.js';
 import type { DetachedOptions } from '../detach.js';
 import { dataFolderOf, readJson, type StateFolder } from '../state-folder.js';
-import type { Mapping } from '../values/mapping.js';
 import type { OwnValues } from '../values/own-values.js';
+import { convertRun, type FormerRun } from './former-records.js';
+import type { StageState } from './stage-state.js';
 
 export interface RecordedStep {
   readonly to: number;
@@ -22,24 +23,14 @@ export interface RecordedStep {
   readonly slotLimits?: Readonly<Record<string, string>>;
 }
 
-/** The values with which a stage runs. */
-export interface RecordedValues {
-  /** All values that the user has given to `up` and to `evolve`. */
-  readonly own: OwnValues;
-  /** The differences between the running shop and the plain stage. */
-  readonly pinned: Mapping;
-}
-
 export interface RecordedRun {
   /** The stage that has the data. */
   readonly stage: number;
   readonly to: number;
-  /** Automatic promotions were on, and are suspended during the run. */
-  readonly resumesFailover: boolean;
-  /** The clusters whose promotions the run may suspend. Absent: the shared one. */
-  readonly clusters?: readonly string[];
-  /** Of `stage`. */
-  readonly values?: RecordedValues;
+  /** The state of each stage of the run, in order. Written once, before the first step, and never derived again. */
+  readonly states: readonly StageState[];
+  /** The values that the user has given to `up` and to earlier runs. They serve to plan a further run, never to start a stage. */
+  readonly earlier: OwnValues;
   /** The values that the user has given to this run. */
   readonly ahead?: OwnValues | undefined;
   /** How `evolve` starts the shop again after a crash of its launcher. */
@@ -70,14 +61,24 @@ export interface EvolveRecord {
   readonly reachedStage?: number;
   /** The latest one comes first. */
   readonly data?: readonly RecordedData[];
-  /** A step has suspended the promotions in the store of its next stage, which keeps that mode if the step is undone. */
+  /** A step has written its cluster settings to the store of its next stage, which keeps them if the step is undone. */
   readonly isSuspendedInStore?: boolean | undefined;
 }
 
 const pathOf = (state: StateFolder): string => join(dataFolderOf(state), 'evolve.json');
 
+type StoredRecord = Omit<EvolveRecord, 'run'> & { readonly run?: RecordedRun | FormerRun };
+
 export function readEvolveRecord(state: StateFolder): EvolveRecord {
-  return (readJson(pathOf(state)) as EvolveRecord | undefined) ?? { readOnly: [] };
+  const { run, ...record } = (readJson(pathOf(state)) as StoredRecord | undefined) ?? { readOnly: [] };
+  if (run === undefined) return record;
+  return { ...record, run: 'states' in run ? run : convertRun(state, run) };
+}
+
+export function stateOf({ states }: Pick<RecordedRun, 'states'>, stage: number): StageState {
+  const found = states.find(({ values }) => values.stage.number === stage);
+  if (found === undefined) throw new Error(`the run has no state of stage ${stage}`);
+  return found;
 }
 
 /** The change survives a power failure when this returns. */

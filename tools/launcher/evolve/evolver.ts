@@ -11,24 +11,25 @@ import {
 } from '#contract/evolve.js';
 import { phasesOf, type EvolveFailpoint, type EvolveMethod } from '#protocols/evolve/phases.js';
 import type { DetachedOptions } from '../detach.js';
-import { clustersOf } from '../plan.js';
 import { isAlive } from '../process-table.js';
 import { findShopUser } from '../shop-lock.js';
 import type { ShopParts } from '../shop-parts.js';
 import type { ShopValuesOptions } from '../shop-values.js';
-import type { ChosenValues } from '../topology.js';
 import { noOwnValues, type OwnValues } from '../values/own-values.js';
+import { applyClusterSettings, withoutPromotions } from './cluster-settings.js';
 import { DatabaseWatch } from './database-watch.js';
-import { readEvolveRecord, updateEvolveRecord } from './evolve-record.js';
-import { endRecordedRun, recordsOf, setFailoverMode } from './cluster-settings.js';
+import { readEvolveRecord, stateOf, updateEvolveRecord } from './evolve-record.js';
 import { LiveStep } from './live-step.js';
 import { deleteOldDatabases } from './old-databases.js';
 import { describeOtherData, upOptionsOf } from './opened-data.js';
-import { planNextStage, planSteps, type PlannedStep } from './plan-steps.js';
+import { planRun, type PlannedRun } from './plan-run.js';
+import { planNextStage, type PlannedStep } from './plan-steps.js';
 import { refuseLowerStage, refuseUnfinishedRun, refuseUnsafeSteps } from './refusals.js';
+import { restoreState } from './restore-state.js';
 import { runStep, type StepMethod } from './run-step.js';
-import { applyGivenSettings, summarize } from './run-summary.js';
-import { describeReplaced, differencesFromStage, joinOwnValues, valuesOnTheWay } from './stage-values.js';
+import { summarize } from './run-summary.js';
+import { readStageState, valuesInForce } from './stage-state.js';
+import { joinOwnValues } from './stage-values.js';
 import { StepWork } from './step-work.js';
 import { StopAndCopyStep } from './stop-and-copy-step.js';
 import { UnfencedStep } from './unfenced-step.js';
@@ -43,9 +44,7 @@ export interface EvolverOptions {
   readonly onChange: () => void;
 }
 
-interface CheckedRun {
-  readonly steps: readonly PlannedStep[];
-  readonly notices: string[];
+interface CheckedRun extends PlannedRun {
   readonly ownObjects: string[];
 }
 
@@ -64,7 +63,7 @@ export class Evolver {
   private request: EvolveRequest | undefined;
   private watch: DatabaseWatch | undefined;
   /** The values that the user has given to `up`, and to the runs that have taken a step. */
-  private own: OwnValues;
+  own: OwnValues;
   private beganAtMs = 0;
   private cancelling = new AbortController();
   private ended: Promise<void> = Promise.resolve();
@@ -87,7 +86,8 @@ export class Evolver {
     try {
       if (this.shop.site.external !== undefined)
         return { refused: 'A shop with --external cannot evolve. The chart can: see docs/kubernetes.md.' };
-      const { steps, notices, ownObjects } = await this.check(request);
+      const checked = await this.check(request);
+      const { steps, notices, ownObjects } = checked;
       const from = this.stage;
       const totals = { rowsMoved: 0, maxPauseMs: 0, durationMs: 0, readOnlyDatabases: [] };
       const plan = { from, to: request.to, stage: from, steps: steps.map(viewOf), notices, ownObjects };
@@ -97,7 +97,7 @@ export class Evolver {
       this.request = request;
       this.beganAtMs = performance.now();
       this.cancelling = new AbortController();
-      this.ended = this.perform(run, steps, request);
+      this.ended = this.perform(run, checked, request);
       return this.read();
     } catch (error) {
       return { refused: messageOf(error) };
@@ -173,7 +173,8 @@ export class Evolver {
     return this.read();
   }
 
-  private async check({ to, method = 'live', own: ahead = noOwnValues }: EvolveRequest): Promise<CheckedRun> {
+  private async check(request: EvolveRequest): Promise<CheckedRun> {
+    const { to, method } = request;
     const { shop, options, own } = this;
     if (to < this.stage) refuseLowerStage(shop, to);
     if (method === 'unfenced' && !options.allowsUnfenced)
@@ -183,22 +184,15 @@ export class Evolver {
     const user = findShopUser(shop.site.state);
     if (user !== undefined && user.run !== 'load' && !options.allowsUnfenced)
       throw new Failure(`\`${user.run}\` runs on this shop (process ${user.pid}). Wait for its end.`);
-    const choose = (stage: number): ChosenValues =>
-      valuesOnTheWay({ ...options.values, own }, ahead, stage, to);
-    // A mistake in the given values is reported for the stage that they describe.
-    const ofTarget =
-      ahead.sources.length === 0 ? [] : choose(to).notices.filter((one) => !/^Stage \d+ replaces/.test(one));
-    const steps = planSteps(shop.current.values, to, method, (stage) => choose(stage).values);
-    const notices = [...describeReplaced(shop.current.values, steps, own, ahead), ...ofTarget];
-    return { steps, notices, ownObjects: steps.length > 0 ? await refuseUnsafeSteps(shop, steps) : [] };
+    const { state } = shop.site;
+    const current = readStageState(state, shop.current.values);
+    const planned = planRun(current, { ...options.values, own, state: state.path }, request);
+    const { steps } = planned;
+    return { ...planned, ownObjects: steps.length > 0 ? await refuseUnsafeSteps(shop, steps) : [] };
   }
 
   /** Never rejects. */
-  private async perform(
-    run: EvolveRun,
-    steps: readonly PlannedStep[],
-    request: EvolveRequest,
-  ): Promise<void> {
+  private async perform(run: EvolveRun, planned: PlannedRun, request: EvolveRequest): Promise<void> {
     const { shop } = this;
     const { own: ahead, restartMs } = request;
     const fail = (error: unknown): void => void (run.error ??= messageOf(error));
@@ -207,14 +201,14 @@ export class Evolver {
     this.watch = watch;
     try {
       if (restartMs === undefined) shop.frontDoor.forgetFailedRequests();
-      if (steps.length > 0) {
-        await this.takeSteps(run, steps, watch, ahead).catch(fail);
-        if (!this.isStopped) await endRecordedRun(shop).catch(fail);
-        if (run.error === undefined && ahead !== undefined) await applyGivenSettings(shop, ahead).catch(fail);
+      if (planned.steps.length > 0) {
+        await this.takeSteps(run, planned, watch, ahead).catch(fail);
+        if (!this.isStopped) await restoreState(shop, stateOf(planned, this.stage).clusters).catch(fail);
       }
       this.options.onChange();
+      const reached = stateOf(planned, this.stage);
       const isCancelled = this.cancelling.signal.aborted;
-      if (!this.isStopping) await summarize(shop, run, { watch, beganAt, restartMs, isCancelled });
+      if (!this.isStopping) await summarize(shop, run, { reached, watch, beganAt, restartMs, isCancelled });
     } catch (error) {
       fail(error);
     }
@@ -229,22 +223,29 @@ export class Evolver {
 
   private async takeSteps(
     run: EvolveRun,
-    steps: readonly PlannedStep[],
+    { steps, states }: PlannedRun,
     watch: DatabaseWatch,
     ahead: OwnValues | undefined,
   ): Promise<void> {
     const { shop } = this;
     const { state, progress, runOptions } = shop.site;
     const own = joinOwnValues(this.own, ahead);
-    this.recordRun(run, steps, ahead);
-    await setFailoverMode(shop, shop.current, 'cold');
+    const { restart } = this.options;
+    updateEvolveRecord(state, {
+      run: { stage: run.from, to: run.to, states, earlier: this.own, ahead, restart },
+    });
     for (const [index, view] of run.steps.entries()) {
       const planned = steps[index] as PlannedStep;
+      const [before, after] = [stateOf({ states }, view.from), stateOf({ states }, view.to)];
+      // The database failovers of both stages may watch a cluster that stays. They must agree until the old one has ended.
+      const staying = before.values.postgres.replicas > 0 ? before.clusters : {};
+      const clusterSettings = withoutPromotions({ ...after.clusters, ...staying });
+      await applyClusterSettings(shop, shop.current, clusterSettings);
       const work = new StepWork(shop, {
         ...planned,
         next: await planNextStage(shop, planned.to),
-        nextValues: { own, pinned: differencesFromStage(planned.to) },
-        upOptions: upOptionsOf(planned.to, runOptions),
+        clusterSettings,
+        upOptions: upOptionsOf(valuesInForce(after), runOptions),
         view,
         onFenced: () => this.reach('evolve.switch.fenced'),
       });
@@ -262,28 +263,6 @@ export class Evolver {
       if (status !== 'done') throw new Failure(error ?? status);
       progress.line(`✓ evolved to stage ${view.to} (${view.name})`);
     }
-  }
-
-  private recordRun(
-    { from, to }: EvolveRun,
-    steps: readonly PlannedStep[],
-    ahead: OwnValues | undefined,
-  ): void {
-    const { shop } = this;
-    const { values } = shop.current;
-    const mode = recordsOf(shop, shop.current)[0]?.mode ?? steps.at(-1)?.to.postgres.failover;
-    const clusters = [values, ...steps.map((step) => step.to)].flatMap(clustersOf).map(({ name }) => name);
-    updateEvolveRecord(shop.site.state, {
-      run: {
-        stage: from,
-        to,
-        resumesFailover: mode === 'hot',
-        clusters: [...new Set(clusters)],
-        values: { own: this.own, pinned: differencesFromStage(values) },
-        ahead,
-        restart: this.options.restart,
-      },
-    });
   }
 
   private async reach(point: EvolveFailpoint): Promise<void> {

@@ -1,21 +1,28 @@
 import type { ShopParts } from '../shop-parts.js';
+import type { Mapping } from '../values/mapping.js';
 import { readEvolveRecord } from './evolve-record.js';
-import { endRecordedRun } from './cluster-settings.js';
 import { describeOtherData, recordOpenedData, upOptionsOf } from './opened-data.js';
+import { restoreState } from './restore-state.js';
 import { ShopDatabases } from './shop-databases.js';
+import type { SettingsByCluster } from './stage-state.js';
 import { TrialCustomer } from './trial-customer.js';
 
 /**
  * When the services of a shop have started: ends an interrupted run, and records which data the stage has opened.
+ * `restoreState` describes the parameters.
  * @returns lines that name the other stages with data
  */
-export async function finishStart(shop: ShopParts): Promise<string[]> {
+export async function finishStart(
+  shop: ShopParts,
+  clusters: SettingsByCluster | undefined,
+  requested: Mapping,
+): Promise<string[]> {
   const { state, external, runOptions } = shop.site;
-  if (external?.hasDatabase === true) return [];
   const { values } = shop.current;
   if (readEvolveRecord(state).run !== undefined)
     await new TrialCustomer(shop, new ShopDatabases(shop), shop.current).removeOrders();
-  await endRecordedRun(shop);
+  await restoreState(shop, clusters, requested);
+  if (external?.hasDatabase === true) return [];
   recordOpenedData(state, values, upOptionsOf(values, runOptions));
   // A locked table of another stage must not fail this start.
   return describeOtherData(shop).catch((error: Error) => [

@@ -24,12 +24,21 @@ export interface PlannedStep {
   readonly moves: readonly Move[];
 }
 
+/** The parts of the user's command, from which a refusal builds the command that leads out of it. */
+interface GivenCommand {
+  /** The option --state. */
+  readonly at: string;
+  /** For example ` --to 10 --set log.level=warn`. */
+  readonly options: string;
+}
+
 /** One step for each stage up to `to`. @throws Failure if the values of two stages do not fit together */
 export function planSteps(
   current: Values,
   to: number,
   method: EvolveMethod,
   valuesOf: (stage: number) => Values,
+  command: GivenCommand = { at: '', options: ` --to ${to}` },
 ): PlannedStep[] {
   const steps: PlannedStep[] = [];
   for (let from = current; from.stage.number < to;) {
@@ -37,9 +46,10 @@ export function planSteps(
     const moves = movesBetween(placementOf(from), placementOf(next));
     if (!next.frontDoor.enabled && (from.frontDoor.enabled || moves.length > 0 || from.postgres.replicas > 0))
       throw new Failure(
-        `Your values give stage ${from.stage.number} parts that stage ${next.stage.number} lacks. Start the shop without them.`,
+        `Your values give stage ${from.stage.number} parts that stage ${next.stage.number} lacks. Start the shop without them:\n` +
+          `  npx tristate down${command.at} && npx tristate up${command.at} --stage ${current.stage.number} --detach`,
       );
-    refuseUnmovedDatabases(from, next);
+    refuseUnmovedDatabases(from, next, command);
     steps.push({ from, to: next, method: from.frontDoor.enabled ? method : 'stop-and-copy', moves });
     from = next;
   }
@@ -47,7 +57,7 @@ export function planSteps(
 }
 
 /** Only accounts, products and orders are copied, so the database of an added service cannot change its cluster. */
-function refuseUnmovedDatabases(from: Values, to: Values): void {
+function refuseUnmovedDatabases(from: Values, to: Values, { at, options }: GivenCommand): void {
   const clusterIn = (values: Values, database: string): string | undefined =>
     clustersOf(values).find(({ databases }) => databases.includes(database))?.name;
   const unmoved = clustersOf(from)
@@ -56,7 +66,7 @@ function refuseUnmovedDatabases(from: Values, to: Values): void {
   if (unmoved.length > 0)
     throw new Failure(
       `Stage ${to.stage.number} would have postgres.layout=${layoutOf(to)}, but \`evolve\` cannot move ${unmoved.join(', ')} to another cluster. ` +
-        `Use --set postgres.layout=${layoutOf(from)}.`,
+        `Keep the layout:\n  npx tristate evolve${at}${options.replace(/ --set postgres\.layout=\w+/, '')} --set postgres.layout=${layoutOf(from)}`,
     );
 }
 

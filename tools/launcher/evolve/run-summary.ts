@@ -7,12 +7,13 @@ import type { EvolveOutage, EvolveRun } from '#contract/evolve.js';
 import { countTroubledOrders } from '#database/evolve/half-done-orders.js';
 import { placementOf } from '../plan.js';
 import type { ShopParts } from '../shop-parts.js';
-import { applyStoredSettings } from '../stored-settings.js';
-import type { OwnValues } from '../values/own-values.js';
+import { stateArgument } from '../state-folder.js';
 import type { DatabaseWatch } from './database-watch.js';
 import { findOldDatabases } from './old-databases.js';
 import { describeOtherData, upCommand, upOptionsOf } from './opened-data.js';
+import { differencesFromState, readServers } from './running-servers.js';
 import { ShopDatabases } from './shop-databases.js';
+import { valuesInForce, type StageState } from './stage-state.js';
 import { TrialCustomer } from './trial-customer.js';
 
 const invariantsWaitMs = 15_000;
@@ -20,6 +21,8 @@ const invariantsWaitMs = 15_000;
 const recoveryTimeoutMs = 60_000;
 
 interface EndedRun {
+  /** The recorded state of the stage that the run has reached. */
+  readonly reached: StageState;
   readonly watch: DatabaseWatch;
   readonly beganAt: Date;
   /** As in the request. */
@@ -28,20 +31,13 @@ interface EndedRun {
   readonly isCancelled: boolean;
 }
 
-/** Settings such as `postgres.synchronous` belong to processes that keep running, or to their stored data. */
-export function applyGivenSettings(shop: ShopParts, { values: own }: OwnValues): Promise<void> {
-  const { state, progress } = shop.site;
-  const started = { state, values: shop.current.values, own, onLine: (text: string) => progress.line(text) };
-  return applyStoredSettings(frontDoorOf(shop), started);
-}
-
-/** Adds the figures and checks to the run. If the shop cannot write, that becomes a part of the run's error. */
+/** Adds the figures and checks to the run. If the shop cannot write, or differs from the record, that becomes a part of the run's error. */
 export async function summarize(shop: ShopParts, run: EvolveRun, ended: EndedRun): Promise<void> {
   const { state, runOptions } = shop.site;
   const { values } = shop.current;
-  const { watch, beganAt, restartMs, isCancelled } = ended;
+  const { reached, watch, beganAt, restartMs, isCancelled } = ended;
   const databases = new ShopDatabases(shop);
-  run.upCommand = upCommand(state, { upOptions: upOptionsOf(values, runOptions) });
+  run.upCommand = upCommand(state, { upOptions: upOptionsOf(valuesInForce(reached), runOptions) });
   const period = { from: beganAt, to: new Date() };
   const hasActed = run.steps.length > 0 || restartMs !== undefined;
   if (hasActed) {
@@ -51,18 +47,55 @@ export async function summarize(shop: ShopParts, run: EvolveRun, ended: EndedRun
     run.canWrite = failure === undefined;
     run.outages = listOutages(run, ended);
     if (failure !== undefined) {
-      run.error = `${run.error === undefined ? '' : `${run.error}\n`}The shop cannot write. ${failure}`;
+      addError(run, `The shop cannot write. ${failure}`);
       return;
     }
+    const differences = await compareServers(shop, databases, run, ended);
+    if (differences.length > 0)
+      addError(
+        run,
+        `The servers differ from the record of stage ${values.stage.number}: ${differences.join('; ')}. To see their state:\n` +
+          `  npx tristate status${stateArgument(state.path)}`,
+      );
   }
   if (!isCancelled) run.invariants = await checkInvariants(shop);
   await databases.during(watch.silence, async () => {
     const shards = placementOf(values).orders;
+    run.servers ??= await readServers(shop, databases).catch(() => undefined);
     if (hasActed)
       run.orders = await databases.use((connections) => countTroubledOrders(connections, shards, period));
     run.readOnlyDatabases = await findOldDatabases(shop);
     run.otherData = await describeOtherData(shop);
   });
+}
+
+function addError(run: EvolveRun, error: string): void {
+  run.error = run.error === undefined ? error : `${run.error}\n${error}`;
+}
+
+/**
+ * Adds the servers to the run. Replicas need a moment to connect to a restarted primary, so only a lasting difference counts.
+ * @returns the differences from the record
+ */
+async function compareServers(
+  shop: ShopParts,
+  databases: ShopDatabases,
+  run: EvolveRun,
+  { reached, watch }: EndedRun,
+): Promise<string[]> {
+  let differences: string[] = [];
+  const compare = async (): Promise<void> => {
+    run.servers = await readServers(shop, databases);
+    differences = differencesFromState(run.servers, reached);
+  };
+  const areEqual = async (): Promise<boolean> => {
+    await databases.during(watch.silence, compare).catch((error: Error) => {
+      differences = [`they could not be read (${error.message})`];
+    });
+    return differences.length === 0;
+  };
+  await waitFor(areEqual, { timeoutMs: recoveryTimeoutMs, intervalMs: 500 });
+  return differences;
 }
 
 /** @returns the reason why trial orders have failed */

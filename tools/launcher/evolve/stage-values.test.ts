@@ -1,34 +1,21 @@
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, it } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { chartFolder, repositoryRoot } from '../repository.js';
 import { shopValues } from '../shop-values.js';
-import { dataFolderOf, openStateFolder } from '../state-folder.js';
 import { readOwnValues } from '../values/own-values.js';
 import { readSchema } from '../values/schema.js';
-import { updateEvolveRecord } from './evolve-record.js';
 import { planSteps } from './plan-steps.js';
-import {
-  describeReplaced,
-  differencesFromStage,
-  recoverOptions,
-  setOptionsOf,
-  valuesOnTheWay,
-} from './stage-values.js';
+import { describeReplaced, differencesFromStage, setOptionsOf, valuesOnTheWay } from './stage-values.js';
 
 const schema = readSchema(chartFolder);
 const tickets = join(repositoryRoot, 'examples/tickets/values.yaml');
-const state = openStateFolder(mkdtempSync(join(tmpdir(), 'tristate-values-')));
-mkdirSync(dataFolderOf(state));
-afterAll(() => rmSync(state.path, { recursive: true }));
 
 async function plan(stage: number, ofUp: string[], to: number, ofEvolve: object = {}) {
   const own = await readOwnValues({ set: ofUp }, schema);
   const ahead = await readOwnValues(ofEvolve, schema);
   const { values } = shopValues({ stage, own });
   const steps = planSteps(values, to, 'live', (next) => valuesOnTheWay({ own }, ahead, next, to).values);
-  return { own, stages: steps.map((step) => step.to), notices: describeReplaced(values, steps, own, ahead) };
+  return { stages: steps.map((step) => step.to), notices: describeReplaced(values, steps, own, ahead) };
 }
 
 it('grows into a stage 10 with three instances and an added service', async () => {
@@ -71,13 +58,4 @@ it('writes options with which `up` gets the same values', async () => {
   const given = (name: string) => options.filter(([, option]) => option === name).map(([, , text]) => text);
   const own = await readOwnValues({ set: given('set'), setJson: given('set-json') }, schema);
   expect(shopValues({ stage: 10, own }).values).toEqual(stages[0]);
-});
-
-it.each(['with', 'without'])('recovers with the values of the run, from a record %s values', async (kind) => {
-  const { own, stages } = await plan(8, ['postgres.orderShards=4', 'postgres.replicas=1'], 10);
-  const restart = { stage: 8, own, port: 0, state: state.path, console: false, listen: '' };
-  const values = kind === 'with' ? { values: { own, pinned: differencesFromStage(stages[0]) } } : {};
-  updateEvolveRecord(state, { run: { stage: 9, to: 10, resumesFailover: true, restart, ...values } });
-  const { options } = recoverOptions({ stateFolder: state.path });
-  expect(shopValues(options).values).toEqual(stages[0]);
 });

@@ -1,14 +1,11 @@
 /** The user's values on their way through the stages. */
 import { shellWord } from '#bootstrap/shell-word.mjs';
-import { Failure } from '#client/failure.js';
 import { isBuiltIn } from '#contract/service-names.js';
 import { chartFolder } from '../repository.js';
 import { atOtherStage, shopValues, type ShopValuesOptions } from '../shop-values.js';
-import { findStateFolder, stateArgument } from '../state-folder.js';
 import { differences, plainValues, type ChosenValues, type Values } from '../topology.js';
 import { leavesOf, mappingOf, overlay, valueAt, type Mapping } from '../values/mapping.js';
 import { noOwnValues, type OwnValues } from '../values/own-values.js';
-import { readEvolveRecord } from './evolve-record.js';
 import type { PlannedStep } from './plan-steps.js';
 
 /** Values of servers that a step does not restart. */
@@ -42,7 +39,7 @@ export function valuesOnTheWay(
   return shopValues({ ...atOtherStage(options, stage), own, pinned: pick(ahead.values, paths) });
 }
 
-/** The values that make the plain stage into this shop, without the added services that the stage leaves out. */
+/** For printed commands: the values that make the plain stage into this shop, without the added services that the stage leaves out. */
 export function differencesFromStage(values: Values): Mapping {
   const isLeftOut = ([, service = '']: string[]): boolean =>
     !isBuiltIn(service) && values.services[service]?.replicas === 0;
@@ -96,46 +93,10 @@ export function describeReplaced(
   return [...ofUp, ...advice, ...ofEvolve];
 }
 
-/**
- * The options with which the shop starts. After an interrupted `evolve`, only the recorded stage is known to have the
- * data, and only with the recorded values.
- */
-export function recoverOptions<Options extends ShopValuesOptions & { readonly stateFolder: string }>(
-  asked: Options,
-): { readonly options: Options; readonly notices: readonly string[] } {
-  const state = findStateFolder(asked.stateFolder);
-  const run = state && readEvolveRecord(state).run;
-  if (run === undefined) return { options: asked, notices: [] };
-  if (asked.external === true)
-    throw new Failure('`evolve` was interrupted in this state folder. Use another --state with --external.');
-  const command = `npx tristate evolve${stateArgument(asked.stateFolder)} --to ${run.to}${setOptionsOf(run.ahead?.values ?? {})}`;
-  const notices = [
-    `\`evolve\` was interrupted, so the shop starts at stage ${run.stage}, which has all data.${run.stage < run.to ? ` Continue with: ${command}` : ''}`,
-  ];
-  const isAsked = run.stage === shopValues(asked).values.stage.number;
-  if (run.values !== undefined) {
-    const given = isAsked ? asked.own : undefined;
-    const pinned = overlay(run.values.pinned, given?.values ?? {});
-    return {
-      options: { ...atOtherStage(asked, run.stage), own: joinOwnValues(run.values.own, given), pinned },
-      notices,
-    };
-  }
-  if (isAsked) return { options: asked, notices };
-  // The record of an earlier release has no values. Its steps have kept the replicas, and up to stage 9 the shards.
-  const kept = ['postgres.replicas', ...(run.stage === 9 ? ['postgres.orderShards'] : [])];
-  const own = run.restart?.own?.values ?? {};
-  const pinned = pick(
-    own,
-    kept.filter((path) => valueAt(own, path) !== undefined),
-  );
-  return { options: { ...atOtherStage(asked, run.stage), pinned }, notices };
-}
-
 function pick(values: object, paths: readonly string[]): Mapping {
   return paths.reduce<Mapping>((picked, path) => overlay(picked, mappingOf(path, valueAt(values, path))), {});
 }
 
-function isSame(one: unknown, other: unknown): boolean {
+export function isSame(one: unknown, other: unknown): boolean {
   return JSON.stringify(one) === JSON.stringify(other);
 }

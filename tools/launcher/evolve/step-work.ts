@@ -10,12 +10,13 @@ import type { ShopParts } from '../shop-parts.js';
 import { openStateFolder } from '../state-folder.js';
 import { addedServices } from '../values/declared-services.js';
 import { endRecordedStep, hasFailedOver } from './end-step.js';
-import { readEvolveRecord, updateRecordedRun, type RecordedValues } from './evolve-record.js';
+import { readEvolveRecord, updateRecordedRun } from './evolve-record.js';
 import { withMovedData } from './opened-data.js';
 import type { PlannedStep } from './plan-steps.js';
 import { findReplaced, refuseUsedTargets } from './refusals.js';
 import { resumeOrder } from './resume-order.js';
 import { ShopDatabases } from './shop-databases.js';
+import type { SettingsByCluster } from './stage-state.js';
 import { Succession } from './succession.js';
 import { TrialCustomer } from './trial-customer.js';
 import { Late, untilAborted } from './waits.js';
@@ -25,8 +26,9 @@ export const abandonedAfterMs = 3_000;
 
 export interface StepOptions extends PlannedStep {
   readonly next: PlannedStage;
-  /** For the record: the values of the next stage, and the options with which `up` opens it. */
-  readonly nextValues: RecordedValues;
+  /** The settings of the clusters of both stages until the step has ended. */
+  readonly clusterSettings: SettingsByCluster;
+  /** For the record: the options with which `up` opens the next stage. */
   readonly upOptions: string;
   /** Receives the figures of the step. */
   readonly view: EvolveStepView;
@@ -52,7 +54,7 @@ export class StepWork {
     readonly step: StepOptions,
   ) {
     this.databases = new ShopDatabases(shop);
-    this.processes = new Succession(shop, this.databases, step.next);
+    this.processes = new Succession(shop, this.databases, step.next, step.clusterSettings);
     this.holder = new Connections(this.databases.connect);
   }
 
@@ -132,7 +134,7 @@ export class StepWork {
     const left = sourcesOf(step.moves).filter((name) => !step.next.plan.databases.includes(name));
     updateRecordedRun(
       shop.site.state,
-      { stage: recorded.to, values: step.nextValues, step: { ...recorded, isSwitched: true } },
+      { stage: recorded.to, step: { ...recorded, isSwitched: true } },
       {
         readOnly: [...new Set([...record.readOnly, ...left])],
         reachedStage: recorded.to,

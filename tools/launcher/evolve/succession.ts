@@ -9,10 +9,11 @@ import { createClusterRoles, createDatabases } from '../postgres/roles.js';
 import { growCluster } from '../postgres/start-database.js';
 import type { ProcessPlan } from '../process-supervisor.js';
 import type { ShopParts } from '../shop-parts.js';
+import { applyClusterSettings, usesStore, writeClusterSettings } from './cluster-settings.js';
 import { releaseSingleServers } from './end-step.js';
-import { readEvolveRecord, updateEvolveRecord } from './evolve-record.js';
-import { failoverOf, recordsOf, setFailoverMode, usesStore, writeFailoverMode } from './cluster-settings.js';
+import { updateEvolveRecord } from './evolve-record.js';
 import type { ShopDatabases } from './shop-databases.js';
+import type { SettingsByCluster } from './stage-state.js';
 import { untilAborted, type Report } from './waits.js';
 
 const stopTimeoutMs = 10_500;
@@ -42,6 +43,7 @@ export class Succession {
     private readonly shop: ShopParts,
     private readonly databases: ShopDatabases,
     readonly to: PlannedStage,
+    private readonly clusterSettings: SettingsByCluster,
   ) {
     this.from = shop.current;
     this.before = shop.site.supervisor.planned();
@@ -64,14 +66,11 @@ export class Succession {
   async startNext(report: Report): Promise<void> {
     const { shop, from, to } = this;
     const { signal } = this.databases;
-    const hadReplicas = from.plan.members.length > 0;
-    const synchronous = hadReplicas ? recordsOf(shop, from)[0]?.synchronous : undefined;
     const storeEnvironment = await shop.prepareStore(to.values);
     await this.startClusters(report);
     if (from.plan.redisPort === undefined) await untilAborted(shop.startRedis(to), signal);
     if (from.plan.store.length === 0) await untilAborted(shop.startStore(to), signal);
-    if (usesStore(to) && readEvolveRecord(shop.site.state).run?.resumesFailover === true)
-      updateEvolveRecord(shop.site.state, { isSuspendedInStore: true });
+    if (usesStore(to.values)) updateEvolveRecord(shop.site.state, { isSuspendedInStore: true });
     this.incoming = shop.planServices(to, storeEnvironment);
     const added = to.plan.services.filter((one) => !from.plan.services.includes(one));
     const rank = ({ service }: PlannedService): number => [...startOrder, service].indexOf(service);
@@ -81,21 +80,16 @@ export class Succession {
     const maxConcurrent = Math.max(1, availableParallelism() - (isOpen ? 1 : 0));
     while (waiting.length > 0) {
       report(`${added.length - waiting.length} of ${added.length} processes`);
-      const names = waiting.splice(0, maxConcurrent).map(({ name }) => name);
+      const batch = waiting.splice(0, maxConcurrent);
+      const names = batch.map(({ name }) => name);
       const plans = this.incoming.filter(({ name }) => names.includes(name));
       await untilAborted(
         shop.site.supervisor.start(plans.map((plan) => ({ ...plan, name: `${plan.name}.next` }))),
         signal,
       );
-    }
-    if (added.some(({ service }) => service === 'database-failover')) {
-      // The store or a cluster of an earlier run may have brought its own modes.
-      await untilAborted(setFailoverMode(shop, to, 'cold'), signal);
-      if (
-        synchronous !== undefined &&
-        recordsOf(shop, to).some((record) => record.synchronous !== synchronous)
-      )
-        await failoverOf(shop, to)?.setSynchronous(synchronous);
+      // The new database failover continues from its store, which may have the settings of an earlier run.
+      if (batch.some(({ service }) => service === 'database-failover'))
+        await untilAborted(applyClusterSettings(shop, to, this.clusterSettings), signal);
     }
     report(`${added.length} ${added.length === 1 ? 'process' : 'processes'}`);
   }
@@ -115,7 +109,7 @@ export class Succession {
           ? await shop.clusters.start(context, [cluster])
           : [await growCluster(context, cluster)];
       if (started !== undefined) shop.clusters.replicated.set(cluster.name, started.servers);
-      writeFailoverMode(shop, cluster.name, 'cold');
+      writeClusterSettings(shop, cluster.name, this.clusterSettings);
       this.databases.signal.throwIfAborted();
       if (started !== undefined) await untilAborted(started.startReplicas(), this.databases.signal);
     }

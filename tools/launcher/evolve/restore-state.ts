@@ -1,0 +1,148 @@
+/**
+ * The one way from the record to a running shop. `recoverOptions` chooses the values with which the processes start, and
+ * `restoreState` corrects the settings that outlive the processes.
+ */
+import { Failure } from '#client/failure.js';
+import { FrontDoorClient } from '#client/front-door-client.js';
+import type { DetachedOptions } from '../detach.js';
+import { placementOf } from '../plan.js';
+import type { ShopParts } from '../shop-parts.js';
+import { atOtherStage, shopValues, type ShopValuesOptions } from '../shop-values.js';
+import { findStateFolder, stateArgument, type StateFolder } from '../state-folder.js';
+import { applyStoredSettings } from '../stored-settings.js';
+import { defaultStage, type Values } from '../topology.js';
+import { layoutOf } from '../values/layout.js';
+import { leavesOf, mergeValues, overlay, valueAt, type Mapping } from '../values/mapping.js';
+import { applyClusterSettings, usesStore, writeClusterSettings } from './cluster-settings.js';
+import { readEvolveRecord, stateOf, updateEvolveRecord, type RecordedRun } from './evolve-record.js';
+import { readStageState, type SettingsByCluster } from './stage-state.js';
+import { isSame, joinOwnValues, setOptionsOf } from './stage-values.js';
+
+export interface RecoveredOptions<Options> {
+  readonly options: Options;
+  /** The values that the user has passed to this start. They replace stored settings. */
+  readonly requested: Mapping;
+  readonly notices: readonly string[];
+}
+
+/**
+ * The options with which the shop starts. After an interrupted `evolve`, only the recorded stage is known to have the
+ * data, and only with the recorded values. Changes nothing.
+ */
+export function recoverOptions<Options extends ShopValuesOptions>(
+  asked: Options,
+  stateFolder: string,
+): RecoveredOptions<Options> {
+  const given = asked.own?.values ?? {};
+  const state = findStateFolder(stateFolder);
+  const run = state && readEvolveRecord(state).run;
+  if (run === undefined) return { options: asked, requested: given, notices: [] };
+  if (asked.external === true)
+    throw new Failure('`evolve` was interrupted in this state folder. Use another --state with --external.');
+  const recorded = stateOf(run, run.stage).values;
+  const isAsked = (valueAt(given, 'stage.number') ?? asked.stage ?? defaultStage) === run.stage;
+  const atStage = atOtherStage(asked, run.stage);
+  const complete = mergeValues({ ...recorded }, isAsked ? given : {}) as unknown as Values;
+  const changed = checkStart({ ...atStage, complete }, stateFolder);
+  const isAccepted = isAsked && isSame(placeOfData(changed), placeOfData(recorded));
+  const ignored = [...leavesOf(isAccepted ? {} : given)]
+    .filter(([path, value]) => !isSame(valueAt(recorded, path), value))
+    .map(([path]) => path);
+  const command = `npx tristate evolve${stateArgument(stateFolder)} --to ${run.to}${setOptionsOf(run.ahead?.values ?? {})}`;
+  const notices = [
+    `\`evolve\` was interrupted, so the shop starts at stage ${run.stage}, which has all data.${run.stage < run.to ? ` Continue with: ${command}` : ''}`,
+    ...(ignored.length > 0
+      ? [`This start uses the recorded values, and ignores your ${ignored.join(', ')}.`]
+      : []),
+  ];
+  const own = hasSwitched(run) ? joinOwnValues(run.earlier, run.ahead) : run.earlier;
+  const options = {
+    ...atStage,
+    own: isAccepted ? joinOwnValues(own, asked.own) : own,
+    complete: isAccepted ? changed : recorded,
+  };
+  return { options, requested: isAccepted ? given : {}, notices };
+}
+
+/** @throws Failure with the way forward, for example if the program of an added service is gone */
+function checkStart(options: ShopValuesOptions, stateFolder: string): Values {
+  try {
+    return shopValues(options).values;
+  } catch (error) {
+    if (!(error instanceof Failure)) throw error;
+    throw new Failure(
+      `\`evolve\` was interrupted, and stage ${options.stage} cannot start with these values. ${error.message}\n` +
+        `Start it with the recorded values, and add --set KEY=VALUE to correct one of them:\n` +
+        `  npx tristate up${stateArgument(stateFolder)} --stage ${options.stage} --detach`,
+    );
+  }
+}
+
+/** The options of `up` with which `evolve` starts an interrupted shop. They have no values, since the record has all. */
+export function restartOptions(state: StateFolder): DetachedOptions | undefined {
+  const { run } = readEvolveRecord(state);
+  if (run?.restart === undefined) return undefined;
+  const { own: _own, json: _json, ...others } = atOtherStage(run.restart, run.stage);
+  return { ...others, state: state.path };
+}
+
+/**
+ * The settings that the clusters must have once the shop has started. Call this before the database failover starts,
+ * because it replaces the files of the clusters with the records in its store.
+ * @returns undefined if `evolve` has left nothing to restore
+ */
+export function settingsToRestore(state: StateFolder, values: Values): SettingsByCluster | undefined {
+  const { run, isSuspendedInStore } = readEvolveRecord(state);
+  if (run !== undefined) return stateOf(run, values.stage.number).clusters;
+  return isSuspendedInStore === true && usesStore(values)
+    ? readStageState(state, values).clusters
+    : undefined;
+}
+
+/**
+ * Brings the running stage to its recorded state, and removes a run from the record unless its step is stuck. Every
+ * start ends with this, and so does every run, whether it has succeeded, failed or was cancelled. Idempotent.
+ * @param clusters from `settingsToRestore`
+ * @param requested as in `RecoveredOptions`
+ */
+export async function restoreState(
+  shop: ShopParts,
+  clusters: SettingsByCluster | undefined,
+  requested: Mapping = {},
+): Promise<void> {
+  const { state, port, progress } = shop.site;
+  const { values, plan } = shop.current;
+  const { run, isSuspendedInStore } = readEvolveRecord(state);
+  if (clusters !== undefined) await applyClusterSettings(shop, shop.current, clusters);
+  if (isSuspendedInStore === true && usesStore(values))
+    updateEvolveRecord(state, { isSuspendedInStore: undefined });
+  // The clusters of the other stages keep their data, and `up` can open them.
+  const all = run === undefined ? {} : latestSettings(run);
+  for (const cluster of Object.keys(all))
+    if (!plan.clusters.some(({ name, members }) => name === cluster && members.length > 0))
+      writeClusterSettings(shop, cluster, all);
+  const ofRun = run !== undefined && hasSwitched(run) ? run.ahead?.values : undefined;
+  await applyStoredSettings(new FrontDoorClient(`http://127.0.0.1:${port}`), {
+    state,
+    values,
+    own: overlay(ofRun ?? {}, requested),
+    onLine: (text) => progress.line(text),
+  });
+  if (run !== undefined && run.step === undefined) updateEvolveRecord(state, { run: undefined });
+}
+
+/** The settings of every cluster of a run: as it has served last, or else as it was planned. */
+function latestSettings({ states, stage }: RecordedRun): SettingsByCluster {
+  const reached = states.filter(({ values }) => values.stage.number <= stage);
+  return Object.fromEntries([...states, ...reached].flatMap(({ clusters }) => Object.entries(clusters)));
+}
+
+/** Whether a step of the run has passed its point of no return. From then on, the values given to the run are in force. */
+function hasSwitched({ states, stage }: RecordedRun): boolean {
+  return states.some(({ values }) => values.stage.number < stage);
+}
+
+/** The values that decide which databases and servers have the data. */
+function placeOfData(values: Values): unknown[] {
+  return [placementOf(values), layoutOf(values), values.postgres.replicas];
+}

@@ -1,0 +1,87 @@
+/** The complete state of a stage. A run plans it before the first step, and afterwards only reads it. */
+import { synchronousModes, type FailoverMode, type SynchronousMode } from '#contract/choices.js';
+import { readClusterRecord, recordPathOf } from '#database/postgres/cluster-record.js';
+import { clustersOf } from '../plan.js';
+import type { StateFolder } from '../state-folder.js';
+import type { Values } from '../topology.js';
+import { valueAt, type Mapping } from '../values/mapping.js';
+import type { PlannedStep } from './plan-steps.js';
+
+/** The settings that `tristate database` can change at run time. They may therefore differ from the values. */
+export interface ClusterSettings {
+  readonly failover: FailoverMode;
+  readonly synchronous: SynchronousMode;
+}
+
+export type SettingsByCluster = Readonly<Record<string, ClusterSettings>>;
+
+export interface StageState {
+  /** All values of the chart, after the stage's file, the user's values and the options of `up` were merged. */
+  readonly values: Values;
+  /** A server that has never had replicas has no settings. */
+  readonly clusters: SettingsByCluster;
+}
+
+/** The choices of each setting, ordered by the protection that they give to confirmed writes. The safest is last. */
+const bySafety = { failover: ['hot', 'cold'], synchronous: synchronousModes } as const;
+
+/** The state of a stage that runs or has run. The database failover keeps the settings in the records of the clusters. */
+export function readStageState(
+  state: StateFolder,
+  values: Values,
+  names: readonly string[] = clustersOf(values).map(({ name }) => name),
+): StageState {
+  const clusters: Record<string, ClusterSettings> = {};
+  for (const name of names) {
+    const record = readClusterRecord(recordPathOf(state.clusterRecordPath, name));
+    if (record !== undefined) clusters[name] = { failover: record.mode, synchronous: record.synchronous };
+  }
+  return { values, clusters };
+}
+
+/**
+ * The state after a step. A cluster takes the settings of the clusters from which its data comes.
+ * @param given the values given to this run, which replace those settings
+ */
+export function planStageState(before: StageState, { to, moves }: PlannedStep, given: Mapping): StageState {
+  if (to.postgres.replicas === 0) return { values: to, clusters: {} };
+  const settingsFor = (cluster: string, databases: readonly string[]): ClusterSettings => {
+    const sources = moves
+      .filter((move) => move.to.some((target) => databases.includes(target)))
+      .flatMap((move) => move.from);
+    const origins = clustersOf(before.values)
+      .filter((one) => one.name === cluster || one.databases.some((name) => sources.includes(name)))
+      .flatMap(({ name }) => before.clusters[name] ?? []);
+    const choose = <Key extends keyof ClusterSettings>(key: Key): ClusterSettings[Key] => {
+      const ofValues: ClusterSettings = to.postgres;
+      if (before.values.postgres.replicas === 0 || valueAt(given, `postgres.${key}`) !== undefined)
+        return ofValues[key];
+      const rank = (settings: ClusterSettings): number =>
+        bySafety[key].findIndex((choice) => choice === settings[key]);
+      const safest = origins.toSorted((one, other) => rank(one) - rank(other)).at(-1);
+      // A cluster without earlier data, such as the coordinator's, follows the other clusters.
+      return safest?.[key] ?? commonSetting(before, key) ?? ofValues[key];
+    };
+    return { failover: choose('failover'), synchronous: choose('synchronous') };
+  };
+  const clusters = clustersOf(to).map(({ name, databases }) => [name, settingsFor(name, databases)] as const);
+  return { values: to, clusters: Object.fromEntries(clusters) };
+}
+
+/** For messages and printed commands: the values, with each setting on which all clusters agree. */
+export function valuesInForce(state: StageState): Values {
+  const { postgres } = state.values;
+  const failover = commonSetting(state, 'failover') ?? postgres.failover;
+  const synchronous = commonSetting(state, 'synchronous') ?? postgres.synchronous;
+  return { ...state.values, postgres: { ...postgres, failover, synchronous } };
+}
+
+/** Undefined if the clusters differ, and without replicas. */
+function commonSetting<Key extends keyof ClusterSettings>(
+  { values, clusters }: StageState,
+  key: Key,
+): ClusterSettings[Key] | undefined {
+  if (values.postgres.replicas === 0) return undefined;
+  const [first, ...others] = clustersOf(values).map(({ name }) => clusters[name]?.[key]);
+  return others.every((setting) => setting === first) ? first : undefined;
+}

@@ -19,7 +19,7 @@ import { LocalMachines } from './local-machines.js';
 import { hasMachines } from './values/plan-machines.js';
 import type { ExternalServers } from './external-servers.js';
 import { planShop, portsNeeded, publicPorts, type ShopPlan } from './plan.js';
-import { findFreePorts, probePort } from './ports.js';
+import { findFreePorts, refuseTakenPort } from './ports.js';
 import type { StartedCluster } from './postgres/start-database.js';
 import { OwnRun } from './own-run.js';
 import { serveActs, type ServedActs } from './serve-acts.js';
@@ -77,7 +77,6 @@ const gracefulStopMs = {
   'tcp-proxy': 1_000,
 } as const;
 const wholeStopMs = 13_000;
-const maxTcpPort = 65_535;
 const stopOrder = ['nginx', 'service', 'store', 'postgres', 'redis', 'tcp-proxy'] as const;
 
 /** Shop that runs on this machine, started by this process. */
@@ -377,19 +376,4 @@ export class LocalShop {
 
 async function startReplicas(clusters: readonly StartedCluster[]): Promise<void> {
   await Promise.all(clusters.map((cluster) => cluster.startReplicas()));
-}
-
-/** @param asked first of the ports, from --port */
-async function refuseTakenPort(port: number, asked: number): Promise<void> {
-  if (port > maxTcpPort) throw new Failure(`The instances need ports up to ${port}. Choose a lower --port.`);
-  const state = await probePort(port);
-  if (state === 'in-use') {
-    const copies = port === asked ? '' : ' Each instance has its own port, counted from --port.';
-    throw new Failure(
-      `Cannot start the shop: port ${port} is in use.${copies} Choose another with --port, for example --port ${port + 1}.`,
-    );
-  }
-  if (state === 'forbidden') {
-    throw new Failure(`Port ${port} requires root. Choose a --port of 1024 or higher.`);
-  }
 }

@@ -20,6 +20,7 @@ function portRange(): { readonly minPort: number; readonly maxPort: number } {
 export type PortState = 'free' | 'in-use' | 'forbidden';
 
 const connectTimeoutMs = 1_000;
+const maxTcpPort = 65_535;
 
 /**
  * State of a port that users reach as `localhost`. A bind alone misses a program on ::1, and on macOS also one that
@@ -86,4 +87,19 @@ async function findUnprobedPorts(count: number, taken: readonly number[]): Promi
     if ((await probe(port)) === 'free') found.push(port);
   }
   return found;
+}
+
+/** @param asked first of the ports, from --port */
+export async function refuseTakenPort(port: number, asked: number): Promise<void> {
+  if (port > maxTcpPort) throw new Failure(`The instances need ports up to ${port}. Choose a lower --port.`);
+  const state = await probePort(port);
+  if (state === 'in-use') {
+    const copies = port === asked ? '' : ' Each instance has its own port, counted from --port.';
+    throw new Failure(
+      `Cannot start the shop: port ${port} is in use.${copies} Choose another with --port, for example --port ${port + 1}.`,
+    );
+  }
+  if (state === 'forbidden') {
+    throw new Failure(`Port ${port} requires root. Choose a --port of 1024 or higher.`);
+  }
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 
 import { Failure } from '#client/failure.js';
 import { clusterOfDatabase, clusterOfMember, sharedCluster } from '#contract/database/cluster-names.js';
+import type { ExternalServers } from './external-servers.js';
 import { clustersOf } from './plan.js';
 import { existingRoles } from './postgres/roles.js';
 import { dataFolderOf, type StateFolder } from './state-folder.js';
@@ -20,10 +21,14 @@ export function isOrderDatabase({ services }: Values, name: string): boolean {
  * @returns notices
  * @throws Failure if the shop would not find that data
  */
-export function checkExistingData(values: Values, state: StateFolder, hasOwnServers: boolean): string[] {
+export function checkExistingData(
+  values: Values,
+  state: StateFolder,
+  external: ExternalServers | undefined,
+): string[] {
   const existing = existingRoles(state);
   const dataFolder = dataFolderOf(state);
-  if (hasOwnServers && existsSync(dataFolder)) refuseOtherLayout(values, dataFolder, existing);
+  if (!external?.hasDatabase && existsSync(dataFolder)) refuseOtherLayout(values, dataFolder, existing);
   const planned = clustersOf(values).flatMap(({ databases }) => databases);
   return checkDatabases(values, planned, existing);
 }

@@ -62,7 +62,7 @@ export class Launcher {
   async start(): Promise<StartedLauncher> {
     try {
       // The claim ends the processes of a crashed launcher, which may still be selling. It refuses if a launcher runs.
-      if (findLiveRun(this.state) === undefined) this.shop.checkData();
+      if (findLiveRun(this.state) === undefined) await this.shop.check();
       await this.run.claim((text) => this.options.progress.line(text));
       const consoleUrl = await this.console?.choosePort();
       const [started] = await Promise.all([this.shop.start(consoleUrl), this.console?.start()]);

@@ -22,6 +22,7 @@ import { planShop, portsNeeded, publicPorts, type ShopPlan } from './plan.js';
 import { findFreePorts, refuseTakenPort } from './ports.js';
 import type { StartedCluster } from './postgres/start-database.js';
 import { OwnRun } from './own-run.js';
+import { readRunRecord } from './run-record.js';
 import { serveActs, type ServedActs } from './serve-acts.js';
 import { ServerActs } from './server-acts.js';
 import { ShopParts } from './shop-parts.js';
@@ -179,9 +180,15 @@ export class LocalShop {
     return { ...atOtherStage(this.options, this.stage), own, complete: this.parts?.current.values };
   }
 
-  /** Changes nothing. @returns notices @throws Failure if this shop would not find the data of earlier runs */
-  checkData(): string[] {
-    return checkExistingData(this.values, this.state, this.external?.hasDatabase !== true);
+  /** For the time before this shop replaces processes that still sell. Changes nothing. @throws Failure if it cannot start */
+  async check(): Promise<void> {
+    const { port } = this.options;
+    checkExistingData(this.values, this.state, this.external);
+    const former = readRunRecord(this.state);
+    if (former === undefined) return;
+    const freed = [Number(new URL(former.url).port), ...former.processes.map((one) => one.port)];
+    for (const one of publicPorts(this.values, port))
+      if (!freed.includes(one)) await refuseTakenPort(one, port);
   }
 
   get isEvolving(): boolean {
@@ -205,7 +212,7 @@ export class LocalShop {
   private async startParts(): Promise<StartedShop> {
     const { progress, port, nodeOptions, runOptions = '' } = this.options;
     const folders = prepareDataFolders(this.state, findSystemUser());
-    this.notify(this.checkData());
+    this.notify(checkExistingData(this.values, this.state, this.external));
     const plan = await this.plan();
     const { state, values, supervisor, url, consoleUrl, network, external } = this;
     if (this.options.clockFaults === true)

@@ -32,9 +32,9 @@ export class SwitchableShop {
     return this.ready.stage;
   }
 
-  /** @throws Failure if the shop would not find the data of earlier runs */
-  checkData(): void {
-    this.shop.checkData();
+  /** Changes nothing. @throws Failure if the shop cannot start */
+  check(): Promise<void> {
+    return this.shop.check();
   }
 
   async start(consoleUrl: string | undefined): Promise<StartedShop> {
@@ -66,7 +66,7 @@ export class SwitchableShop {
       unlock = lockShop(this.shop.state, `change to stage ${stage}`);
       this.optionsByStage.set(this.stage, this.ready.currentOptions);
       const next = this.newShop(stage);
-      next.checkData();
+      await next.check();
       enter('stopping');
       await progress.step(`stop stage ${this.stage}`, () => this.shop.stop());
       enter('starting');

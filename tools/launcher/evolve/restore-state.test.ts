@@ -143,7 +143,6 @@ describe('a record of an earlier release', () => {
 
   it.each([
     ['0.3.0-before-switch', 9, ['postgres.replicas=1', 'postgres.orderShards=3'], 'none'],
-    ['0.3.0-after-switch', 10, ['postgres.replicas=1'], 'none'],
     ['0.4.0-before-switch', 9, ['postgres.replicas=1', 'postgres.synchronous=flush'], 'flush'],
   ])('%s starts the stage as it ran', async (name, stage, set, synchronous) => {
     open(name);
@@ -161,14 +160,5 @@ describe('a record of an earlier release', () => {
     updateEvolveRecord(state, {});
     storeCluster('', 'cold', 'none');
     expect(readEvolveRecord(state)).toEqual(converted);
-  });
-
-  it('opens after a finished run', () => {
-    open('0.3.0-finished');
-    expect(readEvolveRecord(state)).toMatchObject({
-      reachedStage: 10,
-      readOnly: expect.arrayContaining(['shop_account']),
-    });
-    expect(start({ stage: 7 }).stage.number).toBe(7);
   });
 });

@@ -20,13 +20,14 @@ import { hasMachines } from './values/plan-machines.js';
 import type { ExternalServers } from './external-servers.js';
 import { planShop, portsNeeded, publicPorts, type ShopPlan } from './plan.js';
 import { findFreePorts, refuseTakenPort } from './ports.js';
+import { refuseTooManyServers } from './postgres/segment-budget.js';
 import type { StartedCluster } from './postgres/start-database.js';
 import { OwnRun } from './own-run.js';
 import { readRunRecord } from './run-record.js';
 import { serveActs, type ServedActs } from './serve-acts.js';
 import { ServerActs } from './server-acts.js';
 import { ShopParts } from './shop-parts.js';
-import { openStateFolder, type StateFolder } from './state-folder.js';
+import { dataFolderOf, openStateFolder, type StateFolder } from './state-folder.js';
 import { ProcessSupervisor, type ProcessPlan } from './process-supervisor.js';
 import { findSystemUser } from './system-user.js';
 import type { Values } from './topology.js';
@@ -183,7 +184,7 @@ export class LocalShop {
   /** For the time before this shop replaces processes that still sell. Changes nothing. @throws Failure if it cannot start */
   async check(): Promise<void> {
     const { port } = this.options;
-    checkExistingData(this.values, this.state, this.external);
+    await this.checkServers();
     const former = readRunRecord(this.state);
     if (former === undefined) return;
     const freed = [Number(new URL(former.url).port), ...former.processes.map((one) => one.port)];
@@ -209,10 +210,17 @@ export class LocalShop {
     return this.consoleUrl === undefined ? [] : [Number(new URL(this.consoleUrl).port)];
   }
 
+  /** Changes nothing. @returns notices @throws Failure if the servers do not fit the existing data, or this machine */
+  private async checkServers(): Promise<string[]> {
+    const { values, state, external } = this;
+    if (!external?.hasDatabase) await refuseTooManyServers(dataFolderOf(state), values);
+    return checkExistingData(values, state, external);
+  }
+
   private async startParts(): Promise<StartedShop> {
     const { progress, port, nodeOptions, runOptions = '' } = this.options;
     const folders = prepareDataFolders(this.state, findSystemUser());
-    this.notify(checkExistingData(this.values, this.state, this.external));
+    this.notify(await this.checkServers());
     const plan = await this.plan();
     const { state, values, supervisor, url, consoleUrl, network, external } = this;
     if (this.options.clockFaults === true)

@@ -3,7 +3,8 @@ import { createServer, type IncomingMessage } from 'node:http';
 import { json } from 'node:stream/consumers';
 import pg from 'pg';
 import { v7 as newId } from 'uuid';
-import { plannerOptions } from '#database/postgres/server-pool.js';
+import { plannerSettings } from '#database/postgres/server-pool.js';
+import { startupOptions } from '#database/postgres/session-settings.js';
 import type { RecordedStatement } from '../limit/recording-sql.js';
 import { loadDbos } from './dbos-sdk.js';
 import { fillIn, type OrderInput } from './order-steps.js';
@@ -22,7 +23,7 @@ async function serve({ port, databaseUrl, poolSize, name, steps }: DbosPlan): Pr
   const pool = new pg.Pool({
     connectionString: databaseUrl,
     max: poolSize,
-    options: plannerOptions,
+    options: startupOptions(plannerSettings),
     idleTimeoutMillis: 0,
   });
   // DBOS may run a step twice, which the fence in each statement makes harmless.

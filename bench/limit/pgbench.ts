@@ -1,6 +1,7 @@
 import { execFile } from 'node:child_process';
 import { Failure } from '#client/failure.js';
-import { plannerOptions } from '#database/postgres/server-pool.js';
+import { plannerSettings } from '#database/postgres/server-pool.js';
+import { startupOptions } from '#database/postgres/session-settings.js';
 import { parsePgbench, type PgbenchResult } from './pgbench-output.js';
 
 export interface PgbenchPlan {
@@ -40,7 +41,11 @@ export function runPgbench(plan: PgbenchPlan): Promise<PgbenchResult> {
   const variables = ['-D', 'ready=0', '-D', `n=${firstNumber}`];
   const options = {
     // The environment of the caller must not influence the measurement.
-    env: { PATH: process.env['PATH'] ?? '', PGPASSWORD: plan.password, PGOPTIONS: plannerOptions },
+    env: {
+      PATH: process.env['PATH'] ?? '',
+      PGPASSWORD: plan.password,
+      PGOPTIONS: startupOptions(plannerSettings),
+    },
     timeout: (seconds + connectSeconds) * 1000 + graceMs,
     maxBuffer: 16 * 1024 * 1024,
   };

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import pg from 'pg';
+import { withClient } from '#database/postgres/connect.js';
 import { connectionOptions } from '#database/postgres/connection-options.js';
 import { passwordFileOf, urlOf, type Plan } from './plan.js';
 
@@ -13,7 +14,7 @@ const searchIntervalMs = 500;
 export async function findPrimary(plan: Plan): Promise<string> {
   const deadlineMs = performance.now() + maxSearchMs;
   const requireWritable = (server: string): Promise<string> =>
-    withClient(urlOf(plan, server, plan.from.account[0]), async (client) => {
+    withSession(urlOf(plan, server, plan.from.account[0]), async (client) => {
       if (await hasRow(client, `SELECT WHERE current_setting('transaction_read_only') = 'off'`))
         return server;
       throw new Error('is read-only');
@@ -38,7 +39,7 @@ export async function findPrimary(plan: Plan): Promise<string> {
  */
 export async function createDatabases(plan: Plan, primary: string): Promise<void> {
   if (plan.create.length === 0) return;
-  await withClient(urlOf(plan, primary, 'postgres'), async (client) => {
+  await withSession(urlOf(plan, primary, 'postgres'), async (client) => {
     const hasDatabase = (name: string): Promise<boolean> =>
       hasRow(client, 'SELECT FROM pg_database WHERE datname = $1', name);
     for (const name of plan.create) {
@@ -60,17 +61,6 @@ async function hasRow(client: pg.Client, query: string, ...values: string[]): Pr
   return (await client.query(query, values)).rows.length > 0;
 }
 
-async function withClient<Result>(
-  url: string,
-  work: (client: pg.Client) => Promise<Result>,
-): Promise<Result> {
-  const client = new pg.Client({ ...connectionOptions(url), connectionTimeoutMillis: connectTimeoutMs });
-  // The query reports a broken connection too. Without a listener, the process would end.
-  client.on('error', () => undefined);
-  await client.connect();
-  try {
-    return await work(client);
-  } finally {
-    await client.end();
-  }
+function withSession<Result>(url: string, work: (client: pg.Client) => Promise<Result>): Promise<Result> {
+  return withClient({ ...connectionOptions(url), connectionTimeoutMillis: connectTimeoutMs }, work);
 }

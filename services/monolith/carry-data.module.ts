@@ -1,4 +1,3 @@
-import pg from 'pg';
 import type { DatabaseConfig } from '#database/config.js';
 import { openContextDatabases, requireDatabases } from '#database/contexts/context-databases.js';
 import { withConnections, type Connect } from '#database/evolve/connections.js';
@@ -10,6 +9,7 @@ import {
 } from '#database/evolve/half-done-orders.js';
 import { movesBetween, type Placement } from '#database/evolve/moves.js';
 import { findUnwritable, moveStopped } from '#database/evolve/stopped-move.js';
+import { newClient } from '#database/postgres/connect.js';
 import { connectionOptions } from '#database/postgres/connection-options.js';
 import { migrate } from '#database/postgres/migrations.js';
 import type { Logger } from '#service-kit/logging/logger.js';
@@ -59,13 +59,11 @@ export async function carryData(options: CarryOptions): Promise<CarriedData> {
       ))
         await migrate({ connectionString: urlOf(database) }, schema, directory, logger, table);
   const connect: Connect = async (database) => {
-    const client = new pg.Client({
+    const client = newClient({
       ...connectionOptions(urlOf(database)),
       application_name: 'evolve',
       connectionTimeoutMillis: connectTimeoutMs,
     });
-    // The query reports a broken connection too. Without a listener, the process would end.
-    client.on('error', () => undefined);
     await client.connect();
     return client;
   };

@@ -1,4 +1,5 @@
-import pg from 'pg';
+import type pg from 'pg';
+import { newClient } from './connect.js';
 import { connectionOptions } from './connection-options.js';
 import { olderThan } from './older-than.js';
 import { destroySocket } from './server-pool.js';
@@ -55,14 +56,13 @@ export class LongWaits {
   }
 
   private async connect(): Promise<pg.Client> {
-    const client = new pg.Client({
+    const client = newClient({
       ...connectionOptions(this.connectionString),
       application_name: this.applicationName,
       connectionTimeoutMillis: connectTimeoutMs,
       query_timeout: queryTimeoutMs,
       keepAlive: true,
     });
-    client.on('error', () => undefined);
     await client.connect();
     return client;
   }

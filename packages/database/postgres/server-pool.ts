@@ -2,7 +2,9 @@ import pg from 'pg';
 import { Problem } from '#contract/errors/problem.js';
 import type { Logger } from 'pino';
 import type { DatabaseMetrics } from '../database-metrics.js';
+import { newPool } from './connect.js';
 import { connectionOptions } from './connection-options.js';
+import type { ServerKind } from './session-settings.js';
 import { SilentConnections, socketOf } from './silent-connections.js';
 import { hasSqlState, isConnectionFailure, sqlState, type Session, type Statement } from './sql.js';
 
@@ -14,18 +16,20 @@ const connectTimeoutMs = 3_000;
 /** A server that still runs has reported the statement's timeout by then. */
 const maxSilenceMs = statementTimeoutMs + 2_000;
 
-export const plannerOptions = [
+export const plannerSettings = {
   // Otherwise PostgreSQL plans a statement for a set again at each use, which takes a third of its time.
-  '-c plan_cache_mode=force_generic_plan',
+  plan_cache_mode: 'force_generic_plan',
   // A plan outlives the size of its tables. One made for a few orders would read all of them under load.
-  '-c enable_seqscan=off',
+  enable_seqscan: 'off',
   // Before version 18, a scan that cannot be avoided would then seem expensive enough to be compiled.
-  '-c jit=off',
-].join(' ');
+  jit: 'off',
+};
 
 export interface ServerPoolParts {
   /** Name of the server. */
   readonly server: string;
+  /** Default: `stand-alone`. */
+  readonly kind?: ServerKind;
   readonly connectionString: string;
   readonly size: number;
   readonly applicationName: string;
@@ -62,10 +66,11 @@ export class ServerPool {
   private readonly server: string;
   private readonly metrics: DatabaseMetrics;
 
-  constructor({ server, connectionString, size, applicationName, metrics, logger, admit }: ServerPoolParts) {
+  constructor(parts: ServerPoolParts) {
+    const { server, kind, connectionString, size, applicationName, metrics, logger, admit } = parts;
     this.server = server;
     this.metrics = metrics;
-    this.pool = new pg.Pool({
+    this.pool = newPool({
       ...connectionOptions(connectionString),
       max: size,
       application_name: applicationName,
@@ -75,12 +80,13 @@ export class ServerPool {
       pipeline: true,
       // oxlint-disable-next-line typescript/no-misused-promises -- pg-pool awaits the hook, although its type says void
       ...(admit && { onConnect: (client: pg.ClientBase) => admitInTime(client, admit) }),
-      options: [
-        plannerOptions,
-        `-c lock_timeout=${lockTimeoutMs}`,
-        `-c statement_timeout=${statementTimeoutMs}`,
-        `-c idle_in_transaction_session_timeout=${idleInTransactionTimeoutMs}`,
-      ].join(' '),
+      server: kind,
+      settings: {
+        ...plannerSettings,
+        lock_timeout: lockTimeoutMs,
+        statement_timeout: statementTimeoutMs,
+        idle_in_transaction_session_timeout: idleInTransactionTimeoutMs,
+      },
     });
     const silent = new SilentConnections(this.busy, maxSilenceMs, (connections) =>
       logger.warn({ server, connections }, 'the database does not respond; its connections are replaced'),
@@ -88,8 +94,6 @@ export class ServerPool {
     this.pool.on('connect', (client) => {
       silent.add(client);
       this.clients.add(client);
-      // A query reports its broken connection too. Without a listener, the process would end.
-      client.on('error', () => undefined);
       client.on('notice', (notice) => {
         if (isCancelledWait(notice)) this.unconfirmed.add(client);
       });

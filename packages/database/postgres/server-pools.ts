@@ -1,6 +1,6 @@
 import { ServerPool, type ServerPoolParts } from './server-pool.js';
 
-/** The pools of one server, one for each database. They are closed together. */
+/** The pools of one member of a cluster, one for each database. They are closed together. */
 export class ServerPools {
   private readonly pools = new Map<string, ServerPool>();
 
@@ -10,7 +10,7 @@ export class ServerPools {
   of(connectionString: string, size: number): ServerPool {
     const found = this.pools.get(connectionString);
     if (found !== undefined) return found;
-    const pool = new ServerPool({ ...this.parts, connectionString, size });
+    const pool = new ServerPool({ ...this.parts, kind: 'cluster-member', connectionString, size });
     this.pools.set(connectionString, pool);
     return pool;
   }

@@ -1,6 +1,7 @@
 import pg from 'pg';
 import { LeaseWatch } from '#protocols/failover/lease-watch.js';
 import type { DatabaseMember } from '../config.js';
+import { newClient } from './connect.js';
 import { connectionOptions } from './connection-options.js';
 import { cancelText } from './long-waits.js';
 import { parseLsn } from './position.js';
@@ -94,11 +95,12 @@ export class ServerProbe {
 
   private async connect(): Promise<void> {
     const { connectionString, applicationName } = this.parts;
-    const client = new pg.Client({
+    const client = newClient({
       ...connectionOptions(connectionString),
       application_name: applicationName,
       connectionTimeoutMillis: this.connectTimeoutMs,
       keepAlive: true,
+      isObserver: true,
     });
     this.client = client;
     this.isConnected = false;

@@ -1,5 +1,7 @@
 import pg from 'pg';
 import { waitFor } from '#client/wait-for.js';
+import { newPool } from '#database/postgres/connect.js';
+import { conninfoOptions } from '#database/postgres/session-settings.js';
 import { otherRegion, schemaOf, type MergeRule, type RegionNumber } from './merge-rules.js';
 import type { RegionServers } from './region-servers.js';
 
@@ -37,9 +39,9 @@ export class Region {
     private readonly database: string,
     private readonly rule: MergeRule,
   ) {
-    this.pool = new pg.Pool({ ...servers.address(number, database, 'here'), max: clients });
+    this.pool = newPool({ ...servers.address(number, database, 'here'), max: clients });
     this.pool.on('error', () => undefined);
-    this.otherRegion = new pg.Pool({
+    this.otherRegion = newPool({
       ...servers.address(otherRegion(number), database, 'other-region'),
       ...{ max: 2, connectionTimeoutMillis: requestTimeoutMs, query_timeout: requestTimeoutMs },
     });
@@ -64,8 +66,9 @@ export class Region {
       'other-region',
     );
     const connection = `host=${host} port=${port} user=${user} password=${String(password)} dbname=${this.database}`;
+    const withSettings = pg.escapeLiteral(`${connection} ${conninfoOptions()}`);
     await this.pool.query(
-      `CREATE SUBSCRIPTION ${this.subscription} CONNECTION '${connection}' PUBLICATION stock
+      `CREATE SUBSCRIPTION ${this.subscription} CONNECTION ${withSettings} PUBLICATION stock
        WITH (origin = none, copy_data = false)`,
     );
   }

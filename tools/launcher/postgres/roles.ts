@@ -1,7 +1,8 @@
 import { chownSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Client } from 'pg';
+import type { Client } from 'pg';
 
+import { newClient } from '#database/postgres/connect.js';
 import {
   clusterDatabase,
   replicatorRole,
@@ -60,7 +61,7 @@ export async function connectAsSuperuser(
   port: number,
   database = 'postgres',
 ): Promise<Client> {
-  const client = new Client({
+  const client = newClient({
     host: '127.0.0.1',
     port,
     user: superuser,
@@ -68,10 +69,8 @@ export async function connectAsSuperuser(
     password: passwordOf(state, superuser),
     application_name: 'launcher',
     connectionTimeoutMillis: connectTimeoutMs,
-    options: '-c synchronous_commit=local -c default_transaction_read_only=off',
+    settings: { synchronous_commit: 'local', default_transaction_read_only: 'off' },
   });
-  // A broken connection also rejects its query. Without a listener, the event would end the process.
-  client.on('error', () => undefined);
   await client.connect();
   return client;
 }

@@ -37,6 +37,7 @@ import { newProductCache } from './adapters/product-cache.js';
 import { ProductSource } from './adapters/product-source.js';
 import { PostgresProducts } from './adapters/products.js';
 import { reserveStock } from './adapters/reserve-stock.js';
+import { createSearchIndexes } from './adapters/search-indexes.js';
 
 /** Products with their prices and stock. Global, since orders in the same process read its prices. */
 @Global()
@@ -84,9 +85,10 @@ export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplica
     await fillCatalogue(this.products, this.cache, this.config.catalogueProducts ?? 0).catch((err: unknown) =>
       this.logger.warn({ err }, 'the catalogue could not be filled; the next start tries again'),
     );
-    await this.products
-      .createIndexes()
-      .catch((err: unknown) => this.logger.warn({ err }, 'indexes are missing; the next start tries again'));
+    // In the background: a prepared transaction may lock the table until this instance has started and resolved it.
+    createSearchIndexes(this.databases.inventory.database, this.logger).catch((err: unknown) =>
+      this.logger.warn({ err }, 'indexes are missing; the next start tries again'),
+    );
   }
 
   onModuleDestroy(): void {

@@ -1,7 +1,8 @@
 import { afterAll, expect, it, jest } from '@jest/globals';
 import pg from 'pg';
 import { pino } from 'pino';
-import { advisoryLock, migrate } from '#database/postgres/migrations.js';
+import { migrate } from '#database/postgres/migrations.js';
+import { advisoryLock } from '#database/postgres/schema-change.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { MovingAddress } from '../integration/moving-address.js';
 import { newPostgresForTest } from '../integration/postgres-for-test.js';

@@ -1,24 +1,34 @@
 import { afterAll, afterEach, beforeAll, beforeEach, expect, jest, test } from '@jest/globals';
 import pg from 'pg';
+import { pino } from 'pino';
 import { searchWords } from '#contract/inventory/search-text.js';
-import { plannerOptions } from '#database/postgres/server-pool.js';
+import { plannerSettings } from '#database/postgres/server-pool.js';
+import { startupOptions } from '#database/postgres/session-settings.js';
+import { migrate } from '#database/postgres/migrations.js';
 import { list, PostgresProducts, search, searchParameters } from '#services/inventory/adapters/products.js';
+import { createSearchIndexes } from '#services/inventory/adapters/search-indexes.js';
 import { fillCatalogue } from '#services/inventory/domain/fill-catalogue.js';
+import { waitUntil } from '../e2e/wait-until.js';
 import { newOwnPostgresForTest } from './postgres-for-test.js';
 
 jest.setTimeout(120_000);
 
 const indexes = ['products_by_characters', 'products_by_trigrams', 'products_in_order'];
-let postgres, products, client;
+let postgres, database, products, client, logged;
+const logger = pino({}, { write: (line) => logged.push(JSON.parse(line).msg) });
 
 beforeAll(async () => {
   postgres = await newOwnPostgresForTest();
 });
 afterAll(() => postgres.remove());
 beforeEach(async () => {
-  const database = await postgres.open('shop', ['inventory']);
+  logged = [];
+  database = await postgres.open('shop', ['inventory']);
   products = new PostgresProducts(database, database);
-  client = new pg.Client({ connectionString: database.connectionString, options: plannerOptions });
+  client = new pg.Client({
+    connectionString: database.connectionString,
+    options: startupOptions(plannerSettings),
+  });
   await client.connect();
   await fillCatalogue(products, undefined, 2_000);
   await client.query(`
@@ -72,8 +82,9 @@ test('a role that may not create the extension gets the same results, and the ot
     DROP INDEX inventory.products_in_order, inventory.products_by_characters;
     REVOKE CREATE ON DATABASE "${client.database}" FROM current_user`);
   expect(await findAll()).toEqual(expected);
-  await products.createIndexes();
+  await createSearchIndexes(database, logger);
   expect(await existingIndexes()).toEqual(['products_by_characters', 'products_in_order']);
+  expect(logged).toEqual([expect.stringMatching(/products_by_trigrams is missing.*permission denied/)]);
   expect(await findAll()).toEqual(expected);
 });
 
@@ -82,9 +93,16 @@ test('a prepared transaction of a crashed shop postpones the indexes, and does n
   await client.query(
     `BEGIN; UPDATE inventory.products SET sold = 0 WHERE sku = 'RARE-3'; PREPARE TRANSACTION 'left'`,
   );
-  await products.createIndexes();
+  await client.query(`DELETE FROM inventory.migrations WHERE name >= '0008'`);
+  await migrate(database, 'inventory', 'services/inventory/adapters/migrations', logger);
+  expect(logged).toContainEqual(expect.stringContaining('its search indexes are created after the start'));
+
+  const creation = createSearchIndexes(database, logger);
+  await waitUntil('the log names the transaction', 60_000, async () =>
+    logged.find((line) => line.includes("the prepared transaction 'left'")),
+  );
   expect(await existingIndexes()).toEqual([]);
   await client.query(`ROLLBACK PREPARED 'left'`);
-  await products.createIndexes();
+  await creation;
   expect(await existingIndexes()).toEqual(indexes);
 });

@@ -3,7 +3,10 @@ import pg from 'pg';
 
 import { Failure } from '#client/failure.js';
 import { clusterOfDatabase } from '#contract/database/cluster-names.js';
+import { withClient } from '#database/postgres/connect.js';
 import { connectionOptions, parameters } from '#database/postgres/connection-options.js';
+import { findPoolerRefusal } from '#database/postgres/refuse-pooler.js';
+import { requireUtf8, UnsupportedEncoding } from '#database/postgres/require-utf8.js';
 import { clustersOf } from './plan.js';
 import type { ProcessPlan } from './process-supervisor.js';
 import { layoutOf } from './values/layout.js';
@@ -33,29 +36,21 @@ export class ExternalServers {
     return this.values.redis.externalUrl !== '';
   }
 
-  /** Logs in to each database. @throws Failure with the cause, and the statements that create a missing one */
+  /** Logs in to each database, and checks its encoding. @throws Failure with the cause, and the statements that create a missing one */
   async checkDatabases(databases: readonly string[]): Promise<void> {
     for (const name of databases) {
-      const { host, port } = this.addressOf(name);
-      const url = this.urlOf(name);
-      const client = new pg.Client({
-        ...connectionOptions(
-          `${url}&${parameters.passwordFile}=${encodeURIComponent(this.passwordFileOf(name))}`,
-        ),
-        connectionTimeoutMillis: connectTimeoutMs,
-      });
-      client.on('error', () => undefined);
-      try {
-        await client.connect();
-      } catch (error) {
+      const url = `${this.urlOf(name)}&${parameters.passwordFile}=${encodeURIComponent(this.passwordFileOf(name))}`;
+      const config = { ...connectionOptions(url), connectionTimeoutMillis: connectTimeoutMs };
+      await withClient(config, requireUtf8).catch((error: Error) => {
+        if (error instanceof UnsupportedEncoding) throw new Failure(error.message);
+        const pooler = findPoolerRefusal(error, url);
+        if (pooler !== undefined) throw new Failure(pooler.message);
         const advice =
           error instanceof pg.DatabaseError
             ? `\nIt needs a role and a database:\n  CREATE ROLE ${name} LOGIN PASSWORD '…';\n  CREATE DATABASE ${name} OWNER ${name};`
             : '';
-        throw new Failure(`${name} cannot log in to ${host}:${port}: ${(error as Error).message}.${advice}`);
-      } finally {
-        await client.end();
-      }
+        throw new Failure(`${name} cannot log in to ${new URL(url).host}: ${error.message}.${advice}`);
+      });
     }
   }
 

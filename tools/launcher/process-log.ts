@@ -36,6 +36,12 @@ export function fatalMessage(path: string, offset: number): string | undefined {
   return undefined;
 }
 
+/** The message of a service's last line, if that line says that a lock blocks a migration. */
+export function blockageMessage(path: string, offset: number): string | undefined {
+  const [, message] = /"isBlocked":true,.*"msg":(".*")\}$/.exec(linesOf(path, offset).at(-1) ?? '') ?? [];
+  return message === undefined ? undefined : (JSON.parse(message) as string);
+}
+
 /** Position at which the lines of the next start will begin. */
 export function logOffset(path: string): number {
   const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;

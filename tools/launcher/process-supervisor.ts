@@ -11,6 +11,7 @@ import { logOffset, openLog } from './process-log.js';
 import { findProcess } from './process-table.js';
 import { busyMachineAdvice } from './retry-set-up.js';
 import type { ProcessKind, RunningProcess } from './run-record.js';
+import { BlockageWatch } from './blockage-watch.js';
 import { firstCause, StartFailure, type UnreadyProcess } from './start-failure.js';
 import type { SystemUser } from './system-user.js';
 
@@ -268,11 +269,13 @@ export class ProcessSupervisor {
 
   private async becomeReady(entry: Supervised): Promise<void> {
     const { plan } = entry;
+    const blockage = new BlockageWatch(entry, (text) => this.events.onLine(`${plan.name}: ${text}`));
     const outcome = await waitFor(
       async () => {
         if (entry.fault !== undefined) throw entry.fault;
         if (entry.failedStarts >= plan.startAttempts) return 'failed';
         if (entry.isStopping) return 'stopped';
+        blockage.poll();
         return entry.child !== undefined && (await plan.isReady()) && 'ready';
       },
       { timeoutMs: readyTimeoutMs, intervalMs: plan.kind === 'service' ? servicePollMs : serverPollMs },
@@ -283,7 +286,8 @@ export class ProcessSupervisor {
         outcome === 'failed'
           ? `ended at its start with ${entry.end?.how}`
           : `was not ready after ${readyTimeoutMs / 1000} s`;
-      throw new StartFailure(await describe(entry), what, outcome === 'failed' ? '' : busyMachineAdvice);
+      const advice = outcome === 'failed' ? '' : (blockage.advice ?? busyMachineAdvice);
+      throw new StartFailure(await describe(entry), what, advice);
     }
     entry.wasReady = true;
     entry.end = undefined;

@@ -1,21 +1,10 @@
 import { readdir } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import pg from 'pg';
+import type pg from 'pg';
 import type { Logger } from 'pino';
-import { connectionOptions } from './connection-options.js';
-
-/** An arbitrary number. All instances must use the same one. */
-export const advisoryLock = 7_415_000;
-
-const connectTimeoutMs = 5_000;
-/** Timeout for one migration, and for the lock. A paused server never responds. */
-const stepTimeoutMs = 60_000;
-/**
- * A process that is paused, or whose machine has vanished, does not close its session. Its lock would keep all other
- * instances from starting, so the server ends the session when it has been idle for this long.
- */
-const idleTimeoutMs = 30_000;
+import { requireUtf8 } from './require-utf8.js';
+import { changeSchema } from './schema-change.js';
 
 /** dist/packages/database/postgres is four folders below the project. */
 export const projectRoot = fileURLToPath(new URL('../../../../', import.meta.url));
@@ -25,6 +14,7 @@ export const projectRoot = fileURLToPath(new URL('../../../../', import.meta.url
  * same time take an advisory lock: one migrates, and the others find nothing left to do.
  *
  * @param table records the applied files, in `schema`. Each directory of a schema needs its own.
+ * @throws UnsupportedEncoding, or an Error that names the holder of a lock
  */
 export async function migrate(
   server: { readonly connectionString: string },
@@ -33,20 +23,12 @@ export async function migrate(
   logger: Logger,
   table = 'migrations',
 ): Promise<void> {
-  const client = new pg.Client({
-    ...connectionOptions(server.connectionString),
-    connectionTimeoutMillis: connectTimeoutMs,
-    query_timeout: stepTimeoutMs,
-  });
-  // The query reports a broken connection too. Without a listener, the process would end.
-  client.on('error', () => undefined);
-  await client.connect();
-  try {
-    await client.query(
-      `SET idle_session_timeout = ${idleTimeoutMs}; SET idle_in_transaction_session_timeout = ${idleTimeoutMs}`,
-    );
-    await client.query('SELECT pg_advisory_lock($1)', [advisoryLock]);
-    if (await isUpToDate(client, `${schema}.${table}`, directory)) return;
+  const isNeeded = async (client: pg.Client): Promise<boolean> => {
+    await requireUtf8(client);
+    return !(await isUpToDate(client, `${schema}.${table}`, directory));
+  };
+  const apply = async (client: pg.Client): Promise<void> => {
+    await keepRecordedOrder(client, `${schema}.${table}`);
     // Loading takes 0.3 s, and most starts have nothing to migrate.
     const { runner } = await import('node-pg-migrate');
     const applied = await runner({
@@ -63,16 +45,28 @@ export async function migrate(
     });
     if (applied.length > 0)
       logger.info({ schema, migrations: applied.map(({ name }) => name) }, 'schema migrated');
-  } finally {
-    await client.end();
-  }
+  };
+  await changeSchema(server, { name: `The migration of ${schema}`, isNeeded, apply }, logger);
+}
+
+/**
+ * node-pg-migrate sorts the applied migrations by their local time, and rejects an order that differs from the files.
+ * That time goes backwards if an earlier release has written it in a time zone east of UTC.
+ */
+async function keepRecordedOrder(client: pg.Client, table: string): Promise<void> {
+  if (!(await hasTable(client, table))) return;
+  await client.query(`
+    UPDATE ${table} AS applied SET run_on = ordered.run_on
+    FROM (SELECT id, max(run_on) OVER (ORDER BY id) AS run_on FROM ${table}) AS ordered
+    WHERE ordered.id = applied.id AND ordered.run_on > applied.run_on`);
+}
+
+async function hasTable(client: pg.Client, table: string): Promise<boolean> {
+  return (await client.query('SELECT WHERE to_regclass($1) IS NOT NULL', [table])).rows.length > 0;
 }
 
 async function isUpToDate(client: pg.Client, table: string, directory: string): Promise<boolean> {
-  const { rows: existing } = await client.query<{ found: string | null }>('SELECT to_regclass($1) AS found', [
-    table,
-  ]);
-  if ((existing[0]?.found ?? null) === null) return false;
+  if (!(await hasTable(client, table))) return false;
   const { rows } = await client.query<{ name: string }>(`SELECT name FROM ${table}`);
   const applied = new Set(rows.map(({ name }) => name));
   const files = await readdir(`${projectRoot}${directory}`);

@@ -17,6 +17,13 @@ export class PoolerRefusal extends Error {
   }
 }
 
+/** Returns a refusal if this error of a login comes from a pooler. */
+export function findPoolerRefusal(error: unknown, connectionString: string): PoolerRefusal | undefined {
+  return /unsupported (options )?startup parameter/.test(String(error))
+    ? new PoolerRefusal(connectionString, 'it rejects the startup parameter "options"')
+    : undefined;
+}
+
 /**
  * Checks that the settings of the pool's connections reach PostgreSQL. PgBouncer rejects them, or drops them
  * silently with `ignore_startup_parameters`. Then a wait for a lock would never end.
@@ -25,9 +32,7 @@ export class PoolerRefusal extends Error {
  */
 export async function refusePooler(pool: ServerPool, connectionString: string): Promise<void> {
   const [row] = await pool.run(sourceOfSettings, [], noLeaseDeadline).catch((error: unknown) => {
-    if (error instanceof Error && /unsupported (options )?startup parameter/.test(String(error.cause)))
-      throw new PoolerRefusal(connectionString, 'it rejects the startup parameter "options"');
-    throw error;
+    throw findPoolerRefusal(error instanceof Error && error.cause, connectionString) ?? error;
   });
   if (row?.source !== 'client')
     throw new PoolerRefusal(connectionString, 'it ignores the startup parameter "options"');

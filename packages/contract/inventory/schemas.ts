@@ -1,11 +1,15 @@
 import { z } from 'zod';
 
+const skuRule = 'must be 1 to 64 letters, digits, dots, hyphens or underscores';
+
+const newSkuSchema = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/, skuRule);
+
+/** The sku of an existing product. Unlike a new sku, it may have characters beyond ASCII, since a database may hold such skus. */
 export const skuSchema = z
   .string()
-  .regex(
-    /^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/,
-    'must be 1 to 64 letters, digits, dots, hyphens or underscores',
-  );
+  .regex(/^[A-Za-z0-9\u00A0-\uFFFF][A-Za-z0-9._\u00A0-\uFFFF-]{0,63}$/, { error: skuRule, abort: true })
+  // PostgreSQL rejects half of a surrogate pair.
+  .refine((text) => !/\p{Surrogate}/u.test(text), skuRule);
 
 /** Maximum for prices and stock, which keeps the total of an order far below 2^53. */
 const maxPriceMinor = 100_000_000;
@@ -13,7 +17,7 @@ const maxAvailable = 100_000_000;
 
 export const newProductSchema = z
   .strictObject({
-    sku: skuSchema,
+    sku: newSkuSchema,
     name: z
       .string()
       .min(1)

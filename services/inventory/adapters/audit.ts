@@ -52,7 +52,7 @@ const maxNamedSkus = 20;
 
 /** Names the first products for which a condition holds; null if there is none. */
 const skusWhere = (condition: string): string => `
-    array_to_string((array_agg(sku ORDER BY sku) FILTER (WHERE ${condition}))[:${maxNamedSkus}], ', ') ||
+    array_to_string((array_agg(sku ORDER BY sku COLLATE "C") FILTER (WHERE ${condition}))[:${maxNamedSkus}], ', ') ||
     coalesce(' and ' || nullif(greatest(count(*) FILTER (WHERE ${condition}) - ${maxNamedSkus}, 0), 0) || ' more', '')`;
 
 /** The sums are materialized. Otherwise PostgreSQL may read all movements once for each product. */

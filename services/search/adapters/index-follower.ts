@@ -48,6 +48,8 @@ export class IndexFollower implements FollowingIndex {
   private failure: string | undefined;
   /** Whether a request has come since the latest read. */
   private isUsed = false;
+  /** Whether the index has products that the database lacks. */
+  private isOutdated = false;
   /** Ends the pause between two reads. Undefined except during a long one. */
   private wake: (() => void) | undefined;
 
@@ -81,6 +83,10 @@ export class IndexFollower implements FollowingIndex {
     // Later reads of the session may go to another instance.
     this.parts.reader.hasShown(this.newest);
     return this.index;
+  }
+
+  rebuild(): void {
+    this.isOutdated = true;
   }
 
   private get isLoaded(): boolean {
@@ -176,7 +182,7 @@ export class IndexFollower implements FollowingIndex {
   private async readPrimary(): Promise<void> {
     const { reader, members, metrics, logger } = this.parts;
     const { epoch } = members;
-    const watermark = this.watermarkOf(epoch);
+    const watermark = this.isOutdated ? new Watermark(epoch) : this.watermarkOf(epoch);
     const isAnew = watermark !== this.watermark;
     const asOfMs = performance.now();
     const { rows, ...bounds } = await outsideOfRequests(() =>
@@ -189,6 +195,7 @@ export class IndexFollower implements FollowingIndex {
     watermark.pass(seen);
     this.watermark = watermark;
     this.asOfMs = asOfMs;
+    if (isAnew) this.isOutdated = false;
     this.takeOver(isAnew ? new ProductIndex() : this.index, productsIn(rows), bounds);
     metrics.searchIndexReadAt.setToCurrentTime();
     if (isAnew) logger.info({ products: this.index.size, epoch }, 'the index was built from the products');

@@ -9,6 +9,8 @@ export interface FollowingIndex {
    * @throws Problem `no-primary`, `upstream-unavailable` after a second
    */
   forRequest(): Promise<Pick<ProductIndex, 'search'>>;
+  /** Has the next read build a new index. */
+  rebuild(): void;
 }
 
 /** Port of the product storage. */
@@ -26,6 +28,7 @@ export async function searchProducts(
   const { skus, total } = (await index.forRequest()).search(query);
   const stored = await products.bySkus(skus);
   const items = skus.flatMap((sku) => stored.get(sku) ?? []);
-  // A failover has lost the missing products, and the index does not know yet.
+  // A failover has lost the missing products, or a migration has renamed them, and the index does not know yet.
+  if (items.length < skus.length) index.rebuild();
   return { items, total: total - (skus.length - items.length) };
 }

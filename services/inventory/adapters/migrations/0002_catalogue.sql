@@ -2,7 +2,7 @@
 
 -- The shop's assortment: 192 products with plenty in stock, one that is scarce and one that is sold out.
 INSERT INTO inventory.products (sku, name, price_minor, initial, available)
-SELECT upper(left(kind, 3)) || '-' || upper(left(colour, 3)) || '-' || size,
+SELECT upper(left(kind, 3) COLLATE "C") || '-' || upper(left(colour, 3) COLLATE "C") || '-' || size,
        colour || ' ' || kind || ', size ' || size,
        price_minor + size * 50,
        1000000, 1000000

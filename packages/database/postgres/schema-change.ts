@@ -35,7 +35,7 @@ export interface SchemaChange {
   /** Runs before each attempt. Another instance may have made the change. */
   readonly isNeeded: (client: pg.Client) => Promise<boolean>;
   /** Runs again after a lock timeout, so it must work in transactions. */
-  readonly apply: (client: pg.Client) => Promise<void>;
+  readonly apply: (client: pg.Client) => Promise<unknown>;
 }
 
 /** @throws Error that names the holder of a lock, if the change stays blocked */
@@ -129,7 +129,7 @@ const lockWaitText = `
 async function watchLocks(
   watcher: pg.Client,
   pid: number,
-  work: Promise<void>,
+  work: Promise<unknown>,
 ): Promise<LockWait | undefined> {
   const isEnded = work.then(
     () => true,

@@ -17,7 +17,7 @@ export async function createSearchIndexes(database: Database, logger: Logger): P
     {
       name: 'The creation of the search indexes',
       isNeeded: async (client) => (await client.query(missingIndexes.text)).rows.length > 0,
-      apply: async (client) => void (await client.query('SELECT inventory.create_search_indexes()')),
+      apply: (client) => client.query('SELECT inventory.create_search_indexes()'),
     },
     logger,
   );

@@ -4,7 +4,9 @@ import { LauncherClient } from '#client/launcher-client.js';
 import { waitFor } from '#client/wait-for.js';
 import type { EvolveRun } from '#contract/evolve.js';
 import { findLiveRun } from '#launcher/run-record.js';
-import { SteadyCustomers } from '../../tests/crash/steady-customers.js';
+import { listDifferences } from '../../tests/customer/audit.js';
+import { steadyOrders } from '../../tests/customer/plan.js';
+import { TestCustomer } from '../../tests/customer/test-customer.js';
 import { describeMachine } from '../report/machine.js';
 import type { BenchShop } from '../shop/bench-shop.js';
 import { withDatabases } from '../shop/shop-databases.js';
@@ -49,26 +51,28 @@ async function measure(shop: BenchShop, way: Way, progress: Progress): Promise<E
     await progress.step(`${pastOrders} past orders`, (report) =>
       withDatabases(shop, (databasesOf) => addOrders(databasesOf, pastOrders, pastDays, report)),
     );
-  const customers = new SteadyCustomers(`http://127.0.0.1:${shop.port}`);
-  await customers.start(requestsPerSecond);
+  const customer = await TestCustomer.open(`http://127.0.0.1:${shop.port}`, steadyOrders);
+  const { firstAttempts } = customer;
+  customer.start({ requestsPerSecond, readsPerDeal: 4, retries: false });
   let run: EvolveRun;
   let slowest = { latencyMs: 0, endedAt: '' };
   try {
     run = await progress.step(`evolve from ${from} to ${to}`, (report) =>
       evolve(shop, to, (phase) => {
         report(phase);
-        if (customers.maxLatencyMs > slowest.latencyMs)
-          slowest = { latencyMs: customers.maxLatencyMs, endedAt: phase };
+        if (firstAttempts.maxLatencyMs > slowest.latencyMs)
+          slowest = { latencyMs: firstAttempts.maxLatencyMs, endedAt: phase };
       }),
     );
     progress.line(`  the slowest request took ${Math.round(slowest.latencyMs)} ms: ${slowest.endedAt}`);
   } finally {
-    await customers.stop();
+    await customer.stop();
   }
-  const audit = await progress.step('sums of the customers', () => customers.audit());
-  if (Object.values(audit).some((difference) => difference !== 0))
-    throw new Failure(`The shop differs from the books of its customers: ${JSON.stringify(audit)}`);
-  const { requests, failures, confirmedOrders } = customers;
+  const confirmedOrders = customer.confirmed.length;
+  const differences = listDifferences(await progress.step('sums of the customers', () => customer.audit()));
+  if (differences.length > 0)
+    throw new Failure(`The shop differs from the books of its customers: ${differences.join('; ')}`);
+  const { count: requests, failures } = firstAttempts;
   if (failures.length > 0)
     progress.line(`! ${failures.length} requests failed: ${[...new Set(failures)].join(', ')}`);
   return {
@@ -76,7 +80,7 @@ async function measure(shop: BenchShop, way: Way, progress: Progress): Promise<E
     seconds: run.durationMs / 1_000,
     rowsMoved: run.rowsMoved,
     maxPauseMs: run.maxPauseMs,
-    maxLatencyMs: Math.round(customers.maxLatencyMs),
+    maxLatencyMs: Math.round(firstAttempts.maxLatencyMs),
     requests,
     failedRequests: failures.length,
     confirmedOrders,

@@ -2,8 +2,8 @@ import type { Progress } from '#bootstrap/progress.mjs';
 import type { Cluster } from '#client/database-client.js';
 import { findServer } from '#launcher/find-server.js';
 import { waitUntil } from '../../tests/e2e/wait-until.js';
-import { BusyCustomers } from '../../tests/standard-engines/busy-customers.js';
 import { CommandLineShop } from '../../tests/standard-engines/command-line-shop.js';
+import { loseNothingDuring } from '../../tests/standard-engines/lose-nothing.js';
 import { StandardEngines, stopAfter } from '../../tests/standard-engines/standard-engines.js';
 import { describeMachine, type Machine } from '../report/machine.js';
 
@@ -65,11 +65,9 @@ export async function benchFailover(rounds: number, progress: Progress): Promise
 }
 
 async function measureRound(shop: CommandLineShop, crash: Crash): Promise<FailoverCase['rounds'][number]> {
-  const customers = await BusyCustomers.open(shop.frontDoor);
-  await customers.during(crash);
-  await customers.requireNoLoss();
+  const customer = await loseNothingDuring(shop.frontDoor.url, crash);
   await shop.requireInvariants();
-  return { writeGapMs: Math.round(customers.writeGapMs), confirmed: customers.confirmed.length };
+  return { writeGapMs: Math.round(customer.writeGapMs()), confirmed: customer.confirmed.length };
 }
 
 async function crashOwnPrimary(shop: CommandLineShop): Promise<void> {

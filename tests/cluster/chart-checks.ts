@@ -12,10 +12,9 @@ import { layoutChecks } from './layout-checks.js';
 import { loadChecks } from './load-checks.js';
 import { loseRecordWhileServersAreDown } from './lost-record-check.js';
 import { useOperatorDatabase } from './operator-database.js';
+import { openCustomer, orderDuring, visitDuring } from './order-during.js';
 import { allReady, describePods, ofShop, pods, replaced } from './pods.js';
-import { RegularCustomer } from './regular-customer.js';
 import { followTutorial } from './tutorial-check.js';
-import { Visitors } from './visitors.js';
 
 const deadlineMs = 300_000;
 /**
@@ -274,11 +273,11 @@ export class ChartChecks {
   private async evolve(): Promise<string> {
     await this.uninstall();
     await this.installRelease(chartFolder, ...overlayOf('04-load-balancer'), '--set', 'evolve.enabled=true');
-    const customer = await RegularCustomer.open(this.url);
+    const customer = await openCustomer(this.url);
     const figures: string[] = [];
     for (const stage of ['08-database-split', '10-services']) {
-      const stop = await customer.orderDuring(() => upgrade(chartFolder, ...overlayOf(stage)));
-      await customer.requireAllOrders();
+      const stop = await orderDuring(customer, () => upgrade(chartFolder, ...overlayOf(stage)));
+      await customer.requireCorrectBooks();
       await tristate('verify');
       figures.push(`to ${stage}, ${stop}`);
     }
@@ -290,12 +289,12 @@ export class ChartChecks {
   private async loseRecord(): Promise<void> {
     await this.uninstall();
     await this.installRelease(chartFolder, ...overlayOf('05-read-write-split'));
-    const customer = await RegularCustomer.open(this.url);
+    const customer = await openCustomer(this.url);
     // The promotion begins a later epoch than that of a new record.
-    await customer.orderDuring(() => deletePrimary());
+    await orderDuring(customer, () => deletePrimary());
     await loseRecordWhileServersAreDown();
-    await customer.orderDuring(() => findPrimary());
-    await customer.requireAllOrders();
+    await orderDuring(customer, () => findPrimary());
+    await customer.requireCorrectBooks();
     await tristate('verify');
   }
 
@@ -312,10 +311,12 @@ export class ChartChecks {
     // The nodes have only the current image of nginx.
     const images = `image.tag=${release},images.nginx=nginx:1.30`;
     await this.installRelease(formerChart, '--set-string', images);
-    const customer = await RegularCustomer.open(this.url);
-    const stop = await customer.orderDuring(() => upgrade(chartFolder, '--set', 'image.tag=').then(allReady));
+    const customer = await openCustomer(this.url);
+    const stop = await orderDuring(customer, () =>
+      upgrade(chartFolder, '--set', 'image.tag=').then(allReady),
+    );
     assert.doesNotMatch(await kubectl('get', 'pods', '--output', 'jsonpath={..image}'), new RegExp(release));
-    await customer.requireAllOrders();
+    await customer.requireCorrectBooks();
     await tristate('verify');
     return stop;
   }
@@ -349,9 +350,8 @@ export class ChartChecks {
     await pipe('delete');
   }
 
-  private async underLoad(work: () => Promise<unknown>, maxFailedShare = maxFailed.planned): Promise<string> {
-    const visitors = await Visitors.open(this.url);
-    return visitors.during(work, maxFailedShare);
+  private underLoad(work: () => Promise<unknown>, maxFailedShare = maxFailed.planned): Promise<string> {
+    return visitDuring(this.url, work, maxFailedShare);
   }
 }
 

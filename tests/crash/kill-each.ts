@@ -3,24 +3,27 @@ import { ControlClient } from '#client/control-client.js';
 import type { SynchronousMode } from '#client/database-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
 import type { ShopStatus } from '#launcher/inspect-shop.js';
+import { correctBooks } from '../customer/audit.js';
+import { competingOrders } from '../customer/plan.js';
+import { TestCustomer } from '../customer/test-customer.js';
 import type { TestShop } from '../e2e/shop.js';
-import { Customer, listProducts, type Product, ShopClient } from '../e2e/shop-client.js';
+import { Customer, listProducts, ShopClient } from '../e2e/shop-client.js';
 import { waitUntil } from '../e2e/wait-until.js';
-import { FINAL_DEADLINE_MS, OrderStream } from './order-stream.js';
-import { WriteStream } from './write-stream.js';
+import { NoEffectPromises } from './no-effect-promises.js';
 
 const ORDERS = 60;
 const KILL_AFTER = 15;
 const RESTART_DEADLINE_MS = 60_000;
+const FINAL_DEADLINE_MS = competingOrders.deadlineMs;
 
 /**
  * Kills each process in turn while orders come in, and shows that no order is lost, half done or done twice:
  * every one becomes final, the same key tells how, the balances fit, and the invariants hold.
  */
 export function describeKills(shop: () => TestShop, victims: readonly string[]): void {
-  let products: Product[];
+  let skus: string[];
   /** Requests to all routes that write, while the primary is lost. */
-  let writes: WriteStream | undefined;
+  let writes: NoEffectPromises | undefined;
 
   afterEach(async () => {
     await writes?.stop();
@@ -28,9 +31,8 @@ export function describeKills(shop: () => TestShop, victims: readonly string[]):
   });
 
   beforeAll(async () => {
-    products = (await listProducts(new ShopClient(shop().url))).filter(
-      ({ available }) => available > ORDERS * 20,
-    );
+    const products = await listProducts(new ShopClient(shop().url));
+    skus = products.filter(({ available }) => available > ORDERS * 20).map(({ sku }) => sku);
   });
 
   const synchronize = async (synchronous: SynchronousMode): Promise<void> => {
@@ -53,13 +55,13 @@ export function describeKills(shop: () => TestShop, victims: readonly string[]):
   }
 
   it.each(victims)('%s', async (victim) => {
-    const stream = await OrderStream.open(shop().url, { products });
+    const customer = await TestCustomer.open(shop().url, { ...competingOrders, skus });
     if (victim === 'the primary') await waitForReplicas();
     const { name, pid } = await find(victim);
     if (victim === 'the primary')
-      writes = await WriteStream.start(shop().url, shop().adminToken, products[0]?.sku ?? '');
+      writes = await NoEffectPromises.start(shop().url, shop().adminToken, skus.at(-1) ?? '');
 
-    await stream.place(ORDERS, (placed) => {
+    await customer.place(ORDERS, (placed) => {
       if (placed === KILL_AFTER) process.kill(pid, 'SIGKILL');
     });
 
@@ -72,10 +74,8 @@ export function describeKills(shop: () => TestShop, victims: readonly string[]):
     });
     await writes?.stop();
     expect((await writes?.check())?.violations ?? []).toEqual([]);
-    const orders = await stream.settle();
-    expect(orders.filter((order) => order.status === 'CONFIRMED').length).toBeGreaterThan(0);
-    const { expected, actual } = await stream.balances();
-    expect(actual).toEqual(expected);
+    expect(await customer.audit()).toEqual(correctBooks);
+    expect(customer.confirmed.length).toBeGreaterThan(0);
     expect((await shop().verify()).laws.filter((law) => !law.ok)).toEqual([]);
     if (victim === 'the primary') await synchronize('none');
   });

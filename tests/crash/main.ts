@@ -91,12 +91,13 @@ async function killProcesses({ kill, transport, json }: CrashOptions): Promise<v
   const progress = newProgress({ stream: process.stderr });
   const reports: KillReport[] = [];
   await withShop({ stage, transport, progress }, async ({ shop }) => {
-    const kills = new Kills(await openShop(shop.state), shop.state);
-    const victims = typeof kill === 'string' ? kill.split(',') : kills.victims;
-    const unknown = victims.find((name) => !kills.victims.includes(name));
+    const runningShop = await openShop(shop.state);
+    const names = runningShop.processes().map(({ name }) => name);
+    const victims = typeof kill === 'string' ? kill.split(',') : names;
+    const unknown = victims.find((name) => !names.includes(name));
     if (unknown !== undefined)
-      throw new Failure(`No process is called ${unknown}. There are ${kills.victims.join(', ')}.`);
-    await kills.prepare();
+      throw new Failure(`No process is called ${unknown}. There are ${names.join(', ')}.`);
+    const kills = await Kills.prepare(runningShop, shop.state);
     for (const [index, victim] of victims.entries()) {
       const title = `${index + 1} of ${victims.length}  kill ${victim}`;
       const report = await progress.step(title, () => kills.kill(victim), hasPassed);

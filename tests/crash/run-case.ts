@@ -1,12 +1,12 @@
 import type { ControlClient, Verdict } from '#client/control-client.js';
 import { answersOk } from '#launcher/readiness.js';
 import type { RunningProcess } from '#launcher/run-record.js';
+import { listDifferences } from '../customer/audit.js';
+import type { TestCustomer } from '../customer/test-customer.js';
 import type { Product } from '../e2e/shop-client.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { faultAt, type CrashAction, type CrashCase } from './cases.js';
-import { OrderStream, type Balances } from './order-stream.js';
 import { ProvokedTakeover } from './takeover.js';
-import { TransferStream } from './transfer-stream.js';
 
 type Law = Verdict['laws'][number];
 
@@ -15,8 +15,8 @@ export interface RunningShop {
   readonly url: string;
   readonly control: ControlClient;
   readonly products: readonly Product[];
-  /** Customers with their current balance. */
-  customers(): Promise<Balances>;
+  /** The same customer for all cases. */
+  customer(): Promise<TestCustomer>;
   processes(): readonly RunningProcess[];
 }
 
@@ -54,17 +54,19 @@ const reachMs = 15_000;
 export async function runCase(shop: RunningShop, crashCase: CrashCase): Promise<CaseReport> {
   const { control, products } = shop;
   await becomeWhole(shop);
-  const customers = await shop.customers();
-  const { protocol } = crashCase;
-  const stream =
-    crashCase.transfers === true
-      ? new TransferStream(customers, protocol, finalMs)
-      : new OrderStream(customers, { products, protocols: [protocol], soldOut, finalDeadlineMs: finalMs });
-  const acted = await placeUnderFault(shop, crashCase, stream);
+  const customer = await shop.customer();
+  await customer.openNewBooks({
+    kinds: [crashCase.transfers === true ? 'transfer' : 'order'],
+    protocols: [crashCase.protocol],
+    skus: products.map(({ sku }) => sku),
+    soldOut,
+    deadlineMs: finalMs,
+  });
+  const acted = await placeUnderFault(shop, crashCase, customer);
   await becomeWhole(shop);
   const healedAtMs = performance.now();
   const violations: string[] = [];
-  const orders: readonly { id: string; status: string }[] = await stream.settle().catch((error: unknown) => {
+  const orders = await customer.settle().catch((error: unknown) => {
     violations.push(error instanceof Error ? error.message : String(error));
     return [];
   });
@@ -74,16 +76,13 @@ export async function runCase(shop: RunningShop, crashCase: CrashCase): Promise<
   if (broken.length > 0 && crashCase.protocol === '3pc') {
     repaired = await repairDiverged(
       control,
-      orders.map(({ id }) => id),
+      orders.flatMap(({ id }) => id ?? []),
     );
     if (repaired > 0) broken = await brokenLaws(control);
   }
   violations.push(...broken.map(describeLaw));
-  if (violations.length === 0 && repaired === 0) {
-    const { expected, actual } = await stream.balances();
-    if (JSON.stringify(expected) !== JSON.stringify(actual))
-      violations.push(`balances are ${actual.join(', ')} and should be ${expected.join(', ')}`);
-  }
+  if (violations.length === 0 && repaired === 0)
+    violations.push(...listDifferences(await customer.audit({ onlyReads: true })));
   const count = (status: string): number => orders.filter((order) => order.status === status).length;
   const [confirmed, rejected] = [count('CONFIRMED'), count('REJECTED')];
   return { ...crashCase, acted, confirmed, rejected, repaired, settledMs, violations };
@@ -93,7 +92,7 @@ export async function runCase(shop: RunningShop, crashCase: CrashCase): Promise<
 async function placeUnderFault(
   shop: RunningShop,
   { point, action }: CrashCase,
-  stream: Pick<OrderStream, 'place'>,
+  customer: TestCustomer,
 ): Promise<number> {
   const { control } = shop;
   const faultAction = faultAt(point, action);
@@ -107,7 +106,7 @@ async function placeUnderFault(
       times: timesOf[action],
       ...(action === 'pause' && { durationMs: pauseMs }),
     });
-    await stream.place(ordersPerCase, (placed) => {
+    await customer.place(ordersPerCase, (placed) => {
       if (placed === ordersBeforeTakeover) takeover?.silence();
     });
     return await timesActed(control, id);

@@ -1,7 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
+import { correctBooks } from '../customer/audit.js';
+import type { OrderBody } from '../customer/deal.js';
+import { TestCustomer } from '../customer/test-customer.js';
 import { ShopClient } from '../e2e/shop-client.js';
-import { useSeparateShop } from './clusters/separate-shop.js';
-import { insist, Traders } from './clusters/traders.js';
+import { insist, trading, useSeparateShop } from './clusters/separate-shop.js';
 import { brokenLaws } from './run-case.js';
 
 describe('a shop with a cluster for each database, and synchronous replicas', () => {
@@ -12,22 +14,19 @@ describe('a shop with a cluster for each database, and synchronous replicas', ()
     expect((await separate().staleReadsDuringLag('saga')).filter((level) => level !== 'eventual')).toEqual(
       [],
     );
-    const traders = await Traders.start(shop.url, shop.adminToken);
+    const customer = await TestCustomer.open(shop.url, trading);
+    const { payer, path = '', body } = await customer.order();
+    const sku = (body as OrderBody).items[0]?.sku;
     const readOthers = async () => {
-      const { customer, path, sku } = traders.deals.find((deal) => deal.sku !== undefined)!;
-      const client = new ShopClient(shop.url, customer.token);
+      const client = new ShopClient(shop.url, payer.connection.token);
       const read = (of: string) => client.get(of, { headers: { 'x-consistency': 'strong' } });
-      await insist(() => read(`/api/accounts/${customer.accountId}`), [503]);
+      await insist(() => read(`/api/accounts/${payer.id}`), [503]);
       expect([(await read(`/api/products/${sku}`)).status, (await read(path)).status]).toEqual([200, 200]);
     };
-    try {
-      await traders.untilAllSucceed();
-      await separate().killPrimaries(['account', 'coordinator'], { whileDown: readOthers });
-      await traders.untilAllSucceed();
-    } finally {
-      await traders.stop();
-    }
+    await customer.during(() =>
+      separate().killPrimaries(['account', 'coordinator'], { whileDown: readOthers }),
+    );
     expect(await brokenLaws(control)).toEqual([]);
-    expect(await traders.audit()).toEqual({ changed: [], wrongSums: [] });
+    expect(await customer.audit()).toEqual(correctBooks);
   });
 });

@@ -29,6 +29,10 @@ export interface Audit {
 
 export const correctBooks: Audit = { lost: [], changed: [], doubled: [], refused: [], wrongSums: [] };
 
+export function listDifferences({ lost, changed, doubled, refused, wrongSums }: Audit): string[] {
+  return [...lost, ...changed, ...doubled, ...refused, ...wrongSums];
+}
+
 const maxParallelRequests = 16;
 
 /** Compares books without open deals with the shop. With `onlyReads`, it neither logs in nor repeats the deals. */

@@ -56,6 +56,23 @@ export const allDeals = {
   protocols: atomicProtocols,
 } as const satisfies Partial<Plan>;
 
+/** Orders that compete for products. One account cannot pay, so that some orders must be undone midway. */
+export const competingOrders = {
+  balances: [...richAccounts(5), poorMinor],
+  protocols: ['saga', 'tcc', '2pc'],
+  itemsPerOrder: 2,
+  usesSession: true,
+  deadlineMs: 20_000,
+} as const satisfies Partial<Plan>;
+
+/** For a stream at a fixed rate without retries. Afterwards the customer repeats each open order under its key. */
+export const steadyOrders = {
+  balances: richAccounts(6),
+  skus: ['MUG-BLU-1', 'MUG-BLU-2', 'MUG-BLU-3', 'MUG-BLU-4'],
+  whilePending: 'resend',
+  answerTimeoutMs: 30_000,
+} as const satisfies Partial<Plan>;
+
 /** Each account has products of its own as far as there are enough, so that a blocked deal holds up few others. */
 export function planOrder({ skus, itemsPerOrder }: Plan, payerIndex: number): OrderBody {
   const chosen = Array.from(

@@ -63,9 +63,15 @@ export class TestCustomer {
     return this.deals.filter(({ isOpen }) => isOpen);
   }
 
-  /** The longest time between two confirmations. */
-  get writeGapMs(): number {
-    const timesMs = this.confirmed.map(({ endedAtMs }) => endedAtMs).sort((a, b) => a - b);
+  /** The deals that got status 500. The customer retries them like any unknown outcome, but 500 means a bug. */
+  get internalErrors(): string[] {
+    return this.deals.filter(({ answers }) => answers.some(({ status }) => status === 500)).map(String);
+  }
+
+  /** Returns the longest time between two confirmations, among the deals from the index `first` on. */
+  writeGapMs(first = 0): number {
+    const confirmed = this.deals.slice(first).filter(({ status }) => status === 'CONFIRMED');
+    const timesMs = confirmed.map(({ endedAtMs }) => endedAtMs).sort((a, b) => a - b);
     return Math.max(...timesMs.slice(1).map((atMs, index) => atMs - (timesMs[index] ?? 0)));
   }
 
@@ -142,13 +148,16 @@ export class TestCustomer {
     await stream?.ended;
   }
 
-  /** Runs a stream during `work`. Each kind and protocol is confirmed `times` before the work, and again after it. */
-  async during(work: () => Promise<unknown>, options: StreamOptions = {}, times = 1): Promise<void> {
+  /** Runs a stream during `work`. Each kind and protocol is confirmed before the work, and again after it. */
+  async during(
+    work: () => Promise<unknown>,
+    options: StreamOptions & { readonly confirmations?: number } = {},
+  ): Promise<void> {
     this.start(options);
     try {
-      await this.untilConfirmed(times);
+      await this.untilConfirmed(options.confirmations);
       await work();
-      await this.untilConfirmed(times);
+      await this.untilConfirmed(options.confirmations);
     } finally {
       await this.stop();
     }

@@ -95,7 +95,9 @@ it('splits the database while customers order, refuses a second command, and out
   });
   expect(await evolving.customers.audit()).toEqual(correctBooks);
   // These come from a busy machine.
-  expect(evolving.customers.failures.filter((one) => !/^(202|503 overloaded|504)/.test(one))).toEqual([]);
+  expect(
+    evolving.customers.firstAttempts.failures.filter((one) => !/^(202|503 overloaded|504)/.test(one)),
+  ).toEqual([]);
   const trialOrders = `SELECT FROM orders.orders WHERE account_id::text LIKE '00000000-%'`;
   for (const shard of ['shop_order_1', 'shop_order_2'])
     expect(await evolving.sql(shard, trialOrders)).toEqual([]);

@@ -5,17 +5,18 @@ import { readClusterRecord } from '#database/postgres/cluster-record.js';
 import { asSuperuser } from '#launcher/postgres/roles.js';
 import { readRunRecord } from '#launcher/run-record.js';
 import { findStateFolder } from '#launcher/state-folder.js';
-import { SteadyCustomers } from '../crash/steady-customers.js';
+import { steadyOrders } from '../customer/plan.js';
+import { TestCustomer } from '../customer/test-customer.js';
 import { cliPath, TestShop, tristate } from './shop.js';
 
 const DEADLINE_MS = 420_000;
 
-export const correctBooks = { lostOrders: 0, doubledOrders: 0, missingMinor: 0 };
+export { correctBooks } from '../customer/audit.js';
 
 /** A shop with customers who order all the time. */
 export class EvolvingShop {
   shop: TestShop;
-  customers: SteadyCustomers;
+  customers: TestCustomer;
   /** Of the latest `evolve`. */
   command: ChildProcess;
 
@@ -23,8 +24,8 @@ export class EvolvingShop {
   async start(stage: number, program = cliPath): Promise<void> {
     this.shop = await TestShop.create(stage);
     await this.up([], program);
-    this.customers = new SteadyCustomers(this.shop.url);
-    await this.customers.start(10);
+    this.customers = await TestCustomer.open(this.shop.url, steadyOrders);
+    this.customers.start({ requestsPerSecond: 10, readsPerDeal: 4, retries: false });
   }
 
   /** With patience, so that a busy machine neither ends the primary's lease nor gives up a pause. */

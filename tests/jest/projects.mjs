@@ -7,7 +7,7 @@ export const projects = [
     name: 'units',
     script: 'test',
     lane: 'pair',
-    folders: ['packages', 'services', 'tools', 'bench', 'tests/jest', 'tests/scenarios'],
+    folders: ['packages', 'services', 'tools', 'bench', 'tests/customer', 'tests/jest', 'tests/scenarios'],
   },
   {
     name: 'engine',

@@ -6,10 +6,11 @@ import type { ShopResponse } from '#client/front-door-client.js';
 import { listPlentifulProducts } from '#client/products.js';
 import type { ShopStatus } from '#launcher/inspect-shop.js';
 import { signal } from '#launcher/process-table.js';
+import { TestCustomer } from '../customer/test-customer.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import type { PatroniForTest } from '../integration/patroni-for-test.js';
-import { BusyCustomers } from './busy-customers.js';
 import type { CommandLineShop } from './command-line-shop.js';
+import { busyPlan, busyStream, loseNothingDuring } from './lose-nothing.js';
 import type { PatroniCluster } from './patroni-cluster.js';
 import { ask } from './sentinel-redis.js';
 import type { StandardEngines } from './standard-engines.js';
@@ -204,7 +205,7 @@ export class FailoverChecks {
     const { patroni } = this.engines;
     await patroni.configure({ synchronous_mode: false, maximum_lag_on_failover: 2 ** 30 });
     const leader = await patroni.settle({ isSynchronous: false });
-    const customers = await BusyCustomers.open(this.shop.frontDoor);
+    const busy = await TestCustomer.open(this.shop.frontDoor.url, { ...busyPlan, allowsLosses: true });
     const { customer, sku } = await this.openQuietCustomer();
     const token = await customer.bearerToken();
     const order = (key: string): Promise<ShopResponse> => {
@@ -219,11 +220,11 @@ export class FailoverChecks {
     };
     const sessions: ShopResponse[] = [];
     const stock = await this.readCached(sku);
-    await customers.during(async () => {
+    await busy.during(async () => {
       sessions.push(await order('replicated'));
-      await customers.waitForConfirmations();
+      await busy.untilConfirmed(busyStream.confirmations);
       await patroni.stallReplication(leader);
-      await customers.waitForConfirmations();
+      await busy.untilConfirmed(busyStream.confirmations);
       sessions.push(await order('lost'));
       await waitUntil(
         'the cached stock',
@@ -234,7 +235,7 @@ export class FailoverChecks {
       await patroni.findLeader(leader);
       leader.start();
       await patroni.settle({ isSynchronous: false });
-    });
+    }, busyStream);
     const reads = sessions.map(({ headers }) =>
       this.shop.frontDoor.send({
         method: 'GET',
@@ -249,18 +250,17 @@ export class FailoverChecks {
     );
     assert.equal(await this.readCached(sku, stock - 2), stock - 1);
     await this.requireRecovery();
-    const lost = (await customers.findChanged()).filter(({ outcome }) => outcome === 'CONFIRMED');
+    const found = await busy.audit({ onlyReads: true });
+    const lost = [...found.lost, ...found.changed].filter((deal) => deal.includes('was CONFIRMED'));
     assert.ok(lost.length > 0, 'the failover has lost nothing');
-    return `${lost.length} of ${customers.confirmed.length} confirmed orders and transfers lost`;
+    return `${lost.length} of ${busy.confirmed.length} confirmed orders and transfers lost`;
   }
 
   private async underLoad(work: () => Promise<void>): Promise<string> {
-    const customers = await BusyCustomers.open(this.shop.frontDoor);
-    await customers.during(work);
-    await customers.requireNoLoss();
+    const busy = await loseNothingDuring(this.shop.frontDoor.url, work);
     await this.requireRecovery();
-    const gap = (customers.writeGapMs / 1_000).toFixed(1);
-    return `${customers.confirmed.length} orders and transfers confirmed, none lost, write gap ${gap} s`;
+    const gap = (busy.writeGapMs() / 1_000).toFixed(1);
+    return `${busy.confirmed.length} orders and transfers confirmed, none lost, write gap ${gap} s`;
   }
 
   /** The invariants hold, the replicas and the cache answer reads, and no process has restarted. */

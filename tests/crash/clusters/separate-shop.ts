@@ -5,12 +5,26 @@ import { FrontDoorClient } from '#client/front-door-client.js';
 import { passwordOf, superuser } from '#launcher/postgres/roles.js';
 import { readRunRecord } from '#launcher/run-record.js';
 import { findStateFolder } from '#launcher/state-folder.js';
+import { allDeals } from '../../customer/plan.js';
 import { patient, useShop, type TestShop } from '../../e2e/shop.js';
-import { Customer, plentifulProducts, ShopClient } from '../../e2e/shop-client.js';
+import { Customer, plentifulProducts, ShopClient, type Answer } from '../../e2e/shop-client.js';
 import { waitUntil } from '../../e2e/wait-until.js';
-import { insist } from './traders.js';
 
 const patientMs = 120_000;
+
+/** The customer repeats a pending deal, so that its retries meet commits that no replica has confirmed. */
+export const trading = { ...allDeals, whilePending: 'resend' } as const;
+
+/** Repeats a request until its status is one of these. */
+export function insist(send: () => Promise<Answer>, statuses: readonly number[]): Promise<Answer> {
+  let last = '';
+  const attempt = async () => {
+    const answer = await send().catch(() => undefined);
+    last = answer?.text ?? 'no response';
+    return statuses.includes(answer?.status ?? 0) ? answer : undefined;
+  };
+  return waitUntil('a final answer', patientMs, attempt, () => last);
+}
 
 /** A shop with a cluster of two servers for each database. */
 export function useSeparateShop(stage: number, ...settings: string[]): () => SeparateShop {

@@ -1,4 +1,4 @@
-import type { Receipt } from '../order-stream.js';
+import type { Deal } from '../../customer/deal.js';
 import type { Books } from './read-books.js';
 
 /**
@@ -6,26 +6,26 @@ import type { Books } from './read-books.js';
  * nothing of the shop's own check.
  */
 export function compareBooks(
-  receipts: readonly Receipt[],
+  deals: readonly Deal[],
   prices: ReadonlyMap<string, number>,
   { accounts, taken, orders, leftOver }: Books,
 ): string[] {
   const violations: string[] = [];
   const spent = new Map<string, number>();
   const bought = new Map<string, number>();
-  for (const { accountId, key, items, order } of receipts) {
-    const status = orders.get(`${accountId} ${key}`);
-    if (status !== order.status)
-      violations.push(`order ${order.id} was reported ${order.status}, and is ${status ?? 'missing'}`);
-    if (order.status !== 'CONFIRMED') continue;
-    for (const { sku, quantity } of items) {
-      add(spent, accountId, quantity * (prices.get(sku) ?? 0));
+  for (const { id, payer, key, body, status: reported } of deals) {
+    const status = orders.get(`${payer.id} ${key}`);
+    if (status !== reported)
+      violations.push(`order ${id} was reported ${reported}, and is ${status ?? 'missing'}`);
+    if (reported !== 'CONFIRMED' || !('items' in body)) continue;
+    for (const { sku, quantity } of body.items) {
+      add(spent, payer.id, quantity * (prices.get(sku) ?? 0));
       add(bought, sku, quantity);
     }
   }
-  if (orders.size !== receipts.length)
-    violations.push(`there are ${orders.size} orders, and the customers have placed ${receipts.length}`);
-  for (const id of new Set(receipts.map(({ accountId }) => accountId))) {
+  if (orders.size !== deals.length)
+    violations.push(`there are ${orders.size} orders, and the customers have placed ${deals.length}`);
+  for (const id of new Set(deals.map(({ payer }) => payer.id))) {
     const account = accounts.get(id);
     const paid = (account?.opening ?? 0) - (account?.balance ?? 0);
     const expected = spent.get(id) ?? 0;

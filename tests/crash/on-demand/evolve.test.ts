@@ -11,9 +11,7 @@ async function expectWhole(evolving: EvolvingShop, stage: number, side: string):
   expect(await evolving.shop.status()).toMatchObject({ stage });
   expect(await evolving.writableSides()).toEqual([side]);
   expect(await evolving.leftOvers()).toEqual([]);
-  const { customers } = evolving;
-  const before = customers.confirmedOrders;
-  await waitUntil('a further order', 60_000, () => customers.confirmedOrders > before || undefined);
+  await evolving.customers.untilConfirmed();
 }
 
 describe.each(['kill-launcher', 'kill-primary'])('%s before the switch', (action) => {

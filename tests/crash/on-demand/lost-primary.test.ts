@@ -6,8 +6,8 @@ import { readClusterRecord } from '#database/postgres/cluster-record.js';
 import { useShop } from '../../e2e/shop.js';
 import { Customer, plentifulProducts, ShopClient } from '../../e2e/shop-client.js';
 import { waitUntil } from '../../e2e/wait-until.js';
+import { NoEffectPromises } from '../no-effect-promises.js';
 import { brokenLaws } from '../run-case.js';
-import { WriteStream } from '../write-stream.js';
 
 jest.setTimeout(300_000);
 
@@ -54,9 +54,9 @@ describe('an answer that promises no effect is true, if the primary is killed', 
     const primary = (await shop().status()).processes.find(({ name }) => name === primaryName)!;
     await control.faults.add({ point, action: 'delay', durationMs: 900, ttlMs: 60_000 });
 
-    const writes = await WriteStream.start(url, adminToken, sku);
+    const writes = await NoEffectPromises.start(url, adminToken, sku);
     try {
-      await waitUntil('a paid transfer', patientMs, async () => (await writes.received()) > 0 || undefined);
+      await writes.sender.untilConfirmed();
       if (point.endsWith('receive')) {
         const countHits = async () => (await control.faults.list()).faults[0]?.acted ?? 0;
         const before = await countHits();
@@ -81,9 +81,9 @@ describe('an answer that promises no effect is true, if the primary is killed', 
       await succeeds('the end of the fault', () => control.faults.clearAll());
     }
 
-    const { promises, violations } = await writes.check();
+    const { routes, violations } = await writes.check();
     expect(violations).toEqual([]);
-    expect(Object.keys(promises).sort()).toEqual(['account', 'order', 'product', 'transfer']);
+    expect(routes).toEqual(['account', 'order', 'product', 'transfer']);
     expect(await brokenLaws(control)).toEqual([]);
   });
 });

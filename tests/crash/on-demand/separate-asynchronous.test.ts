@@ -1,10 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
 import { violatingGids } from '#cli/reports/advise-repair.js';
+import { atomicProtocols } from '../../customer/plan.js';
+import { TestCustomer } from '../../customer/test-customer.js';
 import { tristate } from '../../e2e/shop.js';
 import { Customer, plentifulProducts, ShopClient } from '../../e2e/shop-client.js';
 import { waitUntil } from '../../e2e/wait-until.js';
-import { useSeparateShop } from '../clusters/separate-shop.js';
-import { insist, protocols, Traders } from '../clusters/traders.js';
+import { insist, trading, useSeparateShop } from '../clusters/separate-shop.js';
 import { brokenLaws } from '../run-case.js';
 
 describe('with a cluster for each database and asynchronous replicas', () => {
@@ -34,7 +35,7 @@ describe('with a cluster for each database and asynchronous replicas', () => {
     const opening = await customer.latestBalanceMinor();
     const lost: string[] = [];
     const whileCutOff = async () => {
-      for (const protocol of [...protocols, ...protocols])
+      for (const protocol of [...atomicProtocols, ...atomicProtocols])
         lost.push(await order(customer, protocol, `key-${lost.length}`));
       lost.push(await order(poor, 'saga', 'first'));
     };
@@ -60,16 +61,9 @@ describe('with a cluster for each database and asynchronous replicas', () => {
     async (names) => {
       const { shop, control } = separate();
       await separate().untilWhole();
-      const traders = await Traders.start(shop.url, shop.adminToken);
-      try {
-        await traders.untilAllSucceed();
-        await separate().killPrimaries(names.split(' and '), {
-          whileCutOff: () => traders.untilAllSucceed(),
-        });
-        await traders.untilAllSucceed();
-      } finally {
-        await traders.stop();
-      }
+      const customer = await TestCustomer.open(shop.url, { ...trading, allowsLosses: true });
+      const whileCutOff = () => customer.untilConfirmed();
+      await customer.during(() => separate().killPrimaries(names.split(' and '), { whileCutOff }));
       // Branches that the failover has left in doubt end first.
       const isSettled = async () =>
         (await control.invariants(0)).laws.every(({ ok, name }) => ok || !/left|PENDING/.test(name));
@@ -83,7 +77,7 @@ describe('with a cluster for each database and asynchronous replicas', () => {
       expect(repairs.filter(({ result }) => result !== 'committed' && result !== 'undone')).toEqual([]);
       expect(names === 'coordinator' || before.length > 0).toBe(true);
       expect(await brokenLaws(control)).toEqual([]);
-      expect((await traders.audit()).wrongSums).toEqual([]);
+      expect((await customer.audit({ onlyReads: true })).wrongSums).toEqual([]);
     },
   );
 });

@@ -1,7 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, it } from '@jest/globals';
-import { useSeparateShop } from '../clusters/separate-shop.js';
-import { protocols, Traders } from '../clusters/traders.js';
+import { correctBooks } from '../../customer/audit.js';
+import { atomicProtocols } from '../../customer/plan.js';
+import { TestCustomer } from '../../customer/test-customer.js';
+import { trading, useSeparateShop } from '../clusters/separate-shop.js';
 import { brokenLaws } from '../run-case.js';
 
 const clusters = ['account', 'inventory', 'orders', 'coordinator'];
@@ -17,17 +19,11 @@ describe('with a cluster for each database and synchronous replicas', () => {
   async function tradeThrough(kill: () => Promise<void>) {
     const { shop, control } = separate();
     await separate().untilWhole();
-    const traders = await Traders.start(shop.url, shop.adminToken);
-    try {
-      await traders.untilAllSucceed();
-      await kill();
-      await traders.untilAllSucceed();
-    } finally {
-      await traders.stop();
-    }
-    return { broken: await brokenLaws(control), ...(await traders.audit()) };
+    const customer = await TestCustomer.open(shop.url, trading);
+    await customer.during(kill);
+    return { broken: await brokenLaws(control), ...(await customer.audit()) };
   }
-  const intact = { broken: [], changed: [], wrongSums: [] };
+  const intact = { broken: [], ...correctBooks };
 
   it.each([...clusters, ...pairs])('no deal changes when the primary of %s is killed', async (names) => {
     expect(await tradeThrough(() => separate().killPrimaries(names.split(' and ')))).toEqual(intact);
@@ -38,7 +34,7 @@ describe('with a cluster for each database and synchronous replicas', () => {
     expect(await tradeThrough(() => separate().killPrimaries([name], { whileCutOff }))).toEqual(intact);
   });
 
-  it.each(protocols)('a session reads the effects of its order of %s during lag', async (protocol) => {
+  it.each(atomicProtocols)('a session reads the effects of its order of %s during lag', async (protocol) => {
     expect(await separate().staleReadsDuringLag(protocol)).toEqual(['eventual']);
   });
 });

@@ -1,7 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { Customer, plentifulProducts, ShopClient } from '../../e2e/shop-client.js';
-import { useSeparateShop } from '../clusters/separate-shop.js';
-import { insist } from '../clusters/traders.js';
+import { insist, useSeparateShop } from '../clusters/separate-shop.js';
 
 describe.each([8, 9])('stage %i with a cluster for each database', (stage) => {
   const separate = useSeparateShop(stage);

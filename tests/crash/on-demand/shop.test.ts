@@ -1,11 +1,12 @@
 import { beforeAll, describe, expect, it } from '@jest/globals';
+import { competingOrders } from '../../customer/plan.js';
+import { TestCustomer } from '../../customer/test-customer.js';
 import { describeRemoteCommands } from '../../e2e/remote-commands.js';
 import { useShop } from '../../e2e/shop.js';
 import { listProducts, type Product, ShopClient } from '../../e2e/shop-client.js';
 import { waitUntil } from '../../e2e/wait-until.js';
 import { describeFailover } from '../failover.js';
 import { describeKills } from '../kill-each.js';
-import { FINAL_DEADLINE_MS, OrderStream } from '../order-stream.js';
 import { describeSilence } from '../silent-participant.js';
 import { describeTraffic } from '../traffic.js';
 
@@ -43,13 +44,13 @@ describe('a shop of stage 10, on demand', () => {
       const client = new ShopClient(shop().url);
       expect((await client.get(`/api/products/${products[0]?.sku}`)).status).toBe(200);
       expect((await client.get('/api/products/NO-SUCH-SKU')).status).toBe(404);
-      const stream = await OrderStream.open(shop().url, { products });
-      await stream.place(6, () => undefined);
-      await stream.settle();
+      const customer = await TestCustomer.open(shop().url, competingOrders);
+      await customer.place(6);
+      await customer.settle();
     } finally {
       process.kill(redis, 'SIGCONT');
     }
-    await waitUntil('a cache that works again', FINAL_DEADLINE_MS, async () => {
+    await waitUntil('a cache that works again', competingOrders.deadlineMs, async () => {
       const { processes } = await shop().status();
       return processes.every((entry) => entry.state === 'ready') ? true : undefined;
     });

@@ -16,7 +16,7 @@ const builds = kept ?? mkdtempSync(join(tmpdir(), 'tristate-releases-'));
 beforeAll(async () => {
   chmodSync(builds, 0o755);
   await evolving.start(1, join(buildRelease('350614b3', builds), 'bootstrap/cli.mjs'));
-  await waitUntil('some orders', 60_000, () => evolving.customers.confirmedOrders > 3 || undefined);
+  await waitUntil('some orders', 60_000, () => evolving.customers.confirmed.length > 3 || undefined);
 }, 600_000);
 afterAll(async () => {
   await evolving.remove();
@@ -29,7 +29,7 @@ it('opens the folder of an earlier release, and closes the shop for the steps wi
   expect(await evolving.up()).toContain('Stage 1 opens the database shop');
   const run = await evolving.evolve('--to', '4');
   expect(run).toMatchObject({ exitCode: 0, stage: 4, steps: Array(3).fill({ method: 'stop-and-copy' }) });
-  expect(evolving.customers.failures).not.toEqual([]);
+  expect(evolving.customers.firstAttempts.failures).not.toEqual([]);
 });
 
 it('removes the replicas of a step that fails', async () => {

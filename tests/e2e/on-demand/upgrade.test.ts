@@ -9,12 +9,14 @@ import { readRunRecord, type RunRecord } from '#launcher/run-record.js';
 import { findStateFolder, type StateFolder } from '#launcher/state-folder.js';
 import { compareBooks } from '../../crash/kills/compare-books.js';
 import { readBooks } from '../../crash/kills/read-books.js';
-import { OrderStream, type Receipt } from '../../crash/order-stream.js';
+import type { Deal } from '../../customer/deal.js';
+import { competingOrders, richAccounts } from '../../customer/plan.js';
+import { TestCustomer } from '../../customer/test-customer.js';
 import { correctBooks, EvolvingShop } from '../evolving-shop.js';
 import { expectOpen } from '../launched-shops.js';
 import { sendTransfer } from '../send-transfer.js';
 import { TestShop, tristate } from '../shop.js';
-import { Customer, listProducts, ShopClient } from '../shop-client.js';
+import { Customer, listProducts, ShopClient, type Product } from '../shop-client.js';
 import { waitUntil } from '../wait-until.js';
 import { buildRelease, copyRelease, useCurrentProgram } from '../../releases/build-release.js';
 import { readLiveSurface } from '../../releases/read-live-surface.js';
@@ -136,12 +138,11 @@ describe.each(releases.slice(1))('a rolling upgrade from %s', (commit) => {
       const cheap = products
         .filter(({ available }) => available >= 10_000)
         .sort((a, b) => a.priceMinor - b.priceMinor);
-      const plan = { protocols, products: cheap.slice(0, 2), finalDeadlineMs: deadlineMs, maxPolled: 16 };
-      const probe = new OrderStream(await openCustomers(shop, 1), plan);
+      const probe = await openStream(shop, 1, protocols, cheap.slice(0, 2));
       for (const name of names) {
         await underLoad(streams, replaceProcess(shop, folder, name));
         await waitUntil(`a confirmed order of each protocol after ${name}`, deadlineMs, async () => {
-          await probe.place(protocols.length, () => undefined);
+          await probe.place(protocols.length);
           const latest = (await probe.settle()).slice(-protocols.length);
           return latest.every(({ status }) => status === 'CONFIRMED') ? true : undefined;
         });
@@ -172,37 +173,31 @@ async function withFormerShop(
 }
 
 /** A stream for each atomic protocol. c4cd0cb prepares sets of orders if 2PC has many clients. */
-async function openStreams(shop: TestShop, twoPhaseClients: number): Promise<OrderStream[]> {
+async function openStreams(shop: TestShop, twoPhaseClients: number): Promise<TestCustomer[]> {
   const products = await listProducts(new ShopClient(shop.url));
   const plentiful = products.filter(({ available }) => available >= 10_000);
-  const streams: OrderStream[] = [];
+  const streams: TestCustomer[] = [];
   for (const protocol of protocols) {
     const clients = protocol === '2pc' ? twoPhaseClients : 4;
-    const plan = {
-      protocols: [protocol],
-      products: plentiful.splice(0, 4),
-      finalDeadlineMs: deadlineMs,
-      maxPolled: 32,
-    };
-    streams.push(new OrderStream(await openCustomers(shop, clients), plan));
+    streams.push(await openStream(shop, clients, [protocol], plentiful.splice(0, 4)));
   }
   return streams;
 }
 
 /** Compares what each customer was told with the tables of all services. */
-async function expectOneOutcomeEach(shop: TestShop, streams: readonly OrderStream[]): Promise<void> {
+async function expectOneOutcomeEach(shop: TestShop, streams: readonly TestCustomer[]): Promise<void> {
   const products = await listProducts(new ShopClient(shop.url));
-  const receipts: Receipt[] = [];
-  for (const stream of streams) receipts.push(...(await stream.receipts()));
-  const confirmed = receipts.filter(({ order }) => order.status === 'CONFIRMED');
-  expect(new Set(confirmed.map(({ order }) => order.protocol)).size).toBe(protocols.length);
+  const deals: Deal[] = [];
+  for (const stream of streams) deals.push(...(await stream.settle()));
+  const confirmed = streams.flatMap((stream) => stream.confirmed);
+  expect(new Set(confirmed.map(({ answer }) => answer?.body['protocol'])).size).toBe(protocols.length);
   const prices = new Map(products.map(({ sku, priceMinor }) => [sku, priceMinor]));
   let violations: string[] = [];
   await waitUntil(
-    'books that agree with the receipts',
+    'books that agree with the answers',
     deadlineMs,
     async () => {
-      violations = compareBooks(receipts, prices, await readBooks(stateOf(shop), runOf(shop).processes));
+      violations = compareBooks(deals, prices, await readBooks(stateOf(shop), runOf(shop).processes));
       return violations.length === 0 ? true : undefined;
     },
     () => violations.join('\n'),
@@ -212,15 +207,15 @@ async function expectOneOutcomeEach(shop: TestShop, streams: readonly OrderStrea
 }
 
 /** Places orders until `work` has ended, and one more round. */
-async function underLoad(streams: readonly OrderStream[], work: Promise<void>): Promise<void> {
+async function underLoad(streams: readonly TestCustomer[], work: Promise<void>): Promise<void> {
   const ended = new AbortController();
-  const keepPlacing = async (stream: OrderStream): Promise<void> => {
+  const keepPlacing = async (stream: TestCustomer): Promise<void> => {
     while (!ended.signal.aborted) {
-      await stream.place(12, () => undefined);
+      await stream.place(12);
       // The pause bounds the number of orders on a fast machine.
       await delay(Math.random() * 400);
     }
-    await stream.place(12, () => undefined);
+    await stream.place(12);
   };
   await Promise.all([work.finally(() => ended.abort()), ...streams.map(keepPlacing)]);
 }
@@ -236,23 +231,26 @@ async function replaceProcess(shop: TestShop, release: string, name: string): Pr
   );
 }
 
-async function openCustomers(shop: TestShop, count: number): Promise<Map<Customer, number>> {
-  const balanceMinor = 10_000_000;
-  const customers = new Map<Customer, number>();
-  while (customers.size < count) customers.set(await Customer.open(shop.url, balanceMinor), balanceMinor);
-  return customers;
+function openStream(
+  shop: TestShop,
+  clients: number,
+  protocols: string[],
+  products: Product[],
+): Promise<TestCustomer> {
+  const [balances, skus] = [richAccounts(clients), products.map(({ sku }) => sku)];
+  return TestCustomer.open(shop.url, { ...competingOrders, balances, protocols, skus, deadlineMs });
 }
 
 /** Kills every process of the shop at a moment at which PostgreSQL has a prepared transaction with such a name. */
 async function killAmidOrders(
   shop: TestShop,
-  streams: readonly OrderStream[],
+  streams: readonly TestCustomer[],
   prepared: RegExp,
 ): Promise<void> {
   const { launcher, processes } = runOf(shop);
   const port = processes.find(({ name }) => name === 'postgres-1')?.port ?? 0;
   const services = processes.filter(({ name }) => /^(order|inventory|account|coordinator)/.test(name));
-  for (const stream of streams) await stream.place(8, () => undefined);
+  for (const stream of streams) await stream.place(8);
   const end = new AbortController();
   // A client ends by the exception of this callback.
   const placing = Promise.allSettled(

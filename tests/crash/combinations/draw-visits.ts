@@ -1,0 +1,85 @@
+/** Random visits, and the rules by which one visit can follow another. */
+import { phasesOf, type EvolveFailpoint } from '#protocols/evolve/phases.js';
+import type { Choices } from '../choices.js';
+import { dataOf, dimensions, hasNotes } from './dimensions.js';
+import type { Fault, Interruption, Plan, Visit } from './plan.js';
+
+export function drawFirstVisit(choices: Choices): Visit {
+  return {
+    stage: choices.pick(dimensions.stage),
+    layout: choices.pick(dimensions.layout),
+    synchronous: choices.pick(dimensions.synchronous),
+    service: choices.pick(dimensions.service),
+    faults: drawFaults(choices),
+  };
+}
+
+/** A visit of one of the next three stages. `canFollow` must still accept it. */
+export function drawNextVisit(choices: Choices, previous: Visit, servers: Plan['servers']): Visit {
+  const stage = Math.min(10, previous.stage + choices.pick([1, 1, 1, 2, 3])) as Visit['stage'];
+  const faults = drawFaults(choices);
+  if (servers === 'external') return { ...previous, stage, faults };
+  const kinds = [
+    ...(['error', 'kill-launcher'] as const).filter(() => choices.chance(0.4)),
+    // These may or may not let the step complete, so no other interruption can follow them.
+    ...choices.pick([[], ['kill-primary'], ['Ctrl-C'], ['down']] as const),
+  ];
+  const interruptions = kinds.map((kind) => {
+    const points = comesFromOutside({ kind }) ? pointsBeforeLongPhases(stage) : pointsOf(stage);
+    return { kind, point: choices.pick(points) };
+  });
+  return {
+    stage,
+    layout: dataOf(stage) === dataOf(previous.stage) ? previous.layout : choices.pick(dimensions.layout),
+    synchronous: choices.chance(0.5) ? choices.pick(dimensions.synchronous) : previous.synchronous,
+    service: stage === 10 && !hasNotes(previous) && choices.chance(0.5) ? 'shipping' : previous.service,
+    evolve: { interruptions, resume: choices.pick(['same', 'bare']) },
+    faults,
+  };
+}
+
+/** True if the runner can get from one visit to the next as planned, with each interruption in the last step. */
+export function canFollow(previous: Visit, { stage, evolve }: Visit): boolean {
+  if (stage <= previous.stage) return false;
+  // Without `evolve`, the customer's data reaches only the stages that have the same databases.
+  if (evolve === undefined) return dataOf(stage) === dataOf(previous.stage);
+  const { interruptions, resume } = evolve;
+  const [first] = interruptions;
+  if (first === undefined) return resume === 'same';
+  if (!interruptions.slice(0, -1).every(({ point }) => isBeforeSwitch(point, stage))) return false;
+  // A failpoint acts in the first step that reaches it. After the first interruption, only the last step is left.
+  const earlierSteps = dimensions.stage.filter((one) => one > previous.stage && one < stage);
+  if (!comesFromOutside(first) && earlierSteps.flatMap(pointsOf).includes(first.point)) return false;
+  // The shop remembers the given values once a step has used them, and while the record has an unfinished run.
+  return resume === 'same' || earlierSteps.length > 0 || interruptions.at(-1)!.kind === 'kill-launcher';
+}
+
+function comesFromOutside({ kind }: Pick<Interruption, 'kind'>): boolean {
+  return kind === 'Ctrl-C' || kind === 'down';
+}
+
+export function isBeforeSwitch(point: EvolveFailpoint, stage: number): boolean {
+  const points = pointsOf(stage);
+  return points.indexOf(point) <= points.indexOf('evolve.switch.before');
+}
+
+function drawFaults(choices: Choices): Fault[] {
+  return dimensions.fault.filter((fault): fault is Fault => fault !== 'none' && choices.chance(0.25));
+}
+
+/** The failpoints of the step that leads to a stage. The steps are live once the shop has nginx. */
+function pointsOf(stage: number): EvolveFailpoint[] {
+  const movesData = dataOf(stage) === stage;
+  return phasesOf(stage <= 4 ? 'stop-and-copy' : 'live', movesData).flatMap((phase): EvolveFailpoint[] => [
+    `evolve.${phase}.before`,
+    ...(phase === 'switch' && movesData ? (['evolve.switch.fenced'] as const) : []),
+    `evolve.${phase}.after`,
+  ]);
+}
+
+/** After these points, the step still needs seconds, so that a signal from outside arrives during the run. */
+function pointsBeforeLongPhases(stage: number): EvolveFailpoint[] {
+  return pointsOf(stage).filter((point) =>
+    (dataOf(stage) === stage ? /(prepare|start|copy)\.after/ : /prepare\.after/).test(point),
+  );
+}

@@ -1,0 +1,27 @@
+/** An added service without branches, which keeps a table in whichever database its values name. */
+import { Body, Controller, Inject, Module, Post } from '@nestjs/common';
+import { z } from 'zod';
+import { Database } from '#database/postgres/database.js';
+import { runProcess } from '#service-kit/process/run-process.js';
+
+const insert = { name: 'note-insert', text: 'INSERT INTO notes.notes VALUES ($1) ON CONFLICT DO NOTHING' };
+
+@Controller('api/notes')
+class NotesController {
+  constructor(@Inject(Database) private readonly database: Database) {}
+
+  /** A retry finds its note, and writes nothing. */
+  @Post()
+  async add(@Body({ schema: z.object({ id: z.uuid() }) }) { id }: { id: string }): Promise<void> {
+    await this.database.run(insert, [id]);
+  }
+}
+
+@Module({ controllers: [NotesController] })
+class NotesModule {}
+
+await runProcess({
+  name: 'notes',
+  migrations: [{ schema: 'notes', directory: 'tests/crash/combinations/notes/migrations' }],
+  modules: () => [NotesModule],
+});

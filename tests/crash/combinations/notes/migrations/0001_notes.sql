@@ -1,0 +1,3 @@
+-- Up Migration
+
+CREATE TABLE notes.notes (id uuid PRIMARY KEY);

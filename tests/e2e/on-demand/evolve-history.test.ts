@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { dataFolderOf, findStateFolder } from '#launcher/state-folder.js';
-import { advisedStages, Bookkeeper, UsedFolder } from '../../crash/used-folder.js';
+import { advisedStages, expectWhole, UsedFolder } from '../../crash/used-folder.js';
+import { TestCustomer } from '../../customer/test-customer.js';
 import { ShopClient } from '../shop-client.js';
 
 jest.setTimeout(900_000);
@@ -18,10 +19,10 @@ afterEach(() => folder.shop.remove(), 120_000);
 const succeeds = (text = '') => ({ exitCode: 0, text: expect.stringContaining(text) });
 const fails = (text: string) => ({ exitCode: 1, text: expect.stringContaining(text) });
 
-async function sellingShop(stage: number, options = ''): Promise<Bookkeeper> {
+async function sellingShop(stage: number, options = ''): Promise<TestCustomer> {
   expect(await folder.up(stage, options)).toEqual(succeeds());
-  const customer = await new Bookkeeper(folder.shop.url).register();
-  await customer.expectWhole();
+  const customer = await TestCustomer.open(folder.shop.url, { whilePending: 'resend' });
+  await expectWhole(customer);
   return customer;
 }
 
@@ -43,7 +44,7 @@ it('deletes no live database after a rehearsal, whatever the record says', async
   const deletion = await folder.tristate('evolve --delete-old');
   expect(deletion).toEqual(succeeds('Deleted shop.'));
   expect(await folder.paste(advisedStages(deletion).get(8)!)).toEqual(succeeds());
-  await customer.expectWhole();
+  await expectWhole(customer);
 });
 
 it('grows into a stage 10 with an added service, and never overwrites its money', async () => {
@@ -74,7 +75,7 @@ it('restores the settings of a single server, and says when the shop cannot writ
     fails('✓ trial orders'),
   );
   expect(await folder.sql('postgres', settings)).toEqual([]);
-  await customer.expectWhole();
+  await expectWhole(customer);
 
   await folder.sql('shop', 'ALTER TABLE orders.orders ADD CHECK (false) NOT VALID');
   expect(await folder.tristate('evolve --to 5 --fault evolve.prepare.before=error')).toEqual(
@@ -111,7 +112,7 @@ it('names what it waits for, obeys Ctrl-C, gives up by itself, and restores a li
   expect(await folder.sql('postgres', 'SHOW max_slot_wal_keep_size')).toEqual([
     { max_slot_wal_keep_size: '2GB' },
   ]);
-  await customer.expectWhole();
+  await expectWhole(customer);
 });
 
 it('recovers with the values of the run, and counts the outage', async () => {
@@ -124,7 +125,7 @@ it('recovers with the values of the run, and counts the outage', async () => {
   const run = await folder.tristate('evolve --to 10');
   expect(run).toEqual(succeeds('restart of the shop'));
   expect(run.text).toContain(own);
-  await customer.expectWhole();
+  await expectWhole(customer);
 });
 
 it('restarts by itself after a crash between the fence and the record, and counts the failed requests', async () => {
@@ -132,13 +133,13 @@ it('restarts by itself after a crash between the fence and the record, and count
   expect(await folder.tristate('evolve --to 8 --fault evolve.switch.fenced=kill-launcher')).toEqual(
     succeeds('restart of the shop'),
   );
-  let attempt: Promise<void> | undefined;
+  let attempt: Promise<unknown> | undefined;
   const run = await folder.tristate('evolve --to 9 --method stop-and-copy', (text) => {
     if (text.includes('✓ stop')) attempt ??= customer.tryOrder();
   });
   await attempt;
   expect(run.text).toMatch(/outages +1, .*closed for a step.*\n +failed requests +1 \(1 × 50\d\)/);
-  await customer.expectWhole();
+  await expectWhole(customer);
 });
 
 it('leaves the failover on in the store of an undone step', async () => {
@@ -161,7 +162,7 @@ it('copies to a cluster for each database, and deletes the old clusters', async 
   const ended = running.then(() => true);
   while (!(await Promise.race([ended, delay(300, false)]))) await customer.tryOrder();
   expect(await running).toEqual(succeeds());
-  await customer.expectWhole();
+  await expectWhole(customer);
   expect((await servers()).toSorted()).toEqual(
     ['account', 'coordinator', 'inventory', 'orders'].flatMap((name) => [
       `${name}-postgres-1`,
@@ -175,5 +176,5 @@ it('copies to a cluster for each database, and deletes the old clusters', async 
     name.includes('postgres-'),
   );
   expect(left.toSorted()).toEqual((await servers()).toSorted());
-  await customer.expectWhole();
+  await expectWhole(customer);
 });

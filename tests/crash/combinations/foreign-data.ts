@@ -1,0 +1,87 @@
+/** Data that is not the shop's: a database of the user on each server, and the rows of added services. */
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { Connection, describeReply } from '../../customer/connection.js';
+import { defaultPlan } from '../../customer/plan.js';
+import type { Runner } from './runner.js';
+import type { Servers } from './servers.js';
+
+export const userDatabase = 'reports';
+
+export class UserDatabases {
+  /** The file of the user's table, by the name of its cluster. */
+  private readonly files = new Map<string, string>();
+
+  constructor(private readonly servers: Servers) {}
+
+  /** True if a cluster that the shop has stopped has a database of the user. */
+  get haveStoppedCluster(): boolean {
+    const running = this.servers.primaries.map(({ cluster }) => cluster);
+    return [...this.files.keys()].some((cluster) => !running.includes(cluster));
+  }
+
+  /** Creates the database in each cluster that is new, and checks that it still exists in all others. */
+  async check(): Promise<void> {
+    const read = `SELECT current_setting('data_directory') || '/' || pg_relation_filepath('totals') AS file FROM totals`;
+    for (const { cluster, sql } of this.servers.primaries) {
+      if (!this.files.has(cluster)) {
+        await sql('postgres', `CREATE DATABASE ${userDatabase}`);
+        await sql(userDatabase, 'CREATE TABLE totals AS SELECT 1 AS total');
+      }
+      const [{ file }] = await sql(userDatabase, read);
+      this.files.set(cluster, file);
+    }
+    // A stopped cluster answers no query.
+    for (const [cluster, file] of this.files)
+      assert.ok(existsSync(file), `the user's database ${userDatabase} in the cluster "${cluster}" is gone`);
+  }
+}
+
+/** The user of the added service in notes/main.ts. */
+export class Notes {
+  private readonly acknowledged: string[] = [];
+  private readonly connection: Connection;
+
+  constructor(
+    url: string,
+    readonly database: string,
+  ) {
+    this.connection = new Connection(() => url, defaultPlan);
+  }
+
+  /** The options that add the service. */
+  get options(): string {
+    const program = 'dist/tests/crash/combinations/notes/main.js';
+    const service = { program, replicas: 1, database: this.database, routes: ['/api/notes'] };
+    return `--set-json 'services.notes=${JSON.stringify(service)}'`;
+  }
+
+  /** Retries one note until the service acknowledges it. */
+  async write(): Promise<void> {
+    const id = randomUUID();
+    const reply = await this.connection.insist({ path: '/api/notes', body: { id } });
+    assert.equal(reply.status, 201, `a new note: ${describeReply(reply)}`);
+    this.acknowledged.push(id);
+  }
+
+  /** The service has each note that it has acknowledged, and still writes. */
+  async check(servers: Servers): Promise<void> {
+    const primary = await servers.primaryOf(this.database);
+    const stored = (await primary.sql(this.database, 'SELECT id FROM notes.notes')).map(({ id }) => id);
+    const lost = this.acknowledged.filter((id) => !stored.includes(id));
+    assert.deepEqual(lost, [], `the added service has lost ${lost.length} of its rows in ${this.database}`);
+    await this.write();
+  }
+}
+
+/** Each order that was confirmed under a commit protocol has its shipment. */
+export async function checkShipments({ customer, repaired }: Runner, servers: Servers): Promise<void> {
+  const primary = await servers.primaryOf('shipping');
+  const rows = await primary.sql('shipping', 'SELECT order_id FROM shipping.shipments');
+  const shipped = new Set([...rows.map((row) => row['order_id']), ...repaired]);
+  const orders = customer!.confirmed.filter(
+    ({ kind, body, answer }) => kind === 'order' && answer!.body['protocol'] === body.protocol,
+  );
+  assert.deepEqual(orders.filter(({ id }) => !shipped.has(id)).map(String), []);
+}

@@ -47,7 +47,6 @@ async function openInitiator(parts: ProcessParts, schema: string): Promise<Exten
     name: service,
     coordinator,
     members: database.members,
-    database,
   });
   const settings = {
     defaultProtocol: config.transactions.defaultProtocol,

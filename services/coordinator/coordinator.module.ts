@@ -5,6 +5,7 @@ import {
   type DynamicModule,
   type OnModuleInit,
 } from '@nestjs/common';
+import { policyOf, type LayoutPolicy } from '#database/layout-policy.js';
 import type { ExecuteReply, ExecuteRequest } from '#generated/tristate/coordinator/v1/coordinator.js';
 import { participantsOf } from '#contract/declarations.js';
 import { ProcessConfig } from '#service-kit/config/process-config.js';
@@ -41,8 +42,7 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
   private readonly database: Database;
   private readonly coordinator: ActiveCoordinator;
   private readonly leadership: Leadership;
-  /** Whether the participants have their databases in other clusters, whose epochs and positions are their own. */
-  private readonly hasOwnCluster: boolean;
+  private readonly policy: LayoutPolicy;
   private readonly positions: BranchPositions | undefined;
   private streams: StreamEndpoint<ExecuteRequest, ExecuteReply> | undefined;
 
@@ -57,8 +57,8 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
     private readonly serviceServer: ServiceServer | undefined,
   ) {
     this.database = requireDatabase(database);
-    this.hasOwnCluster = this.database.cluster !== undefined;
-    this.positions = this.hasOwnCluster ? new BranchPositions() : undefined;
+    this.policy = policyOf(this.database);
+    this.positions = this.policy.sharesPositions ? undefined : new BranchPositions();
     const door = { resume: () => this.streams?.resume(), suspend: () => this.streams?.suspend() };
     this.coordinator = new ActiveCoordinator((term) => this.openTerm(term), door, logger);
     this.leadership = new Leadership({
@@ -84,7 +84,7 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
     this.streams = serveCoordinator({
       server: this.serviceServer,
       coordinator: this.coordinator,
-      epoch: () => (this.hasOwnCluster ? 0 : this.database.members.epoch),
+      epoch: () => (this.policy.sharesEpochs ? this.database.members.epoch : 0),
       positions: this.positions,
       retire: () => void this.retire(),
       readLog: (gid) => readLogOnDisk(this.database, gid),
@@ -120,7 +120,7 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
       forRequest: (gid, write) =>
         runInScope({ correlationId: gid, span: tracer?.transactions.parentFor(gid) }, write),
       // In one cluster, the participants notice a failover themselves.
-      stalled: this.hasOwnCluster ? () => channels?.askToWait() : undefined,
+      stalled: this.policy.sharesEpochs ? undefined : () => channels?.askToWait(),
       fenced: () => this.leadership.depose(term, 'the log contains a later term'),
       metrics,
       logger,
@@ -141,7 +141,7 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
           logger,
         })),
       depose: (why) => this.leadership.depose(term, why),
-      hasOwnCluster: this.hasOwnCluster,
+      hasOwnCluster: this.policy.failsOverAlone,
       maxOpen: this.config.transactions.maxOpen,
       failpoints,
       trace,

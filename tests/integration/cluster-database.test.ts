@@ -3,6 +3,7 @@ import { Problem } from '#contract/errors/problem.js';
 import { Database, type Statement } from '#database/postgres/database.js';
 import type { Replica } from '#database/postgres/members.js';
 import { isAtLeast } from '#database/postgres/position.js';
+import { anyRow, forDiagnosis, xminOfRows } from '#database/postgres/sql.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { ClusterForTest } from './cluster-for-test.js';
 import { HandWrittenLease } from './hand-written-lease.js';
@@ -67,6 +68,11 @@ describe('the database of a process', () => {
   /** Ignores a paused server, which may still execute statements after its pause. */
   const texts = async (): Promise<string[]> =>
     (await database.run(all, [])).flatMap(({ text }) => (text.startsWith('late') ? [] : [text]));
+  const synchronize = (names: string): Promise<unknown> =>
+    cluster.at('postgres-1', async (client) => {
+      await client.query(`ALTER SYSTEM SET synchronous_standby_names = '${names}'`);
+      await client.query('SELECT pg_reload_conf()');
+    });
   const replica = (name: string): Promise<Replica> =>
     waitUntil(`${name} can be read`, deadlineMs, () =>
       Promise.resolve(database.members.replicas().find((one) => one.name === name)),
@@ -213,11 +219,6 @@ describe('the database of a process', () => {
   });
 
   test('reports writes that no replica has confirmed, and rejects writes without a replica', async () => {
-    const synchronize = (names: string): Promise<unknown> =>
-      cluster.at('postgres-1', async (client) => {
-        await client.query(`ALTER SYSTEM SET synchronous_standby_names = '${names}'`);
-        await client.query('SELECT pg_reload_conf()');
-      });
     await synchronize('nobody');
     try {
       await lease.hold('postgres-1', { synchronous: 'flush', synchronousReplicas: 1 });
@@ -227,9 +228,61 @@ describe('the database of a process', () => {
       expect(await endOf(database.transaction((sql) => sql.run(insert, ['alone too'])))).toBe(
         'write-unconfirmed',
       );
-      expect(await texts()).toEqual(['alone', 'alone too']);
+      expect(await forDiagnosis(database).run(all, [])).toEqual([{ text: 'alone' }, { text: 'alone too' }]);
+      expect(await endOf(texts())).toBe('write-unconfirmed');
       await lease.hold('postgres-1', { synchronous: 'flush', synchronousReplicas: 0 });
       await until('nobody is there', () => database.refusal() === 'no-synchronous-replica');
+    } finally {
+      await synchronize('');
+    }
+  });
+
+  test('gives no answer that is based on a commit that no replica has, and still reads older rows', async () => {
+    const statement = (text: string, proof = {}) => ({ name: '', text, ...proof });
+    const add = (key: string, conflict = '') =>
+      statement(`INSERT INTO keys VALUES ('${key}') ${conflict} RETURNING key`, { hasWritten: anyRow });
+    const find = (key: string) =>
+      statement(`SELECT xmin FROM keys WHERE key = '${key}'`, { writersOf: xminOfRows });
+    const retry = add('new', 'ON CONFLICT DO NOTHING');
+    const answers = () =>
+      Promise.all(
+        [
+          database.run(retry, []),
+          database.run(add('new'), []),
+          database.run(find('new'), []),
+          database.command('test-read', 'SELECT FROM keys'),
+          database.transaction((sql) => sql.run(retry, [])),
+          database.session(async (session) => {
+            await session.command('BEGIN');
+            await Promise.all([session.run(add('other'), []), session.run(find('new'), [])]);
+            await session.command('ROLLBACK');
+          }),
+          database.transaction(async (sql) => {
+            await sql.run(find('new'), []);
+            throw new Problem('out-of-stock');
+          }),
+        ].map(endOf),
+      );
+    await database.command('test-create', 'CREATE TABLE keys (key text PRIMARY KEY)');
+    await synchronize('*');
+    try {
+      await lease.hold('postgres-1', { synchronous: 'flush', synchronousReplicas: 1 });
+      await until('the mode is known', () => database.members.synchronous === 'flush');
+      await database.run(add('old'), []);
+      expect(await database.run(find('old'), [])).toHaveLength(1);
+      await synchronize('nobody');
+      await waitUntil('commits wait', deadlineMs, async () =>
+        (await endOf(database.run(insert, ['probe']))) === 'write-unconfirmed' ? true : undefined,
+      );
+      expect(await endOf(database.run(add('new'), []))).toBe('write-unconfirmed');
+      expect(new Set(await answers())).toEqual(new Set(['write-unconfirmed']));
+      expect(await database.run(find('old'), [])).toHaveLength(1);
+      await synchronize('*');
+      await waitUntil('commits are confirmed', deadlineMs, async () =>
+        (await endOf(database.run(insert, ['probe']))) === 'done' ? true : undefined,
+      );
+      const duplicate = expect.stringContaining('duplicate key');
+      expect(await answers()).toEqual(['done', duplicate, 'done', 'done', 'done', 'done', 'out-of-stock']);
     } finally {
       await synchronize('');
     }

@@ -1,3 +1,4 @@
+import { acknowledgesNothing } from '../postgres/sql.js';
 import type { ConsistencyConfig } from '../config.js';
 import type { DatabaseMetrics } from '../database-metrics.js';
 import type { Database, Sql, Statement } from '../postgres/database.js';
@@ -41,6 +42,7 @@ const loneServer = 'postgres';
 const flushed: Statement<{ lsn: string }> = {
   name: 'position-flushed',
   text: 'SELECT pg_current_wal_flush_lsn()::text AS lsn',
+  writersOf: acknowledgesNothing,
 };
 
 /**

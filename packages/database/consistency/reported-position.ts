@@ -1,3 +1,4 @@
+import { policyOf } from '../layout-policy.js';
 import type { Database } from '../postgres/database.js';
 import { formatLsn, parseLsn, type Position } from '../postgres/position.js';
 import type { RequestReads } from './request-reads.js';
@@ -13,7 +14,7 @@ export function reportsPositions({
   cluster,
   isReplicated,
 }: Partial<Pick<Database, 'cluster' | 'isReplicated'>>): boolean {
-  return cluster !== undefined && isReplicated === true;
+  return !policyOf({ cluster }).sharesPositions && isReplicated === true;
 }
 
 /** Undefined if the primary has failed since the write. @param epoch of the database before the write */

@@ -1,3 +1,4 @@
+import { policyOf } from '../layout-policy.js';
 import type { ConsistencyConfig } from '../config.js';
 import { Problem } from '#contract/errors/problem.js';
 import type { Database } from '../postgres/database.js';
@@ -70,7 +71,7 @@ export class Sessions {
       reached: startPosition,
     }));
     this.context = { logs: new Map(this.logs.map(({ id, wal }) => [id, wal])), tokens: sessionTokens };
-    const hasSeveralClusters = databases.some(({ cluster }) => cluster !== undefined);
+    const hasSeveralClusters = databases.some((database) => !policyOf(database).sharesPositions);
     this.stage = databases.length === 0 ? undefined : hasSeveralClusters ? config.stage : 0;
     // The cluster of another service may have replicas, although those of this one have none.
     this.issuesTokens =

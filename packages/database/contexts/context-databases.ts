@@ -1,3 +1,5 @@
+import { policyOf } from '../layout-policy.js';
+import { acknowledgesNothing } from '../postgres/sql.js';
 import { contextNames, type ContextName, type ConsistencyConfig, type DatabasesConfig } from '../config.js';
 import type { RequestReads } from '../consistency/request-reads.js';
 import { ConsistentReader } from '../consistency/consistent-reader.js';
@@ -8,7 +10,7 @@ import { Database } from '../postgres/database.js';
 import { shardOfAccount } from './account-shards.js';
 
 const warmConnections = 3;
-const occupy = { name: 'warm-up', text: 'SELECT pg_sleep(0.005)' };
+const occupy = { name: 'warm-up', text: 'SELECT pg_sleep(0.005)', writersOf: acknowledgesNothing };
 
 /** The contexts that the requests to each resource write. An added service may write anywhere. */
 const writtenContexts: Readonly<Record<string, readonly ContextName[] | undefined>> = {
@@ -74,7 +76,7 @@ export class ContextDatabases {
    * @param account of the request, which selects the shard
    */
   writesOf(route: string, account: string | undefined): Writes<Database> {
-    if (this.first.database.cluster === undefined) return { databases: this.clusters, isRemote: false };
+    if (policyOf(this.first.database).sharesPositions) return { databases: this.clusters, isRemote: false };
     const contexts = writtenContexts[route.split('/')[2] ?? ''];
     if (contexts === undefined) return { databases: this.clusters, isRemote: true };
     const databases = contexts.flatMap((context) => {

@@ -1,25 +1,30 @@
 import { Problem } from '#contract/errors/problem.js';
 import type { Members } from './members.js';
-import type { Sql, Statement } from './sql.js';
+import { anyRow, type Sql, type Statement } from './sql.js';
 
 /** The smallest write that needs no table and no privilege. */
-const emptyWrite: Statement<never> = {
+const emptyWrite: Statement<{ oldest_running: string }> = {
   name: 'confirm-earlier-writes',
-  text: `SELECT pg_logical_emit_message(true, 'tristate', '')`,
+  text: `
+    SELECT pg_logical_emit_message(true, 'tristate', ''),
+           pg_snapshot_xmin(pg_current_snapshot())::xid AS oldest_running`,
+  hasWritten: anyRow,
 };
 
 /**
- * Resolves when all that was read since `epoch` is as durable as an acknowledged write. A primary shows a commit that no
- * synchronous replica has, after a cancelled wait and after a restart. A later commit in the same log waits for both.
- * One in another cluster does not, so call this before another service acts on the data.
+ * Commits an empty write. In a synchronous mode, its commit waits until a replica has all earlier commits of the cluster.
+ * A service need not call this function: `Database` does, through durability.ts.
  *
+ * @param epoch in which the data to confirm was read
+ * @returns a transaction id; all transactions with a lower id had ended before the empty write
  * @throws Problem if a failover may lose the data, or may have lost it
  */
 export async function confirmEarlierWrites(
   database: Sql & { readonly members: Pick<Members, 'epoch'> },
   epoch: number,
-): Promise<void> {
-  await database.run(emptyWrite, []);
+): Promise<number | undefined> {
+  const [row] = await database.run(emptyWrite, []);
   if (database.members.epoch !== epoch)
     throw new Problem('upstream-unavailable', 'A failover may have lost the data that was read');
+  return row && Number(row.oldest_running);
 }

@@ -3,6 +3,7 @@ import { Problem } from '#contract/errors/problem.js';
 import type { Logger } from 'pino';
 import type { DatabaseMetrics } from '../database-metrics.js';
 import { ClusterMonitor } from './cluster-monitor.js';
+import { Durability, type PrimaryAccess } from './durability.js';
 import type { Members } from './members.js';
 import { parseLsn, type Position } from './position.js';
 import type { Primary, PrimarySource, Refusal } from './primary-source.js';
@@ -13,6 +14,9 @@ import { StandAloneServer } from './stand-alone-server.js';
 export type { Refusal } from './primary-source.js';
 export { hasSqlState, sqlState, type Session, type Sql, type Statement } from './sql.js';
 
+/** Rows that were written at least this long before the last replica failed stay readable in a synchronous mode. */
+const refreshMs = 1_000;
+
 const flushed: Statement<{ lsn: string }> = {
   name: 'position',
   text: 'SELECT pg_current_wal_flush_lsn()::text AS lsn',
@@ -21,14 +25,17 @@ const flushed: Statement<{ lsn: string }> = {
 /**
  * The current primary of the cluster. Without a primary, every statement is rejected with Problem
  * `no-primary` and has no effect. If the primary does not respond, or may have been replaced before its
- * response, the Problem is `upstream-unavailable`, and the outcome is unknown.
+ * response, the Problem is `upstream-unavailable`, and the outcome is unknown. In a synchronous mode, a result
+ * that no replica has confirmed is replaced by the Problem `write-unconfirmed`, also the result of a read.
  */
-export class Database implements Sql {
+export class Database implements PrimaryAccess {
   readonly poolSize: number;
   /** Name of the PostgreSQL cluster; undefined if the shop has only one. */
   readonly cluster: string | undefined;
   readonly isReplicated: boolean;
   private readonly source: PrimarySource;
+  private readonly durability: Durability;
+  private refreshing: NodeJS.Timeout | undefined;
   private readonly flushed = new SharedQuery(() => this.askPosition());
 
   /** @param neighbour a database on the same servers, whose cluster monitor this one shares */
@@ -46,6 +53,10 @@ export class Database implements Sql {
     else if (config.members.length === 0)
       this.source = new StandAloneServer(config, applicationName, metrics, logger);
     else this.source = new ClusterMonitor(config, applicationName, metrics, logger);
+    this.durability = new Durability(this.accessPrimary(), {
+      members: this.source.members,
+      lacksReplica: () => this.refusal() === 'no-synchronous-replica',
+    });
   }
 
   get members(): Members {
@@ -59,26 +70,24 @@ export class Database implements Sql {
 
   /** Resolves when writes are possible. @throws Error at the deadline */
   start(): Promise<void> {
+    this.refreshing ??= setInterval(() => void this.durability.refresh(), refreshMs).unref();
     return this.source.start();
   }
 
-  async run<Row>(statement: Statement<Row>, values: readonly unknown[]): Promise<Row[]> {
-    const { pool, leaseDeadline } = this.primary();
-    return pool.run(statement, values, leaseDeadline);
+  run<Row>(statement: Statement<Row>, values: readonly unknown[]): Promise<Row[]> {
+    return this.durability.run(statement, values);
   }
 
   /** Runs a command without parameters. `name` is its label in the metrics. Returns the command tag. */
-  async command(name: string, text: string): Promise<string> {
-    const { pool, leaseDeadline } = this.primary();
-    return pool.command(name, text, leaseDeadline);
+  command(name: string, text: string): Promise<string> {
+    return this.durability.command(name, text);
   }
 
   /**
    * Reserves a connection for `work`. After an error the connection is closed, since its state is unknown.
    */
-  async session<T>(work: (session: Session) => Promise<T>): Promise<T> {
-    const { pool, leaseDeadline } = this.primary();
-    return pool.session(work, leaseDeadline);
+  session<T>(work: (session: Session) => Promise<T>): Promise<T> {
+    return this.durability.session(work);
   }
 
   /** Runs `work` in a transaction. Commits when it resolves, and rolls back when it throws. */
@@ -109,7 +118,26 @@ export class Database implements Sql {
   }
 
   close(): Promise<void> {
+    clearInterval(this.refreshing);
     return this.source.close();
+  }
+
+  /** Only `Durability` gets this access, so that no statement can bypass it. */
+  private accessPrimary(): PrimaryAccess {
+    return {
+      run: async (statement, values) => {
+        const { pool, leaseDeadline } = this.primary();
+        return pool.run(statement, values, leaseDeadline);
+      },
+      command: async (name, text) => {
+        const { pool, leaseDeadline } = this.primary();
+        return pool.command(name, text, leaseDeadline);
+      },
+      session: async (work) => {
+        const { pool, leaseDeadline } = this.primary();
+        return pool.session(work, leaseDeadline);
+      },
+    };
   }
 
   private async askPosition(): Promise<Position> {

@@ -11,6 +11,34 @@ export interface Statement<Row> {
   readonly text: string;
   /** Exists only to carry the type. */
   readonly row?: Row;
+  /**
+   * Optional, for speed in a synchronous mode (durability.ts). Returns true if the result proves that the statement has
+   * changed or locked a row. Its own commit then waits for the replica.
+   */
+  hasWritten?(rows: readonly Row[]): boolean;
+  /**
+   * Optional, for reads in a synchronous mode (durability.ts). Returns the ids of the transactions that have written the
+   * result. If a replica is known to have them all, the read does not wait, and also works while the replicas are down.
+   */
+  writersOf?(rows: readonly Row[]): readonly string[];
+}
+
+/** A `hasWritten` for a statement that returns only the rows that it has changed or locked. */
+export const anyRow = (rows: readonly unknown[]): boolean => rows.length > 0;
+
+/** A `writersOf` for a SELECT from one table that also returns the system column `xmin`. Without that column, it waits. */
+export const xminOfRows = (rows: readonly object[]): string[] =>
+  rows.map((row) => ('xmin' in row ? String(row.xmin) : 'unknown'));
+
+/**
+ * A `writersOf` for a read whose result promises nothing to a customer or to another service, such as a health check
+ * or the product catalogue. It never waits for a replica, so it may show data that a failover loses.
+ */
+export const acknowledgesNothing = (): readonly string[] => [];
+
+/** Marks every statement as `acknowledgesNothing`, for a diagnosis that must also work while the replicas are down. */
+export function forDiagnosis(sql: Sql): Sql {
+  return { run: (statement, values) => sql.run({ ...statement, writersOf: acknowledgesNothing }, values) };
 }
 
 /** Runs statements: on the pool (each in its own transaction), or in one transaction. */

@@ -9,6 +9,7 @@ import { ReadEndpoint } from './read-endpoint.js';
 import { PoolerRefusal, refusePooler } from './refuse-pooler.js';
 import { ServerPool, noLeaseDeadline, type ServerPoolParts } from './server-pool.js';
 import { isTimeout, type EpochStarts } from './server-probe.js';
+import type { Statement } from './sql.js';
 import { endOfEpoch, readTimeline, recordEpoch, type Timeline } from './timelines.js';
 import { waitForStart } from './wait-for-start.js';
 
@@ -19,6 +20,12 @@ const startPollMs = 500;
 const observeMs = 500;
 const silentAfterMs = 1_000;
 
+/** A manager such as Patroni changes this setting while the server runs. */
+const ping: Statement<{ is_synchronous: boolean }> = {
+  name: 'ping',
+  text: `SELECT current_setting('synchronous_standby_names') <> '' AS is_synchronous`,
+};
+
 /**
  * A server without the database failover: the only one, or the address of a primary that another program manages. All
  * connections of a pool lead to one timeline. The first connection to a later one begins a new epoch with a new pool, so
@@ -26,8 +33,8 @@ const silentAfterMs = 1_000;
  */
 export class StandAloneServer implements PrimarySource, Members {
   readonly members = this;
-  /** The mode of another program's servers is unknown, so strong reads use the primary. */
-  readonly synchronous = 'none';
+  /** `flush` stands for any synchronous replication of another program's servers, so strong reads use the primary. */
+  synchronous: 'none' | 'flush' = 'none';
   private readonly poolParts: ServerPoolParts;
   private readonly listeners: ((epoch: number) => void)[] = [];
   private primary: Primary;
@@ -143,13 +150,15 @@ export class StandAloneServer implements PrimarySource, Members {
   }
 
   private async pingPrimary(): Promise<void> {
-    await this.primary.pool.run({ name: 'ping', text: 'SELECT 1' }, [], noLeaseDeadline);
+    const [row] = await this.primary.pool.run(ping, [], noLeaseDeadline);
+    this.synchronous = row?.is_synchronous === true ? 'flush' : 'none';
   }
 
   /** @throws PoolerRefusal, since waiting does not help against it */
   private async whyUnusable(): Promise<string | undefined> {
     try {
       await refusePooler(this.primary.pool, this.primary.connectionString);
+      await this.pingPrimary();
       return undefined;
     } catch (error) {
       if (error instanceof PoolerRefusal || !(error instanceof Error)) throw error;

@@ -1,3 +1,4 @@
+import { acknowledgesNothing } from '#database/postgres/sql.js';
 import { contextNames } from '#database/config.js';
 import type { ContextDatabases } from '#database/contexts/context-databases.js';
 import type { Logger } from '../logging/logger.js';
@@ -35,6 +36,7 @@ export function schemasByDatabase(
 const missingTables: Statement<{ missing: string | null }> = {
   name: 'missing-tables',
   text: `SELECT string_agg(name, ', ') AS missing FROM unnest($1::text[]) AS name WHERE to_regclass(name) IS NULL`,
+  writersOf: acknowledgesNothing,
 };
 
 /**

@@ -5,7 +5,7 @@ import {
   type ReadPageRequest,
   type SummarizeReply,
 } from '#generated/tristate/audit/v1/audit.js';
-import type { Sql, Statement } from '#database/postgres/sql.js';
+import { forDiagnosis, type Sql, type Statement } from '#database/postgres/sql.js';
 import { fencedTables } from '../retention/participant-tables.js';
 import { PostgresRecords } from '../retention/postgres-records.js';
 import {
@@ -25,14 +25,16 @@ import { completedBranches, participantBook } from './participant-book.js';
 
 /** The books of a participant whose handlers come from `defineHandler`: what `verify` and the retention need of it. */
 export class BranchBook implements OwnBooks {
+  protected readonly sql: Sql;
   private readonly undecided: Statement<{ count: number }>;
 
   constructor(
-    protected readonly sql: Sql,
+    sql: Sql,
     protected readonly schema: string,
     private readonly invariants: readonly Invariant[] = [],
     readonly records = new PostgresRecords([sql], fencedTables(schema)),
   ) {
+    this.sql = forDiagnosis(sql);
     this.undecided = {
       name: `${schema}-undecided-branches`,
       text: `

@@ -1,9 +1,7 @@
 import { Problem } from '#contract/errors/problem.js';
-import { confirmEarlierWrites } from '#database/postgres/confirm-earlier-writes.js';
 import type { Members } from '#database/postgres/members.js';
 import { overloadedCode, type Outcome } from '#protocols/commit/messages.js';
 import type { CoordinatorClient, TransactionRequest } from '../client/coordinator-client.js';
-import type { BranchDatabase } from '../participant/branch-database.js';
 
 /** A service's record of a transaction that it begins. It is stored before the first message. */
 export interface Intent {
@@ -28,8 +26,6 @@ interface InitiatorParts {
   readonly name: string;
   readonly coordinator: CoordinatorClient;
   readonly members: Pick<Members, 'epoch'>;
-  /** Database of the intents. It is needed if the coordinator's log is in another cluster. */
-  readonly database?: BranchDatabase | undefined;
 }
 
 /**
@@ -50,20 +46,8 @@ export class Initiator<Asked, Stored extends Intent, NotStored extends string = 
     return this.execute(added, false, epoch, deadlineAtMs);
   }
 
-  async resume(intent: Stored, deadlineAtMs: number): Promise<Stored> {
-    const { members, database, coordinator } = this.parts;
-    const { epoch } = members;
-    try {
-      // The request that has stored the intent may have failed because no replica confirmed it.
-      if (database?.cluster !== undefined) await confirmEarlierWrites(database, epoch);
-    } catch (error) {
-      coordinator.logger.warn(
-        { err: error, gid: intent.id },
-        'cannot resume a transaction; it stays PENDING',
-      );
-      return intent;
-    }
-    return this.execute(intent, true, epoch, deadlineAtMs);
+  resume(intent: Stored, deadlineAtMs: number): Promise<Stored> {
+    return this.execute(intent, true, this.parts.members.epoch, deadlineAtMs);
   }
 
   private async execute(

@@ -1,7 +1,7 @@
 import { olderThan } from '#database/postgres/older-than.js';
 import { Problem } from '#contract/errors/problem.js';
 import { hasSqlState, sqlState } from '#database/postgres/sql-state.js';
-import type { Sql, Statement } from '#database/postgres/sql.js';
+import { xminOfRows, anyRow, type Sql, type Statement } from '#database/postgres/sql.js';
 import { commitProtocols } from '#protocols/commit/catalogue.js';
 import { overloadedCode, type Outcome } from '#protocols/commit/messages.js';
 import { abortedAloneCode } from '#protocols/commit/three-phase-commit/participant.js';
@@ -11,6 +11,7 @@ import type { Intent } from './initiator.js';
 export type IntentRow<Stored> = Omit<Stored, 'code' | 'createdAt'> & {
   readonly code: string | null;
   readonly createdAt: Date;
+  readonly xmin?: string;
 };
 
 interface TableDefinition {
@@ -59,7 +60,7 @@ export class IntentTable<Stored extends Intent & { readonly createdAt: string }>
         idempotency_key = CASE WHEN $2 = '${overloadedCode}' AND NOT is_ended THEN 'released ' || id ELSE idempotency_key END
       WHERE id = $1 RETURNING ${columns}`;
     const code = outcome.outcome === 'aborted' ? outcome.code : null;
-    return (await this.read(this.sql, { name: `${noun}-end`, text }, [id, code]))[0];
+    return (await this.read(this.sql, { name: `${noun}-end`, text, hasWritten: anyRow }, [id, code]))[0];
   }
 
   /** @param statement calls `require_open_id`, and returns no row for a used key */
@@ -68,7 +69,7 @@ export class IntentTable<Stored extends Intent & { readonly createdAt: string }>
     values: readonly unknown[],
   ): Promise<Stored | 'duplicate'> {
     try {
-      return (await this.read(this.sql, statement, values))[0] ?? 'duplicate';
+      return (await this.read(this.sql, { ...statement, hasWritten: anyRow }, values))[0] ?? 'duplicate';
     } catch (error) {
       if (!hasSqlState(error, sqlState.retired)) throw error;
       throw new Problem(
@@ -80,7 +81,11 @@ export class IntentTable<Stored extends Intent & { readonly createdAt: string }>
 
   private select(name: string, condition: string): Statement<IntentRow<Stored>> {
     const { noun, table, columns } = this.definition;
-    return { name: `${noun}-${name}`, text: `SELECT ${columns} FROM ${table} WHERE ${condition}` };
+    return {
+      name: `${noun}-${name}`,
+      text: `SELECT ${columns}, xmin FROM ${table} WHERE ${condition}`,
+      writersOf: xminOfRows,
+    };
   }
 
   private async read(
@@ -88,7 +93,7 @@ export class IntentTable<Stored extends Intent & { readonly createdAt: string }>
     statement: Statement<IntentRow<Stored>>,
     values: readonly unknown[],
   ): Promise<Stored[]> {
-    return (await sql.run(statement, values)).map(({ code, createdAt, ...row }) => {
+    return (await sql.run(statement, values)).map(({ code, createdAt, xmin: _xmin, ...row }) => {
       // An intent is REJECTED without a code only if the branch that confirms it has aborted alone, under 3PC.
       const reason = (row as Partial<Intent>).status === 'REJECTED' && { code: code ?? abortedAloneCode };
       return { ...row, createdAt: createdAt.toISOString(), ...reason } as unknown as Stored;

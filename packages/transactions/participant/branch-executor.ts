@@ -1,3 +1,4 @@
+import { policyOf } from '#database/layout-policy.js';
 import { Problem } from '#contract/errors/problem.js';
 import { hasSqlState, sqlState } from '#database/postgres/sql-state.js';
 import { invalidPayloadCode } from '#protocols/commit/messages.js';
@@ -98,7 +99,7 @@ export class BranchExecutor {
   /** Throws if the outcome is unknown. */
   async perform(task: Task): Promise<Answer> {
     const answer = await this.performPhase(task);
-    return this.database.cluster === undefined ? answer : this.afterLoss(task, answer);
+    return policyOf(this.database).failsOverAlone ? this.afterLoss(task, answer) : answer;
   }
 
   /**

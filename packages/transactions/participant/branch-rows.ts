@@ -1,4 +1,4 @@
-import type { Sql } from '#database/postgres/sql.js';
+import { anyRow, type Sql } from '#database/postgres/sql.js';
 import type { BranchKey, BranchWork, Change, FenceState } from './branch-handler.js';
 import { toFenceState, type FenceRow } from './fence.js';
 
@@ -68,6 +68,10 @@ export class BranchRows<Payload> {
   }
 
   private run<Row>(sql: Sql, name: string, text: string, key: BranchKey, more: unknown[]): Promise<Row[]> {
-    return sql.run<Row>({ name: `${this.schema}-${name}`, text }, [key.gid, key.branch, ...more]);
+    return sql.run<Row>({ name: `${this.schema}-${name}`, text, hasWritten: anyRow }, [
+      key.gid,
+      key.branch,
+      ...more,
+    ]);
   }
 }

@@ -1,4 +1,4 @@
-import type { Sql, Statement } from '#database/postgres/sql.js';
+import { anyRow, type Sql, type Statement } from '#database/postgres/sql.js';
 import {
   type ApplyResult,
   type BranchKey,
@@ -76,7 +76,7 @@ export class Fence {
     const results = new Map<BranchKey, ApplyResult>();
     let open = branches;
     while (open.length > 0) {
-      const rows = await sql.run(statement, [
+      const rows = await sql.run({ ...statement, hasWritten: hasDoneWork }, [
         ...keysOf(open),
         ...valuesOf(open.map(({ payload }) => payload)),
       ]);
@@ -108,9 +108,10 @@ export class Fence {
     from: readonly FenceState['state'][],
   ): Promise<readonly Change[]> {
     const changes = new Map<BranchKey, Change>();
+    const deciding: Statement<SetRow> = { ...statement, hasWritten: anyRow };
     let open = branches;
     for (let look = 1; look <= maxAttempts && open.length > 0; look += 1) {
-      for (const { place, state, code } of await sql.run(statement, keysOf(open))) {
+      for (const { place, state, code } of await sql.run(deciding, keysOf(open))) {
         const branch = open[place - 1];
         if (branch === undefined || state === 'waiting')
           throw new Error('A decision has a row for each changed branch');
@@ -153,6 +154,11 @@ export class Fence {
       found[place - 1] = toFenceState(row);
     return found;
   }
+}
+
+/** A row that is `refused` or `waiting` does not prove that the statement has written a fence. */
+function hasDoneWork(rows: readonly SetRow[]): boolean {
+  return rows.some(({ state }) => state === 'applied' || state === 'tried');
 }
 
 function keysOf(branches: readonly BranchKey[]): unknown[] {

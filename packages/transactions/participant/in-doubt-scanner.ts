@@ -5,7 +5,7 @@ import {
 } from '#generated/tristate/participant/v1/participant.js';
 import { preCommittedTimeoutMs, waitingTimeoutMs } from '#protocols/commit/three-phase-commit/participant.js';
 import { olderThan as isOlderThan } from '#database/postgres/older-than.js';
-import type { Statement } from '#database/postgres/sql.js';
+import { acknowledgesNothing, type Statement } from '#database/postgres/sql.js';
 import type { Clock } from '../runtime/clock.js';
 import type { Log } from '../runtime/observers.js';
 import type { Trace } from '#service-kit/trace/trace.js';
@@ -188,6 +188,7 @@ function findWaiting(handlers: InDoubtScannerParts['handlers']): Statement<Waiti
   );
   return {
     name: `${schema}-look-out`,
+    writersOf: acknowledgesNothing,
     text: `
       WITH prepared AS MATERIALIZED (
         SELECT split_part(gid, '/', 1) AS gid, split_part(gid, '/', 2)::int AS branch,

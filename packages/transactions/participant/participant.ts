@@ -5,7 +5,6 @@ import {
   type BranchRequest,
 } from '#generated/tristate/participant/v1/participant.js';
 import { reportPosition, reportsPositions } from '#database/consistency/reported-position.js';
-import { confirmEarlierWrites } from '#database/postgres/confirm-earlier-writes.js';
 import type { Failpoints, Hit } from '#service-kit/faults/failpoints.js';
 import { messageCopies } from '#service-kit/faults/message-copies.js';
 import { systemClock, type Clock } from '../runtime/clock.js';
@@ -174,7 +173,7 @@ export class Participant {
     try {
       const { database } = this.options;
       const { epoch } = database.members;
-      const answer = await this.perform(request, task, epoch);
+      const answer = await this.perform(request, task);
       const reports = reportsPositions(database) && answer.type === 'done' && committing.has(phase);
       const position = reports ? await reportPosition(database, epoch) : undefined;
       result = answer.type === 'done' ? 'done' : answer.code;
@@ -193,7 +192,7 @@ export class Participant {
   }
 
   /** Throws if the outcome is unknown, or if a fault requires it. */
-  private async perform(request: BranchRequest, task: Task, epoch: number): Promise<Answer> {
+  private async perform(request: BranchRequest, task: Task): Promise<Answer> {
     const { phase, handler, payload } = task;
     const accepted = this.terms?.accepts(request.term) ?? false;
     if (accepted !== true && !(await accepted)) return invalid('old-term');
@@ -205,8 +204,6 @@ export class Participant {
     } catch (error) {
       answer = answerIfRetired(error, phase);
     }
-    const { database } = this.options;
-    if (database.cluster !== undefined && !hasWritten(answer)) await confirmEarlierWrites(database, epoch);
     if (answer.type !== 'invalid' && answer.did !== undefined) {
       const { gid, branch, correlationId } = request;
       const { did: state, setSize = 1 } = answer;
@@ -286,11 +283,6 @@ export class Participant {
     if (service === undefined || isRepairPhase(phase)) return undefined;
     return failpoints.hit(`${service}.${phase}.${moment}`, request);
   }
-}
-
-/** A refusal does not tell whether it was written now, or read from the fence. */
-function hasWritten(answer: Answer): boolean {
-  return answer.type === 'done' && answer.did !== undefined;
 }
 
 /** A try that stores nothing leaves no trace in the fence, although another instance may have voted yes. */

@@ -1,3 +1,4 @@
+import { policyOf } from '#database/layout-policy.js';
 import type { Statement } from '#database/postgres/sql.js';
 import type { BranchDatabase } from './branch-database.js';
 
@@ -56,7 +57,7 @@ export class Terms {
 
   /** The epoch of another cluster than the coordinator's says nothing about its terms. */
   private endTermsBefore(epoch: number): void {
-    if (this.database.cluster === undefined) this.learn(firstTermOf(epoch) - 1);
+    if (policyOf(this.database).sharesEpochs) this.learn(firstTermOf(epoch) - 1);
   }
 
   private async raiseTo(term: number): Promise<boolean> {

@@ -1,3 +1,4 @@
+import { xminOfRows } from '#database/postgres/sql.js';
 import {
   hasSqlState,
   sqlState,
@@ -21,14 +22,16 @@ const insert: Statement<never> = {
     VALUES ($1, $2, $3, $4, $4)`,
 };
 
-const columns = 'id, owner, password_hash, balance_minor';
+const columns = 'id, owner, password_hash, balance_minor, xmin';
 const findById: Statement<AccountRow> = {
   name: 'account-by-id',
   text: `SELECT ${columns} FROM account.accounts WHERE id = $1`,
+  writersOf: xminOfRows,
 };
 const findByOwner: Statement<AccountRow> = {
   name: 'account-by-owner',
   text: `SELECT ${columns} FROM account.accounts WHERE owner = $1`,
+  writersOf: xminOfRows,
 };
 
 /** Accounts in PostgreSQL. */

@@ -1,3 +1,4 @@
+import { forDiagnosis, type Sql } from '#database/postgres/sql.js';
 import {
   Book,
   type ListEntriesReply,
@@ -99,8 +100,10 @@ const holds: Statement<{ accounts: number; wrong: number; forgotten: number }> =
 
 export class AccountAudit implements AuditSource {
   readonly records: InitiatorRecords;
+  private readonly database: Sql;
 
-  constructor(private readonly database: Database) {
+  constructor(database: Database) {
+    this.database = forDiagnosis(database);
     this.records = new InitiatorRecords(database, transferTables);
   }
 

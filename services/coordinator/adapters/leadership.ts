@@ -2,7 +2,7 @@ import { InjectedFault, type Failpoints } from '#service-kit/faults/failpoints.j
 import { systemClock, type Clock } from '#transactions/runtime/clock.js';
 import type { Level, Log } from '#transactions/runtime/observers.js';
 import { olderThan } from '#database/postgres/older-than.js';
-import type { Sql, Statement } from '#database/postgres/sql.js';
+import { acknowledgesNothing, anyRow, type Sql, type Statement } from '#database/postgres/sql.js';
 
 /** Delay after a failed query. After a failover of the database, all transactions wait for this. */
 const againMs = 50;
@@ -27,6 +27,7 @@ const look: Statement<LeaseRow> = {
     SELECT holder, renewed_at::text AS renewal,
       NOT ${olderThan('renewed_at', `$1 * interval '1 millisecond'`)} AS "looksFresh"
     FROM coordinator.leadership`,
+  writersOf: acknowledgesNothing,
 };
 
 /**
@@ -46,6 +47,7 @@ const takeOver: Statement<{ term: number }> = {
 const renew: Statement<{ term: number }> = {
   name: 'leadership-renew',
   text: 'UPDATE coordinator.leadership SET renewed_at = clock_timestamp() WHERE term = $1 RETURNING term',
+  hasWritten: anyRow,
 };
 
 const giveUp: Statement<never> = {

@@ -3,7 +3,7 @@ import { fromLogged, toLogged, type LoggedBranch } from '#transactions/branches/
 import { allGids } from '#transactions/retention/gid-range.js';
 import { systemClock, type Clock } from '#transactions/runtime/clock.js';
 import type { Count, Log } from '#transactions/runtime/observers.js';
-import type { Sql, Statement } from '#database/postgres/sql.js';
+import { anyRow, type Sql, type Statement } from '#database/postgres/sql.js';
 import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
 import type { LogRecord } from '#protocols/commit/messages.js';
 import type {
@@ -63,6 +63,7 @@ const write: Statement<{ term: number }> = {
       ON CONFLICT DO NOTHING
     )
     SELECT term FROM own`,
+  hasWritten: anyRow,
 };
 
 const hasNoEnd = `NOT EXISTS (SELECT FROM coordinator.log AS ended WHERE ended.gid = begun.gid AND ended.kind = 'end')`;

@@ -1,3 +1,4 @@
+import { forDiagnosis, type Sql } from '#database/postgres/sql.js';
 import {
   Book,
   type ListEntriesReply,
@@ -76,8 +77,10 @@ const wrongSkus: Statement<SkuRow> = {
 
 export class InventoryAudit implements AuditSource {
   readonly records: PostgresRecords;
+  private readonly database: Sql;
 
-  constructor(private readonly database: Database) {
+  constructor(database: Database) {
+    this.database = forDiagnosis(database);
     this.records = new PostgresRecords([database], fencedTables('inventory'));
   }
 

@@ -1,3 +1,4 @@
+import { acknowledgesNothing } from '#database/postgres/sql.js';
 import type { CacheSource, Loaded, AllIds } from '#cache/cache-options.js';
 import type { ConsistentReader } from '#database/consistency/consistent-reader.js';
 import { outsideOfRequests } from '#service-kit/logging/correlation.js';
@@ -9,6 +10,7 @@ import { bySku, toProduct } from './products.js';
 const allSkus: Statement<{ sku: string }> = {
   name: 'product-all-skus',
   text: 'SELECT sku FROM inventory.products',
+  writersOf: acknowledgesNothing,
 };
 
 /** Loads products for the cache, with the position at which they were read. */

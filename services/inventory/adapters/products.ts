@@ -1,3 +1,4 @@
+import { acknowledgesNothing } from '#database/postgres/sql.js';
 import {
   ignoredCharacters,
   ligatures,
@@ -20,6 +21,7 @@ const columns = 'sku, name, price_minor, available';
 export const bySku: Statement<ProductRow> = {
   name: 'product-by-sku',
   text: `SELECT ${columns} FROM inventory.products WHERE sku = $1`,
+  writersOf: acknowledgesNothing,
 };
 
 /** The steps of `fold()`. ASCII, where each character has one byte, needs only the last of them. */
@@ -37,7 +39,11 @@ const pageOf = (products: string): string => `
   FROM (SELECT 1) AS always
   LEFT JOIN (SELECT ${columns} FROM ${products} ORDER BY sku COLLATE "C" LIMIT $1 OFFSET $2) AS page ON true`;
 
-export const list: Statement<PageRow> = { name: 'product-list', text: pageOf('inventory.products') };
+export const list: Statement<PageRow> = {
+  name: 'product-list',
+  text: pageOf('inventory.products'),
+  writersOf: acknowledgesNothing,
+};
 
 /**
  * $3 a pattern for each word, $4 ignored characters, $5 and $6 the translation of letters. $7 and $8 only let the indexes
@@ -56,6 +62,7 @@ export const search: Statement<PageRow> = {
         AND translate(${plainText}, $5, $6) LIKE ALL ($3)
     )
     ${pageOf('found')}`,
+  writersOf: acknowledgesNothing,
 };
 
 /** The parameters of `search` from $3 on. */
@@ -91,6 +98,7 @@ const insertMissing: Statement<never> = {
 const prices: Statement<{ sku: string; price_minor: number }> = {
   name: 'product-prices',
   text: 'SELECT sku, price_minor FROM inventory.products WHERE sku = ANY ($1)',
+  writersOf: acknowledgesNothing,
 };
 
 /** Products in PostgreSQL. */

@@ -1,3 +1,4 @@
+import { forDiagnosis } from '#database/postgres/sql.js';
 import {
   Book,
   type ListEntriesReply,
@@ -89,7 +90,7 @@ export class OrderAudit implements AuditSource {
   private readonly shards: readonly Sql[];
 
   constructor(...shards: readonly Sql[]) {
-    this.shards = shards;
+    this.shards = shards.map(forDiagnosis);
     this.records = new OrderRecords(shards);
   }
 

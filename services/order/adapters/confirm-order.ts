@@ -1,3 +1,4 @@
+import { anyRow } from '#database/postgres/sql.js';
 import { confirmOrderAction } from '#contract/order/actions.js';
 import {
   applyResultOf,
@@ -34,6 +35,7 @@ const confirm: Statement<StatusRow> = {
     WITH ${pending}
     UPDATE orders.orders AS o SET status = 'CONFIRMED' FROM pending
     WHERE o.id = ANY ($1::uuid[]) AND o.id = pending.id RETURNING o.id::text, o.status`,
+  hasWritten: anyRow,
 };
 /**
  * $1 gids, $2 codes. An order that a full coordinator has refused releases its idempotency key. Keys from clients
@@ -47,6 +49,7 @@ const reject: Statement<StatusRow> = {
       idempotency_key = CASE asked.code WHEN '${overloadedCode}' THEN 'released ' || o.id ELSE idempotency_key END
     FROM pending JOIN unnest($1::uuid[], $2::text[]) AS asked (id, code) USING (id)
     WHERE o.id = ANY ($1::uuid[]) AND o.id = pending.id RETURNING o.id::text, o.status`,
+  hasWritten: anyRow,
 };
 /** $1 gid, $2 branch. Confirms only an order that the participant of 3PC has aborted alone. */
 const redo: Statement<StatusRow> = {

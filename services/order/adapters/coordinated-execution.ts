@@ -32,7 +32,7 @@ export class CoordinatedExecution implements OrderExecution {
     clock: Clock = wallClock,
     readonly addedBranches?: AddedBranches,
   ) {
-    const parts = { name: builtInInitiator, coordinator, members: database.members, database };
+    const parts = { name: builtInInitiator, coordinator, members: database.members };
     this.initiator = new Initiator<PricedOrder, Order, NotStored>(new OrderIntents(database, clock), parts);
     this.starts = new GroupStart(clock);
   }

@@ -1,3 +1,4 @@
+import { policyOf } from '#database/layout-policy.js';
 import { isRefusal, type Outcome } from '#protocols/commit/messages.js';
 import type { TransactionRequest } from '#transactions/client/coordinator-client.js';
 import type { Intents } from '#transactions/initiator/initiator.js';
@@ -39,7 +40,7 @@ export class OrderIntents implements Intents<PricedOrder, Order, NotStored> {
     const { database } = this;
     const ownBranch = (): BranchKey => ({ gid: order.id, branch: branchesOf(order).length - 1 });
     // A failover of this cluster alone may have lost the work of the own branch, after the transaction had ended.
-    const mayBeLost = isResumed && database.cluster !== undefined;
+    const mayBeLost = isResumed && policyOf(database).failsOverAlone;
     if (outcome.outcome === 'committed') {
       if (mayBeLost) await confirmOrder.confirm(database, [ownBranch()]);
       return { ...order, status: 'CONFIRMED' };

@@ -1,3 +1,4 @@
+import { acknowledgesNothing, xminOfRows, anyRow } from '#database/postgres/sql.js';
 import { olderThan } from '#database/postgres/older-than.js';
 import { commitProtocols } from '#protocols/commit/catalogue.js';
 import type { AddedBranches } from '#contract/declarations.js';
@@ -40,6 +41,7 @@ const insert: Statement<{ id: string }> = {
     ORDER BY account_id, key
     ON CONFLICT (account_id, idempotency_key) DO NOTHING
     RETURNING id::text`,
+  hasWritten: anyRow,
 };
 
 /** $11 has the added branches by the id of their order. */
@@ -52,26 +54,31 @@ const insertWithBranches: Statement<{ id: string }> = {
       SELECT id::uuid, value FROM inserted JOIN jsonb_each($11) ON key = id
     )
     SELECT id FROM inserted`,
+  hasWritten: anyRow,
 };
 
 const columns = `
-    id, account_id, request_hash, protocol, status, code, items, total_minor, created_at,
+    id, account_id, request_hash, protocol, status, code, items, total_minor, created_at, xmin,
     CASE status WHEN 'PENDING' THEN (SELECT actions FROM orders.added_branches WHERE order_id = id) END AS added_branches`;
 const byKey: Statement<OrderRow> = {
   name: 'order-by-key',
   text: `SELECT ${columns} FROM orders.orders WHERE account_id = $1 AND idempotency_key = $2`,
+  writersOf: xminOfRows,
 };
 const byId: Statement<OrderRow> = {
   name: 'order-by-id',
   text: `SELECT ${columns} FROM orders.orders WHERE id = $1`,
+  writersOf: xminOfRows,
 };
 const ofAccount: Statement<OrderRow> = {
   name: 'orders-of-account',
   text: `SELECT ${columns} FROM orders.orders WHERE account_id = $1 ORDER BY id DESC LIMIT $2 OFFSET $3`,
+  writersOf: xminOfRows,
 };
 const countOfAccount: Statement<{ total: number }> = {
   name: 'orders-of-account-count',
   text: 'SELECT count(*)::int AS total FROM orders.orders WHERE account_id = $1',
+  writersOf: acknowledgesNothing,
 };
 const setPrices: Statement<never> = {
   name: 'order-set-prices',
@@ -98,6 +105,7 @@ const unfinished: Statement<OrderRow> = {
     WHERE status = 'PENDING' AND (protocol NOT IN (${neverResumed.join(', ')}, 'best-effort') OR total_minor IS NULL)
       AND ${olderThan('created_at', `$1 * interval '1 millisecond'`)}
     ORDER BY id LIMIT $2`,
+  writersOf: xminOfRows,
 };
 
 /** Stores a set of orders. An order with a used key does not affect the others. */

@@ -1,3 +1,4 @@
+import { acknowledgesNothing } from '#database/postgres/sql.js';
 import type { Statement } from '#database/postgres/database.js';
 import { parseLsn } from '#database/postgres/position.js';
 import type { Searched } from '../domain/product-index.js';
@@ -27,6 +28,7 @@ export const addedProducts: Statement<AddedRow> = {
       SELECT sku, name FROM inventory.products
       WHERE added_by >= pg_snapshot_xmin($1::pg_snapshot) AND NOT pg_visible_in_snapshot(added_by, $1::pg_snapshot)
     ) AS added ON true`,
+  writersOf: acknowledgesNothing,
 };
 
 export function productsIn(rows: readonly AddedRow[]): Searched[] {

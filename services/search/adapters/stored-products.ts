@@ -1,3 +1,4 @@
+import { acknowledgesNothing } from '#database/postgres/sql.js';
 import type { Product } from '#contract/inventory/products.js';
 import type { ConsistentReader } from '#database/consistency/consistent-reader.js';
 import { Problem } from '#contract/errors/problem.js';
@@ -9,6 +10,7 @@ const bySkus: Statement<Product> = {
   name: 'search-products-by-skus',
   text: `
     SELECT sku, name, price_minor AS "priceMinor", available FROM inventory.products WHERE sku = ANY ($1)`,
+  writersOf: acknowledgesNothing,
 };
 
 /** Reads the found products by their primary key. */

@@ -84,6 +84,7 @@ export class CoordinatorDatabase implements Tables {
       case 'log-max-gid':
         return this.records.size === 0 ? [] : [{ gid: gidOf(Math.max(...this.records.keys())) }];
       case 'log-mark':
+      case 'confirm-earlier-writes':
         return [];
       case 'leadership-look': {
         const { holder, renewedAtMs } = this.leader;

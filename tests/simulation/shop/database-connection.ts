@@ -1,5 +1,6 @@
 import { Problem } from '#contract/errors/problem.js';
-import type { Sql, Statement } from '#database/postgres/sql.js';
+import { Durability, type PrimaryAccess } from '#database/postgres/durability.js';
+import type { Session, Sql, Statement } from '#database/postgres/sql.js';
 import { sqlState } from '#database/postgres/sql-state.js';
 import type { ProcessLife } from '#simulator/kernel/process-life.js';
 import type { SimulatedProcess } from '#simulator/kernel/simulated-process.js';
@@ -48,14 +49,31 @@ export const maxSlowMs = 400;
 /** The connections of one process to a database. Statements wait for locks, take time, and can fail. */
 export class DatabaseConnection implements Sql {
   readonly works = new Set<LockOwner>();
+  /** As in a real process, every statement passes through the shop's own `Durability`. */
+  protected readonly durability: Durability;
 
   constructor(
     readonly life: ProcessLife,
     readonly tables: Tables,
-  ) {}
+  ) {
+    const { cluster } = tables;
+    const primary: PrimaryAccess = {
+      run: <Row>({ name }: Statement<Row>, values: readonly unknown[]) =>
+        this.execute(name, values) as Promise<Row[]>,
+      command: (_name, text) => this.execute(text, []).then(() => text),
+      session: (work) => this.openSession(work),
+    };
+    const members = {
+      get epoch() {
+        return cluster?.epoch ?? 0;
+      },
+      synchronous: cluster === undefined ? 'none' : 'flush',
+    } as const;
+    this.durability = new Durability(primary, { members, lacksReplica: () => false });
+  }
 
   run<Row>(statement: Statement<Row>, values: readonly unknown[]): Promise<Row[]> {
-    return this.execute(statement.name, values) as Promise<Row[]>;
+    return this.durability.run(statement, values);
   }
 
   /** The process has crashed. The server may have received the latest statements, and executes them. */
@@ -72,6 +90,10 @@ export class DatabaseConnection implements Sql {
   isCutOff(): boolean {
     const { server } = this.tables;
     return server !== undefined && server.side !== this.life.process.side;
+  }
+
+  protected openSession<Result>(_work: (session: Session) => Promise<Result>): Promise<Result> {
+    throw new Error('Only the connections of a participant have sessions');
   }
 
   protected outlives(_work: LockOwner): boolean {

@@ -42,12 +42,15 @@ export class ParticipantConnection extends DatabaseConnection implements BranchD
     };
   }
 
-  async command(_name: string, text: string): Promise<string> {
-    await this.execute(text, []);
-    return text;
+  command(name: string, text: string): Promise<string> {
+    return this.durability.command(name, text);
   }
 
-  async session<Result>(work: (session: Session) => Promise<Result>): Promise<Result> {
+  session<Result>(work: (session: Session) => Promise<Result>): Promise<Result> {
+    return this.durability.session(work);
+  }
+
+  protected override async openSession<Result>(work: (session: Session) => Promise<Result>): Promise<Result> {
     const transaction = new OpenTransaction(this.life, this.database);
     this.works.add(transaction);
     try {

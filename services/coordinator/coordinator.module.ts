@@ -140,7 +140,7 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
           metrics,
           logger,
         })),
-      depose: (why) => this.leadership.depose(term, why),
+      depose: (why, laterTerm) => this.leadership.depose(term, why, laterTerm),
       hasOwnCluster: this.policy.failsOverAlone,
       maxOpen: this.config.transactions.maxOpen,
       failpoints,

@@ -17,7 +17,7 @@ export interface TermParts {
   /** Opens the channels to the participants, whose responses go to the inbox. */
   readonly connect: (inbox: BranchInbox) => BranchSender & RepairSender & Term['channels'];
   /** Called when another coordinator has a later term. */
-  readonly depose: (why: string) => void;
+  readonly depose: (why: string, laterTerm?: number) => void;
   /** Maximum number of open transactions. */
   readonly maxOpen: number;
   /** Whether the log and each participant are in different clusters, so that one can lose what the others keep. */
@@ -44,8 +44,8 @@ export function openTerm({ number, log, connect, depose, maxOpen, ...parts }: Te
     },
     repairAnswered: (gid, branch, phase, result) => repairs.receive(gid, branch, phase, result),
     correlationOf: (gid) => runtime.correlationOf(gid),
-    rejected: (gid, branch, phase, code) => {
-      if (code === 'old-term') depose('a participant knows a later term');
+    rejected: (gid, branch, phase, code, knownTerm) => {
+      if (code === 'old-term') depose('a participant knows a later term', knownTerm);
       // A contradiction is the only rejection that no retry can change.
       if (code !== contradictionCode) return;
       if (isRepairPhase(phase)) repairs.receive(gid, branch, phase, 'refused');

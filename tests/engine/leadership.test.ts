@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { InjectedFault, noFailpoints, type Failpoints } from '#service-kit/faults/failpoints.js';
 import type { Database, Sql, Statement } from '#database/postgres/database.js';
+import { firstTermOf } from '#transactions/participant/terms.js';
 import { systemClock } from '#transactions/runtime/clock.js';
 import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
 import { Leadership, leaseMs, renewMs } from '#services/coordinator/adapters/leadership.js';
@@ -60,6 +61,7 @@ describe('the leadership of the coordinators', () => {
   let candidates: Candidate[];
   /** The monotonic clock of all candidates. Only the tests advance it. */
   let nowMs = 0;
+  let epoch = 1;
 
   beforeAll(async () => {
     postgres = newPostgresForTest();
@@ -95,7 +97,7 @@ describe('the leadership of the coordinators', () => {
     const leadership = new Leadership({
       sql,
       processName,
-      firstTerm: () => 1,
+      firstTerm: () => firstTermOf(epoch),
       office: {
         enter: (term) => {
           entered = term;
@@ -258,5 +260,23 @@ describe('the leadership of the coordinators', () => {
       expect(seen).toBe(wrote);
       await next.leadership.stop();
     }
+  });
+
+  it('continues after the terms of its participants only while its log has no committed transaction', async () => {
+    const one = newCandidate('one');
+    const nextTerm = async (reportedTerm?: number) => {
+      one.leadership.depose(await active(one), 'a test', reportedTerm);
+      return waitUntil('the next term', deadlineMs, async () => {
+        advanceClock(leaseMs + 1);
+        return one.leadership.activeTerm;
+      });
+    };
+    await one.leadership.start();
+    expect(await nextTerm(2_000_005)).toBe(2_000_006);
+    epoch = 2;
+    expect(await nextTerm()).toBe(3_000_001);
+
+    await newLog(database, 3_000_001).append(newTransaction(), { kind: 'end' }, true);
+    expect(await nextTerm(5_000_001)).toBe(3_000_002);
   });
 });

@@ -122,6 +122,7 @@ describe('a participant', () => {
       const late = { ...message, gid: randomUUID() };
       expect(await ask(copy, { ...late, term: 4 })).toBe('done');
       expect(await ask(copy, { ...message, phase: 'cancel', term: 3 })).toBe('old-term');
+      expect(await copy.handle(requestOf({ ...message, term: 3 }))).toMatchObject([{ knownTerm: 4 }]);
       expect(await ask(newParticipantForTest(apart), { ...message, phase: 'cancel', term: 5 })).toBe('done');
       // The instance has not received term 5, but reads the database for any term above the known one.
       expect(await ask(first, { ...late, phase: 'cancel', term: 4 })).toBe('old-term');

@@ -237,7 +237,8 @@ export class Participant {
     this.options.logger.warn({ gid, branch, message, sender, code }, 'a protocol message was rejected');
     this.options.metrics.messagesRejected.inc({ code });
     this.options.trace.record(gid, correlationId, { kind: 'turned-away', message, from: sender, code });
-    return this.wireReply(request, `${message}: ${code}`, invalid(code));
+    const reply = this.wireReply(request, `${message}: ${code}`, invalid(code));
+    return code === 'old-term' ? { ...reply, knownTerm: this.terms?.highest } : reply;
   }
 
   private wireReply(request: BranchRequest, message: string, answer: Answer): BranchReply {

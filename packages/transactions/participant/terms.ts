@@ -3,7 +3,7 @@ import type { Statement } from '#database/postgres/sql.js';
 import type { BranchDatabase } from './branch-database.js';
 
 /** Exceeds the number of takeovers in an epoch. */
-const termsInEpoch = 1_000_000;
+export const termsInEpoch = 1_000_000;
 
 /**
  * The lowest term of a coordinator in an epoch of the database. A failover may lose the latest terms with
@@ -36,6 +36,10 @@ export class Terms {
     };
     this.read = { name: `${schema}-read-term`, text: `SELECT term FROM ${schema}.participant_term` };
     database.members.onEpoch((epoch) => this.endTermsBefore(epoch));
+  }
+
+  get highest(): number {
+    return this.max;
   }
 
   /** Call this before the first message. */

@@ -1,3 +1,4 @@
+import { termsInEpoch } from '#transactions/participant/terms.js';
 import { InjectedFault, type Failpoints } from '#service-kit/faults/failpoints.js';
 import { systemClock, type Clock } from '#transactions/runtime/clock.js';
 import type { Level, Log } from '#transactions/runtime/observers.js';
@@ -39,9 +40,30 @@ const takeOver: Statement<{ term: number }> = {
   text: `
     WITH vacant AS (SELECT term FROM coordinator.leadership WHERE renewed_at = $1::timestamptz FOR UPDATE)
     UPDATE coordinator.leadership AS leadership
-    SET term = greatest(vacant.term + 1, $3), holder = $2, renewed_at = clock_timestamp()
+    SET term = greatest(vacant.term + 1, term_offset + $3), holder = $2, renewed_at = clock_timestamp()
     FROM vacant WHERE leadership.term = vacant.term
     RETURNING leadership.term`,
+};
+
+/**
+ * Continues the terms after $1, which a participant knows and this database has never issued. $2 is the first term of
+ * the current epoch. The offset moves the terms of all later epochs too, so that each epoch keeps a range of its own.
+ *
+ * This is only for a database that has started empty, so it requires a log without a committed transaction. A replaced
+ * primary also lacks the later terms, and its coordinator must stay locked out.
+ */
+const catchUp: Statement<{ isBehind: boolean }> = {
+  name: 'leadership-catch-up',
+  text: `
+    WITH raised AS (
+      UPDATE coordinator.leadership
+      SET term = $1, holder = NULL,
+        term_offset = greatest(term_offset, ($1::bigint - $2::bigint) / ${termsInEpoch} * ${termsInEpoch})
+      WHERE term < $1 AND NOT EXISTS (
+        SELECT FROM coordinator.log AS ended WHERE kind = 'end'
+          AND NOT EXISTS (SELECT FROM coordinator.log WHERE gid = ended.gid AND kind = 'abort'))
+      RETURNING term)
+    SELECT term < $1 AND NOT EXISTS (SELECT FROM raised) AS "isBehind" FROM coordinator.leadership`,
 };
 
 const renew: Statement<{ term: number }> = {
@@ -97,6 +119,8 @@ export class Leadership {
   private readonly leaseMs: number;
   /** The latest renewal of another term, and the time at which it expires. */
   private watched: { readonly renewal: string; readonly overAtMs: number } | undefined;
+  /** A later term that a participant has reported, until the next attempt to take over has dealt with it. */
+  private reportedTerm: number | undefined;
   private cancelRound = (): void => undefined;
   private cancelExpiry = (): void => undefined;
   private stopped = false;
@@ -123,8 +147,9 @@ export class Leadership {
   }
 
   /** Call this when another coordinator is or may be active. It does nothing if `term` has ended already. */
-  depose(term: number, why: string): void {
+  depose(term: number, why: string, laterTerm?: number): void {
     if (this.term !== term) return;
+    this.reportedTerm = laterTerm;
     this.parts.logger.warn({ term, why }, 'no longer the active coordinator');
     this.leave();
   }
@@ -210,7 +235,20 @@ export class Leadership {
     return nowMs > this.watched.overAtMs;
   }
 
+  private async catchUpWith(term: number): Promise<void> {
+    const { sql, firstTerm, logger } = this.parts;
+    const [row] = await sql.run(catchUp, [term, firstTerm()]);
+    this.reportedTerm = undefined;
+    if (row?.isBehind !== true) return;
+    logger.error(
+      { term },
+      'a participant knows a term that this database has never issued: the database is a replaced primary, or an ' +
+        `old backup. To continue from a backup, run UPDATE coordinator.leadership SET term = ${term}`,
+    );
+  }
+
   private async tryTakeOver(): Promise<void> {
+    if (this.reportedTerm !== undefined) await this.catchUpWith(this.reportedTerm);
     const { sql, processName, firstTerm, failpoints, office, metrics, logger } = this.parts;
     const [lease] = await sql.run(look, [this.leaseMs]);
     if (lease === undefined || !this.isVacant(lease)) return;

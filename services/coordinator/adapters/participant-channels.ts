@@ -42,8 +42,14 @@ export interface BranchInbox {
   receive(gid: string, answer: BranchEvent): void;
   /** Correlation id of the request behind a transaction; undefined if the transaction is not open. */
   correlationOf(gid: string): string | undefined;
-  /** A participant has rejected a message. */
-  rejected(gid: string, branch: number, phase: ParticipantPhase | undefined, code: string): void;
+  /** A participant has rejected a message. With the code `old-term`, it may name the highest term that it knows. */
+  rejected(
+    gid: string,
+    branch: number,
+    phase: ParticipantPhase | undefined,
+    code: string,
+    knownTerm?: number,
+  ): void;
   /** Response to `sendRepair`. */
   repairAnswered(gid: string, branch: number, phase: RepairPhase, result: 'done' | 'refused'): void;
   /** A branch has waited for a decision for too long. */
@@ -305,13 +311,13 @@ export class ParticipantChannels implements BranchSender {
     else inbox.receive(gid, { type: 'decided-alone', branch, outcome: code });
   }
 
-  private rejected({ gid, branch, phase, code, sender: from, sentAtUs }: BranchReply): void {
+  private rejected({ gid, branch, phase, code, sender: from, sentAtUs, knownTerm }: BranchReply): void {
     const { inbox, trace, metrics, logger } = this.parts;
     const message = `${toParticipantPhase(phase) ?? 'unknown'}: invalid ${code}`;
     trace.received(gid, inbox.correlationOf(gid) ?? gid, { message, branch, from, sentAtUs });
     metrics.rejected.inc({ code });
     logger.warn({ gid, branch, from, code }, 'a participant rejected a message as invalid');
-    inbox.rejected(gid, branch, toParticipantPhase(phase), code);
+    inbox.rejected(gid, branch, toParticipantPhase(phase), code, knownTerm);
   }
 }
 

@@ -204,6 +204,11 @@ describe('the conservation laws', () => {
     expect(await brokenLaws()).toEqual(['order: no order is PENDING for more than 30 s']);
   });
 
+  it('do not take a new order for an old one when the clock of its service is behind', async () => {
+    await newPendingOrder(database, randomUUID(), new Date(Date.now() - 60_000));
+    expect(await brokenLaws()).toEqual([]);
+  });
+
   it('see a transaction that is left prepared', async () => {
     const message = { gid: randomUUID(), action: debit(await newAccount(database, 100), 10) };
     const participant = newParticipantForTest(database);

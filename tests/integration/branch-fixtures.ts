@@ -68,7 +68,11 @@ export async function stockOf(database: Database, sku: string): Promise<{ availa
   return row;
 }
 
-export async function newPendingOrder(database: Sql, id: string = randomUUID()): Promise<string> {
+export async function newPendingOrder(
+  database: Sql,
+  id: string = randomUUID(),
+  createdAt = new Date(),
+): Promise<string> {
   const added = await new PostgresOrders(database).add({
     id,
     accountId: randomUUID(),
@@ -78,7 +82,7 @@ export async function newPendingOrder(database: Sql, id: string = randomUUID()):
     status: 'PENDING',
     items: [],
     totalMinor: 0,
-    createdAt: new Date().toISOString(),
+    createdAt: createdAt.toISOString(),
   });
   if (added !== 'added') throw new Error('The order exists already');
   return id;

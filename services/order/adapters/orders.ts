@@ -1,4 +1,4 @@
-import { acknowledgesNothing, xminOfRows, anyRow } from '#database/postgres/sql.js';
+import { acknowledgesNothing, anyRow, xminOfRows } from '#database/postgres/sql.js';
 import { olderThan } from '#database/postgres/older-than.js';
 import { commitProtocols } from '#protocols/commit/catalogue.js';
 import type { AddedBranches } from '#contract/declarations.js';
@@ -28,12 +28,17 @@ interface OrderRow {
   added_branches: AddedBranches | null;
 }
 
+/**
+ * The age of an order is measured by the clock of the database. So `created_at` is the time of the database, if the
+ * clock of the order service differs from it by more than 10 s.
+ */
 const insert: Statement<{ id: string }> = {
   name: 'order-insert',
   text: `
     INSERT INTO orders.orders (id, account_id, idempotency_key, request_hash, protocol, status, code, items, total_minor,
                                created_at)
-    SELECT id, account_id, key, hash, protocol, status, code, items::jsonb, total_minor, created_at
+    SELECT id, account_id, key, hash, protocol, status, code, items::jsonb, total_minor,
+           CASE WHEN ${olderThan('created_at', `'10 seconds'`)} THEN now() ELSE created_at END
     FROM unnest($1::uuid[], $2::uuid[], $3::text[], $4::text[], $5::text[], $6::text[], $7::text[], $8::text[], $9::bigint[],
                 $10::timestamptz[])
       AS asked (id, account_id, key, hash, protocol, status, code, items, total_minor, created_at)

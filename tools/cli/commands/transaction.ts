@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 
 import type { ControlClient } from '#client/control-client.js';
 import { plainName } from '#input/names.js';
-import { violatingGids } from '../reports/advise-repair.js';
+import { repairAll } from '../repair-all.js';
 import { findShop } from '../find-shop.js';
 import { addShopOptions, allOptions, printJson, type ShopOptions } from '../options.js';
 import { drawDiagram } from '#protocols/trace/diagram/diagram.js';
@@ -22,7 +22,7 @@ export function addTransaction(program: Command): void {
       .command('repair')
       .description('give a diverged transaction one outcome in all branches')
       .argument('[gid]', 'id of the order', plainName)
-      .option('--all', 'repair each transaction that verify names; exit code 1 if one cannot be repaired'),
+      .option('--all', 'repair each transaction that verify names; exit code 1 if a violation remains'),
   ).action(repair);
 }
 
@@ -52,30 +52,23 @@ async function repair(gid: string | undefined, _: unknown, command: Command): Pr
   if ((gid === undefined) === (options.all === undefined))
     command.error('error: give the id of an order, or --all');
   const { control } = await findShop(options);
-  if (gid === undefined) return repairAll(control, options);
+  if (gid === undefined) return repairEverything(control, options);
   const { result, detail } = await control.repair(gid);
   if (options.json) printJson({ gid, result, detail });
   else process.stdout.write(`${result}${detail === undefined || detail === '' ? '' : `: ${detail}`}\n`);
 }
 
-/** Each repair first reads the books twice, with a pause between. */
-const repairsAtOnce = 16;
-
-async function repairAll(control: ControlClient, { json }: ShopOptions): Promise<void> {
-  const gids = violatingGids(await control.invariants(0));
-  const repairs: { gid: string; result: string; detail: string }[] = [];
-  for (let first = 0; first < gids.length; first += repairsAtOnce) {
-    const next = gids
-      .slice(first, first + repairsAtOnce)
-      .map((gid) =>
-        control.repair(gid).catch((error: Error) => ({ gid, result: 'failed', detail: error.message })),
-      );
-    repairs.push(...(await Promise.all(next)));
-  }
+async function repairEverything(control: ControlClient, { json }: ShopOptions): Promise<void> {
+  const { repairs, violated } = await repairAll(control);
   const lines = repairs.map(
     ({ gid, result, detail }) => `${gid}  ${result}${detail === '' ? '' : `: ${detail}`}`,
   );
-  if (json) printJson({ repairs });
-  else process.stdout.write(`${lines.join('\n') || 'nothing-to-repair'}\n`);
-  process.exitCode = repairs.some(({ result }) => result === 'failed') ? 1 : 0;
+  const remaining = violated.map((name) => `Still violated: ${name}`);
+  const advice = violated.length === 0 ? [] : ['For the details: npx tristate verify'];
+  if (json) printJson({ repairs, violated });
+  else
+    process.stdout.write(
+      `${[lines.join('\n') || 'nothing-to-repair', ...remaining, ...advice].join('\n')}\n`,
+    );
+  process.exitCode = violated.length > 0 || repairs.some(({ result }) => result === 'failed') ? 1 : 0;
 }

@@ -1,9 +1,12 @@
 import type { Command } from 'commander';
 
+import type { ControlClient } from '#client/control-client.js';
 import { findShop } from '../find-shop.js';
 import { addShopOptions, duration, printJson, type ShopOptions } from '../options.js';
 import { adviseRepair } from '../reports/advise-repair.js';
 import { describeLaws } from '../reports/describe-verdict.js';
+
+const firstStageWithCoordinator = 10;
 
 interface VerifyOptions extends ShopOptions {
   /** Seconds. */
@@ -28,6 +31,15 @@ async function verify(options: VerifyOptions): Promise<void> {
   const { control } = await findShop(options);
   const report = await control.invariants(Math.round(options.wait * 1_000));
   if (options.json) printJson(report);
-  else process.stdout.write(`${[...describeLaws(report), ...adviseRepair(report)].join('\n')}\n`);
+  else {
+    const advice = report.ok ? [] : adviseRepair(report, await hasCoordinator(control));
+    process.stdout.write(`${[...describeLaws(report), ...advice].join('\n')}\n`);
+  }
   process.exitCode = report.ok ? 0 : 1;
+}
+
+/** The answer only selects the advice, so a topology that cannot be read must not hide the verdict. */
+async function hasCoordinator(control: ControlClient): Promise<boolean> {
+  const topology = await control.topology().catch(() => undefined);
+  return topology === undefined || topology.stage >= firstStageWithCoordinator;
 }

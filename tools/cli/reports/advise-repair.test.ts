@@ -21,3 +21,10 @@ test('each of many orders is named, and they get one command', () => {
     [...gids, 'npx tristate transaction repair --all'].map((line) => `  ${line}`),
   );
 });
+
+test('a stage without a coordinator gets no repair command', () => {
+  const laws = [{ name: '', ok: false, expected: '', actual: '1 exceptions', gids: [gid] }];
+  const text = adviseRepair({ laws }, false).join('\n');
+  expect(text).toContain('no coordinator');
+  expect(text).not.toContain('transaction repair');
+});

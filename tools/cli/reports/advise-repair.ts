@@ -12,15 +12,23 @@ export function violatingGids({ laws }: Pick<Verdict, 'laws'>): string[] {
   ].sort();
 }
 
-/** The commands that repair the orders which a verdict names. */
-export function adviseRepair(verdict: Pick<Verdict, 'laws'>): string[] {
+/** The commands that repair the orders which a verdict names. Only a coordinator can repair. */
+export function adviseRepair(verdict: Pick<Verdict, 'laws'>, hasCoordinator = true): string[] {
   const gids = violatingGids(verdict);
   if (gids.length === 0) return [];
   const isLong = gids.length > maxCommands;
+  const list = isLong
+    ? ['', `The services disagree about ${gids.length} transactions:`, ...gids.map((gid) => `  ${gid}`)]
+    : [];
+  if (!hasCoordinator)
+    return [
+      ...list,
+      '',
+      'This stage has no coordinator, so no command can repair an order. A PENDING order continues when its customer',
+      'repeats the request with the same Idempotency-Key, and `evolve` ends all PENDING orders on its way to stage 10.',
+    ];
   return [
-    ...(isLong
-      ? ['', `The services disagree about ${gids.length} transactions:`, ...gids.map((gid) => `  ${gid}`)]
-      : []),
+    ...list,
     '',
     'If the branches of an order have diverged, a repair gives them one outcome:',
     ...(isLong ? ['--all'] : gids).map((what) => `  npx tristate transaction repair ${what}`),

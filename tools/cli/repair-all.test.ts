@@ -1,0 +1,31 @@
+import { expect, test } from '@jest/globals';
+import { repairAll } from './repair-all.js';
+
+/** A shop whose verdict lists at most 1,000 of its damaged transactions. */
+function newShop(count, beyondRepair = []) {
+  const damaged = new Set(Array.from({ length: count }, (_, index) => `gid-${index}`));
+  const invariants = async () => {
+    const ok = damaged.size === 0;
+    const gids = [...damaged].slice(0, 1_000);
+    return { ok, laws: [{ name: 'every order is paid', ok, expected: '', actual: '', gids }] };
+  };
+  const repair = async (gid) => {
+    if (beyondRepair.includes(gid)) return { gid, result: 'nothing-to-repair', detail: '' };
+    damaged.delete(gid);
+    return { gid, result: 'committed', detail: '' };
+  };
+  return { damaged, invariants, repair };
+}
+
+test('repairs more transactions than one verdict lists', async () => {
+  const shop = newShop(2_500);
+  const { repairs, violated } = await repairAll(shop);
+  expect([repairs.length, shop.damaged.size, violated]).toEqual([2_500, 0, []]);
+});
+
+test('tries each transaction once, and names the invariants that stay violated', async () => {
+  const shop = newShop(3, ['gid-1']);
+  const { repairs, violated } = await repairAll(shop);
+  expect(repairs.map(({ gid }) => gid)).toEqual(['gid-0', 'gid-1', 'gid-2']);
+  expect(violated).toEqual(['every order is paid']);
+});

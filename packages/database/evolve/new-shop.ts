@@ -18,12 +18,18 @@ export interface NewShop {
   readonly objects: readonly SchemaObject[];
   /** Result of `catalogueChecksum`. */
   readonly catalogue: string;
+  /** The default of each column that has one, as SQL, by the column's name in `objects`. */
+  readonly defaults: ReadonlyMap<string, string>;
 }
 
 /** Sales do not change this sum, and neither do the generated products of a larger catalogue. */
 export const catalogueChecksum = `
   SELECT coalesce(sum(hashtextextended((sku, name, price_minor, initial, available + reserved + sold)::text, 0)), 0)::text AS checksum
   FROM inventory.products WHERE sku !~ '^${extraSkuPrefix}[0-9]{5}$' OR available + reserved + sold <> initial`;
+
+const defaultsSql = `
+  SELECT format('%s.%I', adrelid::regclass, attname) AS name, pg_get_expr(adbin, adrelid) AS sql
+  FROM pg_attrdef JOIN pg_attribute ON attrelid = adrelid AND attnum = adnum`;
 
 /**
  * Runs the migrations in a transaction that is rolled back, so no list of tables has to be kept up to date.
@@ -36,7 +42,9 @@ export async function readNewShop(connections: Connections, database: string): P
     await connections.query(database, 'SET LOCAL search_path = pg_catalog');
     const objects = await listObjects(connections, database);
     const [row] = await connections.query<{ checksum: string }>(database, catalogueChecksum);
+    const defaults = await connections.query<{ name: string; sql: string }>(database, defaultsSql);
     return {
+      defaults: new Map(defaults.map(({ name, sql }) => [name, sql])),
       objects: objects.filter(({ schema }) => contextNames.some((name) => name === schema)),
       catalogue: row?.checksum ?? '',
     };

@@ -10,6 +10,10 @@ export interface OpenTransaction {
   /** Whether a session of `evolve` or of its replication waits for it now. */
   readonly isBlocking: boolean;
   readonly description: string;
+  readonly database: string;
+  readonly isPrepared: boolean;
+  /** Rolls it back, if it is run in `database`. */
+  readonly rollbackSql: string;
 }
 
 /** `pg_blocking_pids` gives 0 for a prepared transaction. A role sees no details of the sessions of other roles. */
@@ -22,12 +26,14 @@ const openSql = `
   SELECT concat(pid, ' ', xact_start, ' ', backend_xid) AS id, backend_xid IS NOT NULL AS "hasWritten",
     pid IN (TABLE blocking) AS "isBlocking",
     format('the session %s (%s) in the database %s; end it with SELECT pg_terminate_backend(%1$s)',
-      pid, concat_ws(', ', nullif(application_name, ''), 'user ' || usename, state), datname) AS description
+      pid, concat_ws(', ', nullif(application_name, ''), 'user ' || usename, state), datname) AS description,
+    datname AS database, false AS "isPrepared", format('SELECT pg_terminate_backend(%s)', pid) AS "rollbackSql"
   FROM pg_stat_activity
   WHERE (backend_xid IS NOT NULL OR pid IN (TABLE blocking)) AND usename IS NOT NULL
     AND application_name <> current_setting('application_name') AND backend_type IS DISTINCT FROM 'walsender'
   UNION ALL SELECT gid, true, 0 IN (TABLE blocking),
-    format('the prepared transaction %L in the database %s; end it there with ROLLBACK PREPARED %1$L or COMMIT PREPARED %1$L', gid, database)
+    format('the prepared transaction %L in the database %s; end it there with ROLLBACK PREPARED %1$L or COMMIT PREPARED %1$L', gid, database),
+    database, true, format('ROLLBACK PREPARED %L', gid)
   FROM pg_prepared_xacts`;
 
 /** @param database any database of the server */

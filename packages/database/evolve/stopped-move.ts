@@ -1,6 +1,5 @@
 /** The move of the chart's Job. It has no record outside of the databases: the last fence of a source is its switch. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { contextNames } from '../config.js';
 import { requireEqual } from './compare.js';
 import { withConnections, type Connect, type Connections } from './connections.js';
 import { countRows, planCopy, type CopyPlan } from './copy-plan.js';
@@ -10,6 +9,7 @@ import type { Move } from './moves.js';
 import { readNewShop, type NewShop } from './new-shop.js';
 import { findOpenTransactions, isBlocked } from './open-transactions.js';
 import { findOwnObjects } from './schema-objects.js';
+import { dropShopSchemas } from './shop-schemas.js';
 import { copyRows } from './stopped-copy.js';
 import { blockWrites, fencedAs, fenceSources, fenceTargets, liftFences } from './write-fence.js';
 
@@ -111,13 +111,9 @@ async function describeBlockers(connections: Connections, sources: readonly stri
 async function undo(connections: Connections, plan: CopyPlan, { objects }: NewShop): Promise<void> {
   if (await hasSwitched(connections, plan)) return;
   await liftFences(connections, plan.sources);
-  for (const target of await fencedAs(connections, 'target', plan.targets)) {
-    // The cascade could drop a view of the user. Such a target stays fenced until the next attempt.
-    const own = await findOwnObjects(connections, [target], objects);
-    if (own.some((one) => !one.startsWith('extension '))) continue;
-    await connections.query(target, `DROP SCHEMA IF EXISTS ${contextNames.join(', ')} CASCADE`);
-    await liftFences(connections, [target]);
-  }
+  // A target on which a user's view depends stays fenced until the next attempt.
+  for (const target of await fencedAs(connections, 'target', plan.targets))
+    await dropShopSchemas(connections, target, objects);
 }
 
 /**

@@ -6,22 +6,33 @@
 import type { Connections } from './connections.js';
 import type { Placement } from './moves.js';
 
+const trialPrefix = '8fd96160-7337-4c3b-96d1-';
+
 /**
  * No account has one of these ids: the shop issues only UUIDv7, and the random prefix keeps them apart from the ids that
  * people type into their own test data. Together they reach every shard, whatever their number.
  */
 export const trialAccounts: readonly string[] = Array.from(
   { length: 32 },
-  (_, index) => `8fd96160-7337-4c3b-96d1-${String(index).padStart(12, '0')}`,
+  (_, index) => `${trialPrefix}${String(index).padStart(12, '0')}`,
 );
 
-/** Ids of the trial orders in these databases, which an interrupted run may have left. */
+/**
+ * Ids of the trial orders in these databases, which an interrupted run may have left. The coordinator's log may know
+ * some whose databases an undo has dropped.
+ */
 export async function findTrialOrders(
   connections: Connections,
   databases: readonly string[],
 ): Promise<string[]> {
-  const orders = await Promise.all(databases.map((database) => readTrialOrders(connections, database)));
-  return orders.flat().map(({ id }) => id);
+  const logged = `SELECT gid AS id FROM coordinator.log WHERE kind = 'begin' AND strpos(body::text, $1) > 0`;
+  const found: { id: string }[] = [];
+  for (const database of databases) {
+    found.push(...(await readTrialOrders(connections, database)));
+    if (await connections.hasTable(database, 'coordinator.log'))
+      found.push(...(await connections.query<{ id: string }>(database, logged, [trialPrefix])));
+  }
+  return found.map(({ id }) => id);
 }
 
 export async function readTrialOrders(
@@ -55,6 +66,7 @@ export async function removeTrialOrders(
     if (ids.length === 0) continue;
     for (const database of inventory)
       await connections.query(database, 'DELETE FROM inventory.movements WHERE gid = ANY ($1)', [ids]);
+    await connections.query(shard, 'DELETE FROM orders.added_branches WHERE order_id = ANY ($1)', [ids]);
     // The order goes last, so that an interrupted removal finds the rest again.
     await connections.query(shard, 'DELETE FROM orders.orders WHERE id = ANY ($1)', [ids]);
   }

@@ -85,7 +85,7 @@ export class BenchShop {
 
   private async stopOnce(): Promise<void> {
     await this.shop.stop();
-    deleteData(this.shop.state);
+    await deleteData(this.shop.state);
     rmSync(this.folder, { recursive: true, force: true });
     this.watcher.kill('SIGKILL');
   }

@@ -55,6 +55,8 @@ const stepSchema = z.object({
   pauseMs: z.number(),
   /** Half-done orders that this step has settled. */
   halfDoneOrders: z.object({ finished: z.int(), cancelled: z.int() }),
+  /** A sentence for each database or cluster that the step or its undo would have deleted, but has kept. */
+  kept: z.array(z.string()).optional(),
 });
 export type EvolveStepView = z.infer<typeof stepSchema>;
 
@@ -124,8 +126,13 @@ export type EvolveReply = z.infer<typeof evolveReplySchema>;
 
 /** Body of `DELETE /old-databases` at the launcher. */
 export const deleteOldRequestSchema = z
-  .strictObject({ discardsOwnObjects: z.boolean().optional() })
+  .strictObject({
+    discardsOwnObjects: z.boolean().optional(),
+    /** Databases and clusters that get other names. Nothing is deleted then. */
+    setAside: z.array(z.string()).min(1).optional(),
+  })
   .nullish();
+export type DeleteOldRequest = z.infer<typeof deleteOldRequestSchema>;
 
 export const deleteOldReplySchema = z.union([
   z.object({ refused: z.string() }),
@@ -133,6 +140,8 @@ export const deleteOldReplySchema = z.union([
     deleted: z.array(z.string()),
     /** The user's own objects that were deleted too. */
     ownObjects: z.array(z.string()).optional(),
+    /** A sentence for each database or cluster that stays, with the reason or with its new name. */
+    kept: z.array(z.string()).optional(),
     /** As in a run. */
     otherData: z.array(z.string()).optional(),
   }),

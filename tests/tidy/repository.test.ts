@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { deadFileFindings } from './dead-files.js';
+import { deletionFindings } from './deletion-rules.js';
 import { commandFindings, linkFindings, tristateCommandsIn } from './document-rules.js';
 import { importCycleFindings } from './import-cycles.js';
 import { importFindings, readImportRules } from './import-rules.js';
@@ -46,6 +47,7 @@ describe('the repository is tidy', () => {
   );
   it('names files for their concepts, in kebab-case', () => expectNone(nameFindings(sources)));
   it('has no dead file', () => expectNone(deadFileFindings(sources, settings)));
+  it('deletes databases and data folders only through the guard', () => expectNone(deletionFindings(files)));
   it('depends on no specific machine', () => expectNone(machineFindings(files)));
   it('styles each screen of the console separately', () => expectNone(styleScopeFindings(files)));
   it('has no dead link in its documents', () => expectNone(linkFindings(files)));

@@ -93,9 +93,9 @@ export class LauncherClient {
     return this.admin.request(call, evolveReplySchema, 'The launcher could not cancel the run');
   }
 
-  /** Drops the read-only databases that `evolve` has left. @returns their names */
-  deleteOldDatabases(discardsOwnObjects = false): Promise<DeleteOldReply> {
-    const body = { discardsOwnObjects };
+  /** Drops the read-only databases that `evolve` has left, or only renames those of `setAside`. */
+  deleteOldDatabases(discardsOwnObjects = false, setAside?: string[]): Promise<DeleteOldReply> {
+    const body = { discardsOwnObjects, setAside };
     const call = { method: 'DELETE', path: '/old-databases', body, timeoutMs: deleteTimeoutMs } as const;
     return this.admin.request(call, deleteOldReplySchema, 'The launcher could not delete the old databases');
   }

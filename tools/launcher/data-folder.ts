@@ -6,32 +6,19 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  rmdirSync,
   rmSync,
-  statSync,
 } from 'node:fs';
 import { join } from 'node:path';
 
 import { listPostgres, type PostgresInstallation } from '#bootstrap/find-postgres.mjs';
 import { Failure } from '#client/failure.js';
 
+import { deleteGuarded } from './deletion/guard.js';
+import { machineFolder, ownerLink } from './deletion/inspect-folder.js';
 import { explainOtherMajor } from './other-major.js';
-import { listProcesses, workingFolder } from './process-table.js';
-import {
-  dataFolderOf,
-  findStateFolder,
-  readJson,
-  recordDataFolder,
-  writeJson,
-  type StateFolder,
-} from './state-folder.js';
+import { dataFolderOf, recordDataFolder, writeJson, type StateFolder } from './state-folder.js';
 import { mayAccess, type SystemUser } from './system-user.js';
-
-/**
- * Location of PostgreSQL's data if the launcher runs as root, and PostgreSQL's user cannot access the state
- * folder, for example below /root.
- */
-const machineFolder = '/var/lib/tristate';
-const ownerLink = 'owner.link';
 
 export interface DataFolders {
   readonly user: SystemUser | undefined;
@@ -43,7 +30,6 @@ export interface DataFolders {
 export function prepareDataFolders(state: StateFolder, user: SystemUser | undefined): DataFolders {
   const dataFolder = user === undefined ? dataFolderOf(state) : reachableDataFolder(state, user);
   if (dataFolder === join(machineFolder, state.id)) recordOwner(dataFolder, state);
-  if (user !== undefined) removeOrphanedData();
   mkdirSync(dataFolder, { recursive: true, mode: 0o700 });
   return { user, dataFolder, postgres: choosePostgres(dataFolder, user) };
 }
@@ -107,28 +93,20 @@ function makeFolderFor(user: SystemUser, folder: string): void {
 }
 
 /** Deletes data in the machine's folder whose state folder has been deleted or belongs to another shop. */
-function removeOrphanedData(): void {
-  for (const { folder, id, stateFolder } of listMachineData()) {
-    const links = statSync(join(folder, ownerLink), { throwIfNoEntry: false })?.nlink ?? 0;
-    if (links > 1) continue;
-    const inUse = listProcesses().some(({ pid }) => workingFolder(pid)?.startsWith(folder));
-    if (!inUse && findStateFolder(stateFolder)?.id !== id) rmSync(folder, { recursive: true, force: true });
-  }
+export async function removeOrphanedData(): Promise<void> {
+  for (const id of existsSync(machineFolder) ? readdirSync(machineFolder) : [])
+    await deleteGuarded({ kind: 'orphaned', folder: join(machineFolder, id) });
 }
 
-function listMachineData(): Array<{ folder: string; id: string; stateFolder: string }> {
-  if (!existsSync(machineFolder)) return [];
-  return readdirSync(machineFolder).flatMap((id) => {
-    const folder = join(machineFolder, id);
-    const owner = readJson(join(folder, 'owner.json')) as { stateFolder: string } | undefined;
-    return owner ? [{ folder, id, stateFolder: owner.stateFolder }] : [];
-  });
-}
-
-/** Deletes the shop's data. */
-export function deleteData(state: StateFolder): void {
-  rmSync(dataFolderOf(state), { recursive: true, force: true });
-  if (existsSync(machineFolder) && process.getuid?.() === 0 && listMachineData().length === 0) {
-    rmSync(machineFolder, { recursive: true, force: true });
+/**
+ * Deletes all data of a stopped shop, whatever its servers hold.
+ * @throws Failure if the shop's identity names a folder that Tristate has not created
+ */
+export async function deleteData(state: StateFolder): Promise<void> {
+  for (const folder of [dataFolderOf(state), join(state.path, 'data')]) {
+    const [reason] = (await deleteGuarded({ kind: 'erased', folder, state })).kept;
+    if (reason !== undefined) throw new Failure(`${reason} Move or delete it yourself, and try again.`);
   }
+  if (existsSync(machineFolder) && process.getuid?.() === 0 && readdirSync(machineFolder).length === 0)
+    rmdirSync(machineFolder);
 }

@@ -27,7 +27,7 @@ export async function serveActs(
     if (call === 'GET /evolve') return evolver?.read();
     if (call === 'DELETE /evolve') return evolver?.cancel();
     if (call === 'DELETE /old-databases')
-      return evolver?.deleteOldDatabases(deleteOldRequestSchema.parse(body)?.discardsOwnObjects === true);
+      return evolver?.deleteOldDatabases(deleteOldRequestSchema.parse(body));
     if (call === 'GET /machines') return machines?.loads ?? null;
     if (call === 'POST /machines/suspension') {
       machines?.suspend(quotaSuspensionSchema.parse(body).forMs);

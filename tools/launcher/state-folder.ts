@@ -51,7 +51,7 @@ interface Identity {
 }
 
 const ownEntries = [
-  ...['data', 'logs', 'runs', 'secrets', 'admin-token', 'run.json', 'cluster.json', 'lab.json'],
+  ...['logs', 'runs', 'secrets', 'admin-token', 'run.json', 'cluster.json', 'lab.json'],
   'identity.json',
 ];
 
@@ -188,7 +188,7 @@ export function readOrMakeSecret(path: string): string {
   return readFileSync(path, 'utf8').trim();
 }
 
-/** Deletes the files of the shop, and then the folder if it is empty. */
+/** Deletes the files of the shop that `deleteData` leaves, and then the folder if it is empty. */
 export function deleteStateFolder(state: StateFolder): void {
   const records = readdirSync(state.path).filter(
     (name) => /^cluster-.+\.json$/.test(name) && isRecord(state, name),

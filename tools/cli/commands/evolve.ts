@@ -51,6 +51,7 @@ interface EvolveOptions extends CommonOptions, ValuesOptions {
   readonly events?: true;
   readonly deleteOld?: true;
   readonly discardOwnObjects?: true;
+  readonly setAside?: string[];
   readonly fault?: EvolveRequest['fault'];
 }
 
@@ -92,6 +93,23 @@ export function addEvolve(program: Command): void {
       '--discard-own-objects',
       'with --delete-old: also delete the tables, indexes and views that you have added to them',
     )
+    .addOption(
+      new Option(
+        '--set-aside <names>',
+        'rename the databases or clusters that are in the way of a step, and keep their data',
+      )
+        .argParser((names) => names.split(','))
+        .conflicts([
+          'to',
+          'dryRun',
+          'deleteOld',
+          'discardOwnObjects',
+          'values',
+          'set',
+          'setString',
+          'setJson',
+        ]),
+    )
     .addOption(stateOption())
     .addOption(noUrlOption())
     .addOption(
@@ -105,7 +123,7 @@ export function addEvolve(program: Command): void {
 
 async function evolve(options: EvolveOptions, command: Command): Promise<void> {
   const { to, method, dryRun, fault, json, events } = options;
-  if (options.deleteOld) return deleteOld(options);
+  if (options.deleteOld || options.setAside) return deleteOld(options);
   if (options.discardOwnObjects) return command.error('error: --discard-own-objects needs --delete-old');
   if (to === undefined) return command.error('error: name the stage to reach, for example --to 10');
   const own = await chooseOwnValues(to, options);
@@ -163,7 +181,7 @@ async function wasKilledAtSwitch({ steps }: EvolveRun, state: StateFolder): Prom
 
 async function deleteOld(options: EvolveOptions): Promise<void> {
   await restartInterrupted(options);
-  const reply = await findLauncher(options).deleteOldDatabases(options.discardOwnObjects);
+  const reply = await findLauncher(options).deleteOldDatabases(options.discardOwnObjects, options.setAside);
   if ('refused' in reply) throw new Failure(reply.refused);
   if (options.json) printJson(reply);
   else print(describeDeletion(reply));

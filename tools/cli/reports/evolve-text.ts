@@ -79,6 +79,7 @@ export function describeEnd(run: EvolveRun, at: string): string[] {
     ...describeOutcome(run, at),
     '',
     ...rows.map(describeRow),
+    ...paragraph(steps.flatMap(({ kept = [] }) => kept)),
     ...paragraph([
       ...(readOnly.length === 0
         ? []
@@ -95,11 +96,14 @@ export function describeEnd(run: EvolveRun, at: string): string[] {
 export function describeDeletion({
   deleted,
   ownObjects = [],
+  kept = [],
   otherData = [],
 }: Exclude<DeleteOldReply, { refused: string }>): string[] {
   return [
-    deleted.length === 0 ? 'There are no old databases.' : `Deleted ${deleted.join(', ')}.`,
+    ...(deleted.length > 0 ? [`Deleted ${deleted.join(', ')}.`] : []),
+    ...(deleted.length + kept.length === 0 ? ['There are no old databases.'] : []),
     ...ownObjects.map((one) => `  with your ${one}`),
+    ...kept,
     ...paragraph(otherData),
   ];
 }

@@ -21,7 +21,7 @@ export async function removeShop(folder: string): Promise<void> {
   const state = findStateFolder(folder);
   if (state === undefined) return;
   await endLeftOvers(state);
-  deleteData(state);
+  await deleteData(state);
   deleteStateFolder(state);
 }
 

@@ -1,15 +1,15 @@
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import { chmodSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type pg from 'pg';
 import { migrate } from '#database/postgres/migrations.js';
-import { prepareDataFolders } from '#launcher/data-folder.js';
+import { deleteData, prepareDataFolders } from '#launcher/data-folder.js';
 import { findFreePorts } from '#launcher/ports.js';
 import { createCluster } from '#launcher/postgres/create-cluster.js';
 import { asSuperuser, passwordOf, superuser } from '#launcher/postgres/roles.js';
 import { planServer } from '#launcher/postgres/server.js';
 import { ProcessSupervisor } from '#launcher/process-supervisor.js';
-import { openStateFolder, type StateFolder } from '#launcher/state-folder.js';
+import { deleteStateFolder, openStateFolder, type StateFolder } from '#launcher/state-folder.js';
 import { findSystemUser } from '#launcher/system-user.js';
 import { TcpProxy } from '#launcher/tcp-proxy/tcp-proxy.js';
 import { createLogger } from '#service-kit/logging/logger.js';
@@ -107,7 +107,8 @@ export class RegionServers {
   async close(): Promise<void> {
     await Promise.all(both.map((region) => this.servers[region].proxy.close()));
     await this.supervisor.stop(['region-1', 'region-2'], stopTimeoutMs);
-    rmSync(this.state.path, { recursive: true, force: true });
+    await deleteData(this.state);
+    deleteStateFolder(this.state);
   }
 
   /** The tables of the shop, from its own migrations. */

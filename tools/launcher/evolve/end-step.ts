@@ -2,7 +2,6 @@
 import { rmSync } from 'node:fs';
 import pg from 'pg';
 
-import { memberName } from '#contract/database/cluster-names.js';
 import { lockTimeoutMs } from '#database/evolve/connections.js';
 import { planCopy } from '#database/evolve/copy-plan.js';
 import { dropPublications, dropSubscriptions } from '#database/evolve/logical-replication.js';
@@ -10,22 +9,29 @@ import { sourcesOf, targetsOf } from '#database/evolve/moves.js';
 import { blockWrites, fencedAs, fenceSources, liftFences } from '#database/evolve/write-fence.js';
 import { readClusterRecord, recordPathOf } from '#database/postgres/cluster-record.js';
 import { recovery } from '#protocols/evolve/step.js';
-import { inspectFolder, serverFolder } from '../postgres/server-folder.js';
+import { deleteGuarded } from '../deletion/guard.js';
+import { inspectDatabases } from '../deletion/inspect-databases.js';
+import { inspectFolder } from '../postgres/server-folder.js';
 import type { ShopParts } from '../shop-parts.js';
 import { readEvolveRecord, updateRecordedRun, type RecordedStep } from './evolve-record.js';
 import { serverOf, ShopDatabases } from './shop-databases.js';
 
-/** More than `postgres.replicas` allows. */
-const maxMembers = 10;
-
-/** Afterwards only the targets accept writes if the step has switched, and otherwise only the sources. Idempotent. */
-export async function endRecordedStep(shop: ShopParts, databases = new ShopDatabases(shop)): Promise<void> {
+/**
+ * Afterwards only the targets accept writes if the step has switched, and otherwise only the sources. Idempotent.
+ * @returns a sentence for each database, cluster or folder that an undo has kept
+ */
+export async function endRecordedStep(
+  shop: ShopParts,
+  databases = new ShopDatabases(shop),
+): Promise<string[]> {
   const { state } = shop.site;
   const { step } = readEvolveRecord(state).run ?? {};
-  if (step === undefined) return;
+  if (step === undefined) return [];
+  const kept: string[] = [];
   const involved = [...sourcesOf(step.moves), ...targetsOf(step.moves), ...(step.addedDatabases ?? [])];
   await databases.visit(involved, async () => {
-    await (recovery(step) === 'undo' ? undo(shop, databases, step) : complete(databases, step));
+    if (recovery(step) === 'undo') kept.push(...(await undo(shop, databases, step)));
+    else await complete(databases, step);
     for (const cluster of databases.clustersOf(sourcesOf(step.moves))) {
       const limit = step.slotLimits?.[cluster];
       const change =
@@ -35,8 +41,10 @@ export async function endRecordedStep(shop: ShopParts, databases = new ShopDatab
       await alterSystem(databases, cluster, [change]);
     }
   });
-  if (recovery(step) === 'undo') await removeReplicas(shop, databases, step);
+  if (recovery(step) === 'undo') kept.push(...(await removeReplicas(shop, databases, step)));
   updateRecordedRun(state, { step: undefined });
+  for (const line of kept) shop.site.progress.line(`! ${line}`);
+  return kept;
 }
 
 async function complete(databases: ShopDatabases, { moves, to }: RecordedStep): Promise<void> {
@@ -54,26 +62,23 @@ async function complete(databases: ShopDatabases, { moves, to }: RecordedStep): 
   });
 }
 
-async function undo(shop: ShopParts, databases: ShopDatabases, step: RecordedStep): Promise<void> {
+async function undo(shop: ShopParts, databases: ShopDatabases, step: RecordedStep): Promise<string[]> {
   const sources = await databases.existing(sourcesOf(step.moves));
   const targets = await databases.existing(targetsOf(step.moves));
-  const closed = await databases.use((connections) => fencedAs(connections, 'target', targets));
   // The record may be older than the databases, for example after it was restored from a backup.
-  const used = await databases.findCustomerData(targets.filter((target) => !closed.includes(target)));
+  const { uniqueData } = await inspectDatabases(databases, targets);
   await databases.use(async (connections) => {
-    if (used.length === 0) await liftFences(connections, sources);
+    if (uniqueData.length === 0) await liftFences(connections, sources);
     await dropSubscriptions(connections, targets);
     await dropPublications(connections, sources);
   });
-  if (used.length > 0)
-    return shop.site.progress.line(
-      `! The step to stage ${step.to} is not undone, because its databases were used: ${used.join(', ')}.`,
-    );
-  await databases.drop(targetsOf(step.moves), (cluster) => hasFailedOver(shop, cluster));
-  for (const added of step.addedDatabases ?? []) {
-    const found = await databases.findCustomerData(await databases.existing([added]));
-    if (found.length === 0) await databases.drop([added], (cluster) => hasFailedOver(shop, cluster));
-  }
+  if (uniqueData.length > 0)
+    return [
+      `The step to stage ${step.to} is not undone, because its databases were used: ${uniqueData.join(', ')}.`,
+    ];
+  const names = [...targetsOf(step.moves), ...(step.addedDatabases ?? [])];
+  const clusters = databases.clustersOf(names).filter((cluster) => !hasFailedOver(shop, cluster));
+  return (await deleteGuarded({ kind: 'unused', databases, names, clusters })).kept;
 }
 
 /** The store remembers the epoch of such a cluster, and would apply it to a new one of the same name. */
@@ -93,20 +98,25 @@ export async function releaseSingleServers(shop: ShopParts, databases: ShopDatab
 }
 
 /** For the replicas of a step that is undone, after their processes have ended. */
-async function removeReplicas(shop: ShopParts, databases: ShopDatabases, step: RecordedStep): Promise<void> {
-  const { state, folders } = shop.site;
+async function removeReplicas(
+  shop: ShopParts,
+  databases: ShopDatabases,
+  step: RecordedStep,
+): Promise<string[]> {
+  const kept: string[] = [];
   await releaseSingleServers(shop, databases);
   for (const { name } of shop.current.plan.clusters.filter(({ members }) => members.length === 0)) {
     const slots = `FROM pg_replication_slots WHERE slot_type = 'physical' AND slot_name ~ 'postgres_\\d+$'`;
     await databases.query(serverOf(name), `SELECT pg_terminate_backend(active_pid, 5000) ${slots}`, []);
     await databases.query(serverOf(name), `SELECT pg_drop_replication_slot(slot_name) ${slots}`, []);
     if (step.grownClusters?.includes(name) !== true) continue;
-    rmSync(recordPathOf(state.clusterRecordPath, name), { force: true });
-    for (let number = 2; number <= maxMembers; number += 1) {
-      const folder = serverFolder(folders, memberName(name, number));
-      if (inspectFolder(folder).isStandby) rmSync(folder, { recursive: true, force: true });
-    }
+    const { record, folders, primaryFolder: original } = databases.filesOf(name);
+    rmSync(record, { force: true });
+    for (const folder of folders)
+      if (folder !== original && inspectFolder(folder).isStandby)
+        kept.push(...(await deleteGuarded({ kind: 'replica', folder, original })).kept);
   }
+  return kept;
 }
 
 export function alterSystem(

@@ -4,6 +4,7 @@ import { Failure } from '#client/failure.js';
 import {
   waitingPrefix,
   type DeleteOldReply,
+  type DeleteOldRequest,
   type EvolveReply,
   type EvolveRequest,
   type EvolveRun,
@@ -138,7 +139,7 @@ export class Evolver {
     this.isStopped = true;
   }
 
-  async deleteOldDatabases(discardsOwnObjects: boolean): Promise<DeleteOldReply> {
+  async deleteOldDatabases(request: DeleteOldRequest): Promise<DeleteOldReply> {
     const { shop } = this;
     if (shop.site.external !== undefined) return { deleted: [] };
     if (this.isBusy) return { refused: 'The shop is evolving. Wait for the end of that run.' };
@@ -146,7 +147,7 @@ export class Evolver {
     try {
       refuseUnfinishedRun(shop);
       return {
-        ...(await deleteOldDatabases(shop, discardsOwnObjects)),
+        ...(await deleteOldDatabases(shop, request)),
         otherData: await describeOtherData(shop),
       };
     } catch (error) {

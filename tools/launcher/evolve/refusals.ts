@@ -2,20 +2,23 @@ import { statfsSync } from 'node:fs';
 
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
-import { sourcesOf, targetsOf } from '#database/evolve/moves.js';
+import { sourcesOf } from '#database/evolve/moves.js';
 import { findOpenTransactions, type OpenTransaction } from '#database/evolve/open-transactions.js';
-import { findChangedColumns } from '#database/evolve/schema-objects.js';
-import { isOrderDatabase } from '../existing-data.js';
+import { findChangedColumns, restoreColumnsSql } from '#database/evolve/schema-objects.js';
 import { clustersOf, publicPorts } from '../plan.js';
-import { probePort } from '../ports.js';
+import { findFreePorts, probePort } from '../ports.js';
+import { refuseTooManyServers } from '../postgres/segment-budget.js';
 import { chartFolder } from '../repository.js';
 import type { ShopParts } from '../shop-parts.js';
 import { stateArgument } from '../state-folder.js';
 import { readValues } from '../topology.js';
+import { describeTransactions } from './blocking-clients.js';
 import { longTransactionMs } from './database-watch.js';
 import { readEvolveRecord } from './evolve-record.js';
+import { deleteOldCommand, openSuccessorCommand } from './old-databases.js';
 import { dataOf, findSuccessor, isReadOnly, listData, switchCommand, upOptionsOf } from './opened-data.js';
 import type { PlannedStep } from './plan-steps.js';
+import { refuseUsedTargets } from './replaced-databases.js';
 import { serverOf, ShopDatabases } from './shop-databases.js';
 
 const bytesPerMb = 1024 * 1024;
@@ -34,25 +37,18 @@ export async function refuseUnsafeSteps(shop: ShopParts, steps: readonly Planned
   const { site, current } = shop;
   const databases = new ShopDatabases(shop);
   refuseUnfinishedRun(shop);
-  if (site.network !== undefined || steps.some(({ to }) => to.postgres.networkFaults))
-    throw new Failure('A shop with --network-faults cannot evolve. Start it without that option.');
+  refuseNetworkFaults(shop, steps);
   if (await isReadOnly(databases, dataOf(current.values))) {
-    const successor = findSuccessor(listData(shop.site), current.values);
+    const successor = findSuccessor(listData(site), current.values);
+    const stage = successor === undefined ? 'a later stage' : `stage ${successor.stage}`;
     throw new Failure(
-      successor === undefined
-        ? 'This stage shows old data, which is read-only. Start the stage to which it has moved.'
-        : `This stage shows old data, which has moved to stage ${successor.stage}. Continue there:\n  ${switchCommand(site.state, successor)}`,
+      `This stage shows old data, which has moved to ${stage}. Continue there:\n  ${openSuccessorCommand(shop)}`,
     );
   }
-  for (const step of steps)
-    await databases.visit(findReplaced(databases, step), () => refuseUsedTargets(shop, databases, step));
+  for (const step of steps) await refuseUsedTargets(databases, step);
+  for (const { from, to } of steps) await refuseTooManyServers(site.folders.dataFolder, from, to);
   await refuseFullDisk(shop, databases, steps);
-  const own = publicPorts(current.values, site.port);
-  for (const port of new Set(steps.flatMap(({ to }) => publicPorts(to, site.port))))
-    if (!own.includes(port) && (await probePort(port)) !== 'free')
-      throw new Failure(
-        `The instances of stage 3 need port ${port}, which is in use. Free it, or start the shop with another --port.`,
-      );
+  await refuseUsedPorts(shop, steps);
   const moving = steps.find(({ moves }) => moves.length > 0);
   if (moving === undefined) return [];
   await refuseChangedColumns(databases, moving);
@@ -63,7 +59,7 @@ export async function refuseUnsafeSteps(shop: ShopParts, steps: readonly Planned
 export function refuseUnfinishedRun({ site: { state } }: ShopParts): void {
   if (readEvolveRecord(state).run === undefined) return;
   throw new Failure(
-    `An earlier \`evolve\` could not clean up. Run \`npx tristate down${stateArgument(state.path)}\`, and then this command again.`,
+    `An earlier \`evolve\` could not clean up. Stop the shop, and then run this command again:\n  npx tristate down${stateArgument(state.path)}`,
   );
 }
 
@@ -78,79 +74,65 @@ export function refuseLowerStage(shop: ShopParts, to: number): never {
   );
 }
 
-/**
- * The databases that a step drops, to begin with empty ones: its targets, shards of another number, and databases that
- * lie in a cluster of the other layout.
- */
-export function findReplaced(databases: ShopDatabases, { from, to, moves }: PlannedStep): string[] {
-  const inUse = clustersOf(from).flatMap((cluster) => cluster.databases);
-  const misplaced = clustersOf(to).flatMap(({ name, databases: names }) =>
-    names.filter((database) => databases.known.includes(database) && databases.clusterOf(database) !== name),
+function refuseNetworkFaults({ site, current }: ShopParts, steps: readonly PlannedStep[]): void {
+  if (site.network === undefined && !steps.some(({ to }) => to.postgres.networkFaults)) return;
+  const values = { ...current.values, postgres: { ...current.values.postgres, networkFaults: false } };
+  throw new Failure(
+    'A shop with --network-faults cannot evolve. Start it without that option, and do not give postgres.networkFaults to `evolve`:\n' +
+      `  ${switchCommand(site.state, { upOptions: upOptionsOf(values, site.runOptions) })}`,
   );
-  const movesOrders = moves.some(({ context }) => context === 'orders');
-  const shards = databases.known.filter((name) => movesOrders && isOrderDatabase(to, name));
-  return [...new Set([...targetsOf(moves), ...shards, ...misplaced])].filter((name) => !inUse.includes(name));
 }
 
-/** The clusters of `findReplaced` must run. */
-export async function refuseUsedTargets(
-  shop: ShopParts,
-  databases: ShopDatabases,
-  step: PlannedStep,
-): Promise<void> {
-  const { state, runOptions } = shop.site;
-  const replaced = await databases.existing(findReplaced(databases, step));
-  const data = await databases.findCustomerData(replaced);
-  const ofShop = replaced.filter(
-    (name) => targetsOf(step.moves).includes(name) || isOrderDatabase(step.to, name),
-  );
-  const found = data.length > 0 ? data : await databases.findOwnObjects(ofShop);
-  if (found.length === 0) return;
-  const what = data.length > 0 ? "customers' data" : 'objects';
-  const reason = `Stage ${step.to.stage.number} has ${what} of its own: ${found.join(', ')}. \`evolve\` overwrites nothing.`;
-  if (await isReadOnly(databases, replaced))
-    throw new Failure(
-      `${reason}\nThese databases are old: their data has moved to a later stage. To delete them:\n` +
-        `  npx tristate evolve${stateArgument(state.path)} --delete-old`,
-    );
-  const recorded = listData(shop.site).find((one) => one.databases.some((name) => replaced.includes(name)));
+async function refuseUsedPorts({ site, current }: ShopParts, steps: readonly PlannedStep[]): Promise<void> {
+  const own = publicPorts(current.values, site.port);
+  const findUsed = async (first: number): Promise<number | undefined> => {
+    for (const port of new Set(steps.flatMap(({ to }) => publicPorts(to, first))))
+      if (!own.includes(port) && (await probePort(port)) !== 'free') return port;
+    return undefined;
+  };
+  const used = await findUsed(site.port);
+  if (used === undefined) return;
+  let other = site.port;
+  while ((await findUsed(other)) !== undefined) [other = 0] = await findFreePorts(1);
+  const runOptions = ` --port ${other}${site.runOptions.replace(/ --port \d+/, '')}`;
   throw new Failure(
-    `${reason}\nTo open that data:\n  ${switchCommand(state, recorded ?? { upOptions: upOptionsOf(step.to, runOptions) })}\n` +
-      'To evolve a shop, start a new one in another --state.',
+    `The instances of stage 3 need port ${used}, which is in use. Free it, or start the shop with another --port:\n` +
+      `  ${switchCommand(site.state, { upOptions: upOptionsOf(current.values, runOptions) })}`,
   );
 }
 
 async function refuseChangedColumns(databases: ShopDatabases, { moves }: PlannedStep): Promise<void> {
-  const { objects } = await databases.readNewShop();
+  const newShop = await databases.readNewShop();
   const changed: string[] = [];
-  for (const { context, from } of moves)
-    for (const source of from)
-      changed.push(
-        ...(await databases.use((connections) => findChangedColumns(connections, source, context, objects))),
-      );
+  const commands: string[] = [];
+  await databases.use(async (connections) => {
+    for (const { context, from } of moves)
+      for (const source of from) {
+        changed.push(...(await findChangedColumns(connections, source, context, newShop.objects)));
+        const statements = await restoreColumnsSql(connections, source, context, newShop);
+        if (statements.length > 0) commands.push(databases.psqlCommand(source, statements.join('; ')));
+      }
+  });
   if (changed.length > 0)
-    throw new Failure(`The copy needs the shop's columns as they were:\n  ${changed.join('\n  ')}`);
+    throw new Failure(
+      `The copy needs the shop's columns as they were:\n  ${changed.join('\n  ')}\n` +
+        `Give a renamed column its name back. To restore the others:\n  ${commands.join(' && ')}`,
+    );
 }
 
 /** The slot of a copy waits for every transaction of its server that has written. The shop's own end within moments. */
 async function refuseOpenTransactions(databases: ShopDatabases, sources: readonly string[]): Promise<void> {
-  const open = await databases.use(async (connections) => {
-    const read = async (): Promise<OpenTransaction[]> => {
-      const servers = databases.clustersOf(sources).map(serverOf);
-      return (await Promise.all(servers.map((server) => findOpenTransactions(connections, server)))).flat();
-    };
+  for (const cluster of databases.clustersOf(sources)) {
+    const read = (): Promise<OpenTransaction[]> =>
+      databases.use((connections) => findOpenTransactions(connections, serverOf(cluster)));
     let lasting = await read();
     const haveEnded = async (): Promise<boolean> => {
       lasting = (await read()).filter(({ id }) => lasting.some((one) => one.id === id));
       return lasting.length === 0;
     };
-    await waitFor(haveEnded, { timeoutMs: longTransactionMs });
-    return lasting;
-  });
-  if (open.length > 0)
-    throw new Failure(
-      `The copy would have to wait for these open transactions:\n  ${open.map(({ description }) => description).join('\n  ')}`,
-    );
+    if (await waitFor(haveEnded, { timeoutMs: longTransactionMs })) continue;
+    throw new Failure(`The copy would have to wait for ${describeTransactions(databases, cluster, lasting)}`);
+  }
 }
 
 async function refuseFullDisk(
@@ -174,7 +156,7 @@ async function refuseFullDisk(
   if (bavail * bsize < needed)
     throw new Failure(
       `These steps need about ${inMb(needed)} of disk space, and ${dataFolder} has ${inMb(bavail * bsize)}. ` +
-        'Free some, or evolve to an earlier stage. `npx tristate evolve --delete-old` deletes the databases of earlier steps.',
+        `Free some, or evolve to an earlier stage. To delete the databases of earlier steps:\n  ${deleteOldCommand(shop.site.state)}`,
     );
 }
 

@@ -1,23 +1,31 @@
 import { readdirSync } from 'node:fs';
-import pg from 'pg';
+import { join } from 'node:path';
+import type pg from 'pg';
 
+import { shellWord } from '#bootstrap/shell-word.mjs';
 import { Failure } from '#client/failure.js';
 import {
   clusterOfDatabase,
   clusterOfMember,
+  memberName,
   serverName,
   sharedCluster,
 } from '#contract/database/cluster-names.js';
 import { withConnections, type Connect, type Connections } from '#database/evolve/connections.js';
-import { findCustomerData } from '#database/evolve/customer-data.js';
+import { findUsedTables, type UsedTable } from '#database/evolve/customer-data.js';
 import { readNewShop, type NewShop } from '#database/evolve/new-shop.js';
 import { findOwnObjects } from '#database/evolve/schema-objects.js';
+import { readClusterRecord, recordPathOf } from '#database/postgres/cluster-record.js';
+import { clusterDatabase } from '#database/postgres/replication-names.js';
+import { serverOf, type ClusterFiles, type GuardedDatabases } from '../deletion/guarded-databases.js';
+import { databasesOf } from '../plan.js';
 import { findFreePorts } from '../ports.js';
 import {
   connectAsSuperuser,
   existingRoles,
   forgetPassword,
   passwordOf,
+  passwordPath,
   superuser,
 } from '../postgres/roles.js';
 import type { ShopParts } from '../shop-parts.js';
@@ -25,26 +33,28 @@ import { readUsers } from '../users.js';
 import { readEvolveRecord, updateEvolveRecord } from './evolve-record.js';
 import { untilAborted } from './waits.js';
 
-/** The name under which `connect` opens the database `postgres` on the primary of a cluster. */
-export const serverOf = (cluster: string): string => `@${cluster}`;
+export { serverOf };
+const serverPattern = /^@(.*)\/(.+)$/;
 
 /** The migrations do not change while this process runs. */
 let newShop: NewShop | undefined;
 
 /** The databases of all stages in a state folder, as their superuser. */
-export class ShopDatabases {
+export class ShopDatabases implements GuardedDatabases {
   /** Interrupts the current work of `during`. */
   signal: AbortSignal = new AbortController().signal;
   private readonly clients = new Set<pg.Client>();
 
-  constructor(private readonly shop: ShopParts) {}
+  constructor(readonly shop: ShopParts) {}
 
   readonly connect: Connect = async (name) => {
     this.signal.throwIfAborted();
-    const [cluster, database] = name.startsWith('@')
-      ? [name.slice(1), 'postgres']
-      : [this.clusterOf(name), name];
-    const client = await connectAsSuperuser(this.shop.site.state, this.portOf(cluster), database);
+    const database = serverPattern.exec(name)?.[2] ?? name;
+    const client = await connectAsSuperuser(
+      this.shop.site.state,
+      this.portOf(this.clusterOf(name)),
+      database,
+    );
     this.clients.add(client.once('end', () => this.clients.delete(client)));
     if (this.signal.aborted) this.disconnect();
     // Autovacuum gives up its lock after this time, which would otherwise add a second to a pause.
@@ -85,13 +95,43 @@ export class ShopDatabases {
 
   /** The cluster in which a database lies, if it exists. The data folders decide this, whichever stage runs. */
   clusterOf(database: string): string {
-    return this.clusters.find((name) => name === clusterOfDatabase(database)) ?? sharedCluster;
+    const own = this.clusters.find((name) => name === clusterOfDatabase(database));
+    return serverPattern.exec(database)?.[1] ?? own ?? sharedCluster;
   }
 
   /** Without duplicates, and without clusters that do not exist. */
   clustersOf(databases: readonly string[]): string[] {
     const named = databases.map((database) => this.clusterOf(database));
     return this.clusters.filter((cluster) => named.includes(cluster));
+  }
+
+  filesOf(cluster: string): ClusterFiles {
+    const { state, folders } = this.shop.site;
+    const record = recordPathOf(state.clusterRecordPath, cluster);
+    const pathOf = (name: string): string => join(folders.dataFolder, name);
+    const ofCluster = new RegExp(`^${serverName(cluster)}-\\d+((\\.deleted)?\\.unfinished)?$`);
+    return {
+      record,
+      primaryFolder: pathOf(readClusterRecord(record)?.primary ?? memberName(cluster, 1)),
+      folders: readdirSync(folders.dataFolder)
+        .filter((name) => ofCluster.test(name))
+        .map(pathOf),
+    };
+  }
+
+  /** The services of the running stage that declare this database. */
+  servicesOf(database: string): string[] {
+    const instances = this.shop.current.plan.services.filter((one) => databasesOf(one).includes(database));
+    return [...new Set(instances.map(({ service }) => service))];
+  }
+
+  /** True if the running stage has this cluster. */
+  isPlanned(cluster: string): boolean {
+    return this.shop.current.plan.clusters.some(({ name }) => name === cluster);
+  }
+
+  stop(cluster: string): Promise<void> {
+    return this.shop.clusters.stop(cluster);
   }
 
   isRunning(cluster: string): boolean {
@@ -109,9 +149,24 @@ export class ShopDatabases {
     return `host=127.0.0.1 port=${port} dbname=${database} user=${superuser} password=${password}`;
   }
 
+  /** A command for the user's shell that runs SQL in a database. It names the password's file instead of the password. */
+  psqlCommand(name: string, sql: string): string {
+    const { state, folders } = this.shop.site;
+    const password = `PGPASSWORD="$(cat ${shellWord(passwordPath(state, superuser))})"`;
+    const psql = shellWord(join(folders.postgres.folder, 'bin/psql'));
+    const database = shellWord(serverPattern.exec(name)?.[2] ?? name);
+    const address = `-h 127.0.0.1 -p ${this.portOf(this.clusterOf(name))} -U ${superuser} -d ${database}`;
+    return `env ${password} ${psql} ${address} -c "${sql.replaceAll(/["$`\\]/g, '\\$&')}"`;
+  }
+
   /** The databases of all stages that have run, as the files of their passwords name them. */
   get known(): string[] {
     return existingRoles(this.shop.site.state);
+  }
+
+  /** `known` without PostgreSQL's own database and that of the failover, whose roles have passwords too. */
+  get stored(): string[] {
+    return this.known.filter((name) => name !== superuser && name !== clusterDatabase);
   }
 
   /** Starts the primaries of those of the databases' clusters that do not run, for the time of the work. */
@@ -156,10 +211,14 @@ export class ShopDatabases {
 
   /** For example `orders in shop_order_1`. Empty if no customer has ever used these databases. */
   async findCustomerData(databases: readonly string[]): Promise<string[]> {
+    return (await this.findUsedTables(databases)).map(({ description }) => description);
+  }
+
+  async findUsedTables(databases: readonly string[]): Promise<UsedTable[]> {
     if (databases.length === 0) return [];
     const seededOwners = readUsers(this.shop.site.state).map(({ owner }) => owner);
     const unused = { ...(await this.readNewShop()), seededOwners };
-    return this.use((connections) => findCustomerData(connections, databases, unused));
+    return this.use((connections) => findUsedTables(connections, databases, unused));
   }
 
   /** For example `view public.sales in shop`. */
@@ -169,29 +228,16 @@ export class ShopDatabases {
     return this.use((connections) => findOwnObjects(connections, databases, objects));
   }
 
-  /**
-   * The caller has asked the databases themselves whether they may go.
-   * @param keepsCluster whether a cluster stays after its only database has gone
-   */
-  async drop(names: readonly string[], keepsCluster: (cluster: string) => boolean): Promise<void> {
+  /** Removes the password and the record's entries of a database that no longer exists under this name. */
+  forget(name: string): void {
     const { state } = this.shop.site;
-    for (const name of names) {
-      const [cluster] = this.clustersOf([name]);
-      if (cluster !== undefined && cluster !== sharedCluster && !keepsCluster(cluster))
-        await this.shop.clusters.delete(cluster);
-      else if (cluster !== undefined)
-        await this.query(
-          serverOf(cluster),
-          `DROP DATABASE IF EXISTS ${pg.escapeIdentifier(name)} WITH (FORCE)`,
-        );
-      forgetPassword(state, name);
-      const { readOnly, data = [] } = readEvolveRecord(state);
-      if (readOnly.includes(name) || data.some(({ databases }) => databases.includes(name)))
-        updateEvolveRecord(state, {
-          readOnly: readOnly.filter((other) => other !== name),
-          data: data.filter(({ databases }) => !databases.includes(name)),
-        });
-    }
+    forgetPassword(state, name);
+    const { readOnly, data = [] } = readEvolveRecord(state);
+    if (readOnly.includes(name) || data.some(({ databases }) => databases.includes(name)))
+      updateEvolveRecord(state, {
+        readOnly: readOnly.filter((other) => other !== name),
+        data: data.filter(({ databases }) => !databases.includes(name)),
+      });
   }
 
   private portOf(cluster: string): number {

@@ -9,11 +9,11 @@ import { placementOf, type PlannedStage } from '../plan.js';
 import type { ShopParts } from '../shop-parts.js';
 import { openStateFolder } from '../state-folder.js';
 import { addedServices } from '../values/declared-services.js';
-import { endRecordedStep, hasFailedOver } from './end-step.js';
+import { endRecordedStep } from './end-step.js';
 import { readEvolveRecord, updateRecordedRun } from './evolve-record.js';
 import { withMovedData } from './opened-data.js';
 import type { PlannedStep } from './plan-steps.js';
-import { findReplaced, refuseUsedTargets } from './refusals.js';
+import { replaceDatabases } from './replaced-databases.js';
 import { resumeOrder } from './resume-order.js';
 import { ShopDatabases } from './shop-databases.js';
 import type { SettingsByCluster } from './stage-state.js';
@@ -62,17 +62,10 @@ export class StepWork {
   async prepare(): Promise<void> {
     const { shop, step, databases } = this;
     const { state } = shop.site;
-    const { clusters, databases: needed } = step.next.plan;
+    const needed = step.next.plan.databases;
     shop.frontDoor.keepConnections(false);
     await new TrialCustomer(shop, databases, shop.current).removeOrders();
-    const replaced = findReplaced(databases, step);
-    await databases.visit(replaced, async () => {
-      await refuseUsedTargets(shop, databases, step);
-      await databases.drop(
-        replaced,
-        (name) => clusters.some((one) => one.name === name) && hasFailedOver(shop, name),
-      );
-    });
+    step.view.kept = await replaceDatabases(databases, step);
     const targets = targetsOf(step.moves);
     const recorded = {
       to: step.to.stage.number,
@@ -175,7 +168,8 @@ export class StepWork {
     // Customers come first: after a failure within the switch, some sources are read-only.
     await databases.use((connections) => liftFences(connections, this.plan.sources));
     await processes.removeNext();
-    await endRecordedStep(shop, databases);
+    const kept = await endRecordedStep(shop, databases);
+    if (kept.length > 0) this.step.view.kept = kept;
     await processes.restartFormer();
     if (processes.from.values.frontDoor.enabled) await shop.frontDoor.serve(processes.from);
     this.endPause();

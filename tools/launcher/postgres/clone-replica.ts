@@ -9,9 +9,10 @@ import { primaryConninfo, slotOf } from '#database/postgres/replication-names.js
 
 import { errorCode } from '#client/error-code.js';
 import type { DataFolders } from '../data-folder.js';
+import { deleteGuarded } from '../deletion/guard.js';
 import type { SystemUser } from '../system-user.js';
 import { serverEnvironment } from './server.js';
-import { cloneOrderFile, standbyFile } from './server-folder.js';
+import { cloneOrderFile, moveAside, standbyFile } from './server-folder.js';
 
 export interface Clone {
   /** Session of a superuser on the primary. */
@@ -27,20 +28,23 @@ export interface Clone {
 /**
  * Clones the data of a replica from the primary. The old data is deleted after the copy is complete. The slot
  * is created before the copy begins, so that the primary keeps all WAL that the copy needs.
+ * @returns the folder to which the old data was moved instead, if it was no copy of this primary
  */
-export async function cloneReplica(clone: Clone): Promise<void> {
+export async function cloneReplica(clone: Clone): Promise<string | undefined> {
   const { client, primary, replica, replicaFolder, folders } = clone;
   const { user } = folders;
   const unfinished = `${replicaFolder}.unfinished`;
-  rmSync(unfinished, { recursive: true, force: true });
+  await deleteGuarded({ kind: 'unfinished', folder: unfinished });
   await renewSlot(client, slotOf(replica));
   await takeBaseBackup(primary, unfinished, folders);
   // The settings of the primary's role, such as its synchronous replicas, do not apply to the copy.
   rmSync(join(unfinished, settingsFile), { force: true });
   writeServerFile(join(unfinished, standbyFile), '', user);
   writeServerFile(join(unfinished, cloneOrderFile), String(clone.cloneOrder), user);
-  rmSync(replicaFolder, { recursive: true, force: true });
+  const { kept } = await deleteGuarded({ kind: 'replica', folder: replicaFolder, original: unfinished });
+  const aside = kept.length > 0 ? moveAside([replicaFolder]) : undefined;
   renameSync(unfinished, replicaFolder);
+  return aside;
 }
 
 /**

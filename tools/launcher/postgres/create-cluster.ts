@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 
 import { Failure } from '#client/failure.js';
-import type { DataFolders } from '../data-folder.js';
+import { removeOrphanedData, type DataFolders } from '../data-folder.js';
+import { deleteGuarded } from '../deletion/guard.js';
 import type { StateFolder } from '../state-folder.js';
 import { passwordOf, superuser } from './roles.js';
 import { serverEnvironment } from './server.js';
@@ -18,7 +19,8 @@ export async function createCluster(state: StateFolder, folders: DataFolders, na
   const { user, dataFolder, postgres } = folders;
   const unfinished = join(dataFolder, `${name}.unfinished`);
   const passwordFile = join(dataFolder, `${name}.password`);
-  rmSync(unfinished, { recursive: true, force: true });
+  if (user) await removeOrphanedData();
+  await deleteGuarded({ kind: 'unfinished', folder: unfinished });
   writeFileSync(passwordFile, passwordOf(state, superuser), { mode: 0o600 });
   if (user) chownSync(passwordFile, user.uid, user.gid);
   const args = ['-D', unfinished, '-U', superuser, '-A', 'scram-sha-256', `--pwfile=${passwordFile}`];

@@ -1,14 +1,10 @@
-import { readdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
-
 import { clusterOfMember, serverName } from '#contract/database/cluster-names.js';
-import { recordPathOf } from '#database/postgres/cluster-record.js';
 
 import type { PlannedCluster } from '../plan-clusters.js';
 import type { Servers } from './servers.js';
 import { startPrimaries, type DatabaseContext, type StartedCluster } from './start-database.js';
 
-type ClusterSite = Pick<DatabaseContext, 'state' | 'folders' | 'supervisor'>;
+type ClusterSite = Pick<DatabaseContext, 'supervisor'>;
 
 const stopTimeoutMs = 5_000;
 
@@ -52,17 +48,6 @@ export class LocalClusters {
       names.filter((name) => !primary.includes(name)),
       stopTimeoutMs,
     );
-  }
-
-  /** Ends the servers of one cluster, and deletes their data and the record. Idempotent. */
-  async delete(cluster: string): Promise<void> {
-    const { state, folders } = this.site;
-    await this.stop(cluster);
-    // A record without data would make the next start wait for a promotion.
-    rmSync(recordPathOf(state.clusterRecordPath, cluster), { force: true });
-    const ofCluster = new RegExp(`^${serverName(cluster)}-\\d+(\\.unfinished)?$`);
-    for (const name of readdirSync(folders.dataFolder).filter((one) => ofCluster.test(one)))
-      rmSync(join(folders.dataFolder, name), { recursive: true, force: true });
   }
 
   /** Cancels waiting starts, and replaces no more replicas. The servers keep running. */

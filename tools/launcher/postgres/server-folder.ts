@@ -1,5 +1,5 @@
-import { existsSync, readFileSync, renameSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdtempSync, readFileSync, renameSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 
 import type { DataFolders } from '../data-folder.js';
 
@@ -26,6 +26,13 @@ export function inspectFolder(folder: string): FolderState {
     isStandby: existsSync(join(folder, standbyFile)),
     executedCloneOrder: existsSync(orderPath) ? Number(readFileSync(orderPath, 'utf8')) : 0,
   };
+}
+
+/** Moves folders of one data folder into a new folder beside them. @returns the new folder */
+export function moveAside(folders: readonly string[]): string {
+  const aside = mkdtempSync(join(dirname(folders[0] ?? ''), 'aside-'));
+  for (const folder of folders) renameSync(folder, join(aside, basename(folder)));
+  return aside;
 }
 
 /**

@@ -196,7 +196,7 @@ export class Servers {
       await asSuperuser(state, primary.port, async (client) => {
         const answer = await client.query<{ waiting: boolean }>('SELECT pg_is_in_recovery() AS waiting');
         if (answer.rows[0]?.waiting !== false) throw new Error(`${primary.name} is not promoted yet`);
-        await cloneReplica({
+        const aside = await cloneReplica({
           client,
           primary,
           replica: member,
@@ -204,6 +204,8 @@ export class Servers {
           cloneOrder: record.cloneOrders[member] ?? 0,
           folders,
         });
+        if (aside !== undefined)
+          onLine(`! ${member} was no copy of ${primary.name}. Its data is kept in ${aside}.`);
       });
       this.complaints.delete(member);
       onLine(`  ${member} has been cloned from ${primary.name}`);

@@ -1,0 +1,157 @@
+/** Finds the reasons to keep databases and clusters. It changes nothing. Their primaries must run. */
+import { waitFor } from '#client/wait-for.js';
+import { findMissingRows } from '#database/evolve/missing-rows.js';
+import { describeObject, listObjects } from '#database/evolve/schema-objects.js';
+import { fencedAs } from '#database/evolve/write-fence.js';
+import { clusterDatabase } from '#database/postgres/replication-names.js';
+import { serverOf, type GuardedDatabases } from './guarded-databases.js';
+
+/** The sessions of a process that has just been stopped end within this time. */
+const sessionEndTimeoutMs = 3_000;
+
+/** The sessions of all clients but this launcher, and of the user's logical replication. */
+const otherSessions = `
+  FROM pg_stat_activity
+  WHERE backend_type IN ('client backend', 'walsender') AND application_name <> current_setting('application_name')`;
+
+/** The tables of the database failover. */
+const failoverTables = ['public.lease', 'public.epochs', 'tristate.epochs'];
+
+/**
+ * What a cluster holds outside of its databases. Releases up to 0.4 kept no list of the roles of dropped databases, so
+ * these are recognized by their built-in names, or by their passwords: only `createRole` hashes with one iteration.
+ */
+const clusterContents = `
+  SELECT 'database ' || datname AS found FROM pg_database WHERE datname <> ALL ($1)
+  UNION ALL SELECT 'role ' || rolname FROM pg_authid
+    WHERE rolname <> ALL ($2) AND rolname !~ '^(pg_.*|shop(_account|_inventory|_order)?|account|inventory|orders|coordinator)(_\\d)?$'
+      AND NOT starts_with(coalesce(rolpassword, ''), 'SCRAM-SHA-256$1:')
+  UNION ALL SELECT 'tablespace ' || spcname FROM pg_tablespace WHERE spcname !~ '^pg_'
+  UNION ALL SELECT 'replication slot ' || slot_name FROM pg_replication_slots WHERE slot_name !~ 'postgres_\\d+$'
+  UNION ALL SELECT format('prepared transaction %L', gid) FROM pg_prepared_xacts
+  UNION ALL SELECT 'session ' || pid ${otherSessions} AND datname IS NOT NULL`;
+
+/** Each list is empty for a database that may be dropped. */
+export interface InspectedDatabase {
+  readonly name: string;
+  /** Somebody else has created a database with this name. */
+  readonly isForeign: boolean;
+  /** The services of the running stage that declare it. */
+  readonly services: readonly string[];
+  /** Open sessions and prepared transactions. Not read if a service uses the database. */
+  readonly sessions: readonly string[];
+  /** Rows in tables that are not the shop's, for example `shipments in shipping`. */
+  readonly otherRows: readonly string[];
+  /** For example `view public.sales in shop`. */
+  readonly ownObjects: readonly string[];
+}
+
+export interface Inspection {
+  /** Customers' data in the shop's tables that no other database has. It protects all the inspected databases. */
+  readonly uniqueData: readonly string[];
+  /** Those that exist. */
+  readonly databases: readonly InspectedDatabase[];
+}
+
+/** @param acceptsMoved whether the rows of a read-only source may be looked up in the other databases, whose primaries must run */
+export async function inspectDatabases(
+  databases: GuardedDatabases,
+  names: readonly string[],
+  acceptsMoved = false,
+): Promise<Inspection> {
+  const existing = await databases.existing(names);
+  const used = await databases.findUsedTables(existing);
+  const [copies, sources] = await databases.use(async (connections) => [
+    await fencedAs(connections, 'target', existing),
+    await fencedAs(connections, 'source', existing),
+  ]);
+  const moved = acceptsMoved ? sources : [];
+  const inspected: InspectedDatabase[] = [];
+  for (const name of existing) {
+    const services = databases.servicesOf(name);
+    inspected.push({
+      name,
+      isForeign: !(await isCreatedByTristate(databases, name, sources.includes(name))),
+      services,
+      sessions: services.length > 0 ? [] : await findSessions(databases, name),
+      otherRows: used.filter((one) => one.database === name && !one.isOfShop).map((one) => one.description),
+      ownObjects: await databases.findOwnObjects([name]),
+    });
+  }
+  // The fence of a target has rejected all writes to the shop's tables but the copy. It does not cover other tables.
+  const written = used.filter((one) => one.isOfShop && ![...copies, ...moved].includes(one.database));
+  const uniqueData = [...written.map((one) => one.description), ...(await findUnmoved(databases, moved))];
+  return { uniqueData, databases: inspected };
+}
+
+/**
+ * Every release has created a password file, a role of the database's name as its owner, and revoked the rights of
+ * PUBLIC. A database that was restored from a dump lacks the last sign, but may have the fence of `evolve`.
+ */
+async function isCreatedByTristate(
+  databases: GuardedDatabases,
+  name: string,
+  isFenced: boolean,
+): Promise<boolean> {
+  const text = `SELECT FROM pg_database WHERE datname = $1 AND pg_get_userbyid(datdba) = $1 AND (datacl IS NOT NULL OR $2)`;
+  return databases.known.includes(name) && (await databases.query(name, text, [name, isFenced])).length > 0;
+}
+
+async function findSessions(databases: GuardedDatabases, name: string): Promise<string[]> {
+  const text = `
+    SELECT format('session %s (%s) in %s', pid, concat_ws(', ', nullif(application_name, ''), 'user ' || usename), datname) AS found
+      ${otherSessions} AND datname = $1
+    UNION ALL SELECT format('prepared transaction %L in %s', gid, database) FROM pg_prepared_xacts WHERE database = $1`;
+  let rows: { found: string }[] = [];
+  const haveEnded = async (): Promise<boolean> => {
+    rows = await databases.query(name, text, [name]);
+    return rows.length === 0;
+  };
+  await waitFor(haveEnded, { timeoutMs: sessionEndTimeoutMs });
+  return rows.map(({ found }) => found);
+}
+
+/** The rows of read-only sources that no open database has. */
+async function findUnmoved(databases: GuardedDatabases, sources: readonly string[]): Promise<string[]> {
+  if (sources.length === 0) return [];
+  const all = await databases.existing(databases.stored);
+  return databases.use(async (connections) => {
+    const fenced = [
+      ...(await fencedAs(connections, 'source', all)),
+      ...(await fencedAs(connections, 'target', all)),
+    ];
+    const open = all.filter((name) => !fenced.includes(name));
+    return findMissingRows(connections, sources, open);
+  });
+}
+
+/**
+ * Returns what a cluster holds beyond a new one, for example `database reports` or `table public.notes in postgres`.
+ * @param leaving databases that do not count, because they would be dropped first
+ */
+export function inspectCluster(
+  databases: GuardedDatabases,
+  cluster: string,
+  leaving: readonly string[] = [],
+): Promise<string[]> {
+  const server = serverOf(cluster);
+  const builtIn = ['postgres', 'template1', clusterDatabase];
+  return databases.use(async (connections) => {
+    const values = [
+      ['template0', ...builtIn, ...leaving],
+      [...databases.known, cluster.replaceAll('-', '_')],
+    ];
+    const rows = await connections.query<{ found: string }>(server, clusterContents, values);
+    const found = rows.map((row) => row.found);
+    const present = 'SELECT datname FROM pg_database WHERE datname = ANY ($1) ORDER BY 1';
+    for (const { datname } of await connections.query<{ datname: string }>(server, present, [builtIn])) {
+      const objects = await listObjects(connections, serverOf(cluster, datname));
+      const own = objects.filter(
+        ({ name, parent }) =>
+          parent === null && !(datname === clusterDatabase && failoverTables.includes(name)),
+      );
+      found.push(...own.map((one) => `${describeObject(one)} in ${datname}`));
+    }
+    return found;
+  });
+}

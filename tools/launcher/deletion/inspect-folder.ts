@@ -1,0 +1,74 @@
+/** Finds the reason to keep a data folder. It changes nothing, and needs no running server. */
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { basename, join } from 'node:path';
+
+import { assertNever } from '#protocols/assert.js';
+import { listProcesses, workingFolder } from '../process-table.js';
+import { findStateFolder, isInPlace, readJson, type StateFolder } from '../state-folder.js';
+
+/**
+ * Location of PostgreSQL's data if the launcher runs as root, and PostgreSQL's user cannot access the state
+ * folder, for example below /root.
+ */
+export const machineFolder = '/var/lib/tristate';
+/** A hard link from a folder in `machineFolder` to the identity of its state folder. */
+export const ownerLink = 'owner.link';
+/** Ending of a server's folder while it is being created or deleted. No server uses such a folder. */
+export const unfinishedEnding = '.unfinished';
+
+/** A data folder, and what the caller believes it to be. */
+export type FolderDeletion = { readonly folder: string } & (
+  | /** The remains of an interrupted `initdb`, clone or deletion. */
+    { readonly kind: 'unfinished' }
+  /** The data of a stopped replica or former primary. `original` is the folder of a server that stays. */
+  | { readonly kind: 'replica'; readonly original: string }
+  /** All data of a stopped shop, whatever it holds: the user has asked for that, or the shop was a temporary one. */
+  | { readonly kind: 'erased'; readonly state: StateFolder }
+  /** Data in `machineFolder` whose state folder the user has deleted. */
+  | { readonly kind: 'orphaned' }
+);
+
+/** Returns undefined if the folder is what the caller believes. */
+export function inspectDataFolder(deletion: FolderDeletion): string | undefined {
+  const { folder } = deletion;
+  switch (deletion.kind) {
+    case 'unfinished':
+      return folder.endsWith(unfinishedEnding) ? undefined : 'it is a complete data folder';
+    case 'replica':
+      return folder !== deletion.original && isCopyOf(folder, deletion.original)
+        ? undefined
+        : 'it is not a copy of the current primary';
+    case 'erased':
+      return isDataOf(folder, deletion.state) ? undefined : 'Tristate has not created it for this shop';
+    case 'orphaned':
+      return isOrphaned(folder) ? undefined : 'it belongs to another shop';
+    default:
+      return assertNever(deletion);
+  }
+}
+
+/** A primary that has lost its data may have started with a new cluster. Its replicas then hold the only data. */
+function isCopyOf(folder: string, original: string): boolean {
+  const identifier = readSystemIdentifier(folder);
+  if (identifier === undefined) return readdirSync(folder).length === 0;
+  return identifier === readSystemIdentifier(original);
+}
+
+/** `initdb` writes this random number at the beginning of the control file, and every clone inherits it. */
+function readSystemIdentifier(folder: string): string | undefined {
+  const path = join(folder, 'global/pg_control');
+  return existsSync(path) ? readFileSync(path).toString('hex', 0, 8) : undefined;
+}
+
+function isDataOf(folder: string, state: StateFolder): boolean {
+  return isInPlace(state) && [join(state.path, 'data'), join(machineFolder, state.id)].includes(folder);
+}
+
+function isOrphaned(folder: string): boolean {
+  const owner = readJson(join(folder, 'owner.json')) as { stateFolder: string } | undefined;
+  // A second link means that the state folder was only moved.
+  const links = statSync(join(folder, ownerLink), { throwIfNoEntry: false })?.nlink ?? 0;
+  if (owner === undefined || links > 1 || findStateFolder(owner.stateFolder)?.id === basename(folder))
+    return false;
+  return !listProcesses().some(({ pid }) => workingFolder(pid)?.startsWith(folder));
+}

@@ -1,0 +1,61 @@
+/** Refusals because of other clients' sessions and transactions, each with the command that ends them. */
+import { Failure } from '#client/failure.js';
+import { findOpenTransactions, type OpenTransaction } from '#database/evolve/open-transactions.js';
+import type { Inspection } from '../deletion/inspect-databases.js';
+import { listData, switchCommand } from './opened-data.js';
+import { serverOf, type ShopDatabases } from './shop-databases.js';
+
+const endSessions =
+  'SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid()';
+
+/** @throws Failure if one of the inspected databases has a session or a prepared transaction */
+export async function refuseOpenSessions(databases: ShopDatabases, inspection: Inspection): Promise<void> {
+  const open = inspection.databases.filter(({ sessions }) => sessions.length > 0);
+  if (open.length === 0) return;
+  const names = open.map(({ name }) => name);
+  await refusePreparedTransactions(databases, names);
+  throw new Failure(
+    `Nothing was deleted, because these databases are in use:\n  ${open.flatMap(({ sessions }) => sessions).join('\n  ')}\n` +
+      `Close these clients, or end their sessions:\n  ${names.map((name) => databases.psqlCommand(name, endSessions)).join(' && ')}`,
+  );
+}
+
+/** PostgreSQL neither drops nor renames a database that has a prepared transaction. */
+export async function refusePreparedTransactions(
+  databases: ShopDatabases,
+  names: readonly string[],
+): Promise<void> {
+  for (const cluster of databases.clustersOf(names)) {
+    const open = await databases.use((connections) => findOpenTransactions(connections, serverOf(cluster)));
+    const prepared = open.filter(({ isPrepared, database }) => isPrepared && names.includes(database));
+    if (prepared.length > 0)
+      throw new Failure(
+        `Nothing was changed, because of ${describeTransactions(databases, cluster, prepared)}`,
+      );
+  }
+}
+
+/** Lists the open transactions of one cluster, and then the command that ends them. */
+export function describeTransactions(
+  databases: ShopDatabases,
+  cluster: string,
+  open: readonly OpenTransaction[],
+): string {
+  const { site, current } = databases.shop;
+  const list = `these open transactions:\n  ${open.map(({ description }) => description).join('\n  ')}`;
+  // At stage 10, a prepared transaction may be a branch of an order, which only the coordinator may decide.
+  const other = listData(site).find(
+    ({ stage, databases: names }) =>
+      (stage === 10 || !databases.isPlanned(cluster)) &&
+      open.some(
+        ({ isPrepared, database }) =>
+          isPrepared && names.includes(database) && !current.plan.databases.includes(database),
+      ),
+  );
+  if (other !== undefined)
+    return `${list}\nOpen their stage, which finishes the shop's own transactions:\n  ${switchCommand(site.state, other)}`;
+  const commands = open.map(({ database, rollbackSql }) =>
+    databases.psqlCommand(serverOf(cluster, database), rollbackSql),
+  );
+  return `${list}\nTo roll them back:\n  ${commands.join(' && ')}`;
+}

@@ -1,0 +1,101 @@
+/** `evolve --set-aside`: frees the name of a database or a cluster that the guard keeps, and deletes no data. */
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import pg from 'pg';
+
+import { Failure } from '#client/failure.js';
+import { serverName } from '#contract/database/cluster-names.js';
+import { contextNames } from '#database/config.js';
+import { liftFences } from '#database/evolve/write-fence.js';
+import { clusterDatabase } from '#database/postgres/replication-names.js';
+import { moveAside } from '../postgres/server-folder.js';
+import { stateArgument, type StateFolder } from '../state-folder.js';
+import { refusePreparedTransactions } from './blocking-clients.js';
+import { dataOf } from './opened-data.js';
+import { serverOf, type ShopDatabases } from './shop-databases.js';
+
+/** The databases that every cluster needs. */
+const builtIn = ['postgres', 'template0', 'template1', clusterDatabase];
+
+export function setAsideCommand({ path }: StateFolder, names: readonly string[]): string {
+  return `npx tristate evolve${stateArgument(path)} --set-aside ${names.join(',')}`;
+}
+
+/**
+ * @param names of databases, or of clusters such as `account-postgres`
+ * @returns a sentence for each name, which tells where its data is now
+ * @throws Failure before anything changes, if a name is unknown or belongs to the running stage
+ */
+export function setAside(databases: ShopDatabases, names: readonly string[]): Promise<string[]> {
+  const { values, plan } = databases.shop.current;
+  const clusters = databases.clusters.filter((cluster) => names.includes(serverName(cluster)));
+  const asked = names.filter((name) => !databases.clusters.some((cluster) => serverName(cluster) === name));
+  const needed = [...builtIn, ...dataOf(values), ...plan.clusters.map(({ name }) => serverName(name))];
+  return databases.visit(asked, async () => {
+    const existing = await databases.existing(asked);
+    for (const name of names) {
+      if (needed.includes(name))
+        throw new Failure(`Nothing was set aside, because stage ${values.stage.number} needs ${name}.`);
+      if (asked.includes(name) && !existing.includes(name))
+        throw new Failure(`Nothing was set aside, because no database or cluster has the name ${name}.`);
+    }
+    await refusePreparedTransactions(databases, existing);
+    const lines: string[] = [];
+    for (const name of existing)
+      lines.push(await (plan.databases.includes(name) ? renameSchemas : renameDatabase)(databases, name));
+    for (const cluster of clusters) lines.push(await moveCluster(databases, cluster));
+    return lines;
+  });
+}
+
+async function renameDatabase(databases: ShopDatabases, name: string): Promise<string> {
+  const server = serverOf(databases.clusterOf(name));
+  const taken = await databases.query<{ name: string }>(server, 'SELECT datname AS name FROM pg_database');
+  const aside = findFreeName(name, taken);
+  const sessions = 'SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = $1';
+  await databases.query(server, sessions, [name]);
+  await databases.query(
+    server,
+    `ALTER DATABASE ${pg.escapeIdentifier(name)} RENAME TO ${pg.escapeIdentifier(aside)}`,
+  );
+  databases.forget(name);
+  return `The database ${name} is now ${aside}, in the cluster ${serverName(databases.clusterOf(name))}.`;
+}
+
+/** An added service uses this database, so only the shop's schemas in it get other names. */
+function renameSchemas(databases: ShopDatabases, database: string): Promise<string> {
+  return databases.use(async (connections) => {
+    const text = 'SELECT nspname AS name FROM pg_namespace';
+    const taken = await connections.query<{ name: string }>(database, text);
+    const renamed: string[] = [];
+    await connections.query(database, 'BEGIN');
+    await liftFences(connections, [database]);
+    for (const schema of contextNames.filter((one) => taken.some(({ name }) => name === one))) {
+      const aside = findFreeName(schema, taken);
+      await connections.query(database, `ALTER SCHEMA ${schema} RENAME TO ${aside}`);
+      renamed.push(aside);
+    }
+    await connections.query(database, 'COMMIT');
+    return renamed.length === 0
+      ? `The database ${database} stays as it is: a service uses it, and it has no accounts, products or orders.`
+      : `The shop's tables in the database ${database} are now in the schema ${renamed.join(', ')}.`;
+  });
+}
+
+async function moveCluster(databases: ShopDatabases, cluster: string): Promise<string> {
+  const stored = databases.stored.filter((name) => databases.clusterOf(name) === cluster);
+  await databases.stop(cluster);
+  const { record: recordPath, folders } = databases.filesOf(cluster);
+  const aside = moveAside(folders);
+  // The record tells which folder is the primary. The data folder may be on another disk.
+  if (existsSync(recordPath)) writeFileSync(join(aside, basename(recordPath)), readFileSync(recordPath));
+  rmSync(recordPath, { force: true });
+  for (const name of stored) databases.forget(name);
+  return `The data folders of the cluster ${serverName(cluster)} are now in ${aside}.`;
+}
+
+function findFreeName(name: string, taken: readonly { readonly name: string }[]): string {
+  let number = 1;
+  while (taken.some((one) => one.name === `${name}_aside_${number}`)) number += 1;
+  return `${name}_aside_${number}`;
+}

@@ -1,4 +1,5 @@
 import { expect } from '@jest/globals';
+import type { LiveEvent, StageSwitch } from '#contract/console/live.js';
 import { tristate, type TestShop } from './shop.js';
 
 /** An operator session of the console of a shop. */
@@ -41,4 +42,21 @@ function callConsole(
     headers: { authorization: `Bearer ${token}`, ...(body && { 'content-type': 'application/json' }) },
     ...(body && { body: JSON.stringify(body) }),
   });
+}
+
+/** Changes the stage through the console, and resolves with the last event of the change. */
+export async function changeStage({ call }: OperatorSession, stage: number): Promise<StageSwitch> {
+  const live = await call('GET', '/api/live');
+  expect((await call('POST', '/api/stages', { stage })).status).toBe(202);
+  let text = '';
+  for await (const chunk of live.body!.pipeThrough(new TextDecoderStream())) {
+    const events = (text + chunk).split('\n\n');
+    text = events.pop() ?? '';
+    for (const event of events.filter((one) => one.startsWith('data: '))) {
+      const parsed = JSON.parse(event.slice('data: '.length)) as LiveEvent;
+      if (parsed.kind !== 'stage-switch' || parsed.change?.to !== stage) continue;
+      if (['ready', 'failed'].includes(parsed.change.state)) return parsed.change;
+    }
+  }
+  throw new Error('the console has ended the stream');
 }

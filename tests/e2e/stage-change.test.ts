@@ -1,28 +1,10 @@
 import { createServer } from 'node:net';
 import { expect, it } from '@jest/globals';
-import type { LiveEvent, StageSwitch } from '#contract/console/live.js';
-import { openOperatorSession, type OperatorSession } from './console-session.js';
+import { changeStage, openOperatorSession } from './console-session.js';
 import { expectOpen, useLaunchedShops } from './launched-shops.js';
 import { Customer } from './shop-client.js';
 
 const { create } = useLaunchedShops();
-
-/** Changes the stage through the console, and resolves with the last event of the change. */
-async function changeStage({ call }: OperatorSession, stage: number): Promise<StageSwitch> {
-  const live = await call('GET', '/api/live');
-  expect((await call('POST', '/api/stages', { stage })).status).toBe(202);
-  let text = '';
-  for await (const chunk of live.body!.pipeThrough(new TextDecoderStream())) {
-    const events = (text + chunk).split('\n\n');
-    text = events.pop() ?? '';
-    for (const event of events.filter((one) => one.startsWith('data: '))) {
-      const parsed = JSON.parse(event.slice('data: '.length)) as LiveEvent;
-      if (parsed.kind !== 'stage-switch' || parsed.change?.to !== stage) continue;
-      if (['ready', 'failed'].includes(parsed.change.state)) return parsed.change;
-    }
-  }
-  throw new Error('the console has ended the stream');
-}
 
 it('changes the stage from the console, keeps the accounts, and starts the former stage after a failure', async () => {
   const shop = await create();

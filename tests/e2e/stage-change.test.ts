@@ -1,5 +1,8 @@
+import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
+import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
+import { dataFolderOf, findStateFolder } from '#launcher/state-folder.js';
 import { changeStage, openOperatorSession } from './console-session.js';
 import { expectOpen, useLaunchedShops } from './launched-shops.js';
 import { Customer } from './shop-client.js';
@@ -17,7 +20,8 @@ it('changes the stage from the console, keeps the accounts, and starts the forme
   expect(await shop.status()).toMatchObject({ stage: 2 });
   expect(await customer.balanceMinor()).toBe(123);
 
-  // Stage 3 needs this port for its second instance.
+  // Stage 3 needs this port for its second instance. That is found before stage 2 stops.
+  const serverPid = await shop.pidOf('postgres');
   const squatter = createServer();
   await new Promise<void>((resolve) => squatter.listen(shop.port + 1, '127.0.0.1', resolve));
   try {
@@ -29,6 +33,15 @@ it('changes the stage from the console, keeps the accounts, and starts the forme
   } finally {
     await new Promise((resolve) => squatter.close(resolve));
   }
+  expect(await shop.pidOf('postgres')).toBe(serverPid);
+
+  // Stage 4 fails only when it creates the folder of nginx.
+  writeFileSync(join(dataFolderOf(findStateFolder(shop.stateFolder)!), 'nginx'), '');
+  const failed = await changeStage(session, 4);
+  expect([failed.state, failed.lines.join('\n')]).toEqual([
+    'failed',
+    expect.stringContaining('stage 2 starts again'),
+  ]);
   expect(await shop.status()).toMatchObject({ stage: 2 });
   await expectOpen(shop);
   expect(await shop.pidOf('console')).toBe(consolePid);

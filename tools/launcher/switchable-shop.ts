@@ -103,8 +103,11 @@ export class SwitchableShop {
     this.options.progress.line(`✓ stage ${stage} (${stageName}) is ready at ${url}`);
   }
 
+  /** A stage that has not run here takes the user's values from the nearest earlier stage that has. */
   private newShop(stage: number): LocalShop {
-    return new LocalShop(this.optionsByStage.get(stage) ?? atOtherStage(this.firstOptions, stage));
+    const nearest = Math.max(...[...this.optionsByStage.keys()].filter((known) => known <= stage));
+    const options = this.optionsByStage.get(nearest) ?? this.firstOptions;
+    return new LocalShop(nearest === stage ? options : atOtherStage(options, stage));
   }
 }
 

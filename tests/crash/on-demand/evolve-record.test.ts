@@ -6,6 +6,7 @@ import { isAlive } from '#launcher/process-table.js';
 import { readRunRecord } from '#launcher/run-record.js';
 import { findStateFolder } from '#launcher/state-folder.js';
 import { TestCustomer } from '../../customer/test-customer.js';
+import { changeStage, openOperatorSession } from '../../e2e/console-session.js';
 import { UsedFolder } from '../used-folder.js';
 
 jest.setTimeout(900_000);
@@ -126,4 +127,22 @@ it('fails a run whose servers differ from the record', async () => {
     error: expect.stringContaining('postgres has replicas 0 instead of 1'),
     servers: { layout: 'shared', clusters: [{ name: '', databases: ['shop'], replicas: 0 }] },
   });
+});
+
+it('returns to the evolved values after a change of the stage in the console', async () => {
+  const values = '--set postgres.patience=3 --set postgres.replicas=1';
+  expect(await folder.tristate(`up --stage 7 --port ${folder.shop.port} --detach ${values}`)).toEqual(
+    succeeds(),
+  );
+  const customer = await TestCustomer.open(folder.shop.url);
+  expect(await folder.tristate('evolve --to 8 --set postgres.orderShards=3')).toEqual(succeeds());
+  const session = await openOperatorSession(folder.shop);
+
+  // Stage 9 has two shards, and would not find the orders.
+  const selling = processes().filter(({ name }) => name === 'nginx');
+  expect(await changeStage(session, 9)).toMatchObject({ state: 'failed' });
+  expect(selling.map(isAlive)).toEqual([true]);
+  expect(await changeStage(session, 7)).toMatchObject({ state: 'ready' });
+  expect(await changeStage(session, 8)).toMatchObject({ state: 'ready' });
+  await expectSelling(customer);
 });

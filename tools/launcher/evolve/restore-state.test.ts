@@ -153,6 +153,12 @@ describe('a record of an earlier release', () => {
     expect(settingsToRestore(state, values)).toEqual({ '': { failover: 'hot', synchronous } });
   });
 
+  it('leaves the choice of the stage to the user after a finished run', () => {
+    open('0.3.0-finished');
+    expect(readEvolveRecord(state)).toEqual({ readOnly: ['shop'], reachedStage: 9 });
+    expect(start({ stage: 7 }).stage.number).toBe(7);
+  });
+
   it('keeps its step, and is written in the current form at the next change', () => {
     open('0.4.0-before-switch');
     const converted = readEvolveRecord(state);

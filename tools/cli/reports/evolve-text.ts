@@ -112,7 +112,7 @@ function describeOutcome(
   { from, stage, error, durationMs, canWrite, upCommand }: EvolveRun,
   at: string,
 ): string[] {
-  if (error === undefined && from === stage) return [`The start has completed the step to stage ${stage}.`];
+  if (error === undefined && from === stage) return [`The shop has started again, at stage ${stage}.`];
   if (error === undefined)
     return [`The shop has evolved from stage ${from} to stage ${stage} in ${seconds(durationMs)}.`];
   const advice =

@@ -185,9 +185,9 @@ export class Evolver {
     const user = findShopUser(shop.site.state);
     if (user !== undefined && user.run !== 'load' && !options.allowsUnfenced)
       throw new Failure(`\`${user.run}\` runs on this shop (process ${user.pid}). Wait for its end.`);
-    const { state } = shop.site;
+    const { state, runOptions } = shop.site;
     const current = readStageState(state, shop.current.values);
-    const planned = planRun(current, { ...options.values, own, state: state.path }, request);
+    const planned = planRun(current, { ...options.values, own, state: state.path, runOptions }, request);
     const { steps } = planned;
     return { ...planned, ownObjects: steps.length > 0 ? await refuseUnsafeSteps(shop, steps) : [] };
   }

@@ -19,6 +19,8 @@ export interface PlannedRun {
 interface RunOptions extends ShopValuesOptions {
   /** The path of the state folder, for commands in messages. */
   readonly state: string;
+  /** As in `ShopSite`. */
+  readonly runOptions?: string;
 }
 
 /** Needs no running shop, and changes nothing. @throws Failure if a stage on the way cannot have the given values */
@@ -28,7 +30,11 @@ export function planRun(current: StageState, options: RunOptions, request: Evolv
   // A mistake in the given values is reported for the stage that they describe.
   const ofTarget =
     ahead.sources.length === 0 ? [] : choose(to).notices.filter((one) => !/^Stage \d+ replaces/.test(one));
-  const command = { at: stateArgument(options.state), options: ` --to ${to}${setOptionsOf(ahead.values)}` };
+  const command = {
+    at: stateArgument(options.state),
+    runOptions: options.runOptions,
+    options: ` --to ${to}${setOptionsOf(ahead.values)}`,
+  };
   const steps = planSteps(current.values, to, method, (stage) => choose(stage).values, command);
   const states = [current];
   for (const step of steps) states.push(planStageState(states.at(-1) ?? current, step, ahead.values));

@@ -30,6 +30,8 @@ interface GivenCommand {
   readonly at: string;
   /** For example ` --to 10 --set log.level=warn`. */
   readonly options: string;
+  /** As in `ShopSite`. */
+  readonly runOptions?: string | undefined;
 }
 
 /** One step for each stage up to `to`. @throws Failure if the values of two stages do not fit together */
@@ -47,7 +49,7 @@ export function planSteps(
     if (!next.frontDoor.enabled && (from.frontDoor.enabled || moves.length > 0 || from.postgres.replicas > 0))
       throw new Failure(
         `Your values give stage ${from.stage.number} parts that stage ${next.stage.number} lacks. Start the shop without them:\n` +
-          `  npx tristate down${command.at} && npx tristate up${command.at} --stage ${current.stage.number} --detach`,
+          `  npx tristate down${command.at} && npx tristate up${command.at} --stage ${current.stage.number}${command.runOptions ?? ' --detach'}`,
       );
     refuseUnmovedDatabases(from, next, command);
     steps.push({ from, to: next, method: from.frontDoor.enabled ? method : 'stop-and-copy', moves });

@@ -1,4 +1,4 @@
-import { copyFileSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
@@ -80,6 +80,16 @@ describe('a start after an interruption', () => {
     expect(settingsToRestore(state, states[0].values)).toEqual({
       '': { failover: 'hot', synchronous: 'flush' },
     });
+  });
+
+  it('leads out of recorded values that can no longer start', async () => {
+    const program = join(state.path, 'audit.js');
+    writeFileSync(program, '');
+    (await plan(9, [`services.audit.program=${program}`, 'services.audit.replicas=1'], 10)).interruptAt(9);
+    rmSync(program);
+    expect(() => start({})).toThrow(`npx tristate up --state ${state.path} --port 1 --stage 9`);
+    const corrected = start({ stage: 9, own: await given(['services.audit.replicas=0']) });
+    expect(corrected.services['audit'].replicas).toBe(0);
   });
 
   it('is refused for a request that cannot follow it', async () => {

@@ -43,7 +43,8 @@ export function recoverOptions<Options extends ShopValuesOptions>(
   const isAsked = (valueAt(given, 'stage.number') ?? asked.stage ?? defaultStage) === run.stage;
   const atStage = atOtherStage(asked, run.stage);
   const complete = mergeValues({ ...recorded }, isAsked ? given : {}) as unknown as Values;
-  const changed = checkStart({ ...atStage, complete }, stateFolder);
+  const port = run.restart === undefined ? '' : ` --port ${run.restart.port}`;
+  const changed = checkStart({ ...atStage, complete }, `${stateArgument(stateFolder)}${port}`);
   const isAccepted = isAsked && isSame(placeOfData(changed), placeOfData(recorded));
   const ignored = [...leavesOf(isAccepted ? {} : given)]
     .filter(([path, value]) => !isSame(valueAt(recorded, path), value))
@@ -65,7 +66,7 @@ export function recoverOptions<Options extends ShopValuesOptions>(
 }
 
 /** @throws Failure with the way forward, for example if the program of an added service is gone */
-function checkStart(options: ShopValuesOptions, stateFolder: string): Values {
+function checkStart(options: ShopValuesOptions, upOptions: string): Values {
   try {
     return shopValues(options).values;
   } catch (error) {
@@ -73,7 +74,7 @@ function checkStart(options: ShopValuesOptions, stateFolder: string): Values {
     throw new Failure(
       `\`evolve\` was interrupted, and stage ${options.stage} cannot start with these values. ${error.message}\n` +
         `Start it with the recorded values, and add --set KEY=VALUE to correct one of them:\n` +
-        `  npx tristate up${stateArgument(stateFolder)} --stage ${options.stage} --detach`,
+        `  npx tristate up${upOptions} --stage ${options.stage} --detach`,
     );
   }
 }

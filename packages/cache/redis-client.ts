@@ -46,8 +46,8 @@ function sentinelOptions(url: URL, addresses: readonly string[], tls: Connection
   return {
     name: url.hostname,
     sentinels: addresses.map((address) => {
-      const [host = '', port] = address.split(':');
-      return { host, port: Number(port) };
+      const colon = address.lastIndexOf(':');
+      return { host: withoutBrackets(address.slice(0, colon)), port: Number(address.slice(colon + 1)) };
     }),
     sentinelCommandTimeout: connectTimeoutMs,
     // A former primary accepts writes until a Sentinel demotes it. This leaves it as soon as they announce its successor.
@@ -56,8 +56,11 @@ function sentinelOptions(url: URL, addresses: readonly string[], tls: Connection
   } satisfies RedisOptions;
 }
 
+/** An IPv6 address is in brackets wherever a port follows it. */
+const withoutBrackets = (host: string): string => host.replace(/^\[|\]$/g, '');
+
 /** Providers choose the database by the server name (SNI), which ioredis does not send by itself. */
 function withServerName(tls: ConnectionOptions, url: URL): ConnectionOptions {
-  const host = url.hostname.replace(/^\[|\]$/g, '');
+  const host = withoutBrackets(url.hostname);
   return { ...tls, ...(isIP(host) === 0 && { servername: host }) };
 }

@@ -194,3 +194,34 @@ describe('an address for each database', () => {
     expect(template(values, set).errors).toContain(advice);
   });
 });
+
+describe('the hosts of external servers', () => {
+  const file = 'ci/standard-engines-values.yaml';
+
+  it.each([
+    ['2001:db8::5', '[2001:db8::5]'],
+    ['[::1]', '[::1]'],
+    ['db.example.', 'db.example.'],
+  ])('may be %s', (host, inUrl) => {
+    const sets = ['host', 'readHost'].map((key) => `postgres.external.${key}="${host}"`);
+    const variables = variablesOf(objectsOf(render(file, ...sets)), 'account');
+    expect(new URL(variables.TRISTATE_DATABASE_URL).host).toBe(`${inUrl}:5000`);
+    expect(variables.TRISTATE_DATABASE_READ_ADDRESS).toBe(`${inUrl}:5001`);
+  });
+
+  it('open only the port of a Sentinel with an IPv6 address', () => {
+    const policies = (sentinel) =>
+      objectsOf(render(file, `redis.sentinels=["${sentinel}:26379"]`)).filter(
+        ({ kind }) => kind === 'NetworkPolicy',
+      );
+    expect(JSON.stringify(policies('sentinel'))).toContain('"port":26379');
+    expect(policies('[2001:4860::8]')).toEqual(policies('sentinel'));
+  });
+
+  it.each([
+    ['postgres.external.host', 'db:5432'],
+    ['postgres.external.databases.orders.host', 'postgres://db.example'],
+  ])('are refused in plain words: %s=%s', (key, host) => {
+    expect(() => render(file, `${key}="${host}"`)).toThrow(`${key} is "${host}": it must be a host name`);
+  });
+});

@@ -1,6 +1,8 @@
 import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
 
+import { connectionOptions } from '#database/postgres/connection-options.js';
+import { externalAddress } from '#service-kit/config/environment-values.js';
 import { ExternalServers } from './external-servers.js';
 import { chartFolder } from './repository.js';
 import { chooseValues } from './topology.js';
@@ -90,4 +92,37 @@ test.each([
 ])('%s without a password is refused: %s', async (set, advice) => {
   const { values } = await choose([set]);
   expect(() => new ExternalServers(values, {})).toThrow(advice);
+});
+
+test.each([
+  ['::1', '[::1]'],
+  ['2001:db8::5', '[2001:db8::5]'],
+  ['db.example.', 'db.example.'],
+])('the host %s reaches the connections of a service', async (host, inUrl) => {
+  const { values } = await choose([`postgres.external.host=${host}`, `postgres.external.readHost=${host}`]);
+  const plan = { environment: { TRISTATE_DATABASE_URL: 'postgres://orders@127.0.0.1:1/orders' } };
+  const { environment } = new ExternalServers(values, passwords).redirect(plan);
+  expect(connectionOptions(environment.TRISTATE_DATABASE_URL)).toMatchObject({ host, port: 5000 });
+  expect(externalAddress.parse(environment.TRISTATE_DATABASE_READ_ADDRESS)).toEqual({
+    host: inUrl,
+    port: 5001,
+  });
+});
+
+test.each([
+  ['postgres.external.host', 'db:5432'],
+  ['postgres.external.host', 'postgres://db.example'],
+  ['postgres.external.readHost', 'db..example'],
+  ['postgres.external.databases.orders.host', '1::2::3'],
+])('%s=%s is refused in plain words', async (key, host) => {
+  const { values } = await choose([`${key}=${host}`]);
+  expect(() => new ExternalServers(values, passwords)).toThrow(
+    `${key} is "${host}": it must be a host name or an IP address`,
+  );
+});
+
+test('a wrong address of Redis is answered with examples', async () => {
+  await expect(choose(['redis.externalUrl=redis.example'])).rejects.toThrow(
+    'redis.externalUrl must look like redis://redis.example:6379',
+  );
 });

@@ -1,3 +1,4 @@
+import { isIPv6 } from 'node:net';
 import { resolve } from 'node:path';
 import pg from 'pg';
 
@@ -16,6 +17,17 @@ const connectTimeoutMs = 5_000;
 
 /** The variables that name the shop's own clusters. */
 const ownClusterVariables = /^TRISTATE_DATABASE_(CLUSTER|SERVERS|MEMBERS)$/;
+
+/** Labels with dots between them. A dot at the end makes the name absolute. An IPv4 address matches too. */
+const hostName = /^\w[\w-]*(\.\w[\w-]*)*\.?$/;
+
+/** The host as a URL has it: an IPv6 address is in brackets. */
+const urlHostOf = (host: string): string => (isIPv6(host) ? `[${host}]` : host);
+
+function isHost(host: string): boolean {
+  const inUrl = urlHostOf(host);
+  return hostName.test(host) || (/^\[.*\]$/.test(inUrl) && URL.canParse(`postgres://${inUrl}`));
+}
 
 /** The user's own PostgreSQL and Redis, for `up --external`. Variables name the files that are Secrets in a cluster. */
 export class ExternalServers {
@@ -106,7 +118,7 @@ export class ExternalServers {
     return {
       cluster: clusterOfDatabase(database),
       url: this.urlOf(database),
-      readAddress: readHost === '' ? undefined : `${readHost}:${readPort}`,
+      readAddress: readHost === '' ? undefined : `${urlHostOf(readHost)}:${readPort}`,
     };
   }
 
@@ -127,7 +139,7 @@ export class ExternalServers {
 
   private urlOf(database: string, { host, port } = this.addressOf(database)): string {
     const { tls } = this.values.postgres.external;
-    return `postgres://${database}@${host}:${port}/${database}?${parameters.sslMode}=${tls.mode}`;
+    return `postgres://${database}@${urlHostOf(host)}:${port}/${database}?${parameters.sslMode}=${tls.mode}`;
   }
 
   private passwordFileOf(database: string): string {
@@ -152,12 +164,27 @@ export class ExternalServers {
     if (!this.hasDatabase && !this.hasRedis) return 'set postgres.external.host or redis.externalUrl';
     if (postgres.networkFaults) return 'network faults need servers of the shop itself';
     if (!this.hasDatabase) return undefined;
-    const missing = this.findMissingAddress();
+    const missing = this.findInvalidHost() ?? this.findMissingAddress();
     if (missing !== undefined) return missing;
     if (postgres.replicas > 0)
       return 'your PostgreSQL has its own failover: set postgres.replicas and services.database-failover.replicas to 0';
     if ((this.environment['TRISTATE_DATABASE_PASSWORD_FILE'] ?? '') === '')
       return "set TRISTATE_DATABASE_PASSWORD_FILE to the file with the roles' password; {database} in its path stands for each role";
+    return undefined;
+  }
+
+  /** _clusters.tpl has the same check. A pattern in the schema would make Helm print a regular expression. */
+  private findInvalidHost(): string | undefined {
+    const { external } = this.values.postgres;
+    const entries = Object.entries(external.databases).map(
+      ([name, one]) => [`databases.${name}.`, one] as const,
+    );
+    for (const [prefix, address] of [['', external] as const, ...entries])
+      for (const key of ['host', 'readHost'] as const) {
+        const host = address[key] ?? '';
+        if (host !== '' && !isHost(host))
+          return `postgres.external.${prefix}${key} is "${host}": it must be a host name or an IP address, without a scheme or a port`;
+      }
     return undefined;
   }
 

@@ -67,6 +67,22 @@ Takes (dict "root" $ "database" NAME).
 {{- join "," $members -}}
 {{- end -}}
 
+{{/* A host as a URL has it: an IPv6 address is in brackets. */}}
+{{- define "tristate.urlHost" -}}
+{{- ternary (printf "[%s]" (trimAll "[]" .)) . (contains ":" .) -}}
+{{- end -}}
+
+{{/* Fails unless `host` and `readHost` are empty, names or IP addresses. Takes (dict "key" KEY "address" MAPPING). */}}
+{{- define "tristate.requireHosts" -}}
+{{- $name := `\w[\w-]*(\.\w[\w-]*)*\.?` -}}
+{{- $ipv6 := `((G:){6}(G:G|V4)|(G(:G){0,6})?::((G:){0,6}(G|V4))?)` | replace "G" "[0-9A-Fa-f]{1,4}" | replace "V4" `\d{1,3}(\.\d{1,3}){3}` -}}
+{{- range $field, $host := pick .address "host" "readHost" -}}
+{{- if and $host (not (regexMatch (printf `^(%s|%[2]s|\[%[2]s\])$` $name $ipv6) $host)) -}}
+{{- fail (printf "%s.%s is %q: it must be a host name or an IP address, without a scheme or a port" $.key $field $host) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
 {{/* {host, port, readHost, readPort} of a database outside of the chart, as JSON. Takes (dict "root" $ "database" NAME). */}}
 {{- define "tristate.externalServer" -}}
 {{- $values := .root.Values -}}
@@ -87,9 +103,9 @@ server; the other three may be empty. Takes (dict "root" $ "database" NAME).
 {{- $_ = set $servers "members" (include "tristate.databaseMembers" (dict "root" .root "components" (list $component))) -}}
 {{- else -}}
 {{- $server := include "tristate.externalServer" . | fromJson -}}
-{{- $_ := set $servers "address" (printf "%s:%d" $server.host (int $server.port)) -}}
+{{- $_ := set $servers "address" (printf "%s:%d" (include "tristate.urlHost" $server.host) (int $server.port)) -}}
 {{- with $server.readHost -}}
-{{- $_ = set $servers "readAddress" (printf "%s:%d" . (int $server.readPort)) -}}
+{{- $_ = set $servers "readAddress" (printf "%s:%d" (include "tristate.urlHost" .) (int $server.readPort)) -}}
 {{- end -}}
 {{- end -}}
 {{- toJson $servers -}}
@@ -130,6 +146,10 @@ server; the other three may be empty. Takes (dict "root" $ "database" NAME).
 {{- if not (has $name $databases) -}}
 {{- fail (printf "postgres.external.databases.%s names no database of this stage: choose from %s" $name (join ", " $databases)) -}}
 {{- end -}}
+{{- end -}}
+{{- include "tristate.requireHosts" (dict "key" "postgres.external" "address" $external) -}}
+{{- range $name, $address := $external.databases -}}
+{{- include "tristate.requireHosts" (dict "key" (printf "postgres.external.databases.%s" $name) "address" (default (dict) $address)) -}}
 {{- end -}}
 {{- if not (or $external.host $external.databases) -}}
 {{- fail "postgres.enabled is false: set postgres.external.host to the name of your PostgreSQL server, or postgres.external.databases to an address for each database" -}}

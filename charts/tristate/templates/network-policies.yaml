@@ -83,8 +83,8 @@ spec:
     # The address of an external Redis is unknown here, so only its port is restricted.
     - ports:
         - { protocol: TCP, port: {{ (urlParse .Values.redis.externalUrl).host | splitList ":" | last | int | default 6379 }} }
-        {{- range regexFindAll ":[0-9]+" (join "," .Values.redis.sentinels) -1 | uniq }}
-        - { protocol: TCP, port: {{ trimPrefix ":" . }} }
+        {{- range regexFindAll ":[0-9]+," (printf "%s," (join "," .Values.redis.sentinels)) -1 | uniq }}
+        - { protocol: TCP, port: {{ trimAll ":," . }} }
         {{- end }}
     {{- end }}
     {{- range include "tristate.collectorPorts" . | splitList "," | compact }}

@@ -9,7 +9,7 @@ import {
   type DatabaseMember,
 } from '#database/config.js';
 import { parameters, sslModes } from '#database/postgres/connection-options.js';
-import { address as hostAndPort, json, members as memberList } from './environment-values.js';
+import { externalAddress, json, members as memberList } from './environment-values.js';
 
 /** `account=account;orders=order_1,order_2`: names of databases by context */
 export const contextsSchema = z.string().transform((text, context) => {
@@ -45,7 +45,7 @@ export const serversSchema = json.pipe(
       url: databaseUrl.optional(),
       passwordFile: z.string().min(1).optional(),
       members: memberList.default([]),
-      readAddress: hostAndPort.optional(),
+      readAddress: externalAddress.optional(),
     }),
   ),
 );

@@ -2,7 +2,17 @@ import { z } from 'zod';
 import { builtInDeclarations, declarationsSchema } from '#contract/declarations.js';
 import type { DatabaseMember } from '#database/config.js';
 
-/** HOST:PORT */
+/** HOST:PORT of a server outside of the shop. An IPv6 address is in brackets, and keeps them in `host`, as in a URL. */
+export const externalAddress = z
+  .string()
+  .regex(/^([^:\s]+|\[[\da-f:.]+\]):\d{1,5}$/i, 'must be HOST:PORT')
+  .transform((text) => {
+    const colon = text.lastIndexOf(':');
+    return { host: text.slice(0, colon), port: Number(text.slice(colon + 1)) };
+  })
+  .refine(({ port }) => port >= 1 && port <= 65535, 'the port must be 1 to 65535');
+
+/** HOST:PORT of a process of the shop. */
 export const address = z
   .string()
   .refine((text) => !/^\[?[\da-f]*:[\da-f]*:/i.test(text), {
@@ -10,12 +20,7 @@ export const address = z
       'is an IPv6 address, which is not supported: the shop needs IPv4, and in a dual-stack cluster IPv4 as the first family',
     abort: true,
   })
-  .regex(/^[^:\s]+:\d{1,5}$/, 'must be HOST:PORT')
-  .transform((text) => {
-    const [host = '', port = ''] = text.split(':');
-    return { host, port: Number(port) };
-  })
-  .refine(({ port }) => port >= 1 && port <= 65535, 'the port must be 1 to 65535');
+  .pipe(externalAddress);
 
 /** NAME=HOST:PORT,NAME=HOST:PORT */
 export const members = z.string().transform((text, context) => {

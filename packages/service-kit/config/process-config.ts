@@ -30,7 +30,15 @@ import type {
 } from '#database/config.js';
 import { clusterName, contextsSchema, databaseUrl, readDatabases, serversSchema } from './database-config.js';
 import type { StoreAccess } from '../store/store-client.js';
-import { address, consoleUrl, declarations, json, members, onOff } from './environment-values.js';
+import {
+  address,
+  consoleUrl,
+  declarations,
+  externalAddress,
+  json,
+  members,
+  onOff,
+} from './environment-values.js';
 import { readStoreAccess, storeVariables } from './store-config.js';
 import { readSecrets, type Secrets } from './read-secrets.js';
 import { readTracingConfig, type TracingConfig } from './tracing-config.js';
@@ -188,7 +196,7 @@ const environmentSchema = z.object({
   TRISTATE_DATABASE_SERVERS: serversSchema.optional(),
   TRISTATE_DATABASE_POOL_SIZE: z.coerce.number().int().min(2).max(100).default(8),
   TRISTATE_DATABASE_MEMBERS: members.default([]),
-  TRISTATE_DATABASE_READ_ADDRESS: address.optional(),
+  TRISTATE_DATABASE_READ_ADDRESS: externalAddress.optional(),
   TRISTATE_DATABASE_MAX_REPLICA_LAG_MS: z.coerce.number().int().min(100).max(600_000).default(10_000),
   TRISTATE_DATABASE_SYNCHRONOUS: z.enum(synchronousModes).default('none'),
   TRISTATE_DATABASE_FAILOVER: z.enum(failoverModes).default('hot'),
@@ -222,7 +230,7 @@ const environmentSchema = z.object({
   TRISTATE_REDIS_SENTINELS: z
     .string()
     .transform((text) => text.split(/[\s,]+/).filter((part) => part !== ''))
-    .pipe(z.array(z.string().regex(/^[\w.-]+:\d{1,5}$/, 'must be HOST:PORT,HOST:PORT')))
+    .pipe(z.array(z.string().regex(/^([\w.-]+|\[[\da-f:.]+\]):\d{1,5}$/i, 'must be HOST:PORT,HOST:PORT')))
     .optional(),
   TRISTATE_REDIS_PASSWORD_FILE: z.string().min(1).optional(),
   TRISTATE_REDIS_CA_FILE: z.string().min(1).optional(),

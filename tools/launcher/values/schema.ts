@@ -25,6 +25,8 @@ export function readSchema(chartFolder: string): SchemaNode {
 /** Each start compiles the schema for a few validations, so its code is not optimized. A test checks the schema itself. */
 const ajvOptions = {
   allErrors: true,
+  // Gives each error its part of the schema.
+  verbose: true,
   strict: true,
   allowUnionTypes: true,
   meta: false,
@@ -86,6 +88,9 @@ function describe(error: ErrorObject, schema: SchemaNode): string {
   }
   if (error.schemaPath.startsWith('#/definitions/cores/') && ['type', 'pattern'].includes(error.keyword))
     return `${at} must be a number of cores, such as 0.2 or 200m`;
+  const examples = error.parentSchema?.['examples'] as string[] | undefined;
+  if (error.keyword === 'pattern' && examples !== undefined)
+    return `${at} must look like ${examples.join(' or ')}`;
   if (error.keyword === 'type') {
     const types = [parameters['type']].flat().filter((type) => type !== 'null');
     return `${at} must be ${types.join(' or ')}`;

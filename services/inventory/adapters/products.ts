@@ -75,11 +75,6 @@ export function searchParameters(words: readonly string[]): unknown[] {
   return [words.map(containing), ignoredCharacters, ...translationFor(words), trigrams, chinese];
 }
 
-const createIndexes: Statement<never> = {
-  name: 'product-create-indexes',
-  text: 'SELECT inventory.create_search_indexes()',
-};
-
 const insert: Statement<never> = {
   name: 'product-insert',
   text: `
@@ -125,11 +120,6 @@ export class PostgresProducts implements Products, PriceSource {
     // Past the last page, the only row contains the total and no product.
     const items = rows.filter((row) => (row.sku as string | null) !== null).map(toProduct);
     return { items, total: rows[0]?.total ?? 0 };
-  }
-
-  /** Creates the indexes that the migration could not create, because of a lock or a missing extension. */
-  async createIndexes(): Promise<void> {
-    await this.primary.run(createIndexes, []);
   }
 
   async add({ sku, name, priceMinor, available }: Product): Promise<'added' | 'sku-taken'> {

@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -31,6 +31,19 @@ it('is one file of at most 3 MB', () => {
 it('refuses a folder as its file', () => {
   const { status, stderr } = spawnSync(process.execPath, [cliPath, 'console', '--export', folder]);
   expect([status, String(stderr)]).toEqual([1, expect.stringContaining('it is a folder')]);
+});
+
+it('advises the command that the page names, as the console of an installed package does', async () => {
+  const installed = join(folder, 'installed.html');
+  const meta = '<meta name="command" content="node%20own.mjs" />';
+  writeFileSync(installed, readFileSync(file, 'utf8').replace('<title>', `${meta}<title>`));
+  const watched = await WatchedPage.open(browser, `${pathToFileURL(installed).href}#/stages/8`);
+  try {
+    expect(await watched.page.locator('button.command code').textContent()).toBe('node own.mjs up --stage 8');
+    expect(watched.problems).toEqual([]);
+  } finally {
+    await watched.close();
+  }
 });
 
 describe('a link to a screen of the exported console', () => {

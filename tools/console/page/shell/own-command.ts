@@ -15,8 +15,9 @@ export function showOwnCommand(): void {
   const earlierHook = options.vnode?.bind(options);
   options.vnode = (vnode) => {
     const props: Record<string, unknown> = vnode.props;
-    // `text` is the property of the component `Command`.
-    for (const name of ['children', 'text']) if (name in props) props[name] = replace(props[name]);
+    // A text node has no properties, and its parent has passed here already. `text` is the property of `Command`.
+    const names = vnode.type === null ? [] : ['children', 'text'];
+    for (const name of names) if (name in props) props[name] = replace(props[name]);
     earlierHook?.(vnode);
   };
 }

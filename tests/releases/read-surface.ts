@@ -5,9 +5,12 @@ import type { Command } from 'commander';
 import type { Metrics } from '#service-kit/metrics/metrics.js';
 import { valueAt } from '#launcher/values/mapping.js';
 
+/** Commit of 0.4.0. Each run of CI opens data that this release has written. */
+export const lastRelease = '0342a919';
 /** Commits of the earlier releases. Each has a folder here, with its files of values and its public names. */
-export const releases = ['359437f', 'c4cd0cb', '350614b3', '7acfcf37'];
+export const releases = ['359437f', 'c4cd0cb', '350614b3', '7acfcf37', lastRelease];
 
+/** The public names that first appeared in this release. */
 export function recordedSurface(commit: string): string[] {
   return readFileSync(`tests/releases/${commit}/surface.txt`, 'utf8').trimEnd().split('\n');
 }

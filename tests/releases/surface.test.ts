@@ -12,7 +12,7 @@ describe('the public surface', () => {
 
   // A new name needs an entry for the old one in packages/contract/former-names.ts.
   it.each(releases)('of the release %s still exists', (commit) => {
-    const recorded = recordedSurface(commit);
+    const recorded = releases.slice(0, releases.indexOf(commit) + 1).flatMap(recordedSurface);
     for (const kind of ['command', 'route', 'value', 'variable', 'metric', 'script'])
       expect(recorded.filter((name) => name.startsWith(kind)).length).toBeGreaterThan(5);
     expect(recorded.filter((name) => !current.has(name) && !isParsedChoice(name))).toEqual([]);

@@ -42,7 +42,8 @@ describe.each(releases)('the release %s', (commit) => {
   });
 
   it('has the recorded surface', async () => {
-    const surface = await readSurface(folder);
+    const earlier = new Set(releases.slice(0, releases.indexOf(commit)).flatMap(recordedSurface));
+    const surface = (await readSurface(folder)).filter((name) => !earlier.has(name));
     if (process.env['UPDATE'] === '1')
       writeFileSync(`tests/releases/${commit}/surface.txt`, `${surface.join('\n')}\n`);
     expect(recordedSurface(commit)).toEqual(surface);

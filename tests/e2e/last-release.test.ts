@@ -1,0 +1,50 @@
+import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it } from '@jest/globals';
+import { correctBooks } from '../customer/audit.js';
+import { allDeals } from '../customer/plan.js';
+import { TestCustomer } from '../customer/test-customer.js';
+import { buildRelease } from '../releases/build-release.js';
+import { lastRelease } from '../releases/read-surface.js';
+import { TestShop, tristate } from './shop.js';
+
+const deadlineMs = 600_000;
+const builds = mkdtempSync(join(tmpdir(), 'tristate-releases-'));
+let shop: TestShop | undefined;
+let customer: TestCustomer | undefined;
+
+afterAll(async () => {
+  try {
+    await customer?.stop();
+  } finally {
+    await shop?.remove();
+    rmSync(builds, { recursive: true });
+  }
+}, deadlineMs);
+
+// The kill leaves open transactions, so the current code must also read the former release's intents and logs.
+// on-demand/upgrade.test.ts has the other releases, a regular stop, and rolling upgrades.
+it(
+  `opens the data of ${lastRelease} after kill -9, with every account, order and transfer`,
+  async () => {
+    // PostgreSQL's user may run a program from this folder.
+    chmodSync(builds, 0o755);
+    const former = join(buildRelease(lastRelease, builds), 'bootstrap/cli.mjs');
+    shop = await TestShop.create(10);
+    expect(await tristate(shop.upArguments, former)).toMatchObject({ exitCode: 0 });
+    customer = await TestCustomer.open(shop.url, { ...allDeals, soldOut: 'SOLD-OUT' });
+    // The launcher comes first, so that it restarts nothing.
+    const pids = (await shop.pids()).toReversed();
+    customer.start();
+    await customer.untilConfirmed(3);
+    for (const pid of pids) process.kill(-pid, 'SIGKILL');
+    await customer.stop();
+
+    await shop.start();
+    await customer.during(() => Promise.resolve());
+    expect((await shop.verify('--wait', '60')).laws.filter(({ ok }) => !ok)).toEqual([]);
+    expect(await customer.audit()).toEqual(correctBooks);
+  },
+  deadlineMs,
+);

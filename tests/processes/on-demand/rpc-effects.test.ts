@@ -38,7 +38,7 @@ afterEach(() => {
 async function start(): Promise<void> {
   const plan: RecordingPlan = { port, effectsPath: path.join(folder, 'effects'), maxRunning };
   server = fork(
-    path.join(import.meta.dirname, '../../packages/rpc/recording-server-for-test.js'),
+    path.join(import.meta.dirname, '../../../packages/rpc/recording-server-for-test.js'),
     [JSON.stringify(plan)],
     {
       execArgv: [],

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { clientStrategies, type ClientStrategy } from '#protocols/balancing/strategy.js';
-import { BalancedServicesForTest } from './balanced-services-for-test.js';
+import { BalancedServicesForTest } from '../balanced-services-for-test.js';
 
 jest.setTimeout(60_000);
 

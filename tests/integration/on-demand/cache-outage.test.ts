@@ -1,14 +1,14 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { Redis } from 'ioredis';
-import { waitUntil } from '../e2e/wait-until.js';
+import { waitUntil } from '../../e2e/wait-until.js';
 import {
   newProcessForTest,
   options,
   SourceForTest,
   type PricedProduct,
   type ProcessForTest,
-} from './cache-for-test.js';
-import { newRedisForTest, type RedisForTest } from './redis-for-test.js';
+} from '../cache-for-test.js';
+import { newRedisForTest, type RedisForTest } from '../redis-for-test.js';
 
 jest.setTimeout(120_000);
 

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Browser } from 'playwright-core';
-import { startBrowser } from '../console/browser.js';
-import { GivenTalk } from '../console/given-talk.js';
-import { WatchedPage } from '../console/watched-page.js';
-import { cliPath } from './shop.js';
+import { startBrowser } from '../../console/browser.js';
+import { GivenTalk } from '../../console/given-talk.js';
+import { WatchedPage } from '../../console/watched-page.js';
+import { cliPath } from '../shop.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'tristate-export-'));
 const file = join(folder, 'a new folder', 'console.html');

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { runRaftSchedule } from '#simulator/consensus/raft-schedule.js';
-import { plantedBugs } from './planted-bugs.js';
+import { plantedBugs } from '../planted-bugs.js';
 
 /**
  * Tests the simulation itself: a known schedule must find each known bug. After a change of the core, on-demand/ finds

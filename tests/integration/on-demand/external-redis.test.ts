@@ -10,18 +10,18 @@ import { Cache } from '#cache/cache.js';
 import type { AllIds } from '#cache/cache-options.js';
 import { startPosition, type Position } from '#database/postgres/position.js';
 import { findFreePorts, probePort } from '#launcher/ports.js';
-import { waitUntil } from '../e2e/wait-until.js';
-import { runsAll } from '../run/runs-all.js';
+import { waitUntil } from '../../e2e/wait-until.js';
+import { runsAll } from '../../run/runs-all.js';
 import {
   newCachingProcess,
   options,
   SourceForTest,
   type PricedProduct,
   type ProcessForTest,
-} from './cache-for-test.js';
-import { MovingAddress } from './moving-address.js';
-import { newMetricsForTest, silent } from './postgres-for-test.js';
-import { withProgram } from './program-for-test.js';
+} from '../cache-for-test.js';
+import { MovingAddress } from '../moving-address.js';
+import { newMetricsForTest, silent } from '../postgres-for-test.js';
+import { withProgram } from '../program-for-test.js';
 
 const deadlineMs = 30_000;
 const opened: { close(): unknown }[] = [];

@@ -7,8 +7,8 @@ import {
   SourceForTest,
   type PricedProduct,
   type ProcessForTest,
-} from '../integration/cache-for-test.js';
-import { newRedisForTest, type RedisForTest } from '../integration/redis-for-test.js';
+} from '../../integration/cache-for-test.js';
+import { newRedisForTest, type RedisForTest } from '../../integration/redis-for-test.js';
 
 jest.setTimeout(300_000);
 

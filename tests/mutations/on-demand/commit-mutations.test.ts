@@ -1,9 +1,9 @@
 import { describe, expect, it, jest } from '@jest/globals';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import { inOwnTurn } from '#simulator/kernel/promise-callbacks.js';
-import type { Law } from '../simulation/laws/violation.js';
-import { runSchedule } from '../simulation/schedule.js';
-import { mutations } from './planted-bugs.js';
+import type { Law } from '../../simulation/laws/violation.js';
+import { runSchedule } from '../../simulation/schedule.js';
+import { mutations } from '../planted-bugs.js';
 
 /** The schedules need little time, unless the machine is busy. */
 jest.setTimeout(120_000);

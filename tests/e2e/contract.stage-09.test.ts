@@ -6,7 +6,6 @@ import { runsAll } from '../run/runs-all.js';
 import { bestEffortShop, describeContract } from './contract.js';
 import { expectProblem } from './expect-problem.js';
 import { useShop } from './shop.js';
-import { describeTracing } from './tracing.js';
 import { ShopClient } from './shop-client.js';
 import { describeSilentApplications } from './silent-applications.js';
 
@@ -45,5 +44,3 @@ describe('stage 9, applications that call each other over REST', () => {
     expectProblem(await new ShopClient(url, adminToken).get(path), 404, 'not-found');
   });
 });
-
-describeTracing(9);

@@ -6,7 +6,6 @@ import { describeConsistency } from './consistency.js';
 import { asAsked, describeContract, everyProtocol, type Shop } from './contract.js';
 import { placeOrder } from './place-order.js';
 import { useShop } from './shop.js';
-import { describeTracing } from './tracing.js';
 import { describeSettings } from './settings.js';
 import { Customer, plentifulProducts, ShopClient } from './shop-client.js';
 
@@ -44,5 +43,3 @@ describe('stage 10, services', () => {
 
   describeAnyText(shop);
 });
-
-describeTracing(10);

@@ -1,0 +1,4 @@
+import { describeTracing } from '../tracing.js';
+
+describeTracing(9);
+describeTracing(10);

@@ -26,6 +26,8 @@ jobs:
       - uses: azure/setup-helm@dda3372f752e03dde6b3237bc9431cdc2f7a02a2 # v5.0.0
         with: { version: v4.1.4 }
       - run: .ci/run
+      - run: .ci/run-more
+        if: ${{ !cancelled() }}
 
   kind:
     strategy:

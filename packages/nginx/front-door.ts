@@ -7,6 +7,13 @@ import type { Declarations } from '#contract/declarations.js';
 import { startPage } from '#service-kit/http/start-page.js';
 import type { OverloadConfig } from '#service-kit/config/process-config.js';
 import {
+  fallbackErrorPageLines,
+  fallbackLocations,
+  fallbackMapLines,
+  fallbackOf,
+  fallbackUpstreamLines,
+} from './fallback.js';
+import {
   limitLines,
   limitLinesUnderPressure,
   limitZoneLines,
@@ -80,7 +87,7 @@ export function renderFrontDoor(door: FrontDoor): string {
   const options = {
     strategy: door.strategy,
     keepAlive: door.upstreamKeepAlive,
-    passiveChecks: !door.upstreams.has('control-plane'),
+    passiveChecks: hasPassiveChecks(door),
   };
   return [
     ...processLines(door),
@@ -94,11 +101,24 @@ export function renderFrontDoor(door: FrontDoor): string {
       ...[...door.upstreams].flatMap(([service, servers]) =>
         upstreamLines(service, servers, { ...options, backups: backupsOf(service, door) }),
       ),
+      ...(hasPassiveChecks(door) ? fallbackMapLines : []),
+      ...[...door.upstreams]
+        .filter(([service]) => hasFallback(door, service))
+        .flatMap(([service, servers]) => fallbackUpstreamLines(service, servers, door.upstreamKeepAlive)),
       ...serverLines(door),
     ]),
     '}',
     '',
   ].join('\n');
+}
+
+function hasPassiveChecks({ upstreams }: FrontDoor): boolean {
+  return !upstreams.has('control-plane');
+}
+
+/** nginx never excludes the only instance of a service. */
+function hasFallback(door: FrontDoor, upstream: string): boolean {
+  return hasPassiveChecks(door) && (door.upstreams.get(upstream)?.length ?? 0) > 1;
 }
 
 /** Inventory and the monolith list products too, without an index. So a search process can be replaced. */
@@ -172,7 +192,11 @@ function serverLines(door: FrontDoor): string[] {
       ...pressureLines(door),
       ...proxyLines(),
       '',
-      ...frontDoorProblems.map(({ from, status }) => `error_page ${from} =${status} /_problem/${from};`),
+      ...frontDoorProblems.flatMap(({ from, status }) =>
+        from === 502 && hasPassiveChecks(door)
+          ? fallbackErrorPageLines
+          : [`error_page ${from} =${status} /_problem/${from};`],
+      ),
       '',
       'location = /healthz {',
       '  default_type application/json;',
@@ -194,6 +218,7 @@ function serverLines(door: FrontDoor): string[] {
       ]),
       ...routesOf(door.services).flatMap((route) => locationLines(door, route)),
       ...limitedServices(door.services).flatMap((service) => overloadedLocationLines(door, service)),
+      ...fallbackLocationLines(door),
       'location / {',
       '  return 404;',
       '}',
@@ -259,8 +284,20 @@ function locationLines(door: FrontDoor, route: Route): string[] {
   if (!door.upstreams.has(upstream)) return [];
   return block(`location ~ "${pattern}"`, [
     ...proxiedLines(door, service, upstream),
+    ...(hasFallback(door, upstream) ? [`set $fallback @${fallbackOf(service)};`] : []),
     ...(isLimited(route) ? limitLines(door, service, upstream) : []),
   ]);
+}
+
+/** Each service has locations of its own, since the timeouts differ. A request stays counted by the limits of its route. */
+function fallbackLocationLines(door: FrontDoor): string[] {
+  const services = new Set(routesOf(door.services).map(({ service }) => service));
+  return [...services].flatMap((service) => {
+    const upstream = upstreamOf(service, door.upstreams);
+    if (!hasFallback(door, upstream)) return [];
+    const proxied = proxiedLines(door, service, upstream, fallbackOf(upstream));
+    return fallbackLocations(service, proxied).flatMap(([head, lines]) => block(head, lines));
+  });
 }
 
 function overloadedLocationLines(door: FrontDoor, service: string): string[] {
@@ -273,12 +310,17 @@ function overloadedLocationLines(door: FrontDoor, service: string): string[] {
   ]);
 }
 
-function proxiedLines({ orderDeadlineMs }: FrontDoor, service: string, upstream: string): string[] {
+function proxiedLines(
+  { orderDeadlineMs }: FrontDoor,
+  service: string,
+  upstream: string,
+  target = upstream,
+): string[] {
   const isControl = service === 'control-plane' || service === 'database-failover';
   const orderTimeoutMs = orderDeadlineMs + answerMarginMs;
   const answerTimeoutMs = readServices.includes(service) ? readTimeoutMs : orderTimeoutMs;
   return [
-    `proxy_pass http://${upstream};`,
+    `proxy_pass http://${target};`,
     `proxy_read_timeout ${isControl ? controlTimeoutMs : answerTimeoutMs}ms;`,
     // Changes through the control plane, including DELETE, are sent only once.
     ...(isControl && upstream !== 'monolith' ? ['proxy_next_upstream off;'] : []),

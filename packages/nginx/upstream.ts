@@ -19,7 +19,7 @@ interface UpstreamOptions {
   readonly keepAlive: number;
   /**
    * Whether nginx stops using a failed instance for a moment. False where the control plane detects crashes:
-   * nginx counts a slow response as a failure, so a burst that slows all instances would close the shop.
+   * nginx counts a slow response as a failure, so these checks need the fallback of fallback.ts.
    */
   readonly passiveChecks: boolean;
   /** Instances of another service that can answer too. They get requests only while no instance of this one responds. */

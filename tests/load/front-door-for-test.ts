@@ -25,6 +25,8 @@ function titleOf(pid: number): string {
 
 interface Asked {
   readonly path?: string;
+  /** Makes the request a POST. */
+  readonly body?: string;
   /** The client's address on the loopback network. */
   readonly from?: string;
   readonly authorization?: string;
@@ -40,6 +42,8 @@ export class FrontDoorForTest {
   private gate: Promise<void> = Promise.resolve();
   /** A broken instance closes the connection without a response. */
   areBroken = false;
+  /** Returns true for a request that the instance accepts and never answers. */
+  ignores: (address: string, request: IncomingMessage) => boolean = () => false;
   /** Headers of the instances' responses. */
   headers: Readonly<Record<string, string>> = {};
   /** For the next configuration. */
@@ -65,7 +69,7 @@ export class FrontDoorForTest {
         server.on('request', (incoming, response) => {
           door.asked += 1;
           if (door.areBroken) incoming.socket.destroy();
-          else void door.answerWith(response, address);
+          else if (!door.ignores(address, incoming)) void door.answerWith(response, address);
         });
         server.listen(ports[index], '127.0.0.1');
         await once(server, 'listening');
@@ -101,6 +105,11 @@ export class FrontDoorForTest {
     return () => open();
   }
 
+  /** From now on, the instance refuses connections. */
+  kill(index: number): void {
+    this.copies[index]?.server.close().closeAllConnections();
+  }
+
   /** Sets the services with overloaded instances. */
   press(services: readonly string[]): void {
     new PressureFiles(this.folder).update(services);
@@ -124,9 +133,11 @@ export class FrontDoorForTest {
     from = '127.0.0.1',
     authorization,
     forwardedFor,
+    body: sent,
   }: Asked = {}): Promise<string> {
     const call = request({
       ...{ host: '127.0.0.1', port: this.port, path, localAddress: from, agent: false },
+      method: sent === undefined ? 'GET' : 'POST',
       headers: {
         connection: 'close',
         ...(authorization !== undefined && { authorization }),
@@ -134,7 +145,7 @@ export class FrontDoorForTest {
       },
     });
     const answered = once(call, 'response') as Promise<[IncomingMessage]>;
-    call.end();
+    call.end(sent);
     const [response] = await answered;
     let body = '';
     for await (const chunk of response) body += String(chunk);

@@ -1,0 +1,64 @@
+/**
+ * Without a control plane, nginx excludes an instance for a moment after a failure, and it counts a slow response as a
+ * failure. If all instances are sometimes slow, it therefore excludes all of them, and answers 502 ("no live
+ * upstreams"). The fallback passes such a request to a second upstream with the same instances, which excludes none.
+ *
+ * `backup` servers cannot do this: nginx does not support them under the hash and random strategies, and under round
+ * robin it would give a frozen instance a full share.
+ */
+import { upstreamLines, type UpstreamServer } from './upstream.js';
+
+/** For the server block. It replaces the plain `error_page` of status 502. */
+export const fallbackErrorPageLines = [
+  'set $fallback "";',
+  'error_page 502 = $after_502;',
+  '# Requests that fail in the fallback also get a problem document.',
+  'recursive_error_pages on;',
+];
+
+/** For the http block. */
+export const fallbackMapLines = [
+  '# The fallback gets a request only if the last attempt has sent no byte of it, so no POST is executed twice.',
+  'map "$fallback $upstream_bytes_sent" $after_502 {',
+  '  volatile;',
+  String.raw`  "~^(@\S+) (.+ )?0$" $1;`,
+  '  default /_problem/502;',
+  '}',
+  '',
+];
+
+/** Name of the fallback's upstream or location. No service has an underscore in its name. */
+export function fallbackOf(name: string): string {
+  return `${name}_fallback`;
+}
+
+/** Requests pile up at a frozen instance, so `least-conn` avoids it without counting failures. */
+export function fallbackUpstreamLines(
+  upstream: string,
+  servers: readonly UpstreamServer[],
+  keepAlive: number,
+): string[] {
+  return upstreamLines(fallbackOf(upstream), servers, {
+    strategy: 'least-conn',
+    keepAlive,
+    passiveChecks: false,
+  });
+}
+
+/**
+ * The two locations of a service's fallback. The first one does not retry after an error, which would multiply the load
+ * while all instances fail. If a dead instance has refused the connection there, the second one tries every instance.
+ *
+ * @param proxied the lines that pass a request to the fallback's upstream
+ */
+export function fallbackLocations(
+  service: string,
+  proxied: readonly string[],
+): [head: string, lines: string[]][] {
+  const first = `@${fallbackOf(service)}`;
+  const second = `${first}_any`;
+  return [
+    [`location ${first}`, [...proxied, `set $fallback ${second};`, 'proxy_next_upstream timeout;']],
+    [`location ${second}`, [...proxied, 'set $fallback "";', 'proxy_next_upstream_tries 0;']],
+  ];
+}

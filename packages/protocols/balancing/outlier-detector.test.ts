@@ -9,13 +9,17 @@ const failsFrom =
   (atMs) =>
     atMs > fromMs && atMs <= untilMs ? [10 - failed, failed] : [10, 0];
 
-/** Heartbeats every 200 ms, each evaluated on its own. An ejected instance has no work. @returns the changes */
-function run(works: Work[], forMs: number, overloaded = false) {
+/**
+ * Heartbeats every 200 ms, each evaluated on its own. An ejected instance has no work.
+ * @param overloaded true for all instances, or the letters of some
+ * @returns the changes
+ */
+function run(works: Work[], forMs: number, overloaded: boolean | string = false) {
   const detector = new OutlierDetector();
   const candidates = works.map((_, index) => ({
-    name: 'abc'.charAt(index),
+    name: 'abcd'.charAt(index),
     service: 'inventory',
-    overloaded,
+    overloaded: overloaded === true || (overloaded !== false && overloaded.includes('abcd'.charAt(index))),
   }));
   const changes: string[] = [];
   for (let beatMs = 200; beatMs <= forMs; beatMs += 200)
@@ -69,3 +73,15 @@ test.each<[string, Work[], string[]]>([
 ])('during an overload, %s', (_, works, changes) => {
   expect(run(works, 5_000, true)).toEqual(changes);
 });
+
+test.each<[string, string[]]>([
+  ['', ['c out 1.2', 'c in 11.2']],
+  ['c', ['c out 1.2', 'c in 11.2']],
+  ['a', ['c out 1.2', 'c in 11.2']],
+  ['ab', []],
+])(
+  'one of four fails 70 %% of its requests for 8 s, while "%s" report an overload',
+  (overloaded, changes) => {
+    expect(run([healthy, healthy, failsFrom(1_000, 9_000, 7), healthy], 40_000, overloaded)).toEqual(changes);
+  },
+);

@@ -111,8 +111,10 @@ export class OutlierDetector {
     if (instance === undefined || sinceMs === undefined) return undefined;
     const all = [candidate, ...peers];
     const serving = peers.filter((peer) => !this.isEjected(peer.name));
-    // During an overload, the others could not take the requests that it still serves.
-    if (all.some(({ overloaded }) => overloaded) && !this.servesNothing(name)) return undefined;
+    // During an overload of the service, the others could not take the requests that it still serves. As for nginx, that
+    // needs the reports of half of the instances: a single report may follow any slow moment.
+    const overloaded = [candidate, ...serving].filter((one) => one.overloaded);
+    if (2 * overloaded.length >= serving.length + 1 && !this.servesNothing(name)) return undefined;
     if (all.length - serving.length > ejection.maxEjectedShare * all.length) return undefined;
     // An outage of the database begins and ends in one heartbeat before the others. So a peer must have been healthy both
     // since these failures began, and in the whole window.

@@ -13,9 +13,13 @@ const saltLength = 16;
 // Each hash uses 16 MiB and most of a core, so more at a time would starve other requests. nginx waits at least 4 s.
 const queue = new TimelyQueue({ maxRunning: 2, targetMs: 2_500, deadlineMs: 3_500, assumedMs: 300 });
 
-/** Lets a request give up before any other work. @throws Problem `overloaded` if its hash would be late */
-export function refuseIfHashWouldBeLate(): void {
-  queue.refuseIfFull();
+/**
+ * Lets a request give up before any other work, and starts the deadline of its hash.
+ * @returns the signal to pass to `hashPassword` or `verifyPassword`
+ * @throws Problem `overloaded` if its hash would be late
+ */
+export function refuseIfHashWouldBeLate(callerLeft?: AbortSignal): AbortSignal {
+  return queue.admit(callerLeft);
 }
 
 /**

@@ -56,6 +56,14 @@ describe('a timely queue', () => {
     expect(Math.max(...answers.map(({ afterMs }) => afterMs))).toBe(4_000);
   });
 
+  it('counts the time before the queue towards the deadline', async () => {
+    const signals = Array.from({ length: 16 }, () => queue.admit());
+    await jest.advanceTimersByTimeAsync(3_000);
+    const answers = await finish(signals.map((signal) => ask(300, signal)));
+    expect(answers.filter(({ isServed }) => isServed)).toHaveLength(4);
+    expect(Math.max(...answers.map(({ afterMs }) => afterMs))).toBe(600);
+  });
+
   it('runs work that is slower than the target one at a time', async () => {
     await finish([ask(9_000)]);
     const answers = await finish([ask(9_000), ask(9_000), ask(9_000)]);

@@ -41,6 +41,22 @@ export class TimelyQueue {
   }
 
   /**
+   * For a request that has other work to do before `run`. Its deadline starts now, so that a slow query before `run`
+   * shortens the wait in the queue.
+   *
+   * @returns the signal to pass to `run`. It aborts at the deadline, and when the caller leaves.
+   * @throws Problem `overloaded` if work that arrives now would end late
+   */
+  admit(callerLeft?: AbortSignal): AbortSignal {
+    this.refuseIfFull();
+    const giveUp = new AbortController();
+    setTimeout(() => giveUp.abort(), this.options.deadlineMs).unref();
+    if (callerLeft?.aborted === true) giveUp.abort();
+    callerLeft?.addEventListener('abort', () => giveUp.abort());
+    return giveUp.signal;
+  }
+
+  /**
    * @param callerLeft takes waiting work out of the queue
    * @throws Problem `overloaded` if the work has not begun
    */

@@ -10,11 +10,11 @@ export async function logIn(
   passwordCost: PasswordCost,
   callerLeft?: AbortSignal,
 ): Promise<Principal | 'wrong-credentials'> {
-  refuseIfHashWouldBeLate();
+  const giveUp = refuseIfHashWouldBeLate(callerLeft);
   const account = await accounts.byOwner(owner);
   // For an unknown owner, the response takes as long as for a wrong password.
   const stored = account?.passwordHash ?? hashOfNobody(passwordCost);
-  const right = await verifyPassword(password, stored, callerLeft);
+  const right = await verifyPassword(password, stored, giveUp);
   return right && account !== undefined
     ? { accountId: account.id, owner: account.owner }
     : 'wrong-credentials';

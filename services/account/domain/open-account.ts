@@ -21,7 +21,7 @@ export async function openAccount(
   callerLeft?: AbortSignal,
 ): Promise<OpenAccountResult> {
   const { owner, password, openingBalanceMinor } = request;
-  refuseIfHashWouldBeLate();
+  const giveUp = refuseIfHashWouldBeLate(callerLeft);
   // Checked before the slow hash. For concurrent requests, the insert decides.
   if ((await accounts.byOwner(owner)) !== undefined) return { result: 'owner-taken' };
   const id = uuidv7();
@@ -29,7 +29,7 @@ export async function openAccount(
     id,
     owner,
     openingBalanceMinor,
-    passwordHash: await hashPassword(password, passwordCost, callerLeft),
+    passwordHash: await hashPassword(password, passwordCost, giveUp),
   });
   if (added === 'owner-taken') return { result: 'owner-taken' };
   return { result: 'opened', account: { id, owner, balanceMinor: openingBalanceMinor } };

@@ -293,6 +293,7 @@ export class FailoverController {
       if (this.stopped || observation.askedAtMs < latestAtMs) return;
       this.observations.set(member.name, observation);
       this.failover.heard(observation);
+      if (this.isActive) member.probeConnections();
       this.tick();
       pauseMs = this.pauseMs(this.calmLookMs(member), urgentLookMs);
     } catch (error) {

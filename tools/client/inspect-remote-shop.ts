@@ -49,10 +49,10 @@ export async function inspectRemoteShop({
   }));
   const servers = clusters
     .flatMap((cluster) => cluster.members)
-    .map(({ name, role }): InspectedProcess => ({
+    .map(({ name, role, refusesConnections }): InspectedProcess => ({
       name,
       kind: 'postgres',
-      state: databaseStates[role],
+      state: refusesConnections === true ? 'unready' : databaseStates[role],
       role,
     }));
   return [...services, ...servers].sort((one, other) => one.name.localeCompare(other.name));

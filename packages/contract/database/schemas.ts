@@ -74,6 +74,10 @@ export const clusterSchema = z
         lagMs: z.int().nullable(),
         synchronous: z.boolean(),
         delayMs: z.int(),
+        refusesConnections: z
+          .boolean()
+          .optional()
+          .meta({ description: 'True if its open sessions respond, but it accepts no new connections' }),
       }),
     ),
     lags: z.array(lagSchema),

@@ -4,6 +4,7 @@ import type { DatabaseConfig, DatabaseMember } from '../config.js';
 import { Problem } from '#contract/errors/problem.js';
 import type { Logger } from 'pino';
 import { clusterLabel, type DatabaseMetrics } from '../database-metrics.js';
+import { connectionStringOf } from './connection-options.js';
 import { LongWaits } from './long-waits.js';
 import { MemberReplica } from './member-replica.js';
 import type { Members, Replica } from './members.js';
@@ -316,12 +317,4 @@ export class ClusterMonitor implements PrimarySource, Members {
       return isSilent || replica.lagMs > this.config.maxReplicaLagMs ? [] : [replica];
     });
   }
-}
-
-function connectionStringOf(template: string, { host, port }: DatabaseMember, database?: string): string {
-  const url = new URL(template);
-  url.hostname = host;
-  url.port = String(port);
-  if (database !== undefined) url.pathname = `/${database}`;
-  return url.href;
 }

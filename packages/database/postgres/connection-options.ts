@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import type { ConnectionOptions as TlsOptions } from 'node:tls';
 import type pg from 'pg';
+import type { DatabaseMember } from '../config.js';
 
 export const sslModes = ['disable', 'require', 'verify-ca', 'verify-full'] as const;
 export type SslMode = (typeof sslModes)[number];
@@ -32,6 +33,19 @@ export function connectionOptions(connectionString: string): Options {
     password: file === null ? decodeURIComponent(url.password) : () => readPassword(file),
     ssl: tlsOptions(url.searchParams),
   };
+}
+
+/** The connection string `template` with the address of a member, and optionally with another database. */
+export function connectionStringOf(
+  template: string,
+  { host, port }: DatabaseMember,
+  database?: string,
+): string {
+  const url = new URL(template);
+  url.hostname = host;
+  url.port = String(port);
+  if (database !== undefined) url.pathname = `/${database}`;
+  return url.href;
 }
 
 async function readPassword(file: string): Promise<string> {

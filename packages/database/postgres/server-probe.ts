@@ -7,6 +7,7 @@ import { cancelText } from './long-waits.js';
 import { parseLsn } from './position.js';
 import { destroySocket } from './server-pool.js';
 import type { Lease, ProbedPosition, ServerStatus } from './server-status.js';
+import { sqlState } from './sql-state.js';
 
 /** Timeout of a probe. The next one uses a new connection. */
 const answerTimeoutMs = 2_000;
@@ -15,7 +16,6 @@ const answerTimeoutMs = 2_000;
  * time on abandoned connections.
  */
 const connectTimeoutMs = { first: 1_000, max: 8_000 };
-const tooManyConnections = '53300';
 const undefinedTable = '42P01';
 /** Positions of a primary that are remembered: about two minutes. A replica with a larger lag has no known bound. */
 const maxPositions = 512;
@@ -201,7 +201,7 @@ export class ServerProbe {
 
 /** True if the server refused the connection. A full or silent server proves nothing. */
 function isRefusal(error: unknown): boolean {
-  if (error instanceof pg.DatabaseError) return error.code !== tooManyConnections;
+  if (error instanceof pg.DatabaseError) return error.code !== sqlState.tooManyConnections;
   return !isTimeout(error);
 }
 

@@ -9,8 +9,10 @@ export const sqlState = {
   undefinedObject: '42704',
   duplicateObject: '42710',
   deadlockDetected: '40P01',
+  tooManyConnections: '53300',
   lockNotAvailable: '55P03',
   queryCanceled: '57014',
+  cannotConnectNow: '57P03',
   readOnlyTransaction: '25006',
   objectNotInPrerequisiteState: '55000',
   /** Raised by the shop's own functions for a transaction that is older than the retention. */

@@ -135,3 +135,11 @@ describe('choosePrimary', () => {
     expect(choose([seenOf('b', { lsn: 101n })], { command })).toBe('b');
   });
 });
+
+test('a replica that accepts no new connections is not promoted, and its writes are not lost under flush', () => {
+  const flush = { memory: { ...memory, synchronous: 'flush', synchronousReplicas: ['b', 'c'] } } as const;
+  const refusing = (lsn: bigint) => [seenOf('b', { refusesConnections: true, lsn }), seenOf('c')];
+  expect(choose(refusing(200n))).toBe('c');
+  expect(choose(refusing(100n), flush)).toBe('c');
+  expect(choose(refusing(200n), flush)).toContain('b accepts no new connections');
+});

@@ -32,11 +32,16 @@ export function choosePrimary(input: ChoiceInput): Choice {
   const { memory, command, leaseOverAtMs, nowMs } = input;
   if (nowMs < leaseOverAtMs) return nobody('the lease of the old primary is not over');
   const heard = [...input.seen.values()].filter((seen) => isHeard(input, seen));
-  const replicas = heard.filter(({ recovering }) => recovering);
+  // In a synchronous mode, a replica that cannot be promoted may still be the only one with an acknowledged write.
+  const replicas = heard.filter(
+    ({ recovering, refusesConnections }) =>
+      recovering && (refusesConnections !== true || memory.synchronous !== 'none'),
+  );
   const awaited = missing(input, heard);
   if (awaited.length > 0) return nobody(`${awaited.join(', ')} must be heard first`);
   const best = furthestReplica(replicas, command?.to);
   if (best === undefined) return nobody('no replica can be reached');
+  if (best.refusesConnections === true) return nobody(`${best.name} accepts no new connections`);
   const target = command?.to ?? best.name;
   if (target !== best.name) {
     const isThere = replicas.some(({ name }) => name === target);
@@ -44,14 +49,22 @@ export function choosePrimary(input: ChoiceInput): Choice {
   }
   if (command?.place !== undefined && best.lsn < command.place)
     return nobody(`${best.name} has not received everything from ${memory.primary} yet`);
-  return { kind: 'chosen', name: target, why: command === undefined ? 'the primary was lost' : 'by command' };
+  return { kind: 'chosen', name: target, why: reasonOf(input) };
 }
 
-/** In a tie the requested replica is chosen, otherwise the first by name. */
+function reasonOf({ command, seen, memory }: ChoiceInput): string {
+  if (command !== undefined) return 'by command';
+  const isRefusing = seen.get(memory.primary)?.refusesConnections === true;
+  return isRefusing ? 'the primary accepted no new connections' : 'the primary was lost';
+}
+
+/** In a tie, a replica that accepts connections is chosen: the requested one, otherwise the first by name. */
 function furthestReplica(replicas: readonly Seen[], wanted: string | undefined): Seen | undefined {
   return [...replicas].sort((one, other) => {
     const progress = compareProgress(other, one);
     if (progress !== 0) return progress;
+    const refusing = Number(one.refusesConnections === true) - Number(other.refusesConnections === true);
+    if (refusing !== 0) return refusing;
     if (one.name === wanted || other.name === wanted) return one.name === wanted ? -1 : 1;
     return one.name < other.name ? -1 : 1;
   })[0];

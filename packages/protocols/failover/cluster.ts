@@ -44,6 +44,11 @@ export interface Seen {
   readonly epochPrimary?: string;
   /** New sessions are read-only, because the member was fenced. */
   readonly readOnly: boolean;
+  /**
+   * Its open sessions respond, but it has accepted no new connection for seconds. Its postmaster may be stopped, and
+   * then neither a promotion nor a changed setting takes effect.
+   */
+  readonly refusesConnections?: boolean;
   /** Only for a primary. */
   readonly sending: Sending;
 }

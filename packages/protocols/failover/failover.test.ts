@@ -92,6 +92,50 @@ describe('a failover', () => {
     expect(watched.pass(60_000)).toMatchObject({ kind: 'act', renew: true, actions: [] });
   });
 
+  describe('of a primary that accepts no new connections', () => {
+    const refusing = { refusesConnections: true };
+    const flush = { synchronous: 'flush', synchronousReplicas: ['b', 'c'] } as const;
+
+    test.each([{}, flush])('waits for the end of its lease, and renews it no more (%j)', (mode) => {
+      watched.start(mode);
+      const attached = ['b', 'c'].map((name) => ({ name, flushed: 100n }));
+      const names = 'synchronous' in mode ? ['b', 'c'] : [];
+      watched.says('a', { sending: { ...keepsForAll, names, attached } });
+      watched.pass(5_000);
+      watched.says('a', refusing);
+      const { overAtMs } = watched.failover.lease;
+      expect(watched.pass(10_000)).toMatchObject({
+        memory: { epoch: 2, primary: 'b' },
+        why: 'the primary accepted no new connections',
+      });
+      expect(watched.nowMs).toBe(overAtMs);
+      // The record may be written at any moment now, even if the primary has recovered.
+      watched.failover.heard({ ...replica('a'), ...primary, askedAtMs: watched.nowMs });
+      expect(watched.failover.mayContinue(watched.nowMs)).toBe(false);
+    });
+
+    test.each<[string, Partial<Memory>, Partial<Seen> | undefined]>([
+      ['in cold mode', { mode: 'cold' }, {}],
+      ['if the replicas are down', {}, undefined],
+      ['if the replicas accept no connections either', {}, refusing],
+    ])('does not happen %s, and the open sessions keep the lease', (_, change, replicas) => {
+      watched.start(change);
+      watched.says('a', refusing);
+      for (const name of ['b', 'c']) watched.says(name, replicas);
+      expect(watched.pass(60_000)).toMatchObject({ kind: 'act', renew: true });
+      expect(watched.failover.lease.leftMs(watched.nowMs)).toBe(leaseMs);
+    });
+
+    test('happens by command without a fence, once a replica has its whole log', () => {
+      watched.start({ mode: 'cold' });
+      watched.says('a', { ...refusing, lsn: 200n });
+      watched.failover.order(undefined, watched.nowMs);
+      expect(watched.pass(5_000)).toEqual({ kind: 'act', actions: [], renew: false });
+      watched.says('c', { lsn: 200n });
+      expect(watched.pass(100)).toMatchObject({ memory: { epoch: 2, primary: 'c' } });
+    });
+  });
+
   test('does not happen if the primary is silent for less than its lease', () => {
     watched.pass(1_000);
     watched.says('a', undefined);

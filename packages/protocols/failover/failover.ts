@@ -38,6 +38,8 @@ export class Failover<M extends Memory> {
   private decidedAtMs: number;
   /** Start of the uninterrupted decisions. */
   private awakeSinceMs: number;
+  /** Whether the latest decision has named another primary. The record may name that primary at any moment. */
+  private hasChosenSuccessor = false;
 
   constructor(
     private readonly members: readonly string[],
@@ -103,6 +105,7 @@ export class Failover<M extends Memory> {
     const later = this.findLaterEpoch(nowMs);
     if (later !== undefined) return later;
     const decision = this.decideOnPrimary(nowMs);
+    this.hasChosenSuccessor = decision.kind === 'remember' && decision.memory.epoch !== this.current.epoch;
     if (decision.kind === 'remember') return decision;
     const stray = decision.renew ? this.findStray(nowMs) : undefined;
     if (stray !== undefined) return stray;
@@ -120,6 +123,7 @@ export class Failover<M extends Memory> {
     const primary = this.freshOf(this.current.primary, nowMs);
     const { phase, epoch } = this.current;
     if (phase === 'failing-over' || this.command !== undefined || primary === undefined) return false;
+    if (this.hasChosenSuccessor || this.mustGiveWay(nowMs)) return false;
     return !primary.recovering && !primary.readOnly && primary.epoch === epoch;
   }
 
@@ -141,9 +145,21 @@ export class Failover<M extends Memory> {
     // After a pause of the database failover itself, missing responses say nothing about the members.
     const isOver = this.lease.isOver(nowMs) && nowMs >= this.awakeSinceMs + timings.returnMs;
     if (this.current.phase === 'failing-over') return this.goOn(primary, nowMs);
-    if (this.command !== undefined) return isOver ? this.replace(nowMs) : act([], false);
+    if (this.command !== undefined || this.mustGiveWay(nowMs))
+      return isOver ? this.replace(nowMs) : act([], false);
     if (!isOver || this.mayReturn(primary, nowMs)) return this.care(primary, nowMs);
     return this.current.mode === 'cold' ? act([], false) : this.replace(nowMs);
+  }
+
+  /**
+   * Whether the primary accepts no new connections, and a replica could replace it. Its open sessions still write, so
+   * its lease must expire first. Without such a replica it keeps the lease, since those sessions are better than none.
+   */
+  private mustGiveWay(nowMs: number): boolean {
+    const { current: memory, members, seen } = this;
+    if (memory.mode === 'cold' || seen.get(memory.primary)?.refusesConnections !== true) return false;
+    const ifLeaseWereOver = { memory, members, seen, leaseOverAtMs: Number.NEGATIVE_INFINITY, nowMs };
+    return choosePrimary({ ...ifLeaseWereOver, command: undefined }).kind === 'chosen';
   }
 
   /**
@@ -205,7 +221,9 @@ export class Failover<M extends Memory> {
     const { command, current } = this;
     const old = this.freshOf(current.primary, nowMs);
     if (command !== undefined && old?.recovering === false && command.place === undefined) {
-      if (!old.readOnly) return act([{ type: 'fence', member: old.name }], false);
+      // A stopped postmaster applies no fence. After the lease, no process acknowledges a write of that server.
+      const isQuiet = old.refusesConnections === true && old.askedAtMs >= this.lease.overAtMs;
+      if (!old.readOnly && !isQuiet) return act([{ type: 'fence', member: old.name }], false);
       this.command = { ...command, place: old.lsn };
     }
     const { members, seen } = this;
@@ -227,7 +245,7 @@ export class Failover<M extends Memory> {
     const isStuck = nowMs >= this.lease.overAtMs + timings.stuckMs;
     if (isStuck && current.phase !== 'stuck') return this.remember({ phase: 'stuck' }, choice.why);
     // No replica can replace the primary, and the primary responds: it continues.
-    return old?.recovering === false ? this.care(old, nowMs) : act([], false);
+    return old?.recovering === false && !this.mustGiveWay(nowMs) ? this.care(old, nowMs) : act([], false);
   }
 
   private findStray(nowMs: number): Decision<M> | undefined {

@@ -1,7 +1,8 @@
 import { Socket } from 'node:net';
 import pg from 'pg';
 import type { DatabaseConfig, DatabaseMember } from '#database/config.js';
-import { connectionOptions } from '#database/postgres/connection-options.js';
+import { newClient } from '#database/postgres/connect.js';
+import { connectionOptions, connectionStringOf } from '#database/postgres/connection-options.js';
 
 /**
  * Timeout for a new connection. It is longer than that of a query: repeated attempts would keep an overloaded
@@ -115,21 +116,15 @@ export class MemberLink {
 
   private async open(timeoutMs: number): Promise<Opened> {
     const { member, database, settings = {}, applicationName } = this.options;
-    const url = new URL(database.connectionString);
-    url.hostname = member.host;
-    url.port = String(member.port);
     const socket = new Socket();
-    const client = new pg.Client({
-      ...connectionOptions(url.href),
+    const client = newClient({
+      ...connectionOptions(connectionStringOf(database.connectionString, member)),
       application_name: applicationName,
       connectionTimeoutMillis: timeoutMs,
-      options: Object.entries(settings)
-        .map(([key, value]) => `-c ${key}=${value}`)
-        .join(' '),
+      settings,
+      isObserver: true,
       stream: () => socket,
     });
-    // The caller gets the error. Without a listener, the process would end.
-    client.on('error', () => undefined);
     try {
       await client.connect();
     } catch (error) {

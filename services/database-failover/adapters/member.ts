@@ -1,4 +1,6 @@
 import type { DatabaseConfig, DatabaseMember } from '#database/config.js';
+import { connectionStringOf } from '#database/postgres/connection-options.js';
+import { connectionProbeMs, ConnectionWatch } from '#database/postgres/connection-watch.js';
 import { slotOf } from '#database/postgres/replication-names.js';
 import type { Action } from '#protocols/failover/cluster.js';
 import type { LeaseHolder } from '../domain/lease-keeper.js';
@@ -16,6 +18,8 @@ const renewalTimeoutMs = 1_000;
  * does not revive a lease.
  */
 const silenceMs = 2_000;
+/** With one more failed probe, a server has accepted no connection for 4 s. */
+const maxFailedProbes = 1;
 
 interface MemberOptions {
   readonly member: DatabaseMember;
@@ -39,6 +43,8 @@ export class Member {
   private readonly hands: MemberLink;
   private readonly leaseLink: MemberLink;
   private readonly commands: MemberCommands;
+  private readonly connections: ConnectionWatch;
+  private probedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(private readonly options: MemberOptions) {
     const { member, database, members, nowMs, patience } = options;
@@ -55,15 +61,36 @@ export class Member {
     });
     this.lease = new MemberLease(this.leaseLink, nowMs, patience, options.hasWallClockLease);
     this.commands = new MemberCommands(members);
+    const connectionString = connectionStringOf(database.connectionString, member);
+    this.connections = new ConnectionWatch({ connectionString, maxFailedProbes });
   }
 
   get name(): string {
     return this.options.member.name;
   }
 
-  observe(): Promise<Observation> {
+  async observe(): Promise<Observation> {
     const { members, nowMs, patience } = this.options;
-    return observeMember(this.eyes, { members, slotOf, nowMs }, observationTimeoutMs * patience);
+    try {
+      const seen = await observeMember(
+        this.eyes,
+        { members, slotOf, nowMs },
+        observationTimeoutMs * patience,
+      );
+      return { ...seen, refusesConnections: this.connections.isRefusing };
+    } catch (error) {
+      // The whole server is silent or overloaded, so the lease decides.
+      this.connections.reset();
+      throw error;
+    }
+  }
+
+  /** Tries a new connection, if that is due. Call it after an observation has succeeded. */
+  probeConnections(): void {
+    const nowMs = this.options.nowMs();
+    if (nowMs - this.probedAtMs < connectionProbeMs) return;
+    this.probedAtMs = nowMs;
+    void this.connections.probe();
   }
 
   execute(action: Action): Promise<void> {
@@ -78,5 +105,6 @@ export class Member {
     this.eyes.close();
     this.hands.close();
     this.leaseLink.close();
+    this.connections.reset();
   }
 }

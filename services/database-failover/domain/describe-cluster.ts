@@ -15,6 +15,8 @@ export interface MemberView {
   readonly synchronous: boolean;
   /** Configured delay of its replay. */
   readonly delayMs: number;
+  /** Present if its open sessions respond, but it accepts no new connections. */
+  readonly refusesConnections?: true;
 }
 
 export interface ClusterView {
@@ -67,13 +69,17 @@ function describeMember(name: string, state: ClusterState): MemberView {
     record.synchronous !== 'none' && name !== record.primary && record.synchronousReplicas.includes(name);
   if (!isFresh)
     return { name, role: 'unreachable', lsn: null, lagBytes: null, lagMs: null, synchronous, delayMs: 0 };
-  const { delayMs } = seen;
-  const lsn = formatLsn(seen.replayed);
+  const details = {
+    lsn: formatLsn(seen.replayed),
+    synchronous,
+    delayMs: seen.delayMs,
+    ...(seen.refusesConnections === true && { refusesConnections: seen.refusesConnections }),
+  };
   if (!seen.recovering) {
     const role = name === record.primary ? 'primary' : 'old-primary';
-    return { name, role, lsn, lagBytes: null, lagMs: null, synchronous, delayMs };
+    return { name, role, ...details, lagBytes: null, lagMs: null };
   }
-  return { name, role: 'replica', lsn, ...lagOf(seen, observation(record.primary)), synchronous, delayMs };
+  return { name, role: 'replica', ...details, ...lagOf(seen, observation(record.primary)) };
 }
 
 /**

@@ -19,14 +19,16 @@ export function clusterTable(cluster: Cluster): string {
     '',
     ...alignColumns([
       ['server', 'role', 'position', 'lag', '', ''],
-      ...cluster.members.map(({ name, role, lsn, lagBytes, lagMs, synchronous, delayMs }) => [
-        name,
-        role,
-        lsn ?? '',
-        lagMs === null ? '' : `${lagMs} ms, ${lagBytes ?? '?'} bytes`,
-        synchronous ? 'synchronous' : '',
-        delayMs > 0 ? `injected lag ${delayMs} ms` : '',
-      ]),
+      ...cluster.members.map(
+        ({ name, role, lsn, lagBytes, lagMs, synchronous, delayMs, refusesConnections }) => [
+          name,
+          refusesConnections === true ? `${role}, accepts no new connections` : role,
+          lsn ?? '',
+          lagMs === null ? '' : `${lagMs} ms, ${lagBytes ?? '?'} bytes`,
+          synchronous ? 'synchronous' : '',
+          delayMs > 0 ? `injected lag ${delayMs} ms` : '',
+        ],
+      ),
     ]),
     ...history(cluster),
   ];

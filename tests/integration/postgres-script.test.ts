@@ -7,6 +7,7 @@ import {
   copyFileSync,
   mkdirSync,
   mkdtempSync,
+  readFileSync,
   renameSync,
   rmSync,
   writeFileSync,
@@ -20,6 +21,8 @@ import { openStateFolder } from '#launcher/state-folder.js';
 import { findSystemUser } from '#launcher/system-user.js';
 import pg from 'pg';
 import { waitUntil } from '../e2e/wait-until.js';
+import { itIf } from '../run/it-if.js';
+import { runsAll } from '../run/runs-all.js';
 
 jest.setTimeout(120_000);
 
@@ -141,6 +144,12 @@ class ScriptForTest {
     }
   }
 
+  /** Sends SIGSTOP to the postmaster alone. */
+  stopPostmaster(): void {
+    const pidFile = path.join(this.folders.dataFolder, 'shop/postmaster.pid');
+    process.kill(Number.parseInt(readFileSync(pidFile, 'utf8')), 'SIGSTOP');
+  }
+
   /** Number of servers that accepted connections, according to the log. */
   get starts(): number {
     return this.output.split('database system is ready to accept connections').length - 1;
@@ -252,6 +261,16 @@ describeOnLinux('a member of a cluster (needs Linux)', () => {
   afterEach(async () => {
     await server.remove();
     failover.stop();
+  });
+
+  itIf(runsAll)('kills and restarts a server whose postmaster is stopped', async () => {
+    failover.record = { ...failover.record, create: 'yes' };
+    await server.start(address);
+    await server.says('has its roles');
+    server.stopPostmaster();
+    await server.says('accepts no new connections, and is killed');
+    await server.admits('first', 'of-first');
+    expect(server.starts).toBe(2);
   });
 
   it('starts empty after a promotion only if all servers have lost their data', async () => {

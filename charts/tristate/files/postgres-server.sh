@@ -29,6 +29,8 @@ readonly leaving=$scratch/leaving
 readonly hold_back_seconds=10
 readonly quick_deaths_before_clone=4
 readonly long_life_seconds=10
+# A server is killed when it has accepted no connection for this time, and in this many probes.
+readonly hung_seconds=20 hung_probes=3
 # Recovery of the shop after a promotion has priority: a clone would compete for disk and CPU.
 readonly clone_after_seconds=3
 # Status of `read_record`.
@@ -294,8 +296,22 @@ keep_roles() {
   fi
 }
 
+# Succeeds if the server has stopped accepting connections. A TCP probe misses that, since the kernel accepts connections
+# for a stopped postmaster. A full server counts as working, and so does a server that is still in its first recovery.
+is_hung() {
+  pg_isready -q -t 8 -h "$scratch" -U postgres -d postgres
+  # 1: the server rejects connections, during a recovery or a shutdown.
+  case $?$has_accepted in
+    0*) has_accepted=yes working_at=$SECONDS failed_probes=0 ;;
+    1) working_at=$SECONDS failed_probes=0 ;;
+    *) failed_probes=$((failed_probes + 1)) ;;
+  esac
+  ((failed_probes >= hung_probes && SECONDS - working_at >= hung_seconds))
+}
+
 run_server() {
   local began=$SECONDS roles='' known_source='' tried_source='' made_source=''
+  local has_accepted='' working_at=$SECONDS failed_probes=0
   postgres -D "$folder" "$@" &
   server=$!
   while kill -0 "$server" 2>/dev/null; do
@@ -303,6 +319,11 @@ run_server() {
     if [ -n "$MEMBERS" ] && [ -z "$stopping" ] && read_record && must_be_replaced; then
       say 'is stopped, to be cloned from the primary'
       kill -QUIT "$server"
+      # A stopped postmaster would never handle that signal.
+      kill -CONT "$server" 2>/dev/null
+    elif [ -z "$stopping" ] && is_hung; then
+      say 'accepts no new connections, and is killed'
+      kill -KILL "$server"
     fi
     # A signal interrupts this wait.
     sleep 2 &

@@ -6,6 +6,7 @@ import { Failure } from '#client/failure.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
 import { onLoopback } from '#client/on-loopback.js';
 import { seedUsers, type SeededUser } from './users.js';
+import { waitUntilWritable } from './wait-until-writable.js';
 import { prepareFaketime, removeSharedMemory } from './clocks/faketime.js';
 import { ShiftedClocks } from './clocks/shifted-clocks.js';
 import { prepareDataFolders } from './data-folder.js';
@@ -21,6 +22,7 @@ import type { ExternalServers } from './external-servers.js';
 import { planShop, portsNeeded, publicPorts, type ShopPlan } from './plan.js';
 import { findFreePorts, refuseTakenPort } from './ports.js';
 import { refuseTooManyServers } from './postgres/segment-budget.js';
+import { HungServers } from './postgres/hung-servers.js';
 import type { StartedCluster } from './postgres/start-database.js';
 import { OwnRun } from './own-run.js';
 import { readRunRecord } from './run-record.js';
@@ -270,6 +272,7 @@ export class LocalShop {
     ]);
     const otherData = await finishStart(parts, settings, this.requested);
     await this.acceptActs(parts);
+    await waitUntilWritable(parts.current.plan.services);
     this.startMachines();
     this.run.update({ phase: 'ready' });
     const [, ...otherPorts] = publicPorts(this.values, port);
@@ -321,6 +324,7 @@ export class LocalShop {
       },
     });
     this.serverActs = acts;
+    void new HungServers(parts, acts).watch(() => this.hasStopped);
     this.evolver = new Evolver(parts, {
       values: options,
       allowsUnfenced: options.allowsUnfenced === true,

@@ -1,4 +1,4 @@
-import { Body, Controller, Get, HttpCode, Optional, Post, Res, UseGuards } from '@nestjs/common';
+import { Body, Controller, Get, HttpCode, Optional, Post, Query, Res, UseGuards } from '@nestjs/common';
 import type { FastifyReply } from 'fastify';
 import { ContextDatabases } from '#database/contexts/context-databases.js';
 import { gateChangeSchema, type GateChange } from '#contract/gate.js';
@@ -33,9 +33,16 @@ export class OperationsController {
     return { status: 'alive' };
   }
 
+  /** A process that can only read is ready. With `?for=writes`, each of its clusters must accept writes too. */
   @Get('readyz')
-  async ready(@Res({ passthrough: true }) reply: FastifyReply): Promise<object> {
-    const { ready, checks } = await this.health.readiness();
+  async ready(
+    @Res({ passthrough: true }) reply: FastifyReply,
+    @Query('for') purpose?: string,
+  ): Promise<object> {
+    const { ready: canRead, checks } = await this.health.readiness();
+    const clusters = purpose === 'writes' ? (this.databases?.clusters ?? []) : [];
+    if (clusters.some((database) => database.refusal() !== undefined)) checks['writes'] = 'failing';
+    const ready = canRead && checks['writes'] === undefined;
     void reply.status(ready ? 200 : 503);
     return { status: ready ? 'ready' : 'not-ready', checks };
   }

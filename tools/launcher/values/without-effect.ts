@@ -54,14 +54,10 @@ const localValues: readonly (readonly [RegExp, Obstacle])[] = [
     /^(balancing\.(adaptive|eject)|heartbeat\.(intervalMs|detector|keepShare|slowStartMs))$/,
     needsService('control-plane'),
   ],
-  [/^postgres\.(orderShards|maxPreparedTransactions|sharedBuffersMb|networkFaults)$/, none],
+  [/^postgres\.(orderShards|maxPreparedTransactions|sharedBuffersMb|networkFaults|patience)$/, none],
   [/^postgres\.split$/, needsService('monolith')],
   [/^postgres\.layout$/, needs(hasSplitData, 'the monolith keeps all data in one database below stage 8')],
   [/^postgres\.(synchronous|failover|maxReplicaLagMs)$/, needsReplicas],
-  [
-    /^postgres\.patience$/,
-    (values, path) => (values.store.replicas > 0 ? undefined : needsReplicas(values, path)),
-  ],
   [/^consistency\.(default|readYourWrites|windowMs|waitMs)$/, none],
   [
     /^overload\.(orders|reads)InFlight$/,

@@ -182,9 +182,12 @@ primary_slot_name = '$(slot_of "$MEMBER")'
 CONF
 }
 
+# initdb writes this random number at the beginning of the control file, and every clone inherits it.
+system_identifier() { od -A n -t x1 -N 8 "$1/global/pg_control" 2>/dev/null; }
+
 # Creates the slot before the copy begins, so that the primary keeps all WAL that the copy needs.
 clone() {
-  local host port slot
+  local host port slot aside
   host=$(host_of "$primary") port=$(port_of "$primary") slot=$(slot_of "$MEMBER")
   rm -rf "$folder.unfinished"
   PGPASSWORD=$(password_of postgres) psql -X -q -v ON_ERROR_STOP=1 -h "$host" -p "$port" -U postgres -d postgres \
@@ -201,6 +204,11 @@ SQL
   : >"$folder.unfinished/postgresql.auto.conf"
   touch "$folder.unfinished/standby.signal"
   echo "$clone_order" >"$folder.unfinished/clone-order"
+  # A primary that has lost its data may have started with a new cluster. This folder then holds the only old data.
+  if has_data && [ "$(system_identifier "$folder")" != "$(system_identifier "$folder.unfinished")" ]; then
+    aside=$(mktemp -d "$folder.aside-XXXXXX") && mv "$folder" "$aside/" || return 1
+    say "was no copy of $primary, and keeps its former data in $aside"
+  fi
   rm -rf "$folder"
   mv "$folder.unfinished" "$folder"
   quick_deaths=0

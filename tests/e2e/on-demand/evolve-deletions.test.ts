@@ -1,10 +1,15 @@
 /** What `evolve` deletes and keeps, and that the command in each of its refusals leads out of that refusal. */
+import { once } from 'node:events';
 import { existsSync, readdirSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { passFence } from '#database/evolve/write-fence.js';
+import { readEvolveRecord } from '#launcher/evolve/evolve-record.js';
+import { findShopUser } from '#launcher/shop-lock.js';
 import { dataFolderOf, findStateFolder } from '#launcher/state-folder.js';
 import { UsedFolder, type Output } from '../../crash/used-folder.js';
 import { TestCustomer } from '../../customer/test-customer.js';
+import { waitUntil } from '../wait-until.js';
 
 jest.setTimeout(900_000);
 
@@ -37,7 +42,7 @@ async function databaseNames(server?: string): Promise<string[]> {
 async function followRefusal(words: string, reason: string): Promise<Output> {
   const refusal = await folder.tristate(words);
   expect(refusal).toEqual(fails(reason));
-  const command = refusal.text.match(/^ {2}(npx tristate|env PGPASSWORD).*/gm)?.at(-1) ?? 'false';
+  const command = refusal.text.match(/^ {2}(npx tristate|env PGPASSWORD|kill).*/gm)?.at(-1) ?? 'false';
   const output = await folder.paste(command.trim());
   expect({ command, ...output }).toMatchObject({ exitCode: 0 });
   return output;
@@ -53,6 +58,10 @@ it('leaves no trial orders with an added branch, after an error and after a kill
   expect(await evolve('--fault evolve.start.after=kill-launcher')).toEqual(fails('Run the command again'));
   expect(await evolve()).toEqual(succeeds('to stage 10'));
   expect(await folder.sql('orders', 'TABLE orders.added_branches')).toEqual([]);
+  await folder.sql('shop_account', 'CREATE TABLE notes ()');
+  expect(await followRefusal('evolve --delete-old', 'objects of your own')).toEqual(
+    succeeds('with your table public.notes'),
+  );
   await customer.requireCorrectBooks();
 });
 
@@ -115,17 +124,17 @@ it('keeps and names the old clusters that hold something of the user', async () 
 });
 
 it('leads out of the refusals that concern the databases', async () => {
-  const customer = await sellingShop(7, oneReplica);
+  const customer = await sellingShop(7, `${oneReplica} ${notesIn('notes')}`);
   const plan = 'evolve --to 8 --dry-run';
   await folder.sql('postgres', 'CREATE DATABASE shop_account');
   await followRefusal(plan, 'databases that Tristate has not created: shop_account');
-  expect(await databaseNames()).toEqual(['shop', 'shop_account_aside_1']);
+  expect(await databaseNames()).toEqual(['notes', 'shop', 'shop_account_aside_1']);
   await folder.sql('postgres', `BEGIN; SELECT txid_current(); PREPARE TRANSACTION 'it''s $open'`);
   await followRefusal(plan, 'would have to wait for these open transactions');
   await folder.sql('shop', 'ALTER TABLE account.accounts ALTER owner TYPE varchar(99), DROP created_at');
   await followRefusal(plan, "needs the shop's columns as they were");
   await folder.sql('shop', 'CREATE TABLE notes AS SELECT 1');
-  expect(await folder.tristate('evolve --to 8')).toEqual(succeeds());
+  await followRefusal('evolve --to 8 --set postgres.layout=separate', 'cannot move notes to another cluster');
   expect(await folder.tristate('evolve --set-aside shop_account')).toEqual(
     fails('stage 8 needs shop_account'),
   );
@@ -149,4 +158,32 @@ it('leads out of the refusals that concern the databases', async () => {
     1,
   );
   await customer.requireCorrectBooks();
+});
+
+it('leads out of the refusals that concern the shop', async () => {
+  await folder.up(2);
+  await folder.tristate('down');
+  await followRefusal('evolve --to 3', 'Nothing is running');
+  const neighbour = createServer().listen(folder.shop.port + 1, '127.0.0.1');
+  // If another program has the port already, that serves the test as well.
+  await once(neighbour, 'listening').catch(() => undefined);
+  await followRefusal('evolve --to 3', 'which is in use').finally(() => neighbour.close());
+  await followRefusal('evolve --to 3 --method unfenced', 'loses orders');
+  expect(folder.stage).toBe(3);
+
+  await folder.up(5, `${oneReplica} --network-faults`);
+  await followRefusal('evolve --to 6', 'A shop with --network-faults cannot evolve');
+  const state = findStateFolder(folder.shop.stateFolder)!;
+  const lab = folder.tristate('lab consistency --level strong --duration 600');
+  await waitUntil('the lab', 120_000, () => findShopUser(state));
+  await followRefusal('evolve --to 6', 'runs on this shop (process');
+  await lab;
+
+  // The step to stage 8 cannot end while a replica is paused, so the run lasts until it is cancelled.
+  await folder.sql('postgres', 'SELECT pg_wal_replay_pause()', 'postgres-2');
+  const running = folder.tristate('evolve --to 8');
+  await waitUntil('the run', 120_000, () => readEvolveRecord(state).run);
+  await followRefusal('evolve --to 8', 'Another `evolve`');
+  expect((await running).text).toContain('Cancelling');
+  expect(await folder.tristate('evolve --to 8 --dry-run')).toEqual(succeeds());
 });

@@ -15,7 +15,7 @@ import {
 } from '#contract/evolve.js';
 import { startDetached } from '#launcher/detach.js';
 import { readEvolveRecord } from '#launcher/evolve/evolve-record.js';
-import { restartCommand } from '#launcher/evolve/opened-data.js';
+import { restartCommand, switchCommand } from '#launcher/evolve/opened-data.js';
 import { checkBeforeRestart } from '#launcher/evolve/plan-run.js';
 import { restartOptions } from '#launcher/evolve/restore-state.js';
 import { chartFolder } from '#launcher/repository.js';
@@ -147,7 +147,12 @@ async function runTo(request: EvolveRequest, options: EvolveOptions): Promise<Ev
   const restartMs = await restartInterrupted(options, request);
   const launcher = findLauncher(options);
   const begin = async (): Promise<EvolveRun> =>
-    accepted(await launcher.evolve({ ...request, restartMs }).catch(explainOldLauncher), options);
+    accepted(
+      await launcher
+        .evolve({ ...request, restartMs })
+        .catch((error: unknown) => explainOldLauncher(error, options)),
+      options,
+    );
   if (options.dryRun) return begin();
   const last = await follow(launcher, begin(), options);
   const state = findStateFolder(options.state);
@@ -218,14 +223,28 @@ function findLauncher({ state: path }: EvolveOptions): LauncherClient {
   if (run === undefined)
     throw new Failure(`Nothing is running. Start the stage that has your data:\n  ${restartCommand(state)}`);
   if (run.phase !== 'ready' || run.acts === undefined)
-    throw new Failure(`The shop is ${run.phase}. It evolves only when it is ready.`);
+    throw new Failure(
+      `The shop is ${run.phase}. It evolves only when it is ready. Wait for that, or restart it:\n  ${stopAndStartCommand(state)}`,
+    );
   return new LauncherClient(run.acts.port, readFileSync(state.adminTokenPath, 'utf8').trim());
 }
 
-function explainOldLauncher(error: unknown): never {
-  if (!(error instanceof Failure) || error.code !== 'not-found') throw error;
+function explainOldLauncher(error: unknown, options: EvolveOptions): never {
+  const state = findStateFolder(options.state);
+  if (!(error instanceof Failure) || error.code !== 'not-found' || state === undefined) throw error;
   throw new Failure(
-    'An earlier release has started this shop. Stop it, start the same stage with this release, and try again.',
+    `An earlier release has started this shop. Restart it with this release, and try again:\n  ${stopAndStartCommand(state)}`,
+  );
+}
+
+/** Earlier releases have recorded no options of `up`, but their record of the run has the stage and the port. */
+function stopAndStartCommand(state: StateFolder): string {
+  const run = readRunRecord(state);
+  const recorded = readEvolveRecord(state).data?.find(({ stage }) => stage === run?.stage);
+  const port = new URL(run?.url ?? 'http://localhost').port;
+  return switchCommand(
+    state,
+    recorded ?? { upOptions: `--stage ${run?.stage ?? 1}${port && ` --port ${port}`} --detach` },
   );
 }
 

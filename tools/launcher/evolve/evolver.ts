@@ -13,9 +13,9 @@ import {
 import { phasesOf, type EvolveFailpoint, type EvolveMethod } from '#protocols/evolve/phases.js';
 import type { DetachedOptions } from '../detach.js';
 import { isAlive } from '../process-table.js';
-import { findShopUser } from '../shop-lock.js';
 import type { ShopParts } from '../shop-parts.js';
 import type { ShopValuesOptions } from '../shop-values.js';
+import { stateArgument } from '../state-folder.js';
 import { noOwnValues, type OwnValues } from '../values/own-values.js';
 import { applyClusterSettings, withoutPromotions } from './cluster-settings.js';
 import { DatabaseWatch } from './database-watch.js';
@@ -25,7 +25,13 @@ import { deleteOldDatabases } from './old-databases.js';
 import { describeOtherData, upOptionsOf } from './opened-data.js';
 import { planRun, type PlannedRun } from './plan-run.js';
 import { planNextStage, type PlannedStep } from './plan-steps.js';
-import { refuseLowerStage, refuseUnfinishedRun, refuseUnsafeSteps } from './refusals.js';
+import {
+  refuseExperimentalRun,
+  refuseExternalServers,
+  refuseLowerStage,
+  refuseUnfinishedRun,
+  refuseUnsafeSteps,
+} from './refusals.js';
 import { restoreState } from './restore-state.js';
 import { runStep, type StepMethod } from './run-step.js';
 import { summarize } from './run-summary.js';
@@ -85,8 +91,6 @@ export class Evolver {
     if (this.isBusy) return this.join(request);
     this.isBusy = true;
     try {
-      if (this.shop.site.external !== undefined)
-        return { refused: 'A shop with --external cannot evolve. The chart can: see docs/kubernetes.md.' };
       const checked = await this.check(request);
       const { steps, notices, ownObjects } = checked;
       const from = this.stage;
@@ -142,7 +146,7 @@ export class Evolver {
   async deleteOldDatabases(request: DeleteOldRequest): Promise<DeleteOldReply> {
     const { shop } = this;
     if (shop.site.external !== undefined) return { deleted: [] };
-    if (this.isBusy) return { refused: 'The shop is evolving. Wait for the end of that run.' };
+    if (this.isBusy) return { refused: `The shop is evolving. ${this.adviseOnRun()}` };
     this.isBusy = true;
     try {
       refuseUnfinishedRun(shop);
@@ -168,23 +172,27 @@ export class Evolver {
       this.run?.state === 'running' && request?.follower !== undefined && !isAlive(request.follower);
     if (!isOrphan || request.to !== to || dryRun === true) {
       const other = this.run?.state === 'running' ? ` to stage ${request?.to}` : '';
-      return { refused: `Another \`evolve\`${other} runs on this shop. Wait for its end.` };
+      return { refused: `Another \`evolve\`${other} runs on this shop. ${this.adviseOnRun()}` };
     }
     if (follower !== undefined) this.request = { ...request, follower };
     return this.read();
   }
 
+  /** The way out of a refusal because of the current run. The checks of a request, and a deletion, end by themselves. */
+  private adviseOnRun(): string {
+    const { follower, to } = this.request ?? {};
+    if (this.run?.state !== 'running' || follower === undefined) return 'Wait for its end.';
+    return isAlive(follower)
+      ? `Wait for its end, or cancel it:\n  kill -INT ${follower.pid}`
+      : `To follow it to its end:\n  npx tristate evolve${stateArgument(this.shop.site.state.path)} --to ${to}`;
+  }
+
   private async check(request: EvolveRequest): Promise<CheckedRun> {
     const { to, method } = request;
     const { shop, options, own } = this;
+    refuseExternalServers(shop);
     if (to < this.stage) refuseLowerStage(shop, to);
-    if (method === 'unfenced' && !options.allowsUnfenced)
-      throw new Failure(
-        'The method `unfenced` loses orders. Only an experiment may use it, in a shop of its own.',
-      );
-    const user = findShopUser(shop.site.state);
-    if (user !== undefined && user.run !== 'load' && !options.allowsUnfenced)
-      throw new Failure(`\`${user.run}\` runs on this shop (process ${user.pid}). Wait for its end.`);
+    if (!options.allowsUnfenced) refuseExperimentalRun(shop, { to, method });
     const { state, runOptions } = shop.site;
     const current = readStageState(state, shop.current.values);
     const planned = planRun(current, { ...options.values, own, state: state.path, runOptions }, request);

@@ -2,6 +2,7 @@ import { statfsSync } from 'node:fs';
 
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
+import type { EvolveRequest } from '#contract/evolve.js';
 import { sourcesOf } from '#database/evolve/moves.js';
 import { findOpenTransactions, type OpenTransaction } from '#database/evolve/open-transactions.js';
 import { findChangedColumns, restoreColumnsSql } from '#database/evolve/schema-objects.js';
@@ -9,6 +10,7 @@ import { clustersOf, publicPorts } from '../plan.js';
 import { findFreePorts, probePort } from '../ports.js';
 import { refuseTooManyServers } from '../postgres/segment-budget.js';
 import { chartFolder } from '../repository.js';
+import { findShopUser } from '../shop-lock.js';
 import type { ShopParts } from '../shop-parts.js';
 import { stateArgument } from '../state-folder.js';
 import { readValues } from '../topology.js';
@@ -61,6 +63,31 @@ export function refuseUnfinishedRun({ site: { state } }: ShopParts): void {
   throw new Failure(
     `An earlier \`evolve\` could not clean up. Stop the shop, and then run this command again:\n  npx tristate down${stateArgument(state.path)}`,
   );
+}
+
+export function refuseExternalServers({ site, current }: ShopParts): void {
+  if (site.external === undefined) return;
+  throw new Failure(
+    'A shop with --external cannot evolve. The chart can: see docs/kubernetes.md. To evolve a new shop on servers of the launcher instead:\n' +
+      `  ${switchCommand(site.state, { upOptions: `--stage ${current.values.stage.number}${site.runOptions}` })}`,
+  );
+}
+
+/** Refuses what only an experiment may do in its own shop: lose orders, or evolve while a lab injects faults. */
+export function refuseExperimentalRun(
+  { site: { state } }: ShopParts,
+  { to, method }: Pick<EvolveRequest, 'to' | 'method'>,
+): void {
+  if (method === 'unfenced')
+    throw new Failure(
+      'The method `unfenced` loses orders. Only an experiment may use it, in a shop of its own. Use the default method:\n' +
+        `  npx tristate evolve${stateArgument(state.path)} --to ${to}`,
+    );
+  const user = findShopUser(state);
+  if (user !== undefined && user.run !== 'load')
+    throw new Failure(
+      `\`${user.run}\` runs on this shop (process ${user.pid}). Wait for its end, or stop it:\n  kill -INT ${user.pid}`,
+    );
 }
 
 export function refuseLowerStage(shop: ShopParts, to: number): never {

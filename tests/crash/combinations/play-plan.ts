@@ -155,9 +155,9 @@ class Journey {
   private async deleteOld(): Promise<void> {
     const { exitCode, text } = await this.runner.folder.tristate('evolve --delete-old');
     await this.userDatabases.check();
-    // An old database in which an added service has its table must stay, and the command may refuse because of it.
-    if (exitCode !== 0) assert.ok(this.notes !== undefined && text.includes(this.notes.database), text);
-    else if (this.userDatabases.haveStoppedCluster) assert.ok(text.includes(userDatabase), text);
+    assert.equal(exitCode, 0, text);
+    if (this.userDatabases.haveStoppedCluster)
+      assert.ok(text.includes(userDatabase), `the output does not name the user's database:\n${text}`);
   }
 
   /** Comes last: without a protocol, a timeout on a busy machine leaves a deal half done, as the docs say. */

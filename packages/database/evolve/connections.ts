@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type pg from 'pg';
+import { requiredSettings } from '../postgres/session-settings.js';
 
 /** Opens a connection to a database, on the primary of its cluster. */
 export type Connect = (database: string) => Promise<pg.Client>;
@@ -10,27 +11,16 @@ export const lockTimeoutMs = 10_000;
 const closeTimeoutMs = 1_000;
 
 /**
- * Replace the defaults of a server, a database or a role. Those can differ between source and target, and change the
- * text form of a value, hide rows, or end a long statement.
+ * What a copy needs beyond the settings of every session. The defaults of source and target can differ, and change the
+ * text form of a value, or hide rows.
  */
 const sessionSettings = {
-  TimeZone: 'UTC',
-  DateStyle: 'ISO, MDY',
-  IntervalStyle: 'postgres',
-  extra_float_digits: '3',
-  bytea_output: 'hex',
+  ...requiredSettings,
   lc_monetary: 'C',
-  client_encoding: 'UTF8',
-  array_nulls: 'on',
-  quote_all_identifiers: 'off',
   search_path: 'pg_catalog',
   row_security: 'off',
-  default_transaction_isolation: 'read committed',
-  statement_timeout: '0',
-  transaction_timeout: '0',
-  idle_in_transaction_session_timeout: '0',
-  idle_session_timeout: '0',
-  lock_timeout: String(lockTimeoutMs),
+  transaction_timeout: 0,
+  lock_timeout: lockTimeoutMs,
 };
 
 /** Older versions of PostgreSQL lack some of the settings. */

@@ -1,5 +1,6 @@
 /** Copies by logical replication between databases of one server, or of several. All of it needs a superuser. */
 import pg from 'pg';
+import { conninfoOptions } from '../postgres/session-settings.js';
 import type { Connections } from './connections.js';
 import { columnList, type CopyPlan } from './copy-plan.js';
 
@@ -10,7 +11,7 @@ const prefix = 'evolve_';
 const marks = 'evolve_copy.marks';
 
 /** A subscription is silent while it waits for the copy of a large table. Its sender must not give it up. */
-const withoutTimeout = `options='-c wal_sender_timeout=0 -c statement_timeout=0 -c idle_in_transaction_session_timeout=0'`;
+const senderOptions = conninfoOptions({ wal_sender_timeout: 0 });
 
 /** A subscription retries after each error. More errors than this show a lasting one, such as a duplicate key. */
 const maxErrors = 20;
@@ -59,7 +60,7 @@ export async function prepareReplication(
     await connections.query(target, 'SET log_min_error_statement = panic');
     await connections.query(
       target,
-      `CREATE SUBSCRIPTION ${name} CONNECTION ${pg.escapeLiteral(`${conninfoOf(source)} ${withoutTimeout}`)} PUBLICATION ${name}
+      `CREATE SUBSCRIPTION ${name} CONNECTION ${pg.escapeLiteral(`${conninfoOf(source)} ${senderOptions}`)} PUBLICATION ${name}
        WITH (create_slot = false, streaming = off, enabled = false)`,
     );
   }

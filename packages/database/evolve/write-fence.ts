@@ -69,10 +69,14 @@ export async function fencedAs(
 }
 
 function fenceSql({ tables }: CopyPlan, database: string, side: Side, hint: string): string {
+  // An ordinary trigger lets sessions with `session_replication_role = replica` pass. A target must admit the copy in
+  // this way. A source admits nobody, since a database can have that setting as its default.
+  const firing = side === 'source' ? 'ENABLE ALWAYS' : 'ENABLE';
   const triggers = (tables.get(database) ?? []).map(
     ({ name }) => `
       CREATE OR REPLACE TRIGGER ${schema} AFTER INSERT OR UPDATE OR DELETE ON ${name} FOR EACH ROW
-      WHEN (current_setting('tristate.passes_fence', true) IS DISTINCT FROM 'on') EXECUTE FUNCTION ${schema}.reject()`,
+      WHEN (current_setting('tristate.passes_fence', true) IS DISTINCT FROM 'on') EXECUTE FUNCTION ${schema}.reject();
+      ALTER TABLE ${name} ${firing} TRIGGER ${schema}`,
   );
   return `
     CREATE SCHEMA IF NOT EXISTS ${schema};

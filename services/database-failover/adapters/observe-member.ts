@@ -14,11 +14,25 @@ const attachedMs = 2_000;
 const walFile = `'^[0-9A-F]{24}$'`;
 
 /**
+ * SQL for a setting of the server. A default of a role or a database hides it from this session, and then it is read
+ * from the server's files. Most servers have no such defaults, and skip that work.
+ */
+const serverSetting = (name: string): string => `
+  CASE WHEN NOT EXISTS (SELECT FROM pg_db_role_setting) THEN current_setting('${name}') ELSE (
+    SELECT CASE WHEN source IN ('default', 'configuration file', 'command line') THEN setting ELSE coalesce(
+      (SELECT setting FROM pg_file_settings WHERE name = '${name}' ORDER BY seqno DESC LIMIT 1), boot_val) END
+    FROM pg_settings WHERE name = '${name}'
+  ) END`;
+
+/**
  * One statement, so that the values are consistent. A replica's timeline comes from the newest file of its
  * log, since pg_control has only that of its latest restart point.
  *
  * Listing the log's folder takes longer with each of its files, so a primary skips it while all replicas are connected.
  * Its oldest file only decides whether a disconnected replica must be cloned.
+ *
+ * With a weak `synchronous_commit`, commits wait for no replica, whatever the list of names says. The server then reports
+ * an empty list, so that the failover writes both settings again.
  */
 const look = (replicas: number): string => `
   WITH self AS MATERIALIZED (SELECT pg_is_in_recovery() AS recovering), files AS (
@@ -31,6 +45,8 @@ const look = (replicas: number): string => `
     SELECT oldest,
       substr(CASE WHEN recovering THEN newest ELSE pg_walfile_name(pg_current_wal_lsn()) END, 1, 8) AS timeline
     FROM self, files
+  ), settings AS MATERIALIZED (
+    SELECT ${serverSetting('synchronous_commit')} AS commits, ${serverSetting('default_transaction_read_only')} AS read_only
   )
   SELECT recovering, wal.timeline, wal.oldest,
     CASE WHEN recovering THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())
@@ -40,9 +56,9 @@ const look = (replicas: number): string => `
     pg_size_bytes(current_setting('wal_segment_size'))::int AS "segmentBytes",
     recovering AND EXISTS (SELECT 1 FROM pg_stat_wal_receiver WHERE status = 'streaming') AS streaming,
     current_setting('primary_conninfo') AS conninfo,
-    current_setting('default_transaction_read_only') = 'on' AS "readOnly",
-    current_setting('synchronous_standby_names') AS names,
-    current_setting('synchronous_commit') = 'remote_apply' AS applies,
+    read_only::boolean AS "readOnly",
+    CASE WHEN commits IN ('on', 'remote_apply') THEN current_setting('synchronous_standby_names') ELSE '' END AS names,
+    commits = 'remote_apply' AS applies,
     (extract(epoch FROM current_setting('recovery_min_apply_delay')::interval) * 1000)::int AS "delayMs",
     (extract(epoch FROM clock_timestamp() - pg_last_xact_replay_timestamp()) * 1000)::float8 AS "behindMs",
     CASE WHEN recovering THEN '[]' ELSE coalesce((
@@ -57,7 +73,7 @@ const look = (replicas: number): string => `
     CASE WHEN recovering THEN NULL
       ELSE pg_read_file('pg_wal/' || wal.timeline || '.history', 0, 65536, true) END AS history,
     to_regclass('epochs') IS NOT NULL AS "hasEpochs"
-  FROM self, wal`;
+  FROM self, wal, settings`;
 
 const lookWithEpoch = (replicas: number): string => `
   SELECT * FROM (${look(replicas)}) AS look LEFT JOIN (

@@ -6,10 +6,14 @@ import path from 'node:path';
 import { afterEach, expect, it, jest } from '@jest/globals';
 import { withClient } from '#database/postgres/connect.js';
 import { connectionOptions } from '#database/postgres/connection-options.js';
-import { HostilePostgres } from '../../integration/hostile-postgres.js';
+import { readClusterRecord } from '#database/postgres/cluster-record.js';
+import { asSuperuser } from '#launcher/postgres/roles.js';
+import { readRunRecord } from '#launcher/run-record.js';
+import { findStateFolder } from '#launcher/state-folder.js';
+import { assignments, hostileDefaults, HostilePostgres } from '../../integration/hostile-postgres.js';
 import { placeOrder } from '../place-order.js';
 import { sendTransfer } from '../send-transfer.js';
-import { cliPath, START_DEADLINE_MS, TestShop, tristate } from '../shop.js';
+import { cliPath, patient, START_DEADLINE_MS, TestShop, tristate } from '../shop.js';
 import { Customer, listProducts } from '../shop-client.js';
 import { waitUntil } from '../wait-until.js';
 
@@ -22,6 +26,7 @@ let postgres, shop;
 afterEach(async () => {
   await shop?.remove();
   await postgres?.remove();
+  postgres = undefined;
 });
 
 async function prepare(stage, databases, options) {
@@ -113,4 +118,39 @@ it('a database in LATIN1 is refused before any process starts', async () => {
   expect(stderr).toContain('The database shop has the encoding LATIN1, and the shop needs UTF8');
   expect(exitCode).toBe(1);
   expect(await postgres.sql('shop', `SELECT FROM pg_namespace WHERE nspname = 'account'`)).toEqual([]);
+});
+
+it("weak defaults in the shop's own cluster do not defeat flush", async () => {
+  shop = await TestShop.create(5, { settings: [...patient, 'postgres.synchronous=flush'] });
+  await shop.start();
+  const state = findStateFolder(shop.stateFolder);
+  const sql = async (text) => {
+    const { primary } = readClusterRecord(state.clusterRecordPath);
+    const { port } = readRunRecord(state).processes.find(({ name }) => name === primary);
+    return (await asSuperuser(state, port, (client) => client.query(text))).rows;
+  };
+  const customer = await Customer.open(shop.url);
+  const order = { items: [{ sku: 'MUG-BLU-1', quantity: 1 }] };
+
+  const { server, database, role } = hostileDefaults;
+  for (const set of assignments({ ...server, ...database, ...role })) await sql(`ALTER ROLE ALL ${set}`);
+  await sql(`SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename IN ('shop', 'failover')`);
+  await sql('ALTER SYSTEM SET synchronous_commit = off');
+  await sql('SELECT pg_reload_conf()');
+  await waitUntil('the failover has restored its setting', 60_000, async () => {
+    return (
+      await sql(`SELECT FROM pg_file_settings WHERE name = 'synchronous_commit' AND setting = 'on'`)
+    )[0];
+  });
+  const key = randomUUID();
+  await waitUntil('an order is confirmed', 60_000, async () => {
+    return (await customer.postOrder(order, key)).status === 201 || undefined;
+  });
+
+  const { primary } = readClusterRecord(state.clusterRecordPath);
+  for (const name of ['postgres-1', 'postgres-2', 'postgres-3'].filter((one) => one !== primary)) {
+    const killed = await tristate(['process', 'kill', name, '--for', '5m', '--state', shop.stateFolder]);
+    expect(killed).toMatchObject({ exitCode: 0 });
+  }
+  expect([202, 503, 504]).toContain((await customer.postOrder(order)).status);
 });

@@ -67,6 +67,13 @@ describe('synchronous_commit', () => {
   });
 });
 
+it('a transaction has no time limit, in the versions of PostgreSQL that have one', async () => {
+  const config = await postgres.create('limit');
+  const hasSetting = (await show(config, 'transaction_timeout')) !== undefined;
+  if (hasSetting) await query(config, `ALTER ROLE CURRENT_USER SET transaction_timeout = '1h'`);
+  expect((await show(config, 'transaction_timeout'))?.setting).toBe(hasSetting ? '0' : undefined);
+});
+
 it('a session follows the fence of its server', async () => {
   expect(await show(await postgres.create('usual'), 'default_transaction_read_only')).toEqual({
     setting: 'off',

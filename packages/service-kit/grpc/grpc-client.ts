@@ -189,7 +189,12 @@ export class GrpcClients implements ServiceClients {
     const { traceparent, tracestate } = currentSpan()?.headers() ?? {};
     if (traceparent) metadata.set('traceparent', traceparent);
     if (tracestate) metadata.set('tracestate', tracestate);
-    if (key !== undefined) metadata.set(balancingKeyKey, key);
+    // Metadata holds printable ASCII only, while a key, such as a sku, can be any text.
+    if (key !== undefined)
+      metadata.set(
+        balancingKeyKey,
+        key.replace(/[^ -~]/g, (unit) => `%${unit.charCodeAt(0)}`),
+      );
     const now = Date.now();
     this.budget.earn();
     const mayBeRepeated = idempotent && !this.budget.isSpent;

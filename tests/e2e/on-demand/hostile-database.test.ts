@@ -102,7 +102,7 @@ it('up names the session that blocks a migration, and continues after it', async
     await holder.query('BEGIN; LOCK inventory.products');
     const starting = up();
     await waitUntil('the third attempt', 120_000, async () => {
-      const log = readFileSync(path.join(shop.stateFolder, 'logs', 'monolith-1.log'), 'utf8');
+      const log = readFileSync(path.join(shop.stateFolder, 'logs', 'monolith.log'), 'utf8');
       return log.includes('"retryInMs":4000') || undefined;
     });
     return { started: starting, pid: holder.processID };

@@ -22,7 +22,7 @@ import type { ExternalServers } from './external-servers.js';
 import { planShop, portsNeeded, publicPorts, type ShopPlan } from './plan.js';
 import { findFreePorts, refuseTakenPort } from './ports.js';
 import { refuseTooManyServers } from './postgres/segment-budget.js';
-import { HungServers } from './postgres/hung-servers.js';
+import { HungServers } from './hung-servers.js';
 import type { StartedCluster } from './postgres/start-database.js';
 import { OwnRun } from './own-run.js';
 import { readRunRecord } from './run-record.js';

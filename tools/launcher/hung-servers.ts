@@ -3,9 +3,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { connectionProbeMs, ConnectionWatch } from '#database/postgres/connection-watch.js';
 import { sqlState } from '#database/postgres/sql-state.js';
 
-import type { RunningProcess } from '../run-record.js';
-import type { ServerActs } from '../server-acts.js';
-import type { ShopParts } from '../shop-parts.js';
+import type { RunningProcess } from './run-record.js';
+import type { ServerActs } from './server-acts.js';
+import type { ShopParts } from './shop-parts.js';
 
 /**
  * With one more failed probe, a server has accepted no connection for 12 s. By then, the database failover has replaced

@@ -33,7 +33,11 @@ afterAll(async () => {
 
 async function after<T>(database: string, change: string, look: () => Promise<T>): Promise<T> {
   await sql.query(database, `BEGIN; ${change}`);
-  return look().finally(() => sql.query(database, 'ROLLBACK'));
+  try {
+    return await look();
+  } finally {
+    await sql.query(database, 'ROLLBACK');
+  }
 }
 
 it.each([

@@ -28,7 +28,7 @@ import { TransferExecution, type Transfer } from './domain/transfers.js';
       useFactory: ({ account }, transfers, coordinator: CoordinatorClient | undefined, trace) =>
         coordinator === undefined
           ? new LocalTransfers(account.database, trace)
-          : new CoordinatedTransfers(transfers, coordinator, account.database.members, account.database),
+          : new CoordinatedTransfers(transfers, coordinator, account.database.members),
     }),
     typedFactory({
       provide: SendTransfer,

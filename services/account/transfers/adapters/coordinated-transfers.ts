@@ -3,7 +3,6 @@ import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import { builtInInitiator, type CoordinatorClient } from '#transactions/client/coordinator-client.js';
 import type { Resumable } from '#transactions/client/resume-loop.js';
 import { Initiator } from '#transactions/initiator/initiator.js';
-import type { BranchDatabase } from '#transactions/participant/branch-database.js';
 import type { NewTransfer, Transfer, TransferExecution } from '../domain/transfers.js';
 import type { PostgresTransfers } from './transfers.js';
 
@@ -16,9 +15,8 @@ export class CoordinatedTransfers
     private readonly transfers: PostgresTransfers,
     coordinator: CoordinatorClient,
     members: Pick<Members, 'epoch'>,
-    database?: BranchDatabase,
   ) {
-    super(transfers, { name: builtInInitiator, coordinator, members, database });
+    super(transfers, { name: builtInInitiator, coordinator, members });
   }
 
   protocolOf(asked: CommitProtocolName): CommitProtocolName {

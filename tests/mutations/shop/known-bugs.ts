@@ -89,7 +89,7 @@ export const knownBugs: readonly KnownBug[] = [
   },
   {
     bug: 'launcher: a start does not notice that its port is in use',
-    file: 'tools/launcher/local-shop.ts',
+    file: 'tools/launcher/ports.ts',
     search: "if (state === 'in-use')",
     replacement: 'if (state === undefined)',
     suite: 'tests/e2e/launcher.test',

@@ -150,7 +150,7 @@ describe('the default install', () => {
   });
 });
 
-// This file of values is meant for a cluster of several nodes.
+// The high-availability values are skipped, because they are meant for a cluster of several nodes.
 it.each(valueFiles.filter((file) => file !== 'ci/high-availability-values.yaml'))(
   'the pods of %s fit on kind with two CPUs and 3 GiB',
   (file) => {

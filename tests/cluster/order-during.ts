@@ -3,7 +3,7 @@ import { TestCustomer, type StreamOptions } from '../customer/test-customer.js';
 
 type Work = () => Promise<unknown>;
 
-/** The work of a check may order the same products, so the customer does not check the stock. */
+/** Opens a customer that does not audit the stock, because the `work` of a check may order the same products. */
 export function openCustomer(url: string, deadlineMs = 300_000): Promise<TestCustomer> {
   return TestCustomer.open(url, {
     usesSession: true,
@@ -13,7 +13,10 @@ export function openCustomer(url: string, deadlineMs = 300_000): Promise<TestCus
   });
 }
 
-/** Orders one item after the other before, during and after the work. @returns the figures */
+/**
+ * Places orders one at a time before, during and after `work`.
+ * @returns a summary with the number of confirmed orders and the longest gap between two confirmations
+ */
 export async function orderDuring(customer: TestCustomer, work: Work): Promise<string> {
   const first = customer.deals.length;
   assert.equal((await customer.order()).status, 'CONFIRMED', 'the order before the work');
@@ -25,10 +28,11 @@ export async function orderDuring(customer: TestCustomer, work: Work): Promise<s
 }
 
 /**
- * Sends eight requests a second during the work: every fourth orders, and the others read the catalogue.
+ * Sends eight requests a second during `work`. Every fourth request is an order, and the others read the catalogue.
  *
- * @param maxFailedShare 0 to 1: requests that may fail at the first attempt
- * @returns the figures. @throws Error if more fail, or if one fails after all retries
+ * @param maxFailedShare the share of requests, from 0 to 1, that may fail at the first attempt
+ * @returns a summary with the numbers of failed requests and confirmed orders
+ * @throws Error if a larger share fails, or if any request still fails after all retries
  */
 export async function visitDuring(url: string, work: Work, maxFailedShare: number): Promise<string> {
   const customer = await openCustomer(url, 120_000);

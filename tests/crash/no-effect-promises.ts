@@ -9,9 +9,12 @@ import { noEffectCodes } from '../run/no-effect-codes.js';
 const pauseMs = 150;
 const maxRequestsPerRoute = 200;
 
-/** Sends requests to all routes that write, without retries. `check` tests each answer that has promised no effect. */
+/**
+ * Sends requests to all routes that write, without retries. Some error codes (`noEffectCodes`) guarantee that the
+ * request changed nothing. `check` verifies this guarantee for every response with such a code.
+ */
 export class NoEffectPromises {
-  /** The requests for accounts and products that got such an answer. */
+  /** The requests to create an account or a product that failed with one of the `noEffectCodes`. */
   private readonly promised: { route: string; request: Request }[] = [];
   private readonly running: Promise<unknown>;
   private isOver = false;
@@ -54,8 +57,9 @@ export class NoEffectPromises {
   }
 
   /**
-   * Call it after `stop`, in a shop that has lost no acknowledged write.
-   * @returns the routes that have promised no effect, and the violations
+   * Verifies that no request which failed with one of the `noEffectCodes` was stored. Call this method after `stop`,
+   * and only if the shop has lost no acknowledged write.
+   * @returns the routes that returned such a code, and a description of each violation
    */
   async check(): Promise<{ routes: string[]; violations: string[] }> {
     const routes = new Set(this.promised.map(({ route }) => route));
@@ -68,7 +72,8 @@ export class NoEffectPromises {
     for (const deal of [...this.buyer.deals, ...this.sender.deals]) {
       if (!noEffectCodes.has(deal.answer?.code)) continue;
       routes.add(deal.kind);
-      // The audit sends this other request under the deal's key. The shop refuses it if the first request is stored.
+      // The audit will send this different body under the same idempotency key. If the shop has stored the original
+      // request after all, it refuses the reused key, and the audit reports a violation.
       deal.body =
         deal.kind === 'order'
           ? { items: [{ sku: 'NO-SUCH-SKU', quantity: 1 }] }

@@ -15,7 +15,7 @@ export interface RunningShop {
   readonly url: string;
   readonly control: ControlClient;
   readonly products: readonly Product[];
-  /** The same customer for all cases. */
+  /** Returns the customer that all cases share. */
   customer(): Promise<TestCustomer>;
   processes(): readonly RunningProcess[];
 }

@@ -3,11 +3,11 @@ import { accountSchema, orderSchema, productSchema } from '../e2e/shop-client.js
 import { describeReply, strong, type Connection } from './connection.js';
 import { statusOfPost, type Account, type Deal } from './deal.js';
 
-/** What the customer knows. */
+/** The customer's own records ("books"), which an audit compares with the shop. A deal is an order or a transfer. */
 export interface Books {
   readonly accounts: readonly Account[];
   readonly deals: readonly Deal[];
-  /** The stock when the books were opened, of the products that nobody else buys. */
+  /** The stock of each product when the records began, by sku. It covers only products that nobody else buys. */
   readonly openingStock: ReadonlyMap<string, number>;
   /** Headers for the reads of the customer's own accounts and deals. */
   readonly readHeaders: Readonly<Record<string, string>>;
@@ -17,13 +17,13 @@ export interface Books {
 export interface Audit {
   /** Acknowledged accounts and deals that the shop no longer has. */
   readonly lost: string[];
-  /** Deals that the shop shows with another outcome than it has acknowledged. */
+  /** Deals whose current outcome differs from the outcome that the shop acknowledged. */
   readonly changed: string[];
-  /** Orders that the customer has not placed, and keys that no longer lead to their deal. */
+  /** Signs of duplicates: an account has extra orders, or an idempotency key no longer returns its original deal. */
   readonly doubled: string[];
   /** Valid requests that the shop has turned down without storing a deal. */
   readonly refused: string[];
-  /** Balances and stock that do not fit the deals that the shop now shows as confirmed. */
+  /** Balances and stock levels that do not match the deals that the shop now reports as confirmed. */
   readonly wrongSums: string[];
 }
 
@@ -35,7 +35,10 @@ export function listDifferences({ lost, changed, doubled, refused, wrongSums }: 
 
 const maxParallelRequests = 16;
 
-/** Compares books without open deals with the shop. With `onlyReads`, it neither logs in nor repeats the deals. */
+/**
+ * Compares the books with the shop, and returns the differences. Every deal must already have its outcome. With
+ * `onlyReads`, the audit skips the logins and does not resend the deals.
+ */
 export async function audit(books: Books, visitor: Connection, onlyReads: boolean): Promise<Audit> {
   const auditor = new Auditor(books, onlyReads);
   for (const account of books.accounts) await auditor.findAccount(account);
@@ -48,7 +51,7 @@ export async function audit(books: Books, visitor: Connection, onlyReads: boolea
 
 class Auditor {
   readonly found: Audit = { lost: [], changed: [], doubled: [], refused: [], wrongSums: [] };
-  /** What the confirmed deals have added to each account and product, by id or sku. */
+  /** The net change that the confirmed deals made to each balance (by account id) and each stock level (by sku). */
   private readonly changes = new Map<string, number>();
   /** The number of the customer's orders that the shop has, by account id. */
   private readonly storedOrders = new Map<string, number>();
@@ -113,7 +116,10 @@ class Auditor {
     if (actual !== expected) this.found.wrongSums.push(`${name} is ${actual}, not ${expected}`);
   }
 
-  /** Books the amount that the customer has asked for or was told, so that a later change of the amount shows. */
+  /**
+   * Adds a confirmed deal to the expected balances and stock. It prefers the amount in the original request or response
+   * to the amount that the shop shows now, so that the audit detects an amount that changed later.
+   */
   private book({ payer, body, answer }: Deal, shown: Readonly<Record<string, unknown>>): void {
     if ('items' in body) {
       add(this.changes, payer.id, -Number(answer?.body['totalMinor'] ?? shown['totalMinor']));

@@ -5,7 +5,7 @@ import { SessionClient } from '#client/session-client.js';
 /** A response, or status 0 with the reason in `code` if none arrived. */
 export interface Reply {
   readonly status: number;
-  /** The code of a problem, or of a rejected order or transfer. */
+  /** The error code of a problem response, or of a rejected order or transfer. */
   readonly code: string | undefined;
   readonly location: string | undefined;
   readonly body: Readonly<Record<string, unknown>>;
@@ -19,11 +19,11 @@ export interface Request {
 }
 
 export interface ConnectionOptions {
-  /** Time for one attempt. */
+  /** The timeout of one attempt. */
   readonly answerTimeoutMs: number;
-  /** Time for a request with all its retries. It must exceed the longest outage of the shop. */
+  /** The timeout of a request including all its retries. It must exceed the longest outage of the shop. */
   readonly deadlineMs: number;
-  /** Sends the X-Session tokens of earlier responses. */
+  /** If true, each request carries the X-Session tokens of earlier responses. */
   readonly usesSession: boolean;
 }
 
@@ -31,7 +31,7 @@ export const strong = { 'x-consistency': 'strong' };
 const minPauseMs = 50;
 const maxPauseMs = 400;
 
-/** One user's HTTP connection to the shop. It asks for the shop's URL before each request. */
+/** One user's HTTP connection to the shop. It calls `url` before each request, because the shop's URL may change. */
 export class Connection {
   readonly credentials = { owner: `customer-${randomUUID().slice(0, 13)}`, password: randomUUID() };
   token: string | undefined;
@@ -101,7 +101,8 @@ export class Connection {
       if (this.session?.url !== url) this.session = new SessionClient(url);
       return this.session.send({ method, path, body, headers, timeoutMs });
     }
-    // The product's client resends after a broken connection, which would hide that failure from the test.
+    // Use plain `fetch`: the product's client resends after a broken connection, which would hide that failure from the
+    // test.
     const response = await fetch(url + path, {
       method,
       headers,

@@ -4,7 +4,7 @@ import { asksForRetry, describeReply, type Connection, type Reply } from './conn
 export interface Account {
   readonly id: string;
   readonly connection: Connection;
-  /** The balance and the number of orders when the books were opened. */
+  /** The balance and the number of orders when the customer's records began. The audit counts from these values. */
   opening: { readonly balanceMinor: number; readonly orders: number };
 }
 
@@ -20,17 +20,22 @@ export interface TransferBody {
 }
 
 /**
- * UNKNOWN: no answer has named the deal yet. PENDING: the shop has named it, without an outcome. CONFIRMED and REJECTED:
- * the acknowledged outcomes. REFUSED: the shop has turned the request down for good, and has stored nothing.
+ * - UNKNOWN: no response has returned the id of the order or transfer yet, so the shop may or may not have stored it.
+ * - PENDING: the shop has returned the id, but no outcome yet.
+ * - CONFIRMED, REJECTED: the shop has acknowledged this outcome.
+ * - REFUSED: the shop has refused the request permanently, and has stored nothing.
  */
 export type DealStatus = 'UNKNOWN' | 'PENDING' | 'CONFIRMED' | 'REJECTED' | 'REFUSED';
 
-/** An order or a transfer under one idempotency key, with all that the shop has said about it. */
+/**
+ * A deal is one order or one transfer, with its idempotency key and every response that the shop has sent for it. A
+ * deal is "open" while its status is UNKNOWN or PENDING.
+ */
 export class Deal {
   readonly key = randomUUID();
   readonly answers: Reply[] = [];
   status: DealStatus = 'UNKNOWN';
-  /** Where the shop shows the deal. */
+  /** The URL path of the order or transfer, from the Location header. */
   path: string | undefined;
   readonly startedAtMs = performance.now();
   /** When the outcome became known. */
@@ -53,12 +58,12 @@ export class Deal {
     return this.status === 'UNKNOWN' || this.status === 'PENDING';
   }
 
-  /** The latest answer. It has the outcome once the deal is no longer open. */
+  /** The latest response. Once the deal is no longer open, this response contains the outcome. */
   get answer(): Reply | undefined {
     return this.answers.at(-1);
   }
 
-  /** Sends the request under its key, and records nothing. */
+  /** Sends the request with the deal's idempotency key. It neither records the response nor changes `status`. */
   post(send: 'send' | 'insist'): Promise<Reply> {
     const { kind, body, key } = this;
     return this.payer.connection[send]({ path: `/api/${kind}s`, body, headers: { 'idempotency-key': key } });
@@ -93,7 +98,7 @@ export class Deal {
   }
 }
 
-/** The status that a final response to a POST reports. */
+/** Returns the deal status for a response to a POST. The response must not be one that asks for a retry. */
 export function statusOfPost({ status, code, location }: Reply): DealStatus {
   if (status === 202) return location === undefined ? 'UNKNOWN' : 'PENDING';
   if (location === undefined || code === 'idempotency-key-reused') return 'REFUSED';

@@ -4,7 +4,10 @@ import type { Account, Deal, OrderBody, TransferBody } from './deal.js';
 /** The protocols that promise atomicity. `none` violates the invariants on purpose. */
 export const atomicProtocols = ['saga', 'tcc', '2pc', '3pc'] as const;
 export const richMinor = 1_000_000_000;
-/** Less than any product or transfer costs, so that the deals of such an account must be undone midway. */
+/**
+ * A balance below every price and transfer amount. Orders and transfers from an account with this balance fail at the
+ * payment, so the shop must roll them back.
+ */
 export const poorMinor = 1;
 const transferMinor = 100;
 
@@ -12,21 +15,27 @@ const transferMinor = 100;
 export interface Plan extends ConnectionOptions {
   /** The opening balance of each account. */
   readonly balances: readonly number[];
-  /** Each account takes all pairs of kind and protocol in turn. Transfers need two accounts. */
+  /** Each account cycles through all combinations of kind and protocol. Transfers need at least two accounts. */
   readonly kinds: readonly Deal['kind'][];
   /** `undefined` stands for the shop's default protocol. */
   readonly protocols: readonly (string | undefined)[];
-  /** The products to order. If it is empty, the customer takes plentiful products from the catalogue. */
+  /** The products to order. If the list is empty, the customer picks well-stocked products from the catalogue. */
   readonly skus: readonly string[];
   /** With more than one item, the orders of neighbouring accounts compete for a product. */
   readonly itemsPerOrder: number;
-  /** A product that is missing or scarce. Every tenth deal orders it. */
+  /** The sku of a product that is missing or scarce. Every tenth deal requests this product, unless it is a transfer. */
   readonly soldOut: string | undefined;
-  /** Set it to false if others buy the same products. */
+  /** If true, the audit checks the stock. Set it to false if other customers buy the same products. */
   readonly checksStock: boolean;
-  /** After a 202, `poll` proves that the shop finishes a deal by itself, and `resend` tests the path of a retry. */
+  /**
+   * What the customer does after a 202. `poll` only reads the status, which proves that the shop finishes the order or
+   * transfer by itself. `resend` repeats the POST, which tests how the shop handles a retry.
+   */
   readonly whilePending: 'poll' | 'resend';
-  /** For asynchronous replicas: acknowledged writes may be lost or changed. The sums must still be right. */
+  /**
+   * If true, the audit accepts that acknowledged writes are lost or changed, as can happen with asynchronous replicas.
+   * Balances and stock must still match the confirmed orders and transfers.
+   */
   readonly allowsLosses: boolean;
 }
 
@@ -65,7 +74,10 @@ export const competingOrders = {
   deadlineMs: 20_000,
 } as const satisfies Partial<Plan>;
 
-/** For a stream at a fixed rate without retries. Afterwards the customer repeats each open order under its key. */
+/**
+ * A plan for orders at a fixed rate without retries. Afterwards the customer resends each order that has no outcome
+ * yet, with the same idempotency key.
+ */
 export const steadyOrders = {
   balances: richAccounts(6),
   skus: ['MUG-BLU-1', 'MUG-BLU-2', 'MUG-BLU-3', 'MUG-BLU-4'],
@@ -73,7 +85,10 @@ export const steadyOrders = {
   answerTimeoutMs: 30_000,
 } as const satisfies Partial<Plan>;
 
-/** Each account has products of its own as far as there are enough, so that a blocked deal holds up few others. */
+/**
+ * Returns the body of an order for the account at `payerIndex`. Different accounts get different products where
+ * possible, so that a blocked order delays few other orders.
+ */
 export function planOrder({ skus, itemsPerOrder }: Plan, payerIndex: number): OrderBody {
   const chosen = Array.from(
     { length: itemsPerOrder },
@@ -82,7 +97,11 @@ export function planOrder({ skus, itemsPerOrder }: Plan, payerIndex: number): Or
   return { items: [...new Set(chosen)].map((sku) => ({ sku, quantity: 1 })) };
 }
 
-/** Pairs of accounts pay each other, so that opposite transfers meet. A poor account gets nothing, and stays poor. */
+/**
+ * Returns the body of a transfer from the account at `payerIndex`. Accounts pay each other in pairs, so that transfers
+ * in opposite directions collide. A partner that started with at most `poorMinor` must stay unable to pay, so the
+ * transfer goes to the first other account instead.
+ */
 export function planTransfer(accounts: readonly Account[], payerIndex: number): TransferBody {
   const others = accounts.filter((_, index) => index !== payerIndex);
   const partner = accounts[payerIndex ^ 1];

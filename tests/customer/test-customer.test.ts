@@ -6,13 +6,13 @@ import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { correctBooks } from './audit.js';
 import { TestCustomer } from './test-customer.js';
 
-/** The public API of a shop with one account and one product. A test damages its data. */
+/** A fake of the public API, with one account and one product. Tests corrupt its data to see what the audit finds. */
 class TinyShop {
   readonly account = { id: randomUUID(), owner: 'ann', balanceMinor: 1_000 };
   readonly product = { sku: 'MUG', name: 'Mug', priceMinor: 100, available: 50 };
   /** By idempotency key. */
   readonly orders = new Map();
-  /** The number of further orders that are stored, and then answered with 504. */
+  /** The number of upcoming orders that this fake stores but answers with 504, as if the response were lost. */
   answersToLose = 0;
   url = '';
   readonly server = createServer((request, response) => {

@@ -8,31 +8,39 @@ import { Deal, type Account, type OrderBody, type TransferBody } from './deal.js
 import { defaultPlan, planOrder, planTransfer, richMinor, type Plan } from './plan.js';
 
 export interface StreamOptions {
-  /** Without it, each account has one deal in flight. With it, requests start at this rate however slow the shop is. */
+  /**
+   * If set, requests start at this rate, however slow the shop is (open loop). Otherwise each account has one order or
+   * transfer in flight (closed loop).
+   */
   readonly requestsPerSecond?: number;
-  /** With a rate: the reads of the catalogue between two deals. Default 0. */
+  /** The number of catalogue reads between two deals. It applies only with `requestsPerSecond`. Default 0. */
   readonly readsPerDeal?: number;
-  /** Without a rate: the pause of an account after each deal. Default 0. */
+  /** How long an account pauses after each deal. It applies only without `requestsPerSecond`. Default 0. */
   readonly pauseMs?: number;
   /** If false, each request gets one attempt, and `settle` retries the open deals. Default true. */
   readonly retries?: boolean;
 }
 
-/** A stream ends by itself after this many deals. */
+/** A stream (see `start`) ends by itself once the customer has recorded this many deals. */
 const maxDeals = 50_000;
 const plentyInStock = 10_000;
 
 /**
- * The customer of all tests that break a shop. It places orders and transfers from one or more accounts, retries an
- * unknown outcome under the same idempotency key, and records every answer. `audit` compares these books with the shop.
- * It uses only the public HTTP API, so it works with earlier releases too, and does not depend on `verify`.
+ * The customer of all tests that inject faults into a shop. It places orders and transfers ("deals") from one or more
+ * accounts, retries with the same idempotency key if an outcome is unknown, and records every response. `audit`
+ * compares these records ("books") with the shop.
+ *
+ * The customer uses only the public HTTP API, so it also works with earlier releases, and does not depend on `verify`.
  */
 export class TestCustomer {
   readonly accounts: Account[] = [];
   deals: Deal[] = [];
-  /** Of the streams: the number of requests, each first answer other than 200 and 201, and the slowest first answer. */
+  /**
+   * Statistics on the first attempt of each request in a stream: the number of requests, every response other than 200
+   * and 201, and the highest latency.
+   */
   readonly firstAttempts = { count: 0, failures: [] as string[], maxLatencyMs: 0 };
-  /** Reads of the streams that have ended with a wrong answer. */
+  /** Describes each read in a stream that finally failed, or that did not show the session's own confirmed write. */
   readonly wrongReads: string[] = [];
   private readonly visitor: Connection;
   private readonly openingStock = new Map<string, number>();
@@ -75,7 +83,10 @@ export class TestCustomer {
     return Math.max(...timesMs.slice(1).map((atMs, index) => atMs - (timesMs[index] ?? 0)));
   }
 
-  /** Opens a further account. `owner-taken` means that an attempt without a response has opened it. */
+  /**
+   * Opens another account. `owner-taken` counts as success: an earlier attempt opened the account, but its response was
+   * lost.
+   */
   async register(openingBalanceMinor = richMinor): Promise<Account> {
     const connection = new Connection(this.url, this.plan);
     const body = { ...connection.credentials, openingBalanceMinor };
@@ -97,7 +108,7 @@ export class TestCustomer {
     return this.record(payerIndex, { ...planOrder(this.plan, payerIndex), ...body }).attempt();
   }
 
-  /** Like `tryOrder`, for a transfer to another account of the customer. */
+  /** Makes one attempt to transfer money to another account of this customer. `finish` or `settle` awaits the outcome. */
   tryTransfer(body: Partial<TransferBody> = {}, payerIndex = 0): Promise<Deal> {
     return this.record(payerIndex, { ...planTransfer(this.accounts, payerIndex), ...body }).attempt();
   }
@@ -108,8 +119,9 @@ export class TestCustomer {
   }
 
   /**
-   * Makes one attempt for each of `count` deals of the plan, as many at a time as there are accounts. Only an
-   * `overloaded` is retried, because it is normal on a busy machine. `onPlaced` gets the number of finished attempts.
+   * Places `count` deals of the plan, with as many in flight as there are accounts. Each deal gets one attempt. Only
+   * the error `overloaded` is retried, because it is normal on a busy machine. After each deal, `onPlaced` is called
+   * with the number of deals placed so far.
    */
   async place(count: number, onPlaced: (placed: number) => void = () => undefined): Promise<void> {
     let [started, placed] = [0, 0];
@@ -127,7 +139,7 @@ export class TestCustomer {
     await Promise.all(this.accounts.map(worker));
   }
 
-  /** Places the deals of the plan in the background until `stop`. */
+  /** Starts a stream, which places the orders and transfers of the plan in the background until `stop` is called. */
   start(options: StreamOptions = {}): void {
     assert.equal(this.stream, undefined, 'The customer has a stream already');
     const stopping = new AbortController();
@@ -135,12 +147,15 @@ export class TestCustomer {
       options.requestsPerSecond === undefined
         ? Promise.all(this.accounts.map((_, index) => this.keepDealing(index, options, stopping.signal)))
         : this.visitAtRate(options.requestsPerSecond, options, stopping.signal);
-    // `stop` reports the failure.
+    // Avoid an unhandled rejection. `stop` awaits `ended`, and rethrows the error.
     ended.catch(() => undefined);
     this.stream = { stopping, ended };
   }
 
-  /** Waits for the attempts in flight, and leaves their retries to `settle`. So the shop may be down. */
+  /**
+   * Stops the stream, and waits for the attempts in flight. Retries are left to `settle`, so this method may be called
+   * while the shop is down.
+   */
   async stop(): Promise<void> {
     const { stream } = this;
     this.stream = undefined;
@@ -148,7 +163,10 @@ export class TestCustomer {
     await stream?.ended;
   }
 
-  /** Runs a stream during `work`. Each kind and protocol is confirmed before the work, and again after it. */
+  /**
+   * Runs a stream during `work`. Before and after `work`, it waits until the shop has confirmed new deals of every
+   * combination of kind and protocol.
+   */
   async during(
     work: () => Promise<unknown>,
     options: StreamOptions & { readonly confirmations?: number } = {},
@@ -164,7 +182,10 @@ export class TestCustomer {
     await this.settle();
   }
 
-  /** Waits until the stream has begun further deals of each kind and protocol, and `times` of each are confirmed. */
+  /**
+   * Waits until `times` deals of every combination of kind and protocol are confirmed. Only deals that start after this
+   * call count.
+   */
   async untilConfirmed(times = 1): Promise<void> {
     const { kinds, protocols, deadlineMs } = this.plan;
     const first = this.deals.length;
@@ -211,8 +232,9 @@ export class TestCustomer {
   }
 
   /**
-   * Settles the deals, and compares the books with the shop. The result equals `correctBooks` in a correct shop.
-   * @param onlyReads omits the logins and the repetition of each deal under its key, for example for read-only data
+   * Waits for the outcome of every deal, and compares the customer's records with the shop. If the shop is correct, the
+   * result equals `correctBooks`.
+   * @param onlyReads skips the logins and does not resend the deals, for example because the shop's data is read-only
    */
   async audit({ onlyReads = false } = {}): Promise<Audit> {
     const { accounts, openingStock, readHeaders } = this;
@@ -231,7 +253,10 @@ export class TestCustomer {
     return found.lost.length + found.changed.length;
   }
 
-  /** Forgets all deals, and starts from the current balances and stock. It is cheaper than new accounts. */
+  /**
+   * Forgets all deals, and takes the current balances and stock as the baseline of the next audit. This is cheaper than
+   * registering new accounts.
+   */
   async openNewBooks(
     changes: Partial<Omit<Plan, 'balances' | 'usesSession' | 'answerTimeoutMs'>> = {},
   ): Promise<void> {
@@ -243,7 +268,10 @@ export class TestCustomer {
     await this.chooseProducts();
   }
 
-  /** A session covers the customer's orders, but not the money that another account sends. */
+  /**
+   * The headers for the audit's reads. A session guarantees that an account sees its own orders, but not transfers from
+   * other accounts. So the audit needs strong reads if the plan has transfers or uses no session.
+   */
   private get readHeaders(): Record<string, string> {
     return this.plan.usesSession && !this.plan.kinds.includes('transfer') ? {} : strong;
   }

@@ -1,4 +1,4 @@
-/** A migration of an added service runs into the locks of other sessions. */
+/** Tests a migration of an added service that is blocked by the locks of other sessions. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -55,7 +55,7 @@ it.each([
   expect(msg).toMatch(
     /^The migration of shipping waits for a lock on shipping.shipments, held by session \d+ \(role shipping_\w+, pg_dump, /,
   );
-  // Other schemas of the database do not wait for this migration.
+  // The blocked migration must not delay the migration of another schema in the same database.
   await migrate(config, 'account', 'services/account/adapters/migrations', silent);
   await waitUntil('a second attempt', 60_000, async () =>
     logged.find(({ retryInMs }) => retryInMs === 2_000),

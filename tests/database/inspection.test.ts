@@ -1,4 +1,4 @@
-/** What the deletion guard sees in a database, and when it may drop the shop's schemas there. */
+/** Tests what the deletion guard finds in a database, and when the guard may drop the shop's schemas from it. */
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import pg from 'pg';

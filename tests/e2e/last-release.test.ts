@@ -28,13 +28,13 @@ afterAll(async () => {
 it(
   `opens the data of ${lastRelease} after kill -9, with every account, order and transfer`,
   async () => {
-    // PostgreSQL's user may run a program from this folder.
+    // PostgreSQL may run as another user, who must be able to execute a program in this folder.
     chmodSync(builds, 0o755);
     const former = join(buildRelease(lastRelease, builds), 'bootstrap/cli.mjs');
     shop = await TestShop.create(10);
     expect(await tristate(shop.upArguments, former)).toMatchObject({ exitCode: 0 });
     customer = await TestCustomer.open(shop.url, { ...allDeals, soldOut: 'SOLD-OUT' });
-    // The launcher comes first, so that it restarts nothing.
+    // Kill the launcher first, so that it cannot restart the other processes.
     const pids = (await shop.pids()).toReversed();
     customer.start();
     await customer.untilConfirmed(3);

@@ -20,7 +20,8 @@ it('changes the stage from the console, keeps the accounts, and starts the forme
   expect(await shop.status()).toMatchObject({ stage: 2 });
   expect(await customer.balanceMinor()).toBe(123);
 
-  // Stage 3 needs this port for its second instance. That is found before stage 2 stops.
+  // Occupy the port that stage 3 needs for its second instance. The change must fail before it stops stage 2, so
+  // PostgreSQL keeps its pid.
   const serverPid = await shop.pidOf('postgres');
   const squatter = createServer();
   await new Promise<void>((resolve) => squatter.listen(shop.port + 1, '127.0.0.1', resolve));
@@ -35,7 +36,7 @@ it('changes the stage from the console, keeps the accounts, and starts the forme
   }
   expect(await shop.pidOf('postgres')).toBe(serverPid);
 
-  // Stage 4 fails only when it creates the folder of nginx.
+  // A file in place of nginx's folder makes stage 4 fail late, after stage 2 has stopped. Stage 2 must start again.
   writeFileSync(join(dataFolderOf(findStateFolder(shop.stateFolder)!), 'nginx'), '');
   const failed = await changeStage(session, 4);
   expect([failed.state, failed.lines.join('\n')]).toEqual([

@@ -1,4 +1,7 @@
-/** A user's own PostgreSQL, whose defaults differ from those of a new installation wherever that could change a result. */
+/**
+ * Simulates a user's own PostgreSQL server. Its default settings are "hostile": they differ from those of a new
+ * installation wherever the difference could change the result of a query.
+ */
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -11,7 +14,7 @@ import { openStateFolder, type StateFolder } from '#launcher/state-folder.js';
 import { findSystemUser } from '#launcher/system-user.js';
 import { ServerForTest } from './server-for-test.js';
 
-/** Any role may set these for itself, and for its database. */
+/** The hostile default settings. They need no superuser: any role may set them for itself and for its database. */
 export const hostileDefaults = {
   server: {
     TimeZone: 'Pacific/Chatham',
@@ -45,7 +48,7 @@ export const hostileDefaults = {
   },
 };
 
-/** Options of CREATE DATABASE. ICU needs no locale of the operating system. */
+/** Returns the CREATE DATABASE options for an ICU locale, which works without a locale of the operating system. */
 export const icuLocale = (locale: string): string =>
   `TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE '${locale}'`;
 
@@ -55,9 +58,9 @@ export const assignments = (settings: Record<string, string>): string[] =>
 export interface HostileOptions {
   /** Options of CREATE DATABASE. Default: a Turkish locale. */
   readonly createOptions?: string;
-  /** Default: 127.0.0.1. The server listens there too in any case. */
+  /** An additional address to listen on. The server always listens on 127.0.0.1, which is also the default. */
   readonly host?: string;
-  /** Another server, whose passwords this server uses too. A shop has one path for all its password files. */
+  /** Reuses the passwords of another server, because a shop has only one path pattern for all its password files. */
   readonly passwordsOf?: HostilePostgres;
 }
 
@@ -112,7 +115,7 @@ export class HostilePostgres {
     return ['--external', ...values.flatMap((value) => ['--set', value])];
   }
 
-  /** The environment of that command. */
+  /** The environment variables that `tristate up` needs together with `upOptions`. */
   get environment(): Record<string, string> {
     return { TRISTATE_DATABASE_PASSWORD_FILE: passwordPath(this.passwords, '{database}') };
   }
@@ -138,7 +141,7 @@ export class HostilePostgres {
     return rows as Row[];
   }
 
-  /** As kill -9. */
+  /** Kills the server abruptly, like `kill -9`. */
   kill(): Promise<void> {
     return this.server.kill();
   }

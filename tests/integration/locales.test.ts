@@ -1,4 +1,4 @@
-/** The inventory on a server with hostile defaults, in databases of several locales and encodings. */
+/** Tests the inventory in databases of several locales and encodings, on a server with unusual default settings. */
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { skuSchema } from '#contract/inventory/schemas.js';
 import { Database } from '#database/postgres/database.js';
@@ -22,7 +22,7 @@ async function create(name, options) {
   await migrate(name);
 }
 
-/** The checksum by which `evolve` recognizes a new shop, and the results of some searches. */
+/** Returns the catalogue checksum, by which `evolve` recognizes the seeded products, and the results of some searches. */
 async function resultsOf(name) {
   const config = { connectionString: postgres.urlOf(name), poolSize: 1, members: [], maxReplicaLagMs: 0 };
   const database = new Database(config, 'test', newMetricsForTest(), silent);
@@ -40,7 +40,10 @@ async function resultsOf(name) {
   }
 }
 
-/** Leaves the database as a release without the repair has left it. */
+/**
+ * Recreates the state that earlier releases left under a Turkish locale: the seeded skus contain "İ" instead of "I",
+ * and the migration that repairs them has not run.
+ */
 const misspellSkus = (name) =>
   postgres.sql(
     name,

@@ -8,7 +8,10 @@ jest.setTimeout(60_000);
 
 const slowPath = '/api/products/slow';
 
-/** A real nginx without a control plane, as at stages 4 to 9. Each test waits for timeouts of 3 s, so they run together. */
+/**
+ * Tests a real nginx without a control plane, as at stages 4 to 9. Each test waits for timeouts of 3 s, so the tests
+ * run concurrently.
+ */
 describe.each(sampleOf(frontDoorStrategies, frontDoorStrategies.length))(
   'nginx with %s and three instances',
   (strategy) => {
@@ -25,7 +28,10 @@ describe.each(sampleOf(frontDoorStrategies, frontDoorStrategies.length))(
       }
     }
 
-    /** Each client has its own account and address, so that the hash strategies use all instances. macOS has one address. */
+    /**
+     * Each client has its own account and IP address, so that the hash strategies use all instances. On macOS, all
+     * clients share 127.0.0.1, the only loopback address there.
+     */
     const client = (index: number) => ({
       authorization: `Bearer a.eyJzdWIiOi${`${index}`.padStart(50, '0')}`,
       from: `127.0.0.${process.platform === 'linux' ? index + 1 : 1}`,
@@ -65,7 +71,7 @@ describe.each(sampleOf(frontDoorStrategies, frontDoorStrategies.length))(
         };
         const { ended } = await failEverywhere(door);
         expect(sum(await door.spread(60, client, 4))).toBe(60);
-        // Its full share would be 20.
+        // If nginx did not avoid the frozen instance, that instance would get 20 of the 60 requests.
         expect(lost).toBeLessThan(12);
         await ended;
       }));

@@ -54,8 +54,9 @@ function requireCommit(commit: string): void {
 }
 
 /**
- * Lends the packages of this checkout to the release. The release's build compares them with its own lock file, and
- * runs `npm ci` if they differ. Each package has its own link, so that `npm ci` removes only links.
+ * Links the packages of this checkout into the release's `node_modules`. The release's build compares the packages with
+ * its own lock file, and runs `npm ci` if they differ. Each package gets its own link, so that `npm ci` removes only
+ * the links, not the packages of this checkout.
  */
 function linkPackages(release: string): void {
   const [own, linked] = [join(repositoryRoot, 'node_modules'), join(release, 'node_modules')];

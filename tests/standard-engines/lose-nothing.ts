@@ -2,11 +2,16 @@ import assert from 'node:assert/strict';
 import { allDeals } from '../customer/plan.js';
 import { TestCustomer } from '../customer/test-customer.js';
 
-/** With a session, the customer also checks that it can read each confirmed deal at once. */
+/**
+ * Because this plan uses a session, the customer also checks that it can read each confirmed order or transfer at once.
+ */
 export const busyPlan = { ...allDeals, usesSession: true, answerTimeoutMs: 15_000, deadlineMs: 180_000 };
 export const busyStream = { pauseMs: 100, confirmations: 3 };
 
-/** Orders and transfers under all protocols during `work`. @throws Error if a deal fails, is lost or changes */
+/**
+ * Places orders and transfers under all atomic protocols during `work`.
+ * @throws Error if an order or transfer fails, is lost, or changes its outcome
+ */
 export async function loseNothingDuring(url: string, work: () => Promise<unknown>): Promise<TestCustomer> {
   const customer = await TestCustomer.open(url, busyPlan);
   await customer.during(work, busyStream);

@@ -19,7 +19,7 @@ it('each installation of packages in the image can use the mirror, and Compose p
   const dockerfile = read('Dockerfile').replaceAll('\\\n', '');
   const installing = dockerfile.split(/^FROM /m).filter((stage) => stage.includes('npm ci'));
   expect(installing.length).toBeGreaterThan(0);
-  // A stage sees a build argument only if it declares the argument again.
+  // A Dockerfile stage sees a global build argument only if the stage declares that argument again.
   for (const stage of installing)
     expect(stage).toMatch(/^ARG TRISTATE_NPM_MIRROR\n[^]*^RUN npm ci .*--registry="\$TRISTATE_NPM_MIRROR"/m);
   const declared = [...dockerfile.matchAll(/^ARG (\w+)=/gm)].map(([, name]) => name);

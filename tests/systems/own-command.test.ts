@@ -31,7 +31,7 @@ function run(command, args, { folder = '.', path = [] }) {
   return spawnSync(command, args, { cwd: join(home, folder), env: { HOME: home, PATH }, encoding: 'utf8' });
 }
 
-/** @returns the command that an error advises, which must be the same in text and in JSON */
+/** Returns the command that an error message suggests. The text and JSON outputs must suggest the same command. */
 function advisedCommand(place, script = program) {
   const args = [script, 'verify', '--state', join(home, 'state')];
   const { stderr } = run(process.execPath, args, place);

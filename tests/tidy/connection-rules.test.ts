@@ -1,4 +1,4 @@
-/** A connection that connect.ts has not created lacks the session settings on which our SQL depends. */
+/** Database connections must be created by connect.ts, because it applies the session settings that our SQL needs. */
 import path from 'node:path';
 import { expect, it } from '@jest/globals';
 import { readTextFiles, type TextFile } from './sources.js';

@@ -5,7 +5,7 @@ const guard = 'tools/launcher/deletion/guard.ts';
 const DELETIONS: readonly { pattern: RegExp; allowedIn: readonly string[] }[] = [
   { pattern: /\bDROP\s+(?:DATABASE|OWNED)\b|\bdropdb\b/gi, allowedIn: [guard] },
   {
-    // The schemas that `evolve` adds for itself hold no data.
+    // The `evolve_` schemas are exempt: `evolve` creates them for its own use, and they contain no user data.
     pattern: /\bDROP\s+SCHEMA\b(?! IF EXISTS evolve_)/gi,
     allowedIn: ['packages/database/evolve/shop-schemas.ts', 'packages/database/evolve/write-fence.ts'],
   },
@@ -13,9 +13,10 @@ const DELETIONS: readonly { pattern: RegExp; allowedIn: readonly string[] }[] = 
     pattern: /\brm(?:dir)?(?:Sync)?\([^;]*?\brecursive\b|\brm -\w*[rR]/g,
     allowedIn: [
       guard,
-      // A pod cannot call the launcher, so the script checks by itself that it replaces a copy.
+      // A pod cannot call the launcher's guard. So this script itself checks that a data folder is only a copy of the
+      // primary's data before it deletes the folder.
       'charts/tristate/files/postgres-server.sh',
-      // These remove logs, secrets, settings and the scratch folders of labs. None removes a folder of PostgreSQL.
+      // These files remove only logs, secrets, settings and labs' scratch folders, never a PostgreSQL data folder.
       'tools/console/runs/experiment-files.ts',
       'tools/console/runs/run-folder.ts',
       'tools/labs/balancing/nginx-balancer.ts',
@@ -26,7 +27,7 @@ const DELETIONS: readonly { pattern: RegExp; allowedIn: readonly string[] }[] = 
   },
 ];
 
-/** Statements and calls in the product that delete a database or a whole folder without the guard. */
+/** Returns the statements and calls in the product that delete a database or a whole folder without the guard. */
 export function deletionFindings(files: readonly TextFile[]): Finding[] {
   const product = files.filter(
     ({ path }) =>

@@ -12,10 +12,13 @@ import { waitUntil } from '../../e2e/wait-until.js';
 
 const patientMs = 120_000;
 
-/** The customer repeats a pending deal, so that its retries meet commits that no replica has confirmed. */
+/**
+ * A customer plan that resends pending orders and transfers instead of polling them. This tests retries that find a
+ * commit which no replica has confirmed yet.
+ */
 export const trading = { ...allDeals, whilePending: 'resend' } as const;
 
-/** Repeats a request until its status is one of these. */
+/** Repeats a request until its HTTP status is in `statuses`. */
 export function insist(send: () => Promise<Answer>, statuses: readonly number[]): Promise<Answer> {
   let last = '';
   const attempt = async () => {

@@ -32,7 +32,10 @@ const poorOneOf = 16;
 const wholeMs = 120_000;
 const finalMs = 60_000;
 
-/** Kills processes of a shop while 64 customers order, and compares the databases with their books each time. */
+/**
+ * Kills processes of a shop while 64 accounts place orders. After each kill, it compares the databases with the
+ * responses that the customer has recorded.
+ */
 export class Kills {
   private constructor(
     private readonly shop: RunningShop,
@@ -41,7 +44,7 @@ export class Kills {
     private readonly prices: ReadonlyMap<string, number>,
   ) {}
 
-  /** Makes sure that the loss of the primary loses no acknowledged order, and opens the accounts. */
+  /** Turns on synchronous replication, so that a failover loses no acknowledged order, and opens the accounts. */
   static async prepare(shop: RunningShop, state: StateFolder): Promise<Kills> {
     const products = await listProducts(new ShopClient(shop.url));
     await shop.control.database.setSynchronous('flush');

@@ -1,4 +1,7 @@
-/** After each kind of interruption, the shop runs in the recorded state. The tests ask PostgreSQL, not the product. */
+/**
+ * After each kind of interruption of `evolve`, the running servers must match what `evolve` has recorded. The tests
+ * query PostgreSQL directly instead of trusting the product's own status.
+ */
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
@@ -33,7 +36,7 @@ async function expectSelling(customer: TestCustomer): Promise<void> {
   await customer.requireCorrectBooks();
 }
 
-/** By the name of each primary: `sync` if its commits wait for its replica, and otherwise `async`. */
+/** Maps the name of each primary to `sync` if its commits wait for its replica, and to `async` otherwise. */
 async function replication(): Promise<Record<string, string>> {
   const text = `SELECT replace(sync_state, 'quorum', 'sync') AS state FROM pg_stat_replication`;
   const primaries = processes().filter(({ name }) => name.endsWith('postgres-1'));
@@ -138,7 +141,8 @@ it('returns to the evolved values after a change of the stage in the console', a
   expect(await folder.tristate('evolve --to 8 --set postgres.orderShards=3')).toEqual(succeeds());
   const session = await openOperatorSession(folder.shop);
 
-  // Stage 9 has two shards, and would not find the orders.
+  // Stage 9 has two order shards instead of three, and would not find the orders. So the change must fail, and nginx
+  // must keep running.
   const selling = processes().filter(({ name }) => name === 'nginx');
   expect(await changeStage(session, 9)).toMatchObject({ state: 'failed' });
   expect(selling.map(isAlive)).toEqual([true]);

@@ -22,8 +22,9 @@ async function openAccount({ url }: TestShop, owner: string): Promise<number> {
 }
 
 /**
- * Signals only the postmaster of a server, and opens accounts until that process has ended and the shop writes again.
- * @returns the owners of the accounts that were acknowledged in between, and do not exist afterwards
+ * Sends `signal` only to the postmaster of a server. Then opens accounts until the postmaster has exited and the shop
+ * accepts writes again.
+ * @returns the owners of the lost accounts, which the shop acknowledged during that time but no longer has
  */
 async function lostBy(shop: TestShop, server: string, signal: NodeJS.Signals): Promise<string[]> {
   const { pid } = (await shop.status()).processes.find(({ name }) => name === server)!;

@@ -1,4 +1,7 @@
-/** What `evolve` deletes and keeps, and that the command in each of its refusals leads out of that refusal. */
+/**
+ * Tests what `evolve` deletes and keeps. When `evolve` refuses to run, it suggests a command, and the tests check that
+ * this command resolves the problem.
+ */
 import { once } from 'node:events';
 import { existsSync, readdirSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -38,7 +41,7 @@ async function databaseNames(server?: string): Promise<string[]> {
   return (await folder.sql('postgres', text, server)).map(({ datname }) => datname!);
 }
 
-/** Expects a refusal, and runs the last command that it prints. */
+/** Expects the command `words` to be refused with `reason`, and runs the last command that the refusal suggests. */
 async function followRefusal(words: string, reason: string): Promise<Output> {
   const refusal = await folder.tristate(words);
   expect(refusal).toEqual(fails(reason));
@@ -82,7 +85,8 @@ it('keeps the database of a running service in an undo, and then evolves into it
   expect(await folder.sql('inventory', 'SELECT id FROM notes.notes')).toEqual(notes);
   await customer.requireCorrectBooks();
 
-  // Stage 10 now has data, partly in a database that cannot be renamed while the service runs.
+  // Stage 10 now has customer data, so a second `evolve --to 10` must be refused. Part of that data is in the database
+  // `inventory`, which cannot be renamed while the added service uses it.
   expect(await folder.tristate('evolve --delete-old')).toEqual(succeeds('Deleted shop_account'));
   await folder.up(9, `${oneReplica} ${notesIn('inventory')}`);
   await followRefusal('evolve --to 10', "Stage 10 has customers' data");
@@ -115,7 +119,7 @@ it('keeps and names the old clusters that hold something of the user', async () 
   ]);
   await customer.requireCorrectBooks();
 
-  // The kept clusters are in the way of a step to the same databases in the layout `shared`.
+  // The clusters that were kept above block a step that would create the same databases in the layout `shared`.
   await folder.up(7, oneReplica);
   await followRefusal('evolve --to 8', 'the cluster shop-account-postgres of another layout');
   const [, aside] = /shop-account-postgres are now in (.*)\./.exec(folder.transcript)!;
@@ -165,7 +169,7 @@ it('leads out of the refusals that concern the shop', async () => {
   await folder.tristate('down');
   await followRefusal('evolve --to 3', 'Nothing is running');
   const neighbour = createServer().listen(folder.shop.port + 1, '127.0.0.1');
-  // If another program has the port already, that serves the test as well.
+  // Ignore a failure to listen: the test only needs the port to be in use, by whichever program.
   await once(neighbour, 'listening').catch(() => undefined);
   await followRefusal('evolve --to 3', 'which is in use').finally(() => neighbour.close());
   await followRefusal('evolve --to 3 --method unfenced', 'loses orders');

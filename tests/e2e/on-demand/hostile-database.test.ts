@@ -1,4 +1,7 @@
-/** Real shops on a user's PostgreSQL with a Turkish locale, and hostile defaults on server, database and role. */
+/**
+ * Runs real shops on a user's own PostgreSQL, which has a Turkish locale and unusual ("hostile") default settings for
+ * the server, the database and the role.
+ */
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
@@ -64,7 +67,8 @@ it.each([
   expect(await customer.read('/api/orders')).toHaveProperty('items.length', protocols.length);
   expect(await customer.read('/api/products?query=PILLOW')).toHaveProperty('total', 24);
 
-  // The server's default is an asynchronous commit, which this crash could undo.
+  // This server defaults to `synchronous_commit = off`, so a crash could lose acknowledged commits. The shop must
+  // override that default, and the test expects every payment to survive the crash.
   await postgres.kill();
   await postgres.startAgain();
   const balance = `SELECT balance_minor::int AS minor FROM account.accounts WHERE id = '${customer.accountId}'`;

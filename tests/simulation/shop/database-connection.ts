@@ -49,7 +49,10 @@ export const maxSlowMs = 400;
 /** The connections of one process to a database. Statements wait for locks, take time, and can fail. */
 export class DatabaseConnection implements Sql {
   readonly works = new Set<LockOwner>();
-  /** As in a real process, every statement passes through the shop's own `Durability`. */
+  /**
+   * Every statement runs through the product's real `Durability` class, so the simulation also tests how that class
+   * waits for replication before it returns a result.
+   */
   protected readonly durability: Durability;
 
   constructor(

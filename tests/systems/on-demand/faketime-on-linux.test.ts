@@ -31,7 +31,7 @@ itIf(onLinux)('lets Node poll if the library applies its monotonic fix in any ca
     console.log(String((user + system) / 1000));`;
   const env = { ...environment, FAKETIME: '-1d' };
   const cpuMs = Number(execFileSync(process.execPath, ['-e', program], { env, timeout: 60_000 }));
-  // A wait that spins uses all the CPU time that it gets.
+  // A busy wait would use up to 2,000 ms of CPU time, so a low value proves that the process really slept.
   expect(cpuMs).toBeLessThan(100);
 });
 

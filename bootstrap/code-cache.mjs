@@ -12,7 +12,7 @@ import * as zlib from 'node:zlib';
 import { codeCacheFolder } from './user-folders.mjs';
 
 const CHECKSUM_BYTES = 4;
-/** Writing a cache takes less than a second, so the writer of an older temporary file was killed. */
+/** Writing a cache takes less than a second. A temporary file older than this was left by a killed process. */
 const MAX_WRITE_MS = 60_000;
 
 /** The script that this process has compiled without a usable cache, until its cache is written. */
@@ -59,7 +59,7 @@ function compile(url, name) {
   // Node keeps a long Latin-1 text outside of the heap, where it neither counts for the limit nor causes collections.
   const text = source.toString(isAscii(source) ? 'latin1' : 'utf8');
   const script = new Script(text, { filename: url.href, cachedData });
-  // V8 rejects a cache that was made under other flags.
+  // V8 rejects a cache that was created with other V8 flags. A rejected cache is rewritten, like a missing cache.
   if (cachedData === undefined || script.cachedDataRejected) unsaved = { script, path, key };
   return script.runInThisContext();
 }
@@ -69,7 +69,8 @@ function compile(url, name) {
  * Node 20.20.2 accepts the bytecode of 20.20.0, and then crashes (https://github.com/nodejs/node/issues/62781).
  */
 function describeRuntime() {
-  // A distribution can patch Node without changing its version. The file is absent if an upgrade has just removed it.
+  // A distribution can patch Node without changing its version, so the executable file is part of the identity. That
+  // file is missing if an upgrade has just removed it.
   const program = statSync(process.execPath, { throwIfNoEntry: false });
   const build = [program?.size, Math.floor(program?.mtimeMs / 1_000)];
   return [process.version, process.versions.v8, process.platform, process.arch, ...build].join(' ');

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 const LIBRARY_FOLDERS = ['/usr/lib', '/usr/lib64', '/usr/local/lib', '/opt/homebrew/lib'];
 
 /**
- * @param {{ forThreads?: boolean }} options `forThreads` chooses the variant MT, which Node needs. macOS has one variant.
+ * @param {{ forThreads?: boolean }} options `forThreads` selects the multi-threaded (MT) build of the library, which
+ *   Node needs. macOS has only one build.
  * @returns {string | undefined} the path of libfaketime, which shifts the clock of a process that loads it
  */
 export function findFaketime({ forThreads = true } = {}) {

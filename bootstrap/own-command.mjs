@@ -1,5 +1,6 @@
-// Messages advise commands as `npx tristate …`, which is right in a checkout. Elsewhere npx may not find this
-// installation, and then fetches the unrelated npm package `tristate`. This module puts the right command into the output.
+// Messages suggest commands as `npx tristate …`, which is right in a checkout. Elsewhere npx may not find this
+// installation, and then fetches the unrelated npm package `tristate`. This module rewrites the output, so that it
+// shows the command that runs this installation.
 import { realpathSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 
@@ -19,7 +20,7 @@ export function findOwnCommand() {
     return found !== undefined && realpathSync(found) === program;
   };
   if (findsProgram(listProjectFolders())) return undefined;
-  // npm adds its folders to the PATH of a command that it runs. The user's shell does not have them.
+  // npm adds its own folders to the PATH of a command that it runs. Ignore them, because the user's shell lacks them.
   const ofShell = (process.env.PATH ?? '')
     .split(delimiter)
     .filter((one) => !one.endsWith('node_modules/.bin'));

@@ -1,9 +1,12 @@
 import type { ControlClient } from '#client/control-client.js';
 import { violatingGids } from './reports/advise-repair.js';
 
-/** Each repair first reads the books twice, with a pause between. */
+/** Repairs run concurrently because each is slow: it first reads the shop's data twice, with a pause in between. */
 const maxConcurrentRepairs = 16;
-/** Each round repairs up to 1,000 transactions for each invariant. A shop that keeps diverging must not hold the command. */
+/**
+ * Each round repairs up to 1,000 transactions for each invariant. This limit ends the command even if the shop keeps
+ * producing new violations.
+ */
 const maxRounds = 100;
 /** Time for transactions in flight to end, before a difference counts as a violation. It is the default of `verify`. */
 const settleMs = 15_000;
@@ -15,8 +18,8 @@ export interface RepairReport {
 }
 
 /**
- * Repairs each transaction that the invariants name, once. A verdict lists a limited number of transactions, so the
- * invariants are checked again until they name no new transaction.
+ * Tries once to repair each transaction that violates an invariant. A check reports only a limited number of
+ * transactions, so the invariants are checked again until they report no new transaction.
  */
 export async function repairAll(
   control: Pick<ControlClient, 'invariants' | 'repair'>,

@@ -93,7 +93,10 @@ export class LauncherClient {
     return this.admin.request(call, evolveReplySchema, 'The launcher could not cancel the run');
   }
 
-  /** Drops the read-only databases that `evolve` has left, or only renames those of `setAside`. */
+  /**
+   * Drops the read-only databases that `evolve` has left behind. If `setAside` is given, it drops nothing, and instead
+   * renames or moves the databases and clusters in that list.
+   */
   deleteOldDatabases(discardsOwnObjects = false, setAside?: string[]): Promise<DeleteOldReply> {
     const body = { discardsOwnObjects, setAside };
     const call = { method: 'DELETE', path: '/old-databases', body, timeoutMs: deleteTimeoutMs } as const;

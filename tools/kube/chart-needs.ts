@@ -20,9 +20,9 @@ const autoscalerSchema = z.object({
 });
 
 /**
- * Renders the chart with Helm, and adds up the requests of its pods.
- * @param files of values, such as that of a stage
- * @param values on top of these files
+ * Renders the chart with Helm, and adds up the resource requests of its pods.
+ * @param files Helm values files, such as the file of a stage
+ * @param values values that override these files
  * @throws Failure if Helm is missing, or refuses the values
  */
 export function readChartNeeds(chartFolder: string, files: readonly string[], values: object): Resources {

@@ -22,7 +22,7 @@ export class BlockageWatch {
     this.latest = message;
   }
 
-  /** For the error of a start that has timed out. Undefined unless the migration is still blocked. */
+  /** Returns advice for the error message of a start that has timed out, or undefined if no migration is blocked. */
   get advice(): string | undefined {
     return (
       this.latest &&

@@ -99,8 +99,8 @@ export async function removeOrphanedData(): Promise<void> {
 }
 
 /**
- * Deletes all data of a stopped shop, whatever its servers hold.
- * @throws Failure if the shop's identity names a folder that Tristate has not created
+ * Deletes all data of a stopped shop, without inspecting the contents of its databases.
+ * @throws Failure if the state folder points to a data folder that Tristate has not created for this shop
  */
 export async function deleteData(state: StateFolder): Promise<void> {
   for (const folder of [dataFolderOf(state), join(state.path, 'data')]) {

@@ -17,9 +17,10 @@ export function isOrderDatabase({ services }: Values, name: string): boolean {
 }
 
 /**
- * Compares a topology with the data of earlier runs. It only reads files, so it can precede the stop of a serving shop.
- * @returns notices
- * @throws Failure if the shop would not find that data
+ * Compares a topology with the data of earlier runs. It only reads files, so it is safe to call while a shop is still
+ * serving traffic.
+ * @returns notices to show to the user
+ * @throws Failure if a shop with this topology would not find the existing data
  */
 export function checkExistingData(
   values: Values,

@@ -18,10 +18,10 @@ const connectTimeoutMs = 5_000;
 /** The variables that name the shop's own clusters. */
 const ownClusterVariables = /^TRISTATE_DATABASE_(CLUSTER|SERVERS|MEMBERS)$/;
 
-/** Labels with dots between them. A dot at the end makes the name absolute. An IPv4 address matches too. */
+/** Matches DNS labels separated by dots, with an optional trailing dot. An IPv4 address matches too. */
 const hostName = /^\w[\w-]*(\.\w[\w-]*)*\.?$/;
 
-/** The host as a URL has it: an IPv6 address is in brackets. */
+/** Formats a host for use in a URL, which requires brackets around an IPv6 address. */
 const urlHostOf = (host: string): string => (isIPv6(host) ? `[${host}]` : host);
 
 function isHost(host: string): boolean {
@@ -48,7 +48,10 @@ export class ExternalServers {
     return this.values.redis.externalUrl !== '';
   }
 
-  /** Logs in to each database, and checks its encoding. @throws Failure with the cause, and the statements that create a missing one */
+  /**
+   * Logs in to each database, and checks its encoding.
+   * @throws Failure with the cause, and with the SQL statements that create a missing role and database
+   */
   async checkDatabases(databases: readonly string[]): Promise<void> {
     for (const name of databases) {
       const url = `${this.urlOf(name)}&${parameters.passwordFile}=${encodeURIComponent(this.passwordFileOf(name))}`;
@@ -173,7 +176,10 @@ export class ExternalServers {
     return undefined;
   }
 
-  /** _clusters.tpl has the same check. A pattern in the schema would make Helm print a regular expression. */
+  /**
+   * Returns an error message for the first invalid host. The chart's _clusters.tpl has the same check. It is not a
+   * pattern in the values schema, because Helm would then show the user a regular expression instead of this message.
+   */
   private findInvalidHost(): string | undefined {
     const { external } = this.values.postgres;
     const entries = Object.entries(external.databases).map(

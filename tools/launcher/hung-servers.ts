@@ -8,8 +8,8 @@ import type { ServerActs } from './server-acts.js';
 import type { ShopParts } from './shop-parts.js';
 
 /**
- * With one more failed probe, a server has accepted no connection for 12 s. By then, the database failover has replaced
- * a primary if it can.
+ * A server is killed when one more probe than this has failed, which means that it has accepted no connection for 12 s.
+ * By then, the failover service has replaced a hung primary if it can.
  */
 const maxFailedProbes = 5;
 
@@ -18,7 +18,7 @@ const maxFailedProbes = 5;
  * then treats the server as crashed, so it restarts in the role that its cluster's record gives it.
  */
 export class HungServers {
-  /** By the process id of the postmaster. */
+  /** The connection watch of each server, by the process id of its postmaster. */
   private readonly watches = new Map<number, ConnectionWatch>();
 
   constructor(
@@ -45,7 +45,7 @@ export class HungServers {
     const { supervisor, progress } = this.shop.site;
     const watch = this.watches.get(pid) ?? newWatch(port);
     this.watches.set(pid, watch);
-    // `tristate process pause` stops a server for a chosen time.
+    // A server that was paused on purpose with `tristate process pause` is not hung, and must not be killed.
     if (this.acts.isPaused(pid)) return watch.reset();
     const probed = watch.probe();
     if (watch.isRefusing) {
@@ -60,7 +60,7 @@ function newWatch(port: number): ConnectionWatch {
   return new ConnectionWatch({
     connectionString: `postgres://postgres@127.0.0.1:${port}/postgres`,
     maxFailedProbes,
-    // A restart does not help against a rule in pg_hba.conf, and would end the sessions that still work.
+    // A rejection by pg_hba.conf is no failed probe: a restart would not fix it, and would end the working sessions.
     toleratedStates: [sqlState.invalidAuthorization],
   });
 }

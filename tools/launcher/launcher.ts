@@ -61,7 +61,8 @@ export class Launcher {
   /** Starts console and shop at the same time. After an error, it ends both and throws. */
   async start(): Promise<StartedLauncher> {
     try {
-      // The claim ends the processes of a crashed launcher, which may still be selling. It refuses if a launcher runs.
+      // `claim` stops the processes of a crashed launcher, which may still serve traffic, so first check that the new
+      // shop can start. If another launcher is running, the check is unnecessary, because `claim` fails.
       if (findLiveRun(this.state) === undefined) await this.shop.check();
       await this.run.claim((text) => this.options.progress.line(text));
       const consoleUrl = await this.console?.choosePort();

@@ -86,7 +86,7 @@ const stopOrder = ['nginx', 'service', 'store', 'postgres', 'redis', 'tcp-proxy'
 /** Shop that runs on this machine, started by this process. */
 export class LocalShop {
   readonly state: StateFolder;
-  /** After an interrupted `evolve`, they describe the recorded stage. */
+  /** After an interrupted `evolve`, these options describe the stage recorded in `evolve.json`, not the requested one. */
   readonly options: LocalShopOptions;
   private readonly requested: Mapping;
   /** Of the stage at the start. */
@@ -183,7 +183,7 @@ export class LocalShop {
     return { ...atOtherStage(this.options, this.stage), own, complete: this.parts?.current.values };
   }
 
-  /** For the time before this shop replaces processes that still sell. Changes nothing. @throws Failure if it cannot start */
+  /** Throws a Failure if this shop cannot start, and changes nothing. Call it before stopping the shop's old processes. */
   async check(): Promise<void> {
     const { port } = this.options;
     await this.checkServers();
@@ -212,7 +212,7 @@ export class LocalShop {
     return this.consoleUrl === undefined ? [] : [Number(new URL(this.consoleUrl).port)];
   }
 
-  /** Changes nothing. @returns notices @throws Failure if the servers do not fit the existing data, or this machine */
+  /** Throws a Failure if the servers do not fit the existing data or this machine. Returns notices; changes nothing. */
   private async checkServers(): Promise<string[]> {
     const { values, state, external } = this;
     if (!external?.hasDatabase) await refuseTooManyServers(dataFolderOf(state), values);

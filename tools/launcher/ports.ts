@@ -89,7 +89,7 @@ async function findUnprobedPorts(count: number, taken: readonly number[]): Promi
   return found;
 }
 
-/** @param asked first of the ports, from --port */
+/** Throws a Failure if `port` cannot be used. `asked` is the value of --port, from which the shop's ports are counted. */
 export async function refuseTakenPort(port: number, asked: number): Promise<void> {
   if (port > maxTcpPort) throw new Failure(`The instances need ports up to ${port}. Choose a lower --port.`);
   const state = await probePort(port);

@@ -36,7 +36,7 @@ export function fatalMessage(path: string, offset: number): string | undefined {
   return undefined;
 }
 
-/** The message of a service's last line, if that line says that a lock blocks a migration. */
+/** Returns the message of a service's last log line, if that line reports that a lock blocks a migration. */
 export function blockageMessage(path: string, offset: number): string | undefined {
   const [, message] = /"isBlocked":true,.*"msg":(".*")\}$/.exec(linesOf(path, offset).at(-1) ?? '') ?? [];
   return message === undefined ? undefined : (JSON.parse(message) as string);

@@ -18,7 +18,7 @@ import { checkValues, readSchema } from './values/schema.js';
 import { transportObjection, withTransport } from './with-transport.js';
 
 export interface ShopValuesOptions extends ValuesChoice {
-  /** All values of a stage that has run before. Neither the files of the chart nor `own` change them. */
+  /** The complete values of a stage that has run before. If set, they are used instead of the chart's files and `own`. */
   readonly complete?: Values | undefined;
   /** Leads all connections through TCP proxies, independent of the values. */
   readonly networkFaults?: boolean;
@@ -63,7 +63,10 @@ export function atOtherStage<Options extends ShopValuesOptions>(options: Options
   };
 }
 
-/** A key that the chart has gained since the values were recorded gets its default. @throws Failure with every mistake */
+/**
+ * Validates recorded values. A key that was added to the chart after they were recorded gets its default.
+ * @throws Failure that lists the invalid values
+ */
 function checkComplete(complete: Values): Values {
   const filled = withBlanksFilled({ ...complete }, plainValues(chartFolder, complete.stage.number));
   const values = filled as unknown as Values;

@@ -103,7 +103,10 @@ export class SwitchableShop {
     this.options.progress.line(`✓ stage ${stage} (${stageName}) is ready at ${url}`);
   }
 
-  /** A stage that has not run here takes the user's values from the nearest earlier stage that has. */
+  /**
+   * Creates the shop of a stage. A stage that has not run in this launcher yet inherits the user's values from the
+   * nearest lower stage that has run.
+   */
   private newShop(stage: number): LocalShop {
     const nearest = Math.max(...[...this.optionsByStage.keys()].filter((known) => known <= stage));
     const options = this.optionsByStage.get(nearest) ?? this.firstOptions;

@@ -2,8 +2,9 @@ import { answersOk } from './readiness.js';
 import { retrySetUp } from './retry-set-up.js';
 
 /**
- * Resolves when all services at once can write to each of their clusters. Each service has waited for that at its own
- * start. But the later steps of a start keep the machine busy, and a service may lose sight of the primary's lease.
+ * Resolves when all services can write to all of their clusters at the same time. Each service has already waited for
+ * this when it started. But the rest of the shop's start keeps the machine busy, so a service may temporarily fail to
+ * see that the primary's lease is valid.
  *
  * @throws Failure with the names of the services that cannot write
  */

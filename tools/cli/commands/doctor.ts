@@ -48,7 +48,8 @@ export function addDoctor(program: Command): void {
 async function doctor(options: DoctorOptions): Promise<void> {
   const { state, port, stage, kube, json } = options;
   const choice = { stage, own: await readOwnValues(options, readSchema(chartFolder)) };
-  // With --kube, the values describe the release, and may be impossible on one machine.
+  // With --kube, the given values describe a Helm release that may not be able to run on one machine. The local machine
+  // is then checked with the default values.
   const checks = await checkMachine(state, port, shopValues(kube === undefined ? choice : {}).values);
   if (kube !== undefined) checks.push(...(await checkCluster(kube === true ? undefined : kube, choice)));
   const failures = checks.filter(({ status }) => status === 'failed').length;

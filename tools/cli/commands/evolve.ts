@@ -237,7 +237,10 @@ function explainOldLauncher(error: unknown, options: EvolveOptions): never {
   );
 }
 
-/** Earlier releases have recorded no options of `up`, but their record of the run has the stage and the port. */
+/**
+ * Returns the command that stops the shop and starts it again. Earlier releases did not record the options of `up`, so
+ * for their shops the command is built from the stage and the port in the launcher's run record.
+ */
 function stopAndStartCommand(state: StateFolder): string {
   const run = readRunRecord(state);
   const recorded = readEvolveRecord(state).data?.find(({ stage }) => stage === run?.stage);

@@ -38,7 +38,10 @@ async function verify(options: VerifyOptions): Promise<void> {
   process.exitCode = report.ok ? 0 : 1;
 }
 
-/** The answer only selects the advice, so a topology that cannot be read must not hide the verdict. */
+/**
+ * True if the shop's stage has a coordinator. Also true if the topology cannot be read: the result only selects the
+ * repair advice, so that error must not prevent `verify` from printing its report.
+ */
 async function hasCoordinator(control: ControlClient): Promise<boolean> {
   const topology = await control.topology().catch(() => undefined);
   return topology === undefined || topology.stage >= firstStageWithCoordinator;

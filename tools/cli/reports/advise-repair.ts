@@ -12,7 +12,7 @@ export function violatingGids({ laws }: Pick<Verdict, 'laws'>): string[] {
   ].sort();
 }
 
-/** The commands that repair the orders which a verdict names. Only a coordinator can repair. */
+/** Returns advice on how to repair the orders that a verdict reports. A repair needs a coordinator. */
 export function adviseRepair(verdict: Pick<Verdict, 'laws'>, hasCoordinator = true): string[] {
   const gids = violatingGids(verdict);
   if (gids.length === 0) return [];

@@ -34,7 +34,7 @@ const pageHeaders = {
 
 /**
  * Serves the page, and the files that it loads. The build has compressed them and put a hash into their names.
- * @param command the page shows it instead of `npx tristate`
+ * @param command the command that runs this installation, which the page shows instead of `npx tristate`
  */
 export function servePage(app: FastifyInstance, command?: string): void {
   const meta =

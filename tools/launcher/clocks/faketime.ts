@@ -8,7 +8,7 @@ import { Failure } from '#client/failure.js';
 
 type Environment = Readonly<Record<string, string>>;
 
-/** The variables with which each kind of process loads libfaketime. Only its wall clock changes. */
+/** The environment variables that load libfaketime into each kind of process. Only the wall clock is shifted. */
 export interface FaketimeEnvironments {
   readonly service: Environment;
   readonly postgres: Environment;
@@ -30,9 +30,10 @@ function environmentFor(library: string): Environment {
 }
 
 /**
- * For builds of libfaketime in which that workaround cannot be turned off, such as those for ARM and of Ubuntu 22.04.
- * There each timed wait of a thread returns at once, so Node spins through a `pause`. With these variables, each such wait
- * lasts 10 ms, after which Node checks its deadline. Other builds of version 0.9.8 would never end such a wait.
+ * Extra variables for builds of libfaketime that ignore FAKETIME_FORCE_MONOTONIC_FIX=0, such as the builds for ARM and
+ * for Ubuntu 22.04. In these builds every timed wait of a thread returns immediately, so Node busy-waits during a
+ * `pause`. With these variables, each timed wait lasts 10 ms, after which Node checks its deadline. They cannot be the
+ * default, because in other builds of version 0.9.8 a timed wait would then never end.
  */
 const pollingWaits = { FAKETIME_FORCE_MONOTONIC_FIX: '1', FAKETIME_WAIT_MS: '10' };
 
@@ -49,7 +50,10 @@ export function removeSharedMemory(pid: number): void {
 
 const trialOffsetMs = 86_400_000;
 const trialTimeoutMs = 30_000;
-/** A process that sleeps through the wait of the trial uses less than a millisecond. */
+/**
+ * If the timed wait in `trialProgram` uses more CPU time than this, Node is busy-waiting and needs `pollingWaits`. A
+ * process that really sleeps uses less than a millisecond.
+ */
 const maxWaitCpuMs = 10;
 /** Prints the wall clock, and the CPU time of a timed wait. */
 const trialProgram = `
@@ -70,7 +74,8 @@ export async function prepareFaketime(progress: Progress): Promise<FaketimeEnvir
     throw new Failure(`Clocks cannot be shifted without libfaketime. ${error.message}`);
   });
   const library = findFaketime() ?? '';
-  // PostgreSQL has no threads, and reads the clock in signal handlers. There, version 0.9.8 for threads can deadlock.
+  // PostgreSQL gets the single-threaded build of the library. It has no threads, and it reads the clock in signal
+  // handlers, where the multi-threaded build of version 0.9.8 can deadlock.
   const postgres = environmentFor(findFaketime({ forThreads: false }) ?? library);
   return { service: await tryOnNode(library), postgres };
 }

@@ -1,6 +1,7 @@
 /**
- * The only code of the launcher that drops a database or removes a data folder; tests/tidy/deletion-rules.ts enforces
- * that. A caller says what it wants to delete, and the guard inspects it first. No record can replace that inspection.
+ * The deletion guard: the only code of the launcher that drops a database or removes a data folder, as
+ * tests/tidy/deletion-rules.ts enforces. A caller says what it wants to delete, and the guard first inspects the actual
+ * database or folder. A state file such as `evolve.json` never replaces that inspection.
  */
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import pg from 'pg';
@@ -17,20 +18,25 @@ import {
 } from './inspect-databases.js';
 import { inspectDataFolder, unfinishedEnding, type FolderDeletion } from './inspect-folder.js';
 
-/** Databases, and then those of their clusters that have nothing left. Stopped clusters are started meanwhile. */
+/**
+ * A request to drop databases, and then to delete the clusters that are left empty. Stopped clusters are started for
+ * the duration of the deletion.
+ */
 export interface DatabaseDeletion {
   /**
-   * `unused`: no customer has written to them. If one must stay for another reason, it loses only the shop's schemas.
-   * `moved`: they are read-only, and other databases have their rows.
+   * Why the caller believes that the databases can be dropped.
+   * `unused`: no customer has written to them. If a database must be kept for another reason, only the shop's schemas
+   * in it are dropped.
+   * `moved`: they are read-only, and their rows were copied to other databases.
    */
   readonly kind: 'unused' | 'moved';
   readonly databases: GuardedDatabases;
   readonly names: readonly string[];
   /** The user has seen the list of their own objects in these databases, and has asked to delete them too. */
   readonly discardsOwnObjects?: boolean;
-  /** The clusters to delete if they are empty, and if the running stage lacks them. */
+  /** The clusters to delete, provided that they are empty and the running stage does not use them. */
   readonly clusters: readonly string[];
-  /** Sees the inspection before anything is deleted. A caller that needs all or nothing throws here. */
+  /** Called with the result of the inspection before anything is deleted. Throw here to cancel the whole deletion. */
   readonly onInspected?: (inspection: Inspection) => Promise<void>;
 }
 
@@ -41,7 +47,11 @@ export interface DeletionOutcome {
   readonly kept: string[];
 }
 
-/** Deletes what Tristate has created, if it holds nothing else and nobody uses it. Keeps and names the rest. Idempotent. */
+/**
+ * Deletes the requested databases, clusters or folder, provided that Tristate created them, that they contain no data
+ * or objects that must be preserved, and that nobody uses them. Everything else is kept, and reported in `kept`.
+ * Idempotent.
+ */
 export async function deleteGuarded(deletion: DatabaseDeletion | FolderDeletion): Promise<DeletionOutcome> {
   if (!('folder' in deletion)) {
     const { databases, kind, names, clusters } = deletion;
@@ -94,8 +104,8 @@ function findReasonToKeep(found: InspectedDatabase, discardsOwnObjects: boolean)
 }
 
 /**
- * Also for a database that does not exist, or whose DROP was interrupted. Without FORCE, PostgreSQL refuses if somebody
- * has connected since the inspection.
+ * Drops a database. Also succeeds if the database does not exist, or if an earlier DROP was interrupted. FORCE is left
+ * out on purpose, so that PostgreSQL refuses the DROP if a client has connected since the inspection.
  */
 async function dropDatabase(databases: GuardedDatabases, name: string): Promise<void> {
   const ownSessions = `
@@ -108,7 +118,10 @@ async function dropDatabase(databases: GuardedDatabases, name: string): Promise<
   databases.forget(name);
 }
 
-/** An undo must not wait for a client that has locked the tables. They then stay, and the next step tries again. */
+/**
+ * Drops the shop's schemas from a database that is kept. Undoing a step must not wait for a client that has locked the
+ * tables, so locked tables are left in place, and the next step tries again.
+ */
 async function removeShopTables(databases: GuardedDatabases, name: string): Promise<void> {
   const { objects } = await databases.readNewShop();
   try {
@@ -118,7 +131,11 @@ async function removeShopTables(databases: GuardedDatabases, name: string): Prom
   }
 }
 
-/** @returns the reason to keep the cluster, unless it is still a normal part of a stage */
+/**
+ * Deletes a cluster if it is empty.
+ * @returns the reason why the cluster was kept; no reason if the running stage uses the cluster, or if the cluster
+ *   still has a database of the shop
+ */
 async function deleteEmptyCluster(databases: GuardedDatabases, cluster: string): Promise<string[]> {
   const stored = databases.stored.filter((name) => databases.clusterOf(name) === cluster);
   if (databases.isPlanned(cluster) || (await databases.existing(stored)).length > 0) return [];
@@ -132,13 +149,14 @@ async function deleteEmptyCluster(databases: GuardedDatabases, cluster: string):
     const { kept } = await deleteGuarded({ kind, folder, original });
     if (kept.length > 0) return kept;
   }
-  // A record without data would make the next start wait for a promotion.
+  // Remove the cluster record before the data. If an interruption left the record without the data, the next start
+  // would wait for a promotion.
   rmSync(record, { force: true });
   removeServerFolder(original);
   return [];
 }
 
-/** The folder loses its name first, so that an interrupted deletion leaves nothing that looks like a server's data. */
+/** Renames the folder before removing it, so that an interrupted deletion leaves nothing that looks like valid data. */
 function removeServerFolder(folder: string): void {
   const doomed = `${folder}.deleted${unfinishedEnding}`;
   rmSync(doomed, { recursive: true, force: true });

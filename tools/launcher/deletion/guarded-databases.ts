@@ -4,7 +4,10 @@ import type { Connections } from '#database/evolve/connections.js';
 import type { UsedTable } from '#database/evolve/customer-data.js';
 import type { NewShop } from '#database/evolve/new-shop.js';
 
-/** The name under which a database that every cluster has is opened on the primary of this cluster. */
+/**
+ * Returns a name such as `@account/postgres`, which addresses a database on the primary of the given cluster. It is
+ * needed for databases that exist in every cluster, whose plain name is ambiguous.
+ */
 export const serverOf = (cluster: string, database = 'postgres'): string => `@${cluster}/${database}`;
 
 /** The paths of a cluster's data. */

@@ -1,4 +1,4 @@
-/** Finds the reasons to keep databases and clusters. It changes nothing. Their primaries must run. */
+/** Finds the reasons to keep databases and clusters, and changes nothing. The clusters' primaries must be running. */
 import { waitFor } from '#client/wait-for.js';
 import { findMissingRows } from '#database/evolve/missing-rows.js';
 import { describeObject, listObjects } from '#database/evolve/schema-objects.js';
@@ -9,7 +9,7 @@ import { serverOf, type GuardedDatabases } from './guarded-databases.js';
 /** The sessions of a process that has just been stopped end within this time. */
 const sessionEndTimeoutMs = 3_000;
 
-/** The sessions of all clients but this launcher, and of the user's logical replication. */
+/** SQL fragment that selects the sessions of clients and of logical replication, except the launcher's own sessions. */
 const otherSessions = `
   FROM pg_stat_activity
   WHERE backend_type IN ('client backend', 'walsender') AND application_name <> current_setting('application_name')`;
@@ -18,8 +18,9 @@ const otherSessions = `
 const failoverTables = ['public.lease', 'public.epochs', 'tristate.epochs'];
 
 /**
- * What a cluster holds outside of its databases. Releases up to 0.4 kept no list of the roles of dropped databases, so
- * these are recognized by their built-in names, or by their passwords: only `createRole` hashes with one iteration.
+ * Lists the cluster-wide objects and the sessions that would be lost with a cluster. Tristate's own roles are excluded.
+ * Releases up to 0.4 kept no list of the roles of dropped databases, so these roles are recognized by their built-in
+ * names, or by their password hashes: only `createRole` hashes with a single iteration.
  */
 const clusterContents = `
   SELECT 'database ' || datname AS found FROM pg_database WHERE datname <> ALL ($1)
@@ -31,29 +32,33 @@ const clusterContents = `
   UNION ALL SELECT format('prepared transaction %L', gid) FROM pg_prepared_xacts
   UNION ALL SELECT 'session ' || pid ${otherSessions} AND datname IS NOT NULL`;
 
-/** Each list is empty for a database that may be dropped. */
+/** The reasons to keep one database. All lists are empty if nothing speaks against dropping it. */
 export interface InspectedDatabase {
   readonly name: string;
-  /** Somebody else has created a database with this name. */
+  /** True if this database was not created by Tristate. */
   readonly isForeign: boolean;
-  /** The services of the running stage that declare it. */
+  /** The services of the running stage that are configured to use this database. */
   readonly services: readonly string[];
   /** Open sessions and prepared transactions. Not read if a service uses the database. */
   readonly sessions: readonly string[];
   /** Rows in tables that are not the shop's, for example `shipments in shipping`. */
   readonly otherRows: readonly string[];
-  /** For example `view public.sales in shop`. */
+  /** Objects that the user has created, for example `view public.sales in shop`. */
   readonly ownObjects: readonly string[];
 }
 
 export interface Inspection {
-  /** Customers' data in the shop's tables that no other database has. It protects all the inspected databases. */
+  /** Customer data in the shop's tables that exists in no other database. If there is any, no database is dropped. */
   readonly uniqueData: readonly string[];
-  /** Those that exist. */
+  /** The requested databases that exist. */
   readonly databases: readonly InspectedDatabase[];
 }
 
-/** @param acceptsMoved whether the rows of a read-only source may be looked up in the other databases, whose primaries must run */
+/**
+ * Inspects the named databases for reasons to keep them.
+ * @param acceptsMoved if true, the rows of a read-only source database do not count as unique data if another database
+ *   has them too. The primaries of all other databases must then be running.
+ */
 export async function inspectDatabases(
   databases: GuardedDatabases,
   names: readonly string[],
@@ -78,15 +83,17 @@ export async function inspectDatabases(
       ownObjects: await databases.findOwnObjects([name]),
     });
   }
-  // The fence of a target has rejected all writes to the shop's tables but the copy. It does not cover other tables.
+  // The shop's tables in a fenced target contain only copied rows, because the fence rejects all other writes to them.
+  // So these rows are not unique data. The fence does not cover other tables, which `otherRows` reports.
   const written = used.filter((one) => one.isOfShop && ![...copies, ...moved].includes(one.database));
   const uniqueData = [...written.map((one) => one.description), ...(await findUnmoved(databases, moved))];
   return { uniqueData, databases: inspected };
 }
 
 /**
- * Every release has created a password file, a role of the database's name as its owner, and revoked the rights of
- * PUBLIC. A database that was restored from a dump lacks the last sign, but may have the fence of `evolve`.
+ * True if the database has the three marks that every release of Tristate leaves: a password file, an owner role with
+ * the database's name, and revoked rights of PUBLIC. A database that was restored from a dump lacks the third mark, so
+ * a write fence installed by `evolve` is accepted instead.
  */
 async function isCreatedByTristate(
   databases: GuardedDatabases,
@@ -111,7 +118,7 @@ async function findSessions(databases: GuardedDatabases, name: string): Promise<
   return rows.map(({ found }) => found);
 }
 
-/** The rows of read-only sources that no open database has. */
+/** Describes the rows of the read-only source databases that are missing from all writable (unfenced) databases. */
 async function findUnmoved(databases: GuardedDatabases, sources: readonly string[]): Promise<string[]> {
   if (sources.length === 0) return [];
   const all = await databases.existing(databases.stored);
@@ -126,7 +133,8 @@ async function findUnmoved(databases: GuardedDatabases, sources: readonly string
 }
 
 /**
- * Returns what a cluster holds beyond a new one, for example `database reports` or `table public.notes in postgres`.
+ * Lists what a cluster contains that a newly created cluster does not, for example `database reports` or `table
+ * public.notes in postgres`.
  * @param leaving databases that do not count, because they would be dropped first
  */
 export function inspectCluster(

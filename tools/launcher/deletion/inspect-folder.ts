@@ -11,7 +11,7 @@ import { findStateFolder, isInPlace, readJson, type StateFolder } from '../state
  * folder, for example below /root.
  */
 export const machineFolder = '/var/lib/tristate';
-/** A hard link from a folder in `machineFolder` to the identity of its state folder. */
+/** The name of a hard link in each data folder below `machineFolder`. It links to the state folder's identity file. */
 export const ownerLink = 'owner.link';
 /** Ending of a server's folder while it is being created or deleted. No server uses such a folder. */
 export const unfinishedEnding = '.unfinished';
@@ -20,15 +20,15 @@ export const unfinishedEnding = '.unfinished';
 export type FolderDeletion = { readonly folder: string } & (
   | /** The remains of an interrupted `initdb`, clone or deletion. */
     { readonly kind: 'unfinished' }
-  /** The data of a stopped replica or former primary. `original` is the folder of a server that stays. */
+  /** The data of a stopped replica or former primary. `original` is the folder of the server that it must be a copy of. */
   | { readonly kind: 'replica'; readonly original: string }
-  /** All data of a stopped shop, whatever it holds: the user has asked for that, or the shop was a temporary one. */
+  /** All data of a stopped shop, regardless of its contents: the user has asked to erase it, or the shop was temporary. */
   | { readonly kind: 'erased'; readonly state: StateFolder }
   /** Data in `machineFolder` whose state folder the user has deleted. */
   | { readonly kind: 'orphaned' }
 );
 
-/** Returns undefined if the folder is what the caller believes. */
+/** Returns the reason to keep the folder, or undefined if the folder really is of the `kind` that the caller claims. */
 export function inspectDataFolder(deletion: FolderDeletion): string | undefined {
   const { folder } = deletion;
   switch (deletion.kind) {
@@ -47,7 +47,10 @@ export function inspectDataFolder(deletion: FolderDeletion): string | undefined 
   }
 }
 
-/** A primary that has lost its data may have started with a new cluster. Its replicas then hold the only data. */
+/**
+ * True if the folder is empty, or belongs to the same PostgreSQL cluster as `original`. A primary that has lost its
+ * data may have been initialized as a new cluster. Its former replicas then have the only copy, and must be kept.
+ */
 function isCopyOf(folder: string, original: string): boolean {
   const identifier = readSystemIdentifier(folder);
   if (identifier === undefined) return readdirSync(folder).length === 0;
@@ -66,7 +69,7 @@ function isDataOf(folder: string, state: StateFolder): boolean {
 
 function isOrphaned(folder: string): boolean {
   const owner = readJson(join(folder, 'owner.json')) as { stateFolder: string } | undefined;
-  // A second link means that the state folder was only moved.
+  // A link count above 1 means that the state folder still exists: it was moved, not deleted.
   const links = statSync(join(folder, ownerLink), { throwIfNoEntry: false })?.nlink ?? 0;
   if (owner === undefined || links > 1 || findStateFolder(owner.stateFolder)?.id === basename(folder))
     return false;

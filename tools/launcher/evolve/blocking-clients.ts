@@ -1,4 +1,4 @@
-/** Refusals because of other clients' sessions and transactions, each with the command that ends them. */
+/** Errors for other clients' sessions and transactions that block `evolve`. Each suggests a command to end them. */
 import { Failure } from '#client/failure.js';
 import { findOpenTransactions, type OpenTransaction } from '#database/evolve/open-transactions.js';
 import type { Inspection } from '../deletion/inspect-databases.js';
@@ -43,7 +43,8 @@ export function describeTransactions(
 ): string {
   const { site, current } = databases.shop;
   const list = `these open transactions:\n  ${open.map(({ description }) => description).join('\n  ')}`;
-  // At stage 10, a prepared transaction may be a branch of an order, which only the coordinator may decide.
+  // At stage 10, a prepared transaction may be a branch of an order, which only the coordinator may commit or abort. So
+  // if such a transaction belongs to another stage, suggest starting that stage instead of a manual rollback.
   const other = listData(site).find(
     ({ stage, databases: names }) =>
       (stage === 10 || !databases.isPlanned(cluster)) &&

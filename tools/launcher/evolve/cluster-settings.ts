@@ -9,7 +9,7 @@ import type { ShopParts } from '../shop-parts.js';
 import type { Values } from '../topology.js';
 import type { SettingsByCluster } from './stage-state.js';
 
-/** The database failover of a stage; undefined if it has none. */
+/** Returns a client for the stage's `database-failover` service, or undefined if the stage has no such service. */
 export function failoverOf(shop: ShopParts, { plan }: PlannedStage): ControlClient['database'] | undefined {
   const instance = plan.services.find(({ service }) => service === 'database-failover');
   const client = instance && new FrontDoorClient(`http://127.0.0.1:${instance.httpPort}`);
@@ -17,8 +17,9 @@ export function failoverOf(shop: ShopParts, { plan }: PlannedStage): ControlClie
 }
 
 /**
- * Automatic promotions are suspended during a run. A promotion would lose the slots of the copy, and with asynchronous
- * replicas perhaps confirmed orders. A crashed primary restarts instead, with both.
+ * Returns the settings with automatic promotions turned off, as they are during a run of `evolve`. A promotion would
+ * lose the replication slots that the copy uses, and with asynchronous replicas it could lose confirmed orders. A
+ * crashed primary is restarted instead, which preserves both the slots and the orders.
  */
 export function withoutPromotions(clusters: SettingsByCluster): SettingsByCluster {
   return Object.fromEntries(
@@ -34,13 +35,14 @@ export async function applyClusterSettings(
 ): Promise<void> {
   const failover = failoverOf(shop, stage);
   if (failover === undefined) return;
-  // A new instance needs a moment to become the active one.
+  // Retry, because a newly started instance of the failover service needs a moment to become active.
   await retrySetUp(async () => {
     const changes = (await failover.readAll()).map(async ({ name, synchronous }) => {
       const wanted = settings[name];
       if (wanted === undefined) return;
       const cluster = failover.of(stage.plan.clusters.length > 1 ? name : undefined);
-      // Also if the mode is the same: this rewrites the file, which the failover of an undone step may have changed.
+      // Set the mode even if it is unchanged. This rewrites the cluster's record file, which the failover service of an
+      // undone step may have changed.
       await cluster.setMode(wanted.failover);
       if (synchronous === wanted.synchronous) return;
       await cluster.setSynchronous(wanted.synchronous);
@@ -52,7 +54,7 @@ export async function applyClusterSettings(
   });
 }
 
-/** For a cluster that no database failover watches. */
+/** Writes the settings directly to a cluster's record file. Use it only if no failover service watches the cluster. */
 export function writeClusterSettings({ site }: ShopParts, cluster: string, all: SettingsByCluster): void {
   const path = recordPathOf(site.state.clusterRecordPath, cluster);
   const record = readClusterRecord(path);

@@ -17,7 +17,8 @@ import { readEvolveRecord, updateRecordedRun, type RecordedStep } from './evolve
 import { serverOf, ShopDatabases } from './shop-databases.js';
 
 /**
- * Afterwards only the targets accept writes if the step has switched, and otherwise only the sources. Idempotent.
+ * Completes or undoes the step that `evolve.json` records as unfinished. If the step has already switched over, only
+ * its target databases accept writes afterwards; otherwise only its source databases do. Idempotent.
  * @returns a sentence for each database, cluster or folder that an undo has kept
  */
 export async function endRecordedStep(

@@ -29,7 +29,10 @@ export interface RecordedRun {
   readonly to: number;
   /** The state of each stage of the run, in order. Written once, before the first step, and never derived again. */
   readonly states: readonly StageState[];
-  /** The values that the user has given to `up` and to earlier runs. They serve to plan a further run, never to start a stage. */
+  /**
+   * The values that the user has given to `up` and to earlier runs. They are used to plan a further run. A stage is
+   * never started from them, but from `states`.
+   */
   readonly earlier: OwnValues;
   /** The values that the user has given to this run. */
   readonly ahead?: OwnValues | undefined;
@@ -61,7 +64,10 @@ export interface EvolveRecord {
   readonly reachedStage?: number;
   /** The latest one comes first. */
   readonly data?: readonly RecordedData[];
-  /** A step has written its cluster settings to the store of its next stage, which keeps them if the step is undone. */
+  /**
+   * True if a step has suspended automatic promotions in the store of its next stage. The store keeps that setting even
+   * if the step is undone, so the next start that uses the store must restore the cluster settings.
+   */
   readonly isSuspendedInStore?: boolean | undefined;
 }
 

@@ -178,7 +178,10 @@ export class Evolver {
     return this.read();
   }
 
-  /** The way out of a refusal because of the current run. The checks of a request, and a deletion, end by themselves. */
+  /**
+   * Tells the user what to do when a request is refused because `evolve` is busy. While another request is only being
+   * checked, or databases are being deleted, the only advice is to wait, because that work ends by itself.
+   */
   private adviseOnRun(): string {
     const { follower, to } = this.request ?? {};
     if (this.run?.state !== 'running' || follower === undefined) return 'Wait for its end.';
@@ -246,7 +249,8 @@ export class Evolver {
     for (const [index, view] of run.steps.entries()) {
       const planned = steps[index] as PlannedStep;
       const [before, after] = [stateOf({ states }, view.from), stateOf({ states }, view.to)];
-      // The database failovers of both stages may watch a cluster that stays. They must agree until the old one has ended.
+      // The failover services of both stages may watch the same cluster, and must agree on its settings. So a cluster
+      // that both stages use keeps its old settings until the old failover service has stopped.
       const staying = before.values.postgres.replicas > 0 ? before.clusters : {};
       const clusterSettings = withoutPromotions({ ...after.clusters, ...staying });
       await applyClusterSettings(shop, shop.current, clusterSettings);

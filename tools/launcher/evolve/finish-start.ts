@@ -9,7 +9,8 @@ import { TrialCustomer } from './trial-customer.js';
 
 /**
  * When the services of a shop have started: ends an interrupted run, and records which data the stage has opened.
- * `restoreState` describes the parameters.
+ * @param clusters the cluster settings to restore, from `settingsToRestore`
+ * @param requested the values that the user has passed to this start, which replace stored settings
  * @returns lines that name the other stages with data
  */
 export async function finishStart(

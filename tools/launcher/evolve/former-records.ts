@@ -12,18 +12,25 @@ import { readStageState, type ClusterSettings } from './stage-state.js';
 export interface FormerRun extends Omit<RecordedRun, 'states' | 'earlier'> {
   /** Automatic promotions were on, and are suspended during the run. */
   readonly resumesFailover: boolean;
-  /** The clusters whose promotions the run may have suspended. Absent: the shared one. */
+  /** The clusters whose promotions the run may have suspended. Defaults to the shared cluster. */
   readonly clusters?: readonly string[];
-  /** All values that the user has given, and the differences between the running shop and the plain stage. */
+  /**
+   * `own` has all values that the user has given. `pinned` has the running values that differ from the stage's
+   * defaults.
+   */
   readonly values?: { readonly own: OwnValues; readonly pinned: Mapping };
 }
 
-/** The result has only the state of the stage with the data. The command that continues the run plans the others. */
+/**
+ * Converts a run to the current format. `states` of the result contains only the stage that currently has the data. The
+ * `evolve` command that continues the run plans the states of the remaining stages.
+ */
 export function convertRun(state: StateFolder, former: FormerRun): RecordedRun {
   const { resumesFailover, clusters: names = [sharedCluster], values: recorded, ...run } = former;
   const own = recorded?.own ?? run.restart?.own ?? noOwnValues;
   const values = recorded ? fromDifferences(run.stage, own, recorded.pinned) : fromOptionsOfUp(former, own);
-  // 0.4.0 applied the settings given to a run only after its last step, although the stage already named them.
+  // 0.4.0 applied the cluster settings given to a run only after its last step, although the stage's values already
+  // contained them. So a given setting takes precedence over the setting in the cluster record.
   const isGiven = (key: keyof ClusterSettings): boolean =>
     valueAt(run.ahead?.values, `postgres.${key}`) === values.postgres[key];
   const convert = (stored: ClusterSettings): ClusterSettings => {
@@ -38,13 +45,19 @@ export function convertRun(state: StateFolder, former: FormerRun): RecordedRun {
   return { ...run, earlier: own, states: [{ values, clusters }] };
 }
 
-/** A value that is no difference has the stage's default, whatever the user has given for a later stage. */
+/**
+ * Rebuilds the values of a 0.4.0 run from the stage's defaults and the recorded differences. A key without a recorded
+ * difference gets the stage's default, even if the user has given it a value for a later stage.
+ */
 function fromDifferences(stage: number, own: OwnValues, differences: Mapping): Values {
   const pinned = overlay(plainValues(chartFolder, stage), differences);
   return chooseValues(chartFolder, { stage, own, stageWins: true, pinned }).values;
 }
 
-/** The steps of 0.3.0 have kept running replicas, and up to stage 9 the shards. The stage has replaced all other values. */
+/**
+ * Rebuilds the values of a 0.3.0 run from the options of `up`. The steps of 0.3.0 preserved the number of replicas, and
+ * up to stage 9 the number of shards. For all other keys, the stage's values replaced the user's values.
+ */
 function fromOptionsOfUp({ stage, restart }: FormerRun, own: OwnValues): Values {
   if ((restart?.stage ?? defaultStage) === stage) return chooseValues(chartFolder, { stage, own }).values;
   const replicas = Number(valueAt(own.values, 'postgres.replicas') ?? 0);

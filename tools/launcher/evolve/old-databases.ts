@@ -42,7 +42,7 @@ export async function deleteOldDatabases(
   return databases.visit(databases.stored, async () => {
     const names = await findOldDatabases(shop);
     refuseOpenDatabases(shop, names);
-    // An earlier deletion may have kept a cluster that is empty by now.
+    // Also consider clusters without old databases: an earlier deletion may have kept a cluster that is empty by now.
     const clusters = databases.clusters.filter(
       (cluster) => databases.clustersOf(names).includes(cluster) || !hasFailedOver(shop, cluster),
     );
@@ -78,7 +78,10 @@ function refuseLosses(
     );
 }
 
-/** A database that only an added service uses is no reason to refuse. The guard keeps it. */
+/**
+ * Throws if the running stage keeps the shop's data in one of the old databases. A database that only a user-added
+ * service uses causes no error, because the deletion guard keeps that database anyway.
+ */
 function refuseOpenDatabases(shop: ShopParts, old: readonly string[]): void {
   const { values } = shop.current;
   const open = dataOf(values).filter((name) => old.includes(name));
@@ -88,7 +91,10 @@ function refuseOpenDatabases(shop: ShopParts, old: readonly string[]): void {
   );
 }
 
-/** The command that leaves the read-only data of the running stage for the stage to which that data has moved. */
+/**
+ * Returns the command that switches from the running stage, whose data is read-only, to the stage to which `evolve` has
+ * moved that data.
+ */
 export function openSuccessorCommand({ site, current }: ShopParts): string {
   const successor = findSuccessor(listData(site), current.values);
   return successor === undefined

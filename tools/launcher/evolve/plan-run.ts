@@ -19,15 +19,19 @@ export interface PlannedRun {
 interface RunOptions extends ShopValuesOptions {
   /** The path of the state folder, for commands in messages. */
   readonly state: string;
-  /** As in `ShopSite`. */
+  /** The options of `up` that are not chart values, for commands in messages, for example ` --port 9000 --detach`. */
   readonly runOptions?: string;
 }
 
-/** Needs no running shop, and changes nothing. @throws Failure if a stage on the way cannot have the given values */
+/**
+ * Plans the steps of a run and the state after each step. It needs no running shop, and changes nothing.
+ * @throws Failure if the given values are invalid for one of the stages that the run passes through
+ */
 export function planRun(current: StageState, options: RunOptions, request: EvolveRequest): PlannedRun {
   const { to, method = 'live', own: ahead = noOwnValues } = request;
   const choose = (stage: number): ChosenValues => valuesOnTheWay(options, ahead, stage, to);
-  // A mistake in the given values is reported for the stage that they describe.
+  // Check the given values against the target stage first, so that an error refers to the stage that they are meant
+  // for.
   const ofTarget =
     ahead.sources.length === 0 ? [] : choose(to).notices.filter((one) => !/^Stage \d+ replaces/.test(one));
   const command = {
@@ -43,7 +47,8 @@ export function planRun(current: StageState, options: RunOptions, request: Evolv
 }
 
 /**
- * The processes of a crashed launcher keep selling, and a restart ends them. So the request is checked first.
+ * Validates a request before the shop is restarted. The processes of a crashed launcher still serve traffic, and the
+ * restart stops them, so an invalid request must fail before the restart.
  * @throws Failure if the recorded stage cannot start, or cannot evolve as requested
  */
 export function checkBeforeRestart(restart: RunOptions, request: EvolveRequest | undefined): void {

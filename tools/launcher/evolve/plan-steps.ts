@@ -24,13 +24,13 @@ export interface PlannedStep {
   readonly moves: readonly Move[];
 }
 
-/** The parts of the user's command, from which a refusal builds the command that leads out of it. */
+/** The parts of the user's command. Error messages use them to suggest a command that resolves the error. */
 interface GivenCommand {
   /** The option --state. */
   readonly at: string;
   /** For example ` --to 10 --set log.level=warn`. */
   readonly options: string;
-  /** As in `ShopSite`. */
+  /** The options of `up` that are not chart values, for example ` --port 9000 --detach`. */
   readonly runOptions?: string | undefined;
 }
 

@@ -1,4 +1,7 @@
-/** A step begins with empty databases. Those of an earlier run or start are replaced if the deletion guard permits it. */
+/**
+ * A step needs empty target databases. Databases left by an earlier run or start are replaced, if the deletion guard
+ * permits it.
+ */
 import { Failure } from '#client/failure.js';
 import { serverName, sharedCluster } from '#contract/database/cluster-names.js';
 import { targetsOf } from '#database/evolve/moves.js';
@@ -20,8 +23,8 @@ import type { ShopDatabases } from './shop-databases.js';
 const namesOf = (values: Values): string[] => clustersOf(values).flatMap(({ databases }) => databases);
 
 /**
- * Changes nothing.
- * @throws Failure with the way forward, if the guard would keep something that is in the way of the step
+ * Checks that the databases which the step must replace can be deleted. Changes nothing.
+ * @throws Failure with advice for the user, if the deletion guard would keep a database or cluster that blocks the step
  */
 export function refuseUsedTargets(databases: ShopDatabases, step: PlannedStep): Promise<void> {
   const replaced = findReplaced(databases, step);
@@ -30,7 +33,10 @@ export function refuseUsedTargets(databases: ShopDatabases, step: PlannedStep): 
   );
 }
 
-/** @returns a sentence for each database or cluster that stays, and is used again */
+/**
+ * Deletes the leftover databases and clusters that the step replaces.
+ * @returns a sentence for each database or cluster that was kept, and that the step will reuse
+ */
 export function replaceDatabases(databases: ShopDatabases, step: PlannedStep): Promise<string[]> {
   const names = findReplaced(databases, step);
   const isReused = (cluster: string): boolean =>
@@ -40,7 +46,8 @@ export function replaceDatabases(databases: ShopDatabases, step: PlannedStep): P
       refuseObstacles(databases, step, inspection);
     const clusters = databases.clustersOf(names).filter((cluster) => !isReused(cluster));
     const { kept } = await deleteGuarded({ kind: 'unused', databases, names, clusters, onInspected });
-    // In a database that stays, the guard cannot remove an unfinished copy on which a user's view depends.
+    // If the guard keeps a database, it cannot drop an unfinished copy in that database on which a user's view depends.
+    // The database then still has its target fence, and the step must be refused.
     const left = await databases.existing(
       names.filter((name) => databases.isRunning(databases.clusterOf(name))),
     );
@@ -68,8 +75,9 @@ async function refuseObstacles(
 }
 
 /**
- * The targets of the step with the log of their coordinator, shards of another number, and databases that lie in a
- * cluster of the other layout. A target is among them even if a running added service uses it.
+ * Returns the databases that the step must replace: its targets, the coordinator's log and leftover order shards if the
+ * step moves the orders, and databases that are in a cluster of a different `postgres.layout`. A target is included
+ * even if a running user-added service uses it.
  */
 function findReplaced(databases: ShopDatabases, { from, to, moves }: PlannedStep): string[] {
   const misplaced = clustersOf(to).flatMap(({ name, databases: names }) =>
@@ -85,10 +93,14 @@ function findReplaced(databases: ShopDatabases, { from, to, moves }: PlannedStep
   return [...new Set([...targetsOf(moves), ...others])];
 }
 
-/** For example `customers' data of its own: orders in orders`. */
+/**
+ * Describes what prevents replacing the databases, for example `customers' data of its own: orders in orders`. Returns
+ * undefined if nothing does.
+ */
 function describeObstacle({ from, to, moves }: PlannedStep, inspection: Inspection): string | undefined {
   const ofAddedServices = [from, to].flatMap(addedServices).map(([, { database }]) => database);
-  // In a target that an added service shares, only the shop's schemas are replaced.
+  // If a user-added service shares a target, only the shop's schemas in it are replaced. Other rows and objects in that
+  // target are therefore no obstacle.
   const whole = inspection.databases.filter(
     ({ name }) => !(targetsOf(moves).includes(name) && ofAddedServices.includes(name)),
   );
@@ -104,7 +116,10 @@ function describeObstacle({ from, to, moves }: PlannedStep, inspection: Inspecti
   return found && `${what}: ${found.join(', ')}`;
 }
 
-/** The clusters that hold a database of the next stage alone, although that stage has the layout `shared`. */
+/**
+ * Returns the clusters that are dedicated to one database of the next stage, although that stage has the layout
+ * `shared` and expects the database in the shared cluster.
+ */
 function findMisplacedClusters(databases: ShopDatabases, step: PlannedStep): string[] {
   const planned = clustersOf(step.to).map(({ name }) => name);
   return databases
@@ -112,7 +127,10 @@ function findMisplacedClusters(databases: ShopDatabases, step: PlannedStep): str
     .filter((cluster) => cluster !== sharedCluster && !planned.includes(cluster));
 }
 
-/** As long as its folders exist, such a cluster is where the launcher looks for the database of its name. */
+/**
+ * Describes the first misplaced cluster that cannot be deleted. Such a cluster blocks the step: as long as its folders
+ * exist, the launcher looks for the database of the same name there, and not in the shared cluster.
+ */
 async function findClusterInTheWay(databases: ShopDatabases, step: PlannedStep): Promise<string | undefined> {
   for (const cluster of findMisplacedClusters(databases, step)) {
     const found = await inspectCluster(databases, cluster, findReplaced(databases, step));
@@ -130,7 +148,7 @@ async function refuse(databases: ShopDatabases, step: PlannedStep, obstacle: str
   );
   const existing = await databases.existing(running);
   const clusters = findMisplacedClusters(databases, step);
-  // The databases of added services refer to the orders of the databases in the way, and so go with them.
+  // The databases of user-added services refer to orders in the blocking databases, so they are set aside too.
   const added = databases.known.filter(
     (name) => namesOf(step.to).includes(name) && !namesOf(step.from).includes(name),
   );

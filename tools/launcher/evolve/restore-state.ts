@@ -1,6 +1,6 @@
 /**
- * The one way from the record to a running shop. `recoverOptions` chooses the values with which the processes start, and
- * `restoreState` corrects the settings that outlive the processes.
+ * The only code that restores a shop from the state recorded in `evolve.json`. `recoverOptions` chooses the values with
+ * which the processes start, and `restoreState` corrects the settings that persist across restarts.
  */
 import { Failure } from '#client/failure.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
@@ -26,8 +26,8 @@ export interface RecoveredOptions<Options> {
 }
 
 /**
- * The options with which the shop starts. After an interrupted `evolve`, only the recorded stage is known to have the
- * data, and only with the recorded values. Changes nothing.
+ * Returns the options with which the shop starts, and changes nothing. After an interrupted `evolve`, these options
+ * select the stage and the values recorded in `evolve.json`, because no other configuration is known to find the data.
  */
 export function recoverOptions<Options extends ShopValuesOptions>(
   asked: Options,
@@ -65,7 +65,10 @@ export function recoverOptions<Options extends ShopValuesOptions>(
   return { options, requested: isAccepted ? given : {}, notices };
 }
 
-/** @throws Failure with the way forward, for example if the program of an added service is gone */
+/**
+ * Returns the validated values for a start after an interrupted `evolve`.
+ * @throws Failure with advice for the user, for example if the program of a user-added service no longer exists
+ */
 function checkStart(options: ShopValuesOptions, upOptions: string): Values {
   try {
     return shopValues(options).values;
@@ -79,7 +82,10 @@ function checkStart(options: ShopValuesOptions, upOptions: string): Values {
   }
 }
 
-/** The options of `up` with which `evolve` starts an interrupted shop. They have no values, since the record has all. */
+/**
+ * Returns the options of `up` with which `evolve` restarts an interrupted shop. They contain no chart values, because
+ * the start reads all values from `evolve.json`.
+ */
 export function restartOptions(state: StateFolder): DetachedOptions | undefined {
   const { run } = readEvolveRecord(state);
   if (run?.restart === undefined) return undefined;
@@ -88,8 +94,8 @@ export function restartOptions(state: StateFolder): DetachedOptions | undefined 
 }
 
 /**
- * The settings that the clusters must have once the shop has started. Call this before the database failover starts,
- * because it replaces the files of the clusters with the records in its store.
+ * Returns the settings that the clusters must have once the shop has started. Call this before the failover service
+ * starts, because that service overwrites the clusters' record files with the records in its store.
  * @returns undefined if `evolve` has left nothing to restore
  */
 export function settingsToRestore(state: StateFolder, values: Values): SettingsByCluster | undefined {
@@ -101,10 +107,11 @@ export function settingsToRestore(state: StateFolder, values: Values): SettingsB
 }
 
 /**
- * Brings the running stage to its recorded state, and removes a run from the record unless its step is stuck. Every
- * start ends with this, and so does every run, whether it has succeeded, failed or was cancelled. Idempotent.
- * @param clusters from `settingsToRestore`
- * @param requested as in `RecoveredOptions`
+ * Brings the running stage to its recorded state, and removes the run from `evolve.json` unless a step is still
+ * unfinished. Called at the end of every start and of every run, whether the run succeeded, failed or was cancelled.
+ * Idempotent.
+ * @param clusters the cluster settings to restore, from `settingsToRestore`
+ * @param requested the values that the user has passed to this start, which replace stored settings
  */
 export async function restoreState(
   shop: ShopParts,
@@ -117,7 +124,8 @@ export async function restoreState(
   if (clusters !== undefined) await applyClusterSettings(shop, shop.current, clusters);
   if (isSuspendedInStore === true && usesStore(values))
     updateEvolveRecord(state, { isSuspendedInStore: undefined });
-  // The clusters of the other stages keep their data, and `up` can open them.
+  // Also restore the settings of the other stages' clusters, because they keep their data and `up` can start them
+  // again.
   const all = run === undefined ? {} : latestSettings(run);
   for (const cluster of Object.keys(all))
     if (!plan.clusters.some(({ name, members }) => name === cluster && members.length > 0))
@@ -132,7 +140,10 @@ export async function restoreState(
   if (run !== undefined && run.step === undefined) updateEvolveRecord(state, { run: undefined });
 }
 
-/** The settings of every cluster of a run: as it has served last, or else as it was planned. */
+/**
+ * Returns the settings of every cluster of a run. A cluster gets the settings of the last reached stage that used it,
+ * or its planned settings if no such stage was reached.
+ */
 function latestSettings({ states, stage }: RecordedRun): SettingsByCluster {
   const reached = states.filter(({ values }) => values.stage.number <= stage);
   return Object.fromEntries([...states, ...reached].flatMap(({ clusters }) => Object.entries(clusters)));

@@ -31,7 +31,10 @@ interface EndedRun {
   readonly isCancelled: boolean;
 }
 
-/** Adds the figures and checks to the run. If the shop cannot write, or differs from the record, that becomes a part of the run's error. */
+/**
+ * Adds the measurements and the results of the final checks to `run`. If the shop cannot write, or if its servers
+ * differ from the recorded state, that problem is added to the run's error.
+ */
 export async function summarize(shop: ShopParts, run: EvolveRun, ended: EndedRun): Promise<void> {
   const { state, runOptions } = shop.site;
   const { values } = shop.current;
@@ -74,8 +77,9 @@ function addError(run: EvolveRun, error: string): void {
 }
 
 /**
- * Adds the servers to the run. Replicas need a moment to connect to a restarted primary, so only a lasting difference counts.
- * @returns the differences from the record
+ * Adds the state of the PostgreSQL servers to `run`. Replicas need a moment to connect to a restarted primary, so only
+ * a difference that persists is reported.
+ * @returns the differences between the servers and the recorded state of the stage
  */
 async function compareServers(
   shop: ShopParts,

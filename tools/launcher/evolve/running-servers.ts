@@ -1,4 +1,4 @@
-/** Reads the layout and the settings back from the running PostgreSQL servers, and compares them with the record. */
+/** Reads the layout and the settings from the running PostgreSQL servers, and compares them with `evolve.json`. */
 import type { SynchronousMode } from '#contract/choices.js';
 import { serverName } from '#contract/database/cluster-names.js';
 import type { EvolveServers } from '#contract/evolve.js';

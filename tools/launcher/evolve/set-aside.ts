@@ -1,4 +1,7 @@
-/** `evolve --set-aside`: frees the name of a database or a cluster that the guard keeps, and deletes no data. */
+/**
+ * `evolve --set-aside` renames a database, or moves a cluster, that the deletion guard refuses to delete. This frees
+ * the name without deleting any data.
+ */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import pg from 'pg';
@@ -22,7 +25,8 @@ export function setAsideCommand({ path }: StateFolder, names: readonly string[])
 }
 
 /**
- * @param names of databases, or of clusters such as `account-postgres`
+ * Renames the named databases, and moves the folders of the named clusters.
+ * @param names names of databases, or of clusters such as `account-postgres`
  * @returns a sentence for each name, which tells where its data is now
  * @throws Failure before anything changes, if a name is unknown or belongs to the running stage
  */
@@ -62,7 +66,7 @@ async function renameDatabase(databases: ShopDatabases, name: string): Promise<s
   return `The database ${name} is now ${aside}, in the cluster ${serverName(databases.clusterOf(name))}.`;
 }
 
-/** An added service uses this database, so only the shop's schemas in it get other names. */
+/** Renames only the shop's schemas. The database keeps its name, because a user-added service uses it. */
 function renameSchemas(databases: ShopDatabases, database: string): Promise<string> {
   return databases.use(async (connections) => {
     const text = 'SELECT nspname AS name FROM pg_namespace';
@@ -87,7 +91,8 @@ async function moveCluster(databases: ShopDatabases, cluster: string): Promise<s
   await databases.stop(cluster);
   const { record: recordPath, folders } = databases.filesOf(cluster);
   const aside = moveAside(folders);
-  // The record tells which folder is the primary. The data folder may be on another disk.
+  // Keep the cluster record with the folders, because it tells which folder is the primary's. Copy it instead of
+  // renaming it, because the data folder may be on another disk.
   if (existsSync(recordPath)) writeFileSync(join(aside, basename(recordPath)), readFileSync(recordPath));
   rmSync(recordPath, { force: true });
   for (const name of stored) databases.forget(name);

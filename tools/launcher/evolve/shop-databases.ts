@@ -149,7 +149,7 @@ export class ShopDatabases implements GuardedDatabases {
     return `host=127.0.0.1 port=${port} dbname=${database} user=${superuser} password=${password}`;
   }
 
-  /** A command for the user's shell that runs SQL in a database. It names the password's file instead of the password. */
+  /** Returns a shell command that runs SQL in a database. It contains the password file's path, not the password. */
   psqlCommand(name: string, sql: string): string {
     const { state, folders } = this.shop.site;
     const password = `PGPASSWORD="$(cat ${shellWord(passwordPath(state, superuser))})"`;
@@ -164,7 +164,10 @@ export class ShopDatabases implements GuardedDatabases {
     return existingRoles(this.shop.site.state);
   }
 
-  /** `known` without PostgreSQL's own database and that of the failover, whose roles have passwords too. */
+  /**
+   * The databases in `known`, except PostgreSQL's own database and the failover service's database. `known` includes
+   * these two because their roles have password files too.
+   */
   get stored(): string[] {
     return this.known.filter((name) => name !== superuser && name !== clusterDatabase);
   }
@@ -228,7 +231,7 @@ export class ShopDatabases implements GuardedDatabases {
     return this.use((connections) => findOwnObjects(connections, databases, objects));
   }
 
-  /** Removes the password and the record's entries of a database that no longer exists under this name. */
+  /** Removes the password file and the `evolve.json` entries of a database that was dropped or renamed. */
   forget(name: string): void {
     const { state } = this.shop.site;
     forgetPassword(state, name);

@@ -18,14 +18,17 @@ export type SettingsByCluster = Readonly<Record<string, ClusterSettings>>;
 export interface StageState {
   /** All values of the chart, after the stage's file, the user's values and the options of `up` were merged. */
   readonly values: Values;
-  /** A server that has never had replicas has no settings. */
+  /** The settings by cluster name. A cluster that has never had replicas has no entry. */
   readonly clusters: SettingsByCluster;
 }
 
 /** The choices of each setting, ordered by the protection that they give to confirmed writes. The safest is last. */
 const bySafety = { failover: ['hot', 'cold'], synchronous: synchronousModes } as const;
 
-/** The state of a stage that runs or has run. The database failover keeps the settings in the records of the clusters. */
+/**
+ * Reads the state of a stage that runs or has run. The settings come from the clusters' record files, which the
+ * failover service keeps up to date.
+ */
 export function readStageState(
   state: StateFolder,
   values: Values,
@@ -68,7 +71,10 @@ export function planStageState(before: StageState, { to, moves }: PlannedStep, g
   return { values: to, clusters: Object.fromEntries(clusters) };
 }
 
-/** For messages and printed commands: the values, with each setting on which all clusters agree. */
+/**
+ * Returns the values to show in messages and printed commands. If all clusters have the same `failover` or
+ * `synchronous` setting, that setting replaces the configured value.
+ */
 export function valuesInForce(state: StageState): Values {
   const { postgres } = state.values;
   const failover = commonSetting(state, 'failover') ?? postgres.failover;
@@ -76,7 +82,7 @@ export function valuesInForce(state: StageState): Values {
   return { ...state.values, postgres: { ...postgres, failover, synchronous } };
 }
 
-/** Undefined if the clusters differ, and without replicas. */
+/** Returns the setting that all clusters share, or undefined if they differ or the stage has no replicas. */
 function commonSetting<Key extends keyof ClusterSettings>(
   { values, clusters }: StageState,
   key: Key,

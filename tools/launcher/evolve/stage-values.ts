@@ -39,7 +39,10 @@ export function valuesOnTheWay(
   return shopValues({ ...atOtherStage(options, stage), own, pinned: pick(ahead.values, paths) });
 }
 
-/** For printed commands: the values that make the plain stage into this shop, without the added services that the stage leaves out. */
+/**
+ * Returns the values that differ from the stage's defaults, for use in printed commands. User-added services that do
+ * not run at this stage are omitted.
+ */
 export function differencesFromStage(values: Values): Mapping {
   const isLeftOut = ([, service = '']: string[]): boolean =>
     !isBuiltIn(service) && values.services[service]?.replicas === 0;

@@ -26,9 +26,9 @@ export const abandonedAfterMs = 3_000;
 
 export interface StepOptions extends PlannedStep {
   readonly next: PlannedStage;
-  /** The settings of the clusters of both stages until the step has ended. */
+  /** The settings that the clusters of both stages have while the step runs. */
   readonly clusterSettings: SettingsByCluster;
-  /** For the record: the options with which `up` opens the next stage. */
+  /** The options with which `up` starts the next stage. They are saved in `evolve.json`. */
   readonly upOptions: string;
   /** Receives the figures of the step. */
   readonly view: EvolveStepView;

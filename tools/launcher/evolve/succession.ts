@@ -87,7 +87,8 @@ export class Succession {
         shop.site.supervisor.start(plans.map((plan) => ({ ...plan, name: `${plan.name}.next` }))),
         signal,
       );
-      // The new database failover continues from its store, which may have the settings of an earlier run.
+      // The new failover service loads the cluster settings from its store, where they may be left from an earlier run.
+      // Overwrite them with the settings of this step.
       if (batch.some(({ service }) => service === 'database-failover'))
         await untilAborted(applyClusterSettings(shop, to, this.clusterSettings), signal);
     }

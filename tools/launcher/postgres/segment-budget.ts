@@ -12,13 +12,17 @@ import { listSegments, segmentOf, type ListedSegment } from './shared-memory.js'
  * `shared_memory_type` is, because the segment locks the data folder.
  */
 export interface SegmentBudget {
-  /** For all programs together. Infinity if the system does not tell its limit. */
+  /** The system-wide maximum number of segments. Infinity if the limit cannot be read. */
   readonly limit: number;
   /** The segments of other programs and shops. */
   readonly others: readonly ListedSegment[];
 }
 
-/** @param dataFolder of the shop, whose servers keep or replace the segments that they have */
+/**
+ * Reads the system's limit, and lists the segments that do not belong to this shop.
+ * @param dataFolder the shop's data folder. The segments of its servers count as available, because a starting server
+ *   keeps or replaces its own segment.
+ */
 export async function readSegmentBudget(dataFolder: string | undefined): Promise<SegmentBudget> {
   const servers = dataFolder !== undefined && existsSync(dataFolder) ? readdirSync(dataFolder) : [];
   const own = servers.flatMap((name) => segmentOf(join(dataFolder ?? '', name)) ?? []);
@@ -34,7 +38,7 @@ function readLimit(): number {
   return Number(spawnSync('/usr/sbin/sysctl', ['-n', 'kern.sysv.shmmni'], { encoding: 'utf8' }).stdout);
 }
 
-/** The PostgreSQL servers of stages that run side by side. A cluster that two stages share counts once. */
+/** Counts the PostgreSQL servers of stages that run side by side. A cluster that two stages share counts once. */
 export function countServers(...stages: readonly Values[]): number {
   const sizes = new Map<string, number>();
   for (const values of stages)
@@ -43,7 +47,7 @@ export function countServers(...stages: readonly Values[]): number {
   return [...sizes.values()].reduce((sum, size) => sum + size, 0);
 }
 
-/** @returns undefined if so many servers can run; otherwise the reason, and a command that helps */
+/** Returns undefined if there are enough segments for `servers`; otherwise the problem, and a command that helps. */
 export function findShortage(
   { limit, others }: SegmentBudget,
   servers: number,

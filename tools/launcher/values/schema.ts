@@ -25,7 +25,7 @@ export function readSchema(chartFolder: string): SchemaNode {
 /** Each start compiles the schema for a few validations, so its code is not optimized. A test checks the schema itself. */
 const ajvOptions = {
   allErrors: true,
-  // Gives each error its part of the schema.
+  // Makes Ajv attach to each error the part of the schema that was violated.
   verbose: true,
   strict: true,
   allowUnionTypes: true,

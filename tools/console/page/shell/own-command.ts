@@ -1,8 +1,8 @@
 import { options } from 'preact';
 
 /**
- * Texts advise commands as `npx tristate …`. If another command runs this installation, the server names that command in
- * the page, and this function puts it into every text that is rendered or offered for copying.
+ * The page's texts suggest commands as `npx tristate …`. If this installation is run by another command, the server
+ * sends that command in a meta tag. This function substitutes it in every text that is rendered or offered for copying.
  */
 export function showOwnCommand(): void {
   const encoded = document.querySelector<HTMLMetaElement>('meta[name=command]')?.content;
@@ -15,7 +15,8 @@ export function showOwnCommand(): void {
   const earlierHook = options.vnode?.bind(options);
   options.vnode = (vnode) => {
     const props: Record<string, unknown> = vnode.props;
-    // A text node has no properties, and its parent has passed here already. `text` is the property of `Command`.
+    // Skip text nodes: they have no props, and their text was already replaced in the parent's `children`. `text` is
+    // the prop of the `Command` component.
     const names = vnode.type === null ? [] : ['children', 'text'];
     for (const name of names) if (name in props) props[name] = replace(props[name]);
     earlierHook?.(vnode);

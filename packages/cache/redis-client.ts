@@ -56,7 +56,7 @@ function sentinelOptions(url: URL, addresses: readonly string[], tls: Connection
   } satisfies RedisOptions;
 }
 
-/** An IPv6 address is in brackets wherever a port follows it. */
+/** Removes the brackets that enclose an IPv6 address in a URL or in HOST:PORT. */
 const withoutBrackets = (host: string): string => host.replace(/^\[|\]$/g, '');
 
 /** Providers choose the database by the server name (SNI), which ioredis does not send by itself. */

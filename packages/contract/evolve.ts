@@ -55,7 +55,7 @@ const stepSchema = z.object({
   pauseMs: z.number(),
   /** Half-done orders that this step has settled. */
   halfDoneOrders: z.object({ finished: z.int(), cancelled: z.int() }),
-  /** A sentence for each database or cluster that the step or its undo would have deleted, but has kept. */
+  /** Messages for the user: one for each database or cluster that the step or its undo kept instead of deleting it. */
   kept: z.array(z.string()).optional(),
 });
 export type EvolveStepView = z.infer<typeof stepSchema>;
@@ -64,16 +64,16 @@ export type EvolveStepView = z.infer<typeof stepSchema>;
 const outageSchema = z.object({ cause: z.enum(['step', 'restart', 'database']), durationMs: z.number() });
 export type EvolveOutage = z.infer<typeof outageSchema>;
 
-/** The PostgreSQL servers of a stage, as they describe themselves. */
+/** The PostgreSQL servers of a stage, as reported by the running servers. */
 const serversSchema = z.object({
   layout: z.enum(['shared', 'separate']),
   clusters: z.array(
     z.object({
       /** Empty if all databases share one cluster. */
       name: z.string(),
-      /** The databases of the stage that the primary has. */
+      /** The databases of the stage that exist on this cluster's primary. */
       databases: z.array(z.string()),
-      /** The replicas that receive the primary's log. */
+      /** The number of replicas that receive the primary's write-ahead log. */
       replicas: z.int(),
       synchronous: z.enum(synchronousModes),
       /** Absent without replicas. */
@@ -108,7 +108,7 @@ export const evolveRunSchema = z.object({
   orders: z.object({ aborted: z.int(), pending: z.int() }).optional(),
   /** Whether trial orders have reached every database at the end of the run. */
   canWrite: z.boolean().optional(),
-  /** Read back at the end of the run. The run fails if they differ from the recorded state of `stage`. */
+  /** The state of the servers at the end of the run. The run fails if it differs from the recorded state of `stage`. */
   servers: serversSchema.optional(),
   /** The command that opens the data of `stage` after a stop. */
   upCommand: z.string().optional(),
@@ -128,7 +128,7 @@ export type EvolveReply = z.infer<typeof evolveReplySchema>;
 export const deleteOldRequestSchema = z
   .strictObject({
     discardsOwnObjects: z.boolean().optional(),
-    /** Databases and clusters that get other names. Nothing is deleted then. */
+    /** Databases and clusters to rename. If this field is set, the request deletes nothing. */
     setAside: z.array(z.string()).min(1).optional(),
   })
   .nullish();
@@ -140,7 +140,7 @@ export const deleteOldReplySchema = z.union([
     deleted: z.array(z.string()),
     /** The user's own objects that were deleted too. */
     ownObjects: z.array(z.string()).optional(),
-    /** A sentence for each database or cluster that stays, with the reason or with its new name. */
+    /** Messages for the user: one for each database or cluster that was kept, with the reason or with its new name. */
     kept: z.array(z.string()).optional(),
     /** As in a run. */
     otherData: z.array(z.string()).optional(),

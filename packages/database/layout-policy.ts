@@ -14,7 +14,7 @@ export interface LayoutPolicy {
 const shared: LayoutPolicy = { failsOverAlone: false, sharesEpochs: true, sharesPositions: true };
 const separate: LayoutPolicy = { failsOverAlone: true, sharesEpochs: false, sharesPositions: false };
 
-/** Only the clusters of the layout `separate` have names. */
+/** Returns the policy for a database. Only the layout `separate` gives its clusters names, so no name means `shared`. */
 export function policyOf({ cluster }: { readonly cluster?: string | undefined }): LayoutPolicy {
   return cluster === undefined ? shared : separate;
 }

@@ -8,7 +8,7 @@
  */
 import { upstreamLines, type UpstreamServer } from './upstream.js';
 
-/** For the server block. It replaces the plain `error_page` of status 502. */
+/** Lines for the `server` block that send a 502 to the fallback. They replace the plain `error_page` of status 502. */
 export const fallbackErrorPageLines = [
   'set $fallback "";',
   'error_page 502 = $after_502;',
@@ -16,7 +16,7 @@ export const fallbackErrorPageLines = [
   'recursive_error_pages on;',
 ];
 
-/** For the http block. */
+/** Lines for the `http` block that decide whether a 502 goes to the fallback or becomes a problem document. */
 export const fallbackMapLines = [
   '# The fallback gets a request only if the last attempt has sent no byte of it, so no POST is executed twice.',
   'map "$fallback $upstream_bytes_sent" $after_502 {',
@@ -27,12 +27,15 @@ export const fallbackMapLines = [
   '',
 ];
 
-/** Name of the fallback's upstream or location. No service has an underscore in its name. */
+/** Returns the name of the fallback's upstream or location. It cannot collide: service names have no underscores. */
 export function fallbackOf(name: string): string {
   return `${name}_fallback`;
 }
 
-/** Requests pile up at a frozen instance, so `least-conn` avoids it without counting failures. */
+/**
+ * Returns the fallback's upstream. It uses `least-conn`, which avoids a frozen instance without counting failures,
+ * because open requests pile up at that instance.
+ */
 export function fallbackUpstreamLines(
   upstream: string,
   servers: readonly UpstreamServer[],
@@ -46,8 +49,9 @@ export function fallbackUpstreamLines(
 }
 
 /**
- * The two locations of a service's fallback. The first one does not retry after an error, which would multiply the load
- * while all instances fail. If a dead instance has refused the connection there, the second one tries every instance.
+ * Returns the two locations of a service's fallback. The first location does not retry after an error, because retries
+ * would multiply the load while all instances fail. If the first location picks a dead instance, which refuses the
+ * connection, the request goes to the second location, which tries every instance.
  *
  * @param proxied the lines that pass a request to the fallback's upstream
  */

@@ -116,7 +116,7 @@ function hasPassiveChecks({ upstreams }: FrontDoor): boolean {
   return !upstreams.has('control-plane');
 }
 
-/** nginx never excludes the only instance of a service. */
+/** True if the upstream needs a fallback (fallback.ts). A single instance needs none, as nginx never excludes it. */
 function hasFallback(door: FrontDoor, upstream: string): boolean {
   return hasPassiveChecks(door) && (door.upstreams.get(upstream)?.length ?? 0) > 1;
 }
@@ -289,7 +289,10 @@ function locationLines(door: FrontDoor, route: Route): string[] {
   ]);
 }
 
-/** Each service has locations of its own, since the timeouts differ. A request stays counted by the limits of its route. */
+/**
+ * Returns the fallback locations. Each service needs its own locations, because the services have different timeouts. A
+ * request in a fallback location still counts against the limits of its original route.
+ */
 function fallbackLocationLines(door: FrontDoor): string[] {
   const services = new Set(routesOf(door.services).map(({ service }) => service));
   return [...services].flatMap((service) => {

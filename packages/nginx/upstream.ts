@@ -19,7 +19,8 @@ interface UpstreamOptions {
   readonly keepAlive: number;
   /**
    * Whether nginx stops using a failed instance for a moment. False where the control plane detects crashes:
-   * nginx counts a slow response as a failure, so these checks need the fallback of fallback.ts.
+   * nginx counts a slow response as a failure, so it can exclude all instances at once. With these checks, a service
+   * therefore needs a second upstream that excludes no instance (see fallback.ts).
    */
   readonly passiveChecks: boolean;
   /** Instances of another service that can answer too. They get requests only while no instance of this one responds. */

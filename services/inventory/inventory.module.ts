@@ -85,7 +85,8 @@ export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplica
     await fillCatalogue(this.products, this.cache, this.config.catalogueProducts ?? 0).catch((err: unknown) =>
       this.logger.warn({ err }, 'the catalogue could not be filled; the next start tries again'),
     );
-    // In the background: a prepared transaction may lock the table until this instance has started and resolved it.
+    // Do not await the indexes. A prepared transaction may lock the table until this instance has started and resolved
+    // that transaction, so waiting here could block the start.
     createSearchIndexes(this.databases.inventory.database, this.logger).catch((err: unknown) =>
       this.logger.warn({ err }, 'indexes are missing; the next start tries again'),
     );

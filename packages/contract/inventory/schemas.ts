@@ -4,7 +4,10 @@ const skuRule = 'must be 1 to 64 letters, digits, dots, hyphens or underscores';
 
 const newSkuSchema = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/, skuRule);
 
-/** The sku of an existing product. Unlike a new sku, it may have characters beyond ASCII, since a database may hold such skus. */
+/**
+ * The sku of an existing product. Unlike the sku of a new product, it may contain non-ASCII characters, because an
+ * existing database may already store such skus.
+ */
 export const skuSchema = z
   .string()
   .regex(/^[A-Za-z0-9\u00A0-\uFFFF][A-Za-z0-9._\u00A0-\uFFFF-]{0,63}$/, { error: skuRule, abort: true })

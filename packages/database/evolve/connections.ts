@@ -11,8 +11,8 @@ export const lockTimeoutMs = 10_000;
 const closeTimeoutMs = 1_000;
 
 /**
- * What a copy needs beyond the settings of every session. The defaults of source and target can differ, and change the
- * text form of a value, or hide rows.
+ * The settings that all sessions require, plus those needed to copy data. The source and the target database can have
+ * different defaults, which could otherwise change the text form of a value, or hide rows from the copy.
  */
 const sessionSettings = {
   ...requiredSettings,

@@ -4,9 +4,11 @@ import { listObjects, type SchemaObject } from './schema-objects.js';
 import { findTrialOrders, trialAccounts } from './trial-orders.js';
 
 /**
- * Tables that the processes fill by themselves, or that only guard against repeated messages. `added_branches` only
- * annotates orders, which count by themselves, and release 0.4 has left such rows of deleted trial orders. A row in any
- * other table counts as customers' data, also in a table that this release does not know.
+ * Matches the tables whose rows do not count as customer data: the processes fill them without any customer, or use
+ * them only to detect repeated messages. `added_branches` is included because its rows only annotate orders, and the
+ * orders are checked separately. Also, release 0.4 left rows in `added_branches` when it deleted its smoke-test orders.
+ *
+ * A row in any other table counts as customer data, even if this release does not know the table.
  */
 const bookkeeping =
   /\.(participant_term|retention|retained|closed_ids|fence|three_phase|set_aliases|set_decisions|leadership|added_branches)$/;
@@ -27,7 +29,7 @@ export interface UnusedShop extends NewShop {
 
 export interface UsedTable {
   readonly database: string;
-  /** Whether a new shop has this table. The others belong to the coordinator, to added services or to the user. */
+  /** True if a new shop has this table. Any other table belongs to the coordinator, an added service or the user. */
   readonly isOfShop: boolean;
   /** For example `orders in shop_order_1`. */
   readonly description: string;
@@ -43,7 +45,10 @@ export async function findCustomerData(
   return [...new Set(tables.map(({ description }) => description))];
 }
 
-/** The tables with rows that a new shop does not have. A row that refers to a trial order or account does not count. */
+/**
+ * Returns the tables that contain rows beyond the seed data of a new shop. Rows that refer to the smoke-test orders of
+ * `evolve` or to their accounts (see trial-orders.ts) are ignored.
+ */
 export async function findUsedTables(
   connections: Connections,
   databases: readonly string[],
@@ -66,13 +71,19 @@ export async function findUsedTables(
   return found;
 }
 
-/** A query that returns a row unless all rows of the table have one of the ids in one of these columns. */
+/**
+ * Returns a query that looks for a row unrelated to the smoke-test orders: a row in which none of `columns` contains
+ * any of `ids`.
+ */
 function rowBesideTrials(table: string, columns: readonly SchemaObject[], ids: readonly string[]): Query {
   const values = `ARRAY[${columns.map(({ name }) => name).join(', ')}]::uuid[]`;
   return [`SELECT FROM ${table} WHERE NOT ${values} && $1::uuid[] LIMIT 1`, [ids]];
 }
 
-/** For a table that has rows in a new shop: a query that returns a row if the table was used. */
+/**
+ * Returns a query that yields a row if a seeded table differs from its seed data. Returns undefined if `table` is not
+ * seeded in a new shop.
+ */
 function signOfUse(table: string, { seededOwners, catalogue }: UnusedShop): Query | undefined {
   if (table === 'account.accounts')
     return [

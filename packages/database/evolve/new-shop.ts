@@ -18,7 +18,7 @@ export interface NewShop {
   readonly objects: readonly SchemaObject[];
   /** Result of `catalogueChecksum`. */
   readonly catalogue: string;
-  /** The default of each column that has one, as SQL, by the column's name in `objects`. */
+  /** Maps a column's name, as in `objects`, to the SQL of its default value. Columns without a default are absent. */
   readonly defaults: ReadonlyMap<string, string>;
 }
 

@@ -12,7 +12,7 @@ export interface OpenTransaction {
   readonly description: string;
   readonly database: string;
   readonly isPrepared: boolean;
-  /** Rolls it back, if it is run in `database`. */
+  /** The statement that rolls this transaction back. It must be run in `database`. */
   readonly rollbackSql: string;
 }
 

@@ -12,7 +12,10 @@ export interface SchemaObject {
   readonly parent: string | null;
   /** Of a column. */
   readonly type: string | null;
-  /** It lies in a schema with a list of applied migrations, and no other role than that of the database has created it. */
+  /**
+   * True if a migration has presumably created this object: its schema has a table of applied migrations, and the
+   * object is not known to belong to a role other than the database's owner.
+   */
   readonly isMigrated: boolean;
 }
 
@@ -124,7 +127,10 @@ export async function findChangedColumns(
     });
 }
 
-/** The statements that give a schema the columns that `findChangedColumns` names. A missing column gets its default. */
+/**
+ * Returns the statements that restore the columns that `findChangedColumns` reports. A missing column is added with the
+ * default value that it has in a new shop.
+ */
 export async function restoreColumnsSql(
   connections: Connections,
   database: string,

@@ -4,11 +4,12 @@ import { describeObject, listObjects, type SchemaObject } from './schema-objects
 import { liftFences } from './write-fence.js';
 
 /**
- * Drops the shop's schemas and their fence in a database that stays. The next migration creates them again. The caller
- * has checked that their rows are a copy, or those of a new shop.
+ * Drops the shop's schemas and their write fence, but keeps the database. The next migration creates the schemas again.
+ * The caller must have checked that the schemas contain only copied rows or the seed data of a new shop.
  *
- * The cascade can reach a user's view or foreign key in any schema. So the objects before and after it are compared,
- * and the transaction is rolled back if anything is gone that a new shop does not have.
+ * `DROP SCHEMA … CASCADE` can also drop a user's view or foreign key in any other schema. So this function compares the
+ * objects before and after the drop. If an object that is not part of a new shop has disappeared, it rolls the
+ * transaction back, and returns without an error.
  */
 export async function dropShopSchemas(
   connections: Connections,

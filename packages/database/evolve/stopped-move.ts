@@ -111,7 +111,8 @@ async function describeBlockers(connections: Connections, sources: readonly stri
 async function undo(connections: Connections, plan: CopyPlan, { objects }: NewShop): Promise<void> {
   if (await hasSwitched(connections, plan)) return;
   await liftFences(connections, plan.sources);
-  // A target on which a user's view depends stays fenced until the next attempt.
+  // If a user's view depends on the schemas of a target, `dropShopSchemas` changes nothing. That target then stays
+  // fenced until the next attempt to move.
   for (const target of await fencedAs(connections, 'target', plan.targets))
     await dropShopSchemas(connections, target, objects);
 }

@@ -18,8 +18,8 @@ export const trialAccounts: readonly string[] = Array.from(
 );
 
 /**
- * Ids of the trial orders in these databases, which an interrupted run may have left. The coordinator's log may know
- * some whose databases an undo has dropped.
+ * Returns the ids of the trial (smoke-test) orders that an interrupted run may have left in these databases. It also
+ * searches the coordinator's log, which can still mention an order after an undo has dropped the order's database.
  */
 export async function findTrialOrders(
   connections: Connections,

@@ -69,8 +69,9 @@ export async function fencedAs(
 }
 
 function fenceSql({ tables }: CopyPlan, database: string, side: Side, hint: string): string {
-  // An ordinary trigger lets sessions with `session_replication_role = replica` pass. A target must admit the copy in
-  // this way. A source admits nobody, since a database can have that setting as its default.
+  // An ordinary trigger does not fire in sessions with `session_replication_role = replica`. The copy relies on this to
+  // write to a fenced target. On a source, the trigger must always fire, because a database can have that setting as
+  // its default, and all its sessions would then bypass the fence.
   const firing = side === 'source' ? 'ENABLE ALWAYS' : 'ENABLE';
   const triggers = (tables.get(database) ?? []).map(
     ({ name }) => `

@@ -13,9 +13,9 @@ const emptyWrite: Statement<{ oldest_running: string }> = {
 
 /**
  * Commits an empty write. In a synchronous mode, its commit waits until a replica has all earlier commits of the cluster.
- * A service need not call this function: `Database` does, through durability.ts.
+ * Services need not call this function, because `Database` calls it for them (see durability.ts).
  *
- * @param epoch in which the data to confirm was read
+ * @param epoch the epoch in which the caller read the data that needs confirmation
  * @returns a transaction id; all transactions with a lower id had ended before the empty write
  * @throws Problem if a failover may lose the data, or may have lost it
  */

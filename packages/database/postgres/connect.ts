@@ -9,13 +9,13 @@ import {
 } from './session-settings.js';
 
 export interface SessionConfig extends Omit<pg.ClientConfig, 'options' | 'connectionString'> {
-  /** Settings on top of the required ones, such as time limits. They are never corrected. */
+  /** Settings that add to or override `requiredSettings`, such as time limits. `corrections` never changes them. */
   readonly settings?: Settings;
   /** Default: `stand-alone`. */
   readonly server?: ServerKind | undefined;
   /**
-   * Default: false. Set it for a session that only reads the state of a server. It must see the server's own
-   * `synchronous_commit` and `default_transaction_read_only`.
+   * Default: false. Set it to true for a session that only reads the state of a server. Such a session keeps the
+   * inherited `synchronous_commit` and `default_transaction_read_only`, because it must report their real values.
    */
   readonly isObserver?: boolean | undefined;
 }
@@ -32,7 +32,8 @@ class SessionClient extends pg.Client {
     super({ ...config, password: config.password, options: startupOptions(config.settings) });
     const { server, isObserver, connectionTimeoutMillis } = config;
     this.setUp = { server, isObserver, connectionTimeoutMillis };
-    // A query reports its broken connection too. Without a listener, the process would end.
+    // An `error` event without a listener would crash the process. Ignoring the event is safe, because a broken
+    // connection also rejects the queries.
     this.on('error', () => undefined);
   }
 
@@ -45,7 +46,10 @@ class SessionClient extends pg.Client {
     connected.then(() => (callback as () => void)(), callback);
   }
 
-  /** pg's own connection timeout ends with the login, and a paused server never responds. */
+  /**
+   * Runs `correctSettings` with a timeout. pg's connection timeout covers only the login, so a server that is paused
+   * after the login would otherwise block `connect` forever.
+   */
   private async correctInTime(): Promise<this> {
     const { connectionTimeoutMillis: timeoutMs } = this.setUp;
     const giveUp = (): void => void this.connection.stream.destroy(new Error('timeout expired'));
@@ -72,7 +76,10 @@ class SessionClient extends pg.Client {
   }
 }
 
-/** Returns a client that is not connected yet. A broken connection rejects its queries, and needs no listener. */
+/**
+ * Returns a client that is not connected yet. If the connection breaks, the client rejects its queries, so the caller
+ * needs no `error` listener.
+ */
 export function newClient(config: SessionConfig): pg.Client {
   return new SessionClient(config);
 }

@@ -35,7 +35,7 @@ export function connectionOptions(connectionString: string): Options {
   };
 }
 
-/** The connection string `template` with the address of a member, and optionally with another database. */
+/** Returns the connection string `template` with the address of a cluster member, and optionally another database. */
 export function connectionStringOf(
   template: string,
   { host, port }: DatabaseMember,

@@ -16,7 +16,7 @@ describe('a connection watch', () => {
     socket.on('error', () => undefined);
     socket.once('data', () => (reply === undefined ? server.emit('held', socket) : socket.write(reply)));
   });
-  /** Undefined: the server stays silent. */
+  /** The fake server's reply to a login. If undefined, the server never replies. */
   let reply: Buffer | undefined;
   let watch: ConnectionWatch;
 

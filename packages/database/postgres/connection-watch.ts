@@ -3,27 +3,34 @@ import { newClient } from './connect.js';
 import { connectionOptions } from './connection-options.js';
 import { hasSqlState, sqlState } from './sql-state.js';
 
-/** Interval of the probes, which the caller multiplies by its patience. The server forks a process for each probe. */
+/**
+ * Interval between two probes. The launcher multiplies it by the setting `postgres.patience`. A shorter interval adds
+ * load, because the server forks a process for each probe.
+ */
 export const connectionProbeMs = 2_000;
 
-/** A probe outlives the following probes, so that a server that accepts connections slowly counts as working. */
+/** Much longer than the probe interval, so that a server that is slow to accept connections still counts as working. */
 const probeTimeoutMs = 60_000;
 
 interface ConnectionWatchOptions {
   /** The password is not used. */
   readonly connectionString: string;
-  /** Probes that may fail in a row. The latest probe, which may still be in flight, is not counted. */
+  /**
+   * How many probes may fail in a row before `isRefusing` becomes true. The latest probe is not counted, because it may
+   * still be in flight.
+   */
   readonly maxFailedProbes: number;
-  /** SQLSTATEs of further rejections that do not count as failures. */
+  /** Additional SQLSTATEs with which the server may reject a probe without the probe counting as failed. */
   readonly toleratedStates?: readonly string[];
 }
 
 /**
- * Finds out whether a server accepts new connections. An open session cannot tell: it has a process of its own, which
- * keeps working while the postmaster is stopped, cannot fork, or waits in a smart shutdown.
+ * Finds out whether a server accepts new connections. An open session cannot detect this: it has its own server
+ * process, which keeps working while the postmaster is stopped, cannot fork, or waits in a smart shutdown.
  *
- * "Too many connections" is no failure. It is caused by load, which would fill a restarted or promoted server too.
- * Time is counted in probes, so that a pause of this process is not blamed on the server.
+ * "Too many connections" does not count as a failure. It is caused by load, and the same load would use up the
+ * connections of a restarted or promoted server. The class counts failed probes instead of measuring time, so that a
+ * pause of this process is not mistaken for a failure of the server.
  */
 export class ConnectionWatch {
   private readonly sockets = new Set<Socket>();
@@ -43,7 +50,8 @@ export class ConnectionWatch {
     this.hasAccepted ||= error === undefined;
     const tolerated = [
       sqlState.tooManyConnections,
-      // A server that has just started may be in a long recovery, which a restart would repeat.
+      // A server that has never accepted a probe may still be in a long crash recovery. That must not count as a
+      // failure, because a restart would begin the recovery again.
       ...(this.hasAccepted ? [] : [sqlState.cannotConnectNow]),
       ...(this.options.toleratedStates ?? []),
     ];

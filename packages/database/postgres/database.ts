@@ -14,7 +14,10 @@ import { StandAloneServer } from './stand-alone-server.js';
 export type { Refusal } from './primary-source.js';
 export { hasSqlState, sqlState, type Session, type Sql, type Statement } from './sql.js';
 
-/** Rows that were written at least this long before the last replica failed stay readable in a synchronous mode. */
+/**
+ * Interval of `Durability.refresh`. If all replicas fail in a synchronous mode, the rows that were written at least
+ * this long before the last replica failed stay readable.
+ */
 const refreshMs = 1_000;
 
 const flushed: Statement<{ lsn: string }> = {
@@ -26,7 +29,7 @@ const flushed: Statement<{ lsn: string }> = {
  * The current primary of the cluster. Without a primary, every statement is rejected with Problem
  * `no-primary` and has no effect. If the primary does not respond, or may have been replaced before its
  * response, the Problem is `upstream-unavailable`, and the outcome is unknown. In a synchronous mode, a result
- * that no replica has confirmed is replaced by the Problem `write-unconfirmed`, also the result of a read.
+ * that no replica has confirmed is replaced by the Problem `write-unconfirmed`. This applies to reads too.
  */
 export class Database implements PrimaryAccess {
   readonly poolSize: number;
@@ -122,7 +125,7 @@ export class Database implements PrimaryAccess {
     return this.source.close();
   }
 
-  /** Only `Durability` gets this access, so that no statement can bypass it. */
+  /** Returns direct access to the primary. Only `Durability` receives it, so that no statement bypasses its checks. */
   private accessPrimary(): PrimaryAccess {
     return {
       run: async (statement, values) => {

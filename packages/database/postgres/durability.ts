@@ -4,7 +4,7 @@ import type { Members } from './members.js';
 import { SharedQuery } from './shared-query.js';
 import type { Session, Sql, Statement } from './sql.js';
 
-/** The three ways to reach a primary. */
+/** Access to a primary, for a single statement (`run`), a single command, or a session on one connection. */
 export interface PrimaryAccess extends Sql {
   /** Runs a command without parameters, and returns its command tag. `name` is its label in the metrics. */
   command(name: string, text: string): Promise<string>;
@@ -19,24 +19,28 @@ export interface Replication {
   lacksReplica(): boolean;
 }
 
-/** Errors of the database client. They tell the caller nothing about the data. */
+/** Codes of errors that the database client raises itself. They reveal no data, so no replica has to confirm them. */
 const silentCodes = new Set(['no-primary', 'upstream-unavailable', 'write-unconfirmed']);
 
 /**
- * Enforces the guarantee of the synchronous modes: a result leaves this class only when a synchronous replica has all the
- * data that it is based on. `Database` sends every statement through here.
+ * Enforces the guarantee of the synchronous modes: this class returns a result only when a synchronous replica has all
+ * the data that the result is based on. `Database` sends every statement through this class.
  *
- * PostgreSQL waits for the replica only when a transaction has written. But a primary also shows commits that no replica
- * has: after a cancelled wait, and after a restart. A retry that finds such a commit writes nothing, and would report
- * success for data that a failover can lose. So every result and every SQL error is followed by an empty write, whose
- * commit waits for all earlier commits. Concurrent callers share one empty write.
+ * PostgreSQL waits for the replica only when a transaction has written. But after a cancelled wait or a restart, a
+ * primary also shows commits that no replica has. A retry that finds such a commit writes nothing, and would report
+ * success for data that a failover can lose. So every result and every SQL error is followed by an empty write: a
+ * transaction that changes no table, but whose commit waits until a replica has all earlier commits. Concurrent callers
+ * share one empty write.
  *
- * A statement can prove that it needs no empty write, with `hasWritten` or `writersOf`. A statement without such a proof
- * is slower, but never unsafe.
+ * A statement can avoid the empty write by defining `Statement.hasWritten` or `Statement.writersOf`. A statement that
+ * defines neither is slower, but never unsafe.
  */
 export class Durability implements PrimaryAccess {
   private readonly emptyWrite = new SharedQuery(() => this.sendEmptyWrite());
-  /** A replica has all transactions whose id is below `xid`. A failover can reuse ids, so this holds in one epoch only. */
+  /**
+   * A replica has all transactions whose id is below `xid`. This is valid only during `epoch`, because transaction ids
+   * can be reused after a failover.
+   */
   private confirmed: { readonly epoch: number; readonly xid: number } | undefined;
 
   constructor(
@@ -62,7 +66,8 @@ export class Durability implements PrimaryAccess {
 
   session<T>(work: (session: Session) => Promise<T>): Promise<T> {
     if (!this.isSynchronous) return this.primary.session(work);
-    // Whether a replica has all that the session has seen so far, and whether its open transaction has written.
+    // `isConfirmed` is true while a replica has all the data that the session has read or written so far. `hasWritten`
+    // is true if the session's open transaction has written.
     let isConfirmed = true;
     let hasWritten = false;
     const forgetProof = (error: unknown): never => {
@@ -78,7 +83,8 @@ export class Durability implements PrimaryAccess {
       },
       command: async (text) => {
         const tag = await session.command(text).catch(forgetProof);
-        // Both commands return the tag ROLLBACK in a transaction that has failed.
+        // In a failed transaction, COMMIT and PREPARE TRANSACTION return the tag ROLLBACK. So check the tag, because
+        // the text of the command does not prove a commit.
         isConfirmed =
           (tag === 'COMMIT' && hasWritten) || (tag === 'PREPARE' && text.startsWith('PREPARE TRANSACTION'));
         hasWritten = false;
@@ -91,7 +97,10 @@ export class Durability implements PrimaryAccess {
     );
   }
 
-  /** Learns which rows a replica has by now. These rows stay readable if all replicas fail later. Never rejects. */
+  /**
+   * Sends an empty write to learn which transactions a replica has by now. The rows of these transactions stay readable
+   * if all replicas fail later. Never rejects.
+   */
   async refresh(): Promise<void> {
     if (this.isSynchronous) await this.emptyWrite.ask().catch(() => undefined);
   }
@@ -106,7 +115,8 @@ export class Durability implements PrimaryAccess {
     try {
       result = await work();
     } catch (error) {
-      // An error can be an answer too: a unique violation says that an account exists.
+      // An SQL error can reveal data too, so it also needs confirmation. For example, a unique violation tells the
+      // caller that an account exists.
       if (!(error instanceof Problem && silentCodes.has(error.code))) await this.waitForReplica(epoch);
       throw error;
     }
@@ -114,7 +124,7 @@ export class Durability implements PrimaryAccess {
     return result;
   }
 
-  /** @param epoch in which the work began */
+  /** Waits until a replica has all earlier commits. Throws if `epoch`, in which the work began, has ended by then. */
   private async waitForReplica(epoch: number): Promise<void> {
     if ((await this.emptyWrite.ask()) !== epoch)
       throw new Problem('upstream-unavailable', 'A failover may have lost the data that was read');
@@ -133,7 +143,8 @@ export class Durability implements PrimaryAccess {
       return epoch;
     } catch (cause) {
       if (cause instanceof Problem && cause.code === 'write-unconfirmed') throw cause;
-      // The caller's own statement may have written, so the error must not promise that nothing was written.
+      // The caller's own statement may have written. So replace errors such as `no-primary`, which would tell the
+      // caller that nothing was written.
       throw new Problem('upstream-unavailable', 'No replica could confirm this data', { cause });
     }
   }

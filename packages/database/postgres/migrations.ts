@@ -14,7 +14,7 @@ export const projectRoot = fileURLToPath(new URL('../../../../', import.meta.url
  * same time take an advisory lock: one migrates, and the others find nothing left to do.
  *
  * @param table records the applied files, in `schema`. Each directory of a schema needs its own.
- * @throws UnsupportedEncoding, or an Error that names the holder of a lock
+ * @throws UnsupportedEncoding, or an Error that reports who holds the lock that blocks the migration
  */
 export async function migrate(
   server: { readonly connectionString: string },
@@ -50,8 +50,11 @@ export async function migrate(
 }
 
 /**
- * node-pg-migrate sorts the applied migrations by their local time, and rejects an order that differs from the files.
- * That time goes backwards if an earlier release has written it in a time zone east of UTC.
+ * Raises the `run_on` timestamps of the applied migrations where needed, so that they never decrease.
+ *
+ * node-pg-migrate sorts the applied migrations by `run_on`, which is a local time, and fails if that order differs from
+ * the order of the files. Sessions now use UTC. If an earlier release wrote `run_on` in a time zone east of UTC, a
+ * newer migration can have an earlier timestamp.
  */
 async function keepRecordedOrder(client: pg.Client, table: string): Promise<void> {
   if (!(await hasTable(client, table))) return;

@@ -17,7 +17,7 @@ export class PoolerRefusal extends Error {
   }
 }
 
-/** Returns a refusal if this error of a login comes from a pooler. */
+/** Returns a `PoolerRefusal` if the login error `error` comes from a connection pooler, otherwise undefined. */
 export function findPoolerRefusal(error: unknown, connectionString: string): PoolerRefusal | undefined {
   return /unsupported (options )?startup parameter/.test(String(error))
     ? new PoolerRefusal(connectionString, 'it rejects the startup parameter "options"')

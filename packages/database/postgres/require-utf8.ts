@@ -3,7 +3,8 @@ import type pg from 'pg';
 export class UnsupportedEncoding extends Error {}
 
 /**
- * Other encodings cannot store every name, and the search needs Unicode normalization.
+ * Checks that the database uses UTF8. Other encodings cannot store every name, and the search needs Unicode
+ * normalization.
  *
  * @throws UnsupportedEncoding with the statement that creates a suitable database
  */

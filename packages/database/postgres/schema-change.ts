@@ -9,11 +9,11 @@ import { withClient, type SessionConfig } from './connect.js';
 import { connectionOptions } from './connection-options.js';
 import { hasSqlState, sqlState } from './sql-state.js';
 
-/** An arbitrary number. All instances must use the same one. */
+/** Key of the advisory lock that serializes schema changes. The number is arbitrary, but all instances must share it. */
 export const advisoryLock = 7_415_000;
 
 const connectTimeoutMs = 5_000;
-/** Timeout for one migration, and for the advisory lock. A paused server never responds. */
+/** Timeout for one migration, and for the advisory lock. Without it, a paused server would block the start forever. */
 const stepTimeoutMs = 60_000;
 /**
  * A process that is paused, or whose machine has vanished, does not close its session. Its lock would keep all other
@@ -21,24 +21,30 @@ const stepTimeoutMs = 60_000;
  */
 const idleTimeoutMs = 30_000;
 
-/** Longest wait for one lock. With two more `watchIntervalMs`, it stays below half a second. */
+/**
+ * Longest wait for one lock. If a migration disables `lock_timeout`, `watchLocks` cancels the wait up to two
+ * `watchIntervalMs` later. Even then, other statements are blocked for less than half a second.
+ */
 const lockTimeoutMs = 400;
 const watchIntervalMs = 30;
 /** Pause between two attempts. It doubles up to the maximum. */
 const backoffMs = { first: 1_000, max: 8_000 };
-/** No attempt begins after this time. It is shorter than the startup limit of a pod, so the process can report the cause. */
+/**
+ * No further attempt begins once the change has been blocked for this long. This is shorter than the startup limit of a
+ * pod, so the process can report the cause before Kubernetes kills it.
+ */
 const maxBlockedMs = 140_000;
 
 export interface SchemaChange {
   /** Subject of the messages in the log, for example `The migration of shipping`. */
   readonly name: string;
-  /** Runs before each attempt. Another instance may have made the change. */
+  /** Returns true if the change is still needed. Runs before each attempt, as another instance may have applied it. */
   readonly isNeeded: (client: pg.Client) => Promise<boolean>;
-  /** Runs again after a lock timeout, so it must work in transactions. */
+  /** Applies the change. It is retried after a lock timeout, so it must use transactions to leave nothing half done. */
   readonly apply: (client: pg.Client) => Promise<unknown>;
 }
 
-/** @throws Error that names the holder of a lock, if the change stays blocked */
+/** @throws Error that reports who holds the blocking lock, if the change is still blocked after `maxBlockedMs` */
 export async function changeSchema(
   server: { readonly connectionString: string },
   change: SchemaChange,
@@ -76,20 +82,22 @@ function describe({ table, blockers }: LockWait): string {
   return blockers.length === 0 ? lock : `${lock}, held by ${blockers.join(' and ')}`;
 }
 
-/** Returns the wait that has ended the attempt, or undefined after a success. */
+/** Tries the change once. Returns the lock wait that made the attempt fail, or undefined if the attempt succeeded. */
 async function attempt(
   client: pg.Client,
   config: SessionConfig,
   { name, isNeeded, apply }: SchemaChange,
   logger: Logger,
 ): Promise<LockWait | undefined> {
-  // Instances take turns. No statement of the shop queues behind this lock, so the wait for it needs no limit.
+  // The advisory lock lets only one instance change a schema at a time. Waiting for it blocks none of the shop's
+  // regular statements, so `lock_timeout` is set only afterwards.
   const { rows } = await client.query<{ pid: number }>(
     'SELECT pg_backend_pid() AS pid, pg_advisory_lock($1)',
     [advisoryLock],
   );
   await client.query(`SET lock_timeout = ${lockTimeoutMs}`);
-  // If the check itself is blocked, the change runs into the same lock, and the watcher names its holder.
+  // If a lock blocks `isNeeded`, try the change anyway. It waits for the same lock, and `watchLocks` then reports who
+  // holds that lock.
   const mayBeNeeded = await isNeeded(client).catch((error: unknown) => {
     if (isLockFailure(error)) return true;
     throw error;
@@ -100,9 +108,12 @@ async function attempt(
 }
 
 /**
- * Reads the lock for which the session $1 waits. The error of a lock timeout names neither the lock nor its holder.
- * The statement also cancels a wait that outlasts the timeout: a migration can lift `lock_timeout`, as the output of
- * pg_dump does. A prepared transaction has no process: its locks have no pid, and pg_blocking_pids lists it as 0.
+ * Reads which lock the session with pid $1 waits for, and who holds it. PostgreSQL's lock timeout error reports
+ * neither.
+ *
+ * The statement also cancels a wait that lasts longer than `lockTimeoutMs`, because a migration can disable
+ * `lock_timeout`, as the output of pg_dump does. Prepared transactions are looked up separately, because they have no
+ * process: their locks have no pid, and pg_blocking_pids lists them as 0.
  */
 const lockWaitText = `
   WITH locks AS MATERIALIZED (SELECT * FROM pg_locks)
@@ -125,7 +136,10 @@ const lockWaitText = `
   FROM locks AS waiting, pg_blocking_pids($1) AS blocking (pids)
   WHERE waiting.pid = $1 AND NOT waiting.granted`;
 
-/** Watches the session `pid` until `work` ends. Returns the session's last wait if `work` has failed for a lock. */
+/**
+ * Polls the lock waits of the session `pid` until `work` ends. Returns the last wait if `work` has failed because of a
+ * lock, and undefined if `work` has succeeded. Rethrows any other error.
+ */
 async function watchLocks(
   watcher: pg.Client,
   pid: number,

@@ -5,9 +5,12 @@
 
 export type Settings = Readonly<Record<string, string | number>>;
 
-/** Sent with the login, where they override all defaults. PostgreSQL 15 knows all of them, and any role may set them. */
+/**
+ * These settings are sent with the login, so they override all defaults. A setting that is unknown or forbidden would
+ * fail the login, so each must exist in PostgreSQL 15, and be allowed for every role.
+ */
 export const requiredSettings: Settings = {
-  // The text form of values. The driver parses it, and checksums compare it between databases.
+  // These settings fix the text form of values, which the driver parses and checksums compare between databases.
   client_encoding: 'UTF8',
   DateStyle: 'ISO,MDY',
   IntervalStyle: 'postgres',
@@ -16,7 +19,7 @@ export const requiredSettings: Settings = {
   bytea_output: 'hex',
   quote_all_identifiers: 'off',
 
-  // The meaning of statements.
+  // These settings affect how PostgreSQL interprets a statement, and which rows it returns.
   standard_conforming_strings: 'on',
   backslash_quote: 'safe_encoding',
   array_nulls: 'on',
@@ -31,7 +34,7 @@ export const requiredSettings: Settings = {
 
   // Some errors are expected, such as a duplicate key. The session must survive them.
   exit_on_error: 'off',
-  // A warning is the only sign of a commit that no synchronous replica has confirmed.
+  // The client must receive warnings: they are the only sign that no synchronous replica has confirmed a commit.
   client_min_messages: 'warning',
 
   // No time limits, unless the caller sets its own.
@@ -54,8 +57,9 @@ export function conninfoOptions(settings: Settings = {}): string {
 }
 
 /**
- * The server to which a session writes. The database failover changes `synchronous_commit` of a `cluster-member` at run
- * time, and open sessions must follow. It never touches a `stand-alone` server.
+ * The kind of server to which a session writes. On a `cluster-member`, the database failover changes
+ * `synchronous_commit` at run time, and open sessions must pick up the new value. The database failover never changes
+ * the settings of a `stand-alone` server.
  */
 export type ServerKind = 'stand-alone' | 'cluster-member';
 
@@ -79,21 +83,24 @@ export const corrections: Readonly<Record<string, Correction>> = {
   synchronous_commit: ({ setting, source }, server) => {
     if (server === 'stand-alone') return setting === 'remote_apply' ? setting : 'on';
     const followsFailover = !roleOrDatabase.has(source) && ['on', 'remote_apply'].includes(setting);
-    // A session with a value of its own misses changes of the mode. The strongest value is correct in every mode.
+    // Once a session has its own value, it no longer follows the server when the synchronous mode changes. So such a
+    // session gets `remote_apply`, the strongest value, which is safe in every mode.
     return followsFailover ? undefined : 'remote_apply';
   },
 
-  // A whole server that is read-only was fenced, by the database failover or by its operator. It must stay so.
+  // Override a read-only default only if it comes from a role or a database. If the whole server is read-only, the
+  // database failover or an operator has fenced it, and the session must not write.
   default_transaction_read_only: ({ source }) => (roleOrDatabase.has(source) ? 'off' : undefined),
 
-  // The user's schemas stay, since an added service may name its tables without a schema. PostgreSQL searches
-  // pg_catalog first if the path does not name it, so no function in those schemas replaces a built-in function.
+  // Keep the user's schemas in the path, because an added service may use table names without a schema. Remove
+  // pg_catalog from the path: PostgreSQL then searches it first, so no function in the user's schemas can shadow a
+  // built-in function.
   search_path: ({ setting, source }) => {
     if (source === 'default') return undefined;
     const schemas = setting.match(/"(?:[^"]|"")*"|[^\s,"]+/g) ?? [];
     return [...schemas.filter((schema) => !/^"?pg_catalog"?$/i.test(schema)), '"$user"', 'public'].join(', ');
   },
 
-  // PostgreSQL 15 and 16 lack this setting, and would reject a login that names it.
+  // This cannot be in `requiredSettings`: PostgreSQL 15 and 16 lack the setting, and would reject the login.
   transaction_timeout: () => '0',
 };

@@ -12,31 +12,40 @@ export interface Statement<Row> {
   /** Exists only to carry the type. */
   readonly row?: Row;
   /**
-   * Optional, for speed in a synchronous mode (durability.ts). Returns true if the result proves that the statement has
-   * changed or locked a row. Its own commit then waits for the replica.
+   * An optional optimization for the synchronous modes (see durability.ts). Returns true if `rows` prove that the
+   * statement has changed or locked a row. The statement's own commit has then waited for the replica, so no additional
+   * write is needed to confirm the result.
    */
   hasWritten?(rows: readonly Row[]): boolean;
   /**
-   * Optional, for reads in a synchronous mode (durability.ts). Returns the ids of the transactions that have written the
-   * result. If a replica is known to have them all, the read does not wait, and also works while the replicas are down.
+   * An optional optimization for reads in the synchronous modes (see durability.ts). Returns the ids of the
+   * transactions that wrote `rows`. If a replica is known to have all these transactions, the read does not wait for a
+   * replica, and so it also works while the replicas are down.
    */
   writersOf?(rows: readonly Row[]): readonly string[];
 }
 
-/** A `hasWritten` for a statement that returns only the rows that it has changed or locked. */
+/**
+ * Returns true if there is a row. Use it as `Statement.hasWritten` if the statement returns only rows that it has
+ * changed or locked.
+ */
 export const anyRow = (rows: readonly unknown[]): boolean => rows.length > 0;
 
-/** A `writersOf` for a SELECT from one table that also returns the system column `xmin`. Without that column, it waits. */
+/**
+ * Returns the id of the transaction that wrote each row. Use it as `Statement.writersOf` for a SELECT from one table
+ * that includes the system column `xmin`. If the rows lack that column, the read waits for a replica.
+ */
 export const xminOfRows = (rows: readonly object[]): string[] =>
   rows.map((row) => ('xmin' in row ? String(row.xmin) : 'unknown'));
 
 /**
- * A `writersOf` for a read whose result promises nothing to a customer or to another service, such as a health check
- * or the product catalogue. It never waits for a replica, so it may show data that a failover loses.
+ * Use this as `Statement.writersOf` for a read that confirms nothing to a customer or to another service, such as a
+ * health check or the product catalogue. The read then never waits for a replica, so it may return data that a failover
+ * later loses.
  */
 export const acknowledgesNothing = (): readonly string[] => [];
 
-/** Marks every statement as `acknowledgesNothing`, for a diagnosis that must also work while the replicas are down. */
+/** Wraps `sql` so that no result waits for a replica. Use it for diagnostics that must work while replicas are down. */
 export function forDiagnosis(sql: Sql): Sql {
   return { run: (statement, values) => sql.run({ ...statement, writersOf: acknowledgesNothing }, values) };
 }

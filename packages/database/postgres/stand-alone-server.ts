@@ -20,7 +20,7 @@ const startPollMs = 500;
 const observeMs = 500;
 const silentAfterMs = 1_000;
 
-/** A manager such as Patroni changes this setting while the server runs. */
+/** Each ping reads `synchronous_standby_names` again, because a manager such as Patroni changes it at run time. */
 const ping: Statement<{ is_synchronous: boolean }> = {
   name: 'ping',
   text: `SELECT current_setting('synchronous_standby_names') <> '' AS is_synchronous`,
@@ -33,7 +33,10 @@ const ping: Statement<{ is_synchronous: boolean }> = {
  */
 export class StandAloneServer implements PrimarySource, Members {
   readonly members = this;
-  /** `flush` stands for any synchronous replication of another program's servers, so strong reads use the primary. */
+  /**
+   * `flush` if another program has set up synchronous replication of any kind. The replicas are not assumed to have
+   * applied a commit, so strong reads use the primary.
+   */
   synchronous: 'none' | 'flush' = 'none';
   private readonly poolParts: ServerPoolParts;
   private readonly listeners: ((epoch: number) => void)[] = [];

@@ -11,8 +11,8 @@ const failsFrom =
 
 /**
  * Heartbeats every 200 ms, each evaluated on its own. An ejected instance has no work.
- * @param overloaded true for all instances, or the letters of some
- * @returns the changes
+ * @param overloaded true if all instances report an overload, or the one-letter names of the instances that do
+ * @returns the changes of the ejections that the detector has decided
  */
 function run(works: Work[], forMs: number, overloaded: boolean | string = false) {
   const detector = new OutlierDetector();

@@ -111,8 +111,9 @@ export class OutlierDetector {
     if (instance === undefined || sinceMs === undefined) return undefined;
     const all = [candidate, ...peers];
     const serving = peers.filter((peer) => !this.isEjected(peer.name));
-    // During an overload of the service, the others could not take the requests that it still serves. As for nginx, that
-    // needs the reports of half of the instances: a single report may follow any slow moment.
+    // While the service is overloaded, do not eject an instance that still serves some requests, because its peers
+    // could not take them over. As for nginx, the service counts as overloaded only if at least half of the instances
+    // report an overload, because any slow moment can cause a single report.
     const overloaded = [candidate, ...serving].filter((one) => one.overloaded);
     if (2 * overloaded.length >= serving.length + 1 && !this.servesNothing(name)) return undefined;
     if (all.length - serving.length > ejection.maxEjectedShare * all.length) return undefined;

@@ -32,7 +32,8 @@ export function choosePrimary(input: ChoiceInput): Choice {
   const { memory, command, leaseOverAtMs, nowMs } = input;
   if (nowMs < leaseOverAtMs) return nobody('the lease of the old primary is not over');
   const heard = [...input.seen.values()].filter((seen) => isHeard(input, seen));
-  // In a synchronous mode, a replica that cannot be promoted may still be the only one with an acknowledged write.
+  // A replica that refuses connections cannot be promoted. In a synchronous mode it must still be compared, because it
+  // may be the only replica with an acknowledged write. If it is the furthest, no replica is chosen.
   const replicas = heard.filter(
     ({ recovering, refusesConnections }) =>
       recovering && (refusesConnections !== true || memory.synchronous !== 'none'),
@@ -58,7 +59,10 @@ function reasonOf({ command, seen, memory }: ChoiceInput): string {
   return isRefusing ? 'the primary accepted no new connections' : 'the primary was lost';
 }
 
-/** In a tie, a replica that accepts connections is chosen: the requested one, otherwise the first by name. */
+/**
+ * Returns the replica that has the most of the log. In a tie, it prefers a replica that accepts connections, then the
+ * replica `wanted`, then the first by name.
+ */
 function furthestReplica(replicas: readonly Seen[], wanted: string | undefined): Seen | undefined {
   return [...replicas].sort((one, other) => {
     const progress = compareProgress(other, one);

@@ -45,8 +45,8 @@ export interface Seen {
   /** New sessions are read-only, because the member was fenced. */
   readonly readOnly: boolean;
   /**
-   * Its open sessions respond, but it has accepted no new connection for seconds. Its postmaster may be stopped, and
-   * then neither a promotion nor a changed setting takes effect.
+   * True if the member's open sessions respond, but the member has accepted no new connection for seconds. Its
+   * postmaster may be stopped, in which case neither a promotion nor a changed setting takes effect.
    */
   readonly refusesConnections?: boolean;
   /** Only for a primary. */

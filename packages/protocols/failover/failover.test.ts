@@ -109,7 +109,8 @@ describe('a failover', () => {
         why: 'the primary accepted no new connections',
       });
       expect(watched.nowMs).toBe(overAtMs);
-      // The record may be written at any moment now, even if the primary has recovered.
+      // The choice of b may be written to the cluster record at any moment now. So the old primary must not continue,
+      // even if it has recovered.
       watched.failover.heard({ ...replica('a'), ...primary, askedAtMs: watched.nowMs });
       expect(watched.failover.mayContinue(watched.nowMs)).toBe(false);
     });

@@ -38,7 +38,10 @@ export class Failover<M extends Memory> {
   private decidedAtMs: number;
   /** Start of the uninterrupted decisions. */
   private awakeSinceMs: number;
-  /** Whether the latest decision has named another primary. The record may name that primary at any moment. */
+  /**
+   * True if the latest decision has chosen a new primary. That choice may be written to the cluster record at any
+   * moment, so `mayContinue` must not let the old primary continue.
+   */
   private hasChosenSuccessor = false;
 
   constructor(
@@ -152,8 +155,9 @@ export class Failover<M extends Memory> {
   }
 
   /**
-   * Whether the primary accepts no new connections, and a replica could replace it. Its open sessions still write, so
-   * its lease must expire first. Without such a replica it keeps the lease, since those sessions are better than none.
+   * True if the primary accepts no new connections, and a replica could replace it. The primary's open sessions can
+   * still write, so its lease must expire before the failover. If no replica could replace it, the primary keeps its
+   * lease, because serving only the open sessions is better than serving nothing.
    */
   private mustGiveWay(nowMs: number): boolean {
     const { current: memory, members, seen } = this;
@@ -221,7 +225,8 @@ export class Failover<M extends Memory> {
     const { command, current } = this;
     const old = this.freshOf(current.primary, nowMs);
     if (command !== undefined && old?.recovering === false && command.place === undefined) {
-      // A stopped postmaster applies no fence. After the lease, no process acknowledges a write of that server.
+      // A server with a stopped postmaster cannot be made read-only, so do not wait for the fence. This is safe once
+      // the lease has expired, because no process then acknowledges a write on that server.
       const isQuiet = old.refusesConnections === true && old.askedAtMs >= this.lease.overAtMs;
       if (!old.readOnly && !isQuiet) return act([{ type: 'fence', member: old.name }], false);
       this.command = { ...command, place: old.lsn };

@@ -14,9 +14,10 @@ const saltLength = 16;
 const queue = new TimelyQueue({ maxRunning: 2, targetMs: 2_500, deadlineMs: 3_500, assumedMs: 300 });
 
 /**
- * Lets a request give up before any other work, and starts the deadline of its hash.
+ * Rejects a request early if its password hash would finish too late. Call it before any other work of the request.
+ * The deadline for the hash starts with this call.
  * @returns the signal to pass to `hashPassword` or `verifyPassword`
- * @throws Problem `overloaded` if its hash would be late
+ * @throws Problem `overloaded` if the hash would finish too late
  */
 export function refuseIfHashWouldBeLate(callerLeft?: AbortSignal): AbortSignal {
   return queue.admit(callerLeft);

@@ -20,7 +20,7 @@ export interface ConsoleConfig {
   readonly stateFolder: string | undefined;
   /** Folder for the events of labs. They outlive the console. */
   readonly runsFolder: string;
-  /** The command that the page advises, if it is not `npx tristate`. */
+  /** The CLI command that the console's page tells the user to run. Undefined means `npx tristate`. */
   readonly command?: string | undefined;
   readonly logLevel: string;
 }

@@ -2,7 +2,10 @@ import { z } from 'zod';
 import { builtInDeclarations, declarationsSchema } from '#contract/declarations.js';
 import type { DatabaseMember } from '#database/config.js';
 
-/** HOST:PORT of a server outside of the shop. An IPv6 address is in brackets, and keeps them in `host`, as in a URL. */
+/**
+ * HOST:PORT of a server outside of the shop. An IPv6 address must be in brackets. The parsed `host` keeps the brackets,
+ * as the host of a URL does.
+ */
 export const externalAddress = z
   .string()
   .regex(/^([^:\s]+|\[[\da-f:.]+\]):\d{1,5}$/i, 'must be HOST:PORT')

@@ -189,7 +189,7 @@ export class GrpcClients implements ServiceClients {
     const { traceparent, tracestate } = currentSpan()?.headers() ?? {};
     if (traceparent) metadata.set('traceparent', traceparent);
     if (tracestate) metadata.set('tracestate', tracestate);
-    // Metadata holds printable ASCII only, while a key, such as a sku, can be any text.
+    // gRPC metadata allows only printable ASCII, but a key such as a sku can be any text. So escape other characters.
     if (key !== undefined)
       metadata.set(
         balancingKeyKey,

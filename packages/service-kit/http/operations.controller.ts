@@ -33,7 +33,10 @@ export class OperationsController {
     return { status: 'alive' };
   }
 
-  /** A process that can only read is ready. With `?for=writes`, each of its clusters must accept writes too. */
+  /**
+   * A process counts as ready even if it can only read. With `?for=writes`, it counts as ready only if each of its
+   * database clusters also accepts writes.
+   */
   @Get('readyz')
   async ready(
     @Res({ passthrough: true }) reply: FastifyReply,

@@ -41,8 +41,8 @@ export class TimelyQueue {
   }
 
   /**
-   * For a request that has other work to do before `run`. Its deadline starts now, so that a slow query before `run`
-   * shortens the wait in the queue.
+   * Admits a request that has other work to do before it calls `run`. The request's deadline starts now, so the time
+   * of that work, such as a slow query, is deducted from the time that the request may wait in the queue.
    *
    * @returns the signal to pass to `run`. It aborts at the deadline, and when the caller leaves.
    * @throws Problem `overloaded` if work that arrives now would end late

@@ -4,7 +4,10 @@ import { returnMemorySoon } from './return-memory.js';
 beforeEach(() => void jest.useFakeTimers());
 afterEach(() => void jest.useRealTimers());
 
-/** Times of the collections on two cores, if the process or the rest of the machine works until the given times. */
+/**
+ * Simulates a machine with two cores, on which the process and the machine are busy until the given times. Returns the
+ * times at which `returnMemorySoon` collects garbage.
+ */
 function collections(processWorksUntilMs: number, machineWorksUntilMs: number): number[] {
   const times: number[] = [];
   const readCpu = () => {

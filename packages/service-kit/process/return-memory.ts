@@ -17,7 +17,7 @@ const flags = ['expose-gc', 'stress-flush-code', 'compact-on-every-full-gc'];
 /** CPU time since some fixed moment, in milliseconds. */
 interface CpuTimes {
   readonly ofProcess: number;
-  /** Of all cores of the machine. */
+  /** `busy` and `idle` are sums over all cores of the machine. */
   readonly busy: number;
   readonly idle: number;
 }
@@ -27,13 +27,14 @@ interface CpuTimes {
  * when it is next called.
  *
  * The collection blocks the event loop for about 200 ms of CPU time. If all processes of a shop collect at once, or on a
- * busy machine, that takes seconds: requests time out, and the process loses sight of the primary's lease. So each
- * process waits for a quiet moment, and keeps the memory if none comes.
+ * busy machine, that takes seconds: requests time out, and the process misses the renewals of the primary's lease. So
+ * each process waits until the CPU usage is low, and skips the collection if that does not happen.
  */
 export function returnMemorySoon(readCpu = readCpuTimes, collect = collectAll): void {
   const attempt = (attemptsLeft: number): void => {
     const before = readCpu();
-    // The random length keeps the processes of a shop apart: each sees the collections of the others as load.
+    // The random duration keeps the processes of a shop from collecting at the same time: a process that is still
+    // measuring sees the collection of another process as load, and waits.
     const sampleMs = minSampleMs * (1 + 3 * Math.random());
     setTimeout(() => {
       if (wasQuiet(before, readCpu(), sampleMs)) collect();
@@ -62,7 +63,7 @@ function collectAll(): void {
   for (const flag of flags) setFlagsFromString(`--${flag}`);
   const collect = runInNewContext('gc') as () => void;
   collect();
-  // The first collection has emptied the pages, and the second one merges them.
+  // The first collection has left memory pages partly empty. The second collection compacts these pages.
   collect();
   for (const flag of flags) setFlagsFromString(`--no-${flag}`);
 }

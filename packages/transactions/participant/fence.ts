@@ -156,7 +156,10 @@ export class Fence {
   }
 }
 
-/** A row that is `refused` or `waiting` does not prove that the statement has written a fence. */
+/**
+ * True if `rows` prove that the statement has written a fence row, so that its commit has waited for a synchronous
+ * replica. A row in the state `refused` or `waiting` does not prove that.
+ */
 function hasDoneWork(rows: readonly SetRow[]): boolean {
   return rows.some(({ state }) => state === 'applied' || state === 'tried');
 }

@@ -46,11 +46,13 @@ const takeOver: Statement<{ term: number }> = {
 };
 
 /**
- * Continues the terms after $1, which a participant knows and this database has never issued. $2 is the first term of
- * the current epoch. The offset moves the terms of all later epochs too, so that each epoch keeps a range of its own.
+ * Raises the stored term to $1, a term that a participant knows but this database has never issued. The next takeover
+ * then gets a term that the participant accepts. $2 is the first term of the current epoch. `term_offset` shifts the
+ * terms of all later epochs too, so that each epoch keeps its own range of terms.
  *
- * This is only for a database that has started empty, so it requires a log without a committed transaction. A replaced
- * primary also lacks the later terms, and its coordinator must stay locked out.
+ * This is meant only for a database that has started empty, so the update applies only if the log has no committed
+ * transaction. A primary that a failover has replaced also lacks the later terms, but the participants must keep
+ * rejecting its coordinator.
  */
 const catchUp: Statement<{ isBehind: boolean }> = {
   name: 'leadership-catch-up',
@@ -119,7 +121,10 @@ export class Leadership {
   private readonly leaseMs: number;
   /** The latest renewal of another term, and the time at which it expires. */
   private watched: { readonly renewal: string; readonly overAtMs: number } | undefined;
-  /** A later term that a participant has reported, until the next attempt to take over has dealt with it. */
+  /**
+   * A term above this coordinator's own that a participant has reported. The next takeover attempt passes it to
+   * `catchUpWith`, which clears it.
+   */
   private reportedTerm: number | undefined;
   private cancelRound = (): void => undefined;
   private cancelExpiry = (): void => undefined;

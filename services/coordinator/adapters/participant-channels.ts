@@ -42,7 +42,10 @@ export interface BranchInbox {
   receive(gid: string, answer: BranchEvent): void;
   /** Correlation id of the request behind a transaction; undefined if the transaction is not open. */
   correlationOf(gid: string): string | undefined;
-  /** A participant has rejected a message. With the code `old-term`, it may name the highest term that it knows. */
+  /**
+   * A participant has rejected a message. If `code` is `old-term`, `knownTerm` may give the highest term that the
+   * participant knows.
+   */
   rejected(
     gid: string,
     branch: number,

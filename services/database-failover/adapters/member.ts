@@ -18,7 +18,10 @@ const renewalTimeoutMs = 1_000;
  * does not revive a lease.
  */
 const silenceMs = 2_000;
-/** With one more failed probe, a server has accepted no connection for 4 s. */
+/**
+ * Tolerates one failed probe. After two failed probes in a row, the server has accepted no connection for 4 s, and is
+ * reported with `refusesConnections`.
+ */
 const maxFailedProbes = 1;
 
 interface MemberOptions {
@@ -79,13 +82,17 @@ export class Member {
       );
       return { ...seen, refusesConnections: this.connections.isRefusing };
     } catch (error) {
-      // The whole server is silent or overloaded, so the lease decides.
+      // Even the open session gets no response, so the whole server is down or overloaded. Forget the failed probes: in
+      // this case, the expiry of the lease decides whether a failover happens.
       this.connections.reset();
       throw error;
     }
   }
 
-  /** Tries a new connection, if that is due. Call it after an observation has succeeded. */
+  /**
+   * Probes whether the server accepts a new connection, at most once per `connectionProbeMs`. Call it after `observe`
+   * has succeeded.
+   */
   probeConnections(): void {
     const nowMs = this.options.nowMs();
     if (nowMs - this.probedAtMs < connectionProbeMs) return;

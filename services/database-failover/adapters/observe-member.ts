@@ -14,8 +14,9 @@ const attachedMs = 2_000;
 const walFile = `'^[0-9A-F]{24}$'`;
 
 /**
- * SQL for a setting of the server. A default of a role or a database hides it from this session, and then it is read
- * from the server's files. Most servers have no such defaults, and skip that work.
+ * Returns SQL that reads the server-wide value of a setting. If a default of a role or a database overrides that value
+ * in this session, the SQL reads it from the server's configuration files. Most servers have no such defaults, so the
+ * SQL checks for them first, and usually skips the files.
  */
 const serverSetting = (name: string): string => `
   CASE WHEN NOT EXISTS (SELECT FROM pg_db_role_setting) THEN current_setting('${name}') ELSE (
@@ -31,8 +32,9 @@ const serverSetting = (name: string): string => `
  * Listing the log's folder takes longer with each of its files, so a primary skips it while all replicas are connected.
  * Its oldest file only decides whether a disconnected replica must be cloned.
  *
- * With a weak `synchronous_commit`, commits wait for no replica, whatever the list of names says. The server then reports
- * an empty list, so that the failover writes both settings again.
+ * If `synchronous_commit` is neither `on` nor `remote_apply`, commits do not wait until a replica has them on disk,
+ * whatever `synchronous_standby_names` says. The statement then returns an empty `names`, so that the database failover
+ * writes both settings again.
  */
 const look = (replicas: number): string => `
   WITH self AS MATERIALIZED (SELECT pg_is_in_recovery() AS recovering), files AS (

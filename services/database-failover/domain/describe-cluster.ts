@@ -15,7 +15,7 @@ export interface MemberView {
   readonly synchronous: boolean;
   /** Configured delay of its replay. */
   readonly delayMs: number;
-  /** Present if its open sessions respond, but it accepts no new connections. */
+  /** Present if the member's open sessions respond, but the member accepts no new connections. */
   readonly refusesConnections?: true;
 }
 

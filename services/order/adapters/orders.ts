@@ -29,8 +29,8 @@ interface OrderRow {
 }
 
 /**
- * The age of an order is measured by the clock of the database. So `created_at` is the time of the database, if the
- * clock of the order service differs from it by more than 10 s.
+ * `created_at` normally comes from the clock of the order service. If that time differs from the database's clock by
+ * more than 10 s, the database's time is stored instead, because the age of an order is later measured with that clock.
  */
 const insert: Statement<{ id: string }> = {
   name: 'order-insert',

@@ -48,7 +48,9 @@ export class IndexFollower implements FollowingIndex {
   private failure: string | undefined;
   /** Whether a request has come since the latest read. */
   private isUsed = false;
-  /** Whether the index has products that the database lacks. */
+  /**
+   * True if the index contains products that the database lacks. The next read of the primary then rebuilds the index.
+   */
   private isOutdated = false;
   /** Ends the pause between two reads. Undefined except during a long one. */
   private wake: (() => void) | undefined;

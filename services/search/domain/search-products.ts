@@ -9,7 +9,7 @@ export interface FollowingIndex {
    * @throws Problem `no-primary`, `upstream-unavailable` after a second
    */
   forRequest(): Promise<Pick<ProductIndex, 'search'>>;
-  /** Has the next read build a new index. */
+  /** Marks the index as outdated, so that it is rebuilt from scratch when the products are next read from the primary. */
   rebuild(): void;
 }
 
@@ -28,7 +28,8 @@ export async function searchProducts(
   const { skus, total } = (await index.forRequest()).search(query);
   const stored = await products.bySkus(skus);
   const items = skus.flatMap((sku) => stored.get(sku) ?? []);
-  // A failover has lost the missing products, or a migration has renamed them, and the index does not know yet.
+  // The index has returned skus that the database lacks: a failover has lost these products, or a migration has renamed
+  // them. Rebuild the index to remove the stale skus.
   if (items.length < skus.length) index.rebuild();
   return { items, total: total - (skus.length - items.length) };
 }

@@ -20,8 +20,8 @@ const folder = mkdtempSync(join(tmpdir(), 'tristate-effects-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 const state = openStateFolder(folder);
 
-/** Values that the launcher uses outside of the plans below: in its messages, for the console, Redis and the proxy. */
-const usedDirectly = /^(stage\.|postgres\.networkFaults$|console\.enabled$|redis\.maxMemoryMb$)/;
+/** Values that the launcher uses outside of the plans below: for messages, the console, Redis, the proxy and the liveness probe. */
+const usedDirectly = /^(stage\.|postgres\.(networkFaults|patience)$|console\.enabled$|redis\.maxMemoryMb$)/;
 
 describe.each([1, 5, 8, 9, 10])('on one machine at stage %i', (stage) => {
   const values = readValues(chartFolder, stage);

@@ -25,6 +25,12 @@ it('finds no shortage if the last segment is used', () => {
 it.each([
   ['removing unused segments, if that is enough', segments(2, 0), 31, 'ipcrm -m 0 -m 1'],
   ['a look at the other programs', segments(21, 1), 12, 'ipcs -m -p'],
+  [
+    'a smaller shop, however many segments are unused',
+    segments(90, 0),
+    60,
+    expect.stringContaining('shared'),
+  ],
   ['a smaller shop, if the limit itself is too low', segments(2, 0), 60, expect.stringContaining('shared')],
 ])('advises %s', (_, others, servers, fix) => {
   expect(findShortage({ limit: 32, others }, servers).fix).toEqual(fix);

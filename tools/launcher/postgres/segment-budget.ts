@@ -58,7 +58,7 @@ export function findShortage(
     `The shop needs ${servers} segments of System V shared memory, one for each PostgreSQL server, ` +
     `and can have ${available} of this machine's ${limit}.`;
   const unused = others.filter(({ attachedProcesses }) => attachedProcesses === 0);
-  if (available + unused.length >= servers)
+  if (limit - others.length + unused.length >= servers)
     return {
       problem: `${found} Remove the ${unused.length} segments that no process uses.`,
       fix: `ipcrm ${unused.map(({ id }) => `-m ${id}`).join(' ')}`,

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { describeConsole } from '../console/describe-console.js';
+import { runsAll } from '../run/runs-all.js';
 import { describeAnyText } from './any-text.js';
 import { describeApiDocument } from './api-document.js';
 import { describeBadInput } from './bad-input.js';
@@ -15,7 +16,7 @@ describe('stage 1, one process', () => {
   describe('bad requests', () => describeBadRequests(shop));
   describeContract(() => localShop(shop()), { replicated: false });
   describe('the API document', () => describeApiDocument(shop));
-  describeConsole(shop, { theme: 'light', language: 'en', stopped: 'monolith' });
+  describeConsole(shop, { theme: 'light', language: 'en', stopped: 'monolith', hasScreens: runsAll });
 
   it('reports that it has no failpoints', async () => {
     const admin = new ShopClient(shop().url, shop().adminToken);

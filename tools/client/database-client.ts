@@ -20,7 +20,7 @@ const synchronousTimeoutMs = 30_000;
 const pollTimeoutMs = 2_000;
 
 const singleServer =
-  'This shop has a single database server. Replicas need stage 10: `npx tristate up --stage 10`.';
+  'This shop has a single database server, or uses external servers. It manages replicas from stage 5 on: `npx tristate up --stage 5`.';
 
 /** The database servers of a running shop. */
 export class DatabaseClient {
@@ -87,26 +87,30 @@ export class DatabaseClient {
   failOver(to: string | undefined): Promise<Failover> {
     const path = `/control/database/failover${this.query}`;
     const call = { method: 'POST', path, body: { to }, timeoutMs: failoverTimeoutMs } as const;
-    return this.admin.request(call, failoverSchema, 'No replica was promoted');
+    return this.withReplicas(this.admin.request(call, failoverSchema, 'No replica was promoted'));
   }
 
   async setMode(mode: Cluster['mode']): Promise<void> {
     const call = { method: 'PUT', path: `/control/database/mode${this.query}`, body: { mode } } as const;
-    await this.admin.request(call, z.unknown(), `The failover mode ${mode} could not be set`);
+    await this.withReplicas(
+      this.admin.request(call, z.unknown(), `The failover mode ${mode} could not be set`),
+    );
   }
 
   /** Resolves when the mode is in force. */
   async setSynchronous(synchronous: SynchronousMode): Promise<void> {
     const path = `/control/database/synchronous${this.query}`;
     const call = { method: 'PUT', path, body: { synchronous }, timeoutMs: synchronousTimeoutMs } as const;
-    await this.admin.request(call, z.unknown(), `The synchronous mode ${synchronous} could not be set`);
+    await this.withReplicas(
+      this.admin.request(call, z.unknown(), `The synchronous mode ${synchronous} could not be set`),
+    );
   }
 
   /** @param member a replica; the last one if undefined */
   addLag(member: string | undefined, lagMs: number, ttlMs: number): Promise<ReplicaLag> {
     const path = `/control/database/lags${this.query}`;
     const call = { method: 'POST', path, body: { member, lagMs, ttlMs } } as const;
-    return this.admin.request(call, lagSchema, 'No lag could be added to a replica');
+    return this.withReplicas(this.admin.request(call, lagSchema, 'No lag could be added to a replica'));
   }
 
   /** @returns the number of removed lags */
@@ -119,6 +123,17 @@ export class DatabaseClient {
   async clearLag(id: string): Promise<void> {
     const call = { method: 'DELETE', path: `/control/database/lags/${encodeURIComponent(id)}` } as const;
     await this.admin.request(call, z.unknown(), 'The lag could not be removed', [404]);
+  }
+
+  /** A shop without replicas has no database failover, so its routes respond with a bare 404. This adds the reason. */
+  private async withReplicas<Result>(request: Promise<Result>): Promise<Result> {
+    try {
+      return await request;
+    } catch (error) {
+      if (!(error instanceof Failure) || error.code !== 'not-found') throw error;
+      const clusters = await this.pollAll();
+      throw clusters?.length === 0 ? new Failure(singleServer, { code: error.code }) : error;
+    }
   }
 
   private get query(): string {

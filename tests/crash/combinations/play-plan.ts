@@ -139,7 +139,7 @@ class Journey {
     const refusals: [applies: boolean, command: string, reason: RegExp][] = [
       [stage < 10, 'process kill active-coordinator', /No process .* active-coordinator/],
       [stage < 5 || isExternal, 'process kill replica', /No process .* replica/],
-      [stage < 5 || isExternal, 'database synchronous flush', /replica/],
+      [stage < 5 || isExternal, 'database synchronous flush', /manages replicas from stage 5/],
       [stage > 1 && !isExternal, 'evolve --to 1', /only to later stages/],
       [stage < 10 && isExternal, 'evolve --to 10', /--external cannot evolve/],
       [stage < 10 && !isExternal && this.notes !== undefined, `evolve --to 10 ${otherLayout}`, /cannot move/],

@@ -116,7 +116,7 @@ export function advisedStages({ text }: Output): Map<number, string> {
   return new Map(Array.from(advice, ([command, stage]) => [Number(stage), command]));
 }
 
-/** The running stage sells, and agrees with the customer's books. */
+/** Asserts that the running stage confirms new orders, and agrees with the customer's books. */
 export async function expectWhole(customer: TestCustomer): Promise<void> {
   await customer.during(() => Promise.resolve());
   await customer.requireCorrectBooks();

@@ -1,6 +1,8 @@
 /**
- * Generates runs that cover all required tuples, by the greedy method: of many random runs, it keeps the run that covers
- * the most missing tuples for its duration, until no tuple is missing. Then it removes what later runs have made needless.
+ * Generates a covering array: test runs that together exercise all required tuples. A tuple is a value for each of a
+ * few dimensions, such as `stage=8 layout=shared`. The method is greedy: it draws many random runs, keeps the run that
+ * covers the most missing tuples for its estimated duration, and repeats this until no tuple is missing. A last pass
+ * removes the visits, faults and interruptions whose tuples other runs cover too.
  */
 import assert from 'node:assert/strict';
 import { Choices } from '../choices.js';
@@ -13,18 +15,21 @@ const candidatesPerVisit = 60;
 /** Ends the search if a requirement asks for a tuple that no run can reach. */
 const maxRounds = 500;
 
-/** Rough durations in seconds. Only their proportions matter. */
+/** The estimated duration of each fault, in seconds. The generator only compares durations, so they need not be exact. */
 const faultCosts: Record<Fault, number> = {
   'kill-service': 4,
   'kill-coordinator': 4,
   'kill-primary': 15,
   'replicas-then-primary': 25,
 };
-/** Far above their durations, so that the generator prefers few long runs to many short runs. */
+/**
+ * The fixed costs of a run and of a visit are overstated, so that the generator prefers few long runs to many short
+ * runs.
+ */
 const runCost = 60;
 const visitCost = 30;
 
-/** The worth of each missing tuple. A tuple that few combinations have is worth more, since chance rarely covers it. */
+/** The weight of each tuple that no run covers yet. Rare tuples weigh more, since random runs seldom cover them. */
 type Missing = Map<string, number>;
 
 interface Scored<T> {
@@ -49,13 +54,16 @@ export function coveringSet(seed: number): Plan[] {
   return withoutNeedlessWork(plans);
 }
 
-/** Undefined if no candidate covers a missing tuple. */
+/** Returns the candidate with the most weight for its cost, or undefined if no candidate covers a missing tuple. */
 function bestOf<T>(candidates: readonly Scored<T>[]): Scored<T> | undefined {
   const useful = candidates.filter(({ worth }) => worth > 0);
   return useful.toSorted((one, other) => other.worth / other.cost - one.worth / one.cost)[0];
 }
 
-/** Extends a run by the best of many random visits, for as long as one of them covers a missing tuple. Changes `missing`. */
+/**
+ * Builds one run. Appends the best of many random visits until no visit covers a missing tuple. Deletes the covered
+ * tuples from `missing`.
+ */
 function drawPlan(choices: Choices, missing: Missing): Scored<Plan> {
   const servers = choices.chance(0.2) ? 'external' : 'own';
   const path: Scored<Visit>[] = [];
@@ -66,7 +74,7 @@ function drawPlan(choices: Choices, missing: Missing): Scored<Plan> {
     return tuples && { choice: visit, tuples, worth, cost: costOf(visit, previous) };
   };
   let next: Scored<Visit> | undefined;
-  // The first visit need not cover anything new: it may be the start of a step that does.
+  // The first visit need not cover a missing tuple, because an `evolve` from its stage may cover some.
   while (next === undefined) next = score(drawFirstVisit(choices));
   while (next !== undefined) {
     const { choice, tuples }: Scored<Visit> = next;
@@ -85,14 +93,14 @@ function drawPlan(choices: Choices, missing: Missing): Scored<Plan> {
   };
 }
 
-/** Undefined if the visit is impossible. */
+/** Returns the required tuples that a visit covers, or undefined if the visit is invalid or cannot follow `previous`. */
 function tuplesAt(visit: Visit, previous: Visit | undefined, servers: Plan['servers']): string[] | undefined {
   if (previous !== undefined && !canFollow(previous, visit)) return undefined;
   const combinations = combinationsAt(visit, previous, servers);
   return combinations.every(isValid) ? [...new Set(combinations.flatMap(tuplesOf))] : undefined;
 }
 
-/** Undefined if one of the visits is impossible. */
+/** Returns the required tuples that a run covers, or undefined if any of its visits is impossible. */
 function tuplesIn({ visits, servers }: Plan): string[] | undefined {
   const all = visits.map((visit, index) => tuplesAt(visit, visits[index - 1], servers));
   return all.includes(undefined) ? undefined : [...new Set((all as string[][]).flat())];
@@ -116,7 +124,7 @@ function withoutNeedlessWork(plans: Plan[]): Plan[] {
   return plans.filter(({ visits }) => visits.length > 0);
 }
 
-/** The run without its first or last visit, without one fault, or without one interruption. */
+/** Returns each variant of the run that lacks one thing: the first visit, the last visit, a fault or an interruption. */
 function reductionsOf(plan: Plan): Plan[] {
   const { visits } = plan;
   const withoutEach = <T>(list: readonly T[]): T[][] => list.map((_, index) => list.toSpliced(index, 1));

@@ -1,4 +1,7 @@
-/** The features whose combinations are tested, which combinations can occur, and which of them the runs must cover. */
+/**
+ * The dimensions of the combination test, the constraints between their values, and the tuples that the runs must
+ * cover.
+ */
 import { protocolNames, synchronousModes } from '#contract/choices.js';
 
 export const dimensions = {
@@ -7,17 +10,19 @@ export const dimensions = {
   synchronous: synchronousModes,
   servers: ['own', 'external'],
   /**
-   * The added service. `shipping` has its own database and a branch in each order. `notes` keeps a table beside the
-   * products of the stage at which the run starts. `early-notes` keeps it in the database that stage 10 uses for products.
+   * The added service. `shipping` has its own database and a branch in each order. `notes` has a table in the product
+   * database of the run's first stage. `early-notes` has that table in `inventory`, the product database of stage 10.
    */
   service: ['none', 'shipping', 'notes', 'early-notes'],
   protocol: ['local', 'best-effort', ...protocolNames],
   fault: ['none', 'kill-service', 'kill-coordinator', 'kill-primary', 'replicas-then-primary'],
-  /** What happens to the step of `evolve` that leads to the stage. With `no-evolve`, `up` opens the stage. */
+  /** How the step of `evolve` that leads to the stage is interrupted. `no-evolve` means that `up` starts the stage. */
   interruption: ['no-evolve', 'none', 'error', 'kill-launcher', 'kill-primary', 'Ctrl-C', 'down'],
 } as const;
 
-/** Further properties of a run of `evolve`. Only `requirements` says which of their combinations are covered. */
+/**
+ * Further dimensions of an `evolve` command. The runs cover them only as far as `requirements` asks, not in all pairs.
+ */
 const evolveDetails = {
   change: ['nothing', 'layout', 'synchronous'],
   steps: ['one', 'several'],
@@ -30,7 +35,10 @@ export type Dimension = keyof typeof allDimensions;
 /** One value of each dimension. */
 export type Combination = { readonly [Name in Dimension]: (typeof allDimensions)[Name][number] };
 
-/** Stages 1 to 7, stages 8 and 9, and stage 10 each have their own databases. Returns the first stage that has them. */
+/**
+ * Returns the first stage that uses the same databases as `stage`. Stages 1 to 7 share their databases, and so do 8 and
+ * 9.
+ */
 export const dataOf = (stage: number): number => (stage < 8 ? 1 : stage < 10 ? 8 : 10);
 
 export function protocolsOf(stage: number): readonly Combination['protocol'][] {
@@ -48,7 +56,10 @@ export function databasesOf(stage: number): string[] {
 export const hasNotes = ({ service }: Pick<Combination, 'service'>): boolean => service.endsWith('notes');
 const hasReplicas = ({ stage, servers }: Combination): boolean => stage >= 5 && servers === 'own';
 
-/** What must hold for a combination. refusals.test.ts and the runner check how the product responds to the others. */
+/**
+ * A combination is valid if all these constraints hold. refusals.test.ts and play-plan.ts test how the product responds
+ * to invalid combinations.
+ */
 const constraints: Record<string, (one: Combination) => boolean> = {
   'a single database has a single cluster': (one) => one.layout === 'shared' || one.stage >= 8,
   'a synchronous mode needs replicas': (one) => one.synchronous === 'none' || hasReplicas(one),
@@ -62,7 +73,7 @@ const constraints: Record<string, (one: Combination) => boolean> = {
   'the database of an added service keeps its cluster': (one) => one.change !== 'layout' || !hasNotes(one),
   'after `down`, the advice is to repeat the command': (one) =>
     one.interruption !== 'down' || one.resume === 'same',
-  // The shop accepts these two, and the docs say that they break the invariants.
+  // The shop accepts the next two combinations, but the docs say that they break the invariants, so the test omits them.
   'without a protocol, a fault loses money': (one) => one.protocol !== 'none' || one.fault === 'none',
   'separate asynchronous clusters lose parts of orders': (one) =>
     one.fault !== 'replicas-then-primary' || one.layout === 'shared' || one.synchronous !== 'none',
@@ -72,7 +83,7 @@ export function isValid(combination: Combination): boolean {
   return Object.values(constraints).every((holds) => holds(combination));
 }
 
-/** The runs must cover all values of the dimensions `of` that occur together in a valid combination with `where`. */
+/** The runs must cover each tuple of the dimensions `of` that occurs in a valid combination for which `where` is true. */
 interface Requirement {
   readonly of: readonly Dimension[];
   readonly where?: (one: Combination) => boolean;
@@ -85,15 +96,15 @@ const isInterrupted = ({ interruption }: Combination): boolean =>
 const requirements: readonly Requirement[] = [
   ...names.flatMap((name, index) => names.slice(index + 1).map((other) => ({ of: [name, other] }))),
   { of: ['stage', 'layout', 'synchronous'] },
-  // Each way to commit an order, in each layout, must survive the loss of all writes that no replica has.
+  // Under `flush`, each protocol in each layout must survive a failover that loses all unreplicated writes.
   {
     of: ['protocol', 'layout'],
     where: (one) => one.synchronous === 'flush' && one.fault === 'replicas-then-primary',
   },
-  // Each added service meets the undo of each step that moves data.
+  // Each added service must survive the rollback of each step that moves data.
   { of: ['stage', 'service'], where: (one) => one.interruption === 'error' && [8, 10].includes(one.stage) },
   { of: ['interruption', 'resume'], where: isInterrupted },
-  // A run that has completed some of its steps must remember the values that it was given.
+  // An `evolve` that is interrupted after some of its steps must still apply the values that the user gave it.
   {
     of: ['interruption', 'change'],
     where: (one) =>
@@ -112,10 +123,13 @@ const requirements: readonly Requirement[] = [
   },
 ];
 
-/** The generator asks for the same combinations many thousand times. */
+/** Caches `tuplesOf`, because the generator asks for the same combinations many thousand times. */
 const knownTuples = new Map<string, string[]>();
 
-/** The required tuples that a combination covers, such as `0: stage=8 layout=shared`. The number is the requirement's. */
+/**
+ * Returns the required tuples that a combination covers, such as `0: stage=8 layout=shared`. The number is the index of
+ * the requirement.
+ */
 export function tuplesOf(combination: Combination): string[] {
   const key = Object.values(combination).join();
   const tuples =
@@ -138,7 +152,7 @@ export function combinationsOf(values: { [Name in Dimension]: readonly Combinati
 }
 
 export function validCombinations(): Combination[] {
-  // One stage at a time, with only its protocols, keeps the product small.
+  // Building the product for one stage at a time, with only that stage's protocols, keeps it small.
   return dimensions.stage.flatMap((stage) =>
     combinationsOf({ ...allDimensions, stage: [stage], protocol: protocolsOf(stage) }).filter(isValid),
   );

@@ -14,14 +14,14 @@ export function drawFirstVisit(choices: Choices): Visit {
   };
 }
 
-/** A visit of one of the next three stages. `canFollow` must still accept it. */
+/** Draws a visit of one of the next three stages. The caller must check the result with `canFollow`. */
 export function drawNextVisit(choices: Choices, previous: Visit, servers: Plan['servers']): Visit {
   const stage = Math.min(10, previous.stage + choices.pick([1, 1, 1, 2, 3])) as Visit['stage'];
   const faults = drawFaults(choices);
   if (servers === 'external') return { ...previous, stage, faults };
   const kinds = [
     ...(['error', 'kill-launcher'] as const).filter(() => choices.chance(0.4)),
-    // These may or may not let the step complete, so no other interruption can follow them.
+    // The step may complete in spite of these three interruptions, so no other interruption can follow them.
     ...choices.pick([[], ['kill-primary'], ['Ctrl-C'], ['down']] as const),
   ];
   const interruptions = kinds.map((kind) => {
@@ -50,7 +50,8 @@ export function canFollow(previous: Visit, { stage, evolve }: Visit): boolean {
   // A failpoint acts in the first step that reaches it. After the first interruption, only the last step is left.
   const earlierSteps = dimensions.stage.filter((one) => one > previous.stage && one < stage);
   if (!comesFromOutside(first) && earlierSteps.flatMap(pointsOf).includes(first.point)) return false;
-  // The shop remembers the given values once a step has used them, and while the record has an unfinished run.
+  // A bare `evolve --to N` reuses the earlier values only if a step has completed with them, or if the launcher was
+  // killed.
   return resume === 'same' || earlierSteps.length > 0 || interruptions.at(-1)!.kind === 'kill-launcher';
 }
 
@@ -67,7 +68,7 @@ function drawFaults(choices: Choices): Fault[] {
   return dimensions.fault.filter((fault): fault is Fault => fault !== 'none' && choices.chance(0.25));
 }
 
-/** The failpoints of the step that leads to a stage. The steps are live once the shop has nginx. */
+/** Returns the failpoints of the step that leads to a stage, in order. The steps up to stage 4 use `stop-and-copy`. */
 function pointsOf(stage: number): EvolveFailpoint[] {
   const movesData = dataOf(stage) === stage;
   return phasesOf(stage <= 4 ? 'stop-and-copy' : 'live', movesData).flatMap((phase): EvolveFailpoint[] => [
@@ -77,7 +78,7 @@ function pointsOf(stage: number): EvolveFailpoint[] {
   ]);
 }
 
-/** After these points, the step still needs seconds, so that a signal from outside arrives during the run. */
+/** Returns the failpoints that are followed by seconds of work, so that Ctrl-C or `down` arrives before the step ends. */
 function pointsBeforeLongPhases(stage: number): EvolveFailpoint[] {
   return pointsOf(stage).filter((point) =>
     (dataOf(stage) === stage ? /(prepare|start|copy)\.after/ : /prepare\.after/).test(point),

@@ -1,4 +1,7 @@
-/** The faults of the combination test. Each hits while the customer deals, and ends with a shop that has recovered. */
+/**
+ * Injects the faults of the combination test while the customer sends orders and transfers (deals), and waits for the
+ * recovery.
+ */
 import { LauncherClient } from '#client/launcher-client.js';
 import { TestCustomer } from '../../customer/test-customer.js';
 import { listProducts, ShopClient } from '../../e2e/shop-client.js';
@@ -10,9 +13,9 @@ import type { Fault, Visit } from './plan.js';
 import { customerPlan, deadlineMs, type Runner } from './runner.js';
 import type { Primary, Servers } from './servers.js';
 
-/** The test ends each fault before this time. */
+/** The launcher requires a duration for each fault. The test heals each fault long before this duration has passed. */
 const untilHealedMs = 600_000;
-/** One deal of each kind and protocol. */
+/** A burst has one order and one transfer under each protocol. */
 const burstSize = customerPlan.kinds.length * customerPlan.protocols.length;
 
 export class Faults {
@@ -28,7 +31,7 @@ export class Faults {
     await servers.untilReplicated();
     if (fault === 'kill-service')
       await this.killServices([choices.pick(this.servicesThat(/^(?!coordinator)/))]);
-    // Both instances, so that the active coordinator is among them.
+    // Killing both instances guarantees that the active coordinator is killed.
     else if (fault === 'kill-coordinator') await this.killServices(this.servicesThat(/^coordinator/));
     else if (fault === 'kill-primary') await this.killPrimary(choices.pick(servers.primaries), synchronous);
     else {
@@ -67,7 +70,8 @@ export class Faults {
     if (external !== undefined)
       this.runner.folder.transcript += `\n# kill -9 of the external server of ${name}\n`;
     const kill = () => external?.kill() ?? this.act('kill', name);
-    // An asynchronous failover may lose what is in flight. The replicas have all earlier deals, so none may be lost.
+    // An asynchronous failover may lose writes in flight, so that case gets no burst. The replicas have caught up before
+    // the fault, and the later audit therefore allows no loss.
     await (replicas.length > 0 && synchronous === 'none' ? kill() : this.duringBurst(kill));
     await this.whileCustomerDeals(async () => {
       if (replicas.length > 0) await this.untilReplaced(primary);
@@ -76,8 +80,9 @@ export class Faults {
   }
 
   /**
-   * The replicas receive nothing while the customer deals and retries. Then the primary dies, and a replica replaces it.
-   * Whatever the shop has acknowledged in between is lost.
+   * Cuts off the replicas while the customer sends and retries requests. Then kills the primary, and lets a replica
+   * replace it. The failover loses all writes of that period, so the audit fails if the shop has acknowledged any of
+   * them.
    */
   private async loseUnreplicatedWrites(
     primary: Primary,
@@ -86,9 +91,10 @@ export class Faults {
   ): Promise<void> {
     const { name, replicas } = primary;
     const retry = () => Promise.all(customer.openDeals.map((deal) => deal.attempt()));
-    // The primary does not notice a pause at once, so the shop still begins the writes.
+    // Paused replicas stay connected, so the shop still accepts writes. It would reject them at once if the replicas
+    // were dead.
     for (const replica of replicas) await this.act('pause', replica);
-    // These two retry by themselves, if need be until the new primary accepts them.
+    // The new account and the note are retried in the background, if necessary until the new primary accepts them.
     const others = Promise.all([customer.register(), notes?.write()]);
     others.catch(() => undefined);
     await customer.place(burstSize);
@@ -102,7 +108,10 @@ export class Faults {
     await others;
   }
 
-  /** Only the deals during the fault may be lost, so a second customer makes them, with a product of its own. */
+  /**
+   * An asynchronous failover may lose only the writes made during the fault. A second customer makes those writes, with
+   * a product of its own, so that the books of the first customer must stay exact.
+   */
   private async loseAsynchronousWrites(primary: Primary): Promise<void> {
     const { url } = this.runner.folder.shop;
     const { sku } = (await listProducts(new ShopClient(url))).findLast(
@@ -137,7 +146,10 @@ export class Faults {
     });
   }
 
-  /** As `tristate process`, without the start of a command, during which the deals in flight would end. */
+  /**
+   * Has the effect of `tristate process kill` or `pause`. It calls the launcher directly, because the requests in
+   * flight would end while the command starts.
+   */
   private act(verb: 'kill' | 'pause', name: string): Promise<unknown> {
     this.runner.folder.transcript += `\n# process ${verb} ${name}\n`;
     return this.launcher.begin(name, { verb, forMs: untilHealedMs });

@@ -1,4 +1,7 @@
-/** Data that is not the shop's: a database of the user on each server, and the rows of added services. */
+/**
+ * Checks the data that the shop must never delete: a database of the user on each server, and the rows of added
+ * services.
+ */
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
@@ -10,7 +13,7 @@ import type { Servers } from './servers.js';
 export const userDatabase = 'reports';
 
 export class UserDatabases {
-  /** The file of the user's table, by the name of its cluster. */
+  /** The path of the data file of the user's table, by the name of the cluster. */
   private readonly files = new Map<string, string>();
 
   constructor(private readonly servers: Servers) {}
@@ -21,7 +24,7 @@ export class UserDatabases {
     return [...this.files.keys()].some((cluster) => !running.includes(cluster));
   }
 
-  /** Creates the database in each cluster that is new, and checks that it still exists in all others. */
+  /** Creates the user's database in each new cluster, and asserts that it still exists in all clusters seen before. */
   async check(): Promise<void> {
     const read = `SELECT current_setting('data_directory') || '/' || pg_relation_filepath('totals') AS file FROM totals`;
     for (const { cluster, sql } of this.servers.primaries) {
@@ -32,13 +35,13 @@ export class UserDatabases {
       const [{ file }] = await sql(userDatabase, read);
       this.files.set(cluster, file);
     }
-    // A stopped cluster answers no query.
+    // A stopped cluster answers no query, so the table's data file serves as the proof.
     for (const [cluster, file] of this.files)
       assert.ok(existsSync(file), `the user's database ${userDatabase} in the cluster "${cluster}" is gone`);
   }
 }
 
-/** The user of the added service in notes/main.ts. */
+/** A client of the added service in notes/main.ts. It remembers each note that the service has acknowledged. */
 export class Notes {
   private readonly acknowledged: string[] = [];
   private readonly connection: Connection;
@@ -50,7 +53,7 @@ export class Notes {
     this.connection = new Connection(() => url, defaultPlan);
   }
 
-  /** The options that add the service. */
+  /** The options of `tristate up` that add the service. */
   get options(): string {
     const program = 'dist/tests/crash/combinations/notes/main.js';
     const service = { program, replicas: 1, database: this.database, routes: ['/api/notes'] };
@@ -65,7 +68,7 @@ export class Notes {
     this.acknowledged.push(id);
   }
 
-  /** The service has each note that it has acknowledged, and still writes. */
+  /** Asserts that the table has each acknowledged note, and that the service can still write. */
   async check(servers: Servers): Promise<void> {
     const primary = await servers.primaryOf(this.database);
     const stored = (await primary.sql(this.database, 'SELECT id FROM notes.notes')).map(({ id }) => id);
@@ -75,7 +78,7 @@ export class Notes {
   }
 }
 
-/** Each order that was confirmed under a commit protocol has its shipment. */
+/** Asserts that each order that the coordinator has confirmed has a row in the shipping service's table. */
 export async function checkShipments({ customer, repaired }: Runner, servers: Servers): Promise<void> {
   const primary = await servers.primaryOf('shipping');
   const rows = await primary.sql('shipping', 'SELECT order_id FROM shipping.shipments');

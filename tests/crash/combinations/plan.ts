@@ -1,4 +1,7 @@
-/** A run of the combination test as data: the stages that it visits in one state folder, and what happens at each. */
+/**
+ * The plan of one run of the combination test. A run is a list of visits in one state folder. A visit is a stage at
+ * which the run stops, injects faults and checks the shop.
+ */
 import type { EvolveFailpoint } from '#protocols/evolve/phases.js';
 import { combinationsOf, protocolsOf, type Combination } from './dimensions.js';
 
@@ -6,29 +9,34 @@ export type Fault = Exclude<Combination['fault'], 'none'>;
 
 export interface Interruption {
   readonly kind: Exclude<Combination['interruption'], 'no-evolve' | 'none'>;
-  /** Ctrl-C and `down` come from outside, as soon as the output shows that the run has passed this point. */
+  /**
+   * The failpoint of `--fault`. For Ctrl-C and `down`, the test acts as soon as the output shows the end of this phase.
+   */
   readonly point: EvolveFailpoint;
 }
 
 export interface Visit extends Pick<Combination, 'stage' | 'layout' | 'synchronous' | 'service'> {
-  /** How `evolve` leads here from the previous visit. Absent if `up` opens the stage. */
+  /** Describes the `evolve` that leads here from the previous visit. Absent if `up` starts the stage. */
   readonly evolve?: {
-    /** Each hits the last step of one command. All but the last come before the switch, so the step can be repeated. */
+    /**
+     * Each interruption gets its own command, and hits the step to this stage. All but the last interruption come
+     * before the switch, so that the step is undone and can be repeated.
+     */
     readonly interruptions: readonly Interruption[];
     readonly resume: Combination['resume'];
   };
-  /** They happen one after the other, while the customer uses all protocols of the stage. */
+  /** The faults are injected one after the other, while the customer uses all protocols of the stage. */
   readonly faults: readonly Fault[];
 }
 
 export interface Plan {
   readonly servers: Combination['servers'];
-  /** Of each cluster. Absent: as many as the stage has. */
+  /** The number of replicas of each cluster. Absent: the default of the stage. */
   readonly replicas?: number;
   readonly visits: readonly Visit[];
 }
 
-/** The combinations that a visit exercises. The stages that `evolve` only passes through do not count. */
+/** Returns the combinations that a visit exercises. The stages that `evolve` only passes through do not count. */
 export function combinationsAt(
   visit: Visit,
   previous: Visit | undefined,
@@ -59,7 +67,10 @@ export function combinationsIn({ visits, servers }: Plan): Combination[] {
   return visits.flatMap((visit, index) => combinationsAt(visit, visits[index - 1], servers));
 }
 
-/** For example `own servers: up 8 shared none; evolve (Ctrl-C, bare) 10 separate flush shipping, kill-primary`. */
+/**
+ * Returns the plan as one line for the name of its test, such as `own servers: up 9 shared none; evolve 10 shared
+ * flush`.
+ */
 export function describePlan({ servers, visits }: Plan): string {
   const texts = visits.map(({ stage, layout, synchronous, service, evolve, faults }) => {
     const events =

@@ -111,7 +111,7 @@ class Journey {
       runner.latest = await runner.evolve(command, customer, { ...interruption, isDue });
       expectInterrupted(runner, interruption, to.stage);
       if (interruption.kind === 'down') await runner.restart();
-      // After a crash of the launcher, the advice is the next `evolve`, which starts the shop.
+      // After a crash of the launcher, the product advises to run `evolve` again, and that command restarts the shop.
       if (runner.folder.stage === undefined) continue;
       noteMove();
       await this.check();
@@ -121,7 +121,7 @@ class Journey {
     noteMove();
   }
 
-  /** @param visit what the shop must be like; absent between the commands of an interrupted `evolve` */
+  /** @param visit the expected layout, mode and service; absent between the commands of an interrupted `evolve` */
   private async check(visit?: Visit): Promise<void> {
     const { runner, servers } = this;
     await runner.check();
@@ -131,7 +131,7 @@ class Journey {
     if (visit?.service === 'shipping') await checkShipments(runner, servers);
   }
 
-  /** Tries what this shop does not support. Each command must give its reason, and leave all processes as they are. */
+  /** Runs commands that this shop does not support. Each must fail with its reason, and leave all processes running. */
   private async expectRefusals({ stage, layout }: Visit): Promise<void> {
     const { folder } = this.runner;
     const isExternal = this.plan.servers === 'external';
@@ -160,7 +160,10 @@ class Journey {
       assert.ok(text.includes(userDatabase), `the output does not name the user's database:\n${text}`);
   }
 
-  /** Comes last: without a protocol, a timeout on a busy machine leaves a deal half done, as the docs say. */
+  /**
+   * Places an order and a transfer under the protocol `none`. This ends the run, because a timeout on a busy machine
+   * may leave them half done, and no later audit could pass.
+   */
   private async dealWithoutProtocol(): Promise<void> {
     const customer = this.runner.customer!;
     const order = await customer.order({ protocol: 'none' });
@@ -175,7 +178,7 @@ function hasPassed(text: string, { point }: Interruption, stage: number): boolea
   return new RegExp(`→ ${stage} \\(.*✓ ${point.split('.')[1]} `, 's').test(text);
 }
 
-/** A run covers an interruption only if it has really happened. */
+/** Asserts that the interruption has really happened. Otherwise the run would not cover what its plan claims. */
 function expectInterrupted({ latest, folder }: Runner, { kind, point }: Interruption, stage: number): void {
   const signs = {
     error: isBeforeSwitch(point, stage) ? /The fault at/ : /./,

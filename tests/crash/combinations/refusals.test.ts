@@ -19,7 +19,9 @@ beforeAll(async () => {
 });
 afterAll(() => shop.remove());
 
-/** All ports are free ones, so that a start that is not refused reaches no server of this machine. */
+/**
+ * Runs `up` with free ports only. If `up` wrongly accepts the options, it then reaches no other server on this machine.
+ */
 function up(options: string) {
   const { port, stateFolder } = shop;
   const externalPort = options.includes('--external') ? ['--set', `postgres.external.port=${port + 1}`] : [];
@@ -40,7 +42,8 @@ it.each([
   expect(readdirSync(shop.stateFolder)).toEqual([]);
 });
 
-// One file of values serves all stages, and `evolve` carries a value to the stage that can use it.
+// These values get a notice instead of a refusal, because `evolve` carries them along to a stage where they have an
+// effect.
 it.each([
   ['--stage 7', 'postgres.layout', 'separate', 'the monolith keeps all data in one database below stage 8'],
   ['--stage 4', 'postgres.synchronous', 'flush', 'postgres.replicas is 0'],

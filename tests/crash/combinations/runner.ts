@@ -1,4 +1,4 @@
-/** Types a user's commands into one state folder while a customer orders, and checks the shop after them. */
+/** Runs a user's commands in one state folder while a customer orders, and checks the shop after the commands. */
 import assert from 'node:assert/strict';
 import { violatingGids } from '#cli/reports/advise-repair.js';
 import { correctBooks } from '../../customer/audit.js';
@@ -9,9 +9,9 @@ import { waitUntil } from '../../e2e/wait-until.js';
 import { advisedStages, UsedFolder, type Output } from '../used-folder.js';
 import { dataOf, protocolsOf, type Combination } from './dimensions.js';
 
-/** The limit of each wait. It is reached only if the shop hangs. */
+/** The timeout of each wait. Only a shop that hangs reaches it. */
 export const deadlineMs = 120_000;
-/** Stages 8 and 9 finish an order only when the customer retries it. */
+/** The customer resends pending orders, because stages 8 and 9 finish an order only on a retry. */
 export const customerPlan = { ...allDeals, whilePending: 'resend', deadlineMs } as const;
 
 export interface Disruption {
@@ -23,13 +23,13 @@ export interface Disruption {
 }
 
 export class Runner {
-  /** The customer of each set of databases that has been used, by `dataOf`. */
+  /** One customer for each set of databases that has orders. The key is `dataOf(stage)`. */
   readonly customers = new Map<number, TestCustomer>();
-  /** The sets whose data has moved. */
+  /** The sets of databases that `evolve` has made read-only, as values of `dataOf(stage)`. */
   readonly readOnly = new Set<number>();
   /** The output of the latest command that may advise other commands. */
   latest: Output = { exitCode: 0, text: '' };
-  /** The transactions of 3PC that have diverged. Their repair may change the outcome that the customer was told. */
+  /** The ids of the 3PC transactions that were repaired. A repair may change the outcome that the customer was told. */
   readonly repaired = new Set<string>();
 
   private constructor(readonly folder: UsedFolder) {}
@@ -66,7 +66,7 @@ export class Runner {
     assert.equal(this.latest.exitCode, 0, `${command} has failed:\n${this.latest.text}`);
   }
 
-  /** Asks a stopped shop for the command that starts it. */
+  /** Starts a stopped shop with the `up` command that the product advises. */
   async restart(): Promise<void> {
     const { text } = await this.folder.tristate('evolve --to 10 --dry-run');
     await this.follow(/npx tristate up .*/.exec(text)![0]);
@@ -78,7 +78,7 @@ export class Runner {
     const { kind, point, isDue } = disruption;
     const fault = /error|kill/.test(kind) ? `--fault ${point}=${kind}` : '';
     let interruption: Promise<unknown> | boolean | undefined;
-    // Without retries, half-done orders stay for the next stage to finish.
+    // The customer does not retry here, so that `evolve` has to carry half-done orders to the next stage.
     customer?.start({ requestsPerSecond: 2, retries: false });
     const output = await folder.tristate(`evolve ${options} ${fault}`, (text) => {
       if (isDue?.(text) !== true) return;
@@ -104,8 +104,9 @@ export class Runner {
   }
 
   /**
-   * The running stage sells under each of its protocols, agrees with the customer's books, and passes `verify`. No run
-   * of `evolve` has left anything behind, and the messages name every other stage that has orders.
+   * Asserts that the running stage confirms orders under each of its protocols, agrees with the customer's books, and
+   * passes `verify`. Also asserts that `evolve` has left nothing behind, and that the latest output has a command for
+   * each other stage with orders.
    */
   async check(): Promise<void> {
     const { customer } = this;
@@ -118,7 +119,10 @@ export class Runner {
     if (customer !== undefined) await this.audit(customer);
   }
 
-  /** The docs allow 3PC to diverge when processes fail, so `verify` may ask for the repair of such deals. */
+  /**
+   * Asserts that `verify` passes. The docs allow 3PC to diverge when processes fail, so violations that concern only
+   * 3PC transactions are repaired first.
+   */
   async verify(deals: readonly Deal[]): Promise<void> {
     let verdict = await this.folder.shop.verify('--wait', '30');
     const gids = violatingGids(verdict);

@@ -10,7 +10,7 @@ import type { Visit } from './plan.js';
 import { deadlineMs } from './runner.js';
 
 export interface Primary {
-  /** The name of the shop's process, or of the first database on an external server. */
+  /** The name of the server's process. An external server is named after its first database. */
   readonly name: string;
   readonly cluster: string;
   /** The names of the other members of the cluster, also of those that are down. */
@@ -19,7 +19,10 @@ export interface Primary {
   readonly sql: (database: string, text: string) => Promise<Record<string, string>[]>;
 }
 
-/** The test's own sessions override `synchronous_commit`, so only the files show what the shop's sessions get. */
+/**
+ * Reads the synchronous mode of a server. The test's session overrides `synchronous_commit`, so the query takes that
+ * setting from the configuration files.
+ */
 const synchronousMode = `
   SELECT CASE
     WHEN current_setting('synchronous_standby_names') = '' THEN 'none'
@@ -73,7 +76,7 @@ export class Servers {
     return [...own, ...external];
   }
 
-  /** The one running primary that has this database. */
+  /** Returns the running primary that has this database, and asserts that no other primary has it. */
   async primaryOf(database: string): Promise<Primary> {
     const found: Primary[] = [];
     for (const primary of this.primaries) if (await hasDatabase(primary, database)) found.push(primary);
@@ -81,7 +84,7 @@ export class Servers {
     return found[0];
   }
 
-  /** The databases of the stage lie on one server or on one each, and their commits wait as the user has asked. */
+  /** Asserts that the running servers have the layout and the synchronous mode of the visit. */
   async expectSettings({ stage, layout, synchronous }: Visit): Promise<void> {
     const primaries = await Promise.all(databasesOf(stage).map((name) => this.primaryOf(name)));
     const names = [...new Set(primaries.map(({ name }) => name))];
@@ -96,7 +99,9 @@ export class Servers {
     }
   }
 
-  /** Resolves when each primary accepts sessions, and all its replicas have all that it has written so far. */
+  /**
+   * Resolves when each primary accepts sessions, and all its replicas have replayed the WAL that it has written so far.
+   */
   async untilReplicated(): Promise<void> {
     for (const { name, replicas, sql } of this.primaries) {
       const poll = (text: string) => sql('postgres', text).catch(() => undefined);

@@ -10,7 +10,7 @@ const insert = { name: 'note-insert', text: 'INSERT INTO notes.notes VALUES ($1)
 class NotesController {
   constructor(@Inject(Database) private readonly database: Database) {}
 
-  /** A retry finds its note, and writes nothing. */
+  /** Idempotent: a retry finds its row and writes nothing, but its response must still wait for a synchronous replica. */
   @Post()
   async add(@Body({ schema: z.object({ id: z.uuid() }) }) { id }: { id: string }): Promise<void> {
     await this.database.run(insert, [id]);

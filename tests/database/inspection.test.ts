@@ -81,19 +81,23 @@ it.each([
   expect(await after(database, change, find)).toEqual(expected);
 });
 
-it("drops the shop's schemas only if nothing else goes with them", async () => {
-  const dropsProducts = async () => {
-    await dropShopSchemas(sql, 'shop', newShop.objects);
-    return !(await sql.hasTable('shop', 'inventory.products'));
-  };
+it("drops the shop's schemas only if nothing else goes with them, and otherwise names the reason", async () => {
+  const drop = async () => ({
+    kept: await dropShopSchemas(sql, 'shop', newShop.objects),
+    hasProducts: await sql.hasTable('shop', 'inventory.products'),
+  });
+  const keptFor = (object: string) => ({
+    kept: [`Kept the shop's schemas in shop, because dropping them would also drop ${object}.`],
+    hasProducts: true,
+  });
   await sql.query('shop', 'CREATE TABLE public.notes (sku text REFERENCES inventory.products)');
-  expect(await dropsProducts()).toBe(false);
+  expect(await drop()).toEqual(keptFor('constraint public.notes.notes_sku_fkey'));
   await sql.query(
     'shop',
-    'ALTER TABLE public.notes DROP CONSTRAINT notes_sku_fkey; CREATE TABLE orders.own ()',
+    'ALTER TABLE public.notes DROP CONSTRAINT notes_sku_fkey; CREATE TABLE orders.own (id int)',
   );
-  expect(await dropsProducts()).toBe(false);
+  expect(await drop()).toEqual(keptFor('table orders.own'));
   await sql.query('shop', 'DROP TABLE orders.own');
-  expect(await dropsProducts()).toBe(true);
+  expect(await drop()).toEqual({ kept: [], hasProducts: false });
   expect(await sql.hasTable('shop', 'public.notes')).toBe(true);
 });

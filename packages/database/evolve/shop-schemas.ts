@@ -9,18 +9,25 @@ import { liftFences } from './write-fence.js';
  *
  * `DROP SCHEMA … CASCADE` can also drop a user's view or foreign key in any other schema. So this function compares the
  * objects before and after the drop. If an object that is not part of a new shop has disappeared, it rolls the
- * transaction back, and returns without an error.
+ * transaction back.
+ * @returns a sentence that names the kept schemas and the user's objects; empty if the schemas were dropped
  */
 export async function dropShopSchemas(
   connections: Connections,
   database: string,
   ofNewShop: readonly SchemaObject[],
-): Promise<void> {
+): Promise<string[]> {
   await connections.query(database, 'BEGIN');
   const before = await listObjects(connections, database);
   await liftFences(connections, [database]);
   await connections.query(database, `DROP SCHEMA IF EXISTS ${contextNames.join(', ')} CASCADE`);
   const expected = new Set([...(await listObjects(connections, database)), ...ofNewShop].map(describeObject));
-  const losesNothing = before.every((one) => expected.has(describeObject(one)));
-  await connections.query(database, losesNothing ? 'COMMIT' : 'ROLLBACK');
+  const lost = before.filter((one) => !expected.has(describeObject(one)));
+  await connections.query(database, lost.length === 0 ? 'COMMIT' : 'ROLLBACK');
+  if (lost.length === 0) return [];
+  // The columns and indexes of a table are not listed if the table itself is.
+  const named = lost.filter(({ parent }) => !lost.some(({ name }) => name === parent));
+  return [
+    `Kept the shop's schemas in ${database}, because dropping them would also drop ${named.map(describeObject).join(', ')}.`,
+  ];
 }

@@ -48,9 +48,9 @@ export function moveStopped(connect: Connect, moves: readonly Move[], stage: num
           `Stage ${stage} has data of its own (${found.join(', ')}), so nothing was copied. Drop or rename these databases, or change the stage without carrying the data.`,
         );
       await liftFences(connections, plan.sources);
-      await copyAndSwitch(connect, plan, stage).catch(async (error: unknown) => {
-        await withConnections(connect, (undoing) => undo(undoing, plan, newShop));
-        throw error;
+      await copyAndSwitch(connect, plan, stage).catch(async (error: Error) => {
+        const kept = await withConnections(connect, (undoing) => undo(undoing, plan, newShop));
+        throw kept.length === 0 ? error : new Error([error.message, ...kept].join(' '), { cause: error });
       });
     }
     await liftFences(connections, plan.targets);
@@ -107,14 +107,18 @@ async function describeBlockers(connections: Connections, sources: readonly stri
   return [...new Set(open.flat().flatMap(({ isBlocking, description }) => (isBlocking ? description : [])))];
 }
 
-/** A target that has committed its copy loses its schemas, which the next migration creates again. */
-async function undo(connections: Connections, plan: CopyPlan, { objects }: NewShop): Promise<void> {
-  if (await hasSwitched(connections, plan)) return;
+/**
+ * A target that has committed its copy loses its schemas, which the next migration creates again. If a user's object
+ * depends on these schemas, the target keeps them, and stays fenced until the next attempt to move.
+ * @returns a sentence for each target that keeps its schemas, with the reason
+ */
+async function undo(connections: Connections, plan: CopyPlan, { objects }: NewShop): Promise<string[]> {
+  if (await hasSwitched(connections, plan)) return [];
   await liftFences(connections, plan.sources);
-  // If a user's view depends on the schemas of a target, `dropShopSchemas` changes nothing. That target then stays
-  // fenced until the next attempt to move.
+  const kept: string[] = [];
   for (const target of await fencedAs(connections, 'target', plan.targets))
-    await dropShopSchemas(connections, target, objects);
+    kept.push(...(await dropShopSchemas(connections, target, objects)));
+  return kept;
 }
 
 /**

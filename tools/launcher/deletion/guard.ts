@@ -87,7 +87,8 @@ async function deleteDatabases(deletion: DatabaseDeletion): Promise<DeletionOutc
       continue;
     }
     outcome.kept.push(`Kept the database ${name}, because ${reason}.`);
-    if (kind === 'unused' && found?.isForeign === false) await removeShopTables(databases, name);
+    if (kind === 'unused' && found?.isForeign === false)
+      outcome.kept.push(...(await removeShopTables(databases, name)));
   }
   for (const cluster of clusters) outcome.kept.push(...(await deleteEmptyCluster(databases, cluster)));
   return outcome;
@@ -121,13 +122,15 @@ async function dropDatabase(databases: GuardedDatabases, name: string): Promise<
 /**
  * Drops the shop's schemas from a database that is kept. Undoing a step must not wait for a client that has locked the
  * tables, so locked tables are left in place, and the next step tries again.
+ * @returns a sentence with the reason, if the schemas were kept too
  */
-async function removeShopTables(databases: GuardedDatabases, name: string): Promise<void> {
+async function removeShopTables(databases: GuardedDatabases, name: string): Promise<string[]> {
   const { objects } = await databases.readNewShop();
   try {
-    await databases.use((connections) => dropShopSchemas(connections, name, objects));
+    return await databases.use((connections) => dropShopSchemas(connections, name, objects));
   } catch (error) {
     if (!isBlocked(error)) throw error;
+    return [`Kept the shop's schemas in ${name}, because another session has locked their tables.`];
   }
 }
 

@@ -56,7 +56,7 @@ export function replaceDatabases(databases: ShopDatabases, step: PlannedStep): P
       await refuse(
         databases,
         step,
-        `objects of its own that depend on an unfinished copy: ${fenced.join(', ')}`,
+        `an unfinished copy in ${fenced.join(', ')}. ${kept.join(' ').slice(0, -1)}`,
       );
     if (findMisplacedClusters(databases, step).length > 0)
       await refuse(databases, step, `a cluster of another layout. ${kept.join(' ').slice(0, -1)}`);

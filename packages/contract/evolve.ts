@@ -121,7 +121,14 @@ export const evolveRunSchema = z.object({
 export type EvolveRun = z.infer<typeof evolveRunSchema>;
 
 /** A refusal is an expected outcome: its text names the way forward. */
-export const evolveReplySchema = z.union([z.object({ refused: z.string() }), evolveRunSchema]);
+const refusalSchema = z.object({
+  refused: z.string(),
+  /** The launcher is busy with work that soon ends by itself, so the client should repeat the request. */
+  isTemporary: z.boolean().optional(),
+});
+export type Refusal = z.infer<typeof refusalSchema>;
+
+export const evolveReplySchema = z.union([refusalSchema, evolveRunSchema]);
 export type EvolveReply = z.infer<typeof evolveReplySchema>;
 
 /** Body of `DELETE /old-databases` at the launcher. */
@@ -135,7 +142,7 @@ export const deleteOldRequestSchema = z
 export type DeleteOldRequest = z.infer<typeof deleteOldRequestSchema>;
 
 export const deleteOldReplySchema = z.union([
-  z.object({ refused: z.string() }),
+  refusalSchema,
   z.object({
     deleted: z.array(z.string()),
     /** The user's own objects that were deleted too. */

@@ -9,15 +9,22 @@ import {
   rmdirSync,
   rmSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 
 import { listPostgres, type PostgresInstallation } from '#bootstrap/find-postgres.mjs';
+import { shellWord } from '#bootstrap/shell-word.mjs';
 import { Failure } from '#client/failure.js';
 
 import { deleteGuarded } from './deletion/guard.js';
 import { machineFolder, ownerLink } from './deletion/inspect-folder.js';
 import { explainOtherMajor } from './other-major.js';
-import { dataFolderOf, recordDataFolder, writeJson, type StateFolder } from './state-folder.js';
+import {
+  dataFolderOf,
+  recordDataFolder,
+  stateArgument,
+  writeJson,
+  type StateFolder,
+} from './state-folder.js';
 import { mayAccess, type SystemUser } from './system-user.js';
 
 export interface DataFolders {
@@ -105,7 +112,11 @@ export async function removeOrphanedData(): Promise<void> {
 export async function deleteData(state: StateFolder): Promise<void> {
   for (const folder of [dataFolderOf(state), join(state.path, 'data')]) {
     const [reason] = (await deleteGuarded({ kind: 'erased', folder, state })).kept;
-    if (reason !== undefined) throw new Failure(`${reason} Move or delete it yourself, and try again.`);
+    if (reason === undefined) continue;
+    throw new Failure(
+      `${reason} If nothing else uses that folder, rename it, and try again:\n` +
+        `  mv ${shellWord(folder)} ${shellWord(`${resolve(folder)}.kept-${state.id}`)} && npx tristate down${stateArgument(state.path)} --delete-data`,
+    );
   }
   if (existsSync(machineFolder) && process.getuid?.() === 0 && readdirSync(machineFolder).length === 0)
     rmdirSync(machineFolder);

@@ -28,7 +28,13 @@ export class OwnRun {
     private readonly state: StateFolder,
     shop: Pick<RunRecord, 'stage' | 'url'>,
   ) {
-    this.record = { launcher: ownProcessId(), phase: 'starting', ...shop, processes: [] };
+    this.record = {
+      launcher: ownProcessId(),
+      phase: 'starting',
+      ...shop,
+      processes: [],
+      guardsDeletions: true,
+    };
   }
 
   /** Undefined while no shop is ready. */

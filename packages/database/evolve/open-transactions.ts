@@ -12,6 +12,8 @@ export interface OpenTransaction {
   readonly description: string;
   readonly database: string;
   readonly isPrepared: boolean;
+  /** True for a prepared transaction whose name has the form that the shop gives to the branches of its orders. */
+  readonly isBranch: boolean;
   /** The statement that rolls this transaction back. It must be run in `database`. */
   readonly rollbackSql: string;
 }
@@ -27,13 +29,14 @@ const openSql = `
     pid IN (TABLE blocking) AS "isBlocking",
     format('the session %s (%s) in the database %s; end it with SELECT pg_terminate_backend(%1$s)',
       pid, concat_ws(', ', nullif(application_name, ''), 'user ' || usename, state), datname) AS description,
-    datname AS database, false AS "isPrepared", format('SELECT pg_terminate_backend(%s)', pid) AS "rollbackSql"
+    datname AS database, false AS "isPrepared", false AS "isBranch",
+    format('SELECT pg_terminate_backend(%s)', pid) AS "rollbackSql"
   FROM pg_stat_activity
   WHERE (backend_xid IS NOT NULL OR pid IN (TABLE blocking)) AND usename IS NOT NULL
     AND application_name <> current_setting('application_name') AND backend_type IS DISTINCT FROM 'walsender'
   UNION ALL SELECT gid, true, 0 IN (TABLE blocking),
     format('the prepared transaction %L in the database %s; end it there with ROLLBACK PREPARED %1$L or COMMIT PREPARED %1$L', gid, database),
-    database, true, format('ROLLBACK PREPARED %L', gid)
+    database, true, gid ~ '^(set:|[0-9a-f-]{36}/)', format('ROLLBACK PREPARED %L', gid)
   FROM pg_prepared_xacts`;
 
 /** @param database any database of the server */

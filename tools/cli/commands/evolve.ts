@@ -9,6 +9,7 @@ import {
   evolveFaultActions,
   evolveRequestSchema,
   waitingPrefix,
+  type DeleteOldReply,
   type EvolveReply,
   type EvolveRequest,
   type EvolveRun,
@@ -146,15 +147,10 @@ async function chooseOwnValues(to: number, options: EvolveOptions): Promise<OwnV
 async function runTo(request: EvolveRequest, options: EvolveOptions): Promise<EvolveRun> {
   const restartMs = await restartInterrupted(options, request);
   const launcher = findLauncher(options);
-  const begin = async (): Promise<EvolveRun> =>
-    accepted(
-      await launcher
-        .evolve({ ...request, restartMs })
-        .catch((error: unknown) => explainOldLauncher(error, options)),
-      options,
-    );
+  const begin = async (signal?: AbortSignal): Promise<EvolveRun> =>
+    accepted(await retryWhileBusy(() => launcher.evolve({ ...request, restartMs }), signal), options);
   if (options.dryRun) return begin();
-  const last = await follow(launcher, begin(), options);
+  const last = await follow(launcher, begin, options);
   const state = findStateFolder(options.state);
   const isRunning = state !== undefined && findLiveRun(state)?.phase === 'ready';
   if (state === undefined || last.state === 'done' || (last.state === 'failed' && isRunning)) return last;
@@ -167,9 +163,24 @@ async function runTo(request: EvolveRequest, options: EvolveOptions): Promise<Ev
       options,
     );
   if (await wasKilledAtSwitch(last, state)) return runTo({ ...request, fault: undefined }, options);
+  const method = request.method === 'live' ? '' : ` --method ${request.method}`;
   const refused =
-    'The launcher has ended, or does not respond. No confirmed order is lost. Run the command again to continue.';
+    'The launcher has ended, or does not respond. No confirmed order is lost. Run the command again to continue:\n' +
+    `  npx tristate evolve${stateArgument(state.path)} --to ${request.to}${method}`;
   return accepted({ refused }, options);
+}
+
+/** Repeats a request while the launcher checks another request or deletes databases, or until `signal` is aborted. */
+async function retryWhileBusy<Reply extends EvolveReply | DeleteOldReply>(
+  send: () => Promise<Reply>,
+  signal?: AbortSignal,
+): Promise<Reply> {
+  for (let isFirst = true; ; isFirst = false) {
+    const reply = await send();
+    if (!('refused' in reply) || reply.isTemporary !== true || signal?.aborted === true) return reply;
+    if (isFirst) process.stderr.write(`! ${reply.refused} Waiting for its end.\n`);
+    await delay(pollMs);
+  }
 }
 
 /**
@@ -186,7 +197,10 @@ async function wasKilledAtSwitch({ steps }: EvolveRun, state: StateFolder): Prom
 
 async function deleteOld(options: EvolveOptions): Promise<void> {
   await restartInterrupted(options);
-  const reply = await findLauncher(options).deleteOldDatabases(options.discardOwnObjects, options.setAside);
+  const launcher = findLauncher(options);
+  const reply = await retryWhileBusy(() =>
+    launcher.deleteOldDatabases(options.discardOwnObjects, options.setAside),
+  );
   if ('refused' in reply) throw new Failure(reply.refused);
   if (options.json) printJson(reply);
   else print(describeDeletion(reply));
@@ -222,19 +236,16 @@ function findLauncher({ state: path }: EvolveOptions): LauncherClient {
   const run = findLiveRun(state);
   if (run === undefined)
     throw new Failure(`Nothing is running. Start the stage that has your data:\n  ${restartCommand(state)}`);
+  // The launcher does the work, so an older launcher would evolve and delete without the checks of this release.
+  if (run.guardsDeletions !== true)
+    throw new Failure(
+      `An earlier release has started this shop. Restart it with this release, and try again:\n  ${stopAndStartCommand(state)}`,
+    );
   if (run.phase !== 'ready' || run.acts === undefined)
     throw new Failure(
       `The shop is ${run.phase}. It evolves only when it is ready. Wait for that, or restart it:\n  ${stopAndStartCommand(state)}`,
     );
   return new LauncherClient(run.acts.port, readFileSync(state.adminTokenPath, 'utf8').trim());
-}
-
-function explainOldLauncher(error: unknown, options: EvolveOptions): never {
-  const state = findStateFolder(options.state);
-  if (!(error instanceof Failure) || error.code !== 'not-found' || state === undefined) throw error;
-  throw new Failure(
-    `An earlier release has started this shop. Restart it with this release, and try again:\n  ${stopAndStartCommand(state)}`,
-  );
 }
 
 /**
@@ -260,11 +271,14 @@ function accepted(reply: EvolveReply, { events }: EvolveOptions): EvolveRun {
 /** @returns the last state seen, which is `running` if the launcher has stopped responding */
 async function follow(
   launcher: LauncherClient,
-  beginning: Promise<EvolveRun>,
+  begin: (signal: AbortSignal) => Promise<EvolveRun>,
   options: EvolveOptions,
 ): Promise<EvolveRun> {
+  const cancelling = new AbortController();
+  const beginning = begin(cancelling.signal);
   const cancel = (): void => {
     process.stderr.write('\n! Cancelling: the current step is undone, or completed if it has switched.\n');
+    cancelling.abort();
     // A signal during the checks must not leave a run behind that begins after them.
     beginning.then(() => launcher.cancelEvolve()).catch(() => undefined);
   };

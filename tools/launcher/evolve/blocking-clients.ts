@@ -43,18 +43,18 @@ export function describeTransactions(
 ): string {
   const { site, current } = databases.shop;
   const list = `these open transactions:\n  ${open.map(({ description }) => description).join('\n  ')}`;
-  // At stage 10, a prepared transaction may be a branch of an order, which only the coordinator may commit or abort. So
-  // if such a transaction belongs to another stage, suggest starting that stage instead of a manual rollback.
-  const other = listData(site).find(
-    ({ stage, databases: names }) =>
-      (stage === 10 || !databases.isPlanned(cluster)) &&
-      open.some(
-        ({ isPrepared, database }) =>
-          isPrepared && names.includes(database) && !current.plan.databases.includes(database),
-      ),
+  // Only the coordinator of stage 10 may commit or abort a branch of an order, and psql cannot reach a cluster that the
+  // running stage lacks. In both cases, suggest starting the stage that has the database instead of a manual rollback.
+  const unreachable = open.filter(
+    ({ isPrepared, isBranch, database }) =>
+      (isBranch || (isPrepared && !databases.isPlanned(cluster))) &&
+      !current.plan.databases.includes(database),
+  );
+  const other = listData(site).find((data) =>
+    unreachable.some(({ database }) => data.databases.includes(database)),
   );
   if (other !== undefined)
-    return `${list}\nOpen their stage, which finishes the shop's own transactions:\n  ${switchCommand(site.state, other)}`;
+    return `${list}\nOpen their stage, which finishes the shop's own transactions. End any others there:\n  ${switchCommand(site.state, other)}`;
   const commands = open.map(({ database, rollbackSql }) =>
     databases.psqlCommand(serverOf(cluster, database), rollbackSql),
   );

@@ -9,6 +9,7 @@ import {
   type EvolveRequest,
   type EvolveRun,
   type EvolveStepView,
+  type Refusal,
 } from '#contract/evolve.js';
 import { phasesOf, type EvolveFailpoint, type EvolveMethod } from '#protocols/evolve/phases.js';
 import type { DetachedOptions } from '../detach.js';
@@ -145,10 +146,11 @@ export class Evolver {
 
   async deleteOldDatabases(request: DeleteOldRequest): Promise<DeleteOldReply> {
     const { shop } = this;
-    if (shop.site.external !== undefined) return { deleted: [] };
-    if (this.isBusy) return { refused: `The shop is evolving. ${this.adviseOnRun()}` };
+    if (shop.site.external !== undefined && request?.setAside === undefined) return { deleted: [] };
+    if (this.isBusy) return this.refuseAsBusy('The shop is evolving.');
     this.isBusy = true;
     try {
+      refuseExternalServers(shop);
       refuseUnfinishedRun(shop);
       return {
         ...(await deleteOldDatabases(shop, request)),
@@ -168,26 +170,33 @@ export class Evolver {
 
   private join({ to, follower, dryRun }: EvolveRequest): EvolveReply {
     const { request } = this;
-    const isOrphan =
-      this.run?.state === 'running' && request?.follower !== undefined && !isAlive(request.follower);
-    if (!isOrphan || request.to !== to || dryRun === true) {
-      const other = this.run?.state === 'running' ? ` to stage ${request?.to}` : '';
-      return { refused: `Another \`evolve\`${other} runs on this shop. ${this.adviseOnRun()}` };
-    }
+    const isOrphan = this.run?.state === 'running' && this.follower === undefined;
+    if (!isOrphan || request?.to !== to || dryRun === true)
+      return this.refuseAsBusy(`Another \`evolve\` to stage ${request?.to} runs on this shop.`);
     if (follower !== undefined) this.request = { ...request, follower };
     return this.read();
   }
 
+  /** The command that follows the latest run, unless that command has ended. */
+  private get follower(): EvolveRequest['follower'] {
+    const follower = this.request?.follower;
+    return follower !== undefined && isAlive(follower) ? follower : undefined;
+  }
+
   /**
-   * Tells the user what to do when a request is refused because `evolve` is busy. While another request is only being
-   * checked, or databases are being deleted, the only advice is to wait, because that work ends by itself.
+   * Refuses a request while `evolve` is busy. The checks of another request and a deletion soon end by themselves, so
+   * that refusal is marked as temporary, and the command retries instead of failing.
+   * @param ofRun the reason to give if a run is in progress
    */
-  private adviseOnRun(): string {
-    const { follower, to } = this.request ?? {};
-    if (this.run?.state !== 'running' || follower === undefined) return 'Wait for its end.';
-    return isAlive(follower)
-      ? `Wait for its end, or cancel it:\n  kill -INT ${follower.pid}`
-      : `To follow it to its end:\n  npx tristate evolve${stateArgument(this.shop.site.state.path)} --to ${to}`;
+  private refuseAsBusy(ofRun: string): Refusal {
+    const { follower, run } = this;
+    if (run?.state !== 'running')
+      return { refused: 'Another `evolve` checks its steps, or deletes old databases.', isTemporary: true };
+    const advice =
+      follower === undefined
+        ? `To follow it to its end:\n  npx tristate evolve${stateArgument(this.shop.site.state.path)} --to ${run.to}`
+        : `Wait for its end, or cancel it:\n  kill -INT ${follower.pid}`;
+    return { refused: `${ofRun} ${advice}` };
   }
 
   private async check(request: EvolveRequest): Promise<CheckedRun> {

@@ -1,5 +1,6 @@
 import { statfsSync } from 'node:fs';
 
+import { shellWord } from '#bootstrap/shell-word.mjs';
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
 import type { EvolveRequest } from '#contract/evolve.js';
@@ -17,11 +18,12 @@ import { readValues } from '../topology.js';
 import { describeTransactions } from './blocking-clients.js';
 import { longTransactionMs } from './database-watch.js';
 import { readEvolveRecord } from './evolve-record.js';
-import { deleteOldCommand, openSuccessorCommand } from './old-databases.js';
+import { deleteOldCommand, findOldDatabases, openSuccessorCommand } from './old-databases.js';
 import { dataOf, findSuccessor, isReadOnly, listData, switchCommand, upOptionsOf } from './opened-data.js';
 import type { PlannedStep } from './plan-steps.js';
 import { refuseUsedTargets } from './replaced-databases.js';
 import { serverOf, ShopDatabases } from './shop-databases.js';
+import { differencesFromStage, setOptionsOf } from './stage-values.js';
 
 const bytesPerMb = 1024 * 1024;
 /** Room for the orders and logs that arrive during the run. */
@@ -58,18 +60,23 @@ export async function refuseUnsafeSteps(shop: ShopParts, steps: readonly Planned
   return databases.findOwnObjects(sourcesOf(moving.moves));
 }
 
-export function refuseUnfinishedRun({ site: { state } }: ShopParts): void {
-  if (readEvolveRecord(state).run === undefined) return;
+export function refuseUnfinishedRun({ site: { state, runOptions } }: ShopParts): void {
+  const { run } = readEvolveRecord(state);
+  if (run === undefined) return;
   throw new Failure(
-    `An earlier \`evolve\` could not clean up. Stop the shop, and then run this command again:\n  npx tristate down${stateArgument(state.path)}`,
+    'An earlier `evolve` could not clean up. Restart the shop, which completes the clean-up, and then run this command again:\n' +
+      `  ${switchCommand(state, { upOptions: `--stage ${run.stage}${runOptions}` })}`,
   );
 }
 
-export function refuseExternalServers({ site, current }: ShopParts): void {
+export function refuseExternalServers({ site, current: { values } }: ShopParts): void {
   if (site.external === undefined) return;
+  const plain = readValues(chartFolder, values.stage.number);
+  // If only Redis is external, the launcher has the data, and needs the shop's other values to find it.
+  const own = site.external.hasDatabase ? plain : { ...values, redis: plain.redis };
   throw new Failure(
-    'A shop with --external cannot evolve. The chart can: see docs/kubernetes.md. To evolve a new shop on servers of the launcher instead:\n' +
-      `  ${switchCommand(site.state, { upOptions: `--stage ${current.values.stage.number}${site.runOptions}` })}`,
+    'A shop with --external cannot evolve. The chart can: see docs/kubernetes.md. To evolve a shop on servers of the launcher instead:\n' +
+      `  ${switchCommand(site.state, { upOptions: upOptionsOf(own, site.runOptions) })}`,
   );
 }
 
@@ -172,19 +179,29 @@ async function refuseFullDisk(
   for (const { name } of shop.current.plan.clusters)
     sizes.push(...(await databases.query<{ name: string; bytes: number }>(serverOf(name), text)));
   const sum = (list: typeof sizes): number => list.reduce((total, { bytes }) => total + bytes, 0);
-  const sources = sourcesOf(steps.flatMap(({ moves }) => moves));
-  const needed = neededBytes(steps, {
-    server: sum(sizes),
-    data: sum(sizes.filter(({ name }) => sources.includes(name))),
-  });
-  const { dataFolder } = shop.site.folders;
-  const { bavail, bsize } = statfsSync(dataFolder);
+  const neededFor = (some: readonly PlannedStep[]): number => {
+    const sources = sourcesOf(some.flatMap(({ moves }) => moves));
+    return neededBytes(some, {
+      server: sum(sizes),
+      data: sum(sizes.filter(({ name }) => sources.includes(name))),
+    });
+  };
+  const { state, folders } = shop.site;
+  const { bavail, bsize } = statfsSync(folders.dataFolder);
+  const free = bavail * bsize;
+  if (free >= neededFor(steps)) return;
   const inMb = (bytes: number): string => `${Math.round(bytes / bytesPerMb).toLocaleString('en-US')} MB`;
-  if (bavail * bsize < needed)
-    throw new Failure(
-      `These steps need about ${inMb(needed)} of disk space, and ${dataFolder} has ${inMb(bavail * bsize)}. ` +
-        `Free some, or evolve to an earlier stage. To delete the databases of earlier steps:\n  ${deleteOldCommand(shop.site.state)}`,
-    );
+  const reachable = steps.findLast((_, index) => free >= neededFor(steps.slice(0, index + 1)))?.to;
+  let advice = `Free some. To see how much is free:\n  df -h ${shellWord(folders.dataFolder)}`;
+  if ((await findOldDatabases(shop)).length > 0)
+    advice = `Free some, for example by deleting the databases of earlier steps:\n  ${deleteOldCommand(state)}`;
+  else if (reachable !== undefined)
+    advice =
+      'Free some, or evolve only as far as the space allows:\n' +
+      `  npx tristate evolve${stateArgument(state.path)} --to ${reachable.stage.number}${setOptionsOf(differencesFromStage(reachable))}`;
+  throw new Failure(
+    `These steps need about ${inMb(neededFor(steps))} of disk space, and ${folders.dataFolder} has ${inMb(free)}. ${advice}`,
+  );
 }
 
 /** @param bytes size of all databases of one server, and of those whose data moves */

@@ -11,6 +11,7 @@ import { atOtherStage, shopValues, type ShopValuesOptions } from '../shop-values
 import { findStateFolder, stateArgument, type StateFolder } from '../state-folder.js';
 import { applyStoredSettings } from '../stored-settings.js';
 import { defaultStage, type Values } from '../topology.js';
+import { servicesWithoutProgram } from '../values/declared-services.js';
 import { layoutOf } from '../values/layout.js';
 import { leavesOf, mergeValues, overlay, valueAt, type Mapping } from '../values/mapping.js';
 import { applyClusterSettings, usesStore, writeClusterSettings } from './cluster-settings.js';
@@ -38,13 +39,15 @@ export function recoverOptions<Options extends ShopValuesOptions>(
   const run = state && readEvolveRecord(state).run;
   if (run === undefined) return { options: asked, requested: given, notices: [] };
   if (asked.external === true)
-    throw new Failure('`evolve` was interrupted in this state folder. Use another --state with --external.');
+    throw new Failure(
+      '`evolve` was interrupted in this state folder. Use another --state with --external, or first start the shop once without it:\n' +
+        `  ${recoverCommand(run, stateFolder)}`,
+    );
   const recorded = stateOf(run, run.stage).values;
   const isAsked = (valueAt(given, 'stage.number') ?? asked.stage ?? defaultStage) === run.stage;
   const atStage = atOtherStage(asked, run.stage);
   const complete = mergeValues({ ...recorded }, isAsked ? given : {}) as unknown as Values;
-  const port = run.restart === undefined ? '' : ` --port ${run.restart.port}`;
-  const changed = checkStart({ ...atStage, complete }, `${stateArgument(stateFolder)}${port}`);
+  const changed = checkStart({ ...atStage, complete }, recoverCommand(run, stateFolder));
   const isAccepted = isAsked && isSame(placeOfData(changed), placeOfData(recorded));
   const ignored = [...leavesOf(isAccepted ? {} : given)]
     .filter(([path, value]) => !isSame(valueAt(recorded, path), value))
@@ -65,19 +68,28 @@ export function recoverOptions<Options extends ShopValuesOptions>(
   return { options, requested: isAccepted ? given : {}, notices };
 }
 
+/** Returns the command that starts the recorded stage. It turns off each added service whose program no longer exists. */
+function recoverCommand(run: RecordedRun, stateFolder: string): string {
+  const { restart, stage } = run;
+  const place = restart === undefined ? '' : ` --port ${restart.port}`;
+  const turnedOff = servicesWithoutProgram(stateOf(run, stage).values).map(
+    ([name]) => ` --set services.${name}.replicas=0`,
+  );
+  return `npx tristate up${stateArgument(stateFolder)}${place} --stage ${stage}${restart?.console === false ? ' --no-console' : ''} --detach${turnedOff.join('')}`;
+}
+
 /**
  * Returns the validated values for a start after an interrupted `evolve`.
  * @throws Failure with advice for the user, for example if the program of a user-added service no longer exists
  */
-function checkStart(options: ShopValuesOptions, upOptions: string): Values {
+function checkStart(options: ShopValuesOptions, command: string): Values {
   try {
     return shopValues(options).values;
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
     throw new Failure(
       `\`evolve\` was interrupted, and stage ${options.stage} cannot start with these values. ${error.message}\n` +
-        `Start it with the recorded values, and add --set KEY=VALUE to correct one of them:\n` +
-        `  npx tristate up${upOptions} --stage ${options.stage} --detach`,
+        `Start it with the recorded values, and add --set KEY=VALUE to correct one of them:\n  ${command}`,
     );
   }
 }

@@ -31,17 +31,24 @@ export function setAsideCommand({ path }: StateFolder, names: readonly string[])
  * @throws Failure before anything changes, if a name is unknown or belongs to the running stage
  */
 export function setAside(databases: ShopDatabases, names: readonly string[]): Promise<string[]> {
-  const { values, plan } = databases.shop.current;
+  const { site, current } = databases.shop;
+  const { values, plan } = current;
   const clusters = databases.clusters.filter((cluster) => names.includes(serverName(cluster)));
   const asked = names.filter((name) => !databases.clusters.some((cluster) => serverName(cluster) === name));
   const needed = [...builtIn, ...dataOf(values), ...plan.clusters.map(({ name }) => serverName(name))];
   return databases.visit(asked, async () => {
     const existing = await databases.existing(asked);
-    for (const name of names) {
-      if (needed.includes(name))
-        throw new Failure(`Nothing was set aside, because stage ${values.stage.number} needs ${name}.`);
-      if (asked.includes(name) && !existing.includes(name))
-        throw new Failure(`Nothing was set aside, because no database or cluster has the name ${name}.`);
+    const movable = [...existing, ...clusters.map(serverName)].filter((name) => !needed.includes(name));
+    const wrong = names.find((name) => !movable.includes(name));
+    if (wrong !== undefined) {
+      const reason = needed.includes(wrong)
+        ? `stage ${values.stage.number} needs ${wrong}`
+        : `no database or cluster has the name ${wrong}`;
+      const advice =
+        movable.length > 0
+          ? `To set only the others aside:\n  ${setAsideCommand(site.state, movable)}`
+          : `To see whether anything is in the way of a step:\n  npx tristate evolve${stateArgument(site.state.path)} --to 10 --dry-run`;
+      throw new Failure(`Nothing was set aside, because ${reason}. ${advice}`);
     }
     await refusePreparedTransactions(databases, existing);
     const lines: string[] = [];

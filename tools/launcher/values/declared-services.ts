@@ -40,13 +40,15 @@ export function programOf(service: ServiceName, { services }: Services): string 
 }
 
 export function missingPrograms(values: Services): string[] {
-  return addedServices(values)
-    .filter(([name]) => !existsSync(programOf(name, values)))
-    .map(
-      ([name, { program }]) =>
-        `services.${name}.program is ${program}, but ${programOf(name, values)} does not exist: ` +
-        'name a folder with a main.ts, or a JavaScript file',
-    );
+  return servicesWithoutProgram(values).map(
+    ([name, { program }]) =>
+      `services.${name}.program is ${program}, but ${programOf(name, values)} does not exist: ` +
+      'name a folder with a main.ts, or a JavaScript file',
+  );
+}
+
+export function servicesWithoutProgram(values: Services): ReturnType<typeof addedServices> {
+  return addedServices(values).filter(([name]) => !existsSync(programOf(name, values)));
 }
 
 /** The added services for which this topology has no coordinator, or no nginx. */

@@ -163,6 +163,29 @@ describe('a record of an earlier release', () => {
     expect(settingsToRestore(state, values)).toEqual({ '': { failover: 'hot', synchronous } });
   });
 
+  it.each([
+    ['0.3.0-after-switch', [], [''], 'none'],
+    [
+      '0.4.0-after-switch',
+      [separate, 'postgres.synchronous=flush'],
+      ['shop-account', 'shop-order-2'],
+      'flush',
+    ],
+  ])('%s starts the new stage, and keeps the step to complete', async (name, set, clusters, synchronous) => {
+    open(name);
+    for (const cluster of clusters) storeCluster(cluster, 'cold', 'none');
+    const own = await given(['postgres.patience=3', 'postgres.replicas=1', ...set]);
+    const { values } = shopValues({ stage: 8, own });
+    expect(start({ stage: 7 })).toEqual(values);
+    expect(start(restartOptions(state))).toEqual(values);
+    for (const cluster of clusters)
+      expect(settingsToRestore(state, values)![cluster]).toEqual({ failover: 'hot', synchronous });
+    expect(readEvolveRecord(state)).toMatchObject({
+      readOnly: ['shop'],
+      run: { to: 9, step: { to: 8, isSwitched: true } },
+    });
+  });
+
   it('leaves the choice of the stage to the user after a finished run', () => {
     open('0.3.0-finished');
     expect(readEvolveRecord(state)).toEqual({ readOnly: ['shop'], reachedStage: 9 });

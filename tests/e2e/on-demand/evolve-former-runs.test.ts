@@ -1,0 +1,73 @@
+/** Earlier releases leave real folders with an interrupted or failed `evolve`, and this release finishes the run. */
+import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it } from '@jest/globals';
+import { readEvolveRecord } from '#launcher/evolve/evolve-record.js';
+import { expectWhole } from '../../crash/used-folder.js';
+import { TestCustomer } from '../../customer/test-customer.js';
+import { buildRelease } from '../../releases/build-release.js';
+import {
+  fails,
+  folder,
+  followRefusal,
+  oneReplica,
+  stateFolder,
+  succeeds,
+  untilLauncherEnds,
+} from './evolve-folder.js';
+
+/** A folder in which the builds of the releases stay for the next run. */
+const kept = process.env['TRISTATE_RELEASES'];
+const builds = kept ?? mkdtempSync(join(tmpdir(), 'tristate-releases-'));
+chmodSync(builds, 0o755);
+afterAll(() => {
+  if (kept === undefined) rmSync(builds, { recursive: true });
+});
+
+/** Starts a shop of the release, and places orders. `former` runs a command of that release. */
+async function formerShop(commit: string, stage: number) {
+  const program = join(buildRelease(commit, builds), 'bootstrap/cli.mjs');
+  const former = (words: string, onText?: (text: string) => void) =>
+    folder.paste(`"${process.execPath}" "${program}" ${words} --state ${folder.shop.stateFolder}`, onText);
+  const options = `--port ${folder.shop.port} --no-console --detach --set postgres.patience=3 ${oneReplica}`;
+  expect(await former(`up --stage ${stage} ${options}`)).toEqual(succeeds());
+  const customer = await TestCustomer.open(folder.shop.url);
+  await customer.place(8);
+  return { former, customer };
+}
+
+it.each([
+  ['7acfcf37', '', /layout +shared/],
+  [
+    '0342a919',
+    '--set postgres.layout=separate --set postgres.synchronous=flush',
+    /layout +separate.*\n.*\n +synchronous +flush/,
+  ],
+])('finishes a run of %s whose launcher was killed after the switch', async (commit, values, servers) => {
+  const { former, customer } = await formerShop(commit, 7);
+  // The command would restart the shop by itself, so it is killed as soon as the run has begun.
+  await former(
+    `evolve --to 9 ${values} --fault evolve.switch.after=kill-launcher`,
+    (text) => text.includes('Stage 7 → 8') && folder.command.kill('SIGKILL'),
+  );
+  await untilLauncherEnds();
+  expect(readEvolveRecord(stateFolder()).run?.step).toMatchObject({ to: 8, isSwitched: true });
+  const run = await folder.tristate('evolve --to 9');
+  expect(run).toEqual(succeeds('from stage 8 to stage 9'));
+  expect(run.text).toMatch(servers);
+  expect(await folder.leftOvers()).toEqual([]);
+  expect(await folder.tristate('evolve --delete-old')).toEqual(succeeds('Deleted shop.'));
+  await expectWhole(customer);
+});
+
+it('evolves a folder in which 0.4.0 takes its own trial orders for the data of customers', async () => {
+  const { former, customer } = await formerShop('0342a919', 9);
+  const command = 'evolve --to 10 --values examples/shipping/values.yaml';
+  expect(await former(`${command} --fault evolve.start.after=error`)).toEqual(fails('has failed this phase'));
+  expect(await former(command)).toEqual(fails("Stage 10 has customers' data"));
+  await followRefusal(command, 'An earlier release has started this shop');
+  expect(await folder.tristate(command)).toEqual(succeeds('to stage 10'));
+  expect(await folder.sql('orders', 'TABLE orders.added_branches')).toEqual([]);
+  await expectWhole(customer);
+});

@@ -8,6 +8,7 @@ import { shrinkHeap } from './memory.js';
 
 /** A second signal within this time is the same Ctrl-C, forwarded by npm. */
 const sameSignalMs = 500;
+const keepAliveIntervalMs = 3_600_000;
 
 /** Starts a shop, keeps it running until a signal comes or its state folder is lost, and stops it in order. */
 export async function runUntilStopped(
@@ -37,7 +38,11 @@ export async function runUntilStopped(
     onReady(outcome.started);
     tellStarter({ kind: 'ready' });
     void shrinkHeap();
+    // Signal listeners do not keep Node running. Without this timer, the launcher would exit while all its processes
+    // are down, for example when `process kill --for` hits the only process of a shop with an external database.
+    const keepAlive = setInterval(() => undefined, keepAliveIntervalMs);
     await stopped;
+    clearInterval(keepAlive);
   }
   try {
     await progress.step('stop', () => launcher.stop());

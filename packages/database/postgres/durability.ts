@@ -12,7 +12,7 @@ export interface PrimaryAccess extends Sql {
   session<T>(work: (session: Session) => Promise<T>): Promise<T>;
 }
 
-/** What this process knows about the replicas. */
+/** The state of the replication, as far as this process knows it. */
 export interface Replication {
   readonly members: Pick<Members, 'epoch' | 'synchronous'>;
   /** True if no replica is connected that could confirm a write. */

@@ -15,7 +15,7 @@ const walFile = `'^[0-9A-F]{24}$'`;
 
 /**
  * Returns SQL that reads the server-wide value of a setting. If a default of a role or a database overrides that value
- * in this session, the SQL reads it from the server's configuration files. Most servers have no such defaults, so the
+ * on this connection, the SQL reads it from the server's configuration files. Most servers have no such defaults, so the
  * SQL checks for them first, and usually skips the files.
  */
 const serverSetting = (name: string): string => `

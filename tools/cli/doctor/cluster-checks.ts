@@ -10,7 +10,7 @@ import { findOverlay, type ValuesChoice } from '#launcher/topology.js';
 /**
  * Checks whether the chart fits into the cluster of kubectl's context.
  * @param release RELEASE or NAMESPACE/RELEASE; its pods count as room, since an upgrade replaces them
- * @param choice the values to install; without any, both the default values and the installed shop must fit
+ * @param choice the values to install; if none are given, both the default values and the installed shop must fit
  * @throws Failure if Helm is missing, or refuses the chosen values
  */
 export async function checkCluster(

@@ -1,7 +1,7 @@
 /** The sample of the combination test that checks every change. on-demand/combinations.test.ts plays the whole set. */
 import { it, jest } from '@jest/globals';
-import { describePlan, type Plan } from './plan.js';
-import { expectSafeRun } from './play-plan.js';
+import { describePlan, type Plan } from '../../crash/combinations/plan.js';
+import { expectSafeRun } from '../../crash/combinations/play-plan.js';
 
 jest.setTimeout(900_000);
 

@@ -100,12 +100,13 @@ export function planOrder({ skus, itemsPerOrder }: Plan, payerIndex: number): Or
 /**
  * Returns the body of a transfer from the account at `payerIndex`. Accounts pay each other in pairs, so that transfers
  * in opposite directions collide. A partner that started with at most `poorMinor` must stay unable to pay, so the
- * transfer goes to the first other account instead.
+ * transfer goes to the first other account that can pay. If no other account can pay, it goes to the first other account.
  */
 export function planTransfer(accounts: readonly Account[], payerIndex: number): TransferBody {
   const others = accounts.filter((_, index) => index !== payerIndex);
-  const partner = accounts[payerIndex ^ 1];
-  const receiver = partner !== undefined && partner.opening.balanceMinor > poorMinor ? partner : others[0];
+  const candidates = [accounts[payerIndex ^ 1], ...others];
+  const receiver =
+    candidates.find((account) => (account?.opening.balanceMinor ?? 0) > poorMinor) ?? others[0];
   if (receiver === undefined) throw new Error('A transfer needs a second account');
   return { toAccountId: receiver.id, amountMinor: transferMinor };
 }

@@ -4,24 +4,14 @@
  */
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
-import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { isAlive } from '#launcher/process-table.js';
 import { readRunRecord } from '#launcher/run-record.js';
 import { findStateFolder } from '#launcher/state-folder.js';
 import { TestCustomer } from '../../customer/test-customer.js';
 import { changeStage, openOperatorSession } from '../../e2e/console-session.js';
-import { UsedFolder } from '../used-folder.js';
+import { fails, folder, succeeds } from '../../e2e/on-demand/evolve-folder.js';
 
-jest.setTimeout(900_000);
-
-let folder: UsedFolder;
-beforeEach(async () => {
-  folder = await UsedFolder.create();
-});
-afterEach(() => folder.shop.remove(), 120_000);
-
-const succeeds = (text = '') => ({ exitCode: 0, text: expect.stringContaining(text) });
-const fails = (text: string) => ({ exitCode: 1, text: expect.stringContaining(text) });
 const processes = () => readRunRecord(findStateFolder(folder.shop.stateFolder)!)!.processes;
 
 async function sellingShop(stage: number, options = ''): Promise<TestCustomer> {

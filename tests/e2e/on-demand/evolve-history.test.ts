@@ -2,22 +2,12 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { dataFolderOf, findStateFolder } from '#launcher/state-folder.js';
-import { advisedStages, expectWhole, UsedFolder } from '../../crash/used-folder.js';
+import { advisedStages, expectWhole } from '../../crash/used-folder.js';
 import { TestCustomer } from '../../customer/test-customer.js';
 import { ShopClient } from '../shop-client.js';
-
-jest.setTimeout(900_000);
-
-let folder: UsedFolder;
-beforeEach(async () => {
-  folder = await UsedFolder.create();
-});
-afterEach(() => folder.shop.remove(), 120_000);
-
-const succeeds = (text = '') => ({ exitCode: 0, text: expect.stringContaining(text) });
-const fails = (text: string) => ({ exitCode: 1, text: expect.stringContaining(text) });
+import { fails, folder, succeeds } from './evolve-folder.js';
 
 async function sellingShop(stage: number, options = ''): Promise<TestCustomer> {
   expect(await folder.up(stage, options)).toEqual(succeeds());

@@ -119,6 +119,19 @@ it('leads out of the refusals that concern the shop', async () => {
   expect(await folder.tristate('evolve --to 8 --dry-run')).toEqual(succeeds());
 });
 
+it('leads back to the running stage after `down` during a run', async () => {
+  const customer = await sellingShop(7, oneReplica);
+  // The step to stage 8 cannot end while the replica is paused, so the run lasts until the shop stops.
+  await folder.sql('postgres', 'SELECT pg_wal_replay_pause()', 'postgres-2');
+  const restart = followRefusal('evolve --to 8', 'The shop was stopped');
+  await waitUntil('the run', 120_000, () => readEvolveRecord(stateFolder()).run);
+  expect(await folder.tristate('down')).toEqual(succeeds());
+  await restart;
+  expect(folder.stage).toBe(7);
+  expect(await folder.tristate('evolve --to 8')).toEqual(succeeds());
+  await customer.requireCorrectBooks();
+});
+
 it('leads out of the refusals after an interrupted run', async () => {
   const program = join(openStateFolder(folder.shop.stateFolder).path, 'notes.js');
   symlinkSync(join(repository, notesProgram), program);

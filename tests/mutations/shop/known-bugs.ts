@@ -29,7 +29,7 @@ export const knownBugs: readonly KnownBug[] = [
     file: 'services/order/adapters/remote-branch-calls.ts',
     search: "outcome === 'failure' ? 'not-begun' : 'unknown'",
     replacement: "'not-begun'",
-    suite: 'tests/e2e/contract.stage-09.test',
+    suite: 'tests/e2e/on-demand/contract.stage-09.test',
   },
   {
     bug: 'gRPC: an order that is sent again counts as a new one',

@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { describeConsole } from '../console/describe-console.js';
-import { runsAll } from '../run/runs-all.js';
-import { bestEffortShop, describeContract } from './contract.js';
-import { expectProblem } from './expect-problem.js';
-import { useShop } from './shop.js';
-import { ShopClient } from './shop-client.js';
-import { describeSilentApplications } from './silent-applications.js';
+import { describeConsole } from '../../console/describe-console.js';
+import { runsAll } from '../../run/runs-all.js';
+import { bestEffortShop, describeContract } from '../contract.js';
+import { expectProblem } from '../expect-problem.js';
+import { useShop } from '../shop.js';
+import { ShopClient } from '../shop-client.js';
+import { describeSilentApplications } from '../silent-applications.js';
 
 describe('stage 9, applications that call each other over REST', () => {
   const shop = useShop(9);

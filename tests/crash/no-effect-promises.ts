@@ -39,7 +39,7 @@ export class NoEffectPromises {
     ]);
   }
 
-  /** @param sku a product that nobody else buys */
+  /** @param sku a product that no other customer buys */
   static async start(url: string, adminToken: string, sku: string): Promise<NoEffectPromises> {
     const buyer = await TestCustomer.open(url, { skus: [sku], whilePending: 'resend' });
     const sender = await TestCustomer.open(url, {

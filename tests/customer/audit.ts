@@ -7,7 +7,7 @@ import { statusOfPost, type Account, type Deal } from './deal.js';
 export interface Books {
   readonly accounts: readonly Account[];
   readonly deals: readonly Deal[];
-  /** The stock of each product when the records began, by sku. It covers only products that nobody else buys. */
+  /** The stock of each product when the records began, by sku. It omits products that other customers buy. */
   readonly openingStock: ReadonlyMap<string, number>;
   /** Headers for the reads of the customer's own accounts and deals. */
   readonly readHeaders: Readonly<Record<string, string>>;

@@ -1,5 +1,5 @@
 /**
- * Simulates a user's own PostgreSQL server. Its default settings are "hostile": they differ from those of a new
+ * Simulates a user's own PostgreSQL server. Its default settings are "hostile": they differ from the defaults of a new
  * installation wherever the difference could change the result of a query.
  */
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';

@@ -11,7 +11,7 @@ export const lockTimeoutMs = 10_000;
 const closeTimeoutMs = 1_000;
 
 /**
- * The settings that all sessions require, plus those needed to copy data. The source and the target database can have
+ * The settings that all sessions require, plus the settings for copying data. The source and target databases can have
  * different defaults, which could otherwise change the text form of a value, or hide rows from the copy.
  */
 const sessionSettings = {

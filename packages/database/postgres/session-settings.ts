@@ -51,7 +51,7 @@ export function startupOptions(settings: Settings = {}): string {
     .join(' ');
 }
 
-/** `startupOptions` as a part of a libpq connection string, such as that of a subscription. */
+/** `startupOptions` as a part of a libpq connection string, such as a subscription's connection string. */
 export function conninfoOptions(settings: Settings = {}): string {
   return `options='${startupOptions(settings).replaceAll(/[\\']/g, '\\$&')}'`;
 }

@@ -13,7 +13,7 @@ export interface Primary {
   /** The name of the server's process. An external server is named after its first database. */
   readonly name: string;
   readonly cluster: string;
-  /** The names of the other members of the cluster, also of those that are down. */
+  /** The names of the other members of the cluster, including members that are down. */
   readonly replicas: readonly string[];
   readonly external?: HostilePostgres;
   readonly sql: (database: string, text: string) => Promise<Record<string, string>[]>;

@@ -49,7 +49,7 @@ export interface DeletionOutcome {
 
 /**
  * Deletes the requested databases, clusters or folder, provided that Tristate created them, that they contain no data
- * or objects that must be preserved, and that nobody uses them. Everything else is kept, and reported in `kept`.
+ * or objects that must be preserved, and that no client uses them. Everything else is kept, and reported in `kept`.
  * Idempotent.
  */
 export async function deleteGuarded(deletion: DatabaseDeletion | FolderDeletion): Promise<DeletionOutcome> {

@@ -166,7 +166,7 @@ export class ShopDatabases implements GuardedDatabases {
 
   /**
    * The databases in `known`, except PostgreSQL's own database and the failover service's database. `known` includes
-   * these two because their roles have password files too.
+   * these two databases because their roles have password files too.
    */
   get stored(): string[] {
     return this.known.filter((name) => name !== superuser && name !== clusterDatabase);

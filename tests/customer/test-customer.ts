@@ -13,9 +13,9 @@ export interface StreamOptions {
    * transfer in flight (closed loop).
    */
   readonly requestsPerSecond?: number;
-  /** The number of catalogue reads between two deals. It applies only with `requestsPerSecond`. Default 0. */
+  /** The catalogue reads between two orders or transfers. It applies only with `requestsPerSecond`. Default 0. */
   readonly readsPerDeal?: number;
-  /** How long an account pauses after each deal. It applies only without `requestsPerSecond`. Default 0. */
+  /** An account's pause after each order or transfer. It applies only without `requestsPerSecond`. Default 0. */
   readonly pauseMs?: number;
   /** If false, each request gets one attempt, and `settle` retries the open deals. Default true. */
   readonly retries?: boolean;

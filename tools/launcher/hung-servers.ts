@@ -60,7 +60,8 @@ function newWatch(port: number): ConnectionWatch {
   return new ConnectionWatch({
     connectionString: `postgres://postgres@127.0.0.1:${port}/postgres`,
     maxFailedProbes,
-    // A rejection by pg_hba.conf is no failed probe: a restart would not fix it, and would end the working sessions.
+    // A rejection by pg_hba.conf does not count as a failed probe. A restart would not fix the rejection, and would
+    // end the working sessions.
     toleratedStates: [sqlState.invalidAuthorization],
   });
 }

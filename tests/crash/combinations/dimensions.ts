@@ -152,7 +152,7 @@ export function combinationsOf(values: { [Name in Dimension]: readonly Combinati
 }
 
 export function validCombinations(): Combination[] {
-  // Building the product for one stage at a time, with only that stage's protocols, keeps it small.
+  // The Cartesian product stays small if it is computed for each stage, with only the protocols of that stage.
   return dimensions.stage.flatMap((stage) =>
     combinationsOf({ ...allDimensions, stage: [stage], protocol: protocolsOf(stage) }).filter(isValid),
   );

@@ -184,7 +184,7 @@ it('leads out of a full disk and of prepared transactions of stage 10, and waits
   rmSync(padding);
   expect(await folder.tristate('evolve --to 8')).toEqual(succeeds());
 
-  // The lock holds up the first deletion until the second command has begun to wait for it.
+  // Two deletions start at once. The table lock blocks the first deletion until the second deletion waits for the first.
   let deletions: Promise<unknown>[] = [];
   await folder.withSession('shop', async (session) => {
     await session.query('BEGIN; LOCK account.accounts');

@@ -11,7 +11,10 @@ import { findStateFolder, isInPlace, readJson, type StateFolder } from '../state
  * folder, for example below /root.
  */
 export const machineFolder = '/var/lib/tristate';
-/** The name of a hard link in each data folder below `machineFolder`. It links to the state folder's identity file. */
+/**
+ * The name of a hard link in each data folder below `machineFolder`. The link proves which shop owns the data: its
+ * target is the file with the shop's id, in the folder that `--state` names.
+ */
 export const ownerLink = 'owner.link';
 /** Ending of a server's folder while it is being created or deleted. No server uses such a folder. */
 export const unfinishedEnding = '.unfinished';

@@ -12,8 +12,8 @@ import { findStateFolder, isInPlace, readJson, type StateFolder } from '../state
  */
 export const machineFolder = '/var/lib/tristate';
 /**
- * The name of a hard link in each data folder below `machineFolder`. The link proves which shop owns the data: its
- * target is the file with the shop's id, in the folder that `--state` names.
+ * The name of a hard link in each data folder below `machineFolder`. It links to a file in the shop's state folder (the
+ * folder that `--state` names), so its link count shows whether the state folder still exists, even after a move.
  */
 export const ownerLink = 'owner.link';
 /** Ending of a server's folder while it is being created or deleted. No server uses such a folder. */

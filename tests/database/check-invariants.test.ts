@@ -9,6 +9,7 @@ import { AccountAudit } from '#services/account/adapters/audit.js';
 import { InventoryAudit } from '#services/inventory/adapters/audit.js';
 import { OrderAudit } from '#services/order/adapters/audit.js';
 import { checkInvariants } from '#services/control-plane/domain/check-invariants.js';
+import { assessDamage } from '#experiments/trial/damage.js';
 import { pastOrdersSql } from '../../bench/verify/past-orders.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import {
@@ -113,6 +114,14 @@ describe('the conservation laws', () => {
     expect(Number(sum?.expected) - Number(sum?.actual)).toBe(550_000);
     expect(debits?.actual).toMatch(/^5500 exceptions: .* and 5495 more$/);
     expect(takings?.actual).toMatch(/^5503 exceptions/);
+    expect([sum, debits, takings].map((law) => [law.orders, law.gids.length])).toEqual([
+      [5_500, 1_000],
+      [5_500, 1_000],
+      [5_503, 1_000],
+    ]);
+    // The experiments count each order once, although most of them violate three invariants.
+    const control = { invariants: (_waitMs, maxGids) => checkInvariants(books, 0, maxGids) };
+    expect((await assessDamage(control, undefined)).invariants.damagedOrders).toBe(5_503);
     const pages = await Promise.all(
       replies.mock.results.map(({ value }) => value as Promise<{ entries: string }>),
     );

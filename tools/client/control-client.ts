@@ -44,9 +44,13 @@ export class ControlClient {
     return this.admin.request(call, topologySchema, 'The topology could not be read');
   }
 
-  /** Checks the invariants, after transactions in flight had at most `waitMs` to settle. */
-  invariants(waitMs: number): Promise<Verdict> {
-    const path = `/control/invariants?waitMs=${waitMs}`;
+  /**
+   * Checks the invariants, after transactions in flight had at most `waitMs` to settle.
+   *
+   * @param maxGids the maximum number of transactions that a violated invariant lists; default 1,000
+   */
+  invariants(waitMs: number, maxGids?: number): Promise<Verdict> {
+    const path = `/control/invariants?waitMs=${waitMs}${maxGids === undefined ? '' : `&maxGids=${maxGids}`}`;
     const call = { method: 'GET', path, timeoutMs: waitMs + 90_000 } as const;
     return this.admin.request(call, verdictSchema, 'The invariants could not be checked');
   }

@@ -54,6 +54,15 @@ export interface TrialReport {
     readonly ok: boolean;
     readonly count: number;
     readonly broken: readonly string[];
+    /** The broken invariants with their values. `orders` is absent for an invariant that is not about orders. */
+    readonly violations?: readonly {
+      readonly name: string;
+      readonly expected: string;
+      readonly actual: string;
+      readonly orders?: number | undefined;
+    }[];
+    /** The number of orders on which the services disagree. An order that violates several invariants counts once. */
+    readonly damagedOrders?: number;
   } | null;
   /** Reasons why the figures may not answer the question. */
   readonly doubts: readonly Doubt[];

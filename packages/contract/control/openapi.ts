@@ -5,7 +5,7 @@ import { balancingPaths } from './balancing-openapi.js';
 import { faultControlPaths } from './fault-openapi.js';
 import { memberPaths } from './member-openapi.js';
 import { processPaths } from './process-openapi.js';
-import { topologySchema, verdictSchema } from './schemas.js';
+import { topologySchema, verdictSchema, maxRequestedGids } from './schemas.js';
 
 export const controlPaths: PathItems = {
   ...faultControlPaths,
@@ -22,6 +22,12 @@ export const controlPaths: PathItems = {
           in: 'query',
           description: 'Maximal time to wait for transactions in flight',
           schema: z.int().min(0).max(60_000).default(0),
+        },
+        {
+          name: 'maxGids',
+          in: 'query',
+          description: 'Maximum number of transactions that each invariant between services lists',
+          schema: z.int().min(1).max(maxRequestedGids).default(1_000),
         },
       ],
       answers: {

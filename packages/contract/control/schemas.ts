@@ -1,5 +1,8 @@
 import { z } from 'zod';
 
+/** The largest value of `maxGids`. That many ids make a response of about 40 MB for each violated invariant. */
+export const maxRequestedGids = 1_000_000;
+
 export const invariantsQuerySchema = z.strictObject({
   waitMs: z
     .string()
@@ -7,6 +10,12 @@ export const invariantsQuerySchema = z.strictObject({
     .transform(Number)
     .pipe(z.int().max(60_000))
     .default(0),
+  maxGids: z
+    .string()
+    .regex(/^\d{1,7}$/, 'must be a whole number')
+    .transform(Number)
+    .pipe(z.int().min(1).max(maxRequestedGids))
+    .optional(),
 });
 
 export const verdictSchema = z
@@ -21,7 +30,8 @@ export const verdictSchema = z
         gids: z
           .array(z.string())
           .optional()
-          .meta({ description: 'The transactions that violate it, up to 1,000' }),
+          .meta({ description: 'The transactions that violate it, up to `maxGids`' }),
+        orders: z.int().optional().meta({ description: 'The number of orders that violate it' }),
       }),
     ),
   })

@@ -10,7 +10,14 @@ const text = z.string();
 
 export const summarySchema = z.object({
   laws: z.array(
-    z.object({ name: text, ok: z.boolean(), expected: text, actual: text, gids: text.optional() }),
+    z.object({
+      name: text,
+      ok: z.boolean(),
+      expected: text,
+      actual: text,
+      gids: text.optional(),
+      orders: z.int().optional(),
+    }),
   ),
   buckets: z.array(z.object({ book, prefix: text, entries: z.int(), checksum: text })),
   pendingGids: z.array(text),

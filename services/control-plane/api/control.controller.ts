@@ -28,8 +28,8 @@ export class ControlController {
 
   @Get('invariants')
   invariants(
-    @Query({ schema: invariantsQuerySchema }) { waitMs }: z.infer<typeof invariantsQuerySchema>,
+    @Query({ schema: invariantsQuerySchema }) { waitMs, maxGids }: z.infer<typeof invariantsQuerySchema>,
   ): Promise<Verdict> {
-    return checkInvariants(this.books(), waitMs);
+    return checkInvariants(this.books(), waitMs, maxGids);
   }
 }

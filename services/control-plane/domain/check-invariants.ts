@@ -11,8 +11,10 @@ export interface Law {
   readonly ok: boolean;
   readonly expected: string;
   readonly actual: string;
-  /** The transactions that violate it, up to 1,000. Only invariants that a repair can restore have them. */
+  /** The transactions that violate it, by default up to 1,000. Only invariants that a repair can restore have them. */
   readonly gids?: readonly string[];
+  /** The number of orders that violate it, without a limit. Absent if it holds, or if it is not about orders. */
+  readonly orders?: number | undefined;
 }
 
 export interface Verdict {
@@ -99,12 +101,14 @@ type Checked = CrossCheck & { readonly violations: Violations };
 /**
  * Checks the invariants on the running shop. Repeats until all of them hold, or `waitMs` is over. A service or a
  * database that is restarting has the same time to respond again.
+ *
+ * @param maxGids the maximum number of transactions that each invariant between services lists
  */
-export async function checkInvariants(books: Books, waitMs: number): Promise<Verdict> {
+export async function checkInvariants(books: Books, waitMs: number, maxGids?: number): Promise<Verdict> {
   const giveUpAtMs = Date.now() + waitMs;
   for (;;) {
     try {
-      return await checkUntil(books, giveUpAtMs);
+      return await checkUntil(books, giveUpAtMs, maxGids);
     } catch (error) {
       if (!isUnavailable(error) || Date.now() >= giveUpAtMs) throw error;
     }
@@ -116,14 +120,14 @@ function isUnavailable(error: unknown): boolean {
   return error instanceof Problem && (error.code === 'upstream-unavailable' || error.code === 'no-primary');
 }
 
-async function checkUntil(books: Books, giveUpAtMs: number): Promise<Verdict> {
+async function checkUntil(books: Books, giveUpAtMs: number, maxGids: number | undefined): Promise<Verdict> {
   const checks = await crossChecksOf(books);
   let checked: readonly Checked[] = [];
   for (;;) {
     checked = await Promise.all(
       checks.map(async (check, index) => {
         const ranges = checked[index]?.violations.suspects ?? [allGids];
-        return { ...check, violations: await findViolations(check.comparison, ranges) };
+        return { ...check, violations: await findViolations(check.comparison, ranges, maxGids) };
       }),
     );
     const verdict = await judge(books, checked);
@@ -156,16 +160,13 @@ async function judge(
       })),
     );
   }
-  const laws = [
-    moneyLaw(totals, checked[0]?.violations.unpaidMinor ?? 0),
-    ...checked.map(crossLaw),
-    ...ofServices,
-  ];
+  const laws = [moneyLaw(totals, checked[0]), ...checked.map(crossLaw), ...ofServices];
   return { ok: laws.every(({ ok }) => ok), laws };
 }
 
 /** Σ balances + Σ confirmed orders = Σ opening balances. Debits of an order in flight count as confirmed. */
-function moneyLaw(totals: readonly Total[], unpaidMinor: number): Law {
+function moneyLaw(totals: readonly Total[], debits: Checked | undefined): Law {
+  const unpaidMinor = debits?.violations.unpaidMinor ?? 0;
   const total = (wanted: string): number => totals.find(({ name }) => name === wanted)?.value ?? 0;
   const expected = total('opening');
   const actual = total('balances') + total('taken') + unpaidMinor;
@@ -174,12 +175,20 @@ function moneyLaw(totals: readonly Total[], unpaidMinor: number): Law {
     ok: actual === expected,
     expected: String(expected),
     actual: String(actual),
+    ...(debits !== undefined && actual !== expected && unpaidMinor !== 0 && violatorsOf(debits)),
   };
+}
+
+/** Returns the fields of a result that list and count the transactions on which two services disagree. */
+function violatorsOf({ noun, violations: { count, examples } }: Checked): Pick<Law, 'gids' | 'orders'> {
+  return { gids: examples.map(({ gid }) => gid), ...(noun === 'order' && { orders: count }) };
 }
 
 const maxDescribed = 5;
 
-function crossLaw({ name, noun, violations: { count, examples } }: Checked): Law {
+function crossLaw(checked: Checked): Law {
+  const { name, noun } = checked;
+  const { count, examples } = checked.violations;
   const named = examples.slice(0, maxDescribed).map(({ gid, ordered, taken }) => {
     if (ordered === undefined) return `${gid} was taken without a confirmed ${noun}`;
     return taken === undefined ? `${gid} is confirmed but nothing was taken` : `${gid} took something else`;
@@ -190,6 +199,6 @@ function crossLaw({ name, noun, violations: { count, examples } }: Checked): Law
     ok: count === 0,
     expected: '0 exceptions',
     actual: count === 0 ? '0 exceptions' : `${count} exceptions: ${[...named, ...more].join('; ')}`,
-    ...(count > 0 && { gids: examples.map(({ gid }) => gid) }),
+    ...(count > 0 && violatorsOf(checked)),
   };
 }

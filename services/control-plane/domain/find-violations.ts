@@ -22,6 +22,7 @@ export const betweenReadingsMs = 300;
 export async function findViolations(
   books: BookComparison,
   ranges: readonly GidRange[],
+  maxExamples = maxListedViolations,
 ): Promise<Violations> {
   const suspects: ComparedPage[] = [];
   for (const range of ranges)
@@ -34,7 +35,7 @@ export async function findViolations(
       const lasting =
         page.fingerprint === suspect.fingerprint ? ofEndedOrders(page) : await readAgain(books, page);
       found.count += lasting.length;
-      found.examples.push(...lasting.slice(0, maxListedViolations - found.examples.length));
+      found.examples.push(...lasting.slice(0, maxExamples - found.examples.length));
       for (const { ordered, taken } of lasting)
         found.unpaidMinor += (ordered?.amountMinor ?? 0) - (taken?.amountMinor ?? 0);
     }

@@ -108,6 +108,7 @@ export class OrderAudit implements AuditSource {
       ok: lost.length === 0,
       expected: '0',
       actual: lost.length === 0 ? '0' : `${lost.length}: ${lost.slice(0, 5).join(', ')}`,
+      ...(lost.length > 0 && { orders: lost.length }),
     };
     return {
       laws: [law, prepared],

@@ -28,3 +28,9 @@ test('a stage without a coordinator gets no repair command', () => {
   expect(text).toContain('no coordinator');
   expect(text).not.toContain('transaction repair');
 });
+
+test('a truncated list says how many orders there are', () => {
+  const gids = Array.from({ length: 7 }, (_, index) => `${gid.slice(0, -1)}${index}`);
+  const lines = adviseRepair({ laws: [{ name: '', ok: false, expected: '', actual: '', gids, orders: 90 }] });
+  expect(lines).toContain('The services disagree about at least 90 transactions. These are 7 of them:');
+});

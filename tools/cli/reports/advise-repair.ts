@@ -17,9 +17,12 @@ export function adviseRepair(verdict: Pick<Verdict, 'laws'>, hasCoordinator = tr
   const gids = violatingGids(verdict);
   if (gids.length === 0) return [];
   const isLong = gids.length > maxCommands;
-  const list = isLong
-    ? ['', `The services disagree about ${gids.length} transactions:`, ...gids.map((gid) => `  ${gid}`)]
-    : [];
+  const largestCount = Math.max(...verdict.laws.map((law) => (law.gids && law.orders) ?? 0));
+  const amount =
+    largestCount > gids.length
+      ? `at least ${largestCount} transactions. These are ${gids.length} of them`
+      : `${gids.length} transactions`;
+  const list = isLong ? ['', `The services disagree about ${amount}:`, ...gids.map((gid) => `  ${gid}`)] : [];
   if (!hasCoordinator)
     return [
       ...list,

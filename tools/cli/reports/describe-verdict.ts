@@ -6,8 +6,8 @@ import type { Hold } from '#protocols/trace/measure.js';
 
 /** A line for each invariant, and a summary. */
 export function describeLaws({ ok, laws }: Verdict): string[] {
-  const lines = laws.map(({ name, ok: holds, expected, actual }) =>
-    holds ? `✓ ${name}  ${shown(actual)}` : `✗ ${name}  expected ${shown(expected)}, found ${shown(actual)}`,
+  const lines = laws.map((law) =>
+    law.ok ? `✓ ${law.name}  ${shown(law.actual)}` : `✗ ${law.name}  ${describeViolation(law)}`,
   );
   const broken = laws.filter(({ ok: holds }) => !holds).length;
   return [...lines, '', ok ? 'All invariants hold.' : `${broken} of ${laws.length} invariants are violated.`];
@@ -16,9 +16,7 @@ export function describeLaws({ ok, laws }: Verdict): string[] {
 /** One line if all invariants hold, else a line for each violated one. */
 export function summarizeLaws({ ok, laws }: Verdict): string[] {
   if (ok) return [`✓ all ${laws.length} invariants hold`];
-  return laws
-    .filter((law) => !law.ok)
-    .map(({ name, expected, actual }) => `✗ ${name}: expected ${shown(expected)}, found ${shown(actual)}`);
+  return laws.filter((law) => !law.ok).map((law) => `✗ ${law.name}: ${describeViolation(law)}`);
 }
 
 /** The conclusion about money and stock after a lab. */
@@ -26,10 +24,14 @@ export function describeInvariants({ laws }: Pick<Verdict, 'laws'>): string {
   if (laws.length === 0) return 'The invariants could not be checked: the shop does not respond.';
   const violated = laws.filter(({ ok }) => !ok);
   if (violated.length === 0) return `All ${laws.length} invariants hold.`;
-  const details = violated.map(
-    ({ name, expected, actual }) => `  ${name}: expected ${shown(expected)}, found ${shown(actual)}`,
-  );
+  const details = violated.map((law) => `  ${law.name}: ${describeViolation(law)}`);
   return [`${violated.length} of ${laws.length} invariants are violated:`, ...details].join('\n');
+}
+
+function describeViolation({ expected, actual, orders }: Verdict['laws'][number]): string {
+  const affected =
+    orders === undefined ? '' : ` (affects ${whole(orders)} ${orders === 1 ? 'order' : 'orders'})`;
+  return `expected ${shown(expected)}, found ${shown(actual)}${affected}`;
 }
 
 /** The outcome of the order, and the time until its client knew it. */

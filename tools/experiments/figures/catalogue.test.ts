@@ -35,6 +35,7 @@ const seen: Observation = {
     ['kept', 'CONFIRMED'],
     ['open', 'PENDING'],
   ]),
+  damagedOrderIds: new Set(['kept', 'of-the-warm-up']),
 };
 
 test.each<[Figure, number | null]>([
@@ -54,6 +55,10 @@ test.each<[Figure, number | null]>([
   [{ figure: 'share', of: 'order' }, 37.5],
   [{ figure: 'confirmed-orders' }, 2],
   [{ figure: 'lost-orders' }, 1],
+  [{ figure: 'damaged-orders' }, 2],
+  [{ figure: 'damaged-share', during: { fromMs: 0, toMs: 1_000 } }, 50],
+  [{ figure: 'damaged-share', during: { fromMs: 1_000, toMs: 4_000 } }, 0],
+  [{ figure: 'damaged-share', scenario: ['hot-sku'] }, null],
   [{ figure: 'half-done-orders' }, 1],
   [{ figure: 'stale-reads' }, null],
 ])('%j is %j', (figure, value) => {

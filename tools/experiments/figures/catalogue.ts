@@ -109,6 +109,12 @@ function lostOrders({ orders, load }: Selection): number | undefined {
   return confirmed.filter(({ orderId = '' }) => orders.get(orderId) !== 'CONFIRMED').length;
 }
 
+/** Returns the percentage of the selected orders that are damaged. Requests that created no order do not count. */
+function damagedShare({ damagedOrderIds, requests }: Selection): number | undefined {
+  const ids = requests.flatMap(({ orderId }) => orderId ?? []);
+  return damagedOrderIds && percent(ids.filter((id) => damagedOrderIds.has(id)).length, ids.length);
+}
+
 /** Purchases of the measurement for which the shop has confirmed, and so charged, more than one order. */
 function doubleCharges({ chargedKeys, requests }: Selection): number | undefined {
   if (chargedKeys === undefined) return undefined;
@@ -217,6 +223,20 @@ export const catalogue = {
     unit: 'count',
     better: 'lower',
     measure: lostOrders,
+  },
+  'damaged-orders': {
+    title: 'Damaged orders',
+    source: 'orders',
+    unit: 'count',
+    better: 'lower',
+    measure: ({ damagedOrderIds }) => damagedOrderIds?.size,
+  },
+  'damaged-share': {
+    title: 'Share of damaged orders',
+    ...ofRequests,
+    unit: 'percent',
+    better: 'lower',
+    measure: damagedShare,
   },
   'two-primaries': {
     title: 'Two primaries',

@@ -12,6 +12,8 @@ export interface Observation {
   };
   /** The status of each order of the trial's customers, by its id, after the shop has settled. */
   readonly orders?: ReadonlyMap<string, string> | undefined;
+  /** The orders on which the services disagree after the shop has settled. Absent if the check got no response. */
+  readonly damagedOrderIds?: ReadonlySet<string> | undefined;
   /** The idempotency keys of their confirmed orders, from the database. */
   readonly chargedKeys?: readonly string[] | undefined;
   readonly marks?: readonly StepMark[];

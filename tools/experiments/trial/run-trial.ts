@@ -3,7 +3,6 @@ import { describeMachines } from '#contract/machines.js';
 import { besideLoad } from '#hosts/load/beside-load.js';
 import { warmUp } from '#hosts/load/find-capacity.js';
 import type { CpuUse } from '#hosts/observe/cpu-use.js';
-import { checkInvariants } from '#hosts/observe/invariants.js';
 import { findLiveRun } from '#launcher/run-record.js';
 import type { LoadResult } from '#load/load-result.js';
 import type { LoadProgress } from '#load/run-load.js';
@@ -15,6 +14,7 @@ import type { Observation } from '../figures/observation.js';
 import type { ExperimentShop, ShopProvider } from '../shop/experiment-shop.js';
 import { awaitRecovery, measureSize, readSettledOrders } from './aftermath.js';
 import { searchCapacity } from './capacity.js';
+import { assessDamage } from './damage.js';
 import { watchDatabaseWork } from './database-work.js';
 import { doubtsOfLoad, probeCpu, watchCpu } from './doubts.js';
 import { findHitOrder } from './hit-order.js';
@@ -70,20 +70,19 @@ export async function runTrial(
   await adjustments.restore();
   const orders = await readSettledOrders(customers, settleMs);
   const order = await findHitOrder(host.control, { ...underLoad, orders }, timeline.marks);
-  const verdict = await checkInvariants(host.control);
+  const { invariants, damagedOrderIds } = await assessDamage(host.control, orders);
   const chargedKeys = needs(figures, 'keys') ? await listChargedKeys(shop, customers) : undefined;
   const seen = {
     ...underLoad,
     size,
     orders,
+    damagedOrderIds,
     chargedKeys,
     marks: timeline.marks,
     capacity: search?.capacity.rate,
   };
   const lowerBounds = figures.filter((figure) => isLowerBound(figure, seen)).map(keyOf);
   const allCpu = [...cpuBefore, ...cpu, ...(await probeCpu(shop))];
-  const broken =
-    verdict?.laws.filter(({ ok }) => !ok).map(({ name, actual }) => `${name} (found: ${actual})`) ?? [];
   return {
     load: seen.load,
     report: {
@@ -93,7 +92,7 @@ export async function runTrial(
       failures: failuresOf(seen),
       ...(search && { capacity: search.capacity }),
       ...(machines !== undefined && { machines }),
-      invariants: verdict === undefined ? null : { ok: verdict.ok, count: verdict.laws.length, broken },
+      invariants,
       doubts: [...doubtsOfLoad(seen.load, allCpu), ...timeline.doubts, ...(search?.doubts ?? [])],
       ...(order !== undefined && { order }),
     },

@@ -7,9 +7,12 @@ const settleMs = 15_000;
 export type InvariantsVerdict = Verdict<'invariants', { readonly laws: Invariants['laws'] }>;
 
 /** Checks money and stock after a lab. Undefined if the shop does not answer. */
-export async function checkInvariants(control: ControlClient): Promise<Invariants | undefined> {
+export async function checkInvariants(
+  control: ControlClient,
+  maxGids?: number,
+): Promise<Invariants | undefined> {
   try {
-    return await control.invariants(settleMs);
+    return await control.invariants(settleMs, maxGids);
   } catch (error) {
     if (error instanceof Failure) return undefined;
     throw error;

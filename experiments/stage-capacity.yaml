@@ -1,11 +1,16 @@
 # yaml-language-server: $schema=experiment.schema.json
 question: Which stage serves more browsing customers, and what stops it?
+answer: >-
+  One machine served {capacity in stage 1}, five instances behind nginx {capacity in stage 4}, replicas
+  {capacity in stage 5}, a search service and a cache {capacity in stage 7}, and stage 10 {capacity in stage 10}. Each
+  stage's bottleneck is named below the figures.
 about: >-
   Each instance and each server behind nginx gets a tenth of a core, so a stage with more machines has more CPU time, as it
   would in a data centre. Customers list, search and read 2,000 products. The report names the machine that limits each stage.
   `tristate evolution` measures several such shops of each stage, also during a sale.
 zh:
   question: 哪个阶段能服务更多浏览的顾客，瓶颈又在哪里？
+  answer: 一台机器的容量是 {capacity in stage 1}，nginx 之后的五个实例是 {capacity in stage 4}，加上副本是 {capacity in stage 5}，再加上搜索服务和缓存是 {capacity in stage 7}，阶段 10 是 {capacity in stage 10}。各阶段的瓶颈列在指标下方。
   about: nginx 之后的每个实例和每台服务器都分到十分之一个核，因此机器更多的阶段拥有更多 CPU 时间，就像在数据中心里一样。顾客浏览、搜索和查看 2,000 件商品。报告会指出限制每个阶段的机器。`tristate evolution` 会在每个阶段测量多家这样的商店，也会测量促销时的容量。
 shop: { values: { machines: { cpu: 0.1, overrides: { nginx: 0.4 } }, catalogue: { products: 2000 } } }
 # The number of clients is a multiple of the five instances from which they choose at stage 3.

@@ -1,4 +1,5 @@
 import type { Doubt, ExperimentReport, TrialReport } from '#contract/console/experiment.js';
+import { withAnswer } from './answer.js';
 import { readExperiment } from './file/read-experiment.js';
 import { Source } from './file/source.js';
 import { judge } from './judge.js';
@@ -21,5 +22,14 @@ export function newReportForTest(text: string, trials: Record<string, TrialRepor
   const { question, about = '', rounds } = experiment;
   const variants = Object.entries(trials).map(([name, own]) => ({ name, stage: 10, trials: own }));
   const file = { name: 'x.yaml', text };
-  return { question, about, file, rounds, variants, ...describeRecording(), ...judge(experiment, variants) };
+  const judged = judge(experiment, variants);
+  return withAnswer(experiment, {
+    question,
+    about,
+    file,
+    rounds,
+    variants,
+    ...describeRecording(),
+    ...judged,
+  });
 }

@@ -6,6 +6,7 @@ import type {
   TrialPhase,
   TrialReport,
 } from '#contract/console/experiment.js';
+import { withAnswer } from './answer.js';
 import type { Experiment, Variant } from './file/experiment.js';
 import { withCapacity } from './file/read-variants.js';
 import { judge } from './judge.js';
@@ -67,7 +68,7 @@ export async function runExperiment(
     const own = done.filter((one) => one.variant === variant);
     return { name: variant.name, stage: own[0]?.stage ?? 0, trials: own.map(({ trial }) => trial) };
   });
-  return {
+  return withAnswer(experiment, {
     question,
     ...(about !== undefined && { about }),
     file: { name: source.name, text: source.text },
@@ -77,7 +78,7 @@ export async function runExperiment(
     rounds,
     variants,
     ...judge(experiment, variants),
-  };
+  });
 }
 
 /** Measures once, for the first variant with a rate such as `45%`, so that all variants get the same load. */

@@ -27,9 +27,20 @@ export function treeMemoryBytes(rootPid: number, all: readonly ProcessEntry[]): 
     .reduce((sum, bytes) => sum + bytes, 0);
 }
 
-function proportionalBytes(pid: number): number | undefined {
+/**
+ * Like `treeMemoryBytes`, but without mapped files such as program code, where the system can tell them apart. A
+ * process shares those pages with every program that maps the same file, so its share changes when other programs run.
+ */
+export function treeDataBytes(rootPid: number, all: readonly ProcessEntry[]): number {
+  const files = processTree(rootPid, all).map(({ pid }) => proportionalBytes(pid, 'Pss_File') ?? 0);
+  return treeMemoryBytes(rootPid, all) - files.reduce((sum, bytes) => sum + bytes, 0);
+}
+
+function proportionalBytes(pid: number, field = 'Pss'): number | undefined {
   try {
-    const match = /^Pss:\s+(\d+) kB/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'));
+    const match = new RegExp(`^${field}:\\s+(\\d+) kB`, 'm').exec(
+      readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'),
+    );
     return match ? Number(match[1]) * 1024 : undefined;
   } catch {
     return undefined;

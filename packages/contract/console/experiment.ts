@@ -4,6 +4,10 @@ import type { Counts } from './pulse.js';
 /** The result of `tristate run`. */
 export interface ExperimentReport {
   readonly question: string;
+  /** The file's answer if the expectations hold. Otherwise, a sentence on the winner, the failure or the doubt. */
+  readonly answer: string;
+  /** The file's answer with its figures filled in, by language. Empty unless the expectations hold. */
+  readonly fileAnswer: { readonly en?: string; readonly zh?: string };
   readonly about?: string;
   readonly file: { readonly name: string; readonly text: string };
   /** ISO 8601. */
@@ -75,6 +79,15 @@ export interface Course {
   readonly durationMs: number;
   readonly binMs: number;
   readonly outcomes: Readonly<Record<keyof Counts, readonly number[]>>;
+  /** The successes that are confirmed orders which the shop lost later. Absent if no order was lost. */
+  readonly lost?: readonly number[];
+  /** The successes that are confirmed orders which still exist, but break an invariant. Absent if there are none. */
+  readonly damaged?: readonly number[];
+  /**
+   * The orders that each primary confirmed, in bins by the time of the response, with the oldest primary first. The
+   * epoch is null for orders whose response does not show the primary. Absent unless the primary changed.
+   */
+  readonly primaries?: readonly { readonly epoch: number | null; readonly counts: readonly number[] }[];
   readonly p99Ms: readonly (number | null)[];
   /** Requests without an expected response, which have no latency. */
   readonly errors?: readonly number[];

@@ -43,7 +43,7 @@ test('a report of a starved machine says so before its figures, and shows the ro
     default: [newTrialForTest({ p99: 1 }), newTrialForTest({ p99: 30 }, { doubts })],
   });
   expect(describeExperiment(starved)).toMatch(
-    /^q\n\n! This machine was too busy for 1 of 2 trials.*not met in round 2/s,
+    /^q\n\? Undecided.*\n\n! This machine was too busy for 1 of 2 trials.*not met in round 2/s,
   );
   expect(renderExperiment(starved)).toMatch(/too busy.*<table.*<h2>Round 2 over time.*<summary>Round 1</s);
 });

@@ -25,7 +25,7 @@ export function describeExperiment(report: ExperimentReport): string {
     describeObserved(one, report),
   ]);
   const parts = [
-    [question],
+    [question, `${verdictSigns[report.verdict]} ${report.answer}`],
     listWarnings(report).map((text) => `! ${text}`),
     [...describeFigures(report), ...listNotes(report)],
     describeFailures(report),

@@ -103,10 +103,14 @@ function outageMs({ requests, window: { fromMs, toMs } }: Selection): number | u
   return maxWriteGap([...times.sort((one, other) => one - other), toMs], fromMs).gapMs;
 }
 
-function lostOrders({ orders, load }: Selection): number | undefined {
-  if (orders === undefined) return undefined;
-  const confirmed = load.requests.filter(({ status }) => status === confirmedStatus);
-  return confirmed.filter(({ orderId = '' }) => orders.get(orderId) !== 'CONFIRMED').length;
+export const isConfirmed = ({ status }: Request): boolean => status === confirmedStatus;
+
+/** True if the shop confirmed this order to its customer, but did not list it as confirmed afterwards. */
+export const isLost = ({ orders }: Observation, request: Request): boolean =>
+  orders !== undefined && isConfirmed(request) && orders.get(request.orderId ?? '') !== 'CONFIRMED';
+
+function lostOrders(seen: Selection): number | undefined {
+  return seen.orders && seen.load.requests.filter((request) => isLost(seen, request)).length;
 }
 
 /** Returns the percentage of the selected orders that are damaged. Requests that created no order do not count. */
@@ -328,9 +332,11 @@ function select(figure: Figure, seen: Observation): Selection {
   const { kinds, durationMs } = seen.load.plan;
   const window = figure.during ?? { fromMs: 0, toMs: durationMs };
   const isChosen = kinds.map(({ name }) => figure.scenario?.some((one) => one === name) ?? true);
-  const requests = seen.load.requests.filter(
-    ({ kind, dueMs }) => isChosen[kind] === true && dueMs >= window.fromMs && dueMs < window.toMs,
-  );
+  // A share needs the responses of all instances. Any other figure with `of` counts only those of that instance.
+  const only = figure.figure.endsWith('share') ? undefined : figure.of;
+  const requests = seen.load.requests
+    .filter(({ kind, dueMs }) => isChosen[kind] === true && dueMs >= window.fromMs && dueMs < window.toMs)
+    .filter(({ servedBy = '' }) => only === undefined || only === servedBy || only === serviceOf(servedBy));
   return { ...seen, requests, window, of: figure.of };
 }
 

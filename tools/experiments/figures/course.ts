@@ -1,7 +1,8 @@
 import type { Course, StepMark, TrialReport } from '#contract/console/experiment.js';
 import { describeFailure } from '#load/request-outcome.js';
-import { isExpected, latencyMs } from './catalogue.js';
+import { isConfirmed, isExpected, isLost, latencyMs } from './catalogue.js';
 import type { Observation, Request } from './observation.js';
+import { groupByPrimary } from './two-primaries.js';
 
 const binSizesMs = [250, 500, 1_000, 2_000, 5_000, 10_000];
 const maxBins = 60;
@@ -31,6 +32,12 @@ export function courseOf(seen: Observation, marks: readonly StepMark[]): Course 
     successes: countTimes(requests.flatMap(({ outcome, doneMs }) => (outcome === 'success' ? doneMs : []))),
   };
   const instances = [...new Set(requests.flatMap(({ servedBy }) => servedBy ?? []))].sort();
+  const lost = count((request) => isLost(seen, request));
+  const primaries = groupByPrimary(requests.filter(isConfirmed)).map(({ epoch, orders }) => ({
+    epoch,
+    // An order that is confirmed after the end of the load belongs to the last bin.
+    counts: countTimes(orders.map(({ doneMs }) => Math.min(doneMs, durationMs - 1))),
+  }));
   return {
     durationMs,
     binMs,
@@ -39,6 +46,8 @@ export function courseOf(seen: Observation, marks: readonly StepMark[]): Course 
       failure: count(({ outcome }) => outcome === 'failure'),
       timeout: count(({ outcome }) => outcome === 'timeout'),
     },
+    ...(lost.some(Boolean) && { lost }),
+    ...(primaries.length > 0 && { primaries }),
     p99Ms: bins.map((bin) => {
       const ms = latencyMs(seen, bin, 99);
       return ms === undefined ? null : Math.round(ms * 10) / 10;

@@ -45,3 +45,19 @@ export function twoPrimariesMs(confirmations: readonly Confirmation[]): number {
   );
   return Math.max(0, ...overlaps);
 }
+
+/**
+ * Groups confirmed orders by the epoch of the primary that confirmed them, oldest first. The last group has the epoch
+ * null if some sessions do not show their primary. Returns no groups unless a cluster had several primaries.
+ */
+export function groupByPrimary(confirmed: readonly Request[]): { epoch: number | null; orders: Request[] }[] {
+  const confirmations = confirmed.map(confirmationsOf);
+  const all = confirmations.flat();
+  const firstEpochs = new Map(all.toReversed().map(({ cluster, epoch }) => [cluster, epoch]));
+  const changed = all.find(({ cluster, epoch }) => epoch !== firstEpochs.get(cluster))?.cluster;
+  if (changed === undefined) return [];
+  const epochs = confirmations.map((own) => own.find(({ cluster }) => cluster === changed)?.epoch ?? null);
+  return [...new Set(epochs)]
+    .sort((one, other) => (one ?? Infinity) - (other ?? Infinity))
+    .map((epoch) => ({ epoch, orders: confirmed.filter((_, index) => epochs[index] === epoch) }));
+}

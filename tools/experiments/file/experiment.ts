@@ -15,12 +15,17 @@ export interface Experiment {
   readonly about: string | undefined;
   /** Both in Chinese. */
   readonly zh: { readonly question: string; readonly about?: string | undefined } | undefined;
+  /** The file's answer in English and in Chinese. */
+  readonly answer: Readonly<Record<'en' | 'zh', readonly AnswerPart[] | undefined>>;
   readonly rounds: number;
   readonly variants: readonly Variant[];
   /** The figures of the report, in its order. */
   readonly figures: readonly WrittenFigure[];
   readonly expectations: readonly Expectation[];
 }
+
+/** Literal text, or a placeholder for the value that the figure with this key has in a variant. */
+export type AnswerPart = string | { readonly key: string; readonly variant: string };
 
 export interface Variant {
   readonly name: string;

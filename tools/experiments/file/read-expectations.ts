@@ -99,7 +99,8 @@ function* problemsOf(
   const { source } = definitionOf(figure);
   const isShare = name === 'share' || name === 'message-share';
   if (isShare && of === undefined) yield ['figure', `${name} needs an instance, such as of: inventory-2`];
-  if (!isShare && of !== undefined) yield ['of', `"of" belongs to share: narrow ${name} with "scenario"`];
+  if (!isShare && name !== 'success-rate' && name !== 'failure-rate' && of !== undefined)
+    yield ['of', `"of" belongs to share, success-rate and failure-rate: narrow ${name} with "scenario"`];
   for (const key of ['scenario', 'during'] as const)
     if (figure[key] !== undefined && source !== 'requests')
       yield [key, `${name} is measured over the whole trial, so it has no "${key}"`];

@@ -3,6 +3,7 @@ import { formatDuration } from '#input/duration.js';
 import type { Experiment, Variant, WrittenFigure } from './experiment.js';
 import type { FigureName } from '../figures/catalogue.js';
 import { keyOf } from '../figures/figure.js';
+import { readAnswer } from './read-answer.js';
 import { checkFigure, readExpectation } from './read-expectations.js';
 import { readVariants } from './read-variants.js';
 import { fileSchema, limits, type WrittenFile } from './schema.js';
@@ -38,12 +39,27 @@ export function readExperiment(source: Source): Experiment {
     );
     return [figure];
   });
-  source.throwProblems();
   const all = [...shown, ...expected, ...usualFigures(variants)];
   const figures = all.filter(
     (figure, index) => all.findIndex((one) => keyOf(one) === keyOf(figure)) === index,
   );
-  return { source, question, about, zh: file.zh, rounds, variants, figures, expectations };
+  const [en, zh] = [file.answer, file.zh?.answer].map((text, index) =>
+    text === undefined
+      ? undefined
+      : readAnswer({ source, variants, figures }, index === 0 ? ['answer'] : ['zh', 'answer'], text),
+  );
+  source.throwProblems();
+  return {
+    source,
+    question,
+    about,
+    zh: file.zh,
+    answer: { en, zh },
+    rounds,
+    variants,
+    figures,
+    expectations,
+  };
 }
 
 function parseFile(source: Source): WrittenFile {

@@ -206,7 +206,10 @@ function readWindow(typed: string): TimeWindow | undefined {
 
 const figureName = choice('figure', figureNames);
 const qualifiers = {
-  of: name.transform(plainName).optional().describe('The instance or service whose share is meant.'),
+  of: name
+    .transform(plainName)
+    .optional()
+    .describe('The instance or service whose share, success rate or failure rate is meant.'),
   scenario: oneOrMore(scenario, scenarioNames.length).optional().describe('Counts only these scenarios.'),
   during: scalar('a time span such as 5s-15s', readWindow)
     .optional()
@@ -239,11 +242,16 @@ const parts = {
 const words = {
   question: text(200).describe('The title of the report.'),
   about: text(2_000).optional().describe('An explanation below the title.'),
+  answer: text(500)
+    .optional()
+    .describe('Begins the report if the expectations hold. {FIGURE} or {FIGURE in VARIANT} inserts a value.'),
 };
 
 export const fileSchema = section({
   ...words,
-  zh: section(words).optional().describe('The question and the explanation in Chinese, for the console.'),
+  zh: section(words)
+    .optional()
+    .describe('The question, the explanation and the answer in Chinese, for the console.'),
   ...parts,
   variants: named(section(parts).nullable())
     .optional()

@@ -4,6 +4,8 @@ import { waitFor } from '#client/wait-for.js';
 import { orderPageSchema } from '#contract/order/schemas.js';
 import { watchCompleteness } from '#hosts/observe/completeness.js';
 import { inspectShop, type ShopStatus } from '#launcher/inspect-shop.js';
+import { treeDataBytes } from '#launcher/memory.js';
+import { listProcesses } from '#launcher/process-table.js';
 import { findLiveRun } from '#launcher/run-record.js';
 import type { StateFolder } from '#launcher/state-folder.js';
 import type { Observation } from '../figures/observation.js';
@@ -24,7 +26,8 @@ async function inspect(state: StateFolder): Promise<ShopStatus['processes']> {
 export async function measureSize({ state }: ExperimentShop): Promise<Observation['size']> {
   if (state === undefined) return undefined;
   const processes = await inspect(state);
-  const bytes = processes.reduce((sum, { memoryBytes }) => sum + memoryBytes, 0);
+  const all = listProcesses();
+  const bytes = processes.reduce((sum, { pid }) => sum + treeDataBytes(pid, all), 0);
   return { processes: processes.length, memoryMb: Math.round(bytes / bytesPerMb) };
 }
 

@@ -1,0 +1,112 @@
+import { describe, expect, test } from '@jest/globals';
+import { listShipped, openShipped } from './file/find-file.js';
+import { readExperiment } from './file/read-experiment.js';
+import { Source } from './file/source.js';
+import { neverActed, newReportForTest, newTrialForTest } from './report-for-test.js';
+
+const file = (rest: string) => `question: q\nvariants: { old way: {}, new: {} }\n${rest}`;
+const answered = file(`answer: Yes, for {outage in old way}, and {lost-orders in Old_Way} orders were lost.
+zh:
+  question: 问
+  answer: 会，持续｛outage in old way｝。
+expect: [{ figure: lost-orders, variant: new, max: 0 }]`);
+const trials = (figures: Record<string, number | null>, more = {}) => [newTrialForTest(figures, more)];
+const old = trials({ outage: 6_900, 'lost-orders': 68 });
+
+describe("the file's answer", () => {
+  test('has its figures filled in if the expectations hold', () => {
+    const report = newReportForTest(answered, { 'old way': old, new: trials({ 'lost-orders': 0 }) });
+    expect(report.answer).toBe('Yes, for 6.9 s, and 68 orders were lost.');
+    expect(report.fileAnswer).toEqual({ en: report.answer, zh: '会，持续6.9 s。' });
+  });
+
+  test('gives way to the expectation that failed', () => {
+    const report = newReportForTest(answered, { 'old way': old, new: trials({ 'lost-orders': 3 }) });
+    expect(report.answer).toBe('Failed in “new”: expected that lost-orders is at most 0, but found 3.');
+    expect(report.fileAnswer).toEqual({});
+  });
+
+  test('gives way to the reason of an undecided run', () => {
+    const doubtful = trials({ 'lost-orders': 0 }, { doubts: [neverActed] });
+    const report = newReportForTest(answered, { 'old way': old, new: doubtful });
+    expect(report.answer).toMatch(/^Undecided in “new”: the step never acted/);
+    expect(report.fileAnswer).toEqual({});
+  });
+
+  test('is not printed with a gap', () => {
+    const unmeasured = trials({ outage: null, 'lost-orders': 0 });
+    const report = newReportForTest(answered, { 'old way': unmeasured, new: trials({ 'lost-orders': 0 }) });
+    expect([report.verdict, report.fileAnswer]).toEqual(['holds', {}]);
+  });
+
+  test.each(listShipped())('of %s exists in English and in Chinese, with the same placeholders', (name) => {
+    const { en = [], zh = [] } = readExperiment(openShipped(name)).answer;
+    const placeholdersOf = (parts: typeof en) =>
+      new Set(parts.flatMap((part) => (typeof part === 'string' ? [] : `${part.key} in ${part.variant}`)));
+    expect(placeholdersOf(en).size).toBeGreaterThan(0);
+    expect(placeholdersOf(zh)).toEqual(placeholdersOf(en));
+    expect(zh.filter((part) => typeof part === 'string').join('')).toMatch(/\p{Script=Han}/u);
+  });
+});
+
+describe('a placeholder', () => {
+  const figures =
+    'figures: [{ figure: outage, during: 0s-2s }, { figure: outage, during: 2s-4s }, { figure: p99, scenario: order }]';
+  const read = (answer: string) =>
+    readExperiment(new Source('x.yaml', file(`answer: "${answer}"\n${figures}`)));
+
+  test.each([
+    ['{p99 in new}', 'p99'],
+    ['{p99 (order) in new}', 'p99 (order)'],
+    ['{ Outage 2s–4s in NEW }', 'outage during 2s-4s'],
+    ['{throughput in new}', 'throughput'],
+  ])('%s means the figure %s, which the report then has', (answer, key) => {
+    const experiment = read(answer);
+    expect(experiment.answer.en?.[1]).toEqual({ key, variant: 'new' });
+    expect(experiment.figures.map(({ figure }) => figure)).toContain(key.split(' ')[0]);
+  });
+
+  test.each([
+    ['{lost-order in new}', /^x.yaml:3:1: {lost-order in new} in the answer: unknown figure .*lost-orders/],
+    ['{}', /a placeholder looks like {p99 in old way}/],
+    ['{p99}', /name one of the variants old way, new, as in {p99 in old way}/],
+    ['{p99 in nwe}', /unknown variant "nwe"/],
+    ['{outage in new}', /which figure is meant: outage during 0s-2s, or outage during 2s-4s/],
+    ['{p95 during 1s-2s in new}', /add this figure under "figures"/],
+    ['{recovery-time in new}', /^x.yaml:3:1: recovery-time counts from the last step/],
+    ['{p99 in new', /a brace without its partner/],
+  ])('%s is refused', (answer, message) => {
+    expect(() => read(answer)).toThrow(message);
+  });
+});
+
+describe('without an answer in the file, the report begins with', () => {
+  const rounds = (...values: number[]) => values.map((p99) => newTrialForTest({ p99 }));
+  const compared = file('rounds: 2\nfigures: [p99]');
+
+  test('the winner', () => {
+    expect(newReportForTest(compared, { 'old way': rounds(200, 210), new: rounds(10, 12) }).answer).toBe(
+      '“new” won on p99, with 11 ms against 205 ms in “old way”.',
+    );
+  });
+
+  test('the lack of a winner', () => {
+    expect(newReportForTest(compared, { 'old way': rounds(10, 30), new: rounds(20, 22) }).answer).toBe(
+      'No variant won: p99 was 20 ms in “old way” and 21 ms in “new”.',
+    );
+  });
+
+  test('the orders that the winner lost', () => {
+    const lossy = [10, 12].map((p99) => newTrialForTest({ p99, 'lost-orders': 2 }));
+    expect(newReportForTest(compared, { 'old way': rounds(200, 210), new: lossy }).answer).toMatch(
+      /^“new” won .*, but in “new” 4 confirmed orders were lost/,
+    );
+  });
+
+  test('the first figures of a single variant', () => {
+    const only = trials({ 'success-rate': 100, p50: 2, p99: 9 });
+    expect(newReportForTest('question: q', { default: only }).answer).toBe(
+      'The experiment measured: success-rate 100 %, p50 2 ms, and p99 9 ms.',
+    );
+  });
+});

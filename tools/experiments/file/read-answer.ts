@@ -1,0 +1,62 @@
+import { findName, plainName } from '#input/names.js';
+import { figureNames } from '../figures/catalogue.js';
+import { keyOf } from '../figures/figure.js';
+import type { AnswerPart, Variant, WrittenFigure } from './experiment.js';
+import { unknownWord } from './fields.js';
+import { checkFigure } from './read-expectations.js';
+import type { Path, Source } from './source.js';
+
+interface Context {
+  readonly source: Source;
+  readonly variants: readonly Variant[];
+  /** The figures of the report. A placeholder that names a further figure of the catalogue appends that figure. */
+  readonly figures: WrittenFigure[];
+}
+
+/**
+ * Splits an answer into its text and its placeholders, `{FIGURE}` and `{FIGURE in VARIANT}`. Problems are added to the
+ * source. Full-width braces count too, since a Chinese keyboard types them.
+ */
+export function readAnswer(context: Context, path: Path, text: string): AnswerPart[] {
+  // The captured placeholders have the odd indexes.
+  const parts = text.replace(/\s+/g, ' ').split(/[{｛]([^{}｛｝]*)[}｝]/);
+  return parts.map((part, index) => {
+    if (index % 2 === 1) return readPlaceholder(context, path, part.trim());
+    if (/[{}｛｝]/.test(part))
+      context.source.add(path, 'answer has a brace without its partner: a placeholder looks like {p99}');
+    return part;
+  });
+}
+
+function readPlaceholder(context: Context, path: Path, text: string): AnswerPart {
+  const refuse = (problem: string): string => {
+    context.source.add(path, `{${text}} in the answer: ${problem}`);
+    return '';
+  };
+  const names = context.variants.map(({ name }) => name);
+  const [, typedFigure = '', typedVariant] = /^(.*?)(?: in (.*))?$/i.exec(text) ?? [];
+  const [typedName = '', ...qualifiers] = wordsOf(typedFigure);
+  const name = findName(typedName, figureNames);
+  const example = `{${name ?? 'p99'}${names.length > 1 ? ` in ${names[0]}` : ''}}`;
+  if (name === undefined)
+    return refuse(`${unknownWord('figure', typedName, figureNames)}; a placeholder looks like ${example}`);
+  if (typedVariant === undefined && names.length > 1)
+    return refuse(`name one of the variants ${names.join(', ')}, as in ${example}`);
+  const variant = typedVariant === undefined ? names[0] : findName(typedVariant, names);
+  if (variant === undefined) return refuse(unknownWord('variant', typedVariant ?? '', names));
+  if (qualifiers.length === 0 && context.figures.every(({ figure }) => figure !== name)) {
+    const added = { figure: name, path };
+    checkFigure(context.source, added, context.variants);
+    context.figures.push(added);
+  }
+  const known = context.figures.filter(({ figure }) => figure === name).map(keyOf);
+  const matching = known.filter((key) => qualifiers.every((word) => wordsOf(key).includes(word)));
+  const exact = matching.find((key) => wordsOf(key).length === qualifiers.length + 1);
+  const key = matching.length === 1 ? matching[0] : exact;
+  if (key !== undefined) return { key, variant };
+  if (matching.length > 1) return refuse(`write which figure is meant: ${matching.join(', or ')}`);
+  const others = known.length === 0 ? '' : `; the file has ${known.join(', and ')}`;
+  return refuse(`add this figure under "figures"${others}`);
+}
+
+const wordsOf = (figure: string): string[] => plainName(figure).match(/[^\s(),]+/g) ?? [];

@@ -87,7 +87,12 @@ export interface Course {
    * The orders that each primary confirmed, in bins by the time of the response, with the oldest primary first. The
    * epoch is null for orders whose response does not show the primary. Absent unless the primary changed.
    */
-  readonly primaries?: readonly { readonly epoch: number | null; readonly counts: readonly number[] }[];
+  readonly primaries?: readonly {
+    readonly epoch: number | null;
+    readonly counts: readonly number[];
+    /** The part of `counts` that the shop lost later. */
+    readonly lost: readonly number[];
+  }[];
   readonly p99Ms: readonly (number | null)[];
   /** Requests without an expected response, which have no latency. */
   readonly errors?: readonly number[];

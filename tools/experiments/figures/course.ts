@@ -4,7 +4,7 @@ import { isConfirmed, isExpected, isLost, latencyMs } from './catalogue.js';
 import type { Observation, Request } from './observation.js';
 import { groupByPrimary } from './two-primaries.js';
 
-const binSizesMs = [250, 500, 1_000, 2_000, 5_000, 10_000];
+const binSizesMs = [250, 500, 1_000, 2_000, 5_000, 10_000, 30_000, 60_000];
 const maxBins = 60;
 
 /** The requests over time, for the plots. */
@@ -33,10 +33,13 @@ export function courseOf(seen: Observation, marks: readonly StepMark[]): Course 
   };
   const instances = [...new Set(requests.flatMap(({ servedBy }) => servedBy ?? []))].sort();
   const lost = count((request) => isLost(seen, request));
+  // An order that is confirmed after the end of the load belongs to the last bin.
+  const countResponses = (orders: readonly Request[]): number[] =>
+    countTimes(orders.map(({ doneMs }) => Math.min(doneMs, durationMs - 1)));
   const primaries = groupByPrimary(requests.filter(isConfirmed)).map(({ epoch, orders }) => ({
     epoch,
-    // An order that is confirmed after the end of the load belongs to the last bin.
-    counts: countTimes(orders.map(({ doneMs }) => Math.min(doneMs, durationMs - 1))),
+    counts: countResponses(orders),
+    lost: countResponses(orders.filter((order) => isLost(seen, order))),
   }));
   return {
     durationMs,

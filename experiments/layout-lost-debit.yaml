@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=experiment.schema.json
 question: What does a failover lose when each database has its own cluster?
 answer: >-
-  The debits: orders stayed confirmed but unpaid, so the books no longer balance. A shared cluster lost
-  {lost-orders in shared} whole orders instead. With flush, nothing was lost.
+  The debits: {damaged-orders in separate} orders stayed confirmed but unpaid, so the books no longer balance.
+  A shared cluster lost {lost-orders in shared} whole orders instead. With flush, nothing was lost.
 about: >-
   The replicas of the accounts are down for a moment, and then their primary dies. One shared cluster loses whole orders,
   so its books still balance. A cluster of its own loses the debits, while the orders stay confirmed: no commit protocol
@@ -10,7 +10,7 @@ about: >-
   with all confirmed writes is back. In a shop of your own, `tristate transaction repair --all` mends such a loss.
 zh:
   question: 每个数据库都有自己的集群时，故障切换会丢失什么？
-  answer: 丢失的是扣款：订单仍是已确认状态却没有付款，账目不再平衡。共享集群丢失的则是 {lost-orders in shared} 笔完整的订单。使用 flush 时没有任何丢失。
+  answer: 丢失的是扣款：{damaged-orders in separate} 笔订单仍是已确认状态却没有付款，账目不再平衡。共享集群丢失的则是 {lost-orders in shared} 笔完整的订单。使用 flush 时没有任何丢失。
   about: 账户的副本短暂停机，随后其主库宕机。共享集群丢失的是完整的订单，账目仍然平衡。独立集群丢失的是扣款，而订单仍是已确认状态：任何提交协议都无法应对会遗忘的参与者。解决办法是把 postgres.synchronous 设为 flush。代价：订单要等到拥有全部已确认写入的服务器恢复。在你自己的商店里，`tristate transaction repair --all` 可以修复这类损失。
 load: { rate: 10, duration: 14s, warm-up: 3s, timeout: 3s, clients: 6, scenario: order }
 variants:
@@ -21,6 +21,7 @@ timeline:
   - { at: 1s, for: 3s, kill: account-replicas }
   - { at: 3s, for: 6s, kill: account-primary }
 figures:
+  - damaged-orders
   - lost-orders
   - { figure: confirmed-orders, during: 1500ms-2500ms }
   - outage
@@ -28,5 +29,6 @@ expect:
   - { figure: lost-orders, variant: shared, min: 1 }
   - { invariants: hold, variant: shared }
   - { invariants: broken, variant: separate }
+  - { figure: damaged-orders, variant: separate, min: 1 }
   - { figure: lost-orders, variant: separate with flush, max: 0 }
   - { invariants: hold, variant: separate with flush }

@@ -33,6 +33,12 @@ export function courseOf(seen: Observation, marks: readonly StepMark[]): Course 
   };
   const instances = [...new Set(requests.flatMap(({ servedBy }) => servedBy ?? []))].sort();
   const lost = count((request) => isLost(seen, request));
+  const damaged = count(
+    (request) =>
+      isConfirmed(request) &&
+      !isLost(seen, request) &&
+      seen.damagedOrderIds?.has(request.orderId ?? '') === true,
+  );
   // An order that is confirmed after the end of the load belongs to the last bin.
   const countResponses = (orders: readonly Request[]): number[] =>
     countTimes(orders.map(({ doneMs }) => Math.min(doneMs, durationMs - 1)));
@@ -50,6 +56,7 @@ export function courseOf(seen: Observation, marks: readonly StepMark[]): Course 
       timeout: count(({ outcome }) => outcome === 'timeout'),
     },
     ...(lost.some(Boolean) && { lost }),
+    ...(damaged.some(Boolean) && { damaged }),
     ...(primaries.length > 0 && { primaries }),
     p99Ms: bins.map((bin) => {
       const ms = latencyMs(seen, bin, 99);

@@ -42,8 +42,8 @@ expect: [{ figure: failed-requests, max: 0 }]`,
       expect(failed).toBeGreaterThan(0);
       expect(Number(failed) + Number(confirmed)).toBe(30);
       expect(others).toMatchObject({ 'lost-orders': 0, 'half-done-orders': 0 });
-      // A busy machine makes the load late, and the false expectation undecided.
-      expect(exitCode).toBe(trial?.doubts.length === 0 ? 1 : 2);
+      // A busy machine cannot explain injected failures. Only a step that is very late leaves the expectation untested.
+      expect(exitCode).toBe(trial?.doubts.length === 0 || trial?.idleEstimates !== undefined ? 1 : 2);
       expect(readFileSync(pathOf('report.html'), 'utf8')).toContain('An order that a fault hit');
     },
     START_DEADLINE_MS,

@@ -18,6 +18,14 @@ test.each([
   ['{ figure: p99, variant: b, above: a }', [10, 20], [5, 6], 'fails'],
   ['{ figure: p99, variant: b, below: a }', [10, 20], [5, 11], 'undecided'],
   ['{ figure: p99, variant: b, below: a }', [5, 5], [5, 5], 'fails'],
+  ['{ figure: p99, variant: a, max: 1.2x, relative-to: b }', [3, 3.6], [3, 4], 'holds'],
+  ['{ figure: p99, variant: a, max: 1.2x, relative-to: b }', [5, 6], [3, 4], 'fails'],
+  ['{ figure: p99, variant: a, max: 1.2x, relative-to: b }', [3, 6], [3, 4], 'undecided'],
+  ['{ figure: p99, variant: a, max: 1.2x, relative-to: b }', [3, null], [3, 4], 'undecided'],
+  ['{ figure: p99, max: 0.5, relative-to: a }', [10, 20], [4, 5], 'holds'],
+  ['{ figure: p99, min: 2x, max: 3x, relative-to: b }', [40, 50], [4, 5], 'fails'],
+  ['{ figure: p99, min: 2x, relative-to: b }', [1, 1], [0, 0], 'holds'],
+  ['{ figure: p99, min: 2x, relative-to: b }', [0, 0], [0, 0], 'fails'],
 ])('%s with %j and %j: %s', (expectation, a, b, verdict) => {
   expect(newReportForTest(fileWith(expectation), { a: rounds(...a), b: rounds(...b) }).verdict).toBe(verdict);
 });

@@ -9,11 +9,15 @@ import type {
 } from '#contract/console/experiment.js';
 import { hasManyErrors } from '#pictures/course.js';
 import { formatFigure, formatSpread } from '#pictures/figure-text.js';
+import { divide, evidenceOf, evidenceOfRounds, hadTime, type Evidence } from './evidence.js';
 import type { Expectation, Experiment } from './file/experiment.js';
 import { definitionOf } from './figures/catalogue.js';
 import { keyOf, labelOf, type Figure } from './figures/figure.js';
 
-type Finding = Pick<ExpectationReport, 'verdict' | 'observed'>;
+interface Finding extends Pick<ExpectationReport, 'verdict' | 'observed'> {
+  /** Follows `observed` if the verdict is undecided although no trial is doubtful. */
+  readonly whyUndecided?: string;
+}
 
 /** Compares the variants, and checks the expectations. */
 export function judge(
@@ -32,7 +36,9 @@ export function judge(
     })),
   );
   const has = (verdict: ExperimentVerdict): boolean => checked.some((one) => one.verdict === verdict);
-  const isOpen = has('undecided') || variants.some(({ trials }) => isDoubtful(trials));
+  const trials = variants.flatMap((variant) => variant.trials);
+  // Without expectations, the figures are the result, and they include latencies.
+  const isOpen = checked.length === 0 ? isDoubtful(trials) : has('undecided') || !trials.every(isTested);
   return {
     figures: figures.map((figure) => compare(figure, variants)),
     expectations: checked,
@@ -42,6 +48,10 @@ export function judge(
 
 const isDoubtful = (trials: readonly TrialReport[]): boolean =>
   trials.some(({ doubts }) => doubts.length > 0);
+
+/** True if the steps have acted and enough requests were answered, even if the machine was slow. */
+const isTested = ({ doubts, idleEstimates }: TrialReport): boolean =>
+  doubts.length === 0 || idleEstimates !== undefined;
 
 function spreadOf(figure: Figure, trials: readonly TrialReport[]): Spread | null {
   const values = trials
@@ -54,9 +64,6 @@ function spreadOf(figure: Figure, trials: readonly TrialReport[]): Spread | null
   const median = (at(Math.floor(middle)) + at(Math.ceil(middle))) / 2;
   return { median, min: at(0), max: at(-1), ...(isLowerBound && { isLowerBound }) };
 }
-
-/** The highest value that a round may have had. */
-const ceilingOf = ({ max, isLowerBound }: Spread): number => (isLowerBound ? Infinity : max);
 
 /** A variant must not win in latency by failing. */
 function isFlattered(figure: Figure, { trials }: VariantReport): boolean {
@@ -72,25 +79,25 @@ function isFlattered(figure: Figure, { trials }: VariantReport): boolean {
 function compare(figure: Figure, variants: readonly VariantReport[]): FigureReport {
   const { title, unit, better } = definitionOf(figure);
   const spreads = variants.map(({ trials }) => spreadOf(figure, trials));
+  const proven = variants.map(({ trials }) => evidenceOfRounds(figure, trials).toHold);
   // One round has no spread, so any difference could be chance.
-  const isComparable =
-    variants.length > 1 && variants.every(({ trials }) => trials.length > 1 && !isDoubtful(trials));
-  const beats = (one: Spread | null | undefined, other: Spread | null): boolean =>
-    one !== null &&
-    one !== undefined &&
-    other !== null &&
-    (better === 'lower' ? ceilingOf(one) < other.min : one.min > ceilingOf(other));
-  const winner = variants.find(
-    (variant, index) =>
-      !isFlattered(figure, variant) &&
-      spreads.every((other, at) => at === index || beats(spreads[index], other)),
-  );
+  const isComparable = variants.length > 1 && variants.every(({ trials }) => trials.length > 1);
+  const winner = variants.find((variant, index) => {
+    const { low, high } = evidenceOfRounds(figure, variant.trials).toHold;
+    const beatsAll = proven.every(
+      (other, at) => at === index || (better === 'lower' ? high < other.low : low > other.high),
+    );
+    return beatsAll && !isFlattered(figure, variant);
+  });
+  const isSpoiled = ({ doubts, idleEstimates, figures }: TrialReport): boolean =>
+    doubts.length > 0 && idleEstimates?.figures[keyOf(figure)]?.adjusted !== figures[keyOf(figure)];
   return {
     key: keyOf(figure),
     label: labelOf(title, figure),
     unit,
     ...(better !== undefined && { better }),
     spreads,
+    ...(variants.some(({ trials }) => trials.some(isSpoiled)) && { isDoubtful: true }),
     winner: (isComparable && better !== undefined ? winner?.name : undefined) ?? null,
   };
 }
@@ -99,11 +106,13 @@ function describe(expectation: Expectation): string {
   if (expectation.kind === 'invariants')
     return expectation.hold ? 'the invariants hold' : 'an invariant is broken';
   const key = keyOf(expectation.figure);
-  if (expectation.kind !== 'bounds') return `${key} is ${expectation.kind} that of ${expectation.other}`;
+  if (!('min' in expectation)) return `${key} is ${expectation.kind} that of ${expectation.other}`;
   const { unit } = definitionOf(expectation.figure);
+  const isRatio = expectation.kind === 'ratio';
   const limit = (words: string, value: number | undefined): string[] =>
-    value === undefined ? [] : [`${words} ${formatFigure(value, unit)}`];
-  return `${key} is ${[...limit('at least', expectation.min), ...limit('at most', expectation.max)].join(' and ')}`;
+    value === undefined ? [] : [`${words} ${isRatio ? value : formatFigure(value, unit)}`];
+  const limits = [...limit('at least', expectation.min), ...limit('at most', expectation.max)].join(' and ');
+  return `${key} is ${limits}${isRatio ? ` times that of ${expectation.other}` : ''}`;
 }
 
 function check(
@@ -112,13 +121,13 @@ function check(
   trialsOf: (variant: string) => readonly TrialReport[],
 ): Finding {
   const others = 'other' in expectation ? trialsOf(expectation.other) : [];
-  const found =
+  const { verdict, observed, whyUndecided } =
     expectation.kind === 'invariants'
       ? checkInvariants(expectation.hold, trials)
       : checkFigure(expectation, trials, others);
-  if (!isDoubtful([...trials, ...others]) || (found.verdict === 'fails' && isDamage(expectation, trials)))
-    return found;
-  return { verdict: 'undecided', observed: `${found.observed}, in a doubtful trial` };
+  if (verdict !== 'undecided') return { verdict, observed };
+  const reason = isDoubtful([...trials, ...others]) ? ', in a doubtful trial' : (whyUndecided ?? '');
+  return { verdict, observed: observed + reason };
 }
 
 function findFailedRounds(
@@ -132,38 +141,38 @@ function findFailedRounds(
   return failedRounds.length === 0 ? {} : { failedRounds };
 }
 
+/** An expectation must hold in every round, so one round that fails decides it. */
+const verdictOfRounds = (verdicts: readonly ExperimentVerdict[]): ExperimentVerdict =>
+  verdicts.includes('fails') ? 'fails' : verdicts.includes('undecided') ? 'undecided' : 'holds';
+
 /** The invariants that only set a deadline, such as `no order is PENDING for more than 30 s`. */
 const deadlineInvariant = / for more than [\d.]+ s\b/;
 
-/** Lost money and lost orders are facts in any trial. Unfinished work is not, on a machine that had no time for it. */
-function isDamage(expectation: Expectation, trials: readonly TrialReport[]): boolean {
-  return trials.some(({ figures, invariants, doubts }) => {
-    const hadTime = doubts.every(({ code }) => code !== 'starved');
-    if (expectation.kind === 'invariants')
-      return (
-        expectation.hold && invariants?.broken.some((law) => hadTime || !deadlineInvariant.test(law)) === true
-      );
-    if (expectation.kind !== 'bounds') return false;
-    const { figure, max = Infinity } = expectation;
-    const isFact =
-      figure.figure === 'lost-orders' ||
-      figure.figure === 'double-charges' ||
-      (figure.figure === 'half-done-orders' && hadTime);
-    return isFact && (figures[keyOf(figure)] ?? 0) > max;
-  });
+function checkInvariantsOfRound(shouldHold: boolean, trial: TrialReport): ExperimentVerdict {
+  const { invariants, doubts, idleEstimates } = trial;
+  if (invariants === null) return 'undecided';
+  if (!invariants.ok && !hadTime(trial) && invariants.broken.every((law) => deadlineInvariant.test(law)))
+    return 'undecided';
+  if (invariants.ok === shouldHold) return isTested(trial) ? 'holds' : 'undecided';
+  // Damage is a fact in any trial, but a slow machine can keep an expected damage from happening.
+  return shouldHold || doubts.length === 0 || idleEstimates?.wasOnSchedule === true ? 'fails' : 'undecided';
 }
 
 function checkInvariants(shouldHold: boolean, trials: readonly TrialReport[]): Finding {
+  const verdict = verdictOfRounds(trials.map((trial) => checkInvariantsOfRound(shouldHold, trial)));
+  if (verdict !== 'fails' && trials.some(({ invariants }) => invariants === null))
+    return { verdict, observed: 'the shop did not respond to the check' };
   const [broken] = trials.flatMap(({ invariants }) => invariants?.broken ?? []);
-  const observed = broken === undefined ? 'all hold' : `broken: ${broken}`;
-  if (trials.some(({ invariants }) => invariants?.ok === !shouldHold))
-    return {
-      verdict: 'fails',
-      observed: shouldHold || broken === undefined ? observed : 'all hold in a round',
-    };
-  if (trials.some(({ invariants }) => invariants === null))
-    return { verdict: 'undecided', observed: 'the shop did not respond to the check' };
-  return { verdict: 'holds', observed };
+  if (broken === undefined) return { verdict, observed: 'all hold' };
+  return {
+    verdict,
+    observed: !shouldHold && verdict === 'fails' ? 'all hold in a round' : `broken: ${broken}`,
+  };
+}
+
+function checkBounds({ toHold, toFail }: Evidence, min = -Infinity, max = Infinity): ExperimentVerdict {
+  if (toFail.high < min || toFail.low > max) return 'fails';
+  return toHold.low >= min && toHold.high <= max ? 'holds' : 'undecided';
 }
 
 function checkFigure(
@@ -172,26 +181,29 @@ function checkFigure(
   others: readonly TrialReport[],
 ): Finding {
   const { figure } = expectation;
-  const { unit } = definitionOf(figure);
-  const unmeasured = { verdict: 'undecided', observed: 'a round had nothing to measure' } as const;
+  const { unit, minResponses } = definitionOf(figure);
+  const lack = minResponses === undefined ? 'nothing to measure' : `fewer than ${minResponses} responses`;
+  const unmeasured = { verdict: 'undecided', observed: `a round had ${lack}` } as const;
   if (expectation.kind === 'bounds') {
-    const { min = -Infinity, max = Infinity } = expectation;
+    const { min, max } = expectation;
     const measured = trials.filter(({ figures }) => typeof figures[keyOf(figure)] === 'number');
-    const spread = spreadOf(figure, measured);
-    const observed = formatSpread(spread, unit);
-    const rounds = measured.flatMap((trial) => spreadOf(figure, [trial]) ?? []);
-    if (rounds.some((round) => ceilingOf(round) < min || round.max > max))
-      return { verdict: 'fails', observed };
-    if (measured.length < trials.length) return unmeasured;
-    if (rounds.every((round) => round.min >= min && ceilingOf(round) <= max))
-      return { verdict: 'holds', observed };
-    return { verdict: 'undecided', observed: `${observed}: the load ended before the recovery` };
+    const verdict = verdictOfRounds(trials.map((trial) => checkBounds(evidenceOf(figure, trial), min, max)));
+    if (verdict !== 'fails' && measured.length < trials.length) return unmeasured;
+    const observed = formatSpread(spreadOf(figure, measured), unit);
+    return { verdict, observed, whyUndecided: ': the load ended before the recovery' };
   }
-  const [own, other] = [spreadOf(figure, trials), spreadOf(figure, others)];
-  if (own === null || other === null) return unmeasured;
-  const observed = `${formatSpread(own, unit)} against ${formatSpread(other, unit)}`;
+  const [ownSpread, otherSpread] = [spreadOf(figure, trials), spreadOf(figure, others)];
+  if (ownSpread === null || otherSpread === null) return unmeasured;
+  const observed = `${formatSpread(ownSpread, unit)} against ${formatSpread(otherSpread, unit)}`;
+  const whyUndecided = ': the difference is within the spread';
+  const [own, other] = [evidenceOfRounds(figure, trials), evidenceOfRounds(figure, others)];
+  if (expectation.kind === 'ratio') {
+    const verdict = checkBounds(divide(own, other), expectation.min, expectation.max);
+    const ratio = ownSpread.median / otherSpread.median;
+    const times = Number.isFinite(ratio) ? `, ${formatFigure(ratio, 'factor')}` : '';
+    return { verdict, observed: observed + times, whyUndecided };
+  }
   const [lower, higher] = expectation.kind === 'below' ? [own, other] : [other, own];
-  if (ceilingOf(lower) < higher.min) return { verdict: 'holds', observed };
-  if (lower.min >= ceilingOf(higher)) return { verdict: 'fails', observed };
-  return { verdict: 'undecided', observed: `${observed}: the difference is within the spread` };
+  if (lower.toHold.high < higher.toHold.low) return { verdict: 'holds', observed };
+  return { verdict: lower.toFail.low >= higher.toFail.high ? 'fails' : 'undecided', observed, whyUndecided };
 }

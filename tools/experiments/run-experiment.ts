@@ -12,6 +12,7 @@ import { withCapacity } from './file/read-variants.js';
 import { judge } from './judge.js';
 import type { ShopProvider } from './shop/experiment-shop.js';
 import { measureCapacity, type CapacitySearch } from './trial/capacity.js';
+import { warnOfBusyMachine } from './trial/doubts.js';
 import { runTrialIn } from './trial/run-trial.js';
 
 export const settleMs = {
@@ -45,6 +46,8 @@ export async function runExperiment(
     report,
     settleMs: checksInvariants ? settleMs.forInvariants : settleMs.usual,
   };
+  const warning = await warnOfBusyMachine();
+  if (warning !== undefined) emit({ kind: 'notice', text: warning });
   await shops.prepare?.();
   const order = orderOfTrials(experiment.variants, rounds);
   const done: { variant: Variant; stage: number; trial: TrialReport }[] = [];
@@ -59,7 +62,9 @@ export async function runExperiment(
     const doubts = trial.doubts.some(({ code }) => code === 'starved')
       ? trial.doubts
       : [...trial.doubts, ...inherited];
-    done.push({ variant, stage, trial: { ...trial, doubts } });
+    // A rate that refers to a doubtful capacity may be another load than the file means, so no count is reliable.
+    const { idleEstimates: _estimates, ...withoutEstimates } = trial;
+    done.push({ variant, stage, trial: { ...(inherited.length > 0 ? withoutEstimates : trial), doubts } });
     if (isAsNew(variant, trial) && done.length < order.length) continue;
     report('stop', '');
     await shops.discard();

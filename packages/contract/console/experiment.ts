@@ -70,6 +70,8 @@ export interface TrialReport {
   } | null;
   /** Reasons why the figures may not answer the question. */
   readonly doubts: readonly Doubt[];
+  /** Only in a doubtful trial whose steps have acted, and in which enough requests were answered. */
+  readonly idleEstimates?: IdleEstimates;
   /** An order that a fault has hit. */
   readonly order?: { readonly id: string; readonly events: readonly ProtocolEvent[] };
 }
@@ -121,6 +123,24 @@ export interface Doubt {
   readonly text: string;
 }
 
+/** What a trial that ran slowly would have counted on an idle machine. */
+export interface IdleEstimates {
+  /** True if the load left on time, and the shop answered it promptly until the first step. */
+  readonly keptUp: boolean;
+  /** True if, in addition, every step began and ended on time. */
+  readonly wasOnSchedule: boolean;
+  /** By the key of each figure. A figure that depends on timing, or has too few answered requests, is absent. */
+  readonly figures: Readonly<Record<string, IdleEstimate>>;
+}
+
+export interface IdleEstimate {
+  /** The value without the timeouts and the shed requests that no step explains. */
+  readonly adjusted: number;
+  /** The range of the value, given every request that the slow machine may have affected. null: there is no limit. */
+  readonly min: number;
+  readonly max: number | null;
+}
+
 export type FigureUnit = 'count' | 'factor' | 'percent' | 'ms' | 'per-request' | 'per-second' | 'mb';
 
 /** The values of all rounds. */
@@ -142,6 +162,8 @@ export interface FigureReport {
   readonly better?: 'lower' | 'higher';
   /** In the order of the variants. null: a round has no value. */
   readonly spreads: readonly (Spread | null)[];
+  /** A doubt about a trial applies to this figure. For example, a busy machine spoils latencies, but few counts. */
+  readonly isDoubtful?: true;
   /** The variant whose worst round beats the best round of every other one. */
   readonly winner: string | null;
 }

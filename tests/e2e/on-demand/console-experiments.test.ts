@@ -74,8 +74,8 @@ describe('the Experiments screen beside a local shop', () => {
         page.waitForEvent('download'),
         page.getByText('Download the report').click(),
       ]);
-      // A busy machine makes the load late, and the false expectation undecided.
-      const isDoubtful = (await page.locator('.trial-warning').count()) > 0;
+      // A busy machine cannot explain injected failures. Only a step that is very late leaves the expectation untested.
+      const isDoubtful = (await page.getByText('in a doubtful trial').count()) > 0;
       expect(await page.locator('[data-verdict]').innerText()).toBe(
         isDoubtful ? '? Undecided' : '✗ 1 of 1 checks fails',
       );

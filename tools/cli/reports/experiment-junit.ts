@@ -14,7 +14,10 @@ type TestCase = Pick<ExpectationReport, 'text' | 'variant' | 'verdict' | 'observ
 export function renderJunit(report: ExperimentReport): string {
   const planned = report.variants.map(({ name, trials }): TestCase => {
     const doubts = trials.flatMap((trial) => trial.doubts.map(({ text }) => text));
-    const verdict = doubts.length === 0 ? 'holds' : 'undecided';
+    // A busy machine is no error if every expectation could be decided.
+    const isDecided = [report, ...report.expectations].every((one) => one.verdict !== 'undecided');
+    const isTested = trials.every((trial) => trial.doubts.length === 0 || trial.idleEstimates !== undefined);
+    const verdict = doubts.length === 0 || (isDecided && isTested) ? 'holds' : 'undecided';
     const durationMs = trials.reduce((sum, { course }) => sum + course.durationMs, 0);
     return {
       text: 'the trials go as planned',

@@ -107,3 +107,11 @@ test('a trial has its failures by reason, and its attempts at their own time', (
   expect(failuresOf(storm(1_900))).toEqual({ timeout: { final: 0, retried: 10 } });
   expect(courseOf(storm(1_900), []).retries?.attempts.slice(6, 9)).toEqual([3, 12, 3]);
 });
+
+test.each([
+  [3_000, 2_997],
+  [2_999, null],
+])('p99.9 of %d responses that take 1 ms, 2 ms and so on is %s', (count, expected) => {
+  const requests = Array.from({ length: count }, (_, index) => request(index, index + 1, {}));
+  expect(measureFigure({ figure: 'p99.9' }, { load: { ...seen.load, requests } })).toBe(expected);
+});

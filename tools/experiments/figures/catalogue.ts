@@ -7,7 +7,7 @@ import { findRecovery, type Recovery } from './recovery.js';
 import { confirmationsOf, twoPrimariesMs } from './two-primaries.js';
 
 /** The requests that the qualifiers of a figure select, with all else that the trial has seen. */
-interface Selection extends Observation {
+export interface Selection extends Observation {
   readonly requests: readonly Request[];
   readonly window: TimeWindow;
   readonly of: string | undefined;
@@ -36,6 +36,10 @@ export interface FigureDefinition {
   readonly isLowerBound?: (selection: Selection) => boolean;
   /** Requests without an expected response do not count. */
   readonly omitsErrors?: true;
+  /** The figure counts harm that the shop has done. Harm that was observed is a fact, even in a doubtful trial. */
+  readonly isDamage?: true;
+  /** With fewer expected responses, the figure has no value. */
+  readonly minResponses?: number;
 }
 
 const confirmedStatus = 201;
@@ -175,6 +179,8 @@ export const catalogue = {
   p50: latency(50),
   p95: latency(95),
   p99: latency(99),
+  // With 3,000 responses, at least one is slower than the true p99.9 with a probability of 95 %.
+  'p99.9': { ...latency(99.9), minResponses: 3_000 },
   outage: { title: 'Longest outage', ...ofRequests, unit: 'ms', better: 'lower', measure: outageMs },
   'recovery-time': {
     title: 'Recovery time',
@@ -223,6 +229,7 @@ export const catalogue = {
   },
   'lost-orders': {
     title: 'Lost orders',
+    isDamage: true,
     source: 'orders',
     unit: 'count',
     better: 'lower',
@@ -230,6 +237,7 @@ export const catalogue = {
   },
   'damaged-orders': {
     title: 'Damaged orders',
+    isDamage: true,
     source: 'orders',
     unit: 'count',
     better: 'lower',
@@ -244,6 +252,7 @@ export const catalogue = {
   },
   'two-primaries': {
     title: 'Two primaries',
+    isDamage: true,
     ...ofRequests,
     unit: 'ms',
     better: 'lower',
@@ -254,6 +263,7 @@ export const catalogue = {
   },
   'half-done-orders': {
     title: 'Half-done orders',
+    isDamage: true,
     source: 'orders',
     unit: 'count',
     better: 'lower',
@@ -261,6 +271,7 @@ export const catalogue = {
   },
   'double-charges': {
     title: 'Double charges',
+    isDamage: true,
     source: 'keys',
     unit: 'count',
     better: 'lower',
@@ -328,7 +339,13 @@ export function needs(figures: readonly Figure[], ...sources: FigureSource[]): b
   return figures.some((one) => sources.includes(definitionOf(one).source));
 }
 
-function select(figure: Figure, seen: Observation): Selection {
+/** True if the value of a figure follows the speed of the machine. */
+export function dependsOnTiming(figure: Pick<Figure, 'figure'>): boolean {
+  const { unit, source, isDamage } = definitionOf(figure);
+  return source === 'capacity' || (unit === 'ms' && isDamage === undefined);
+}
+
+export function select(figure: Figure, seen: Observation): Selection {
   const { kinds, durationMs } = seen.load.plan;
   const window = figure.during ?? { fromMs: 0, toMs: durationMs };
   const isChosen = kinds.map(({ name }) => figure.scenario?.some((one) => one === name) ?? true);
@@ -348,6 +365,8 @@ export function measureFigure(figure: Figure, seen: Observation): number | null 
   const selection = select(figure, seen);
   // A window without a request must not pass as one without a failure.
   if (selection.requests.length === 0 && figure.figure !== 'requests') return null;
-  const value = definitionOf(figure).measure(selection);
+  const { measure, minResponses = 0 } = definitionOf(figure);
+  if (selection.requests.filter((request) => isExpected(seen, request)).length < minResponses) return null;
+  const value = measure(selection);
   return value === undefined ? null : Math.round(value * 10_000) / 10_000;
 }

@@ -74,13 +74,15 @@ export interface WrittenFigure extends Figure {
   readonly path: Path | undefined;
 }
 
+interface Bounds {
+  readonly min: number | undefined;
+  readonly max: number | undefined;
+}
+
 export type Expectation = { readonly path: Path; readonly variants: readonly string[] } & (
   | { readonly kind: 'invariants'; readonly hold: boolean }
-  | {
-      readonly kind: 'bounds';
-      readonly figure: Figure;
-      readonly min: number | undefined;
-      readonly max: number | undefined;
-    }
+  | (Bounds & { readonly kind: 'bounds'; readonly figure: Figure })
+  /** The bounds apply to the figure divided by the same figure of the `other` variant. */
+  | (Bounds & { readonly kind: 'ratio'; readonly figure: Figure; readonly other: string })
   | { readonly kind: 'below' | 'above'; readonly figure: Figure; readonly other: string }
 );

@@ -1,5 +1,7 @@
 import type { FigureUnit } from '#contract/console/experiment.js';
+import { toHalfWidth } from '#input/half-width.js';
 import { findName } from '#input/names.js';
+import { scenarioNames, type Scenario } from '#load/scenarios.js';
 import type { Expectation, Variant, WrittenFigure } from './experiment.js';
 import { definitionOf } from '../figures/catalogue.js';
 import { formatTime, type Figure } from '../figures/figure.js';
@@ -12,6 +14,8 @@ interface Context {
   readonly variants: readonly Variant[];
   readonly rounds: number;
 }
+
+type Comparison = Omit<Extract<Expectation, { kind: 'below' | 'above' }>, 'kind'>;
 
 /** Returns nothing for an expectation with a problem, which is added to the source. */
 export function readExpectation(context: Context, path: Path, written: WrittenExpectation): Expectation[] {
@@ -30,26 +34,37 @@ export function readExpectation(context: Context, path: Path, written: WrittenEx
     return [];
   }
   const figure = { figure: name, of, scenario, during };
-  const { min, max, below, above } = conditions;
+  const { min, max, below, above, 'relative-to': baseline } = conditions;
   if (Object.keys(conditions).length === 0)
     source.add(path, `the figure ${name} needs min, max, below or above`);
-  const comparisons = (['below', 'above'] as const).flatMap((kind): Expectation[] => {
-    const typed = kind === 'below' ? below : above;
-    const [other] = typed === undefined ? [] : readVariantName(context, [...path, kind], typed);
+  const comparedWith = (key: string, typed: string | undefined): Comparison[] => {
+    const [other] = typed === undefined ? [] : readVariantName(context, [...path, key], typed);
     if (other === undefined) return [];
-    if (context.rounds < 2)
+    const compared = common.variants.filter((one) => one !== other);
+    if (variants?.includes(other) === true || all.length === 1)
+      source.add([...path, key], `${other} cannot be ${key.replace('-', ' ')} itself`);
+    return [{ path, figure, other, variants: compared }];
+  };
+  const comparisons = (['below', 'above'] as const).flatMap((kind): Expectation[] => {
+    const found = comparedWith(kind, kind === 'below' ? below : above);
+    if (found.length > 0 && context.rounds < 2)
       source.add([...path, kind], 'a comparison needs a spread: set rounds to 2 or more');
-    if (variants?.includes(other) === true) source.add([...path, kind], `${other} cannot be ${kind} itself`);
-    return [{ path, kind, figure, other, variants: common.variants.filter((one) => one !== other) }];
+    return found.map((comparison) => ({ ...comparison, kind }));
   });
-  if (min === undefined && max === undefined) return comparisons;
-  const { unit } = definitionOf(figure);
+  if (min === undefined && max === undefined) {
+    if (baseline !== undefined)
+      source.add([...path, 'relative-to'], 'relative-to needs a factor in min or max, such as max: 1.2x');
+    return comparisons;
+  }
+  const unit = baseline === undefined ? definitionOf(figure).unit : 'ratio';
   const bounds = {
     min: readBound(source, [...path, 'min'], unit, min),
     max: readBound(source, [...path, 'max'], unit, max),
   };
   if ((bounds.min ?? 0) > (bounds.max ?? Infinity)) source.add([...path, 'min'], 'min is above max');
-  return [{ ...common, kind: 'bounds', figure, ...bounds }, ...comparisons];
+  if (baseline === undefined) return [{ ...common, kind: 'bounds', figure, ...bounds }, ...comparisons];
+  const ratios = comparedWith('relative-to', baseline);
+  return [...ratios.map((ratio) => ({ ...ratio, ...bounds, kind: 'ratio' as const })), ...comparisons];
 }
 
 function readVariantName({ source, variants }: Context, path: Path, typed: string): string[] {
@@ -59,17 +74,26 @@ function readVariantName({ source, variants }: Context, path: Path, typed: strin
   return name === undefined ? [] : [name];
 }
 
-const unitSigns: Partial<Record<FigureUnit, RegExp>> = { mb: / *mi?b$/i, factor: / *[x×]$/i };
+type BoundUnit = FigureUnit | 'ratio';
+
+const factorSign = / *[x×]$/i;
+const unitSigns: Partial<Record<BoundUnit, RegExp>> = {
+  mb: / *mi?b$/i,
+  factor: factorSign,
+  ratio: factorSign,
+};
 
 function readBound(
   source: Source,
   path: Path,
-  unit: FigureUnit,
+  unit: BoundUnit,
   text: string | undefined,
 ): number | undefined {
   if (text === undefined) return undefined;
   const readNumber = (): number | undefined => {
-    const digits = text.replace(unitSigns[unit] ?? /\/s$/, '');
+    const digits = toHalfWidth(text)
+      .trim()
+      .replace(unitSigns[unit] ?? /\/s$/, '');
     return /^\d+(\.\d+)?$/.test(digits) ? Number(digits) : undefined;
   };
   const [value, expected] =
@@ -77,9 +101,20 @@ function readBound(
       ? [readPercent(text), 'a share such as 15%']
       : unit === 'ms'
         ? [readDuration(text), 'a duration such as 200ms']
-        : [readNumber(), 'a number'];
-  if (value === undefined) source.add(path, `${String(path.at(-1))} must be ${expected}, not ${text}`);
+        : [readNumber(), unit === 'ratio' ? 'a factor such as 1.2x' : 'a number'];
+  const hint = unit !== 'ratio' && factorSign.test(text) ? '. A factor needs relative-to: VARIANT' : '';
+  if (value === undefined) source.add(path, `${String(path.at(-1))} must be ${expected}, not ${text}${hint}`);
   return value;
+}
+
+/** Returns how many requests a figure counts at most. A rate that is a share of the capacity is not known yet. */
+function maxRequestsOf({ scenario, during }: Figure, { load }: Variant): number {
+  if (load.ofCapacity !== undefined) return Infinity;
+  const weightOf = (names: readonly Scenario[]): number =>
+    [...new Set(names)].reduce((sum, name) => sum + (load.scenario[name] ?? 0), 0);
+  const share = weightOf(scenario ?? scenarioNames) / weightOf(scenarioNames);
+  const durationMs = during === undefined ? load.duration : during.toMs - during.fromMs;
+  return Math.round((Math.max(load.rate, load.peak ?? 0) * share * durationMs) / 1_000);
 }
 
 /** Checks that the load and the timeline of these variants allow a figure. */
@@ -96,7 +131,7 @@ function* problemsOf(
   variants: readonly Variant[],
 ): Generator<[key: string, problem: string]> {
   const { figure: name, of, scenario, during } = figure;
-  const { source } = definitionOf(figure);
+  const { source, minResponses = 0 } = definitionOf(figure);
   const isShare = name === 'share' || name === 'message-share';
   if (isShare && of === undefined) yield ['figure', `${name} needs an instance, such as of: inventory-2`];
   if (!isShare && name !== 'success-rate' && name !== 'failure-rate' && of !== undefined)
@@ -108,7 +143,15 @@ function* problemsOf(
     yield ['figure', 'recovery-time counts from the last step, and the timeline has none'];
   if (name === 'double-charges' && variants.every(({ load }) => load.scenario.order === undefined))
     yield ['figure', 'double-charges needs orders: add the scenario order'];
-  for (const { load, steps } of variants) {
+  for (const variant of variants) {
+    const { load, steps } = variant;
+    const requests = maxRequestsOf(figure, variant);
+    if (requests < minResponses)
+      yield [
+        'figure',
+        `${name} needs at least ${minResponses} requests, and would count only ${requests}: ` +
+          'raise the rate or the duration, or use p99',
+      ];
     if (during !== undefined && during.toMs > load.duration)
       yield ['during', `this span ends after the end of the load at ${formatTime(load.duration)}`];
     if (scenario?.every((one) => load.scenario[one] === undefined) === true)

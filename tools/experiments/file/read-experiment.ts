@@ -32,10 +32,11 @@ export function readExperiment(source: Source): Experiment {
   const expected = expectations.flatMap((expectation) => {
     if (expectation.kind === 'invariants') return [];
     const figure = { ...expectation.figure, path: expectation.path };
+    const names = [...expectation.variants, ...('other' in expectation ? [expectation.other] : [])];
     checkFigure(
       source,
       figure,
-      variants.filter(({ name }) => expectation.variants.includes(name)),
+      variants.filter(({ name }) => names.includes(name)),
     );
     return [figure];
   });

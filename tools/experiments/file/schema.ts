@@ -228,6 +228,9 @@ const expectation = section({
   variant: oneOrMore(name, limits.maxVariants).optional().describe('Default: every variant.'),
   min: bound.describe('Every round has at least this value.'),
   max: bound.describe('Every round has at most this value.'),
+  'relative-to': name
+    .optional()
+    .describe('min and max are factors of the figure of this variant, such as 1.2x.'),
   below: name.optional().describe('Every round is below every round of this variant.'),
   above: name.optional().describe('Every round is above every round of this variant.'),
 });

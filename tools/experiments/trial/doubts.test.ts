@@ -11,6 +11,7 @@ const testerAtLimit = { ...overloaded, loadTester: 0.95, shop: { monolith: 0.95 
 test.each([
   ['a quiet machine', [quiet, quiet], 1, 1, []],
   ['a starved machine, although the load was on time', [quiet, starved, starved], 1, 1, ['starved']],
+  ['a starved machine that makes the load late', [starved, starved], 300, 1, ['starved', 'load-late']],
   ['one busy second', [quiet, starved, quiet], 1, 1, []],
   ['an overload by the file that makes the load late', [overloaded, overloaded], 300, 1, []],
   ['an overload by the file without any response', [overloaded, overloaded], 1, 0, []],

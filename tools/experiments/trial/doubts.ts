@@ -9,6 +9,8 @@ import type { ExperimentShop } from '../shop/experiment-shop.js';
 const sampleMs = 1_000;
 /** A single second may be the start of a program. */
 const minStarvedSamples = 2;
+/** The CPU time that a shop and its load typically need, in cores. */
+const coresOfTrial = 1;
 /** The load is late if the load tester took up more than this share of the requests with more than this delay. */
 const late = { share: 0.01, delayMs: 100 } as const;
 
@@ -31,13 +33,24 @@ export async function probeCpu({ state }: ExperimentShop): Promise<CpuUse[]> {
   return [takeUse()];
 }
 
+/** Returns a warning if other programs leave a shop too little CPU time. Call it before the first shop starts. */
+export async function warnOfBusyMachine(): Promise<string | undefined> {
+  const takeUse = newCpuMeter(undefined);
+  await delay(sampleMs);
+  const use = takeUse();
+  if (!isStarved({ ...use, idle: use.idle - coresOfTrial })) return undefined;
+  return (
+    `This machine is busy: other programs take ${use.others.toFixed(1)} of its ${use.cores} cores. ` +
+    'Counts and shares can still be decided, but expectations on times may end as undecided.'
+  );
+}
+
 /** Reasons to distrust the figures. An overload that the load itself causes is none: it is the result. */
 export function doubtsOfLoad(
   { takeUpDelay, total }: Pick<LoadResult, 'takeUpDelay' | 'total'>,
   cpu: readonly CpuUse[],
 ): Doubt[] {
   const starved = doubtsOfMachine(cpu);
-  if (starved.length > 0) return starved;
   const isOverloaded = cpu.some(
     (use) =>
       isFull(use) ||
@@ -47,12 +60,13 @@ export function doubtsOfLoad(
   const isTesterBusy = cpu.some(({ loadTester }) => loadTester >= fullCore);
   // Waiting for a connection is left out: the shop causes it.
   const lateShare = takeUpDelay.shareAbove(late.delayMs * 1_000);
-  if (lateShare > late.share && (isTesterBusy || !cpu.some(isFull))) {
+  if (lateShare > late.share && (isTesterBusy || starved.length > 0 || !cpu.some(isFull))) {
     const text =
       `The load was late: ${Math.round(lateShare * 100)} % of the requests left more than ${late.delayMs} ms after their time. ` +
       'Lower the rate, or stop other programs.';
-    return [{ code: 'load-late', text }];
+    return [...starved, { code: 'load-late', text }];
   }
+  if (starved.length > 0) return starved;
   return total.latency.count > 0 || isOverloaded
     ? []
     : [{ code: 'no-response', text: 'No request got its expected response.' }];

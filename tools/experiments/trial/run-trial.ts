@@ -18,6 +18,7 @@ import { assessDamage } from './damage.js';
 import { watchDatabaseWork } from './database-work.js';
 import { doubtsOfLoad, probeCpu, watchCpu } from './doubts.js';
 import { findHitOrder } from './hit-order.js';
+import { estimateForIdleMachine } from './idle-estimates.js';
 import { listChargedKeys } from './own-database.js';
 import { setUp, withShop, type SetUp, type SetUpOptions } from './set-up.js';
 import { runTimeline, type TimelineResult } from './timeline.js';
@@ -83,6 +84,9 @@ export async function runTrial(
   };
   const lowerBounds = figures.filter((figure) => isLowerBound(figure, seen)).map(keyOf);
   const allCpu = [...cpuBefore, ...cpu, ...(await probeCpu(shop))];
+  const doubts = [...doubtsOfLoad(seen.load, allCpu), ...timeline.doubts, ...(search?.doubts ?? [])];
+  const slowTrial = { seen, doubts, steps: timeline.steps, timeoutMs: variant.load.timeout };
+  const idleEstimates = doubts.length > 0 ? estimateForIdleMachine(figures, slowTrial) : undefined;
   return {
     load: seen.load,
     report: {
@@ -93,7 +97,8 @@ export async function runTrial(
       ...(search && { capacity: search.capacity }),
       ...(machines !== undefined && { machines }),
       invariants,
-      doubts: [...doubtsOfLoad(seen.load, allCpu), ...timeline.doubts, ...(search?.doubts ?? [])],
+      doubts,
+      ...(idleEstimates && { idleEstimates }),
       ...(order !== undefined && { order }),
     },
   };

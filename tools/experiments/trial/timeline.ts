@@ -8,7 +8,14 @@ import { canTake } from '../shop/check-offer.js';
 import { resolveTarget } from '../shop/targets.js';
 import { beginAction, describeAction, type ActionContext, type Effect } from './actions.js';
 
+/** A step as it was planned, and as it has happened. */
+export interface TakenStep {
+  readonly step: Step;
+  readonly mark: StepMark;
+}
+
 export interface TimelineResult {
+  readonly steps: readonly TakenStep[];
   readonly marks: readonly StepMark[];
   readonly doubts: readonly Doubt[];
 }
@@ -26,8 +33,11 @@ export async function runTimeline(
 ): Promise<TimelineResult> {
   const offer = { targets: context.targets, hasControlPlane: context.shop.host.can.has('control-plane') };
   const taken = steps.filter((step) => !step.isOptional || canTake(step, offer));
-  const results = await Promise.all(taken.map((step) => runStep(step, context, clock)));
+  const results = await Promise.all(
+    taken.map(async (step) => ({ step, ...(await runStep(step, context, clock)) })),
+  );
   return {
+    steps: results,
     marks: results.map(({ mark }) => mark).sort((one, other) => one.fromMs - other.fromMs),
     doubts: results.flatMap(({ doubt }) => doubt ?? []),
   };

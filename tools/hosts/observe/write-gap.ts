@@ -24,5 +24,5 @@ export function maxWriteGap(acknowledgedAtMs: readonly number[], faultAtMs: numb
 /** The value below which `percent` of all lie, by nearest rank: of few values the 99th percentile is the largest. */
 export function percentile(values: readonly number[], percent: number): number {
   const sorted = [...values].sort((left, right) => left - right);
-  return sorted[Math.max(0, Math.ceil((percent / 100) * sorted.length) - 1)] ?? 0;
+  return sorted[Math.max(0, Math.ceil((percent * sorted.length) / 100) - 1)] ?? 0;
 }

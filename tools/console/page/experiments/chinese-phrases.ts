@@ -35,6 +35,12 @@ const phrases: readonly (readonly [english: string | RegExp, chinese: string])[]
   [/^broken: /, '被破坏：'],
   ['the shop did not respond to the check', '商店没有响应核对'],
   ['a round had nothing to measure', '有一轮没有可测量的数据'],
+  [/^a round had fewer than (\d+) responses/, '有一轮的响应少于 $1 个'],
+  [
+    /^This machine is busy: other programs take (\S+) of its (\d+) cores\..*/,
+    '这台机器很忙：其他程序占用了 $2 个核中的 $1 个。计数和占比仍可判定，但与时间有关的预期可能无法判定。',
+  ],
+  [/ is at (least|most) (\S+)( and at most \S+)? times that of (.+)/, ' 与 $4 之比 is at $1 $2$3'],
   [', in a doubtful trial', '，但试验存疑'],
   [': the difference is within the spread', '：差别在波动范围之内'],
   [': the load ended before the recovery', '：负载结束时尚未恢复'],

@@ -1,0 +1,196 @@
+import type { Doubt, IdleEstimate, IdleEstimates } from '#contract/console/experiment.js';
+import { describeFailure } from '#load/request-outcome.js';
+import { definitionOf, dependsOnTiming, measureFigure, select } from '../figures/catalogue.js';
+import { keyOf, type Figure } from '../figures/figure.js';
+import type { Observation, Request } from '../figures/observation.js';
+import type { Action } from '../file/experiment.js';
+import type { TakenStep } from './timeline.js';
+
+/** A response that takes longer than this, without a step that delays it, shows that the machine was slow. */
+const slowResponseMs = 200;
+/** The machine kept up with the load if at most this share of the requests before the first step was slow. */
+const maxSlowShare = 0.1;
+/** A figure is untested if less than this share of its requests was answered. */
+const minAnsweredShare = 0.2;
+/** A step needs up to this time to take effect on an idle machine too. */
+const usualStepDelayMs = 200;
+/** No killed process serves again within this time, however fast the machine is. */
+const minOutageMs = 500;
+
+/** The doubts that only say that a trial ran slowly. Any other doubt spoils all figures. */
+const slownessDoubts: ReadonlySet<Doubt['code']> = new Set(['starved', 'load-late', 'step-late'] as const);
+
+/** The failures that a lack of CPU time can cause, as `describeFailure` writes them. */
+const timedOut = /^(timeout|not-sent|202|504|409 (participant-unavailable|aborted-alone))/;
+const shed = /^(429|503 overloaded|hedge)/;
+/** The failures that a lack of CPU time cannot cause, unless they match one of the patterns above. */
+const deliberate = /^(4\d\d|503 injected-failure)/;
+
+/** The figures that count the outcomes of requests, and so can be computed again with other outcomes. */
+const outcomeFigures: ReadonlySet<Figure['figure']> = new Set([
+  'success-rate',
+  'failure-rate',
+  'failed-requests',
+  'timeouts',
+  'throughput',
+  'confirmed-orders',
+  'amplification',
+] as const);
+
+interface SlowTrial {
+  readonly seen: Observation;
+  readonly steps: readonly TakenStep[];
+  readonly timeoutMs: number;
+  readonly doubts: readonly Doubt[];
+}
+
+type FailureTest = (reason: string, request: Request) => boolean;
+
+/** The ways in which a slow machine can have affected a request. */
+interface Suspicions {
+  readonly keptUp: boolean;
+  /** True if the request timed out or was shed, and no step explains that. */
+  readonly isUnanswered: FailureTest;
+  /** Also true for an error outside all steps, such as an error of an instance that restarts slowly. */
+  readonly isUnexplained: FailureTest;
+  /** True if the request was due between the planned and the actual beginning or end of a late step. */
+  readonly isShifted: (request: Request) => boolean;
+  /** True if the request was slow, or was due after a process had begun to restart. */
+  readonly isSlowed: (request: Request) => boolean;
+}
+
+/**
+ * Estimates what a trial that ran slowly would have counted on an idle machine. Returns undefined if the trial has tested
+ * nothing: a step did not act as planned, or too few requests were answered.
+ */
+export function estimateForIdleMachine(
+  figures: readonly Figure[],
+  trial: SlowTrial,
+): IdleEstimates | undefined {
+  const { requests } = trial.seen.load;
+  const suspicions = findSuspicions(trial);
+  const hasSuccess = requests.some(({ outcome }) => outcome === 'success');
+  if (!haveStepsActed(trial) || !hasSuccess || !isTested(requests, suspicions)) return undefined;
+  const wasOnSchedule = suspicions.keptUp && !requests.some(suspicions.isShifted);
+  const estimates = figures.flatMap((figure) => {
+    const estimate = estimateFigure(figure, trial.seen, suspicions, wasOnSchedule);
+    return estimate === undefined ? [] : [[keyOf(figure), estimate] as const];
+  });
+  return { keptUp: suspicions.keptUp, wasOnSchedule, figures: Object.fromEntries(estimates) };
+}
+
+function haveStepsActed({ steps, doubts, seen }: SlowTrial): boolean {
+  const { durationMs } = seen.load.plan;
+  if (!doubts.every(({ code }) => slownessDoubts.has(code))) return false;
+  // A late step may have missed another step that it was meant to overlap.
+  if (steps.length > 1 && doubts.some(({ code }) => code === 'step-late')) return false;
+  return steps.every(({ step, mark }) => {
+    const isUnfinished = mark.verb === 'evolve' && mark.toMs >= durationMs;
+    return mark.acted && !isUnfinished && mark.fromMs < (step.atMs + durationMs) / 2;
+  });
+}
+
+const hasFailed = (request: Request, test: FailureTest): boolean =>
+  request.outcome !== 'success' && test(describeFailure(request), request);
+
+function isTested(requests: readonly Request[], { isUnanswered, isShifted }: Suspicions): boolean {
+  const answered = requests.filter((request) => !hasFailed(request, isUnanswered));
+  return (
+    answered.length >= minAnsweredShare * requests.length &&
+    requests.filter(isShifted).length <= requests.length / 2
+  );
+}
+
+function findSuspicions({ seen, steps, timeoutMs, doubts }: SlowTrial): Suspicions {
+  const addedMs = (action: Action): number =>
+    action.verb === 'slow' || action.verb === 'delay' ? action.byMs : 0;
+  const blocks = ({ step: { action } }: TakenStep): boolean =>
+    ['kill', 'pause', 'lock', 'cut', 'partition', 'fault'].includes(action.verb) ||
+    addedMs(action) >= timeoutMs;
+  const stepsDuring = ({ dueMs, doneMs }: Request): TakenStep[] =>
+    steps.filter(
+      ({ step, mark }) => doneMs >= step.atMs && dueMs <= Math.max(mark.toMs, mark.fromMs + minOutageMs),
+    );
+  const isSlow = (request: Request): boolean => {
+    const delayMs = stepsDuring(request).reduce((sum, { step }) => sum + addedMs(step.action), 0);
+    return request.doneMs - request.dueMs > delayMs + Math.min(slowResponseMs, timeoutMs / 4);
+  };
+  const firstStepMs = Math.min(...steps.map(({ step }) => step.atMs));
+  const early = seen.load.requests.filter(({ dueMs }) => dueMs < firstStepMs - slowResponseMs);
+  const sample = early.length > 0 ? early : seen.load.requests;
+  const keptUp =
+    doubts.every(({ code }) => code !== 'load-late') &&
+    sample.filter((request) => isSlow(request) || hasFailed(request, (reason) => shed.test(reason))).length <=
+      maxSlowShare * sample.length;
+  const isUnanswered: FailureTest = (reason, request) =>
+    shed.test(reason) || (timedOut.test(reason) && !(keptUp && stepsDuring(request).some(blocks)));
+  const restartMs = Math.min(...steps.map(restartTimeOf));
+  return {
+    keptUp,
+    isUnanswered,
+    isUnexplained: (reason, request) =>
+      isUnanswered(reason, request) || (!deliberate.test(reason) && stepsDuring(request).length === 0),
+    isShifted: ({ dueMs }) =>
+      steps.some(({ step: { atMs, forMs = Infinity }, mark }) => {
+        const isBetween = (plannedMs: number, actualMs: number): boolean =>
+          dueMs >= plannedMs + usualStepDelayMs && dueMs < actualMs;
+        return isBetween(atMs, mark.fromMs) || isBetween(atMs + forMs, mark.toMs);
+      }),
+    isSlowed: (request) => isSlow(request) || request.dueMs >= restartMs,
+  };
+}
+
+/** Returns the time from which a step makes a process start again, or Infinity. Redis starts quickly on any machine. */
+function restartTimeOf({ step: { action }, mark }: TakenStep): number {
+  if (action.verb === 'kill') return mark.targets.every((name) => name === 'redis') ? Infinity : mark.toMs;
+  const crashes = action.verb === 'fault' && action.fault.action === 'crash';
+  return crashes || action.verb === 'restart' || action.verb === 'evolve' ? mark.fromMs : Infinity;
+}
+
+function estimateFigure(
+  figure: Figure,
+  seen: Observation,
+  suspicions: Suspicions,
+  wasOnSchedule: boolean,
+): IdleEstimate | undefined {
+  const { isUnanswered, isUnexplained, isShifted, isSlowed, keptUp } = suspicions;
+  const { unit, source, isDamage } = definitionOf(figure);
+  const value = measureFigure(figure, seen);
+  const { requests } = select(figure, seen);
+  if (value === null || dependsOnTiming(figure) || !isTested(requests, suspicions)) return undefined;
+  if (source === 'processes' || figure.figure === 'requests')
+    return { adjusted: value, min: value, max: value };
+  if (isDamage) {
+    const adjusted = figure.figure === 'half-done-orders' && !keptUp ? 0 : value;
+    // Damage needs its events in the planned order, and its duration depends on the speed of the machine.
+    return { adjusted, min: adjusted, max: wasOnSchedule && unit !== 'ms' ? value : null };
+  }
+  const isOutcome = outcomeFigures.has(figure.figure);
+  const measureWithout = (test: FailureTest): number =>
+    isOutcome ? (measureFigure(figure, withoutFailures(seen, test)) ?? value) : value;
+  const withoutUnexplained = measureWithout(isUnexplained);
+  const uncertain = requests.filter(
+    (request) =>
+      (figure.during !== undefined && isShifted(request)) ||
+      (!isOutcome && (isSlowed(request) || hasFailed(request, isUnexplained))),
+  ).length;
+  const share = uncertain / requests.length;
+  const margin = unit === 'count' ? uncertain : share * (unit === 'percent' ? 100 : value);
+  return {
+    adjusted: measureWithout(isUnanswered),
+    min: Math.max(0, Math.min(value, withoutUnexplained) - margin),
+    max: Math.max(value, withoutUnexplained) + margin,
+  };
+}
+
+/** Returns the observation as if the attempts that match `test` had succeeded. */
+function withoutFailures(seen: Observation, test: FailureTest): Observation {
+  const { kinds } = seen.load.plan;
+  const requests = seen.load.requests.map((request): Request => {
+    const earlier = request.earlier?.filter(({ reason }) => !test(reason, request)) ?? [];
+    if (!hasFailed(request, test)) return { ...request, earlier };
+    const status = kinds[request.kind]?.name === 'order' ? 201 : 200;
+    return { ...request, earlier, outcome: 'success', status };
+  });
+  return { ...seen, load: { ...seen.load, requests } };
+}

@@ -71,3 +71,17 @@ test('every option for a time accepts a unit, and a bare number keeps its meanin
     expect({ flags, read }).toEqual({ flags, read: [value, value] });
   }
 });
+
+test.each([
+  ['statsu', 'Did you mean status?'],
+  ['scale', 'Choose from up, down, '],
+  ['load --rat 5', 'Did you mean --rate?'],
+  ['process flush', 'Choose from kill, restart, '],
+])('`%s` gets the hint "%s"', async (line, hint) => {
+  const program = newProgram();
+  let output = '';
+  for (const command of [program, ...commandsOf(program)])
+    command.configureOutput({ writeErr: (text) => (output += text) });
+  await expect(program.parseAsync(line.split(' '), { from: 'user' })).rejects.toThrow('unknown');
+  expect(output).toContain(hint);
+});

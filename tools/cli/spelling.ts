@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { hintSentenceFor } from '#input/hints.js';
 import { findName } from '#input/names.js';
 
 /** Lets every list of choices, in a command and its subcommands, accept any letter case and `_` for `-`. */
@@ -8,7 +9,23 @@ export function acceptAnySpelling(command: Command): void {
     if (argChoices === undefined || parseArg === undefined) continue;
     input.parseArg = (text, previous) => parseArg(findName(text, argChoices) ?? text, previous);
   }
+  replaceSuggestions(command);
   for (const subcommand of command.commands) acceptAnySpelling(subcommand);
+}
+
+/** Replaces Commander's suggestions for unknown commands and options, which include distant names, with the usual hint. */
+function replaceSuggestions(command: Command): void {
+  const outputError = (message: string, write: (text: string) => void): void => {
+    const [, kind, typed = ''] = /^error: unknown (command|option) '(?:--)?([^'=]*)/.exec(message) ?? [];
+    if (kind === undefined) return write(message);
+    const help = command.createHelp();
+    const commands = help.visibleCommands(command).map((one) => one.name());
+    const options = help.visibleOptions(command).flatMap(({ long }) => long ?? []);
+    const hint =
+      kind === 'command' ? hintSentenceFor(typed, commands) : hintSentenceFor(`--${typed}`, options);
+    write(`${message}${hint}\n`);
+  };
+  command.showSuggestionAfterError(false).configureOutput({ outputError });
 }
 
 /** Writes the names of commands and options as they are defined: `lab Rolling_Restart`, `--warm_up`. Values stay as they are. */

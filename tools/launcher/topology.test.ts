@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 
-import { checkValues, closest, contradictions, mergeValues, readValues, type Values } from './topology.js';
+import { checkValues, contradictions, mergeValues, readValues, type Values } from './topology.js';
 
 const chart = resolve('charts/tristate');
 const schema = JSON.parse(readFileSync(join(chart, 'values.schema.json'), 'utf8')) as Record<string, never>;
@@ -38,7 +38,7 @@ describe('values', () => {
       { services: { order: { replica: 2 } } },
       'unknown key services.order.replica (did you mean services.order.replicas?)',
     ],
-    [{ somethingElse: 1 }, 'unknown key somethingElse'],
+    [{ somethingElse: 1 }, expect.stringMatching(/^unknown key somethingElse \(choose from .*redis, /)],
     [{ orders: { protocol: 'xa' } }, 'orders.protocol must be one of saga, tcc, 2pc, 3pc, none'],
     [{ frontDoor: { workers: 0 } }, 'frontDoor.workers must be >= 1'],
     [{ services: { order: { replicas: '2' } } }, 'services.order.replicas must be integer'],
@@ -62,16 +62,5 @@ describe('mergeValues', () => {
     const base = { a: { b: 1, c: [1, 2] }, d: 1 };
     expect(mergeValues(base, { a: { c: [3] }, d: null, e: 2 })).toEqual({ a: { b: 1, c: [3] }, e: 2 });
     expect(base).toEqual({ a: { b: 1, c: [1, 2] }, d: 1 });
-  });
-});
-
-describe('closest', () => {
-  test.each([
-    ['enabeld', 'enabled'],
-    ['Replicas', 'replicas'],
-    ['x', undefined],
-    ['nothingLikeIt', undefined],
-  ])('the closest key to %s is %s', (key, expected) => {
-    expect(closest(key, ['enabled', 'replicas', 'maxMemoryMb'])).toBe(expected);
   });
 });

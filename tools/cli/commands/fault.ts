@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 
 import { faultLimits } from '#contract/faults/fault.js';
+import { closeNames } from '#input/hints.js';
 import { plainName } from '#input/names.js';
 import {
   actionsAt,
@@ -17,7 +18,6 @@ import type { Fault } from '#client/faults-client.js';
 import { lagLine, refuseOptionsOfFailpoints, replicaLagFault } from '../reports/replica-lag.js';
 import type { Cluster } from '#client/database-client.js';
 import { Failure } from '#client/failure.js';
-import { closest } from '#launcher/topology.js';
 import { addShopOptions, duration, percent, printJson, wholeNumber, type ShopOptions } from '../options.js';
 
 /** A replica lag is harmless, so its time to live is optional. */
@@ -174,13 +174,13 @@ function chooseReplica(given: string | undefined, clusters: readonly Cluster[]):
 /** The shop checks this, too. The command also suggests a correct name. */
 function refuseMistyped(point: string, action: string, known: readonly Failpoint[]): void {
   if (!hasFormOfFailpoint(point) || !known.includes(point)) {
-    const near = closest(point, known);
+    const [near] = closeNames(point, known);
     const meant = near === undefined ? '`npx tristate fault points` lists them.' : `Did you mean ${near}?`;
     throw new Failure(`The failpoint ${point} does not exist. ${meant}`);
   }
   const possible: readonly string[] = actionsAt(point);
   if (possible.includes(action)) return;
-  const near = closest(action, possible);
+  const [near] = closeNames(action, possible);
   const meant = near === undefined ? '' : ` Did you mean ${near}?`;
   throw new Failure(`${point} supports ${possible.join(', ')}, but not ${action}.${meant}`);
 }

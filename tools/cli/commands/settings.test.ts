@@ -18,8 +18,8 @@ describe('a setting on the command line', () => {
     ['cache.filter', /Write cache\.filter=on or =off/],
     ['cache.filter=maybe', /Write cache\.filter=on/],
     ['cache.filter=on=off', /Write cache\.filter=on/],
-    ['cache=off', /There are cache\.nullMarker/],
-    ['__proto__.polluted=on', /There are/],
+    ['cache=off', /Choose from cache\.nullMarker/],
+    ['__proto__.polluted=on', /Choose from/],
     ['', /Write NAME=on/],
   ])('%s is rejected', (text, why) => {
     expect(() => addSwitch(text, undefined)).toThrow(InvalidArgumentError);

@@ -6,9 +6,9 @@ import {
   type SettingsChange,
   type SettingsView,
 } from '#contract/control/settings.js';
+import { hintSentenceFor } from '#input/hints.js';
 import { findName, plainName } from '#input/names.js';
 import { findShop } from '../find-shop.js';
-import { closest } from '#launcher/topology.js';
 import { addShopOptions, printJson, type ShopOptions } from '../options.js';
 
 /** Every switch by the name that it has on the command line. */
@@ -50,12 +50,7 @@ export function addSwitch(text: string, before: SettingsChange | undefined): Set
   const name = findName(typed, switchNames) ?? typed;
   if ((value !== 'on' && value !== 'off') || more.length > 0)
     throw new InvalidArgumentError(`Write ${switchNames.includes(name) ? name : 'NAME'}=on or =off.`);
-  if (!switchNames.includes(name)) {
-    const near = closest(name, switchNames);
-    throw new InvalidArgumentError(
-      near === undefined ? `There are ${switchNames.join(', ')}.` : `Did you mean ${near}?`,
-    );
-  }
+  if (!switchNames.includes(name)) throw new InvalidArgumentError(hintSentenceFor(name, switchNames));
   const [group = '', key = ''] = name.split('.');
   return merge(before ?? {}, settingsSchema.parse({ [group]: { [key]: value === 'on' } }));
 }

@@ -1,17 +1,13 @@
 import { z } from 'zod';
 import { formatDuration, parseDuration } from '#input/duration.js';
 import { toHalfWidth } from '#input/half-width.js';
+import { closeNames, hintFor } from '#input/hints.js';
 import { findName } from '#input/names.js';
-import { nearest } from '#labs/commit/fault-syntax.js';
 import { isMapping } from '#launcher/values/mapping.js';
 
-const maxListed = 12;
-
-/** `unknown key "rat": did you mean rate? …` */
+/** `unknown key "rat": did you mean rate?` */
 export function unknownWord(what: string, word: string, known: readonly string[]): string {
-  const [near] = nearest(word.slice(0, 64).toLowerCase(), known);
-  const all = known.length > 1 && known.length <= maxListed ? ` (one of ${known.join(', ')})` : '';
-  return `unknown ${what} "${word.slice(0, 64)}"${near === undefined ? '' : `: did you mean ${near}?${all}`}`;
+  return `unknown ${what} "${word.slice(0, 64)}": ${hintFor(word, known)}`;
 }
 
 /** A mapping whose keys may have any letter case, and `_` for `-`. */
@@ -25,7 +21,12 @@ export function section<Shape extends z.ZodRawShape>(
     const known = new Map<string, unknown>();
     for (const [typed, value] of Object.entries(input)) {
       const key = findName(typed, keys);
-      const problem = key === undefined ? unknownWord(what, typed, keys) : `${key} stands twice`;
+      // In `{ partition: primary, monolith-1 }`, YAML reads the second name as a key without a value.
+      const listHint =
+        value === null && closeNames(typed, keys).length === 0
+          ? '. If it is the rest of a list, put the list in brackets: [a, b]'
+          : '';
+      const problem = key === undefined ? unknownWord(what, typed, keys) + listHint : `${key} stands twice`;
       if (key === undefined || known.has(key))
         context.addIssue({ code: 'custom', path: [typed], message: problem });
       else known.set(key, value);

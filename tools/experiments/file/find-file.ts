@@ -29,6 +29,6 @@ export function openExperiment(argument: string): Source {
   if (existsSync(argument) || /[./\\]/.test(argument))
     return new Source(argument, readTextFile(argument, maxFileBytes));
   throw new Failure(
-    `There is no such file, and an ${unknownWord('experiment', argument, names)} \`tristate run --list\` lists all.`,
+    `There is no such file, and an ${unknownWord('experiment', argument, names)}\n\`tristate run --list\` describes all.`,
   );
 }

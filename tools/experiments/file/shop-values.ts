@@ -56,7 +56,10 @@ export function readShopValues(source: Source, path: Path, written: Mapping): Ma
 
 function explainRefusal(typed: string, defaults: Mapping, settable: readonly string[]): string {
   const value = valueAt(defaults, typed);
-  if (value === undefined || settable.some((name) => name.startsWith(`${typed}.`)))
-    return unknownWord('value', typed, settable);
+  if (value === undefined || settable.some((name) => name.startsWith(`${typed}.`))) {
+    // The list of all values is long, so a hint names only the values of the same section, if that section exists.
+    const ofSection = settable.filter((name) => name.split('.')[0] === typed.split('.')[0]);
+    return unknownWord('value', typed, ofSection.length > 0 ? ofSection : settable);
+  }
   return `an experiment cannot set ${typed}: its values shape the shop, and name no program, file or other host`;
 }

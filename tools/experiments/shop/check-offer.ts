@@ -119,6 +119,7 @@ function refuseWithoutControlPlane(action: Action, offer: ShopOffer): string {
 }
 
 function describeMissing(word: string, { title, targets }: ShopOffer): string {
+  if (word.includes(',')) return `a list of targets needs brackets: [${word.slice(0, 200)}]`;
   const unclear = explainUnclearRole(word, targets);
   if (unclear !== undefined) return `${title}: ${unclear}`;
   const words = targetWords(targets);

@@ -1,4 +1,5 @@
 import { parseDuration } from '#input/duration.js';
+import { closeNames } from '#input/hints.js';
 import { plainName } from '#input/names.js';
 import {
   actionsAt,
@@ -27,7 +28,6 @@ export const faultForm = 'POINT=ACTION[:DURATION_MS][@PROCESS][#NTH[+]]';
 const form = /^([^=]*)=([^:@#]*)(?::([^@#]*))?(?:@([^#]*))?(?:#(.*))?$/;
 const maxDurationMs = 60_000;
 const maxNth = 1_000;
-const maxSuggestions = 3;
 
 /** Reads `coordinator.decision.after-log=pause:3000@coordinator-1#2`. */
 export function parseFault(text: string): ParsedFault {
@@ -36,8 +36,11 @@ export function parseFault(text: string): ParsedFault {
   const [, point = '', action = '', duration, process, nthText = '1'] = match;
   // The shop checks the name of the service.
   if (!hasFormOfFailpoint(point)) {
-    const near = nearest(point, failpoints).join(', ');
-    return refuse(`There is no failpoint ${point || '(empty)'}. Did you mean ${near}?`);
+    // There are too many failpoints to list them.
+    const [near] = closeNames(point, failpoints);
+    const hint =
+      near === undefined ? `A fault looks like ${example}; see docs/faults.md.` : `Did you mean ${near}?`;
+    return refuse(`There is no failpoint ${point || '(empty)'}. ${hint}`);
   }
   const allowed = actionsAt(point);
   const known = faultActions.find((name) => name === action);
@@ -88,27 +91,4 @@ function hasDuration(action: FaultAction): boolean {
 function wholeNumber(text: string, max: number): number | 'wrong' {
   const value = Number(text);
   return /^\d+$/.test(text) && value >= 1 && value <= max ? value : 'wrong';
-}
-
-/** The names with the smallest edit distance. */
-export function nearest(name: string, names: readonly string[]): string[] {
-  return names
-    .map((candidate) => ({ candidate, distance: editDistance(name, candidate) }))
-    .sort((a, b) => a.distance - b.distance)
-    .slice(0, maxSuggestions)
-    .map(({ candidate }) => candidate);
-}
-
-/** Levenshtein distance: the number of inserted, deleted and replaced letters. */
-function editDistance(a: string, b: string): number {
-  let previous = Array.from({ length: b.length + 1 }, (_, column) => column);
-  for (let row = 1; row <= a.length; row++) {
-    const current = [row];
-    for (let column = 1; column <= b.length; column++) {
-      const changed = (previous[column - 1] ?? 0) + Number(a[row - 1] !== b[column - 1]);
-      current.push(Math.min(changed, (previous[column] ?? 0) + 1, (current[column - 1] ?? 0) + 1));
-    }
-    previous = current;
-  }
-  return previous[b.length] ?? 0;
 }

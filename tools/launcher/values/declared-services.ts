@@ -3,8 +3,8 @@ import { basename, join, resolve } from 'node:path';
 
 import type { Declarations } from '#contract/declarations.js';
 import { isBuiltIn, serviceNames, type ServiceName } from '#contract/service-names.js';
+import { hintFor } from '#input/hints.js';
 import { repositoryRoot } from '../repository.js';
-import { closest } from './schema.js';
 import type { ServiceValues, Values } from './values.js';
 
 type Services = Pick<Values, 'services'>;
@@ -73,11 +73,10 @@ function unknownCallees({ services }: Services): string[] {
   return Object.entries(services).flatMap(([name, { calls = [] }]) =>
     calls
       .filter((callee) => !names.includes(callee))
-      .map((callee) => {
-        const near = closest(callee, names);
-        const fix = near === undefined ? `choose from ${names.join(', ')}` : `did you mean ${near}?`;
-        return `services.${name}.calls names ${callee}, which is not a service: ${fix}`;
-      }),
+      .map(
+        (callee) =>
+          `services.${name}.calls names ${callee}, which is not a service: ${hintFor(callee, names)}`,
+      ),
   );
 }
 

@@ -1,7 +1,7 @@
 import type { Machine } from '#contract/machines.js';
 import { clusterOfMember, serverName, sharedCluster } from '#contract/database/cluster-names.js';
+import { hintFor } from '#input/hints.js';
 import { clustersOf } from './databases.js';
-import { closest } from './schema.js';
 import type { Values } from './values.js';
 
 interface PlannedProcess {
@@ -95,10 +95,8 @@ export function ofMachines({ machines: { cpu, overrides }, services }: Values): 
     // Each stage has other clusters. `missingMachine` reports one that this stage lacks.
     .filter((name) => !known.includes(serviceOf(name)) && !isOfNamedCluster(name))
     .map((name) => {
-      const near = closest(serviceOf(name), known);
       const number = name.slice(serviceOf(name).length);
-      const advice =
-        near === undefined ? `name one of ${known.join(', ')}` : `did you mean ${near}${number}?`;
+      const advice = hintFor(serviceOf(name), known, (near) => near + number);
       return `machines.overrides.${name} names no service, server or instance (${advice})`;
     });
   const sizes = Object.entries(overrides).map(([name, cores]) => [`overrides.${name}`, cores] as const);

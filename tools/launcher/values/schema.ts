@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Ajv, type ErrorObject, type ValidateFunction } from 'ajv';
 
+import { closeNames, hintFor } from '#input/hints.js';
 import type { Mapping } from './mapping.js';
 
 export interface SchemaNode {
@@ -61,7 +62,7 @@ function describeServiceName(error: ErrorObject, schema: SchemaNode): [string, s
   const path = lacksProgram ? instancePath : `${instancePath}/${propertyName}`;
   const [, parent, name = ''] = path.split('/');
   if (parent !== 'services' || (!lacksProgram && propertyName === undefined)) return [];
-  const near = closest(name, Object.keys(schemaAt(schema, [parent])?.properties ?? {}));
+  const [near] = closeNames(name, Object.keys(schemaAt(schema, [parent])?.properties ?? {}));
   const suggestion = near === undefined ? '' : ` (did you mean services.${near}?)`;
   const rule = lacksProgram
     ? `a new service needs services.${name}.program`
@@ -75,9 +76,9 @@ function describe(error: ErrorObject, schema: SchemaNode): string {
   const parameters = error.params as Record<string, unknown>;
   if (error.keyword === 'additionalProperties') {
     const key = String(parameters['additionalProperty']);
-    const near = closest(key, Object.keys(schemaAt(schema, path)?.properties ?? {}));
-    const suggestion = near === undefined ? '' : ` (did you mean ${[...path, near].join('.')}?)`;
-    return `unknown key ${[...path, key].join('.')}${suggestion}`;
+    const known = Object.keys(schemaAt(schema, path)?.properties ?? {});
+    const inFull = (name: string): string => [...path, name].join('.');
+    return `unknown key ${inFull(key)}${known.length === 0 ? '' : ` (${hintFor(key, known, inFull)})`}`;
   }
   if (error.keyword === 'required') {
     const key = [...path, String(parameters['missingProperty'])].join('.');
@@ -112,28 +113,4 @@ export function schemaAt(schema: SchemaNode, path: readonly (string | number)[])
     if (reference !== undefined) node = schema.definitions?.[reference];
   }
   return node;
-}
-
-const maxTypingErrors = 3;
-
-/** Known key with the fewest different characters, if there are only a few. */
-export function closest(key: string, known: readonly string[]): string | undefined {
-  const ranked = known
-    .map((candidate) => ({ candidate, distance: editDistance(key.toLowerCase(), candidate.toLowerCase()) }))
-    .sort((left, right) => left.distance - right.distance);
-  const best = ranked[0];
-  return best && best.distance <= Math.min(maxTypingErrors, key.length - 1) ? best.candidate : undefined;
-}
-
-function editDistance(left: string, right: string): number {
-  let previous = Array.from({ length: right.length + 1 }, (_, index) => index);
-  for (let row = 1; row <= left.length; row++) {
-    const current = [row];
-    for (let column = 1; column <= right.length; column++) {
-      const substitution = (previous[column - 1] ?? 0) + (left[row - 1] === right[column - 1] ? 0 : 1);
-      current.push(Math.min(substitution, (previous[column] ?? 0) + 1, (current[column - 1] ?? 0) + 1));
-    }
-    previous = current;
-  }
-  return previous[right.length] ?? 0;
 }

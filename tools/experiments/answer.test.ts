@@ -99,7 +99,7 @@ describe('without an answer in the file, the report begins with', () => {
   test('the orders that the winner lost', () => {
     const lossy = [10, 12].map((p99) => newTrialForTest({ p99, 'lost-orders': 2 }));
     expect(newReportForTest(compared, { 'old way': rounds(200, 210), new: lossy }).answer).toMatch(
-      /^“new” won .*, but in “new” 4 confirmed orders were lost/,
+      /^“new” won .*; but in “new” the shop lost 2 confirmed orders\.$/,
     );
   });
 

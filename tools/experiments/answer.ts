@@ -3,10 +3,13 @@ import { formatMedian } from '#pictures/figure-text.js';
 import { describeOutcome, type JudgedReport } from '#pictures/outcome-text.js';
 import type { AnswerPart, Experiment } from './file/experiment.js';
 
+/** Follows an answer that quotes a figure which a busy machine may have changed. */
+const busyRemarks = { en: ' (Measured on a busy machine.)', zh: '（测量时机器很忙。）' } as const;
+
 /** Adds the sentence with which a report begins. It is the file's answer only if the expectations hold. */
 export function withAnswer({ answer }: Experiment, report: JudgedReport): ExperimentReport {
-  const [en, zh] = [answer?.en, answer?.zh].map((parts) =>
-    parts !== undefined && report.verdict === 'holds' ? fillIn(parts, report) : undefined,
+  const [en, zh] = (['en', 'zh'] as const).map((language) =>
+    report.verdict === 'holds' ? fillIn(answer[language], report, busyRemarks[language]) : undefined,
   );
   const { question, ...rest } = report;
   const fileAnswer = { ...(en !== undefined && { en }), ...(zh !== undefined && { zh }) };
@@ -14,12 +17,19 @@ export function withAnswer({ answer }: Experiment, report: JudgedReport): Experi
 }
 
 /** Returns undefined if a placeholder's figure was not measured, because the answer would have a gap. */
-function fillIn(parts: readonly AnswerPart[], { figures, variants }: JudgedReport): string | undefined {
+function fillIn(
+  parts: readonly AnswerPart[] | undefined,
+  { figures, variants }: JudgedReport,
+  busyRemark: string,
+): string | undefined {
+  if (parts === undefined) return undefined;
+  let remark = '';
   const texts = parts.map((part) => {
     if (typeof part === 'string') return part;
     const figure = figures.find(({ key }) => key === part.key);
     const spread = figure?.spreads[variants.findIndex(({ name }) => name === part.variant)];
+    if (figure?.isDoubtful) remark = busyRemark;
     return figure && spread ? formatMedian(spread, figure.unit) : undefined;
   });
-  return texts.includes(undefined) ? undefined : texts.join('');
+  return texts.includes(undefined) ? undefined : texts.join('') + remark;
 }

@@ -6,7 +6,7 @@ const width = 420;
 const plot = { left: 46, right: 410, top: 8, bottom: 108 } as const;
 const axisHeight = 20;
 const markHeight = 17;
-const tickStepsSeconds = [1, 2, 5, 10, 30, 60, 120];
+const tickStepsSeconds = [1, 2, 5, 10, 30, 60, 120, 300, 600];
 const maxTicks = 8;
 /** Approximate, for the decision on which side of its mark a label fits. */
 const characterWidth = 6.2;
@@ -27,13 +27,56 @@ export function maxRateOf(courses: readonly Course[]): number {
   return Math.max(1, ...rates);
 }
 
-/** Requests per second by their outcome. Only this plot names the steps. */
+const subtract = (counts: readonly number[], part: readonly number[]): number[] =>
+  counts.map((count, bin) => count - (part[bin] ?? 0));
+
+/** Requests per second by their outcome. Lost and damaged orders are no successes. Only this plot names the steps. */
 export function drawOutcomes(course: Course, maxRate: number, title: string): Shape {
-  const layers = (['success', 'failure', 'timeout'] as const).map((name) => ({
-    name,
-    counts: course.outcomes[name],
-  }));
+  const { outcomes, lost = [], damaged = [] } = course;
+  const layers = [
+    { name: 'success', counts: subtract(subtract(outcomes.success, lost), damaged) },
+    { name: 'damaged', counts: damaged },
+    { name: 'lost', counts: lost },
+    { name: 'failure', counts: outcomes.failure },
+    { name: 'timeout', counts: outcomes.timeout },
+  ];
   return frame(course, title, rateTicks(maxRate), drawStack(course, layers, maxRate), drawLabels(course));
+}
+
+/**
+ * Draws a lane for each primary, with the orders per second that this primary confirmed. Where two lanes have bars at
+ * the same time, the shop had two primaries.
+ */
+export function drawPrimaries(
+  course: Course,
+  compared: readonly Course[],
+  names: readonly string[],
+  title: string,
+): Shape {
+  const { primaries = [] } = course;
+  const rates = compared.flatMap(({ primaries: lanes = [], binMs }) =>
+    lanes.flatMap(({ counts }) => counts.map((count) => (count * 1_000) / binMs)),
+  );
+  const topRate = Math.max(1, ...rates);
+  // The upper third of each lane stays free for its name.
+  const maxRate = topRate * 1.5 * primaries.length;
+  const baseOf = (index: number): number => 1 - (index + 1) / primaries.length;
+  const ticks = primaries.flatMap((_, index) =>
+    [0, topRate].map((rate) => ({
+      share: baseOf(index) + rate / maxRate,
+      text: formatFigure(rate, 'per-second'),
+    })),
+  );
+  const lanes = primaries.flatMap(({ counts, lost }, index) => {
+    const layers = [
+      { name: 'success', counts: subtract(counts, lost) },
+      { name: 'lost', counts: lost },
+    ];
+    const y = yOf(baseOf(index) + topRate / maxRate) - 3;
+    const name = shape('text', { x: plot.right, y, class: 'end lane' }, [names[index] ?? '']);
+    return [...drawStack(course, layers, maxRate, baseOf(index)), name];
+  });
+  return frame(course, title, ticks, lanes);
 }
 
 /** Responses per second of each instance. @param instances of all compared courses, in the order of their colours */
@@ -128,12 +171,13 @@ function drawStack(
   course: Course,
   layers: readonly { readonly name: string; readonly counts: readonly number[] }[],
   maxRate: number,
+  base = 0,
 ): Shape[] {
   const { binMs } = course;
   const below: number[] = [];
   return layers.map(({ name, counts }) => {
     const bars = counts.map((count, bin) => {
-      const from = below[bin] ?? 0;
+      const from = below[bin] ?? base;
       const to = from + (count * 1_000) / binMs / maxRate;
       below[bin] = to;
       const [left, right] = [xOf(course, bin * binMs), round(xOf(course, (bin + 1) * binMs) - 0.8)];

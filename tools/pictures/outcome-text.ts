@@ -8,75 +8,108 @@ import { formatMedian } from './figure-text.js';
 
 export type JudgedReport = Omit<ExperimentReport, 'answer' | 'fileAnswer'>;
 
-/** The wording of `describeOutcome` in one language. `variant` is undefined in a report with a single variant. */
-export interface OutcomeWords {
-  readonly figure: (figure: FigureReport) => string;
-  readonly value: (value: string, variant: string | undefined) => string;
-  readonly list: (items: readonly string[]) => string;
-  readonly failed: (check: ExpectationReport, variant: string | undefined, more: number) => string;
-  readonly open: (check: ExpectationReport, variant: string | undefined) => string;
-  readonly doubted: (doubt: Doubt, variant: string | undefined) => string;
-  readonly won: (variant: string, figure: string, own: string, others: string) => string;
-  readonly noWinner: (figure: string, values: string, rounds: number) => string;
-  readonly measured: (values: string, hasExpectations: boolean) => string;
-  readonly damage: (variant: string | undefined, lostOrders: number) => string;
-  readonly fullStop: string;
+/** The name of a variant, or undefined in a report that has only one variant. */
+type Variant = string | undefined;
+
+const inVariant = (variant: Variant): string => (variant === undefined ? '' : ` in “${variant}”`);
+const countOf = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
+const affecting = (orders: number): string =>
+  orders === 0 ? '' : `, which affects ${countOf(orders, 'order')}`;
+
+/** Turns the text of a doubt into a clause. */
+function clauseOf({ code, text }: Doubt): string {
+  if (code === 'starved') return 'other programs kept this machine too busy';
+  const sentences = text.replace(/\.$/, '').split(/\. (?=[A-Z])/);
+  return sentences.map((one) => one.replace(/^[A-Z](?=[a-z ])/, (first) => first.toLowerCase())).join('; ');
 }
 
-const inVariant = (variant: string | undefined): string => (variant === undefined ? '' : ` in “${variant}”`);
-
-const english: OutcomeWords = {
-  figure: ({ key }) => key,
-  value: (value, variant) => value + inVariant(variant),
-  list: (items) => new Intl.ListFormat('en').format(items),
-  failed: ({ text, observed }, variant, more) =>
-    `Failed${inVariant(variant)}: expected that ${text}, but found ${observed}` +
-    (more === 0 ? '' : `; ${more} more ${more === 1 ? 'check' : 'checks'} failed`),
-  open: ({ text, observed }, variant) => `Undecided whether ${text}${inVariant(variant)}: ${observed}`,
-  doubted: ({ code, text }, variant) =>
-    code === 'starved'
-      ? 'Undecided: other programs kept this machine too busy'
-      : `Undecided${inVariant(variant)}: ${text.replace(/\.( .*)?$/s, '').replace(/^[A-Z](?=[a-z])/, (first) => first.toLowerCase())}`,
-  won: (variant, figure, own, others) => `“${variant}” won on ${figure}, with ${own} against ${others}`,
-  noWinner: (figure, values, rounds) =>
+/** The parts of the sentence of `describeOutcome`. The console has a Chinese version. */
+export const outcomeWords = {
+  figure: ({ key }: FigureReport): string => key,
+  value: (value: string, variant: string): string => value + inVariant(variant),
+  list: (items: readonly string[]): string => new Intl.ListFormat('en').format(items),
+  failed: ({ text, observed }: ExpectationReport, variant: Variant): string =>
+    `Failed${inVariant(variant)}: expected that ${text}, but ${observed.startsWith('all hold') ? '' : 'found '}${observed}`,
+  broken: (name: string, orders: number, variant: Variant): string =>
+    `Failed${inVariant(variant)}: the invariant “${name}” is broken${affecting(orders)}`,
+  moreFailed: (count: number): string => `; ${countOf(count, 'more check')} failed`,
+  undecided: (check: ExpectationReport | undefined, variant: Variant): string =>
+    `Undecided${check === undefined ? '' : ` whether ${check.text}`}${inVariant(variant)}`,
+  because: (reason: Doubt | string): string => `: ${typeof reason === 'string' ? reason : clauseOf(reason)}`,
+  won: (variant: string, figure: string, own: string, others: string): string =>
+    `“${variant}” won on ${figure}, with ${own} against ${others}`,
+  noWinner: (figure: string, values: string, rounds: number): string =>
     `${rounds === 1 ? 'One round names no winner' : 'No variant won'}: ${figure} was ${values}`,
-  measured: (values, hasExpectations) =>
+  measured: (values: string, hasExpectations: boolean): string =>
     `${hasExpectations ? 'All expectations hold' : 'The experiment measured'}: ${values}`,
-  damage: (variant, lostOrders) =>
-    `, but${inVariant(variant)} ` +
-    (lostOrders === 0
-      ? 'an invariant is broken'
-      : `${lostOrders} confirmed ${lostOrders === 1 ? 'order was' : 'orders were'} lost`),
+  lost: (orders: number, variant: Variant): string =>
+    `; but${inVariant(variant)} the shop lost ${countOf(orders, 'confirmed order')}`,
+  damaged: (orders: number, variant: Variant): string =>
+    `; but${inVariant(variant)} an invariant is broken${affecting(orders)}`,
   fullStop: '.',
 };
+type Words = typeof outcomeWords;
 
 /** The sentence about a single variant lists this many figures. */
 const maxListedFigures = 3;
 
 /** Returns one sentence that says which expectation failed, why the run is undecided, or which variant won. */
-export function describeOutcome(report: JudgedReport, words = english): string {
-  const { verdict, expectations, variants } = report;
-  const named = (variant: string): string | undefined => (variants.length > 1 ? variant : undefined);
-  const [check, ...more] = expectations.filter((one) => one.verdict === verdict);
-  if (verdict === 'fails' && check !== undefined)
-    return words.failed(check, named(check.variant), more.length) + words.fullStop;
-  const doubts = variants.flatMap(({ name, trials }) =>
+export function describeOutcome(report: JudgedReport, words = outcomeWords): string {
+  const [failed, ...more] = report.expectations.filter(({ verdict }) => verdict === 'fails');
+  const parts =
+    failed !== undefined
+      ? [describeFailure(report, failed, words), more.length === 0 ? '' : words.moreFailed(more.length)]
+      : [
+          (report.verdict === 'holds' ? describeFigures : describeDoubt)(report, words),
+          describeDamage(report, words),
+        ];
+  return parts.join('') + words.fullStop;
+}
+
+const nameIn = ({ variants }: JudgedReport, variant: Variant): Variant =>
+  variants.length > 1 ? variant : undefined;
+
+function describeFailure(report: JudgedReport, check: ExpectationReport, words: Words): string {
+  const { trials = [] } = report.variants.find(({ name }) => name === check.variant) ?? {};
+  const { invariants } = trials.find((trial) => trial.invariants?.ok === false) ?? {};
+  const [violation] = invariants?.violations ?? [];
+  const variant = nameIn(report, check.variant);
+  return violation !== undefined && check.observed.startsWith('broken: ')
+    ? words.broken(violation.name, violation.orders ?? 0, variant)
+    : words.failed(check, variant);
+}
+
+function describeDoubt(report: JudgedReport, words: Words): string {
+  const check = report.expectations.find(({ verdict }) => verdict === 'undecided');
+  const doubts = report.variants.flatMap(({ name, trials }) =>
     trials.flatMap((trial) => trial.doubts.map((doubt) => ({ doubt, name }))),
   );
-  // A step that did not act is a more specific reason than a busy machine.
-  const reason = doubts.find(({ doubt }) => doubt.code === 'never-acted') ?? doubts[0];
-  let sentence = describeFigures(report, words);
-  if (verdict === 'undecided' && reason !== undefined)
-    sentence = words.doubted(reason.doubt, named(reason.name));
-  else if (verdict === 'undecided' && check !== undefined) sentence = words.open(check, named(check.variant));
-  // The variant with the best figures may have lost orders, and the sentence must not hide that loss.
-  const damages = variants.flatMap(({ name, trials }) => {
-    const lostOrders = trials.reduce((sum, { figures }) => sum + (figures['lost-orders'] ?? 0), 0);
-    const isDamaged = lostOrders > 0 || trials.some(({ invariants }) => invariants?.ok === false);
-    return isDamaged ? { name, lostOrders } : [];
-  });
-  const damage = damages.find(({ name }) => name === decisiveFigure(report)?.winner) ?? damages[0];
-  return sentence + (damage ? words.damage(named(damage.name), damage.lostOrders) : '') + words.fullStop;
+  // A step that did not act, for example, explains the whole run. A slow machine only explains single expectations.
+  const specific = doubts.find(({ doubt }) => !['starved', 'load-late', 'step-late'].includes(doubt.code));
+  if (specific !== undefined)
+    return words.undecided(undefined, nameIn(report, specific.name)) + words.because(specific.doubt);
+  const { doubt } = doubts.find(({ name }) => name === check?.variant) ?? doubts[0] ?? {};
+  const reason =
+    check === undefined || check.observed.endsWith('in a doubtful trial') ? doubt : check.observed;
+  return (
+    words.undecided(check, nameIn(report, check?.variant)) +
+    (reason === undefined ? '' : words.because(reason))
+  );
+}
+
+/** Mentions lost orders and broken invariants, because the variant with the best figures may have caused them. */
+function describeDamage(report: JudgedReport, words: Words): string {
+  const { winner } = decisiveFigure(report) ?? {};
+  const winnerFirst = report.variants.toSorted(
+    (one, other) => Number(other.name === winner) - Number(one.name === winner),
+  );
+  for (const { name, trials } of winnerFirst) {
+    const lost = Math.max(...trials.map(({ figures }) => figures['lost-orders'] ?? 0));
+    const { invariants } = trials.find((trial) => trial.invariants?.ok === false) ?? {};
+    if (lost > 0) return words.lost(lost, nameIn(report, name));
+    if (invariants) return words.damaged(invariants.damagedOrders ?? 0, nameIn(report, name));
+  }
+  return '';
 }
 
 /** Returns the first figure with a winner, or else the first figure in which the variants differ. */
@@ -85,7 +118,7 @@ function decisiveFigure({ figures }: JudgedReport): FigureReport | undefined {
   return figures.find(({ winner }) => winner !== null) ?? figures.find(differs) ?? figures[0];
 }
 
-function describeFigures(report: JudgedReport, words: OutcomeWords): string {
+function describeFigures(report: JudgedReport, words: Words): string {
   const { figures, variants, expectations, rounds } = report;
   const valueOf = ({ spreads, unit }: FigureReport, index: number): string =>
     formatMedian(spreads[index] ?? null, unit);

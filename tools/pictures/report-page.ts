@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Plot } from './course-plots.js';
 import { escapeHtml } from './escape-html.js';
+import { toSvgText } from './shape.js';
 
 /** The build does not copy style sheets to dist/tools/pictures. */
 const styleFolder = join(import.meta.dirname, '../../../tools/pictures');
@@ -22,11 +24,14 @@ table { width: 100%; border-collapse: collapse; font-size: 0.9rem; }
 th, td { padding: 0.35rem 0.8rem 0.35rem 0; border-bottom: 1px solid var(--rule); text-align: left; white-space: nowrap; }
 th { color: var(--muted); font-weight: 400; }
 .legend { color: var(--muted); font-size: 0.86rem; }
-.legend span { margin-right: 0.9rem; white-space: nowrap; }
+.legend :is(b, span) { margin-right: 0.9rem; white-space: nowrap; }
 .legend i { display: inline-block; width: 0.75em; height: 0.75em; margin-right: 0.35em; background: currentColor; }
 .legend .success { color: var(--success); }
 .legend .failure { color: var(--failure); }
 .legend .timeout { color: var(--timeout); }
+.legend .lost { color: var(--lost); }
+.legend .damaged { color: var(--damaged); }
+.legend i.line { height: 2px; vertical-align: middle; color: var(--ink); }
 .doubt { padding-left: 0.8rem; border-left: 3px dashed var(--timeout); }
 @media print {
   @page { margin: 12mm; }
@@ -51,12 +56,9 @@ export function renderReportPage(title: string, style: string, parts: readonly s
   ].join('\n');
 }
 
-/** @param entries the class with the colour of each name */
-export function renderLegend(entries: readonly (readonly [className: string, name: string])[]): string {
-  const parts = entries.map(
+export function renderPlot({ title, legend, picture }: Plot): string {
+  const entries = legend.map(
     ([className, name]) => `<span><i class="${className}"></i>${escapeHtml(name)}</span>`,
   );
-  return `<p class="legend">${parts.join(' ')}</p>`;
+  return `<figure><p class="legend"><b>${escapeHtml(title)}</b> ${entries.join(' ')}</p>${toSvgText(picture)}</figure>`;
 }
-
-export const outcomesLegend = renderLegend(['success', 'failure', 'timeout'].map((name) => [name, name]));

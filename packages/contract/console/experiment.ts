@@ -59,12 +59,7 @@ export interface TrialReport {
     readonly count: number;
     readonly broken: readonly string[];
     /** The broken invariants with their values. `orders` is absent for an invariant that is not about orders. */
-    readonly violations?: readonly {
-      readonly name: string;
-      readonly expected: string;
-      readonly actual: string;
-      readonly orders?: number | undefined;
-    }[];
+    readonly violations?: readonly Violation[];
     /** The number of orders on which the services disagree. An order that violates several invariants counts once. */
     readonly damagedOrders?: number;
   } | null;
@@ -74,6 +69,13 @@ export interface TrialReport {
   readonly idleEstimates?: IdleEstimates;
   /** An order that a fault has hit. */
   readonly order?: { readonly id: string; readonly events: readonly ProtocolEvent[] };
+}
+
+export interface Violation {
+  readonly name: string;
+  readonly expected: string;
+  readonly actual: string;
+  readonly orders?: number | undefined;
 }
 
 /** The requests of a trial over time, in bins by their scheduled start. */

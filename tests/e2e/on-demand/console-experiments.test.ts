@@ -76,8 +76,10 @@ describe('the Experiments screen beside a local shop', () => {
       ]);
       // A busy machine cannot explain injected failures. Only a step that is very late leaves the expectation untested.
       const isDoubtful = (await page.getByText('in a doubtful trial').count()) > 0;
-      expect(await page.locator('[data-verdict]').innerText()).toBe(
-        isDoubtful ? '? Undecided' : '✗ 1 of 1 checks fails',
+      expect(await page.locator('[data-verdict]').innerText()).toMatch(
+        isDoubtful
+          ? /^\? Undecided/
+          : /^✗ Failed: expected that failed-requests is at most 0, but found \d+\.$/,
       );
       expect(await figure('failed-requests')).toBeGreaterThan(0);
       expect((await figure('failed-requests')) + (await figure('confirmed-orders'))).toBe(30);

@@ -43,7 +43,25 @@ test('a report of a starved machine says so before its figures, and shows the ro
     default: [newTrialForTest({ p99: 1 }), newTrialForTest({ p99: 30 }, { doubts })],
   });
   expect(describeExperiment(starved)).toMatch(
-    /^q\n\? Undecided.*\n\n! This machine was too busy for 1 of 2 trials.*not met in round 2/s,
+    /^q\n\? Undecided.*\n\n! This machine was busy during 1 of 2 trials.*not met in round 2/s,
   );
-  expect(renderExperiment(starved)).toMatch(/too busy.*<table.*<h2>Round 2 over time.*<summary>Round 1</s);
+  expect(renderExperiment(starved)).toMatch(/was busy.*<table.*<h2>Round 2 over time.*<summary>Round 1</s);
 });
+
+test.each([describeExperiment, renderExperiment])(
+  '%p begins with the broken invariant, and shows its values and its orders',
+  (render) => {
+    const violations = [{ name: 'money adds up', expected: '6000000', actual: '6002400', orders: 23 }];
+    const invariants = { ok: false, count: 1, broken: ['money adds up (found: 6002400)'], violations };
+    const text = render(
+      newReportForTest('question: q\nanswer: All is well.\nabout: Why.\nexpect: [{ invariants: hold }]', {
+        default: [newTrialForTest({}, { invariants })],
+      }),
+    );
+    expect(text).toMatch(
+      /Failed: the invariant “money adds up” is broken, which affects 23 orders\..*Why\..*Expected 6,000,000, found 6,002,400 \(\+2,400\)\. It affects 23 orders\./s,
+    );
+    // The HTML report ends with the text of the file.
+    expect(text.split('<h2>The file')[0]).not.toContain('All is well');
+  },
+);

@@ -1,24 +1,15 @@
 import type {
-  Course,
   ExperimentReport,
   FigureReport,
   TrialReport,
   VariantReport,
 } from '#contract/console/experiment.js';
 import { escapeHtml } from '#pictures/escape-html.js';
-import {
-  drawAttempts,
-  drawInstances,
-  drawLatency,
-  drawOutcomes,
-  instanceColours,
-  maxAttemptRateOf,
-  maxLatencyOf,
-  maxRateOf,
-} from '#pictures/course.js';
+import { plotCourse } from '#pictures/course-plots.js';
 import { formatFigure, formatMedian, formatRange } from '#pictures/figure-text.js';
 import { notableRounds } from '#pictures/notable-rounds.js';
-import { toSvgText, type Shape } from '#pictures/shape.js';
+import { renderPlot, renderReportPage } from '#pictures/report-page.js';
+import { listWarnings } from '#pictures/warning-text.js';
 import { drawDiagram } from '#protocols/trace/diagram/diagram.js';
 import {
   describeObserved,
@@ -26,27 +17,26 @@ import {
   labelOf,
   listFailures,
   listNotes,
-  listWarnings,
   verdictSigns,
 } from './experiment-text.js';
-import { outcomesLegend, renderLegend, renderReportPage } from '#pictures/report-page.js';
 
 const style = `
-header p { max-width: 52rem; margin-top: 0.6rem; white-space: pre-line; }
+.about { max-width: 60rem; margin: 0.8rem 0; white-space: pre-line; }
 h2 { margin-top: 2.4rem; }
 h3 { font-size: 1.05rem; overflow-wrap: anywhere; }
 h3 span { color: var(--muted); font-weight: 400; }
 .wide { margin: 0.6rem 0; }
-.verdict { display: inline-block; margin: 1rem 0 0.4rem; padding: 0.4rem 1rem; border-radius: 0.6rem; font-weight: 650; }
+.verdict { display: flex; gap: 0.8rem; margin: 1rem 0; padding: 0.9rem 1.2rem; border-radius: 0.9rem; font-size: 1.35rem; line-height: 1.35; font-weight: 600; overflow-wrap: anywhere; }
 .verdict.holds { background: var(--success); color: var(--card); }
 .verdict.fails { background: var(--failure); color: var(--card); }
 .verdict.undecided { border: 2px dashed var(--timeout); }
 .doubt { margin: 0.4rem 0; overflow-wrap: anywhere; }
-.figures thead th { color: var(--ink); font-weight: 650; }
-.figures th:first-child { width: 16rem; white-space: normal; }
-.figures td { min-width: 7rem; vertical-align: top; }
-.figures small { margin-left: 0.4em; color: var(--muted); }
-.figures .bar { display: block; height: 4px; margin-top: 0.15rem; border-radius: 2px; background: var(--line); }
+.figures { table-layout: fixed; min-width: calc(15rem + var(--variants) * 5.5rem); }
+.figures thead th { color: var(--ink); font-weight: 650; white-space: normal; overflow-wrap: anywhere; vertical-align: bottom; }
+.figures th:first-child { width: 15rem; white-space: normal; }
+.figures td { vertical-align: top; white-space: normal; }
+.figures small { display: inline-block; color: var(--muted); }
+.figures .bar { display: block; height: 6px; margin-top: 0.15rem; border-radius: 2px; background: var(--line); }
 .figures .winner { color: var(--success); font-weight: 700; }
 .figures .winner .bar { background: var(--success); }
 .checks td { white-space: normal; }
@@ -57,7 +47,6 @@ h3 span { color: var(--muted); font-weight: 400; }
 .variants article { max-width: 44rem; break-inside: avoid; }
 .variants article, pre { padding: 0.8rem 1rem; background: var(--card); border: 1.5px solid var(--rule); border-radius: 0.9rem; }
 .variants.single { grid-template-columns: repeat(auto-fit, minmax(min(30rem, 100%), 1fr)); }
-.legend i.line { height: 2px; vertical-align: middle; color: var(--ink); }
 .failures { margin-top: 0.6rem; }
 .failures :is(th, td) { white-space: normal; }
 .failures :is(th, td):not(:first-child) { padding: 0.35rem 0 0.35rem 0.8rem; text-align: right; }
@@ -72,11 +61,12 @@ footer { margin-top: 2rem; font-size: 0.86rem; }
 
 /** The report as one page. All text of the file is escaped. */
 export function renderExperiment(report: ExperimentReport): string {
-  const { question, about, verdict, file } = report;
+  const { question, answer, about, verdict, file } = report;
   return renderReportPage(question, style, [
     `<header><h1>${escapeHtml(question)}</h1>`,
-    about === undefined ? '' : `<p>${escapeHtml(about)}</p>`,
-    `<div class="verdict ${verdict}">${verdictSigns[verdict]} ${describeVerdict(report)}</div></header>`,
+    `<p class="verdict ${verdict}"><span title="${verdict}">${verdictSigns[verdict]}</span> ${escapeHtml(answer)}</p>`,
+    about === undefined ? '' : `<p class="about">${escapeHtml(about)}</p>`,
+    '</header>',
     ...listWarnings(report).map((text) => `<p class="doubt">${escapeHtml(text)}</p>`),
     renderFigures(report),
     ...renderRounds(report),
@@ -100,16 +90,17 @@ function renderFigures(report: ExperimentReport): string {
     (figure) => `<tr><th scope="row">${escapeHtml(labelOf(figure))}</th>${renderCells(figure, names)}</tr>`,
   );
   return [
-    `<div class="wide"><table class="figures"><thead><tr><th></th>${head.join('')}</tr></thead>`,
+    `<div class="wide"><table class="figures" style="--variants: ${names.length}"><thead><tr><th></th>${head.join('')}</tr></thead>`,
     `<tbody>${rows.join('\n')}</tbody></table></div><p class="legend">${listNotes(report).map(escapeHtml).join('<br>')}</p>`,
   ].join('\n');
 }
 
+/** The columns have equal widths, so the bars of one figure share a scale. */
 function renderCells({ spreads, unit, winner }: FigureReport, names: readonly string[]): string {
   const max = Math.max(...spreads.map((spread) => spread?.median ?? 0));
   const cells = spreads.map((spread, index) => {
     const isWinner = names[index] === winner;
-    const percent = max === 0 ? 0 : Math.round(((spread?.median ?? 0) / max) * 90);
+    const percent = max === 0 ? 0 : Math.ceil(((spread?.median ?? 0) / max) * 900) / 10;
     return [
       `<td${isWinner ? ' class="winner"' : ''}>${isWinner ? '★ ' : ''}${formatMedian(spread, unit)}`,
       spread === null ? '' : ` <small>${formatRange(spread, unit)}</small>`,
@@ -125,14 +116,16 @@ function renderRounds(report: ExperimentReport): string[] {
   const { variants, rounds } = report;
   const shown = notableRounds(report);
   const courses = variants.flatMap(({ trials }) => trials.map(({ course }) => course));
-  const renderPlots = newPlotter(courses);
   const folded = Array.from({ length: rounds }, (_, index) => index + 1).filter(
     (round) => !shown.includes(round),
   );
   return [...shown, ...folded].map((round) => {
     const cards = variants.flatMap((variant) => {
       const trial = variant.trials[round - 1];
-      const parts = trial === undefined ? [] : [...renderPlots(trial.course), ...renderFailures(trial)];
+      const parts =
+        trial === undefined
+          ? []
+          : [...plotCourse(trial.course, courses).map(renderPlot), ...renderFailures(trial)];
       // A single variant has the room for a card for each plot.
       return variants.length === 1 ? parts : `<h3>${titleOf(variant)}</h3>${parts.join('\n')}`;
     });
@@ -141,41 +134,6 @@ function renderRounds(report: ExperimentReport): string[] {
     if (folded.includes(round)) return `<details><summary>Round ${round}</summary>${grid}</details>`;
     return `<h2>${rounds > 1 ? `Round ${round} over time` : 'Over time'}</h2>${grid}`;
   });
-}
-
-/** @param courses all that share the scales and the colours */
-function newPlotter(courses: readonly Course[]): (course: Course) => string[] {
-  const [maxRate, maxAttempts, maxMs] = [
-    maxRateOf(courses),
-    maxAttemptRateOf(courses),
-    maxLatencyOf(courses),
-  ];
-  const instances = [...new Set(courses.flatMap(({ servedBy }) => Object.keys(servedBy)))].sort();
-  const colours = instances.map((name, index) => [`instance-${index % instanceColours}`, name] as const);
-  const plot = (legend: string, picture: Shape): string => `<figure>${legend}${toSvgText(picture)}</figure>`;
-  const attemptsLegend = renderLegend([
-    ['line', 'attempts sent'],
-    ['success', 'successes received'],
-  ]);
-  const latencyLegend = renderLegend([
-    ['line', 'p99 latency'],
-    ['failure', 'more than 1 % errors'],
-  ]);
-  return (course) => [
-    plot(outcomesLegend, drawOutcomes(course, maxRate, 'Requests by outcome')),
-    ...(course.retries
-      ? [plot(attemptsLegend, drawAttempts(course, maxAttempts, 'Attempts against successes'))]
-      : []),
-    plot(latencyLegend, drawLatency(course, maxMs, 'p99 latency')),
-    ...(instances.length > 1
-      ? [
-          plot(
-            renderLegend(colours.filter(([, name]) => name in course.servedBy)),
-            drawInstances(course, maxRate, instances, 'Responses of each instance'),
-          ),
-        ]
-      : []),
-  ];
 }
 
 function renderFailures(trial: TrialReport): string[] {
@@ -209,7 +167,7 @@ function renderChecks(report: ExperimentReport): string {
     ].map((cell) => `<td>${escapeHtml(cell)}</td>`);
     return `<tr class="${verdict}"><td title="${verdict}">${verdictSigns[verdict]}</td>${cells.join('')}</tr>`;
   });
-  return `<h2>Expectations</h2><div class="wide"><table class="checks">${rows.join('\n')}</table></div>`;
+  return `<h2>Expectations</h2><p class="muted">${describeVerdict(report)}</p><div class="wide"><table class="checks">${rows.join('\n')}</table></div>`;
 }
 
 function renderOrders({ variants }: ExperimentReport): string[] {

@@ -8,6 +8,8 @@ import type {
 import { formatOffset } from '#input/clock-offset.js';
 import { hasManyErrors } from '#pictures/course.js';
 import { formatFigure, formatSpread } from '#pictures/figure-text.js';
+import { listWarnings } from '#pictures/warning-text.js';
+import { wrap } from '#protocols/trace/diagram/wrap.js';
 import { alignColumns, renderTable } from '../text-table.js';
 
 export const verdictSigns: Readonly<Record<ExperimentVerdict, string>> = {
@@ -17,15 +19,17 @@ export const verdictSigns: Readonly<Record<ExperimentVerdict, string>> = {
 };
 /** With more variants, each gets a line instead of a column. */
 const maxColumns = 3;
+const aboutWidth = 100;
 
 export function describeExperiment(report: ExperimentReport): string {
-  const { question, expectations, variants } = report;
+  const { question, answer, about, expectations, variants } = report;
   const checked = expectations.map((one) => [
     `${verdictSigns[one.verdict]} ${variants.length > 1 ? `${one.variant}: ` : ''}${one.text}`,
     describeObserved(one, report),
   ]);
   const parts = [
-    [question, `${verdictSigns[report.verdict]} ${report.answer}`],
+    [question, `${verdictSigns[report.verdict]} ${answer}`],
+    about?.split('\n').flatMap((paragraph) => wrap(paragraph, aboutWidth)) ?? [],
     listWarnings(report).map((text) => `! ${text}`),
     [...describeFigures(report), ...listNotes(report)],
     describeFailures(report),
@@ -42,8 +46,10 @@ export function describeObserved(
   { observed, failedRounds = [] }: ExpectationReport,
   { rounds }: ExperimentReport,
 ): string {
-  if (rounds === 1 || failedRounds.length === 0) return observed;
-  return `${observed}; not met in ${failedRounds.length === 1 ? 'round' : 'rounds'} ${failedRounds.join(', ')}`;
+  // The warnings above the figures have the values of a broken invariant.
+  const found = observed.replace(/ \(found: .*\)/s, '');
+  if (rounds === 1 || failedRounds.length === 0) return found;
+  return `${found}; not met in ${failedRounds.length === 1 ? 'round' : 'rounds'} ${failedRounds.join(', ')}`;
 }
 
 function describeFigures({ figures, variants }: ExperimentReport): string[] {
@@ -69,8 +75,8 @@ function describeFigures({ figures, variants }: ExperimentReport): string[] {
   });
 }
 
-export function labelOf({ key, label = key }: FigureReport): string {
-  return label;
+export function labelOf({ key, label = key, isDoubtful }: FigureReport): string {
+  return isDoubtful ? `${label} ?` : label;
 }
 
 /** Explains the reasons of the load tester that are no status. */
@@ -128,6 +134,12 @@ export function listNotes(report: ExperimentReport): string[] {
   return [
     describeMethod(report),
     ...(hasErrors ? ['Latencies leave out the requests that ended in an error or a timeout.'] : []),
+    ...(figures.some(({ isDoubtful }) => isDoubtful)
+      ? ['? marks the figures that a doubtful trial may have changed.']
+      : []),
+    ...(hasErrors && figures.some(({ key }) => key.startsWith('share of'))
+      ? ['A share counts all responses of an instance, including its errors.']
+      : []),
     ...(isCutOff ? ['≥ means that the shop had not recovered when the load ended.'] : []),
     ...(capacity
       ? [`Rates in % refer to a capacity of ${capacity.rate} requests/s. Bottleneck: ${capacity.bottleneck}.`]
@@ -163,32 +175,6 @@ function describeMethod({ rounds, variants }: ExperimentReport): string {
   return comparison
     ? `${spread} ★ beats every other variant in all rounds; without it, there is no winner.`
     : spread;
-}
-
-/** Doubts and broken invariants, also where no expectation asks for them. */
-export function listWarnings(report: ExperimentReport): string[] {
-  const trials = report.variants.flatMap((variant) => variant.trials);
-  const starved = trials.filter(({ doubts }) => doubts.some(({ code }) => code === 'starved')).length;
-  const summary =
-    `This machine was too busy for ${trials.length === 1 ? 'the trial' : `${starved} of ${trials.length} trials`}, ` +
-    'so the figures may describe the machine instead of the shop. Stop other programs, and run the experiment again.';
-  return [...(starved === 0 ? [] : [summary]), ...listTrialWarnings(report)];
-}
-
-function listTrialWarnings({ variants, rounds }: ExperimentReport): string[] {
-  return variants.flatMap(({ name, trials }) =>
-    trials.flatMap(({ doubts, invariants }, index) => {
-      const where = [
-        ...(variants.length > 1 ? [name] : []),
-        ...(rounds > 1 ? [`round ${index + 1}`] : []),
-      ].join(', ');
-      const texts = [
-        ...doubts.map(({ text }) => text),
-        ...(invariants?.broken ?? []).map((law) => `Broken invariant: ${law}`),
-      ];
-      return texts.map((text) => (where === '' ? text : `${where}: ${text}`));
-    }),
-  );
 }
 
 export function describeVerdict({ verdict, expectations }: ExperimentReport): string {

@@ -1,10 +1,10 @@
 import type { Evolution, MatrixRow, MatrixRun } from '#contract/console/evolution.js';
 import { escapeHtml } from '#pictures/escape-html.js';
-import { drawLatency, drawOutcomes, maxLatencyOf, maxRateOf } from '#pictures/course.js';
+import { plotCourse, plotWords } from '#pictures/course-plots.js';
 import { formatFigure } from '#pictures/figure-text.js';
 import { cellStyleOf, changeAt, drawRow } from '#pictures/matrix.js';
 import { toSvgText } from '#pictures/shape.js';
-import { outcomesLegend } from '#pictures/report-page.js';
+import { renderPlot } from '#pictures/report-page.js';
 import { renderCapacityRows } from './stage-capacity-html.js';
 
 const anchorOf = (experiment: string, stage: number): string => `${experiment}-at-${stage}`;
@@ -68,8 +68,7 @@ function renderRun(
     const value = cells.find((cell) => cell.stage === stage)?.value ?? null;
     return `${escapeHtml(measure)}: <b>${formatFigure(value, unit)}</b>`;
   });
-  const outcomes = toSvgText(drawOutcomes(course, maxRateOf(courses), 'Requests by outcome'));
-  const latency = toSvgText(drawLatency(course, maxLatencyOf(courses), 'p99 latency'));
+  const plots = plotCourse(course, courses).filter(({ title }) => title !== plotWords.instances);
   return [
     `<div class="run" id="${anchorOf(experiment, stage)}"><article><a class="close" href="#matrix">Close</a>`,
     `<h3>Stage ${stage}: ${escapeHtml(rows[0]?.pressure ?? '')}</h3><p>${figures.join(' · ')}</p>`,
@@ -78,8 +77,7 @@ function renderRun(
       (row) =>
         `<p class="legend">At each stage: ${escapeHtml(row.measure)}</p>${toSvgText(drawRow(row, stage, row.measure))}`,
     ),
-    `<div class="plots"><figure>${outcomesLegend}${outcomes}</figure>`,
-    `<figure><p class="legend">p99 latency</p>${latency}</figure></div>`,
+    `<div class="plots">${plots.map(renderPlot).join('')}</div>`,
     `<p class="muted">The load and the faults are those of <code>npx tristate run ${experiment}</code></p></article></div>`,
   ].join('\n');
 }

@@ -48,7 +48,6 @@ export function ExperimentPage({ experiment }: { readonly experiment: ShippedExp
       <Editor text={text} edit={active === undefined ? edit : undefined} check={check} />
       <section class="experiment-result">
         {run === undefined && <p class="muted empty">{t.noRun}</p>}
-        {run !== undefined && <Progress run={run} />}
         {run !== undefined && report !== undefined && (
           <>
             {run.parameters['text'] !== text && <p class="muted">{t.outdated}</p>}
@@ -56,6 +55,7 @@ export function ExperimentPage({ experiment }: { readonly experiment: ShippedExp
             <Result run={run} report={report} />
           </>
         )}
+        {run !== undefined && <Progress run={run} />}
       </section>
       {report !== undefined && <Plots key={run?.id} report={report} />}
     </div>

@@ -13,8 +13,8 @@ export function Progress({ run }: { readonly run: RunState }): JSX.Element {
   return (
     <div class="experiment-progress">
       {eventsOf(run, 'notice').map(({ text }) => (
-        <p key={text} class="trial-warning" lang="en">
-          {text}
+        <p key={text} class="trial-warning">
+          <Phrase text={text} />
         </p>
       ))}
       {isActive(run) && !hasResult && <Trial run={run} />}

@@ -4,7 +4,11 @@ import type { ExperimentReport, FigureReport } from '#contract/console/experimen
 import type { RunSummary } from '#contract/console/runs.js';
 import { formatMedian, formatRange } from '#pictures/figure-text.js';
 import { notableRounds } from '#pictures/notable-rounds.js';
+import { describeOutcome } from '#pictures/outcome-text.js';
+import { listWarnings } from '#pictures/warning-text.js';
+import { language } from '../shell/language.js';
 import { Phrase } from './phrase.js';
+import { reportWords } from './report-words.js';
 import { texts } from './texts.js';
 import { CoursePlots, Warnings } from './trial.js';
 
@@ -14,31 +18,25 @@ interface ReportProps {
 
 const signs = { holds: '✓', fails: '✗', undecided: '?' } as const;
 
-/** The verdict, the figures and the expectations. */
+/** The answer, the figures and the expectations. */
 export function Result({ run, report }: ReportProps & { readonly run: RunSummary }): JSX.Element {
   const t = texts();
-  const { verdict, variants, rounds, expectations } = report;
+  const { verdict, rounds, expectations } = report;
   return (
     <>
-      <header>
-        <p role="status" data-verdict={verdict}>
-          {signs[verdict]} {describeVerdict(report)}
-        </p>
-        {run.hasReport && (
-          <a href={`/api/runs/${run.id}/report`} download={`${String(run.parameters['name'])}.html`}>
-            {t.download}
-          </a>
-        )}
-      </header>
-      {variants.map(({ name, trials }) =>
-        trials.map((trial, index) => (
-          <Warnings key={`${name} ${index}`} trial={trial} where={`${name}, ${t.round(index + 1)}`} />
-        )),
-      )}
+      <p role="status" data-verdict={verdict} translate={false}>
+        {signs[verdict]} {answerOf(report)}
+      </p>
+      <Warnings texts={listWarnings(report, reportWords().warnings)} />
       <Figures report={report} />
       <p class="muted">{rounds === 1 ? t.oneRound : t.method(rounds)}</p>
       <Limits report={report} />
       {expectations.length > 0 && <Expectations report={report} />}
+      {run.hasReport && (
+        <a href={`/api/runs/${run.id}/report`} download={`${String(run.parameters['name'])}.html`}>
+          {t.download}
+        </a>
+      )}
     </>
   );
 }
@@ -63,11 +61,10 @@ function Limits({ report: { capacity, variants } }: ReportProps): JSX.Element {
   );
 }
 
-function describeVerdict({ verdict, expectations }: ExperimentReport): string {
-  const t = texts();
-  if (verdict === 'undecided') return t.undecided;
-  if (verdict === 'holds') return expectations.length === 0 ? t.noExpectations : t.holds;
-  return t.fails(expectations.filter((one) => one.verdict === 'fails').length, expectations.length);
+/** Returns the file's answer, in the language of the page if the file has it, or else the sentence on the outcome. */
+function answerOf(report: ExperimentReport): string {
+  const { fileAnswer } = report;
+  return fileAnswer[language.value] ?? fileAnswer.en ?? describeOutcome(report, reportWords().outcome);
 }
 
 function Figures({ report: { figures, variants } }: ReportProps): JSX.Element {
@@ -101,12 +98,16 @@ interface FigureRowProps {
   readonly names: readonly string[];
 }
 
-function FigureRow({ figure: { key, unit, spreads, winner }, names }: FigureRowProps): JSX.Element {
+function FigureRow({
+  figure: { key, unit, spreads, winner, isDoubtful },
+  names,
+}: FigureRowProps): JSX.Element {
   return (
     <tr data-figure={key}>
       <th scope="row">
         <Phrase text={key} />
         {unit === 'per-request' && texts().perRequest}
+        {isDoubtful && ' ?'}
       </th>
       {spreads.map((spread, index) => {
         const median = formatMedian(spread, unit);
@@ -134,7 +135,7 @@ function Expectations({ report: { expectations, variants } }: ReportProps): JSX.
             {variants.length > 1 && `${variant}: `}
             <Phrase text={text} />
           </span>
-          <Phrase text={observed} />
+          <Phrase text={observed.replace(/ \(found: .*\)/s, '')} />
         </li>
       ))}
     </ul>

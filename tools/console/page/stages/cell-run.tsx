@@ -4,6 +4,8 @@ import { useEffect } from 'preact/hooks';
 import type { MatrixRow, MatrixRun } from '#contract/console/evolution.js';
 import { formatFigure } from '#pictures/figure-text.js';
 import { drawRow } from '#pictures/matrix.js';
+import { listTrialWarnings } from '#pictures/warning-text.js';
+import { reportWords } from '../experiments/report-words.js';
 import { CoursePlots, Warnings } from '../experiments/trial.js';
 import { Dialog } from '../parts/dialog.js';
 import { Picture } from '../parts/picture.js';
@@ -50,7 +52,7 @@ export function CellRun({ row, index, close }: CellRunProps): JSX.Element {
           <p class="muted">{problem.value === undefined ? '…' : describeProblem(problem.value)}</p>
         ) : (
           <>
-            <Warnings trial={run} />
+            <Warnings texts={listTrialWarnings(run, reportWords().warnings)} />
             <p class="muted requests">{t.requests}</p>
             <CoursePlots course={run.course} compared={runs.value.map(({ course }) => course)} />
           </>

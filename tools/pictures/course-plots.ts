@@ -1,0 +1,94 @@
+import type { Course } from '#contract/console/experiment.js';
+import {
+  drawAttempts,
+  drawInstances,
+  drawLatency,
+  drawOutcomes,
+  drawPrimaries,
+  hasManyErrors,
+  instanceColours,
+  maxAttemptRateOf,
+  maxLatencyOf,
+  maxRateOf,
+} from './course.js';
+import type { Shape } from './shape.js';
+
+/** The titles and legends of the plots. The console has a Chinese version. */
+export const plotWords = {
+  outcomes: 'Requests',
+  success: 'success',
+  failure: 'failure',
+  timeout: 'timeout',
+  lost: 'confirmed, then lost',
+  damaged: 'confirmed, but damaged',
+  primaries: 'Orders that each primary confirmed',
+  kept: 'kept',
+  oldPrimary: 'old primary',
+  newPrimary: 'new primary',
+  unknownPrimary: 'primary not known',
+  retries: 'Retries',
+  attempts: 'attempts sent',
+  successes: 'successes received',
+  latency: 'p99 latency',
+  errors: 'more than 1 % errors',
+  instances: 'Responses',
+};
+
+type LegendEntry = readonly [className: string, name: string];
+
+export interface Plot {
+  readonly title: string;
+  readonly legend: readonly LegendEntry[];
+  readonly picture: Shape;
+}
+
+/**
+ * Returns the plots of one trial over time, for the HTML reports and the console.
+ *
+ * @param compared the courses of all trials, which share the scales and the colours
+ */
+export function plotCourse(course: Course, compared: readonly Course[], words = plotWords): Plot[] {
+  const plot = (title: string, legend: readonly LegendEntry[], draw: (title: string) => Shape): Plot => ({
+    title,
+    legend,
+    picture: draw(title),
+  });
+  const entryOf = (name: keyof typeof words): LegendEntry => [name, words[name]];
+  const harms = (['lost', 'damaged'] as const).filter((name) => name in course).map(entryOf);
+  const maxRate = maxRateOf(compared);
+  const plots = [
+    plot(words.outcomes, [entryOf('success'), ...harms, entryOf('failure'), entryOf('timeout')], (title) =>
+      drawOutcomes(course, maxRate, title),
+    ),
+  ];
+  if (course.primaries !== undefined) {
+    const names = course.primaries.map(({ epoch }, index) =>
+      epoch === null ? words.unknownPrimary : index === 0 ? words.oldPrimary : words.newPrimary,
+    );
+    const legend: LegendEntry[] = course.lost ? [['success', words.kept], entryOf('lost')] : [];
+    plots.push(plot(words.primaries, legend, (title) => drawPrimaries(course, compared, names, title)));
+  }
+  if (course.retries !== undefined) {
+    const legend: LegendEntry[] = [
+      ['line', words.attempts],
+      ['success', words.successes],
+    ];
+    plots.push(
+      plot(words.retries, legend, (title) => drawAttempts(course, maxAttemptRateOf(compared), title)),
+    );
+  }
+  const hasErrors = course.p99Ms.some((_, bin) => hasManyErrors(course, bin));
+  plots.push(
+    plot(words.latency, hasErrors ? [['failure', words.errors]] : [], (title) =>
+      drawLatency(course, maxLatencyOf(compared), title),
+    ),
+  );
+  const instances = [...new Set(compared.flatMap(({ servedBy }) => Object.keys(servedBy)))].sort();
+  if (instances.length > 1) {
+    const legend = instances
+      .map((name, index): LegendEntry => [`instance-${index % instanceColours}`, name])
+      .filter(([, name]) => name in course.servedBy);
+    plots.push(plot(words.instances, legend, (title) => drawInstances(course, maxRate, instances, title)));
+  }
+  return plots;
+}

@@ -1,0 +1,64 @@
+import type { Doubt, ExperimentReport, TrialReport, Violation } from '#contract/console/experiment.js';
+
+/** The wording of the warnings. The console has a Chinese version. */
+export const warningWords = {
+  busy: (busy: number, trials: number, isUndecided: boolean): string =>
+    `This machine was busy during ${trials === 1 ? 'the trial' : `${busy} of ${trials} trials`}, ` +
+    'so the figures marked ? may describe the machine instead of the shop.' +
+    (isUndecided ? ' Stop other programs, and run the experiment again.' : ''),
+  round: (round: number): string => `round ${round}`,
+  doubt: ({ text }: Doubt): string => text,
+  broken: (name: string): string => `Broken invariant: ${name}.`,
+  values: ({ expected, actual, orders = 0 }: Violation): string =>
+    ` Expected ${expected}, found ${actual}.` +
+    (orders === 0 ? '' : ` It affects ${orders} ${orders === 1 ? 'order' : 'orders'}.`),
+};
+
+/** Returns the doubts and broken invariants of all trials, also where no expectation asks for them. */
+export function listWarnings(
+  { variants, rounds, verdict }: Pick<ExperimentReport, 'variants' | 'rounds' | 'verdict'>,
+  words = warningWords,
+): string[] {
+  const isBusy = ({ doubts }: TrialReport): boolean => doubts.some(({ code }) => code === 'starved');
+  const all = variants.flatMap(({ trials }) => trials);
+  const busy = all.filter(isBusy).length;
+  const ofTrials = variants.flatMap(({ name, trials }) =>
+    trials.flatMap((trial, index) => {
+      const where = [...(variants.length > 1 ? [name] : []), ...(rounds > 1 ? [words.round(index + 1)] : [])];
+      // One sentence for the whole report replaces the doubts that a busy machine causes in each trial.
+      const doubts = trial.doubts.filter(
+        ({ code }) => !isBusy(trial) || (code !== 'starved' && code !== 'load-late'),
+      );
+      return listTrialWarnings({ ...trial, doubts }, words).map((text) =>
+        where.length === 0 ? text : `${where.join(', ')}: ${text}`,
+      );
+    }),
+  );
+  return busy === 0 ? ofTrials : [words.busy(busy, all.length, verdict === 'undecided'), ...ofTrials];
+}
+
+export function listTrialWarnings(
+  { doubts, invariants }: Pick<TrialReport, 'doubts' | 'invariants'>,
+  words = warningWords,
+): string[] {
+  // The recorded matrix of an earlier release has only the text of each broken invariant.
+  const broken =
+    invariants?.violations?.map((one) => words.broken(one.name) + words.values(shorten(one))) ??
+    invariants?.broken.map((text) => words.broken(text.replace(/ \(found: .*/s, ''))) ??
+    [];
+  return [...doubts.map(words.doubt), ...broken];
+}
+
+/** Groups the digits of sums and adds their difference. Of a list of exceptions, keeps only the first example. */
+function shorten(violation: Violation): Violation {
+  const { expected, actual } = violation;
+  const [wanted, found] = [Number(expected), Number(actual)];
+  if (!Number.isInteger(wanted) || !Number.isInteger(found))
+    return { ...violation, actual: actual.replace(/: ([^;]*);.*/s, ' ($1, …)') };
+  const difference = (found - wanted).toLocaleString('en', { signDisplay: 'always' });
+  return {
+    ...violation,
+    expected: wanted.toLocaleString('en'),
+    actual: `${found.toLocaleString('en')} (${difference})`,
+  };
+}

@@ -47,7 +47,8 @@ jobs:
           version: v0.33.0
           kubectl_version: v1.37.0
           cluster_name: tristate
-          config: deploy/kind/cluster.yaml
+          # With one node, the check that drains a node would be skipped.
+          config: deploy/kind/two-workers.yaml
       - run: docker build --tag tristate:0.4.0 .
       - run: kind load docker-image tristate:0.4.0 --name tristate
       - run: npm run test:cluster -- --context kind-tristate

@@ -42,8 +42,13 @@ export async function main(args: readonly string[]): Promise<void> {
     const program = newProgram();
     await program.parseAsync(respellArguments(program, args), { from: 'user' });
   } catch (error) {
-    process.exitCode = report(error, args.includes('--json'));
+    process.exitCode = report(error, ownArguments(args).includes('--json'));
   }
+}
+
+/** The words after `--` belong to the command that `tristate run` starts. */
+function ownArguments(args: readonly string[]): readonly string[] {
+  return args.includes('--') ? args.slice(0, args.indexOf('--')) : args;
 }
 
 /** A reader such as `head` closes the output early. A lab has a handler of its own, which restores the shop first. */

@@ -4,7 +4,13 @@ import { z } from 'zod';
 
 import { tokenSchema } from '#contract/account/schemas.js';
 import { Failure } from './failure.js';
-import { describeLastAnswer, type Answer, type Call, type FrontDoorClient } from './front-door-client.js';
+import {
+  codeOf,
+  describeLastAnswer,
+  type Answer,
+  type Call,
+  type FrontDoorClient,
+} from './front-door-client.js';
 import { openAccount, type Account, type Credentials } from './open-account.js';
 import { callUntilAnswered } from './retry.js';
 import { isSessionLost, SessionClient } from './session-client.js';
@@ -169,7 +175,8 @@ export class CustomerSession<Customer extends Credentials = Credentials> {
       deadlineMs,
     );
     const body = answer.kind === 'answer' ? tokenSchema.safeParse(answer.body) : undefined;
-    if (!body?.success) throw new Failure(`${owner} could not log in: ${describeLastAnswer(answer)}`);
+    if (!body?.success)
+      throw new Failure(`${owner} could not log in: ${describeLastAnswer(answer)}`, { code: codeOf(answer) });
     return body.data.token;
   }
 

@@ -129,7 +129,7 @@ export function describeError(error: unknown): string {
   return cause === undefined ? data.message : describeError(cause);
 }
 
-function codeOf(answer: Answer): string | undefined {
+export function codeOf(answer: Answer): string | undefined {
   return answer.kind === 'unknown' ? answer.code : problemSchema.safeParse(answer.body).data?.code;
 }
 

@@ -14,6 +14,7 @@ import type { ShopProvider } from './shop/experiment-shop.js';
 import { measureCapacity, type CapacitySearch } from './trial/capacity.js';
 import { warnOfBusyMachine } from './trial/doubts.js';
 import { runTrialIn } from './trial/run-trial.js';
+import type { UserCommand } from './trial/set-up.js';
 
 export const settleMs = {
   /** The order service resumes the orders of a crashed instance within this time. */
@@ -37,6 +38,7 @@ export async function runExperiment(
   experiment: Experiment,
   shops: ShopProvider,
   emit: (event: ExperimentEvent) => void,
+  command?: UserCommand,
 ): Promise<ExperimentReport> {
   const { question, about, source, rounds, figures, expectations } = experiment;
   const report = (phase: TrialPhase, detail: string): void => emit({ kind: 'phase', phase, detail });
@@ -44,6 +46,7 @@ export async function runExperiment(
   const options = {
     figures,
     report,
+    command,
     settleMs: checksInvariants ? settleMs.forInvariants : settleMs.usual,
   };
   const warning = await warnOfBusyMachine();
@@ -66,7 +69,7 @@ export async function runExperiment(
     const { idleEstimates: _estimates, ...withoutEstimates } = trial;
     done.push({ variant, stage, trial: { ...(inherited.length > 0 ? withoutEstimates : trial), doubts } });
     if (isAsNew(variant, trial) && done.length < order.length) continue;
-    report('stop', '');
+    if (shops.target === undefined) report('stop', '');
     await shops.discard();
   }
   const variants = experiment.variants.map((variant) => {

@@ -6,6 +6,7 @@ import type { LoadPlan } from './load-plan.js';
 import { toResult, type LoadCounts, type LoadResult } from './load-result.js';
 import { LoadTally } from './load-tally.js';
 import { forkWorker, type RunningWorker, type StartWorker } from './start-worker.js';
+import type { WorkerMessage } from './worker-message.js';
 
 /** Time for the start of all processes, before the first one sends. */
 const localStartMs = 400;
@@ -27,6 +28,10 @@ export interface RunOptions {
   readonly onStart?: (beginsAtEpochMs: number) => void;
   /** Called about every second. */
   readonly onProgress?: (progress: LoadProgress) => void;
+  /** Called with each report of a worker. The caller keeps these measurements even if the load ends with an error. */
+  readonly onMessage?: (message: WorkerMessage) => void;
+  /** Called when Kubernetes asks a pod of the load to stop. The pod keeps sending until its grace period ends. */
+  readonly onEviction?: () => void;
   /** Stops the load early. The measurements are discarded, and an error is thrown. */
   readonly signal?: AbortSignal;
   /** Ends the load early. The result is that of a load with this shorter duration, which is 0 in the warm-up. */
@@ -54,7 +59,7 @@ export async function runWorkers(
   // A caller may spread its `Visitors` into the plan. Their passwords must reach no report.
   { customers: _sessions, ...plan }: LoadPlan & { readonly customers?: unknown },
   { start, startMs }: Workers,
-  { onStart, onProgress, signal, finish, during }: RunOptions,
+  { onStart, onProgress, onMessage, signal, finish, during }: RunOptions,
 ): Promise<LoadResult> {
   signal?.throwIfAborted();
   const tally = new LoadTally();
@@ -63,7 +68,10 @@ export async function runWorkers(
   const keyPrefix = `load-${randomBytes(6).toString('hex')}`;
   const mayFinishEarly = finish !== undefined;
   const workers = Array.from({ length: plan.workers }, (_, worker) =>
-    start({ ...plan, worker, keyPrefix, beginsAtEpochMs, mayFinishEarly }, (message) => tally.add(message)),
+    start({ ...plan, worker, keyPrefix, beginsAtEpochMs, mayFinishEarly }, (message) => {
+      tally.add(message);
+      onMessage?.(message);
+    }),
   );
   const kill = (): void => {
     for (const worker of workers) worker.kill();

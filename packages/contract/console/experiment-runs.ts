@@ -9,6 +9,8 @@ export interface ShippedExperiment {
   readonly about?: string;
   readonly zh?: { readonly question?: string; readonly about?: string };
   readonly text: string;
+  /** The file runs only as `tristate run NAME -- COMMAND`, so the console does not offer it. */
+  readonly needsCommand?: true;
 }
 
 /** The limit of `tristate run`. */

@@ -69,6 +69,23 @@ export interface TrialReport {
   readonly idleEstimates?: IdleEstimates;
   /** An order that a fault has hit. */
   readonly order?: { readonly id: string; readonly events: readonly ProtocolEvent[] };
+  /** Only for `tristate run FILE -- COMMAND`. `course.marks` has the same span, with the verb `command`. */
+  readonly command?: CommandReport;
+}
+
+/** How a process has ended. Exactly one of the two fields is null. */
+export interface CommandEnd {
+  readonly exitCode: number | null;
+  readonly signal: string | null;
+}
+
+/** The user's command. Its times count from the start of the measurement. */
+export interface CommandReport extends CommandEnd {
+  readonly line: string;
+  readonly fromMs: number;
+  readonly toMs: number;
+  /** An invariant was broken before the load began, so the command may not be the cause. */
+  readonly wasBrokenBefore?: true;
 }
 
 export interface Violation {
@@ -121,7 +138,14 @@ export interface StepMark {
 }
 
 export interface Doubt {
-  readonly code: 'starved' | 'never-acted' | 'step-late' | 'load-late' | 'no-response' | 'unmeasured';
+  readonly code:
+    | 'starved'
+    | 'never-acted'
+    | 'step-late'
+    | 'load-late'
+    | 'no-response'
+    | 'unmeasured'
+    | 'command';
   readonly text: string;
 }
 

@@ -8,25 +8,27 @@ import { listShipped, openExperiment, openShipped } from '#experiments/file/find
 import { readExperiment } from '#experiments/file/read-experiment.js';
 import { toJsonSchema } from '#experiments/file/schema.js';
 import { InvalidExperiment } from '#experiments/file/source.js';
+import { refuseMissingCommand, withCommand } from '#experiments/file/with-command.js';
 import { runExperiment } from '#experiments/run-experiment.js';
 import type { ShopProvider } from '#experiments/shop/experiment-shop.js';
 import { GivenShop } from '#experiments/shop/given-shop.js';
 import { OwnShops } from '#experiments/shop/own-shops.js';
 import { UnreadableFile } from '#input/text-file.js';
 import { withCleanup, type Cleanup } from '#hosts/cleanup.js';
-import { openKubeHost, openRemoteHost } from '#hosts/open-host.js';
 import { loadInCluster } from '#hosts/load/load-in-cluster.js';
 import { findShop } from '../find-shop.js';
-import { addRemoteOptions, printJson, type ShopOptions } from '../options.js';
+import { openHost } from '../open-host.js';
+import { addShopOptions, printJson, type ShopOptions } from '../options.js';
 import { prepareOutputFiles, writeOutputFile } from '../output-files.js';
 import { renderExperiment } from '../reports/experiment-html.js';
 import { renderJunit, renderUnfinishedJunit } from '../reports/experiment-junit.js';
-import { showProgress } from '../reports/experiment-progress.js';
+import { showPhases, showProgress } from '../reports/experiment-progress.js';
 import { describeExperiment } from '../reports/experiment-text.js';
 import { alignColumns } from '../text-table.js';
 import { tellInterrupted } from '../status-line.js';
+import { newUserCommand } from '../user-command.js';
 
-interface RunOptions extends Omit<ShopOptions, 'state'> {
+interface RunOptions extends ShopOptions {
   readonly list?: true;
   readonly schema?: true;
   readonly check?: true;
@@ -35,18 +37,32 @@ interface RunOptions extends Omit<ShopOptions, 'state'> {
   readonly events?: true;
 }
 
+/** What the command line asks for, besides its options. */
+interface RunRequest {
+  readonly experiment: Experiment;
+  /** The words after `--`. Empty if there is no command. */
+  readonly commandWords: readonly string[];
+  /** False if the experiment starts shops of its own. */
+  readonly usesRunningShop: boolean;
+}
+
 const exitCodes: Readonly<Record<ExperimentVerdict, number>> = { holds: 0, fails: 1, undecided: 2 };
 
 const help = `
-An experiment starts shops of its own, with new data, and leaves your shop alone. With --url or --kube it uses that shop,
-and "shop:" in the file is a precondition. docs/experiments.md describes the file.
+An experiment starts shops of its own, with new data, and leaves your shop alone. With --state, --url or --kube it uses
+that shop, and "shop:" in the file is a precondition. docs/experiments.md describes the file.
 
-Exit code 0: the expectations hold. 1: one does not. 2: the file is invalid, or the run is undecided.
+A command after -- runs once under the load, without a shell, and the load ends a few seconds after it. The experiment
+then always uses your running shop.
+
+Exit code 0: the expectations hold. 1: one does not. 2: the file is invalid, the command failed, or the run is
+undecided. Lost orders and broken invariants give 1 even if the command failed.
 
 Examples:
   npx tristate run --list
   npx tristate run slow-instance --html report.html
   npx tristate run my-question.yaml --check
+  npx tristate run watch -- npx tristate process kill order-1
 `;
 
 export function addRun(program: Command): void {
@@ -54,20 +70,31 @@ export function addRun(program: Command): void {
     .command('run')
     .description('run an experiment file: an architecture, a load, faults, and what you expect')
     .argument('[experiment]', 'YAML file, or the name of a shipped experiment')
+    .argument('[command...]', 'after --: a command of yours that runs under the load')
+    .usage('[options] [experiment] [-- command...]')
     .option('--list', 'list the shipped experiments')
     .option('--schema', 'print the JSON Schema of the files, for editors')
     .option('--check', 'check the file, and run nothing')
     .option('--html <file>', 'file for a report with plots')
     .option('--junit <file>', 'file for a JUnit report')
     .addOption(new Option('--events', 'print the progress and the result as JSON lines').conflicts('json'));
-  addRemoteOptions(command).addHelpText('after', help).action(run);
+  addShopOptions(command).addHelpText('after', help).action(run);
 }
 
-async function run(argument: string | undefined, options: RunOptions, command: Command): Promise<void> {
+async function run(
+  argument: string | undefined,
+  commandWords: readonly string[],
+  options: RunOptions,
+  command: Command,
+): Promise<void> {
   if (options.schema) return printJson(toJsonSchema());
   if (options.list) return list(options);
   if (argument === undefined)
     return command.error('error: name a file or a shipped experiment; --list shows these');
+  checkSeparator(commandWords, command);
+  const hasCommand = commandWords.length > 0;
+  const usesRunningShop =
+    hasCommand || options.url !== undefined || command.getOptionValueSource('state') === 'cli';
   const { html, junit } = options;
   let canWrite = false;
   try {
@@ -75,8 +102,14 @@ async function run(argument: string | undefined, options: RunOptions, command: C
       throw new Failure(`A report would overwrite ${argument}. Name another file.`);
     prepareOutputFiles({ html, junit });
     canWrite = true;
-    const experiment = readExperiment(openExperiment(argument));
-    const report = await withCleanup((cleanup) => perform(experiment, options, cleanup));
+    const written = readExperiment(openExperiment(argument));
+    if (!hasCommand && !options.check) refuseMissingCommand(written);
+    const request = {
+      experiment: hasCommand ? withCommand(written) : written,
+      commandWords,
+      usesRunningShop,
+    };
+    const report = await withCleanup((cleanup) => perform(request, options, cleanup));
     if (report === undefined) return;
     process.exitCode = exitCodes[report.verdict];
     if (options.json) printJson(report);
@@ -93,9 +126,20 @@ async function run(argument: string | undefined, options: RunOptions, command: C
   }
 }
 
+/** Commander drops the `--`. Without this check, a second file name would be executed as a command. */
+function checkSeparator(commandWords: readonly string[], command: Command): void {
+  const typed = command.parent?.args ?? [];
+  const afterSeparator = typed.includes('--') ? typed.length - typed.indexOf('--') - 1 : 0;
+  // In `run -- FILE`, the separator only ends the options.
+  if (commandWords.length > 0 && commandWords.length !== afterSeparator)
+    command.error(
+      'error: name one experiment, and write a command after --, as in `tristate run watch -- COMMAND`',
+    );
+}
+
 /** @returns nothing after `--check` */
 async function perform(
-  experiment: Experiment,
+  { experiment, commandWords, usesRunningShop }: RunRequest,
   options: RunOptions,
   cleanup: Cleanup,
 ): Promise<ExperimentReport | undefined> {
@@ -106,10 +150,14 @@ async function perform(
     if (options.junit !== undefined)
       writeOutputFile(options.junit, renderUnfinishedJunit(experiment.source.name, `Interrupted ${when}.`));
   });
-  const shops = await openShops(options, cleanup);
+  // Standard output is reserved for the JSON.
+  const output = options.json || options.events ? process.stderr : process.stdout;
+  const command =
+    commandWords.length > 0 ? newUserCommand(commandWords, options, output, cleanup) : undefined;
+  const shops = usesRunningShop ? await openRunningShop(options, cleanup) : new OwnShops(cleanup);
   const notices = await shops.check(experiment);
   experiment.source.throwProblems();
-  const progress = showProgress(newProgress({ stream: options.json ? process.stderr : process.stdout }));
+  const progress = (command === undefined ? showProgress : showPhases)(newProgress({ stream: output }));
   const emit = options.events ? printEvent : progress.emit;
   for (const text of notices) emit({ kind: 'notice', text });
   if (options.check) {
@@ -118,22 +166,18 @@ async function perform(
   }
   let report: ExperimentReport | undefined;
   try {
-    report = await runExperiment(experiment, shops, emit);
+    report = await runExperiment(experiment, shops, emit, command);
     return report;
   } finally {
     await progress.end(report !== undefined);
   }
 }
 
-async function openShops(options: RunOptions, cleanup: Cleanup): Promise<ShopProvider> {
-  const { release, url } = options;
-  if (url === undefined) return new OwnShops(cleanup);
-  if (release !== undefined) {
-    const host = await openKubeHost(release, url, cleanup);
-    return new GivenShop(release.address, host, (pods) => loadInCluster(release, pods, cleanup));
-  }
-  const shop = await findShop({ ...options, state: '' });
-  return new GivenShop(shop.url, await openRemoteHost(shop, cleanup));
+async function openRunningShop(options: RunOptions, cleanup: Cleanup): Promise<ShopProvider> {
+  const { release } = options;
+  const target = release?.address ?? (await findShop(options)).url;
+  const host = await openHost(options, cleanup);
+  return new GivenShop(target, host, release && ((pods) => loadInCluster(release, pods, cleanup)));
 }
 
 function describeCheck({ source, variants, rounds }: Experiment, { json, events }: RunOptions): void {
@@ -149,8 +193,8 @@ function describeCheck({ source, variants, rounds }: Experiment, { json, events 
 
 function list({ json }: RunOptions): void {
   const listed = listShipped().map((name) => {
-    const { question, about, zh, source } = readExperiment(openShipped(name));
-    return { name, question, about, zh, text: source.text };
+    const { question, about, zh, source, needsCommand } = readExperiment(openShipped(name));
+    return { name, question, about, zh, text: source.text, ...(needsCommand && { needsCommand }) };
   });
   if (json) printJson(listed);
   else

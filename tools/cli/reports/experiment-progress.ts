@@ -19,6 +19,15 @@ export interface ExperimentProgress {
   readonly end: (hasPassed: boolean) => Promise<void>;
 }
 
+/** Shows each phase as a line of its own. A spinner would overwrite the output of the user's command. */
+export function showPhases({ line }: Progress): ExperimentProgress {
+  const emit = (event: ExperimentEvent): void => {
+    if (event.kind === 'notice') line(`! ${event.text}`);
+    if (event.kind === 'phase') line(`… ${describePhase(event.phase, event.detail)}`);
+  };
+  return { emit, end: () => Promise.resolve() };
+}
+
 /** Shows each trial as a step, with its current phase. */
 export function showProgress(progress: Progress): ExperimentProgress {
   let report: (text: string) => void = () => undefined;

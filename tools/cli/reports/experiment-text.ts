@@ -11,6 +11,7 @@ import { formatFigure, formatSpread } from '#pictures/figure-text.js';
 import { listWarnings } from '#pictures/warning-text.js';
 import { wrap } from '#protocols/trace/diagram/wrap.js';
 import { alignColumns, renderTable } from '../text-table.js';
+import { listCommandNotes } from './command-text.js';
 
 export const verdictSigns: Readonly<Record<ExperimentVerdict, string>> = {
   holds: '✓',
@@ -132,6 +133,7 @@ export function listNotes(report: ExperimentReport): string[] {
   );
   const isCutOff = figures.some(({ spreads }) => spreads.some((spread) => spread?.isLowerBound));
   return [
+    ...listCommandNotes(report),
     describeMethod(report),
     ...(hasErrors ? ['Latencies leave out the requests that ended in an error or a timeout.'] : []),
     ...(figures.some(({ isDoubtful }) => isDoubtful)

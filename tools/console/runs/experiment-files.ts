@@ -20,7 +20,7 @@ export class ExperimentFiles {
   /** They belong to the installation, so one reading is enough. */
   list(): Promise<readonly ShippedExperiment[]> {
     this.shipped ??= this.commandLine.read(['run', '--list', '--json'], { shopOptions: [] }).then(
-      (output) => JSON.parse(output) as ShippedExperiment[],
+      (output) => (JSON.parse(output) as ShippedExperiment[]).filter(({ needsCommand }) => !needsCommand),
       (error: unknown) => {
         this.shipped = undefined;
         throw error;

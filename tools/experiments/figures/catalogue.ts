@@ -101,10 +101,23 @@ function busiestShare({ requests }: Selection): number | undefined {
   return percent(Math.max(0, ...counts.values()), all);
 }
 
-function outageMs({ requests, window: { fromMs, toMs } }: Selection): number | undefined {
+/** The times at which no request was sent, because the user's command killed the load tester. */
+const gapsOf = ({ marks = [] }: Selection): TimeWindow[] => marks.filter(({ verb }) => verb === 'no-load');
+const hasGaps = (seen: Selection): boolean => gapsOf(seen).length > 0;
+
+function outageMs(seen: Selection): number | undefined {
+  const {
+    requests,
+    window: { fromMs, toMs },
+  } = seen;
+  const gaps = gapsOf(seen);
+  // A time without load is no outage, so the clock stands still during each gap.
+  const withoutGaps = (atMs: number): number =>
+    gaps.reduce((ms, gap) => ms - Math.max(0, Math.min(atMs, gap.toMs) - gap.fromMs), atMs);
   if (requests.length === 0) return undefined;
   const times = withOutcome(requests, 'success').map(({ doneMs }) => Math.min(doneMs, toMs));
-  return maxWriteGap([...times.sort((one, other) => one - other), toMs], fromMs).gapMs;
+  return maxWriteGap([...times.sort((one, other) => one - other), toMs].map(withoutGaps), withoutGaps(fromMs))
+    .gapMs;
 }
 
 export const isConfirmed = ({ status }: Request): boolean => status === confirmedStatus;
@@ -161,6 +174,7 @@ export const catalogue = {
     unit: 'count',
     better: 'lower',
     measure: (seen) => seen.requests.length - successes(seen),
+    isLowerBound: hasGaps,
   },
   timeouts: {
     title: 'Unknown outcomes',
@@ -181,7 +195,14 @@ export const catalogue = {
   p99: latency(99),
   // With 3,000 responses, at least one is slower than the true p99.9 with a probability of 95 %.
   'p99.9': { ...latency(99.9), minResponses: 3_000 },
-  outage: { title: 'Longest outage', ...ofRequests, unit: 'ms', better: 'lower', measure: outageMs },
+  outage: {
+    title: 'Longest outage',
+    ...ofRequests,
+    unit: 'ms',
+    better: 'lower',
+    measure: outageMs,
+    isLowerBound: hasGaps,
+  },
   'recovery-time': {
     title: 'Recovery time',
     ...ofRequests,

@@ -17,6 +17,8 @@ export interface Experiment {
   readonly zh: { readonly question: string; readonly about?: string | undefined } | undefined;
   /** The file's answer in English and in Chinese. */
   readonly answer: Readonly<Record<'en' | 'zh', readonly AnswerPart[] | undefined>>;
+  /** True if the file runs only as `tristate run FILE -- COMMAND`. */
+  readonly needsCommand?: boolean;
   readonly rounds: number;
   readonly variants: readonly Variant[];
   /** The figures of the report, in its order. */

@@ -56,6 +56,7 @@ export function readExperiment(source: Source): Experiment {
     about,
     zh: file.zh,
     answer: { en, zh },
+    needsCommand: file.command === 'required',
     rounds,
     variants,
     figures,

@@ -259,6 +259,13 @@ export const fileSchema = section({
   variants: named(section(parts).nullable())
     .optional()
     .describe('Each overrides parts of shop, load, settings and balance, and may add steps.'),
+  command: z
+    .literal(
+      'required',
+      'must be "required": a file is data, so write the command itself after -- on the command line',
+    )
+    .optional()
+    .describe('required: the file runs only as `tristate run FILE -- COMMAND`.'),
   rounds: wholeNumber(1, limits.maxRounds).optional().describe('Runs of each variant. Default: 1.'),
   figures: list(figure, limits.maxFigures).optional().describe('Figures that the report shows first.'),
   expect: list(expectation, limits.maxFigures).optional().describe('Conditions for the exit code 0.'),

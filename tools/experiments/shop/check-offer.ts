@@ -42,7 +42,7 @@ const needsControlPlane = (what: string, { title }: ShopOffer): string =>
 const refuseEjection = ({ title }: ShopOffer): string =>
   `ejection needs stage 10, whose control plane compares the failures of the instances: ${title} has none`;
 const needsOwnShop = (what: string): string =>
-  `${what} needs a shop that the experiment starts on this machine: leave out --url and --kube`;
+  `${what} needs a shop that the experiment starts on this machine: leave out --state, --url, --kube and a command`;
 
 function* ofLease(path: Path, offer: ShopOffer): Generator<Problem> {
   if (!offer.isOwn) yield [path, needsOwnShop('the unsafe lease')];

@@ -6,8 +6,8 @@ type TracedOrder = NonNullable<TrialReport['order']>;
 
 /** Of each kind of candidate. */
 const maxTracedOrders = 8;
-/** These steps change the shop, and hit no order. */
-const harmlessVerbs = new Set(['settings', 'balance', 'drain', 'lag']);
+/** These steps hit no order, or have no targets by which a hit order could be recognized. */
+const harmlessVerbs = new Set(['settings', 'balance', 'drain', 'lag', 'command', 'no-load']);
 
 /** The events of an order that a fault has hit. Undefined if the processes remember none. */
 export async function findHitOrder(

@@ -13,6 +13,7 @@ import { keyOf } from '../figures/figure.js';
 import type { Observation } from '../figures/observation.js';
 import type { ExperimentShop, ShopProvider } from '../shop/experiment-shop.js';
 import { awaitRecovery, measureSize, readSettledOrders } from './aftermath.js';
+import { observeCommand, reconnect, shopIsGone } from './beside-command.js';
 import { searchCapacity } from './capacity.js';
 import { assessDamage } from './damage.js';
 import { watchDatabaseWork } from './database-work.js';
@@ -52,9 +53,8 @@ export async function runTrial(
   options: TrialOptions,
 ): Promise<Trial> {
   const { host, state } = shop;
-  const { figures, settleMs, report } = options;
+  const { figures, report, command } = options;
   const prepared = await setUp(shop, variant, options);
-  const { customers, adjustments } = prepared;
   const search = needs(figures, 'capacity')
     ? await searchCapacity(shop, variant, prepared.plan, options)
     : undefined;
@@ -64,15 +64,18 @@ export async function runTrial(
     await warmUp(host, prepared.plan, { state });
   }
   const cpuBefore = await probeCpu(shop);
-  const { timeline, cpu, ...underLoad } = await observe(shop, variant, prepared, options);
+  const { timeline, cpu, ...underLoad }: UnderLoad = await (command === undefined
+    ? observe(shop, variant, prepared, options)
+    : observeCommand(shop, variant, prepared, { ...options, command }));
   const size = await measureSize(shop);
   report('settle', '');
-  await awaitRecovery(shop);
-  await adjustments.restore();
-  const orders = await readSettledOrders(customers, settleMs);
-  const order = await findHitOrder(host.control, { ...underLoad, orders }, timeline.marks);
-  const { invariants, damagedOrderIds } = await assessDamage(host.control, orders);
-  const chargedKeys = needs(figures, 'keys') ? await listChargedKeys(shop, customers) : undefined;
+  const { orders, order, invariants, damagedOrderIds, isShopGone } = await settle(
+    shop,
+    prepared,
+    { ...underLoad, marks: timeline.marks },
+    options,
+  );
+  const chargedKeys = needs(figures, 'keys') ? await listChargedKeys(shop, prepared.customers) : undefined;
   const seen = {
     ...underLoad,
     size,
@@ -84,7 +87,12 @@ export async function runTrial(
   };
   const lowerBounds = figures.filter((figure) => isLowerBound(figure, seen)).map(keyOf);
   const allCpu = [...cpuBefore, ...cpu, ...(await probeCpu(shop))];
-  const doubts = [...doubtsOfLoad(seen.load, allCpu), ...timeline.doubts, ...(search?.doubts ?? [])];
+  const doubts = [
+    ...doubtsOfLoad(seen.load, allCpu),
+    ...timeline.doubts,
+    ...(isShopGone ? [shopIsGone] : []),
+    ...(search?.doubts ?? []),
+  ];
   const slowTrial = { seen, doubts, steps: timeline.steps, timeoutMs: variant.load.timeout };
   const idleEstimates = doubts.length > 0 ? estimateForIdleMachine(figures, slowTrial) : undefined;
   return {
@@ -100,15 +108,38 @@ export async function runTrial(
       doubts,
       ...(idleEstimates && { idleEstimates }),
       ...(order !== undefined && { order }),
+      ...(underLoad.command && { command: underLoad.command }),
     },
   };
 }
 
-type UnderLoad = Pick<Observation, 'ownReads' | 'database'> & {
-  readonly load: LoadResult;
-  readonly timeline: TimelineResult;
-  readonly cpu: readonly CpuUse[];
-};
+type Aftermath = Pick<Observation, 'orders' | 'damagedOrderIds'> &
+  Pick<TrialReport, 'invariants'> & { readonly order?: TrialReport['order']; readonly isShopGone?: true };
+
+/** Waits until the shop has recovered and its orders have ended. Then checks the orders and the invariants. */
+async function settle(
+  formerShop: ExperimentShop,
+  { customers: formerCustomers, adjustments }: SetUp,
+  seen: Observation,
+  { command, settleMs }: TrialOptions,
+): Promise<Aftermath> {
+  const former = { shop: formerShop, customers: formerCustomers };
+  const current = command === undefined ? former : await reconnect(formerShop, formerCustomers, command);
+  if (current === undefined) return { invariants: null, isShopGone: true };
+  const { shop, customers } = current;
+  await awaitRecovery(shop);
+  await adjustments.restore();
+  const orders = await readSettledOrders(customers, settleMs);
+  const order = await findHitOrder(shop.host.control, { ...seen, orders }, seen.marks ?? []);
+  return { orders, order, ...(await assessDamage(shop.host.control, orders)) };
+}
+
+type UnderLoad = Pick<Observation, 'ownReads' | 'database'> &
+  Pick<TrialReport, 'command'> & {
+    readonly load: LoadResult;
+    readonly timeline: TimelineResult;
+    readonly cpu: readonly CpuUse[];
+  };
 
 /** Runs the load, and beside it the timeline and the observers that the figures need. */
 async function observe(

@@ -1,7 +1,8 @@
 import type { CustomerSession } from '#client/customer-session.js';
 import { Failure } from '#client/failure.js';
-import type { TrialPhase } from '#contract/console/experiment.js';
+import type { CommandEnd, TrialPhase } from '#contract/console/experiment.js';
 import type { Target } from '#hosts/disturbance.js';
+import type { LabHost } from '#hosts/lab-host.js';
 import { planShopLoad, type ShopLoad } from '#hosts/load/shop-load.js';
 import type { LoadPlan } from '#load/load-plan.js';
 import { defaultRetry, type RetryPolicy } from '#load/retry-policy.js';
@@ -16,7 +17,17 @@ import { Adjustments } from './adjustments.js';
 import { awaitRecovery } from './aftermath.js';
 import { prepareOwnReads } from './own-reads.js';
 
+/** The command of `tristate run FILE -- COMMAND`. Only the command line can give it, so that files remain data. */
+export interface UserCommand {
+  /** The command as a shell would take it, for reports. */
+  readonly line: string;
+  run(): Promise<CommandEnd>;
+  /** Finds the shop again after the command. @throws Failure if the shop is down */
+  reopenHost(): Promise<LabHost>;
+}
+
 export interface SetUpOptions {
+  readonly command?: UserCommand | undefined;
   readonly figures: readonly Figure[];
   readonly report: (phase: TrialPhase, detail: string) => void;
 }
@@ -63,10 +74,11 @@ function failSetUp(error: unknown): never {
 async function openHealthy(
   shops: ShopProvider,
   variant: Variant,
-  { report }: SetUpOptions,
+  { report, command }: SetUpOptions,
 ): Promise<ExperimentShop> {
   const shop = await shops.open(variant, report).catch(failSetUp);
-  if (await awaitRecovery(shop)) return shop;
+  // A command may be meant to cure an unhealthy shop, as a rollback is.
+  if (command !== undefined || (await awaitRecovery(shop))) return shop;
   throw new SetUpFailure('The shop did not become healthy within a minute.');
 }
 

@@ -43,7 +43,7 @@ export function loadInCluster(
         job.create(pods, asked.warmUpMs + asked.durationMs + maxRequestMs(asked.timeoutMs, asked.retry)),
       );
       for (const pod of await job.waitForPods(pods, signal))
-        senders.push(new PodSender(pod, job.exec(pod, senderCommand)));
+        senders.push(new PodSender(pod, job.exec(pod, senderCommand), options?.onEviction));
       await Promise.all(senders.map((sender) => sender.prepare(job.shopUrl)));
       const start: StartWorker = (plan, onMessage) => {
         const sender = senders[plan.worker];

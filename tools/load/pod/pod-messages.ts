@@ -12,6 +12,8 @@ export type ToPod =
 /** Lines of JSON on its output. */
 export type FromPod =
   | { readonly kind: 'reached' }
+  /** Kubernetes has asked the pod to stop. */
+  | { readonly kind: 'evicted' }
   | { readonly kind: 'clock'; readonly nowEpochMs: number }
   | WorkerMessage;
 

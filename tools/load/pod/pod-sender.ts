@@ -26,6 +26,7 @@ export class PodSender {
   constructor(
     private readonly pod: string,
     private readonly exec: ChildProcessWithoutNullStreams,
+    private readonly onEviction?: () => void,
   ) {
     this.lines = createInterface({ input: exec.stdout })[Symbol.asyncIterator]();
     this.closed = new Promise((resolve) => exec.once('close', () => resolve()));
@@ -68,8 +69,9 @@ export class PodSender {
 
   private async relay(onMessage: (message: WorkerMessage) => void): Promise<void> {
     for (;;) {
-      const message = (await this.receive()) as WorkerMessage;
-      onMessage(message);
+      const message = await this.receive();
+      if (message.kind === 'evicted') this.onEviction?.();
+      else onMessage(message as WorkerMessage);
       if (message.kind === 'end') return;
     }
   }

@@ -15,7 +15,11 @@ const maxRetryMs = 30_000;
 const retryPauseMs = 250;
 
 async function serve(lifelinePort: number): Promise<void> {
-  await retry(() => once(connect(lifelinePort, '127.0.0.1'), 'connect'));
+  const lifeline = await retry(async () => {
+    const socket = connect(lifelinePort, '127.0.0.1');
+    await once(socket, 'connect');
+    return socket;
+  });
   let host = '';
   for await (const line of createInterface({ input: process.stdin })) {
     const message = JSON.parse(line) as ToPod;
@@ -28,6 +32,7 @@ async function serve(lifelinePort: number): Promise<void> {
         send({ kind: 'clock', nowEpochMs: nowEpochMs() });
         break;
       case 'plan':
+        lifeline.once('data', () => send({ kind: 'evicted' }));
         forkWorker({ ...message.plan, host }, send).ended.catch(fail);
     }
   }

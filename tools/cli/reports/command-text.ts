@@ -1,0 +1,21 @@
+import type { ExperimentReport, StepMark } from '#contract/console/experiment.js';
+
+const describeSpan = ({ fromMs, toMs }: Pick<StepMark, 'fromMs' | 'toMs'>): string =>
+  `from ${(fromMs / 1_000).toFixed(1)} s to ${(toMs / 1_000).toFixed(1)} s`;
+
+/** Says when the command of `tristate run FILE -- COMMAND` ran. Empty for an experiment without a command. */
+export function listCommandNotes({ variants }: ExperimentReport): string[] {
+  const { command, course } = variants[0]?.trials[0] ?? {};
+  if (command === undefined || course === undefined) return [];
+  const end =
+    command.signal === null ? `ended with exit code ${command.exitCode}` : `was killed by ${command.signal}`;
+  const gaps = course.marks.filter(({ verb }) => verb === 'no-load');
+  return [
+    `The load ran for ${(course.durationMs / 1_000).toFixed(1)} s. The command ran ${describeSpan(command)}, and ${end}.`,
+    ...(command.wasBrokenBefore ? ['An invariant was already broken before the command.'] : []),
+    ...gaps.map(
+      (gap) =>
+        `No load was sent ${describeSpan(gap)}, because the load tester was killed. The figures leave this time out.`,
+    ),
+  ];
+}

@@ -1,0 +1,101 @@
+import { spawn } from 'node:child_process';
+import { delimiter, resolve } from 'node:path';
+import { findProgram } from '#bootstrap/find-program.mjs';
+import { shellWord } from '#bootstrap/shell-word.mjs';
+import { Failure } from '#client/failure.js';
+import { waitFor } from '#client/wait-for.js';
+import type { CommandEnd } from '#contract/console/experiment.js';
+import type { UserCommand } from '#experiments/trial/set-up.js';
+import type { Cleanup } from '#hosts/cleanup.js';
+import { Release } from '#kube/release.js';
+import { openHost } from './open-host.js';
+import type { ShopOptions } from './options.js';
+
+/** After Ctrl-C, the command has this time between SIGTERM and SIGKILL. */
+const graceMs = 10_000;
+
+/**
+ * Prepares the command of `tristate run FILE -- COMMAND`.
+ *
+ * @param output receives the command's standard output, and a line before and after it
+ * @throws Failure if the program does not exist
+ */
+export function newUserCommand(
+  [program = '', ...args]: readonly string[],
+  options: ShopOptions,
+  output: NodeJS.WriteStream,
+  cleanup: Cleanup,
+): UserCommand {
+  requireProgram(program);
+  const line = [program, ...args].map(shellWord).join(' ');
+  return {
+    line,
+    run: async () => {
+      output.write(`\n$ ${line}\n`);
+      const end = await runProgram(program, args, output, cleanup);
+      output.write(`\n${end.exitCode === 0 ? '✓' : '✗'} the command has ended; the load continues briefly\n`);
+      return end;
+    },
+    reopenHost: async () => {
+      const { release } = options;
+      // A reinstalled release has a new admin token.
+      return openHost(
+        { ...options, ...(release && { release: await Release.find(release.address) }) },
+        cleanup,
+      );
+    },
+  };
+}
+
+/** Finds a mistake in the command before the load starts. */
+function requireProgram(program: string): void {
+  const isPath = program.includes('/');
+  const folders = isPath ? ['/'] : (process.env['PATH'] ?? '').split(delimiter);
+  if (program !== '' && findProgram(isPath ? resolve(program) : program, folders) !== undefined) return;
+  const hint = /[\s|&;<>=]/.test(program)
+    ? ` The command runs without a shell. For pipes and variables, write: -- sh -c ${shellWord(program)}`
+    : '';
+  throw new Failure(`Cannot run "${program}": no executable program has this name.${hint}`);
+}
+
+/**
+ * The program gets a process group of its own, so that an interrupt ends its children too. Without an interrupt,
+ * children that outlive the program keep running, as in a shell: the command may have started the shop.
+ */
+function runProgram(
+  program: string,
+  args: readonly string[],
+  output: NodeJS.WriteStream,
+  cleanup: Cleanup,
+): Promise<CommandEnd> {
+  // After an interrupt the promise stays pending, so that the experiment does not go on during its cleanup.
+  return new Promise((end) => {
+    if (cleanup.isInterrupted) return;
+    const child = spawn(program, args, { stdio: ['inherit', output, 'inherit'], detached: true });
+    let killed: Promise<void> | undefined;
+    cleanup.interruption.addEventListener('abort', () => void (killed = killGroup(child.pid)));
+    cleanup.defer(() => killed);
+    child.once('error', ({ message }) => {
+      process.stderr.write(`${message}\n`);
+      // A shell reports this exit code for a program that it cannot execute.
+      end({ exitCode: 126, signal: null });
+    });
+    child.once('exit', (exitCode, signal) => {
+      if (!cleanup.isInterrupted) end({ exitCode, signal });
+    });
+  });
+}
+
+async function killGroup(leader: number | undefined): Promise<void> {
+  const signalGroup = (signal: NodeJS.Signals | 0): boolean => {
+    try {
+      return leader !== undefined && process.kill(-leader, signal);
+    } catch {
+      // No process of the group is left.
+      return false;
+    }
+  };
+  signalGroup('SIGTERM');
+  await waitFor(() => !signalGroup(0), { timeoutMs: graceMs });
+  signalGroup('SIGKILL');
+}

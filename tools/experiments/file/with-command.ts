@@ -1,0 +1,45 @@
+import { Failure } from '#client/failure.js';
+import { definitionOf } from '../figures/catalogue.js';
+import type { Expectation, Experiment } from './experiment.js';
+
+/** The observers behind these sources need to know in advance when the load ends. */
+const sourcesWithFixedDuration = new Set(['capacity', 'own-reads', 'metrics']);
+
+/**
+ * Prepares an experiment for `tristate run FILE -- COMMAND`. Lost orders and broken invariants always fail such a run,
+ * unless the file has its own expectations on them.
+ *
+ * @throws InvalidExperiment if the file cannot run beside a command
+ */
+export function withCommand(experiment: Experiment): Experiment {
+  const { source, variants, rounds, figures, expectations } = experiment;
+  if (variants.length > 1)
+    source.add(['variants'], 'a command runs once, so the file can have only one variant');
+  if (rounds > 1) source.add(['rounds'], 'a command runs once, so the file can have only one round');
+  const reason = 'needs a load of a fixed duration, but this load lasts as long as the command';
+  for (const { load, paths } of variants)
+    if (load.shape !== 'constant')
+      source.add(source.latest(paths, ['load', 'shape']), `the shape ${load.shape} ${reason}`);
+  for (const figure of figures)
+    if (sourcesWithFixedDuration.has(definitionOf(figure).source))
+      source.add(figure.path ?? [], `${figure.figure} ${reason}`);
+  source.throwProblems();
+  const common = { path: [], variants: variants.map(({ name }) => name) };
+  const added: Expectation[] = [];
+  const lostOrders = figures.find(({ figure }) => figure === 'lost-orders');
+  if (lostOrders && !expectations.some((one) => 'figure' in one && one.figure.figure === 'lost-orders'))
+    added.push({ ...common, kind: 'bounds', figure: lostOrders, min: undefined, max: 0 });
+  if (!expectations.some(({ kind }) => kind === 'invariants'))
+    added.push({ ...common, kind: 'invariants', hold: true });
+  return { ...experiment, expectations: [...expectations, ...added] };
+}
+
+/** @throws Failure if the file says `command: required` */
+export function refuseMissingCommand({ needsCommand, source }: Experiment): void {
+  if (!needsCommand) return;
+  const name = source.name.replace(/^(watch)\.yaml$/, '$1');
+  throw new Failure(
+    `${source.name} runs a command of yours under load. Write the command after --, for example:\n\n` +
+      `  npx tristate run ${name} -- npx tristate process kill order-1`,
+  );
+}

@@ -1,0 +1,148 @@
+import { CustomerSession } from '#client/customer-session.js';
+import { Failure } from '#client/failure.js';
+import { waitFor } from '#client/wait-for.js';
+import type { CommandEnd, CommandReport, Doubt, StepMark } from '#contract/console/experiment.js';
+import type { LabHost } from '#hosts/lab-host.js';
+import { LoadClock } from '#hosts/load/beside-load.js';
+import { ContinuousLoad } from '#hosts/load/continuous-load.js';
+import type { LoadPlan } from '#load/load-plan.js';
+import type { LoadResult } from '#load/load-result.js';
+import { runLoad } from '#load/run-load.js';
+import { authorizationLines } from '#load/shop-visitors.js';
+import type { Variant } from '../file/experiment.js';
+import { limits } from '../file/schema.js';
+import type { ExperimentShop } from '../shop/experiment-shop.js';
+import type { SetUp, SetUpOptions, UserCommand } from './set-up.js';
+import { runTimeline, type TimelineResult } from './timeline.js';
+
+/** The load is measured for this time before the command, so that there are orders that the command could lose. */
+const beforeCommandMs = 3_000;
+/** After the command, the load continues for `min`, and for up to `max` while the shop is down. */
+const afterCommandMs = { min: 5_000, max: 30_000 } as const;
+/** Time for the transactions of other customers to end, in the check of the invariants before the load. */
+const settleBeforeMs = 5_000;
+const recentMs = 2_000;
+const pollMs = 500;
+const loginTimeoutMs = 5_000;
+const reconnectTimeoutMs = 60_000;
+
+/** Runs the user's command once, beside the load and the timeline. The load ends a few seconds after the command. */
+export async function observeCommand(
+  shop: ExperimentShop,
+  { steps, load: { pods = 1, rate } }: Variant,
+  { plan, customers, adjustments, targets }: SetUp,
+  { command, figures, report }: SetUpOptions & { readonly command: UserCommand },
+): Promise<{ load: LoadResult; timeline: TimelineResult; command: CommandReport; cpu: [] }> {
+  const before = await shop.host.control.invariants(settleBeforeMs).catch(() => undefined);
+  // In a cluster the load always comes from a Job. The tunnel of `--kube` depends on one nginx pod, which the command
+  // may replace, and the tunnel's failures would then count against the shop.
+  const send = shop.loadInCluster?.(pods) ?? runLoad;
+  const logIn = (): Promise<string[]> => authorizationLines(renewSessions(shop.host, customers));
+  const load = new ContinuousLoad(plan, { send, logIn });
+  shop.host.defer(() => load.stop());
+  report('load', `${rate} requests a second${shop.loadInCluster ? ', from a Job in the cluster' : ''}`);
+  const clock = new LoadClock(await load.start(), plan.durationMs, load.stopped);
+  const timeline = runTimeline(steps, { shop, targets, adjustments }, clock);
+  await clock.until(beforeCommandMs);
+  const fromMs = Math.round(clock.nowMs);
+  const running = command.run().then((end) => ({ ...end, toMs: Math.round(clock.nowMs) }));
+  // Each request is kept in memory until the figures are computed.
+  const maxLoadMs = Math.min(limits.maxTotalMs, (limits.maxRequests / rate) * 1_000);
+  const endedInTime = await Promise.race([running, clock.until(maxLoadMs).then(() => undefined)]);
+  if (endedInTime !== undefined) {
+    const needsWholeDuration = steps.length > 0 || figures.some(({ during }) => during !== undefined);
+    await clock.until(Math.max(clock.nowMs + afterCommandMs.min, needsWholeDuration ? plan.durationMs : 0));
+    const timeoutMs = afterCommandMs.max - afterCommandMs.min;
+    await waitFor(() => isServing(load, plan), { timeoutMs, intervalMs: pollMs });
+  }
+  const { marks, doubts, ...rest } = await timeline;
+  const { load: result, gaps } = await load.finish();
+  const ended = await running;
+  const markOf = (verb: string, label: string, span: { fromMs: number; toMs: number }): StepMark => ({
+    verb,
+    label,
+    targets: [],
+    fromMs: span.fromMs,
+    toMs: Math.min(span.toMs, result.plan.durationMs),
+    acted: true,
+  });
+  return {
+    load: result,
+    cpu: [],
+    command: { line: command.line, fromMs, ...ended, ...(before?.ok === false && { wasBrokenBefore: true }) },
+    timeline: {
+      ...rest,
+      marks: [
+        markOf('command', command.line, { fromMs, ...ended }),
+        ...marks,
+        ...gaps.map((gap) => markOf('no-load', 'no load', gap)),
+      ],
+      doubts: [...doubtsOfCommand(ended, endedInTime === undefined ? maxLoadMs : undefined), ...doubts],
+    },
+  };
+}
+
+/** True if each scenario that was requested in the last seconds has also got an expected response. */
+function isServing(load: ContinuousLoad, { kinds }: LoadPlan): boolean {
+  const recent = load.recentRequests(recentMs);
+  const served = recent.filter(({ kind, status = 0 }) => kinds[kind]?.expected.includes(status));
+  const servedKinds = new Set(served.map(({ kind }) => kind));
+  return recent.length > 0 && recent.every(({ kind }) => servedKinds.has(kind));
+}
+
+function doubtsOfCommand({ exitCode, signal }: CommandEnd, exceededLimitMs: number | undefined): Doubt[] {
+  const texts: string[] = [];
+  if (signal !== null) texts.push(`The command was killed by ${signal}.`);
+  else if (exitCode !== 0) texts.push(`The command failed with exit code ${exitCode}.`);
+  if (exceededLimitMs !== undefined)
+    texts.push(
+      `The command ran longer than the load, whose limit is ${Math.round(exceededLimitMs / 1_000)} s.`,
+    );
+  return texts.map((text) => ({ code: 'command', text }));
+}
+
+/** Returns sessions without a token, which log in at their first use. */
+function renewSessions({ shop }: LabHost, customers: readonly CustomerSession[]): CustomerSession[] {
+  return customers.map(({ customer }) => new CustomerSession(shop, customer, { timeoutMs: loginTimeoutMs }));
+}
+
+export const shopIsGone: Doubt = {
+  code: 'command',
+  text: `The shop did not come back within ${reconnectTimeoutMs / 1_000} s after the load, so its orders could not be checked.`,
+};
+
+/**
+ * Connects to the shop again, because the command may have changed its stage, its address or its keys. Customers whose
+ * account no longer exists are left out, so that their confirmed orders count as lost.
+ *
+ * @returns undefined if the shop stays unreachable
+ */
+export function reconnect(
+  shop: ExperimentShop,
+  formerCustomers: readonly CustomerSession[],
+  command: UserCommand,
+): Promise<{ shop: ExperimentShop; customers: readonly CustomerSession[] } | undefined> {
+  const attempt = async (): ReturnType<typeof reconnect> => {
+    const host = await command.reopenHost();
+    if (!host.can.has('shop')) return undefined;
+    const customers: CustomerSession[] = [];
+    for (const customer of renewSessions(host, formerCustomers))
+      if (await hasAccount(customer)) customers.push(customer);
+    return { shop: { ...shop, host }, customers };
+  };
+  return waitFor(() => attempt().catch(() => undefined), {
+    timeoutMs: reconnectTimeoutMs,
+    intervalMs: pollMs,
+  });
+}
+
+/** @throws Failure if the shop neither accepts nor rejects the login */
+async function hasAccount(customer: CustomerSession): Promise<boolean> {
+  try {
+    await customer.bearerToken();
+    return true;
+  } catch (error) {
+    if (error instanceof Failure && error.code === 'wrong-credentials') return false;
+    throw error;
+  }
+}

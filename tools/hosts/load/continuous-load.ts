@@ -1,0 +1,180 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { waitFor } from '#client/wait-for.js';
+import type { LoadPlan } from '#load/load-plan.js';
+import { toResult, type LoadResult } from '#load/load-result.js';
+import { LoadTally } from '#load/load-tally.js';
+import { nowEpochMs } from '#load/pod/pod-messages.js';
+import type { MeasuredRequest } from '#load/request-log.js';
+import { maxRequestMs } from '#load/retry-policy.js';
+import type { runLoad } from '#load/run-load.js';
+import type { WorkerMessage } from '#load/worker-message.js';
+
+const pollMs = 200;
+/** A customer's token is valid for 15 minutes, and a sender cannot change its tokens. */
+const renewTokensAfterMs = 5 * 60_000;
+const senderDurationMs = 10 * 60_000;
+const minLoginIntervalMs = 5_000;
+/** A sender reports its requests twice a second. The rest of this time is for a busy machine. */
+const reportDelayMs = 3_000;
+
+/** A time without load, in milliseconds since the start of the measurement. */
+export interface LoadGap {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** One run of the load tester. Its times count from the start of the whole measurement. */
+interface Sender {
+  readonly fromMs: number;
+  readonly requests: MeasuredRequest[];
+  readonly stopping: AbortController;
+  /** `evicted`: the sender still works, but Kubernetes will soon remove its pod. */
+  state: 'running' | 'evicted' | 'ended';
+}
+
+export interface ContinuousLoadOptions {
+  readonly send: typeof runLoad;
+  /** Logs the customers in again, and returns the new `clientHeaders`. */
+  readonly logIn: () => Promise<readonly string[]>;
+}
+
+/**
+ * A load at a constant rate whose end is not known in advance. It replaces its sender when the sender's pod is evicted
+ * or deleted, and when the customers need new tokens. A sender that still works continues until its successor has
+ * started, so the measurement has a gap only if a sender ends without warning.
+ */
+export class ContinuousLoad {
+  private readonly senders: Sender[] = [];
+  private readonly runs: Promise<unknown>[] = [];
+  private readonly tally = new LoadTally();
+  private readonly stopping = new AbortController();
+  private beginsAtEpochMs: number | undefined;
+
+  constructor(
+    private plan: LoadPlan,
+    private readonly options: ContinuousLoadOptions,
+  ) {}
+
+  /** Starts the warm-up. @returns the wall-clock time at which the measurement begins */
+  async start(): Promise<number> {
+    void this.replaceSenders(await this.startSender(this.plan.warmUpMs));
+    return this.beginsAtEpochMs ?? 0;
+  }
+
+  /** Aborts when the load is stopped. */
+  get stopped(): AbortSignal {
+    return this.stopping.signal;
+  }
+
+  /** Returns the requests that have ended within the last `spanMs`. */
+  recentRequests(spanMs: number): MeasuredRequest[] {
+    const sinceMs = this.nowMs - spanMs;
+    const requests = this.senders.at(-1)?.requests ?? [];
+    return requests.slice(requests.findLastIndex(({ doneMs }) => doneMs < sinceMs) + 1);
+  }
+
+  /** Ends the measurement now. Waits for the outcome of each request that is in flight. */
+  async finish(): Promise<{ readonly load: LoadResult; readonly gaps: LoadGap[] }> {
+    const durationMs = Math.round(this.nowMs);
+    const senders = this.senders.filter(({ fromMs }) => fromMs < durationMs);
+    const endOf = (index: number): number => senders[index + 1]?.fromMs ?? durationMs;
+    await Promise.all(senders.map((sender, index) => this.retire(sender, endOf(index))));
+    this.stop();
+    await Promise.allSettled(this.runs);
+    const requests = senders.flatMap((sender, index) =>
+      sender.requests.filter(({ dueMs }) => dueMs < endOf(index)).sort((a, b) => a.dueMs - b.dueMs),
+    );
+    const gaps = senders.flatMap((sender, index) => {
+      const fromMs = Math.round(sender.requests.reduce((ms, one) => Math.max(ms, one.dueMs), sender.fromMs));
+      return fromMs < endOf(index) ? [{ fromMs, toMs: Math.round(endOf(index)) }] : [];
+    });
+    const totals = toResult({ ...this.plan, durationMs }, this.tally.finish(0));
+    return { load: { ...totals, requests }, gaps };
+  }
+
+  stop(): void {
+    this.stopping.abort();
+  }
+
+  private get nowMs(): number {
+    return nowEpochMs() - (this.beginsAtEpochMs ?? 0);
+  }
+
+  private async replaceSenders(first: Sender): Promise<void> {
+    let current = first;
+    let [renewedAtMs, loginAtMs] = [this.nowMs, this.nowMs];
+    while (await delay(pollMs, true, { signal: this.stopped }).catch(() => false)) {
+      if (current.state === 'running') {
+        // A reinstalled shop has new keys, and in a cluster a new address, which a new sender looks up.
+        const isOutdated =
+          this.nowMs - renewedAtMs > renewTokensAfterMs ||
+          this.recentRequests(reportDelayMs).some(({ status, loss }) => status === 401 || loss === 'connect');
+        if (!isOutdated || this.nowMs - loginAtMs < minLoginIntervalMs) continue;
+        const clientHeaders = await this.options.logIn().catch(() => undefined);
+        loginAtMs = this.nowMs;
+        if (clientHeaders === undefined) continue;
+        this.plan = { ...this.plan, clientHeaders };
+      }
+      // A sender cannot start while the shop or the cluster is down. The next round tries again.
+      const next = await this.startSender(0).catch(() => undefined);
+      if (next === undefined) continue;
+      if (current.state === 'running') [renewedAtMs, loginAtMs] = [next.fromMs, next.fromMs];
+      void this.retire(current, next.fromMs);
+      current = next;
+    }
+  }
+
+  /** Resolves as soon as the time of the sender's first request is known. */
+  private startSender(warmUpMs: number): Promise<Sender> {
+    const stopping = new AbortController();
+    const signal = AbortSignal.any([this.stopped, stopping.signal]);
+    let sender: Sender | undefined;
+    const onMessage = (message: WorkerMessage): void => {
+      if (message.kind === 'seconds') this.tally.add(message);
+      if (message.kind !== 'requests' || sender === undefined) return;
+      for (const request of message.requests) sender.requests.push(shift(request, sender.fromMs));
+    };
+    const setState = (state: Sender['state']) => (): void => {
+      if (sender !== undefined) sender.state = state;
+    };
+    return new Promise((resolve, reject) => {
+      signal.throwIfAborted();
+      const onStart = (beginsAtEpochMs: number): void => {
+        this.beginsAtEpochMs ??= beginsAtEpochMs;
+        sender = { fromMs: beginsAtEpochMs - this.beginsAtEpochMs, requests: [], stopping, state: 'running' };
+        this.senders.push(sender);
+        resolve(sender);
+      };
+      const plan = { ...this.plan, warmUpMs, durationMs: senderDurationMs };
+      const run = this.options.send(plan, { signal, onStart, onMessage, onEviction: setState('evicted') });
+      this.runs.push(run.catch(reject).finally(setState('ended')));
+    });
+  }
+
+  /** Stops a sender once it has reported every request that was due before `toMs`. */
+  private async retire(sender: Sender, toMs: number): Promise<void> {
+    const timeoutMs = toMs - this.nowMs + maxRequestMs(this.plan.timeoutMs, this.plan.retry) + reportDelayMs;
+    const isDone = (): boolean => sender.state === 'ended' || hasAllBefore(sender.requests, toMs);
+    await waitFor(isDone, { timeoutMs, intervalMs: pollMs });
+    sender.stopping.abort();
+  }
+}
+
+/** True if no request that was due before `toMs` is missing. Requests have consecutive numbers, in the order of time. */
+function hasAllBefore(requests: readonly MeasuredRequest[], toMs: number): boolean {
+  const later = requests.find(({ dueMs }) => dueMs >= toMs);
+  if (later === undefined) return false;
+  const earlier = requests.filter(({ number }) => number < later.number);
+  const firstNumber = earlier.reduce((min, { number }) => Math.min(min, number), later.number);
+  return earlier.length === later.number - firstNumber;
+}
+
+function shift(request: MeasuredRequest, byMs: number): MeasuredRequest {
+  const earlier = request.earlier?.map((one) => ({ ...one, retriedAtMs: one.retriedAtMs + byMs }));
+  return {
+    ...request,
+    dueMs: request.dueMs + byMs,
+    doneMs: request.doneMs + byMs,
+    ...(earlier && { earlier }),
+  };
+}

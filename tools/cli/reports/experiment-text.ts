@@ -11,7 +11,7 @@ import { formatFigure, formatSpread } from '#pictures/figure-text.js';
 import { listWarnings } from '#pictures/warning-text.js';
 import { wrap } from '#protocols/trace/diagram/wrap.js';
 import { alignColumns, renderTable } from '../text-table.js';
-import { listCommandNotes } from './command-text.js';
+import { listCommandNotes, listGaps } from './command-text.js';
 
 export const verdictSigns: Readonly<Record<ExperimentVerdict, string>> = {
   holds: '✓',
@@ -142,7 +142,9 @@ export function listNotes(report: ExperimentReport): string[] {
     ...(hasErrors && figures.some(({ key }) => key.startsWith('share of'))
       ? ['A share counts all responses of an instance, including its errors.']
       : []),
-    ...(isCutOff ? ['≥ means that the shop had not recovered when the load ended.'] : []),
+    ...(isCutOff && listGaps(report).length === 0
+      ? ['≥ means that the shop had not recovered when the load ended.']
+      : []),
     ...(capacity
       ? [`Rates in % refer to a capacity of ${capacity.rate} requests/s. Bottleneck: ${capacity.bottleneck}.`]
       : []),

@@ -115,3 +115,14 @@ test.each([
   const requests = Array.from({ length: count }, (_, index) => request(index, index + 1, {}));
   expect(measureFigure({ figure: 'p99.9' }, { load: { ...seen.load, requests } })).toBe(expected);
 });
+
+test.each([
+  ['a time without load is left out', 'no-load', 8, [1_000, true]],
+  ['an outage that has ended is exact', 'command', 8, [2_550, false]],
+  ['an outage that outlasts the load is a lower bound', 'command', 7, [3_550, true]],
+])('beside a command, %s', (_, verb, requestCount, expected) => {
+  const marks = [{ verb, label: '', targets: [], fromMs: 500, toMs: 2_900, acted: true }];
+  const trial = { load: { ...seen.load, requests: seen.load.requests.slice(0, requestCount) }, marks };
+  const figure = { figure: 'outage' } as const;
+  expect([measureFigure(figure, trial), isLowerBound(figure, trial)]).toEqual(expected);
+});

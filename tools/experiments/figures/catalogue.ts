@@ -1,8 +1,9 @@
 import type { FigureUnit } from '#contract/console/experiment.js';
-import { maxWriteGap, percentile } from '#hosts/observe/write-gap.js';
+import { percentile } from '#hosts/observe/write-gap.js';
 import { requestOfKey } from '#load/wire/request-writer.js';
 import type { Figure, TimeWindow } from './figure.js';
 import type { Observation, Request } from './observation.js';
+import { hasGaps, isOutageCutOff, outageMs } from './outage.js';
 import { findRecovery, type Recovery } from './recovery.js';
 import { confirmationsOf, twoPrimariesMs } from './two-primaries.js';
 
@@ -101,25 +102,6 @@ function busiestShare({ requests }: Selection): number | undefined {
   return percent(Math.max(0, ...counts.values()), all);
 }
 
-/** The times at which no request was sent, because the user's command killed the load tester. */
-const gapsOf = ({ marks = [] }: Selection): TimeWindow[] => marks.filter(({ verb }) => verb === 'no-load');
-const hasGaps = (seen: Selection): boolean => gapsOf(seen).length > 0;
-
-function outageMs(seen: Selection): number | undefined {
-  const {
-    requests,
-    window: { fromMs, toMs },
-  } = seen;
-  const gaps = gapsOf(seen);
-  // A time without load is no outage, so the clock stands still during each gap.
-  const withoutGaps = (atMs: number): number =>
-    gaps.reduce((ms, gap) => ms - Math.max(0, Math.min(atMs, gap.toMs) - gap.fromMs), atMs);
-  if (requests.length === 0) return undefined;
-  const times = withOutcome(requests, 'success').map(({ doneMs }) => Math.min(doneMs, toMs));
-  return maxWriteGap([...times.sort((one, other) => one - other), toMs].map(withoutGaps), withoutGaps(fromMs))
-    .gapMs;
-}
-
 export const isConfirmed = ({ status }: Request): boolean => status === confirmedStatus;
 
 /** True if the shop confirmed this order to its customer, but did not list it as confirmed afterwards. */
@@ -201,7 +183,7 @@ export const catalogue = {
     unit: 'ms',
     better: 'lower',
     measure: outageMs,
-    isLowerBound: hasGaps,
+    isLowerBound: isOutageCutOff,
   },
   'recovery-time': {
     title: 'Recovery time',

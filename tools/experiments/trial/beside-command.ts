@@ -82,10 +82,12 @@ export async function observeCommand(
   };
 }
 
-/** True if each scenario that was requested in the last seconds has also got an expected response. */
+/** True if each scenario that was requested in the last seconds has also got an expected and final response. */
 function isServing(load: ContinuousLoad, { kinds }: LoadPlan): boolean {
   const recent = load.recentRequests(recentMs);
-  const served = recent.filter(({ kind, status = 0 }) => kinds[kind]?.expected.includes(status));
+  const served = recent.filter(
+    ({ kind, status = 0, outcome }) => outcome !== 'timeout' && kinds[kind]?.expected.includes(status),
+  );
   const servedKinds = new Set(served.map(({ kind }) => kind));
   return recent.length > 0 && recent.every(({ kind }) => servedKinds.has(kind));
 }

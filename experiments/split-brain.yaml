@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=experiment.schema.json
 question: Can a split brain let two primaries confirm orders?
 answer: >-
-  Yes, with a lease by the wall clock: for {two-primaries in lease by the wall clock}, and
-  {lost-orders in lease by the wall clock} confirmed orders were lost. A monotonic lease prevented the split brain,
-  and lost {lost-orders in monotonic lease} orders; with synchronous replicas it lost none.
+  Yes, for {two-primaries in lease by the wall clock} under a lease by the wall clock, and
+  {lost-orders in lease by the wall clock} confirmed orders were lost. A monotonic lease prevented the split brain and
+  lost {lost-orders in monotonic lease}; with synchronous replicas it lost none.
 about: >-
   A partition separates the primary and one instance from the rest, and the clock of the primary is set back. The
   other side promotes a replica. If the lease ends by the primary's wall clock, both sides confirm orders, and those of

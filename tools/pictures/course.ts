@@ -73,7 +73,7 @@ export function drawPrimaries(
       { name: 'lost', counts: lost },
     ];
     const y = yOf(baseOf(index) + topRate / maxRate) - 3;
-    const name = shape('text', { x: plot.right, y, class: 'end lane' }, [names[index] ?? '']);
+    const name = shape('text', { x: plot.left + 2, y, class: 'lane' }, [names[index] ?? '']);
     return [...drawStack(course, layers, maxRate, baseOf(index)), name];
   });
   return frame(course, title, ticks, lanes);

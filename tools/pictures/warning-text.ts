@@ -4,7 +4,7 @@ import type { Doubt, ExperimentReport, TrialReport, Violation } from '#contract/
 export const warningWords = {
   busy: (busy: number, trials: number, isUndecided: boolean): string =>
     `This machine was busy during ${trials === 1 ? 'the trial' : `${busy} of ${trials} trials`}, ` +
-    'so the figures marked ? may describe the machine instead of the shop.' +
+    'so the figures marked (?) may describe the machine instead of the shop.' +
     (isUndecided ? ' Stop other programs, and run the experiment again.' : ''),
   round: (round: number): string => `round ${round}`,
   doubt: ({ text }: Doubt): string => text,

@@ -33,7 +33,7 @@ h3 span { color: var(--muted); font-weight: 400; }
 .doubt { margin: 0.4rem 0; overflow-wrap: anywhere; }
 .figures { table-layout: fixed; min-width: calc(15rem + var(--variants) * 5.5rem); }
 .figures thead th { color: var(--ink); font-weight: 650; white-space: normal; overflow-wrap: anywhere; vertical-align: bottom; }
-.figures th:first-child { width: 15rem; white-space: normal; }
+.figures th:first-child { width: 15rem; vertical-align: top; white-space: normal; }
 .figures td { vertical-align: top; white-space: normal; }
 .figures small { display: inline-block; color: var(--muted); }
 .figures .bar { display: block; height: 6px; margin-top: 0.15rem; border-radius: 2px; background: var(--line); }
@@ -45,6 +45,8 @@ h3 span { color: var(--muted); font-weight: 400; }
 .checks .fails { color: var(--failure); font-weight: 650; }
 .variants { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(21rem, 100%), 1fr)); gap: 1rem; margin-top: 0.8rem; }
 .variants article { max-width: 44rem; break-inside: avoid; }
+.variants:not(.single) article { display: grid; grid-row: span var(--rows); grid-template-rows: subgrid; row-gap: 0; align-items: start; }
+.variants:not(.single) figure { display: grid; align-self: stretch; align-content: space-between; }
 .variants article, pre { padding: 0.8rem 1rem; background: var(--card); border: 1.5px solid var(--rule); border-radius: 0.9rem; }
 .variants.single { grid-template-columns: repeat(auto-fit, minmax(min(30rem, 100%), 1fr)); }
 .failures { margin-top: 0.6rem; }
@@ -120,17 +122,19 @@ function renderRounds(report: ExperimentReport): string[] {
     (round) => !shown.includes(round),
   );
   return [...shown, ...folded].map((round) => {
+    let rows = 1;
     const cards = variants.flatMap((variant) => {
       const trial = variant.trials[round - 1];
       const parts =
         trial === undefined
           ? []
           : [...plotCourse(trial.course, courses).map(renderPlot), ...renderFailures(trial)];
+      rows = Math.max(rows, parts.length + 1);
       // A single variant has the room for a card for each plot.
       return variants.length === 1 ? parts : `<h3>${titleOf(variant)}</h3>${parts.join('\n')}`;
     });
     const articles = cards.map((card) => `<article>${card}</article>`).join('\n');
-    const grid = `<div class="variants${variants.length === 1 ? ' single' : ''}">${articles}</div>`;
+    const grid = `<div class="variants${variants.length === 1 ? ' single' : ''}" style="--rows: ${rows}">${articles}</div>`;
     if (folded.includes(round)) return `<details><summary>Round ${round}</summary>${grid}</details>`;
     return `<h2>${rounds > 1 ? `Round ${round} over time` : 'Over time'}</h2>${grid}`;
   });

@@ -77,7 +77,7 @@ function describeFigures({ figures, variants }: ExperimentReport): string[] {
 }
 
 export function labelOf({ key, label = key, isDoubtful }: FigureReport): string {
-  return isDoubtful ? `${label} ?` : label;
+  return isDoubtful ? `${label} (?)` : label;
 }
 
 /** Explains the reasons of the load tester that are no status. */
@@ -131,16 +131,22 @@ export function listNotes(report: ExperimentReport): string[] {
   const hasErrors = variants.some(({ trials }) =>
     trials.some(({ course }) => hasManyErrors(course, 0, Infinity)),
   );
+  const hasHarm = variants.some(({ trials }) => trials.some(({ course }) => course.lost ?? course.damaged));
   const isCutOff = figures.some(({ spreads }) => spreads.some((spread) => spread?.isLowerBound));
   return [
     ...listCommandNotes(report),
     describeMethod(report),
     ...(hasErrors ? ['Latencies leave out the requests that ended in an error or a timeout.'] : []),
     ...(figures.some(({ isDoubtful }) => isDoubtful)
-      ? ['? marks the figures that a doubtful trial may have changed.']
+      ? ['(?) marks the figures that a doubtful trial may have changed.']
       : []),
     ...(hasErrors && figures.some(({ key }) => key.startsWith('share of'))
       ? ['A share counts all responses of an instance, including its errors.']
+      : []),
+    ...(hasHarm
+      ? [
+          'Orders that were later lost or damaged count as successes, since their customers saw a confirmation.',
+        ]
       : []),
     ...(isCutOff && listGaps(report).length === 0
       ? ['≥ means that the shop had not recovered when the load ended.']

@@ -47,7 +47,7 @@ export const reportWords = translations(
     },
     warnings: {
       busy: (busy, trials, isUndecided) =>
-        `${trials} 次试验中有 ${busy} 次本机很忙，因此标有 ? 的指标反映的可能是机器而不是商店。` +
+        `${trials} 次试验中有 ${busy} 次本机很忙，因此标有 (?) 的指标反映的可能是机器而不是商店。` +
         (isUndecided ? '请停止其他程序，然后重新运行。' : ''),
       round: (round) => `第 ${round} 轮`,
       doubt: ({ code, text }) => `${chineseDoubts[code]}。${text}`,

@@ -107,7 +107,7 @@ function FigureRow({
       <th scope="row">
         <Phrase text={key} />
         {unit === 'per-request' && texts().perRequest}
-        {isDoubtful && ' ?'}
+        {isDoubtful && ' (?)'}
       </th>
       {spreads.map((spread, index) => {
         const median = formatMedian(spread, unit);

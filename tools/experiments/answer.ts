@@ -1,6 +1,6 @@
 import type { ExperimentReport } from '#contract/console/experiment.js';
 import { formatMedian } from '#pictures/figure-text.js';
-import { describeOutcome, type JudgedReport } from '#pictures/outcome-text.js';
+import { describeOutcome, outcomeWords, type JudgedReport } from '#pictures/outcome-text.js';
 import type { AnswerPart, Experiment } from './file/experiment.js';
 
 /** Follows an answer that quotes a figure which a busy machine may have changed. */
@@ -13,7 +13,7 @@ export function withAnswer({ answer }: Experiment, report: JudgedReport): Experi
   );
   const { question, ...rest } = report;
   const fileAnswer = { ...(en !== undefined && { en }), ...(zh !== undefined && { zh }) };
-  return { question, answer: en ?? describeOutcome(report), fileAnswer, ...rest };
+  return { question, answer: en ?? describeOutcome(report, outcomeWords), fileAnswer, ...rest };
 }
 
 /** Returns undefined if a placeholder's figure was not measured, because the answer would have a gap. */

@@ -48,13 +48,13 @@ export const outcomeWords = {
     `; but${inVariant(variant)} an invariant is broken${affecting(orders)}`,
   fullStop: '.',
 };
-type Words = typeof outcomeWords;
+export type OutcomeWords = typeof outcomeWords;
 
 /** The sentence about a single variant lists this many figures. */
 const maxListedFigures = 3;
 
 /** Returns one sentence that says which expectation failed, why the run is undecided, or which variant won. */
-export function describeOutcome(report: JudgedReport, words = outcomeWords): string {
+export function describeOutcome(report: JudgedReport, words: OutcomeWords): string {
   const [failed, ...more] = report.expectations.filter(({ verdict }) => verdict === 'fails');
   const parts =
     failed !== undefined
@@ -69,7 +69,7 @@ export function describeOutcome(report: JudgedReport, words = outcomeWords): str
 const nameIn = ({ variants }: JudgedReport, variant: Variant): Variant =>
   variants.length > 1 ? variant : undefined;
 
-function describeFailure(report: JudgedReport, check: ExpectationReport, words: Words): string {
+function describeFailure(report: JudgedReport, check: ExpectationReport, words: OutcomeWords): string {
   const { trials = [] } = report.variants.find(({ name }) => name === check.variant) ?? {};
   const { invariants } = trials.find((trial) => trial.invariants?.ok === false) ?? {};
   const [violation] = invariants?.violations ?? [];
@@ -79,7 +79,7 @@ function describeFailure(report: JudgedReport, check: ExpectationReport, words: 
     : words.failed(check, variant);
 }
 
-function describeDoubt(report: JudgedReport, words: Words): string {
+function describeDoubt(report: JudgedReport, words: OutcomeWords): string {
   const check = report.expectations.find(({ verdict }) => verdict === 'undecided');
   const doubts = report.variants.flatMap(({ name, trials }) =>
     trials.flatMap((trial) => trial.doubts.map((doubt) => ({ doubt, name }))),
@@ -98,7 +98,7 @@ function describeDoubt(report: JudgedReport, words: Words): string {
 }
 
 /** Mentions lost orders and broken invariants, because the variant with the best figures may have caused them. */
-function describeDamage(report: JudgedReport, words: Words): string {
+function describeDamage(report: JudgedReport, words: OutcomeWords): string {
   const { winner } = decisiveFigure(report) ?? {};
   const winnerFirst = report.variants.toSorted(
     (one, other) => Number(other.name === winner) - Number(one.name === winner),
@@ -118,7 +118,7 @@ function decisiveFigure({ figures }: JudgedReport): FigureReport | undefined {
   return figures.find(({ winner }) => winner !== null) ?? figures.find(differs) ?? figures[0];
 }
 
-function describeFigures(report: JudgedReport, words: Words): string {
+function describeFigures(report: JudgedReport, words: OutcomeWords): string {
   const { figures, variants, expectations, rounds } = report;
   const valueOf = ({ spreads, unit }: FigureReport, index: number): string =>
     formatMedian(spreads[index] ?? null, unit);

@@ -8,7 +8,7 @@ import { describeOutcome } from '#pictures/outcome-text.js';
 import { listWarnings } from '#pictures/warning-text.js';
 import { language } from '../shell/language.js';
 import { Phrase } from './phrase.js';
-import { reportWords } from './report-words.js';
+import { chineseOutcomeWords, reportWords } from './report-words.js';
 import { texts } from './texts.js';
 import { CoursePlots, Warnings } from './trial.js';
 
@@ -63,8 +63,9 @@ function Limits({ report: { capacity, variants } }: ReportProps): JSX.Element {
 
 /** Returns the file's answer, in the language of the page if the file has it, or else the sentence on the outcome. */
 function answerOf(report: ExperimentReport): string {
-  const { fileAnswer } = report;
-  return fileAnswer[language.value] ?? fileAnswer.en ?? describeOutcome(report, reportWords().outcome);
+  const { answer, fileAnswer } = report;
+  if (language.value === 'en') return answer;
+  return fileAnswer.zh ?? fileAnswer.en ?? describeOutcome(report, chineseOutcomeWords);
 }
 
 function Figures({ report: { figures, variants } }: ReportProps): JSX.Element {

@@ -99,18 +99,20 @@ export class BranchExecutor {
   /** Throws if the outcome is unknown. */
   async perform(task: Task): Promise<Answer> {
     const answer = await this.performPhase(task);
-    return policyOf(this.database).failsOverAlone ? this.afterLoss(task, answer) : answer;
+    // The branch has left no trace, because a failover or a faulty release has lost it. The repair executes it anew.
+    if (task.phase === 'redo' && answer.type === 'invalid' && answer.code === 'unknown-transaction')
+      return applied('applied', await this.setsOf(task.handler).apply.add(workOf(task)));
+    return policyOf(this.database).failsOverAlone ? this.afterLoss(answer) : answer;
   }
 
   /**
    * With asynchronous replicas, a failover of one cluster can lose a branch that the coordinator still knows, or the
    * record of a decision that the branch has carried out. No retry changes that, so the transaction must end as diverged.
    */
-  private async afterLoss(task: Task, answer: Answer): Promise<Answer> {
+  private afterLoss(answer: Answer): Answer {
     if (answer.type === 'refused' && answer.code === committedAloneCode) return invalid('contradiction');
     if (answer.type !== 'invalid' || answer.code !== 'unknown-transaction') return answer;
-    if (task.phase !== 'redo') return invalid('contradiction');
-    return applied('applied', await this.setsOf(task.handler).apply.add(workOf(task)));
+    return invalid('contradiction');
   }
 
   private async performPhase(task: Task): Promise<Answer> {

@@ -10,7 +10,6 @@ type Answer = 'done' | 'refused' | undefined;
 interface Setting {
   readonly records?: LogRecord[];
   readonly repair?: 'undoing' | 'repaired';
-  readonly hasOwnCluster?: boolean;
   /** Response of a branch; undefined if it is silent. */
   readonly answer?: (branch: number, phase: RepairPhase) => Answer;
 }
@@ -24,12 +23,7 @@ const diverged: LogRecord[] = [
 ];
 
 /** Repairs of a transaction with three branches. `happened` lists all records and messages in order. */
-function newRepairsForTest({
-  records = diverged,
-  repair,
-  hasOwnCluster = false,
-  answer = () => 'done',
-}: Setting = {}) {
+function newRepairsForTest({ records = diverged, repair, answer = () => 'done' }: Setting = {}) {
   const happened: string[] = [];
   const branch = { participant: 'shop', action: 'work', payload: { amount: 1 }, routingKey: 'key' };
   const found: LoggedTransaction = {
@@ -59,7 +53,6 @@ function newRepairsForTest({
       },
     },
     isOpen: () => false,
-    hasOwnCluster,
     trace: new Trace('coordinator-1'),
     logger: createLogger({ name: 'test', service: 'coordinator', logLevel: 'silent' }),
   });
@@ -153,7 +146,7 @@ describe('the repair of a diverged transaction', () => {
 });
 
 describe('the repair of a transaction about which the books disagree', () => {
-  const setting = { records: [begin, { kind: 'end' }] as LogRecord[], hasOwnCluster: true };
+  const setting = { records: [begin, { kind: 'end' }] as LogRecord[] };
 
   it.each([
     ['committed', 'its order is CONFIRMED', { gid: 'order-1', isConfirmed: true, isStored: true }],
@@ -167,12 +160,10 @@ describe('the repair of a transaction about which the books disagree', () => {
     expect(await repairs.repair(gid, mismatch)).toBe(result);
   });
 
-  it.each([
-    ['in a shop with one cluster', 'order-1', false, 'saga'],
-    ['without a protocol', 'order-2', true, 'none'],
-  ] as const)('does nothing %s', async (_, gid, hasOwnCluster, protocol) => {
-    const { repairs, happened, transaction } = newRepairsForTest({ ...setting, hasOwnCluster });
-    const mismatch = { isConfirmed: true, transaction: { ...transaction, gid, protocol } };
+  it('does nothing without a protocol', async () => {
+    const { repairs, happened, transaction } = newRepairsForTest(setting);
+    const gid = 'order-2';
+    const mismatch = { isConfirmed: true, transaction: { ...transaction, gid, protocol: 'none' as const } };
     expect([await repairs.repair(gid, mismatch), happened]).toEqual(['nothing-to-repair', []]);
   });
 });

@@ -33,8 +33,6 @@ interface RepairParts {
   readonly log: CoordinatorLog;
   readonly sender: RepairSender;
   readonly isOpen: (gid: string) => boolean;
-  /** Only then can a transaction have different outcomes without a record of it in the log. */
-  readonly hasOwnCluster?: boolean;
   readonly trace: Trace;
   readonly logger: Log;
   /** Default: the system's. */
@@ -63,7 +61,8 @@ const maxPausesForEnd = 6;
  * undoes all of them in reverse order. A message has no effect on a branch in the right state. The change of
  * direction is logged before the first undo, and the end after all responses. So an interrupted repair can be repeated.
  *
- * A failover of one of several clusters leaves no record of what it has lost. The caller then reports a `Mismatch`.
+ * The log has no record of a branch that was lost by a failover of one of several clusters, or by a bug in its
+ * participant. The caller then reports a `Mismatch`.
  */
 export class Repairs {
   private readonly running = new Map<string, Promise<RepairResult>>();
@@ -79,9 +78,7 @@ export class Repairs {
   repair(gid: string, mismatch?: Mismatch): Promise<RepairResult> {
     let running = this.running.get(gid);
     if (running === undefined) {
-      running = this.run(gid, this.parts.hasOwnCluster === true ? mismatch : undefined).finally(() =>
-        this.running.delete(gid),
-      );
+      running = this.run(gid, mismatch).finally(() => this.running.delete(gid));
       this.running.set(gid, running);
     }
     return running;

@@ -32,7 +32,7 @@ export function listServiceEntries() {
   // The console is a tool, but runs as a process beside the shop.
   const entries = { 'console/main': 'dist/tools/console/main.js' };
   for (const path of ['dist/services', 'dist/examples'].flatMap((folder) => listFiles(folder, 'main.js'))) {
-    const name = path.split(/[/\\]/)[2];
+    const name = path.split(/[/\\]/).at(-2);
     if (entries[`${name}/main`] !== undefined)
       throw new Failure(
         `Two programs have the name ${name}: ${entries[`${name}/main`]} and ${path}. Rename one.`,

@@ -22,6 +22,7 @@ const files = [
   'charts/tristate/values.schema.json',
   ...listFiles('tools/pictures', '.css'),
   ...listFiles('examples', '.sql'),
+  ...listFiles('examples/releases', '.yaml'),
   // The command line, which the console starts for its labs and load tests, and the processes that they start: 5 MB.
   ...listFiles('bootstrap', '.mjs'),
   ...listFiles('dist/bundle/cli', '.cjs'),

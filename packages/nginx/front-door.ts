@@ -6,6 +6,7 @@ import type { FrontDoorStrategy } from '#protocols/balancing/strategy.js';
 import type { Declarations } from '#contract/declarations.js';
 import { startPage } from '#service-kit/http/start-page.js';
 import type { OverloadConfig } from '#service-kit/config/process-config.js';
+import { canaryLines, drawnUpstream, separateCanaries } from './canaries.js';
 import {
   fallbackErrorPageLines,
   fallbackLocations,
@@ -56,6 +57,12 @@ export interface FrontDoor {
   readonly revision?: number;
 }
 
+/** A front door whose `upstreams` have only the stable instances. */
+interface SplitDoor extends FrontDoor {
+  /** The canaries that get requests, by service. */
+  readonly canaries: FrontDoor['upstreams'];
+}
+
 export const revisionHeader = 'X-Front-Door-Revision';
 
 /** While this file exists in nginx's folder, each response closes its connection. Needs a `revision`. */
@@ -83,7 +90,8 @@ const nextCopyTimeoutMs = 4_000;
 /** Services whose reads take one query to the cache, the database or an index. */
 const readServices = ['inventory', 'search'];
 
-export function renderFrontDoor(door: FrontDoor): string {
+export function renderFrontDoor(given: FrontDoor): string {
+  const door: SplitDoor = { ...given, ...separateCanaries(given.upstreams) };
   const options = {
     strategy: door.strategy,
     keepAlive: door.upstreamKeepAlive,
@@ -100,6 +108,9 @@ export function renderFrontDoor(door: FrontDoor): string {
       ...balancingKeyLines(door.strategy),
       ...[...door.upstreams].flatMap(([service, servers]) =>
         upstreamLines(service, servers, { ...options, backups: backupsOf(service, door) }),
+      ),
+      ...[...door.canaries].flatMap(([service, canaries]) =>
+        canaryLines(service, { canaries, stable: door.upstreams.get(service) ?? [] }, options),
       ),
       ...(hasPassiveChecks(door) ? fallbackMapLines : []),
       ...[...door.upstreams]
@@ -180,7 +191,7 @@ function httpLines(): string[] {
   ];
 }
 
-function serverLines(door: FrontDoor): string[] {
+function serverLines(door: SplitDoor): string[] {
   return [
     'server {',
     ...indent([
@@ -278,7 +289,7 @@ function realAddressLines({ trustedProxies = [] }: FrontDoor): string[] {
   ];
 }
 
-function locationLines(door: FrontDoor, route: Route): string[] {
+function locationLines(door: SplitDoor, route: Route): string[] {
   const { pattern, service } = route;
   const upstream = upstreamOf(service, door.upstreams);
   if (!door.upstreams.has(upstream)) return [];
@@ -293,7 +304,7 @@ function locationLines(door: FrontDoor, route: Route): string[] {
  * Returns the fallback locations. Each service needs its own locations, because the services have different timeouts. A
  * request in a fallback location still counts against the limits of its original route.
  */
-function fallbackLocationLines(door: FrontDoor): string[] {
+function fallbackLocationLines(door: SplitDoor): string[] {
   const services = new Set(routesOf(door.services).map(({ service }) => service));
   return [...services].flatMap((service) => {
     const upstream = upstreamOf(service, door.upstreams);
@@ -303,7 +314,7 @@ function fallbackLocationLines(door: FrontDoor): string[] {
   });
 }
 
-function overloadedLocationLines(door: FrontDoor, service: string): string[] {
+function overloadedLocationLines(door: SplitDoor, service: string): string[] {
   const upstream = upstreamOf(service, door.upstreams);
   if (!door.upstreams.has(upstream) || !looksForPressure(door)) return [];
   return block(`location @${service}_overloaded`, [
@@ -314,7 +325,7 @@ function overloadedLocationLines(door: FrontDoor, service: string): string[] {
 }
 
 function proxiedLines(
-  { orderDeadlineMs }: FrontDoor,
+  { orderDeadlineMs, canaries }: SplitDoor,
   service: string,
   upstream: string,
   target = upstream,
@@ -323,7 +334,7 @@ function proxiedLines(
   const orderTimeoutMs = orderDeadlineMs + answerMarginMs;
   const answerTimeoutMs = readServices.includes(service) ? readTimeoutMs : orderTimeoutMs;
   return [
-    `proxy_pass http://${target};`,
+    `proxy_pass http://${canaries.has(target) && !isControl ? drawnUpstream(target) : target};`,
     `proxy_read_timeout ${isControl ? controlTimeoutMs : answerTimeoutMs}ms;`,
     // Changes through the control plane, including DELETE, are sent only once.
     ...(isControl && upstream !== 'monolith' ? ['proxy_next_upstream off;'] : []),

@@ -13,7 +13,7 @@ export interface UpstreamServer extends Target {
   readonly overloaded?: boolean;
 }
 
-interface UpstreamOptions {
+export interface UpstreamOptions {
   readonly strategy: FrontDoorStrategy;
   /** Idle connections of each worker to the service. */
   readonly keepAlive: number;

@@ -47,11 +47,12 @@ function serversOf(
   return addresses.map((address) => {
     const member = byAddress.get(address);
     if (member === undefined) return { address, weight: fullWeight, down: true };
-    const { weight, slowStartShare, overloaded } = member;
+    const { weight, slowStartShare, overloaded, canaryPercent } = member;
     return {
       address,
       weight,
       ...(slowStartShare < 1 && { slowStartShare }),
+      ...(canaryPercent !== undefined && { canaryPercent }),
       ...(overloaded && { overloaded }),
       ...(!usable.has(member) && { down: true }),
     };

@@ -123,6 +123,7 @@ export class ControlPlaneModule implements OnModuleInit, OnApplicationBootstrap,
     serveMembership(serviceServer, new MembershipEndpoint(members, logger));
     // The control plane also calls other services. Its own view is always the latest.
     members.onChange(() => this.ownView.update(members.view()));
+    members.onChange(() => this.control.followCanaries(members.view().members));
   }
 
   onApplicationBootstrap(): void {

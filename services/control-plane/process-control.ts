@@ -1,11 +1,13 @@
 import type { FaultActed } from '#generated/tristate/control/v1/control.js';
+import type { Topology } from '#contract/control/schemas.js';
+import type { MemberView } from '#contract/membership/view.js';
 import type { ProcessConfig } from '#service-kit/config/process-config.js';
 import type { ServiceClients } from '#service-kit/calls/service-clients.js';
 import type { Logger } from '#service-kit/logging/logger.js';
 import { AuditLog } from './domain/audit-log.js';
 import { InjectedFaults } from './domain/injected-faults.js';
 import { ProcessSettings } from './domain/process-settings.js';
-import { targetsOf } from './domain/targets.js';
+import { targetsOf, withCanaries, type Target } from './domain/targets.js';
 import { TracedRequests } from './domain/traced-requests.js';
 import { TransactionEvents } from './domain/transaction-events.js';
 import { ControlChannels, type ControlSource } from './adapters/control-channels.js';
@@ -25,6 +27,10 @@ export class ProcessControl {
   readonly settings: ProcessSettings;
   /** Whether any process supports faults and settings. */
   readonly hasTargets: boolean;
+  /** The configured processes, and the canaries that have joined. */
+  topology: Topology | undefined;
+  /** `faults` reads this list, so `followCanaries` changes it in place. */
+  private readonly targets: Target[];
 
   constructor(
     private readonly config: Parts,
@@ -33,6 +39,8 @@ export class ProcessControl {
   ) {
     // Without a process of its own, the control plane is in several processes, and controls none.
     const targets = config.peers.has('control-plane') ? targetsOf(config.topology) : [];
+    this.targets = targets;
+    this.topology = config.topology;
     const changed = (): void => this.channels.push();
     this.audit = new AuditLog(logger);
     this.faults = new InjectedFaults({ targets, services: config.services, audit: this.audit, changed });
@@ -42,6 +50,14 @@ export class ProcessControl {
     this.hasTargets = targets.length > 0;
     this.channels = new ControlChannels(clients, targets, this.source(), logger);
     this.coordinators = new Coordinators(clients, config.peers.get('coordinator') ?? []);
+  }
+
+  /** Call this with each view of the members, so that faults, traces and settings also reach the canaries. */
+  followCanaries(members: readonly MemberView[]): void {
+    if (this.config.topology === undefined) return;
+    this.topology = withCanaries(this.config.topology, members);
+    this.targets.splice(0, Infinity, ...targetsOf(this.topology));
+    this.channels.retarget(this.targets);
   }
 
   /** Events of a transaction that its processes still have in memory. */

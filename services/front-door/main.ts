@@ -2,12 +2,12 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { readFrontDoorConfig, type FrontDoorConfig } from '#service-kit/config/front-door-config.js';
 import { createLogger } from '#service-kit/logging/logger.js';
 import { ViewWatcher } from '#service-kit/membership/view-watcher.js';
+import { plannedTargets } from '#contract/canaries.js';
 import { acceptView, type View } from '#contract/membership/view.js';
 import { renderFrontDoor, type FrontDoor } from '#nginx/front-door.js';
 import { servicesUnderPressure } from '#nginx/limits.js';
 import { PressureFiles } from '#nginx/pressure-files.js';
 import { followView } from '#nginx/upstreams-of-view.js';
-import { fullWeight } from '#protocols/balancing/strategy.js';
 import { withAddresses } from './domain/with-addresses.js';
 import { ConfigurationFile } from './adapters/configuration-file.js';
 import { Names } from './adapters/names.js';
@@ -30,7 +30,7 @@ async function follow(config: FrontDoorConfig): Promise<void> {
     upstreams: new Map(
       [...config.upstreams].map(([service, addresses]) => [
         service,
-        addresses.map((address) => ({ address, weight: fullWeight })),
+        plannedTargets(addresses, config.canaries[service]),
       ]),
     ),
   };

@@ -15,6 +15,7 @@ import { addLoad } from './commands/load.js';
 import { addMembers } from './commands/members.js';
 import { addOrder } from './commands/order.js';
 import { addProcess } from './commands/process.js';
+import { addRelease } from './commands/release.js';
 import { addRun } from './commands/run.js';
 import { addSecrets } from './commands/secrets.js';
 import { addSettings } from './commands/settings.js';
@@ -59,7 +60,7 @@ function endWithReader(error: NodeJS.ErrnoException): void {
 
 /** The commands, under their headings in `--help`. */
 const commandGroups = {
-  'Run the shop:': [addUp, addDown, addStatus, addConsole, addStages, addEvolve],
+  'Run the shop:': [addUp, addDown, addStatus, addConsole, addStages, addEvolve, addRelease],
   'Be a customer:': [addOrder, addTransfer],
   'Look inside:': [addVerify, addTransaction, addDatabase, addMembers, addStore],
   'Break and tune:': [addProcess, addFault, addSettings, addBalance],

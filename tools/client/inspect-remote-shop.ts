@@ -8,6 +8,10 @@ export interface InspectedProcess {
   readonly state: 'ready' | 'unready' | 'dead';
   /** Of a database server, and `active` for one of several database failovers. */
   readonly role?: string;
+  /** Only of a service. */
+  readonly version?: string;
+  /** Only of a canary: the share of its service's requests that all canaries get together. */
+  readonly canaryPercent?: number;
 }
 
 type MemberState = ListedMembers['members'][number]['state'];
@@ -40,13 +44,17 @@ export async function inspectRemoteShop({
   const hasCoordinators = view?.members.some(({ service }) => service === 'coordinator') === true;
   const isLeaderless =
     hasCoordinators && (await processes.list()).every(({ pulse }) => pulse?.term === undefined);
-  const services = (view?.members ?? []).map(({ name, service, state }): InspectedProcess => ({
-    name,
-    kind: 'service',
-    // No order can be completed while no coordinator is active.
-    state: isLeaderless && service === 'coordinator' && state === 'alive' ? 'unready' : memberStates[state],
-    ...(name === clusters[0]?.failover && { role: 'active' }),
-  }));
+  const services = (view?.members ?? []).map(
+    ({ name, service, state, version, canaryPercent }): InspectedProcess => ({
+      name,
+      kind: 'service',
+      version,
+      ...(canaryPercent !== undefined && { canaryPercent }),
+      // No order can be completed while no coordinator is active.
+      state: isLeaderless && service === 'coordinator' && state === 'alive' ? 'unready' : memberStates[state],
+      ...(name === clusters[0]?.failover && { role: 'active' }),
+    }),
+  );
   const servers = clusters
     .flatMap((cluster) => cluster.members)
     .map(({ name, role, refusesConnections }): InspectedProcess => ({

@@ -18,13 +18,17 @@ import {
 } from '#contract/faults/disturbance.js';
 import { machineLoadsSchema } from '#contract/machine-schemas.js';
 import type { MachineLoads } from '#contract/machines.js';
+import { releaseReplySchema, type ReleaseReply, type ReleaseRequest } from '#contract/release.js';
 import { AdminCalls } from './admin-calls.js';
+import { Failure } from './failure.js';
 import { FrontDoorClient } from './front-door-client.js';
 
 /** The checks before a run of `evolve` read the databases. */
 const evolveTimeoutMs = 60_000;
 /** The launcher first looks up each old order in the new databases. */
 const deleteTimeoutMs = 280_000;
+/** A release replaces one instance after the other, and replaces them again if it fails. */
+const releaseTimeoutMs = 280_000;
 
 /**
  * Asks the launcher of a shop on this machine to disturb its processes, or to evolve the shop. The launcher ends each
@@ -73,6 +77,18 @@ export class LauncherClient {
   async suspendQuotas(forMs: number): Promise<void> {
     const call = { method: 'POST', path: '/machines/suspension', body: { forMs } } as const;
     await this.admin.request(call, z.object({}), 'The launcher could not change the CPU quotas');
+  }
+
+  /**
+   * Starts, promotes or rolls back a version. Resolves when every changed instance is in the traffic, or has stopped.
+   * @throws Failure if the request is refused, or if the new version has not started and was removed again
+   */
+  async release(body: ReleaseRequest): Promise<ReleaseReply> {
+    const call = { method: 'POST', path: '/release', body, timeoutMs: releaseTimeoutMs } as const;
+    const schema = z.union([releaseReplySchema, z.object({ refused: z.string() })]);
+    const reply = await this.admin.request(call, schema, 'The launcher could not release the version');
+    if ('refused' in reply) throw new Failure(reply.refused);
+    return reply;
   }
 
   /** Begins a run, and returns at once. The launcher continues it without the caller. */

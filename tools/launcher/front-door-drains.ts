@@ -3,7 +3,7 @@ import type { MemberView, View } from '#contract/membership/view.js';
 import type { FrontDoorFollower } from '#nginx/front-door-follower.js';
 import { fullWeight } from '#protocols/balancing/strategy.js';
 
-type Instance = Pick<MemberView, 'name' | 'service' | 'httpAddress'>;
+type Instance = Pick<MemberView, 'name' | 'service' | 'httpAddress' | 'canaryPercent'>;
 
 const epoch = 1;
 

@@ -43,9 +43,10 @@ export function watchFrontDoor(parts: FrontDoorWatchParts): FrontDoorWatch {
   };
   const controlPlanePort = services.find(({ service }) => service === 'control-plane')?.httpPort;
   if (controlPlanePort === undefined) {
-    const instances = services.map(({ name, service, httpPort }) => ({
+    const instances = services.map(({ name, service, httpPort, canaryPercent }) => ({
       name,
       service,
+      canaryPercent,
       httpAddress: `127.0.0.1:${httpPort}`,
     }));
     return { drains: new FrontDoorDrains(instances, { followView }), close: () => follower.close() };

@@ -9,7 +9,7 @@ import { serverRole } from './postgres/server-role.js';
 import { findProcess, isAlive, listProcesses, type ProcessEntry } from './process-table.js';
 import { answersOk, postgresAnswers, redisAnswers } from './readiness.js';
 import type { RunRecord, RunningProcess } from './run-record.js';
-import { coordinatorRole, failoverRole, storeRole } from './service-role.js';
+import { coordinatorRole, failoverRole, readRelease, storeRole } from './service-role.js';
 import type { StateFolder } from './state-folder.js';
 
 interface ProcessStatus {
@@ -21,6 +21,10 @@ interface ProcessStatus {
   readonly memoryBytes: number;
   /** Of a coordinator with its term, a database failover, a member of the store, or a PostgreSQL server. */
   readonly role?: string;
+  /** Only of a service that responds. */
+  readonly version?: string | undefined;
+  /** Only of a canary: the share of its service's requests that all canaries get together. */
+  readonly canaryPercent?: number | undefined;
   /** With clock faults: how far its wall clock is ahead of this machine's, as the process reports it. */
   readonly clockOffsetMs?: number;
 }
@@ -110,8 +114,18 @@ async function inspectProcess(
   if (!isAlive(running)) return { name, kind, pid, port, state: 'dead', memoryBytes: 0 };
   const health = (await isReady(running)) ? 'ready' : 'unready';
   const role = health === 'ready' ? await roleOf(state, running) : undefined;
+  const release = health === 'ready' && kind === 'service' && (await readRelease(port));
   const memoryBytes = treeMemoryBytes(pid, all);
-  return { name, kind, pid, port, state: health, memoryBytes, ...(role !== undefined && { role }) };
+  return {
+    name,
+    kind,
+    pid,
+    port,
+    state: health,
+    memoryBytes,
+    ...(role !== undefined && { role }),
+    ...release,
+  };
 }
 
 function roleOf(state: StateFolder, { name, kind, port }: RunningProcess): Promise<string | undefined> {

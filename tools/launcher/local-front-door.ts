@@ -137,8 +137,8 @@ export class LocalFrontDoor {
   private nextDoor({ values, plan }: PlannedStage): FrontDoor {
     const { port, consoleUrl, entranceOf } = this.parts;
     const upstreams = new Map<string, UpstreamServer[]>();
-    for (const { service, httpPort } of plan.services) {
-      const server = { address: entranceOf(`127.0.0.1:${httpPort}`), weight: fullWeight };
+    for (const { service, httpPort, canaryPercent } of plan.services) {
+      const server = { address: entranceOf(`127.0.0.1:${httpPort}`), weight: fullWeight, canaryPercent };
       upstreams.set(service, [...(upstreams.get(service) ?? []), server]);
     }
     return {

@@ -25,6 +25,7 @@ import { refuseTooManyServers } from './postgres/segment-budget.js';
 import { HungServers } from './hung-servers.js';
 import type { StartedCluster } from './postgres/start-database.js';
 import { OwnRun } from './own-run.js';
+import { Releaser } from './release/releaser.js';
 import { readRunRecord } from './run-record.js';
 import { serveActs, type ServedActs } from './serve-acts.js';
 import { ServerActs } from './server-acts.js';
@@ -331,7 +332,8 @@ export class LocalShop {
       restart: options.restart,
       onChange: () => this.recordTargets(parts),
     });
-    this.acts = await serveActs(acts, adminToken, this.evolver, this.machines);
+    const releaser = new Releaser(parts, this.evolver, () => this.recordTargets(parts));
+    this.acts = await serveActs(acts, adminToken, this.evolver, this.machines, releaser);
     this.recordTargets(parts);
   }
 

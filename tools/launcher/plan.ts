@@ -1,3 +1,4 @@
+import { canaryName } from '#contract/canaries.js';
 import { clusterDatabase } from '#database/postgres/replication-names.js';
 
 import {
@@ -7,6 +8,7 @@ import {
   type PlannedMember,
 } from './plan-clusters.js';
 import type { ServiceName, Values } from './topology.js';
+import { canaryOf } from './values/canaries.js';
 import { clustersOf, databaseOf, databasesOf, type ServiceDatabase } from './values/databases.js';
 import { servicesOf } from './values/declared-services.js';
 
@@ -20,6 +22,8 @@ export interface PlannedService extends ServiceDatabase {
   readonly httpPort: number;
   /** Port for calls of other services over gRPC or the RPC. Absent if there are none. */
   readonly callPort: number | undefined;
+  /** Only of a canary: the share of its service's requests that all canaries get together. */
+  readonly canaryPercent?: number;
 }
 
 export interface PortPlan {
@@ -69,7 +73,7 @@ export function portsNeeded(values: Values): number {
   const servers = clustersOf(values).length * (1 + postgres.replicas);
   const proxies = postgres.networkFaults ? 2 * servers + store.replicas * (store.replicas - 1) : 0;
   const instances = servicesOf({ services }).reduce(
-    (sum, [, { replicas }]) => sum + replicas,
+    (sum, [, service]) => sum + service.replicas + (canaryOf(service)?.replicas ?? 0),
     store.replicas,
   );
   return servers + proxies + 2 + 2 * instances;
@@ -120,14 +124,25 @@ export function planShop(
         : [],
     ),
   }));
-  const services = servicesOf(values).flatMap(([service, { replicas }]) => {
-    return Array.from({ length: replicas }, (_, index) => ({
-      name: replicas === 1 ? service : `${service}-${index + 1}`,
+  const services = servicesOf(values).flatMap(([service, declared]) => {
+    const { replicas } = declared;
+    const instance = (name: string, index: number): PlannedService => ({
+      name,
       service,
       httpPort: values.frontDoor.enabled ? next() : ports.frontDoor + index,
       callPort: servesCalls(service, values) ? next() : undefined,
       ...databaseOf(service, values),
-    }));
+    });
+    const canary = canaryOf(declared) ?? { replicas: 0, percent: 0 };
+    return [
+      ...Array.from({ length: replicas }, (_, index) =>
+        instance(replicas === 1 ? service : `${service}-${index + 1}`, index),
+      ),
+      ...Array.from({ length: canary.replicas }, (_, index) => ({
+        ...instance(`${canaryName(service)}-${index + 1}`, index),
+        canaryPercent: canary.percent,
+      })),
+    ];
   });
   const closed = services.find(({ service }) => !values.frontDoor.enabled && service !== 'monolith');
   if (closed !== undefined)

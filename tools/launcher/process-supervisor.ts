@@ -207,15 +207,18 @@ export class ProcessSupervisor {
       .map(({ plan }) => plan.name);
   }
 
-  /** Asks the processes to end, and kills the remaining ones after the timeout. */
-  async stop(names: readonly string[], timeoutMs: number): Promise<void> {
-    await Promise.all(names.map((name) => this.stopOne(name, timeoutMs)));
+  /**
+   * Asks the processes to end, and kills the remaining ones after the timeout.
+   * @param signal replaces the `stopSignal` of their plans
+   */
+  async stop(names: readonly string[], timeoutMs: number, signal?: NodeJS.Signals): Promise<void> {
+    await Promise.all(names.map((name) => this.stopOne(name, timeoutMs, signal)));
     for (const name of names) await this.supervised.get(name)?.cleanedUp;
   }
 
   /** Stops the processes for good, so that their names are free. */
-  async remove(names: readonly string[], timeoutMs: number): Promise<void> {
-    await this.stop(names, timeoutMs);
+  async remove(names: readonly string[], timeoutMs: number, signal?: NodeJS.Signals): Promise<void> {
+    await this.stop(names, timeoutMs, signal);
     for (const name of names) this.supervised.delete(name);
   }
 
@@ -375,12 +378,12 @@ export class ProcessSupervisor {
     });
   }
 
-  private async stopOne(name: string, timeoutMs: number): Promise<void> {
+  private async stopOne(name: string, timeoutMs: number, signal?: NodeJS.Signals): Promise<void> {
     const entry = this.supervised.get(name);
     if (entry !== undefined) entry.isStopping = true;
     const pid = entry?.child?.pid;
     if (!entry || pid === undefined) return;
-    entry.child?.kill(entry.plan.stopSignal);
+    entry.child?.kill(signal ?? entry.plan.stopSignal);
     await Promise.race([entry.ended, delay(timeoutMs, undefined, { ref: false })]);
     if (entry.child === undefined) return;
     this.events.onLine(`! ${name} did not stop within ${timeoutMs / 1000} s, and is killed`);

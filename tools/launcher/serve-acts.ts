@@ -4,9 +4,11 @@ import type { AddressInfo } from 'node:net';
 import { deleteOldRequestSchema, evolveRequestSchema } from '#contract/evolve.js';
 import { disturbanceSchema } from '#contract/faults/disturbance.js';
 import { quotaSuspensionSchema } from '#contract/machine-schemas.js';
+import { releaseRequestSchema } from '#contract/release.js';
 import type { Evolver } from './evolve/evolver.js';
 import { newAdminServer } from './admin-server.js';
 import type { LocalMachines } from './local-machines.js';
+import type { Releaser } from './release/releaser.js';
 import type { ServerActs } from './server-acts.js';
 
 export interface ServedActs {
@@ -21,6 +23,7 @@ export async function serveActs(
   adminToken: string,
   evolver?: Evolver,
   machines?: LocalMachines,
+  releaser?: Releaser,
 ): Promise<ServedActs> {
   const server = newAdminServer(adminToken, async (call, body) => {
     if (call === 'POST /evolve') return evolver?.begin(evolveRequestSchema.parse(body));
@@ -28,6 +31,7 @@ export async function serveActs(
     if (call === 'DELETE /evolve') return evolver?.cancel();
     if (call === 'DELETE /old-databases')
       return evolver?.deleteOldDatabases(deleteOldRequestSchema.parse(body));
+    if (call === 'POST /release') return releaser?.perform(releaseRequestSchema.parse(body));
     if (call === 'GET /machines') return machines?.loads ?? null;
     if (call === 'POST /machines/suspension') {
       machines?.suspend(quotaSuspensionSchema.parse(body).forMs);

@@ -1,3 +1,5 @@
+import type { Pulse } from '#contract/console/pulse.js';
+
 const answerMs = 2_000;
 
 /** Role of a coordinator: `active, term 3` or `standby`; undefined without a response. */
@@ -16,6 +18,15 @@ export async function failoverRole(port: number): Promise<string | undefined> {
 export async function storeRole(port: number): Promise<string | undefined> {
   const page = await read(port, '/member');
   return page === '' ? undefined : (JSON.parse(page) as { role: string }).role;
+}
+
+/** Returns the version of a service, and its share if it is a canary. Both are absent without a response. */
+export async function readRelease(port: number): Promise<Pick<Pulse, 'version' | 'canaryPercent'>> {
+  const page = await read(port, '/pulse');
+  const { version, canaryPercent } = page.startsWith('{')
+    ? (JSON.parse(page) as Pulse)
+    : ({} as Partial<Pulse>);
+  return { ...(version !== undefined && { version }), ...(canaryPercent !== undefined && { canaryPercent }) };
 }
 
 /** Empty if the process is starting, paused or down, as its state shows. */

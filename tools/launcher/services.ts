@@ -1,17 +1,19 @@
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 
+import type { PlannedCanaries } from '#contract/canaries.js';
 import type { RemoteTransport } from '#contract/choices.js';
 import { standardProductCount } from '#contract/inventory/products.js';
 
 import { nodeEnvironment } from './node-environment.js';
 import { otelEnvironment } from './otel-environment.js';
+import { splitCanaries } from '#protocols/balancing/target.js';
 import type { PlannedCluster, PlannedService } from './plan.js';
 import { memberAddresses, serviceDatabaseEnvironment } from './postgres/database-environment.js';
 import { answersOk } from './readiness.js';
 import type { StateFolder } from './state-folder.js';
 import type { ProcessPlan } from './process-supervisor.js';
 import type { ServiceName, Values } from './topology.js';
-import { declarationsOf, programOf } from './values/declared-services.js';
+import { declarationsOf, fileOfProgram } from './values/declared-services.js';
 import { hasSlowLeases } from './values/plan-machines.js';
 
 /** Settings for all services of a shop. */
@@ -45,7 +47,7 @@ export const stateMarker = 'TRISTATE_STATE_ID';
  * Services that take no orders. They do not receive the settings of orders, so that a change of these does
  * not restart them: without the database failover the lease of the primary expires.
  */
-const watchers: ReadonlySet<ServiceName> = new Set(['control-plane', 'database-failover']);
+export const watchers: ReadonlySet<ServiceName> = new Set(['control-plane', 'database-failover']);
 
 export function planService(service: PlannedService, context: ServicesContext): ProcessPlan {
   const { node } = context.values;
@@ -59,7 +61,7 @@ export function planService(service: PlannedService, context: ServicesContext): 
       `--max-semi-space-size=${node.maxSemiSpaceMb}`,
       // A start fits into this size. While the heap grows to it, V8 would collect all of it three times.
       '--initial-old-space-size=48',
-      programOf(service.service, context.values),
+      fileOfProgram(programOfInstance(service, context.values)),
     ],
     environment: serviceEnvironment(service, context),
     workingFolder: context.state.path,
@@ -71,6 +73,12 @@ export function planService(service: PlannedService, context: ServicesContext): 
     isReady: () => answersOk(service.httpPort, '/readyz'),
     isAlive: () => answersOk(service.httpPort, '/healthz'),
   };
+}
+
+/** Returns the `program` of the values that an instance runs, or else the name of its service. */
+function programOfInstance({ service, canaryPercent }: PlannedService, { services }: Values): string {
+  const { program = service, canary } = services[service] ?? {};
+  return canaryPercent === undefined ? program : (canary?.program ?? program);
 }
 
 function serviceEnvironment(service: PlannedService, context: ServicesContext): Record<string, string> {
@@ -109,7 +117,8 @@ function serviceEnvironment(service: PlannedService, context: ServicesContext): 
     TRISTATE_LOG_LEVEL: values.log.level,
     ...(passwordCost !== undefined && { TRISTATE_PASSWORD_COST: passwordCost }),
     ...(service.callPort !== undefined && { TRISTATE_CALL_ADDRESS: `127.0.0.1:${service.callPort}` }),
-    ...(!sharesOneProcess && { TRISTATE_PEERS: peers(services, values.transport) }),
+    ...(!sharesOneProcess && { TRISTATE_PEERS: peers(splitCanaries(services).stable, values.transport) }),
+    ...releaseSettings(service, context),
     ...(!sharesOneProcess && { TRISTATE_TRANSPORT: values.transport }),
     ...(knowsTopology && {
       TRISTATE_TOPOLOGY: topology(context, url),
@@ -121,6 +130,26 @@ function serviceEnvironment(service: PlannedService, context: ServicesContext): 
     ...(service.service === 'coordinator' &&
       hasSlowLeases(values) && { TRISTATE_DATABASE_PATIENCE: String(values.postgres.patience) }),
     ...(service.service === 'database-failover' && databaseFailoverSettings(context)),
+  };
+}
+
+/** The version of an instance. Without a control plane, a caller also needs the addresses of the canaries that it calls. */
+function releaseSettings(
+  instance: PlannedService,
+  { values, services }: ServicesContext,
+): Record<string, string> {
+  const { service, canaryPercent } = instance;
+  const program = programOfInstance(instance, values);
+  const callees = controlPlane(values) === 'control-plane' ? [] : (values.services[service]?.calls ?? []);
+  const called = callees.flatMap((callee): [string, PlannedCanaries[string]][] => {
+    const { canaries, percent } = splitCanaries(services.filter((one) => one.service === callee));
+    const addresses = canaries.map(({ callPort, httpPort }) => `127.0.0.1:${callPort ?? httpPort}`);
+    return addresses.length === 0 ? [] : [[callee, { addresses, percent }]];
+  });
+  return {
+    ...(basename(program) !== service && { TRISTATE_RELEASE: program }),
+    ...(canaryPercent !== undefined && { TRISTATE_CANARY_PERCENT: String(canaryPercent) }),
+    ...(called.length > 0 && { TRISTATE_CANARIES: JSON.stringify(Object.fromEntries(called)) }),
   };
 }
 
@@ -180,10 +209,12 @@ function controlPlane({ services }: Values): ServiceName {
 }
 
 function topology({ values, services }: ServicesContext, url: string): string {
+  // The control plane learns of canaries from their heartbeats.
+  const listed = controlPlane(values) === 'control-plane' ? splitCanaries(services).stable : services;
   return JSON.stringify({
     stage: values.stage.number,
     url,
-    processes: services.map(({ name, service, httpPort, callPort }) => ({
+    processes: listed.map(({ name, service, httpPort, callPort }) => ({
       name,
       service,
       httpAddress: `127.0.0.1:${httpPort}`,

@@ -13,6 +13,7 @@ import {
   type ValuesChoice,
 } from './topology.js';
 import { withBlanksFilled } from './values/blanks.js';
+import { canariesWithoutProgram } from './values/canaries.js';
 import { missingPrograms } from './values/declared-services.js';
 import { checkValues, readSchema } from './values/schema.js';
 import { transportObjection, withTransport } from './with-transport.js';
@@ -43,7 +44,7 @@ export function shopValues(
     options.complete === undefined
       ? chooseValues(chartFolder, { ...options, adjust })
       : { values: adjust(checkComplete(options.complete)), notices: [] };
-  const missing = missingPrograms(chosen.values);
+  const missing = [...missingPrograms(chosen.values), ...canariesWithoutProgram(chosen.values)];
   if (missing.length > 0) throw new Failure(missing.join('\n'));
   return options.external === true ? { ...chosen, external: new ExternalServers(chosen.values) } : chosen;
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 
 import { Failure } from '#client/failure.js';
 import { withBlanksFilled } from './values/blanks.js';
+import { servicesWithCanary } from './values/canaries.js';
 import { contradictions } from './values/contradictions.js';
 import { servicesWithoutPlace } from './values/declared-services.js';
 import { withCurrentNames } from './values/former-values.js';
@@ -75,11 +76,17 @@ export function chooseValues(
   const leftOut = (unknown.length > 0 ? [] : servicesWithoutPlace(merged as unknown as Values)).filter(
     (name) => stageWins || valueAt(own.values, `services.${name}`) === undefined,
   );
-  const values = leftOut.reduce(
-    (all, name) => overlay(all, mappingOf(`services.${name}.replicas`, 0)),
-    merged,
-  ) as unknown as Values;
-  if (leftOut.length > 0) notices.push(`Stage ${values.stage.number} runs without ${leftOut.join(', ')}.`);
+  const placed = withoutInstances(merged as unknown as Values, leftOut);
+  if (leftOut.length > 0) notices.push(`Stage ${placed.stage.number} runs without ${leftOut.join(', ')}.`);
+  // A canary does not follow the shop to a stage that lacks its service.
+  const orphans =
+    stageWins && unknown.length === 0
+      ? servicesWithCanary(placed).filter((name) => placed.services[name]?.replicas === 0)
+      : [];
+  const values = withoutInstances(
+    placed,
+    orphans.map((name) => `${name}.canary`),
+  );
   const complaints = unknown.length > 0 ? unknown : contradictions(values);
   if (complaints.length > 0) {
     const sources = [chart.source, ...(staged ? [staged.source] : []), ...own.sources];
@@ -109,6 +116,12 @@ export function chooseValues(
       `On machines this small, postgres.patience is ${slowPatience}: a full server is not taken for a failed one, but a failover takes longer.`,
     );
   return { values: { ...adjusted, postgres: { ...adjusted.postgres, patience: slowPatience } }, notices };
+}
+
+/** @param names of services, or `NAME.canary` for the canary of a service */
+function withoutInstances(values: Values, names: readonly string[]): Values {
+  const stopped = names.map((name) => mappingOf(`services.${name}.replicas`, 0));
+  return stopped.reduce(overlay, { ...values }) as unknown as Values;
 }
 
 /** The values of a stage as its files have them, without any check. */

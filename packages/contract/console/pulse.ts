@@ -22,6 +22,10 @@ export type NodeState = (typeof nodeStates)[number];
  */
 export const pulseSchema = z.object({
   name: z.string(),
+  /** As in the list of members. Absent in version 0.4 and earlier. */
+  version: z.string().optional(),
+  /** Only of a canary: the share of its service's requests that all canaries get together. */
+  canaryPercent: z.number().optional(),
   /** Start time of the process. Another value means that all counters have begun anew. */
   startedAtMs: z.int(),
   /** Its wall clock, in epoch milliseconds. */

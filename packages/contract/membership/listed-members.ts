@@ -18,6 +18,10 @@ const memberSchema = z.object({
   slowStartShare: z.number(),
   overloaded: z.boolean(),
   ejected: z.boolean().optional(),
+  canaryPercent: z
+    .number()
+    .optional()
+    .meta({ description: 'Only of a canary: share of all canaries of its service' }),
 });
 
 /** The part of the response that followers of the view need. The rest is ignored. */

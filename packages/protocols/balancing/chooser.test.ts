@@ -182,3 +182,32 @@ describe('the hash strategies', () => {
     });
   });
 });
+
+describe.each(clientStrategies)('a canary under %s', (strategy) => {
+  const withCanaries = (canaryPercent: number) =>
+    new ChooserForTest(strategy, [
+      ...targetsOf(100, 100),
+      ...['x', 'y'].map((address) => ({ address, weight: 100, canaryPercent })),
+    ]);
+  const ofCanaries = (counts: Map<string, number>) => (counts.get('x') ?? 0) + (counts.get('y') ?? 0);
+
+  test.each([0, 1, 10, 75, 100])('gets %i % of the requests, although it responds faster', (percent) => {
+    const counts = withCanaries(percent).shares(1_000, (address) => (address < 'x' ? 20 : 0));
+    expect(Math.abs(ofCanaries(counts) - 10 * percent)).toBeLessThanOrEqual(1);
+  });
+
+  test('leaves its requests to the stable instances while it is unusable, and does not catch up afterwards', () => {
+    const chooser = withCanaries(10);
+    chooser.unusable.add('x').add('y');
+    const counts = chooser.shares(100);
+    expect((counts.get('a') ?? 0) + (counts.get('b') ?? 0)).toBe(100);
+    chooser.unusable.clear();
+    expect(ofCanaries(chooser.shares(100))).toBeLessThanOrEqual(11);
+  });
+
+  test('gets all requests while no stable instance is usable', () => {
+    const chooser = withCanaries(10);
+    chooser.unusable.add('a').add('b');
+    expect(ofCanaries(chooser.shares(100))).toBe(100);
+  });
+});

@@ -2,7 +2,7 @@ import { HashRing } from './hash-ring.js';
 import { hashText } from './hash-text.js';
 import { PeakEwma } from './peak-ewma.js';
 import { fullWeight, type ClientStrategy } from './strategy.js';
-import { shareOf, type Target } from './target.js';
+import { shareOf, splitCanaries, type Target } from './target.js';
 import { WeightedTurns } from './weighted-turns.js';
 
 export interface Choice {
@@ -13,6 +13,12 @@ export interface Choice {
   readonly random: () => number;
   /** Whether the instance accepts requests now. */
   readonly isUsable: (address: string) => boolean;
+}
+
+interface RequestEnd {
+  readonly tookMs: number;
+  readonly ok: boolean;
+  readonly nowMs: number;
 }
 
 interface Copy {
@@ -33,10 +39,71 @@ export const failureCostMs = 1_000;
 const maxRehashes = 20;
 
 /**
- * Chooses an instance for each request by one of the strategies. The caller reports the start and the end of
- * each request, and passes time and randomness.
+ * Chooses an instance for each request. It first decides between the stable instances and the canaries, and then applies
+ * the strategy within that group, so that the canaries' share holds under every strategy. The caller reports the start
+ * and the end of each request, and passes time and randomness.
  */
 export class Chooser {
+  private readonly stable: GroupChooser;
+  private readonly canaries: GroupChooser;
+  private canaryPercent = 0;
+  /** The requests that the canaries are behind their share, in hundredths of a request. Always between -100 and 100. */
+  private canaryCredit = 0;
+
+  /** @param self name of the caller, which `ip-hash` uses instead of a client address */
+  constructor(
+    readonly strategy: ClientStrategy,
+    self: string,
+  ) {
+    this.stable = new GroupChooser(strategy, self);
+    this.canaries = new GroupChooser(strategy, self);
+  }
+
+  /** Replaces the list of instances. Measurements of the remaining ones are kept. */
+  update(targets: readonly Target[]): void {
+    const { stable, canaries, percent } = splitCanaries(targets);
+    this.stable.update(stable);
+    this.canaries.update(canaries);
+    this.canaryPercent = percent;
+  }
+
+  /** Address of the chosen instance; undefined if none is available. A group without one leaves the request to the other. */
+  choose(choice: Choice): string | undefined {
+    return this.isCanaryTurn(choice)
+      ? (this.canaries.choose(choice) ?? this.stable.choose(choice))
+      : (this.stable.choose(choice) ?? this.canaries.choose(choice));
+  }
+
+  begun(address: string): void {
+    this.stable.begun(address);
+    this.canaries.begun(address);
+  }
+
+  ended(address: string, end: RequestEnd): void {
+    this.stable.ended(address, end);
+    this.canaries.ended(address, end);
+  }
+
+  /** Requests of this caller in flight at an instance. */
+  inFlight(address: string): number {
+    return this.stable.inFlight(address) + this.canaries.inFlight(address);
+  }
+
+  /**
+   * The credit keeps the canaries within one request of their share. The random draw avoids a fixed period, with which
+   * the canaries could get the same phase of every transaction.
+   */
+  private isCanaryTurn({ random }: Choice): boolean {
+    if (this.canaryPercent === 0) return false;
+    this.canaryCredit += this.canaryPercent;
+    if (random() * 100 >= this.canaryCredit) return false;
+    this.canaryCredit -= 100;
+    return true;
+  }
+}
+
+/** Applies one of the strategies to a group of instances. It ignores reports about other instances. */
+class GroupChooser {
   private copies: readonly Copy[] = [];
   private byAddress: ReadonlyMap<string, Copy> = new Map();
   private addresses: readonly string[] = [];
@@ -45,13 +112,11 @@ export class Chooser {
   /** The instance at which `pinned` stays. */
   private pinned: string | undefined;
 
-  /** @param self name of the caller, which `ip-hash` uses instead of a client address */
   constructor(
-    readonly strategy: ClientStrategy,
+    private readonly strategy: ClientStrategy,
     private readonly self: string,
   ) {}
 
-  /** Replaces the list of instances. Measurements of the remaining ones are kept. */
   update(targets: readonly Target[]): void {
     this.copies = targets.map((target) => {
       const share = shareOf(target, this.strategy);
@@ -72,9 +137,9 @@ export class Chooser {
     }
   }
 
-  /** Address of the chosen instance; undefined if none is available. */
   choose(choice: Choice): string | undefined {
     const { copies } = this;
+    if (copies.length === 0) return undefined;
     switch (this.strategy) {
       case 'round-robin':
       case 'weighted':
@@ -109,17 +174,13 @@ export class Chooser {
     if (copy !== undefined) copy.inFlight += 1;
   }
 
-  ended(
-    address: string,
-    end: { readonly tookMs: number; readonly ok: boolean; readonly nowMs: number },
-  ): void {
+  ended(address: string, end: RequestEnd): void {
     const copy = this.byAddress.get(address);
     if (copy === undefined) return;
     copy.inFlight = Math.max(0, copy.inFlight - 1);
     copy.latency.addLatency(end.ok ? end.tookMs : Math.max(end.tookMs, failureCostMs), end.nowMs);
   }
 
-  /** Requests of this caller in flight at an instance. */
   inFlight(address: string): number {
     return this.byAddress.get(address)?.inFlight ?? 0;
   }

@@ -8,6 +8,19 @@ export interface Target {
   readonly weight: number;
   /** Share of the weight during the slow start of a new instance; absent afterwards. */
   readonly slowStartShare?: number;
+  /** Only of a canary: the share of its service's requests that all canaries get together, from 0 to 100. */
+  readonly canaryPercent?: number | undefined;
+}
+
+/** Separates the canaries of a service from its stable instances. `percent` is the share of all canaries together. */
+export function splitCanaries<Instance extends Pick<Target, 'canaryPercent'>>(
+  instances: readonly Instance[],
+): { stable: Instance[]; canaries: Instance[]; percent: number } {
+  const stable = instances.filter(({ canaryPercent }) => canaryPercent === undefined);
+  const canaries = instances.filter(({ canaryPercent }) => canaryPercent !== undefined);
+  // The canaries disagree while a change of the share is being rolled out. The lower share is the safer choice.
+  const percent = canaries.length === 0 ? 0 : Math.min(...canaries.map((one) => one.canaryPercent ?? 0));
+  return { stable, canaries, percent };
 }
 
 /** Relative share of the requests for an instance under a strategy. */

@@ -75,6 +75,8 @@ export interface MemberView {
   readonly slowStartShare: number;
   /** The member reports an overload. */
   readonly overloaded: boolean;
+  /** Only of a canary, from its heartbeats. */
+  readonly canaryPercent?: number | undefined;
 }
 
 /**
@@ -124,10 +126,11 @@ export class Membership {
   view(nowMs: number): MemberView[] {
     return this.list().map((member) => {
       const { state, draining, latest } = member;
-      const { name, service, httpAddress, grpcAddress, rpcAddress, overloaded } = latest;
+      const { name, service, httpAddress, grpcAddress, rpcAddress, overloaded, canaryPercent } = latest;
       const addresses = { httpAddress, grpcAddress, rpcAddress };
       const slowStartShare = this.slowStartShare(member, nowMs);
-      return { name, service, ...addresses, state, draining, slowStartShare, overloaded };
+      const canary = canaryPercent !== undefined && { canaryPercent };
+      return { name, service, ...addresses, state, draining, slowStartShare, overloaded, ...canary };
     });
   }
 

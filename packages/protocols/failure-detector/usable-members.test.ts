@@ -50,3 +50,18 @@ test('a slow start rises in steps to a full share', () => {
   expect(shares).toEqual([0.25, 0.25, 0.5, 0.5, 1, 1]);
   expect(slowStartShare(0, 0)).toBe(1);
 });
+
+describe('usable members with canaries', () => {
+  const canary = (state: Usable['state']): Usable => ({ ...member(state), canaryPercent: 10 });
+  test.each([
+    [
+      'include a canary only while it is alive',
+      [alive, canary('alive'), canary('suspect')],
+      [alive, canary('alive')],
+    ],
+    ['exclude dead canaries, however many they are', [alive, canary('dead'), canary('dead')], [alive]],
+    ['are the canaries if no stable member is left', [dead, leaving, canary('alive')], [canary('alive')]],
+  ])('%s', (_, members, usable) => {
+    expect(usableMembers(members, 0.5)).toEqual(usable);
+  });
+});

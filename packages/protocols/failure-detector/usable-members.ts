@@ -1,3 +1,4 @@
+import { splitCanaries } from '../balancing/target.js';
 import type { MemberState } from './member.js';
 
 /** Fields that decide whether a member gets requests. */
@@ -6,6 +7,8 @@ export interface Usable {
   readonly draining: boolean;
   /** It fails requests that others serve. */
   readonly ejected?: boolean | undefined;
+  /** Only of a canary. */
+  readonly canaryPercent?: number | undefined;
 }
 
 /**
@@ -13,9 +16,23 @@ export interface Usable {
  * are missing, a wrong detector is more likely than so many failures, and the remaining members could not
  * serve the whole load ("panic threshold" in Envoy).
  *
+ * Canaries do not count for that threshold, because a new version may well crash on all of its instances. A canary gets
+ * requests only while it is alive, and it gets all requests while no stable member is left.
+ *
  * @param keepShare 0 to 1: minimal share of the members that stay in traffic
  */
 export function usableMembers<Member extends Usable>(
+  members: readonly Member[],
+  keepShare: number,
+): readonly Member[] {
+  const { stable, canaries } = splitCanaries(members);
+  const healthy = canaries.filter((one) => one.state === 'alive' && !one.draining && one.ejected !== true);
+  const hasStable = stable.some((one) => ['alive', 'suspect'].includes(one.state) && !one.draining);
+  if (healthy.length > 0 && !hasStable) return healthy;
+  return [...aboveThreshold(stable.length > 0 ? stable : canaries, keepShare), ...healthy];
+}
+
+function aboveThreshold<Member extends Usable>(
   members: readonly Member[],
   keepShare: number,
 ): readonly Member[] {

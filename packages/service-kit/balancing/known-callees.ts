@@ -1,4 +1,5 @@
-import { fullWeight, type ClientStrategy } from '#protocols/balancing/strategy.js';
+import { plannedTargets, type PlannedCanaries } from '#contract/canaries.js';
+import type { ClientStrategy } from '#protocols/balancing/strategy.js';
 import type { Target } from '#protocols/balancing/target.js';
 import type { Callees } from './callees.js';
 
@@ -7,14 +8,15 @@ export class KnownCallees implements Callees {
   constructor(
     private readonly peers: ReadonlyMap<string, readonly string[]>,
     readonly strategy: ClientStrategy,
+    private readonly canaries: PlannedCanaries = {},
   ) {}
 
   targets(service: string): readonly Target[] {
-    return this.addresses(service).map((address) => ({ address, weight: fullWeight }));
+    return plannedTargets(this.peers.get(service) ?? [], this.canaries[service]);
   }
 
   addresses(service: string): readonly string[] {
-    return this.peers.get(service) ?? [];
+    return this.targets(service).map(({ address }) => address);
   }
 
   onChange(): () => void {

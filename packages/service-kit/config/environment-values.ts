@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { plannedCanariesSchema } from '#contract/canaries.js';
 import { builtInDeclarations, declarationsSchema } from '#contract/declarations.js';
 import type { DatabaseMember } from '#database/config.js';
 
@@ -60,5 +61,7 @@ export const json = z.string().transform((text, context): unknown => {
     return z.NEVER;
   }
 });
+
+export const canaries = json.pipe(plannedCanariesSchema).default({});
 
 export const declarations = json.pipe(declarationsSchema).default(builtInDeclarations);

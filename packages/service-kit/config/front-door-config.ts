@@ -2,8 +2,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { frontDoorStrategies, type FrontDoorStrategy } from '#protocols/balancing/strategy.js';
+import type { PlannedCanaries } from '#contract/canaries.js';
 import type { Declarations } from '#contract/declarations.js';
-import { consoleUrl, declarations } from './environment-values.js';
+import { canaries, consoleUrl, declarations } from './environment-values.js';
 import { withCurrentVariables } from './former-environment.js';
 import type { OverloadConfig } from './process-config.js';
 
@@ -33,6 +34,8 @@ export interface FrontDoorConfig {
   readonly services: Declarations;
   /** HOST:PORT of every planned instance, by service. */
   readonly upstreams: ReadonlyMap<string, readonly string[]>;
+  /** The canaries, which `upstreams` does not contain. Empty at the stages with a control plane. */
+  readonly canaries: PlannedCanaries;
   /** Source of the list of instances; absent in stages without a control plane. */
   readonly controlPlane: { readonly url: string; readonly adminToken: string } | undefined;
 }
@@ -67,6 +70,7 @@ const environmentSchema = z.object({
   TRISTATE_FRONT_DOOR_TRUSTED_PROXIES: networks,
   TRISTATE_FRONT_DOOR_STRATEGY: z.enum(frontDoorStrategies).default('round-robin'),
   TRISTATE_FRONT_DOOR_UPSTREAMS: addresses,
+  TRISTATE_CANARIES: canaries,
   TRISTATE_SERVICES: declarations,
   TRISTATE_HEARTBEAT_KEEP_SHARE: z.coerce.number().min(0).max(1).default(0.5),
   TRISTATE_ORDER_DEADLINE_MS: z.coerce.number().int().min(50).max(60_000).default(2000),
@@ -108,6 +112,7 @@ export function readFrontDoorConfig(
     consoleUrl: env.TRISTATE_CONSOLE_URL,
     services: env.TRISTATE_SERVICES,
     upstreams: env.TRISTATE_FRONT_DOOR_UPSTREAMS,
+    canaries: env.TRISTATE_CANARIES,
     controlPlane:
       url === undefined
         ? undefined

@@ -18,6 +18,7 @@ import {
   type RemoteTransport,
   type SynchronousMode,
 } from '#contract/choices.js';
+import type { PlannedCanaries } from '#contract/canaries.js';
 import { topologySchema, type Topology } from '#contract/control/schemas.js';
 import type { Declarations } from '#contract/declarations.js';
 import type { ServiceName } from '#contract/service-names.js';
@@ -32,6 +33,7 @@ import { clusterName, contextsSchema, databaseUrl, readDatabases, serversSchema 
 import type { StoreAccess } from '../store/store-client.js';
 import {
   address,
+  canaries,
   consoleUrl,
   declarations,
   externalAddress,
@@ -43,7 +45,7 @@ import { readStoreAccess, storeVariables } from './store-config.js';
 import { readSecrets, type Secrets } from './read-secrets.js';
 import { readTracingConfig, type TracingConfig } from './tracing-config.js';
 import { withCurrentVariables } from './former-environment.js';
-import { readVersion } from './version.js';
+import { readVersion, withRelease } from './version.js';
 import { retention } from './retention-value.js';
 
 /**
@@ -81,8 +83,12 @@ export abstract class ProcessConfig {
   /** Replicated store; undefined at the stages without one. */
   abstract readonly store: StoreAccess | undefined;
   abstract readonly heartbeat: HeartbeatConfig;
-  /** Version of the shop's code, for the list of members. */
+  /** Version of the shop's code, followed by the name of the release if the values name one: `0.4.0+wrong`. */
   abstract readonly version: string;
+  /** Only of a canary: the share of its service's requests that all canaries get together, from 0 to 100. */
+  abstract readonly canaryPercent?: number | undefined;
+  /** The canaries of the services that this process calls, at the stages without a control plane. */
+  abstract readonly canaries?: PlannedCanaries;
   /** Addresses of the other services' processes, for the transport. */
   abstract readonly peers: ReadonlyMap<ServiceName, readonly string[]>;
   abstract readonly order: { readonly deadlineMs: number };
@@ -236,6 +242,9 @@ const environmentSchema = z.object({
   TRISTATE_REDIS_CA_FILE: z.string().min(1).optional(),
   TRISTATE_SECRETS_DIR: z.string().min(1),
   TRISTATE_PEERS: peers.default(new Map()),
+  TRISTATE_CANARIES: canaries,
+  TRISTATE_CANARY_PERCENT: z.coerce.number().int().min(0).max(100).optional(),
+  TRISTATE_RELEASE: z.string().default(''),
   TRISTATE_ORDER_PROTOCOL: z.enum(protocolNames).default('saga'),
   TRISTATE_ORDER_DEADLINE_MS: z.coerce.number().int().min(50).max(60_000).default(2000),
   TRISTATE_ORDER_RETENTION: retention.prefault('7d'),
@@ -320,7 +329,9 @@ export function readProcessConfig(
       keepShare: env.TRISTATE_HEARTBEAT_KEEP_SHARE,
       slowStartMs: env.TRISTATE_HEARTBEAT_SLOW_START_MS,
     },
-    version: readVersion(),
+    version: withRelease(readVersion(), env.TRISTATE_RELEASE),
+    canaryPercent: env.TRISTATE_CANARY_PERCENT,
+    canaries: env.TRISTATE_CANARIES,
     peers: env.TRISTATE_PEERS,
     order: { deadlineMs: env.TRISTATE_ORDER_DEADLINE_MS },
     transactions: { defaultProtocol: env.TRISTATE_ORDER_PROTOCOL, maxOpen: env.TRISTATE_ORDER_MAX_IN_FLIGHT },

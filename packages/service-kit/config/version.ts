@@ -8,3 +8,20 @@ const packageJson = new URL('../../../../package.json', import.meta.url);
 export function readVersion(): string {
   return z.object({ version: z.string() }).parse(JSON.parse(readFileSync(packageJson, 'utf8'))).version;
 }
+
+/** The control plane rejects heartbeats with a longer version. */
+const maxVersionLength = 64;
+
+/**
+ * Appends the name of a release to a version, as the build metadata of a semantic version: `0.4.0+wrong`.
+ *
+ * @param release a program, an image, or both with a comma between them. The name consists of the program's file or
+ * folder, and of the image's tag.
+ */
+export function withRelease(version: string, release: string): string {
+  const names = release
+    .split(',')
+    .map((path) => path.replace(/(\/(main|index))?\.[cm]?js$/, '').replace(/^.*[/:]/, ''))
+    .filter((name) => name !== '' && name !== version);
+  return names.length === 0 ? version : `${version}+${names.join('.')}`.slice(0, maxVersionLength);
+}

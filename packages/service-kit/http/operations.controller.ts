@@ -59,8 +59,8 @@ export class OperationsController {
   /** Counters for the console, which reads them twice a second. */
   @Get('pulse')
   pulse(): Pulse {
-    const { name } = this.config;
-    const pulse = this.metrics.traffic.pulse(name);
+    const { name, version, canaryPercent } = this.config;
+    const pulse = { ...this.metrics.traffic.pulse(name), version, canaryPercent };
     return requestFaults.isActive ? { ...pulse, disturbances: requestFaults.list(name) } : pulse;
   }
 

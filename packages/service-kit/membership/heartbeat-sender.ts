@@ -95,6 +95,7 @@ export class HeartbeatSender {
       grpcAddress: addressOf(grpc),
       rpcAddress: addressOf(rpc),
       version: config.version,
+      canaryPercent: config.canaryPercent,
       load: this.load(),
       inFlight: inFlight(),
       eventLoopLagMs: Math.round(takeMaxDelayMs() * 10) / 10,

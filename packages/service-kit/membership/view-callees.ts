@@ -1,5 +1,5 @@
 import { clientStrategies, type ClientStrategy } from '#protocols/balancing/strategy.js';
-import type { Target } from '#protocols/balancing/target.js';
+import { splitCanaries, type Target } from '#protocols/balancing/target.js';
 import type { MembershipView } from './members-view.js';
 import type { Callees } from '../balancing/callees.js';
 
@@ -23,12 +23,14 @@ export class ViewCallees implements Callees {
   targets(service: string): readonly Target[] {
     const members = this.view.members(service).filter((member) => member[this.addressKey] !== '');
     if (members.length === 0) return this.configured.targets(service);
-    const alive = members.filter(({ state }) => state === 'alive');
-    const chosen = alive.length >= Math.max(1, members.length * enoughAlive) ? alive : members;
-    return chosen.map((member) => ({
+    const { stable, canaries } = splitCanaries(members);
+    const alive = stable.filter(({ state }) => state === 'alive');
+    const chosen = alive.length >= Math.max(1, stable.length * enoughAlive) ? alive : stable;
+    return [...chosen, ...canaries].map((member) => ({
       address: member[this.addressKey],
       weight: member.weight,
       ...(member.slowStartShare < 1 && { slowStartShare: member.slowStartShare }),
+      ...(member.canaryPercent !== undefined && { canaryPercent: member.canaryPercent }),
     }));
   }
 

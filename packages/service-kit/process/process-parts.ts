@@ -104,7 +104,7 @@ export function createProcessParts(config: ProcessConfig): ProcessParts {
     metrics,
     isOrderServiceOverloaded: () => membershipView.isOverloaded('order'),
   });
-  const known = new KnownCallees(config.peers, config.balancing.grpc);
+  const known = new KnownCallees(config.peers, config.balancing.grpc, config.canaries);
   const isRpc = config.transport === 'rpc';
   const callees = new ViewCallees(membershipView, known, isRpc ? 'rpcAddress' : 'grpcAddress');
   const Clients = isRpc ? RpcClients : GrpcClients;

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import {
   ControlService,
   type ControlReport,
@@ -44,7 +45,7 @@ interface Waiting {
 
 /** Streams of the control plane, one to each process that supports faults. */
 export class ControlChannels {
-  private readonly attachments: Attachment[];
+  private attachments: Attachment[];
   private version = 0;
   private readonly waiting = new Set<Waiting>();
 
@@ -55,6 +56,19 @@ export class ControlChannels {
     private readonly logger: Logger,
   ) {
     this.attachments = targets.map((target) => this.attach(target));
+  }
+
+  /** Opens streams to new targets, and closes the streams of processes that are no longer targets. */
+  retarget(targets: readonly Target[]): void {
+    const before = this.attachments;
+    this.attachments = targets.map(
+      (target) => before.find((one) => isDeepStrictEqual(one.target, target)) ?? this.attach(target),
+    );
+    for (const { target, channel } of before.filter((one) => !this.attachments.includes(one))) {
+      channel.close();
+      this.source.detached(target.name);
+    }
+    this.settle();
   }
 
   /**

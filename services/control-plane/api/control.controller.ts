@@ -5,6 +5,7 @@ import { declaredLinks } from '#contract/declarations.js';
 import { Problem } from '#contract/errors/problem.js';
 import { AdminGuard } from '#service-kit/http/admin-guard.js';
 import { checkInvariants, type Books, type Verdict } from '../domain/check-invariants.js';
+import { ProcessControl } from '../process-control.js';
 import { invariantsQuerySchema, type Topology } from '#contract/control/schemas.js';
 
 export const BOOKS = Symbol('BOOKS');
@@ -16,11 +17,13 @@ export class ControlController {
   constructor(
     @Inject(BOOKS) private readonly books: () => Books,
     private readonly config: ProcessConfig,
+    private readonly control: ProcessControl,
   ) {}
 
   @Get('topology')
   topology(): Topology {
-    const { topology, services } = this.config;
+    const { services } = this.config;
+    const { topology } = this.control;
     if (topology === undefined) throw new Problem('not-found', 'This process does not know the topology');
     const running = topology.processes.map(({ service }) => service);
     return { ...topology, links: declaredLinks(services, running) };

@@ -8,6 +8,7 @@ import {
 import type { ServedStream, ServiceServer } from '#service-kit/calls/service-server.js';
 import { callerKey } from '#service-kit/grpc/scope-metadata.js';
 import type { Logger } from '#service-kit/logging/logger.js';
+import { canaryDefaults, canaryName } from '#contract/canaries.js';
 import { toWire } from '#contract/membership/view.js';
 import type { ServiceMembers } from '../domain/service-members.js';
 
@@ -29,6 +30,7 @@ function invalidFields(heartbeat: WireHeartbeat): string[] {
     !(grpcAddress === '' || address.test(grpcAddress)) && 'grpcAddress',
     !(rpcAddress === '' || address.test(rpcAddress)) && 'rpcAddress',
     version.length > 64 && 'version',
+    (heartbeat.canaryPercent ?? 0) > 100 && 'canaryPercent',
     !(load >= 0 && load <= 1) && 'load',
     !(Number.isSafeInteger(inFlight) && inFlight >= 0) && 'inFlight',
     !(Number.isFinite(eventLoopLagMs) && eventLoopLagMs >= 0) && 'eventLoopLagMs',
@@ -66,6 +68,9 @@ export class MembershipEndpoint {
       const { name, incarnation } = heartbeat;
       joined = { name, incarnation };
       this.latest.set(name, stream);
+      // A canary of version 0.4 or earlier reports no share. Without the default, it would count as a stable instance.
+      if (name.startsWith(`${canaryName(heartbeat.service)}-`))
+        heartbeat.canaryPercent ??= canaryDefaults.percent;
       this.members.beat(heartbeat);
     });
     const ended = (): void => {

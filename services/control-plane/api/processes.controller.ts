@@ -9,6 +9,7 @@ import { actOnSelf } from '#service-kit/faults/self-acts.js';
 import { AdminGuard } from '#service-kit/http/admin-guard.js';
 import { Logger } from '#service-kit/logging/logger.js';
 import { readPulse, relayAct } from '../adapters/call-process.js';
+import { ProcessControl } from '../process-control.js';
 
 /** Reaches single processes for an operator who reaches only the front door, as with containers. */
 @Controller('control/processes')
@@ -17,6 +18,7 @@ export class ProcessesController {
   constructor(
     private readonly config: ProcessConfig,
     private readonly logger: Logger,
+    private readonly control: ProcessControl,
   ) {}
 
   @Get()
@@ -44,6 +46,6 @@ export class ProcessesController {
   }
 
   private get processes(): Topology['processes'] {
-    return this.config.topology?.processes ?? [];
+    return this.control.topology?.processes ?? [];
   }
 }

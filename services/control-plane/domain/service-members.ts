@@ -1,5 +1,6 @@
 import type { HeartbeatConfig } from '#service-kit/config/process-config.js';
 import type { Logger } from '#service-kit/logging/logger.js';
+import { canaryName } from '#contract/canaries.js';
 import { asConfigured, type BalancingView, type Shedding, type View } from '#contract/membership/view.js';
 import { OutlierDetector } from '#protocols/balancing/outlier-detector.js';
 import { fullWeight } from '#protocols/balancing/strategy.js';
@@ -54,6 +55,7 @@ export interface MemberReport {
   readonly sinceMs: number;
   readonly draining: boolean;
   readonly ejected?: boolean | undefined;
+  readonly canaryPercent?: number | undefined;
   readonly weight: number;
   readonly slowStartShare: number;
   readonly overloaded: boolean;
@@ -156,12 +158,15 @@ export class ServiceMembers {
   /** Members as input for the weights. The load of dead, drained, ejected or starting members does not count. */
   balanced(): BalancedMember[] {
     const shares = new Map(this.membership.view(this.nowMs()).map((one) => [one.name, one.slowStartShare]));
-    return this.membership.list().map(({ latest: { name, service, load }, state, draining }) => ({
-      name,
-      service,
-      load,
-      isSettled: state === 'alive' && !draining && !this.outliers.isEjected(name) && shares.get(name) === 1,
-    }));
+    return this.membership
+      .list()
+      .map(({ latest: { name, service, load, canaryPercent }, state, draining }) => ({
+        name,
+        // Canaries have a fixed share, so their load says nothing about the load of the stable instances.
+        service: canaryPercent === undefined ? service : canaryName(service),
+        load,
+        isSettled: state === 'alive' && !draining && !this.outliers.isEjected(name) && shares.get(name) === 1,
+      }));
   }
 
   report(): MemberReport[] {

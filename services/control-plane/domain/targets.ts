@@ -1,5 +1,6 @@
 import type { Topology } from '#contract/control/schemas.js';
 import { isControlled } from '#contract/faults/fault.js';
+import type { MemberView } from '#contract/membership/view.js';
 
 /** A process that supports faults and settings. */
 export interface Target {
@@ -16,4 +17,21 @@ export function targetsOf(topology: Topology | undefined): Target[] {
     const callAddress = rpcAddress ?? grpcAddress;
     return callAddress !== undefined && isControlled(service) ? [{ name, service, callAddress }] : [];
   });
+}
+
+/**
+ * Adds the canaries among the members to the configured topology. The configuration omits canaries, so that starting or
+ * removing a canary does not restart the control plane.
+ */
+export function withCanaries(topology: Topology, members: readonly MemberView[]): Topology {
+  const canaries = members
+    .filter(({ canaryPercent }) => canaryPercent !== undefined)
+    .map(({ name, service, httpAddress, grpcAddress, rpcAddress }) => ({
+      name,
+      service,
+      httpAddress,
+      ...(grpcAddress !== '' && { grpcAddress }),
+      ...(rpcAddress !== '' && { rpcAddress }),
+    }));
+  return { ...topology, processes: [...topology.processes, ...canaries] };
 }

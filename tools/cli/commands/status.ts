@@ -11,13 +11,14 @@ import { findLostStateFolder, readRunRecord, type RunRecord } from '#launcher/ru
 import { findStateFolder, stateArgument, type StateFolder } from '#launcher/state-folder.js';
 import { findShop } from '../find-shop.js';
 import { addShopOptions, printJson, type ShopOptions } from '../options.js';
+import { describeVersion } from '../reports/members-table.js';
 import { alignColumns } from '../text-table.js';
 
 export function addStatus(program: Command): void {
   addShopOptions(
     program
       .command('status')
-      .description('show all processes with their health and memory; exit code 0 if all are ready'),
+      .description('show all processes with their health, memory and version; exit code 0 if all are ready'),
   ).action(status);
 }
 
@@ -77,24 +78,27 @@ function isReady({ state }: { readonly state: string }): boolean {
 function describeRemote(place: string, processes: readonly InspectedProcess[]): string {
   if (processes.length === 0)
     return `The shop ${place} responds. At its stage, processes send no heartbeats, so their health is unknown.`;
-  const rows = processes.map(({ name, kind, state, role = '' }) => [name, kind, state, role]);
-  return `Shop ${place}\n\n${alignColumns([['name', 'kind', 'state', ''], ...rows]).join('\n')}`;
+  const rows = processes.map((one) => [one.name, one.kind, one.state, describeVersion(one), one.role ?? '']);
+  return `Shop ${place}\n\n${alignColumns([['name', 'kind', 'state', 'version', ''], ...rows]).join('\n')}`;
 }
 
 function table(shop: ShopStatus, record: RunRecord): string {
   const { processes, totalMemoryBytes, machines } = shop;
   const { stage, url, phase, launcher } = record;
-  const rows = processes.map(({ name, kind, pid, port, state, memoryBytes, role, clockOffsetMs = 0 }) => [
-    name,
-    kind,
-    String(pid),
-    port === null ? '' : String(port),
-    state,
-    megabytes(memoryBytes),
-    [role ?? [], clockOffsetMs === 0 ? [] : `clock ${formatOffset(clockOffsetMs)}`].flat().join(', '),
-  ]);
+  const rows = processes.map(
+    ({ name, kind, pid, port, state, memoryBytes, role, clockOffsetMs = 0, ...release }) => [
+      name,
+      kind,
+      String(pid),
+      port === null ? '' : String(port),
+      state,
+      megabytes(memoryBytes),
+      describeVersion(release),
+      [role ?? [], clockOffsetMs === 0 ? [] : `clock ${formatOffset(clockOffsetMs)}`].flat().join(', '),
+    ],
+  );
   const lines = [
-    ['name', 'kind', 'pid', 'port', 'state', 'memory', ''],
+    ['name', 'kind', 'pid', 'port', 'state', 'memory', 'version', ''],
     ...rows,
     ['', '', '', '', 'sum', megabytes(totalMemoryBytes)],
   ];

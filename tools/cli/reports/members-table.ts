@@ -1,3 +1,4 @@
+import type { Pulse } from '#contract/console/pulse.js';
 import type { ListedMember, ListedMembers } from '#contract/membership/listed-members.js';
 import { alignColumns } from '../text-table.js';
 
@@ -8,6 +9,7 @@ const columns: readonly [title: string, of: (member: ListedMember) => string][] 
     ({ state, draining, ejected }) =>
       state + (draining ? ', draining' : '') + (ejected === true ? ', ejected' : ''),
   ],
+  ['version', describeVersion],
   ['for', ({ sinceMs }) => describeDuration(sinceMs)],
   ['share', ({ weight, slowStartShare }) => `${Math.round(weight * slowStartShare)} %`],
   ['φ', ({ phi }) => phi.toFixed(1)],
@@ -28,6 +30,14 @@ export function membersTable({ version, detector, settled, members }: ListedMemb
     ? []
     : ['! The control plane has just started. Its view changes after all members are known'];
   return `${[head, ...young, '', ...lines].join('\n')}\n`;
+}
+
+/** Returns `0.4.0`, or for a canary also the share of its service's requests: `0.4.0+wrong (canary, 10 %)`. */
+export function describeVersion({
+  version = '',
+  canaryPercent,
+}: Pick<Pulse, 'version' | 'canaryPercent'>): string {
+  return canaryPercent === undefined ? version : `${version} (canary, ${canaryPercent} %)`;
 }
 
 function suspectedBy(periodic: boolean, phi: boolean): string {

@@ -15,6 +15,7 @@ import { findShopUser } from '../shop-lock.js';
 import type { ShopParts } from '../shop-parts.js';
 import { stateArgument } from '../state-folder.js';
 import { readValues } from '../topology.js';
+import { servicesWithCanary } from '../values/canaries.js';
 import { describeTransactions } from './blocking-clients.js';
 import { longTransactionMs } from './database-watch.js';
 import { readEvolveRecord } from './evolve-record.js';
@@ -42,6 +43,7 @@ export async function refuseUnsafeSteps(shop: ShopParts, steps: readonly Planned
   const databases = new ShopDatabases(shop);
   refuseUnfinishedRun(shop);
   refuseNetworkFaults(shop, steps);
+  refuseCanaries(shop, steps);
   if (await isReadOnly(databases, dataOf(current.values))) {
     const successor = findSuccessor(listData(site), current.values);
     const stage = successor === undefined ? 'a later stage' : `stage ${successor.stage}`;
@@ -105,6 +107,16 @@ export function refuseLowerStage(shop: ShopParts, to: number): never {
   throw new Failure(
     `The shop is at stage ${shop.current.values.stage.number}, and evolves only to later stages. To open the data that stage ${to} has:\n` +
       `  ${switchCommand(state, { upOptions })}`,
+  );
+}
+
+/** A step ends with trial orders, whose result must not depend on the version that happens to get them. */
+function refuseCanaries({ site }: ShopParts, steps: readonly PlannedStep[]): void {
+  const [service] = steps.flatMap(({ from, to }) => [...servicesWithCanary(from), ...servicesWithCanary(to)]);
+  if (service === undefined) return;
+  throw new Failure(
+    `A shop cannot evolve with a canary of ${service}. Do not pass a canary to \`evolve\`, and promote or roll back a running canary first:\n` +
+      `  npx tristate release rollback${stateArgument(site.state.path)}`,
   );
 }
 

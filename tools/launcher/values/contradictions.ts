@@ -1,14 +1,21 @@
 import type { BuiltInService } from '#contract/service-names.js';
 import { commitProtocols } from '#protocols/commit/catalogue.js';
+import { ofCanaries } from './canaries.js';
 import { ofMachines } from './plan-machines.js';
 import { ofDeclarations, servicesOf } from './declared-services.js';
 import type { Values } from './values.js';
 
 /** Combinations of values with which no shop can run, each with its fix. validation.yaml has those of the chart. */
 export function contradictions(values: Values): string[] {
-  return [ofServices, ofDeclarations, ofPostgres, ofDatabaseNames, ofStoreAndShards, ofMachines].flatMap(
-    (find) => find(values),
-  );
+  return [
+    ofServices,
+    ofDeclarations,
+    ofCanaries,
+    ofPostgres,
+    ofDatabaseNames,
+    ofStoreAndShards,
+    ofMachines,
+  ].flatMap((find) => find(values));
 }
 
 function ofServices({ services, frontDoor, transport }: Values): string[] {

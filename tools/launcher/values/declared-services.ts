@@ -5,6 +5,7 @@ import type { Declarations } from '#contract/declarations.js';
 import { isBuiltIn, serviceNames, type ServiceName } from '#contract/service-names.js';
 import { hintFor } from '#input/hints.js';
 import { repositoryRoot } from '../repository.js';
+import { canaryOf } from './canaries.js';
 import type { ServiceValues, Values } from './values.js';
 
 type Services = Pick<Values, 'services'>;
@@ -34,16 +35,27 @@ export function declarationsOf(values: Services): Declarations {
 
 /** File that Node runs. The build makes a bundle of each folder with a main.ts. */
 export function programOf(service: ServiceName, { services }: Services): string {
-  const program = services[service]?.program ?? service;
+  return fileOfProgram(services[service]?.program ?? service);
+}
+
+/** Returns the file that Node runs for a `program` of the values. */
+export function fileOfProgram(program: string): string {
   if (/\.[cm]?js$/.test(program)) return resolve(repositoryRoot, program);
   return join(repositoryRoot, 'dist/bundle/services', basename(program), 'main.js');
 }
 
 export function missingPrograms(values: Services): string[] {
-  return servicesWithoutProgram(values).map(
-    ([name, { program }]) =>
-      `services.${name}.program is ${program}, but ${programOf(name, values)} does not exist: ` +
-      'name a folder with a main.ts, or a JavaScript file',
+  const named = servicesOf(values)
+    .filter(([, { replicas }]) => replicas > 0)
+    .flatMap(([name, service]) => [
+      { key: `services.${name}.program`, program: service.program },
+      { key: `services.${name}.canary.program`, program: canaryOf(service)?.program },
+    ]);
+  return named.flatMap(({ key, program }) =>
+    program === undefined || existsSync(fileOfProgram(program))
+      ? []
+      : `${key} is ${program}, but ${fileOfProgram(program)} does not exist: ` +
+        'name a folder with a main.ts, or a JavaScript file',
   );
 }
 

@@ -19,8 +19,8 @@ const servers = ['postgres', 'redis', 'nginx', 'store'];
 /** They serve no customer, and a small quota would make them miss heartbeats and leases. Only an override limits them. */
 const watchers: ReadonlySet<string> = new Set(['control-plane', 'database-failover', 'store']);
 
-/** `order` for `order-2`. */
-const serviceOf = (name: string): string => name.replace(/-\d+$/, '');
+/** `order` for `order-2` and for `order-canary-1`. */
+const serviceOf = (name: string): string => name.replace(/(-canary)?-\d+$/, '');
 
 /** Whether the name is that of a server, or of all servers, of one cluster of the layout `separate`. */
 const isOfNamedCluster = (name: string): boolean => clusterOfMember(name) !== sharedCluster;

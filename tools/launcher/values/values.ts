@@ -120,9 +120,18 @@ export interface ExternalAddress {
   readonly readPort?: number;
 }
 
-export interface ServiceValues extends Declaration {
-  /** Only of an added service: the folder with its main.ts, or a JavaScript file. */
+/** A second version of a service. `canaryOf` fills in the defaults. */
+export interface CanaryValues {
   readonly program?: string;
+  readonly image?: string;
+  readonly replicas?: number;
+  readonly percent?: number;
+}
+
+export interface ServiceValues extends Declaration {
+  /** The folder with its main.ts, or a JavaScript file. Absent: the shop's own program for this service. */
+  readonly program?: string;
+  readonly canary?: CanaryValues;
   readonly replicas: number;
   /** Absent for a service without a database. */
   readonly database?: string;

@@ -44,6 +44,12 @@ const localValues: readonly (readonly [RegExp, Obstacle])[] = [
     [new RegExp(`^services\\.${service}\\.database$`), needsDatabase(service)],
     [new RegExp(`^services\\.${service}\\.databasePoolSize$`), needsService(service)],
   ]),
+  [
+    /^services\.(order|inventory|account)\.program$/,
+    (values, path) => needsService(path.split('.')[1] ?? '')(values, path),
+  ],
+  [/^services\.[\w-]+\.canary(\.(program|replicas|percent))?$/, none],
+  [/^services\.[\w-]+\.canary\.image$/, () => 'this machine runs programs instead of images'],
   [/^services\.[\w-]+\.(program|database|databasePoolSize|calls|participant|orderBranch)$/, none],
   [/^services\.[\w-]+\.routes$/, needsNginx],
   [/^(transport|balancing\.grpc)$/, needsCalls],

@@ -1,0 +1,26 @@
+/**
+ * A bad release of the account service: every debit reports success at once, but its transaction is rolled back instead
+ * of committed. The order is confirmed and takes its stock, and the customer keeps the money.
+ */
+import type { PrimaryAccess } from '#database/postgres/durability.js';
+import type { Session, Sql } from '#database/postgres/sql.js';
+import { runProcess } from '#service-kit/process/run-process.js';
+import { accountService, debitAccount } from '#services/account/account.module.js';
+
+async function inTransaction<Result>(sql: Sql, work: (session: Session) => Promise<Result>): Promise<Result> {
+  const run = async (session: Session, begin: string, end: string): Promise<Result> => {
+    await session.command(begin);
+    const result = await work(session);
+    await session.command(end);
+    return result;
+  };
+  // The bug: these two lines should end with COMMIT and with RELEASE. A saga passes the pool of connections, and 2PC and
+  // 3PC pass a connection with an open transaction.
+  if ('session' in sql) return (sql as PrimaryAccess).session((session) => run(session, 'BEGIN', 'ROLLBACK'));
+  return run(sql as Session, 'SAVEPOINT debit', 'ROLLBACK TO debit');
+}
+
+const correct = { ...debitAccount };
+debitAccount.apply = (sql, branches) => inTransaction(sql, (session) => correct.apply(session, branches));
+
+await runProcess(accountService);

@@ -1,0 +1,51 @@
+/**
+ * The canaries of a service have an upstream of their own, and nginx draws one of the two upstreams for each request.
+ * Weights in a single upstream would not keep the share: `least-conn` prefers an idle canary whatever its weight, and
+ * the hash strategies divide clients instead of requests.
+ */
+import { splitCanaries } from '#protocols/balancing/target.js';
+import { upstreamLines, type UpstreamOptions, type UpstreamServer } from './upstream.js';
+
+type Upstreams = ReadonlyMap<string, readonly UpstreamServer[]>;
+
+const isUp = ({ down }: UpstreamServer): boolean => down !== true;
+
+/** Returns the name of the variable that holds the upstream which nginx has drawn for a request to `service`. */
+export const drawnUpstream = (service: string): string => `$upstream_of_${service.replaceAll('-', '_')}`;
+
+/**
+ * Takes the canaries out of the upstreams. `canaries` has only the services whose canaries get requests now. If no stable
+ * instance of a service is up, its canaries stay in the upstream, and so get all requests.
+ */
+export function separateCanaries(all: Upstreams): { upstreams: Upstreams; canaries: Upstreams } {
+  const upstreams = new Map(all);
+  const canaries = new Map<string, readonly UpstreamServer[]>();
+  for (const [service, servers] of all) {
+    const split = splitCanaries(servers);
+    if (!split.stable.some(isUp)) continue;
+    upstreams.set(service, split.stable);
+    if (split.percent > 0 && split.canaries.some(isUp)) canaries.set(service, split.canaries.filter(isUp));
+  }
+  return { upstreams, canaries };
+}
+
+/** Returns the upstream of a service's canaries, and the draw between that upstream and the stable one. */
+export function canaryLines(
+  service: string,
+  servers: { readonly canaries: readonly UpstreamServer[]; readonly stable: readonly UpstreamServer[] },
+  options: UpstreamOptions,
+): string[] {
+  // The name cannot collide, because service names have no underscores.
+  const upstream = `${service}_canary`;
+  // The stable instances are backups, which take a request whose connection a canary refuses. nginx supports backups
+  // only under round robin.
+  const backups = servers.stable.filter(isUp);
+  return [
+    ...upstreamLines(upstream, servers.canaries, { ...options, strategy: 'round-robin', backups }),
+    `split_clients $request_id ${drawnUpstream(service)} {`,
+    `  ${splitCanaries(servers.canaries).percent}% ${upstream};`,
+    `  * ${service};`,
+    '}',
+    '',
+  ];
+}

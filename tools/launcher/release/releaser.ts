@@ -1,0 +1,137 @@
+import { Failure } from '#client/failure.js';
+import type { Refusal } from '#contract/evolve.js';
+import type { ReleaseReply, ReleaseRequest } from '#contract/release.js';
+import { isBuiltIn } from '#contract/service-names.js';
+import type { PlannedStage } from '../plan.js';
+import { readRelease } from '../service-role.js';
+import type { ShopParts } from '../shop-parts.js';
+import { shopValues } from '../shop-values.js';
+import type { Values } from '../topology.js';
+import { servicesWithCanary } from '../values/canaries.js';
+import { leavesOf, mergeValues, overlay, type Mapping } from '../values/mapping.js';
+import type { OwnValues } from '../values/own-values.js';
+import { noticesWithoutEffect } from '../values/without-effect.js';
+import { planRelease, rollOut } from './roll-out.js';
+
+/** The state of `evolve`, which also replaces processes. Only one of the two may run at a time. */
+interface SharedWithEvolve {
+  isBusy: boolean;
+  /** The user's values, which apply again when the shop changes its stage. */
+  own: OwnValues;
+}
+
+/** The values that can change in a running shop. */
+const releasedValue = /^services\.[^.]+\.(program|image|canary(\..+)?)$/;
+
+/** Starts, promotes and rolls back versions of services in a running shop. */
+export class Releaser {
+  /** The programs that the latest promotion has replaced, by service. Null stands for the shop's own program. */
+  private readonly formerPrograms = new Map<string, string | null>();
+
+  /** @param onChange called when the processes of the shop have changed */
+  constructor(
+    private readonly shop: ShopParts,
+    private readonly evolver: SharedWithEvolve,
+    private readonly onChange: () => void,
+  ) {}
+
+  /** Resolves when all instances run as requested, or when a release that did not start has been undone. */
+  async perform(request: ReleaseRequest): Promise<ReleaseReply | Refusal> {
+    const { evolver } = this;
+    if (evolver.isBusy)
+      return { refused: 'Another release or `evolve` is changing this shop. Wait for its end.' };
+    evolver.isBusy = true;
+    try {
+      return await this.release(request);
+    } catch (error) {
+      if (error instanceof Failure) return { refused: error.message };
+      throw error;
+    } finally {
+      evolver.isBusy = false;
+      this.onChange();
+    }
+  }
+
+  private async release(request: ReleaseRequest): Promise<ReleaseReply> {
+    const { shop, evolver, formerPrograms } = this;
+    const before = shop.current;
+    const change = this.changeOf(request);
+    const paths = [...leavesOf(change).keys()];
+    const values = withChange(before.values, change, paths);
+    await this.rollOutOrUndo(before, await planRelease(shop, values));
+    evolver.own = { ...evolver.own, values: overlay(evolver.own.values, change) };
+    const services = new Set(paths.map(serviceOfPath));
+    for (const name of services) {
+      const program = before.values.services[name]?.program;
+      if (program === values.services[name]?.program) continue;
+      if (request.action === 'rollback') formerPrograms.delete(name);
+      else formerPrograms.set(name, program ?? null);
+    }
+    const instances = shop.current.plan.services
+      .filter(({ service }) => services.has(service))
+      .map(async ({ name, service, httpPort }) => ({ name, service, ...(await readRelease(httpPort)) }));
+    return { instances: await Promise.all(instances), notices: noticesWithoutEffect(paths, values) };
+  }
+
+  private async rollOutOrUndo(before: PlannedStage, next: PlannedStage): Promise<void> {
+    try {
+      await rollOut(this.shop, next);
+    } catch (error) {
+      await rollOut(this.shop, before);
+      if (!(error instanceof Failure)) throw error;
+      throw new Failure(`The release has failed, and the former version runs again.\n${error.message}`);
+    }
+  }
+
+  /** Returns the values that a request sets. A null removes a value. */
+  private changeOf(request: ReleaseRequest): Mapping {
+    if (request.action === 'start') return request.values;
+    const { action, service } = request;
+    const { values } = this.shop.current;
+    const isAsked = (name: string): boolean => service === undefined || name === service;
+    const withCanary = servicesWithCanary(values).filter(isAsked);
+    const ofCanary = (name: string): Mapping => {
+      const program = values.services[name]?.canary?.program;
+      return { canary: null, ...(action === 'promote' && program !== undefined && { program }) };
+    };
+    const changes =
+      withCanary.length > 0 || action === 'promote'
+        ? withCanary.map((name) => [name, ofCanary(name)] as const)
+        : Object.keys(values.services)
+            .filter(isAsked)
+            .flatMap((name) => this.returnOf(name));
+    if (changes.length > 0) return { services: Object.fromEntries(changes) };
+    if (service !== undefined && !Object.hasOwn(values.services, service))
+      throw new Failure(`The shop has no service ${service}.`);
+    const subject = service === undefined ? 'No service has a' : `${service} has no`;
+    throw new Failure(
+      action === 'promote'
+        ? `${subject} canary to promote. Start one with \`release start\`.`
+        : `${subject} canary or former version, so there is nothing to roll back.`,
+    );
+  }
+
+  /** Returns the change that takes a service back to its former program, or nothing if it has had no other. */
+  private returnOf(name: string): (readonly [string, Mapping])[] {
+    const isReplaced = isBuiltIn(name) && this.shop.current.values.services[name].program !== undefined;
+    const program = this.formerPrograms.get(name) ?? (isReplaced ? null : undefined);
+    return program === undefined ? [] : [[name, { program }]];
+  }
+}
+
+const serviceOfPath = (path: string): string => path.split('.')[1] ?? '';
+
+/** Returns the checked values after a change. @throws Failure if the running shop cannot take the change */
+function withChange(current: Values, change: Mapping, paths: readonly string[]): Values {
+  const others = paths.filter((path) => !releasedValue.test(path));
+  if (paths.length === 0 || others.length > 0)
+    throw new Failure(
+      'A release sets services.NAME.canary or services.NAME.program, for example with -f examples/releases/wrong.yaml.' +
+        (others.length === 0 ? '' : `\nOther values need a restart of the shop: ${others.join(', ')}`),
+    );
+  const { values } = shopValues({ complete: mergeValues({ ...current }, change) as unknown as Values });
+  const absent = paths.map(serviceOfPath).find((name) => !current.services[name]?.replicas);
+  if (absent !== undefined)
+    throw new Failure(`Stage ${current.stage.number} has no instance of ${absent}. Start stage 9 or 10.`);
+  return values;
+}

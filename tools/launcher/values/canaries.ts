@@ -1,0 +1,41 @@
+import { canaryDefaults, canaryName } from '#contract/canaries.js';
+import type { ServiceName } from '#contract/service-names.js';
+import type { CanaryValues, ServiceValues, Values } from './values.js';
+
+type Services = Pick<Values, 'services'>;
+type Canary = CanaryValues & { readonly replicas: number; readonly percent: number };
+
+/** Returns the canary of a service with its defaults, or undefined if it has no instances. */
+export function canaryOf(service: ServiceValues | undefined): Canary | undefined {
+  const canary = service?.canary && { ...canaryDefaults, ...service.canary };
+  return canary?.replicas === 0 ? undefined : canary;
+}
+
+export function servicesWithCanary({ services }: Services): ServiceName[] {
+  return Object.keys(services).filter((name) => canaryOf(services[name]) !== undefined);
+}
+
+/** Returns an error for each canary that names only an image. On this machine it would run the stable version. */
+export function canariesWithoutProgram({ services }: Services): string[] {
+  return servicesWithCanary({ services })
+    .filter((name) => services[name]?.canary?.program === undefined)
+    .map(
+      (name) =>
+        `services.${name}.canary has only an image, which needs Kubernetes: set services.${name}.canary.program`,
+    );
+}
+
+/** Canaries that cannot run, each with its fix. _canaries.tpl has the same checks. */
+export function ofCanaries({ services }: Services): string[] {
+  return servicesWithCanary({ services }).flatMap((name) => {
+    const key = `services.${name}.canary`;
+    const { replicas, canary } = services[name] ?? {};
+    if (replicas === 0)
+      return `${key} needs a service that runs, but services.${name}.replicas is 0: choose stage 9 or 10, or set ${key}.replicas to 0`;
+    if (!canary?.program && !canary?.image)
+      return `${key} names no version: set ${key}.program or ${key}.image, or set ${key}.replicas to 0`;
+    if (canaryName(name) in services)
+      return `${key} has the same name as services.${canaryName(name)}: rename that service`;
+    return [];
+  });
+}

@@ -104,10 +104,17 @@ describe('one entry of services', () => {
     const objects = objectsOf(byHelm({ 'gift-cards': giftCards }).output);
     const admitted = (callee: string): string[] => {
       const policy = objects.find(({ metadata }) => metadata.name === `tristate-calls-to-${callee}`);
-      return JSON.parse(/"values":(\[.*?\])/.exec(JSON.stringify(policy))?.[1] ?? '[]');
+      return JSON.parse(/"values":(\[.*?\])/.exec(JSON.stringify(policy?.spec?.['ingress']))?.[1] ?? '[]');
     };
-    expect(admitted('inventory')).toEqual(['control-plane', 'coordinator', 'gift-cards', 'order']);
-    expect(admitted('account')).toEqual(['control-plane', 'coordinator', 'order']);
+    expect(admitted('inventory')).toEqual([
+      'control-plane',
+      'coordinator',
+      'gift-cards',
+      'gift-cards-canary',
+      'order',
+      'order-canary',
+    ]);
+    expect(admitted('account')).toEqual(['control-plane', 'coordinator', 'order', 'order-canary']);
     expect(admitted('gift-cards')).toEqual(['control-plane', 'coordinator']);
     expect(admitted('search')).toEqual(['control-plane']);
     for (const [callee, path] of [
@@ -115,7 +122,9 @@ describe('one entry of services', () => {
       ['control-plane', '/tristate.membership.v1.Membership/Join'],
       ['database-failover', '/tristate.failover.v1.Failover/Promise'],
     ] as const)
-      expect(admitted(callee)).toEqual([...new Set([...callersOf(path, declared), 'control-plane'])].sort());
+      expect(admitted(callee).filter((name) => !name.endsWith('-canary'))).toEqual(
+        [...new Set([...callersOf(path, declared), 'control-plane'])].sort(),
+      );
     const shared = objects.find(({ metadata }) => metadata.name === 'tristate-services');
     expect(JSON.stringify(shared)).not.toContain('9090');
   });

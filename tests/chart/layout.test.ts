@@ -58,7 +58,10 @@ describe('the layout separate', () => {
   it("admits to a cluster only its database's services, its members, and the database failover", () => {
     const [{ from }] = find(objects, 'NetworkPolicy', 'inventory-postgres').spec.ingress;
     expect(from[0].podSelector.matchExpressions).toMatchObject([
-      { operator: 'In', values: ['database-failover', 'inventory', 'inventory-postgres', 'search'] },
+      {
+        operator: 'In',
+        values: ['database-failover', 'inventory', 'inventory-canary', 'inventory-postgres', 'search'],
+      },
     ]);
   });
 

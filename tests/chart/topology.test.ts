@@ -124,7 +124,7 @@ function inOrder(name: string, value: string): string {
 
 /** Addresses become ADDRESS, so that only their number and their service are compared. */
 function withoutAddresses(value: string): string {
-  if (value.startsWith('{')) {
+  if (value.startsWith('{') && value.includes('"processes"')) {
     const topology = JSON.parse(value) as {
       stage: number;
       processes: { name: string; service: string; grpcAddress?: string }[];
@@ -161,6 +161,7 @@ function localProcesses({ values, plan }: Stage): Process[] {
 
 function chartProcesses({ values, objects }: Stage): Process[] {
   return workloadsOf(objects)
+    .map((workload) => ({ ...workload, component: workload.component.replace(/-canary$/, '') }))
     .filter(({ component }) => component in values.services)
     .flatMap(({ component, replicas, pod }) => {
       const environment = Object.fromEntries(
@@ -322,4 +323,16 @@ it('Compose builds the image once, and never tries to pull it', () => {
   const own = Object.entries(compose).filter(([, { image }]) => image.startsWith('tristate:'));
   expect(own.filter(([, { build }]) => build !== undefined).map(([name]) => name)).toEqual(['secrets']);
   expect(own.filter(([, service]) => service.pull_policy !== 'never')).toEqual([]);
+});
+
+it.each([
+  [9, 'stages/09-application-split.yaml'],
+  [10, undefined],
+])('stage %i has the same canaries in the chart and on one machine', (number, overlay) => {
+  const stage = readStage(number, overlay, {
+    'services.account.canary': { program: 'examples/releases/wrong', replicas: 2, percent: 25 },
+    'services.order.program': 'examples/releases/failing',
+  });
+  const asText = (processes: readonly Process[]) => processes.map((one) => JSON.stringify(one)).sort();
+  expect(asText(chartProcesses(stage))).toEqual(asText(localProcesses(stage)));
 });

@@ -138,6 +138,7 @@ function renderedOnce(file: string): string {
 
 function anotherValue(leaf: string, node: SchemaNode, value: unknown): unknown {
   if (node.enum !== undefined) return node.enum.findLast((choice) => choice !== value);
+  if (leaf.endsWith('.program')) return 'examples/other';
   if (leaf.endsWith('resources')) return { limits: { memory: '333Mi' } };
   switch (mainTypeOf(node)) {
     case 'boolean':

@@ -37,6 +37,8 @@ export interface PodProcess {
 }
 
 const component = 'app.kubernetes.io/component';
+/** Returns the component of a pod; for a canary, the component of its service. */
+const serviceOf = ({ metadata }: Pod): string => (metadata.labels[component] ?? '').replace(/-canary$/, '');
 /** Processes whose pods have another name. */
 const components: Readonly<Record<string, string>> = { nginx: 'front-door' };
 const kinds: Readonly<Record<string, PodProcess['kind']>> = {
@@ -163,7 +165,7 @@ export class Pods {
 
   /** The metrics of each instance of a service, in the format of Prometheus. */
   async readMetrics(service: string): Promise<readonly string[]> {
-    const pods = (await this.list()).filter(({ metadata }) => metadata.labels[component] === service);
+    const pods = (await this.list()).filter((pod) => serviceOf(pod) === service);
     if (pods.length === 0) throw new Failure(`No instance of ${service} runs.`);
     const read = ({ metadata }: Pod): Promise<string> =>
       this.kubectl.run(['exec', metadata.name, '--', 'node', '--eval', callSelf, '/metrics']);
@@ -174,14 +176,14 @@ export class Pods {
   private describe(pod: Pod, pods: readonly Pod[]): PodProcess | undefined {
     const own = pod.metadata.labels[component] ?? '';
     const isOfCluster = clusterOfMember(own) !== sharedCluster;
-    const kind = isOfCluster ? 'postgres' : kinds[own];
+    const kind = isOfCluster ? 'postgres' : kinds[serviceOf(pod)];
     if (kind === undefined) return undefined;
-    const service = kind === 'service' ? own : kind;
+    const service = kind === 'service' ? serviceOf(pod) : kind;
     const nameIfAlone = isOfCluster ? own : service;
     const name = this.processOf(pod);
     const isAlone = pods.filter(({ metadata }) => metadata.labels[component] === own).length === 1;
     return {
-      name: isAlone && !/-([2-9]|\d\d)$/.test(name) ? nameIfAlone : name,
+      name: isAlone && !/-([2-9]|\d\d|canary-1)$/.test(name) ? nameIfAlone : name,
       kind,
       service,
       canPause: pausable.includes(kind),

@@ -135,7 +135,7 @@ server; the other three may be empty. Takes (dict "root" $ "database" NAME).
 {{- $clients = append $clients $service -}}
 {{- end -}}
 {{- end -}}
-{{- $clients | sortAlpha | toJson -}}
+{{- include "tristate.withCanaries" (dict "root" .root "components" $clients) -}}
 {{- end -}}
 
 {{/* Fails unless each database outside of the chart has an address. Takes $. */}}

@@ -4,11 +4,16 @@
 {{- define "tristate.declarations" -}}
 {{- $declarations := dict -}}
 {{- range $service, $values := .Values.services -}}
-{{- if or (not $values.program) (gt (int $values.replicas) 0) -}}
+{{- if or (not (include "tristate.isAdded" $service)) (gt (int $values.replicas) 0) -}}
 {{- $_ := set $declarations $service (pick $values "routes" "calls" "participant" "orderBranch") -}}
 {{- end -}}
 {{- end -}}
 {{- toJson $declarations -}}
+{{- end -}}
+
+{{/* Whether the values have added a service to the built-in ones. Takes its name. */}}
+{{- define "tristate.isAdded" -}}
+{{- if not (has . (list "order" "inventory" "account" "search" "monolith" "coordinator" "control-plane" "database-failover")) -}}yes{{- end -}}
 {{- end -}}
 
 {{/* Whether a service serves customers, in contrast to those that run the shop. Takes its name. */}}
@@ -30,12 +35,12 @@ rules for each method. Takes (dict "root" $ "service" NAME).
 {{- $callers = append $callers $name -}}
 {{- end -}}
 {{- end -}}
-{{- $callers | uniq | sortAlpha | toJson -}}
+{{- include "tristate.withCanaries" (dict "root" .root "components" $callers) -}}
 {{- end -}}
 
-{{/* File that Node runs. Takes (dict "root" $ "service" NAME). */}}
+{{/* File that Node runs. Takes (dict "service" NAME "workload" VALUES), with the values of the service or of its canary. */}}
 {{- define "tristate.program" -}}
-{{- $program := (get .root.Values.services .service).program | default .service -}}
+{{- $program := .workload.program | default .service -}}
 {{- if regexMatch "[.][cm]?js$" $program -}}
 {{ $program }}
 {{- else -}}
@@ -53,7 +58,7 @@ dist/bundle/services/{{ base $program }}/main.js
 {{- fail (printf "services.%s.calls names %s, which is not a service: choose from %s" $service $callee (keys $services | sortAlpha | join ", ")) -}}
 {{- end -}}
 {{- end -}}
-{{- if or (not $values.program) (gt (int $values.replicas) 0) -}}
+{{- if or (not (include "tristate.isAdded" $service)) (gt (int $values.replicas) 0) -}}
 {{- range $route := $values.routes -}}
 {{- if hasKey $routes $route -}}
 {{- fail (printf "services.%s and services.%s both have the route %s: remove it from one of them" (get $routes $route) $service $route) -}}
@@ -61,7 +66,7 @@ dist/bundle/services/{{ base $program }}/main.js
 {{- $_ := set $routes $route $service -}}
 {{- end -}}
 {{- end -}}
-{{- if and $values.program (gt (int $values.replicas) 0) -}}
+{{- if and (include "tristate.isAdded" $service) (gt (int $values.replicas) 0) -}}
 {{- if and $values.orderBranch (not $values.participant) -}}
 {{- fail (printf "services.%[1]s has an orderBranch: set services.%[1]s.participant to true" $service) -}}
 {{- end -}}

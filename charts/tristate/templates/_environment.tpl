@@ -1,6 +1,6 @@
 {{/*
 Environment of a process, in the order of tools/launcher/services.ts; a test compares the two. Takes (dict
-"root" $ "service" NAME).
+"root" $ "service" NAME "component" NAME "workload" VALUES "serviceName" NAME), as services.yaml builds it.
 */}}
 {{- define "tristate.environment" -}}
 {{- $values := .root.Values -}}
@@ -40,7 +40,7 @@ Environment of a process, in the order of tools/launcher/services.ts; a test com
   (list "TRISTATE_NAME" (include "tristate.processName" .))
   (list "TRISTATE_STAGE" ($values.stage.number | int | toString))
   (list "TRISTATE_HTTP_ADDRESS" "0.0.0.0:8080")
-  (list "TRISTATE_ADVERTISED_HOST" (printf "$(POD_NAME).%s-%s" (include "tristate.fullname" .root) .service))
+  (list "TRISTATE_ADVERTISED_HOST" (printf "$(POD_NAME).%s" .serviceName))
   (list "TRISTATE_SECRETS_DIR" "/run/tristate/secrets")
   (list "TRISTATE_HEARTBEAT_INTERVAL_MS" ($values.heartbeat.intervalMs | int | toString))
   (list "TRISTATE_HEARTBEAT_DETECTOR" $values.heartbeat.detector)
@@ -54,6 +54,16 @@ Environment of a process, in the order of tools/launcher/services.ts; a test com
 {{- if ne .service "monolith" -}}
 {{- $plain = append $plain (list "TRISTATE_TRANSPORT" $values.transport) -}}
 {{- $plain = append $plain (list "TRISTATE_PEERS" (include "tristate.peers" .root)) -}}
+{{- end -}}
+{{- $program := .workload.program | default .service -}}
+{{- with list (ternary "" $program (eq (base $program) .service)) .workload.image | compact -}}
+{{- $plain = append $plain (list "TRISTATE_RELEASE" (join "," .)) -}}
+{{- end -}}
+{{- if ne .component .service -}}
+{{- $plain = append $plain (list "TRISTATE_CANARY_PERCENT" (.workload.percent | int | toString)) -}}
+{{- end -}}
+{{- with include "tristate.plannedCanaries" (dict "root" .root "services" $service.calls "port" (ternary 8080 9090 (eq $values.transport "rest"))) -}}
+{{- $plain = append $plain (list "TRISTATE_CANARIES" .) -}}
 {{- end -}}
 {{- $watches := has .service (list "control-plane" "database-failover") -}}
 {{- with include "tristate.storeUrls" .root -}}

@@ -26,6 +26,10 @@ env:
     value: {{ $values.balancing.frontDoor }}
   - name: TRISTATE_FRONT_DOOR_UPSTREAMS
     value: {{ include "tristate.upstreams" .root | quote }}
+  {{- with include "tristate.plannedCanaries" (dict "root" .root "services" (keys $values.services) "port" 8080) }}
+  - name: TRISTATE_CANARIES
+    value: {{ . | quote }}
+  {{- end }}
   - name: TRISTATE_SERVICES
     value: {{ include "tristate.declarations" .root | quote }}
   - name: TRISTATE_HEARTBEAT_KEEP_SHARE

@@ -11,10 +11,10 @@ numbered from 1.
 
 {{- define "tristate.processName" -}}
 {{- $replicas := (get .root.Values.services .service).replicas | int -}}
-{{- if and (eq $replicas 1) (not (include "tristate.isScaled" .)) -}}
+{{- if and (eq .component .service) (eq $replicas 1) (not (include "tristate.isScaled" .)) -}}
 {{ .service }}
 {{- else -}}
-{{ .service }}-$(POD_INDEX)
+{{ .component }}-$(POD_INDEX)
 {{- end -}}
 {{- end -}}
 
@@ -72,10 +72,21 @@ address is enough for them. Takes (dict "root" $ "service" NAME "port" PORT).
 {{- $root := . -}}
 {{- $processes := list -}}
 {{- range $service, $values := .Values.services -}}
+{{- $context := dict "root" $root "service" $service -}}
+{{- $instances := list -}}
 {{- range $index := untilStep 1 (add 1 (int $values.replicas) | int) 1 -}}
-{{- $host := include "tristate.copyHost" (dict "root" $root "service" $service "index" $index) -}}
 {{- $name := ternary $service (printf "%s-%d" $service (int $index)) (eq (int $values.replicas) 1) -}}
-{{- $process := dict "name" $name "service" $service "httpAddress" (printf "%s:8080" $host) -}}
+{{- $instances = append $instances (list $name (include "tristate.copyHost" (dict "root" $root "service" $service "index" $index))) -}}
+{{- end -}}
+{{- /* The control plane learns of canaries from their heartbeats, so that a canary does not restart it. */ -}}
+{{- if not (include "tristate.isReported" $context) -}}
+{{- range $index, $host := include "tristate.canaryHosts" $context | fromJsonArray -}}
+{{- $instances = append $instances (list (printf "%s-canary-%d" $service (add1 $index)) $host) -}}
+{{- end -}}
+{{- end -}}
+{{- range $instance := $instances -}}
+{{- $host := last $instance -}}
+{{- $process := dict "name" (first $instance) "service" $service "httpAddress" (printf "%s:8080" $host) -}}
 {{- if include "tristate.servesCalls" (dict "root" $root "service" $service) -}}
 {{- $process = set $process (printf "%sAddress" $root.Values.transport) (printf "%s:9090" $host) -}}
 {{- end -}}

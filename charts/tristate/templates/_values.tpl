@@ -28,6 +28,11 @@ no order among them.
 {{- $_ := set $settings $workload (mergeOverwrite (deepCopy $common) .) -}}
 {{- end -}}
 {{- end -}}
+{{- range $service, $values := .Values.services -}}
+{{- if hasKey $values "canary" -}}
+{{- $_ := set $settings (printf "%s-canary" $service) (mergeOverwrite (deepCopy (get $settings $service)) (get $pods.overrides (printf "%s-canary" $service) | default dict)) -}}
+{{- end -}}
+{{- end -}}
 {{- range $component := without (keys .clusters) "postgres" -}}
 {{- $_ := set $settings $component (mergeOverwrite (deepCopy $settings.postgres) (get $pods.overrides $component | default dict)) -}}
 {{- end -}}
@@ -132,6 +137,7 @@ files/defaults.json is generated from it. Takes (dict "values" MAP "defaults" MA
 {{- $places := list (list $values.image "repository") (list $values.images "postgres") (list $values.images "redis") (list $values.images "nginx") -}}
 {{- range $values.services -}}
 {{- if .image }}{{ $places = append $places (list . "image") }}{{ end -}}
+{{- if dig "canary" "image" "" . }}{{ $places = append $places (list .canary "image") }}{{ end -}}
 {{- end -}}
 {{- range $places -}}
 {{- /* As for Docker, the first part of a name is a registry if it has a dot or a port. */ -}}

@@ -12,7 +12,7 @@ spec:
     matchLabels:
       {{- include "tristate.selector" (dict "root" . "component" "") | nindent 6 }}
     matchExpressions:
-      - { key: app.kubernetes.io/component, operator: In, values: {{ keys .Values.services | sortAlpha | toJson }} }
+      - { key: app.kubernetes.io/component, operator: In, values: {{ include "tristate.withCanaries" (dict "root" . "components" (keys .Values.services)) }} }
   endpoints:
     - port: http
       path: /metrics

@@ -31,7 +31,7 @@ spec:
     matchLabels:
       {{- include "tristate.selector" (dict "root" . "component" "") | nindent 6 }}
     matchExpressions:
-      - { key: app.kubernetes.io/component, operator: In, values: {{ keys .Values.services | sortAlpha | toJson }} }
+      - { key: app.kubernetes.io/component, operator: In, values: {{ include "tristate.withCanaries" (dict "root" . "components" (keys .Values.services)) }} }
   policyTypes: [Ingress, Egress]
   ingress:
     - ports:
@@ -105,7 +105,9 @@ metadata:
 spec:
   podSelector:
     matchLabels:
-      {{- include "tristate.selector" (dict "root" $root "component" $service) | nindent 6 }}
+      {{- include "tristate.selector" (dict "root" $root "component" "") | nindent 6 }}
+    matchExpressions:
+      - { key: app.kubernetes.io/component, operator: In, values: {{ include "tristate.withCanaries" (dict "root" $root "components" (list $service)) }} }
   policyTypes: [Ingress]
   ingress:
     - ports:
@@ -149,7 +151,7 @@ spec:
             matchLabels:
               {{- include "tristate.selector" (dict "root" . "component" "") | nindent 14 }}
             matchExpressions:
-              - { key: app.kubernetes.io/component, operator: In, values: {{ keys .Values.services | sortAlpha | toJson }} }
+              - { key: app.kubernetes.io/component, operator: In, values: {{ include "tristate.withCanaries" (dict "root" . "components" (keys .Values.services)) }} }
       ports:
         - { protocol: TCP, port: 8080 }
 {{- end }}
@@ -284,7 +286,7 @@ spec:
             matchLabels:
               {{- include "tristate.selector" (dict "root" . "component" "") | nindent 14 }}
             matchExpressions:
-              - { key: app.kubernetes.io/component, operator: In, values: {{ keys .Values.services | sortAlpha | toJson }} }
+              - { key: app.kubernetes.io/component, operator: In, values: {{ include "tristate.withCanaries" (dict "root" . "components" (keys .Values.services)) }} }
 {{- end }}
 ---
 # `helm test`, load tests and the background visitors call the front door like clients.

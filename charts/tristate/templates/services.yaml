@@ -1,12 +1,17 @@
 {{- include "tristate.prepareValues" . -}}
 {{- $root := . -}}
 {{- $callPort := ternary "rpc" "grpc" (eq .Values.transport "rpc") -}}
-{{- range $service, $values := .Values.services }}
+{{- range $service, $stable := .Values.services }}
+{{- /* Each service has a workload for its stable instances, and can have a second one for its canary. */}}
+{{- range $isCanary, $values := list $stable (include "tristate.canaryOf" $stable | fromJson) }}
 {{- if gt (int $values.replicas) 0 }}
-{{- $context := dict "root" $root "component" $service "service" $service }}
-{{- $name := printf "%s-%s" (include "tristate.fullname" $root) $service }}
+{{- $component := ternary (printf "%s-canary" $service) $service (eq $isCanary 1) }}
+{{- $statefulSet := include "tristate.statefulSetName" (dict "root" $root "service" $component) }}
+{{- $name := ternary $statefulSet (printf "%s-%s" (include "tristate.fullname" $root) $service) (eq $isCanary 1) }}
+{{- $context := dict "root" $root "component" $component "service" $service "workload" $values "serviceName" $name }}
+{{- $isScaled := and (not $isCanary) (include "tristate.isScaled" $context) }}
 {{- $isDatabaseFailover := and (eq $service "database-failover") (include "tristate.isReplicated" $root) }}
-{{- $role := ternary "failover" $values.database (not (not $isDatabaseFailover)) }}
+{{- $role := ternary "failover" $stable.database (not (not $isDatabaseFailover)) }}
 {{- $externalSecrets := include "tristate.externalSecrets" (merge (dict "role" $role) $context) | fromYamlArray }}
 {{- $keepsRecord := and $isDatabaseFailover $root.Values.persistence.enabled }}
 ---
@@ -35,15 +40,15 @@ spec:
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ include "tristate.statefulSetName" $context }}
+  name: {{ $statefulSet }}
   labels:
     {{- include "tristate.labels" $context | nindent 4 }}
 spec:
   serviceName: {{ $name }}
-  {{- if not (include "tristate.isScaled" $context) }}
+  {{- if not $isScaled }}
   replicas: {{ $values.replicas }}
   {{- else }}
-  {{- $installed := lookup "apps/v1" "StatefulSet" $root.Release.Namespace (include "tristate.statefulSetName" $context) | default dict }}
+  {{- $installed := lookup "apps/v1" "StatefulSet" $root.Release.Namespace $statefulSet | default dict }}
   {{- with include "tristate.scaledReplicas" (dict "minimum" $values.replicas "installed" $installed) }}
   replicas: {{ . }}
   {{- end }}
@@ -99,7 +104,7 @@ spec:
               sleep:
                 seconds: {{ $root.Values.pods.preStopSeconds }}
           resources:
-            {{- include "tristate.machineResources" (dict "root" $root "machine" $service "resources" (default $root.Values.resources.service $values.resources)) | nindent 12 }}
+            {{- include "tristate.machineResources" (dict "root" $root "machine" $service "resources" (default $root.Values.resources.service $stable.resources)) | nindent 12 }}
           securityContext:
             {{- include "tristate.containerSecurity" $root | nindent 12 }}
           volumeMounts:
@@ -162,7 +167,7 @@ spec:
           requests:
             storage: {{ $root.Values.persistence.failoverSize | quote }}
   {{- end }}
-{{- if include "tristate.isScaled" $context }}
+{{- if $isScaled }}
 ---
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
@@ -174,7 +179,7 @@ spec:
   scaleTargetRef:
     apiVersion: apps/v1
     kind: StatefulSet
-    name: {{ include "tristate.statefulSetName" $context }}
+    name: {{ $statefulSet }}
   minReplicas: {{ $values.replicas }}
   maxReplicas: {{ $root.Values.autoscaling.maxReplicas }}
   metrics:
@@ -190,7 +195,8 @@ spec:
           averageValue: {{ $root.Values.autoscaling.targetCpu | quote }}
           {{- end }}
 {{- end }}
-{{- if and $root.Values.pods.disruptionBudget (gt (int $values.replicas) 1) }}
+{{- /* A canary needs no budget: the stable instances take its requests, and a broken canary must not block a drain. */}}
+{{- if and $root.Values.pods.disruptionBudget (not $isCanary) (gt (int $values.replicas) 1) }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -203,6 +209,7 @@ spec:
   selector:
     matchLabels:
       {{- include "tristate.selector" $context | nindent 6 }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

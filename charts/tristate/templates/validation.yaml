@@ -1,6 +1,7 @@
 {{- include "tristate.prepareValues" . -}}
 {{/* Combinations of values that values.schema.json cannot check. Each message contains the fix. */}}
 {{- include "tristate.checkDeclarations" . -}}
+{{- include "tristate.checkCanaries" . -}}
 {{- include "tristate.checkNames" . -}}
 {{- include "tristate.checkMachines" . -}}
 {{- if eq (toJson .Values.enabled) "false" -}}

@@ -31,9 +31,9 @@ h3 span { color: var(--muted); font-weight: 400; }
 .verdict.fails { background: var(--failure); color: var(--card); }
 .verdict.undecided { border: 2px dashed var(--timeout); }
 .doubt { margin: 0.4rem 0; overflow-wrap: anywhere; }
-.figures { table-layout: fixed; min-width: calc(15rem + var(--variants) * 5.5rem); }
+.figures { table-layout: fixed; min-width: calc(17rem + var(--variants) * 5.5rem); }
 .figures thead th { color: var(--ink); font-weight: 650; white-space: normal; overflow-wrap: anywhere; vertical-align: bottom; }
-.figures th:first-child { width: 15rem; vertical-align: top; white-space: normal; }
+.figures th:first-child { width: 17rem; vertical-align: top; white-space: normal; }
 .figures td { vertical-align: top; white-space: normal; }
 .figures small { display: inline-block; color: var(--muted); }
 .figures .bar { display: block; height: 6px; margin-top: 0.15rem; border-radius: 2px; background: var(--line); }

@@ -12,6 +12,7 @@ const chineseDoubts: Readonly<Record<Doubt['code'], string>> = {
   'step-late': '时间线中的一个步骤开始得太晚',
   'load-late': '负载发送得太晚',
   'no-response': '没有请求得到预期的响应',
+  command: '命令失败，或商店在命令之后没有恢复',
   unmeasured: '有指标无法测量',
 };
 

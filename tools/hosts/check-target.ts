@@ -14,7 +14,8 @@ export function checkTarget(targets: readonly Target[], name: string, disturbanc
   if (verb === 'kill' && disturbance.forMs !== undefined && !target.canStayDown)
     throw new Failure(`Cannot keep ${name} down: only the launcher of a shop on this machine can.`);
   const others = othersOf(disturbance).map((other) => findTarget(targets, other));
-  if (verb === 'cut' && others.includes(target)) throw new Failure(`Cannot cut ${name} from itself.`);
+  if (verb !== 'partition' && others.includes(target))
+    throw new Failure(`Cannot ${verb} ${name} from itself.`);
   if (verb !== 'partition') return target;
   for (const other of others) checkVerb(verb, other);
   if (targets.every((one) => one === target || others.includes(one) || !one.verbs.includes(verb)))

@@ -52,8 +52,8 @@ export interface LocalShopOptions extends ShopValuesOptions {
   readonly run?: OwnRun;
   /** Lets `evolve` use the method that loses orders. Only for the own shop of an experiment. */
   readonly allowsUnfenced?: boolean;
-  /** Lets two primaries confirm orders. Only for the own shop of an experiment. */
-  readonly hasWallClockLease?: boolean;
+  /** Variables that select unsafe behaviour, such as a lease by the wall clock. Only for the own shop of an experiment. */
+  readonly environment?: Readonly<Record<string, string>>;
   /** Starts services and PostgreSQL with libfaketime. */
   readonly clockFaults?: boolean;
   /** The options of `up`, with which `evolve` starts the shop again after a crash of this process. */
@@ -131,7 +131,7 @@ export class LocalShop {
       mayStart: () => this.run.mayStartProcess(),
       environmentOf: (plan) => ({
         ...this.clocks?.environmentOf(plan),
-        ...(options.hasWallClockLease === true && { TRISTATE_DATABASE_LEASE: 'wall-clock' }),
+        ...options.environment,
       }),
       onEnd: (pid) => this.clocks && removeSharedMemory(pid),
     });

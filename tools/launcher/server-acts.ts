@@ -121,10 +121,8 @@ export class ServerActs {
       };
       return view;
     } else if ((verb === 'cut' || verb === 'partition' || verb === 'delay') && proxy !== undefined) {
-      const added =
-        verb === 'delay'
-          ? proxy.addFault(name, disturbance.forMs, disturbance.byMs)
-          : proxy.addFault(name, disturbance.forMs, undefined, disturbance);
+      const delayMs = verb === 'delay' ? disturbance.byMs : undefined;
+      const added = proxy.addFault(name, disturbance.forMs, delayMs, disturbance);
       act.undo = async () => proxy.endFault(await added);
       await added;
     } else throw new Problem('action-not-possible-here', `The launcher of this shop cannot ${verb} ${name}`);

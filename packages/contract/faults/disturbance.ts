@@ -30,7 +30,8 @@ export const clockOffsetRange = 'an offset with its unit, such as -30s or +8h, f
 
 export const slowFields = { forMs, byMs, share };
 export const failFields = { forMs, share };
-export const delayFields = { forMs, byMs };
+/** With `from`, only the links to these processes are delayed. */
+export const delayFields = { forMs, byMs, from: names.min(1).optional() };
 /** Without `from`, the process is cut off from all others. */
 export const cutFields = { forMs, from: names.min(1).optional() };
 /** `with`: the other processes on its side. */
@@ -65,7 +66,7 @@ export const verbs = [
   'clock',
 ] as const;
 
-/** The other processes that a disturbance names: the rest of a partition's group, or the far ends of a cut. */
+/** The other processes that a disturbance names: the rest of a partition's group, or the far ends of a cut or a delay. */
 export function othersOf(one: Disturbance | ListedDisturbance): readonly string[] {
   return ('with' in one ? one.with : 'from' in one ? one.from : undefined) ?? [];
 }
@@ -111,7 +112,7 @@ export function describeDisturbance({
   from,
 }: Pick<ListedDisturbance, 'verb' | 'byMs' | 'share' | 'from'>): string {
   if (verb === 'clock') return `clock ${formatOffset(byMs ?? 0)}`;
-  if (from !== undefined) return `${verb} from ${from.join(', ')}`;
+  const links = from === undefined ? [] : [`from ${from.join(', ')}`];
   const percent = share < 1 ? [`${Number((share * 100).toFixed(2))}%`] : [];
-  return [verb, ...(byMs === undefined ? [] : [`${byMs} ms`]), ...percent].join(' ');
+  return [verb, ...(byMs === undefined ? [] : [`${byMs} ms`]), ...percent, ...links].join(' ');
 }

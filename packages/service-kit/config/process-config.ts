@@ -20,6 +20,7 @@ import {
 } from '#contract/choices.js';
 import type { PlannedCanaries } from '#contract/canaries.js';
 import { topologySchema, type Topology } from '#contract/control/schemas.js';
+import { cacheProtectionNames, type CacheProtection } from '#contract/control/settings.js';
 import type { Declarations } from '#contract/declarations.js';
 import type { ServiceName } from '#contract/service-names.js';
 import type {
@@ -144,6 +145,7 @@ export interface HeartbeatConfig {
 }
 
 export interface RedisConfig {
+  readonly disabledProtections?: readonly CacheProtection[] | undefined;
   /** With Sentinels, its host is the name under which they know the primary. */
   readonly url: string;
   /** HOST:PORT of each Sentinel. */
@@ -237,6 +239,11 @@ const environmentSchema = z.object({
     .string()
     .transform((text) => text.split(/[\s,]+/).filter((part) => part !== ''))
     .pipe(z.array(z.string().regex(/^([\w.-]+|\[[\da-f:.]+\]):\d{1,5}$/i, 'must be HOST:PORT,HOST:PORT')))
+    .optional(),
+  TRISTATE_CACHE_PROTECTIONS_OFF: z
+    .string()
+    .transform((text) => text.split(','))
+    .pipe(z.array(z.enum(cacheProtectionNames)))
     .optional(),
   TRISTATE_REDIS_PASSWORD_FILE: z.string().min(1).optional(),
   TRISTATE_REDIS_CA_FILE: z.string().min(1).optional(),
@@ -355,6 +362,7 @@ function redisConfig(env: z.infer<typeof environmentSchema>): RedisConfig | unde
     sentinels,
     passwordFile: env.TRISTATE_REDIS_PASSWORD_FILE,
     caFile: env.TRISTATE_REDIS_CA_FILE,
+    disabledProtections: env.TRISTATE_CACHE_PROTECTIONS_OFF,
   };
 }
 

@@ -2,18 +2,26 @@ import {
   allProtections,
   cacheProtectionNames,
   settingsSchema,
+  type CacheProtection,
   type CacheProtections,
   type SettingsChange,
 } from '#contract/control/settings.js';
 
 const allOn = allProtections(true);
 
+interface ConfiguredSettings {
+  readonly overload: { readonly enabled: boolean };
+  readonly redis?: { readonly disabledProtections?: readonly CacheProtection[] | undefined } | undefined;
+}
+
 /** Settings of one process. Changes by the control plane end with its stream. */
 export class Settings {
   private change: SettingsChange = {};
   private protections = allOn;
 
-  constructor(private readonly configured: { readonly overload: { readonly enabled: boolean } }) {}
+  constructor(private readonly configured: ConfiguredSettings) {
+    this.apply('');
+  }
 
   get cache(): CacheProtections {
     return this.protections;
@@ -28,6 +36,7 @@ export class Settings {
     this.change = json === '' ? {} : settingsSchema.parse(JSON.parse(json));
     const { cache = {} } = this.change;
     this.protections = { ...allOn };
-    for (const name of cacheProtectionNames) this.protections[name] = cache[name] ?? true;
+    const disabled = this.configured.redis?.disabledProtections ?? [];
+    for (const name of cacheProtectionNames) this.protections[name] = cache[name] ?? !disabled.includes(name);
   }
 }

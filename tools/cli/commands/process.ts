@@ -100,8 +100,9 @@ export function addProcess(program: Command): void {
   );
   add(
     'delay',
-    'delay all that a process sends; needs `up --network-faults`',
-    byOption('the delay, in ms'),
+    'delay all that a process sends, or some of its links; needs `up --network-faults`',
+    byOption('the time that each round trip gains, in ms'),
+    new Option('--from <names>', 'delay only the links to these processes or roles').argParser(readNames),
     limitOption(),
   );
   add(

@@ -2,7 +2,7 @@ import type { FigureUnit } from '#contract/console/experiment.js';
 import { percentile } from '#hosts/observe/write-gap.js';
 import { requestOfKey } from '#load/wire/request-writer.js';
 import type { Figure, TimeWindow } from './figure.js';
-import type { Observation, Request } from './observation.js';
+import type { DatabaseWork, Observation, Request } from './observation.js';
 import { hasGaps, isOutageCutOff, outageMs } from './outage.js';
 import { findRecovery, type Recovery } from './recovery.js';
 import { confirmationsOf, twoPrimariesMs } from './two-primaries.js';
@@ -11,10 +11,12 @@ import { confirmationsOf, twoPrimariesMs } from './two-primaries.js';
 export interface Selection extends Observation {
   readonly requests: readonly Request[];
   readonly window: TimeWindow;
+  /** The growth of the counters within `window`. */
+  readonly work: DatabaseWork | undefined;
   readonly of: string | undefined;
 }
 
-/** Where a figure comes from. Only `requests` can be narrowed by `scenario` and `during`. */
+/** Where a figure comes from. `scenario` narrows only `requests`, and `during` also `metrics` and `postgres`. */
 export type FigureSource =
   | 'requests'
   | 'orders'
@@ -214,7 +216,7 @@ export const catalogue = {
     title: 'Share of the messages',
     source: 'metrics',
     unit: 'percent',
-    measure: ({ database, of }) => database && shareOf(database.messages, of),
+    measure: ({ work, of }) => work && shareOf(work.messages, of),
   },
   'busiest-share': {
     title: 'Share of the busiest instance',
@@ -299,21 +301,28 @@ export const catalogue = {
     source: 'metrics',
     unit: 'percent',
     better: 'lower',
-    measure: ({ database }) => percent(database?.primaryReads, database?.reads),
+    measure: ({ work }) => percent(work?.primaryReads, work?.reads),
+  },
+  'cache-hit-rate': {
+    title: 'Cache hit rate',
+    source: 'metrics',
+    unit: 'percent',
+    better: 'higher',
+    measure: ({ work }) => percent(work?.cacheHits, work?.cacheReads),
   },
   statements: {
     title: 'SQL statements per request',
     source: 'metrics',
     unit: 'per-request',
     better: 'lower',
-    measure: ({ database, requests }) => ratio(database?.statements, requests.length),
+    measure: ({ work, requests }) => ratio(work?.statements, requests.length),
   },
   'rows-read': {
     title: 'Rows read per request',
     source: 'postgres',
     unit: 'per-request',
     better: 'lower',
-    measure: ({ database, requests }) => ratio(database?.rows, requests.length),
+    measure: ({ work, requests }) => ratio(work?.rows, requests.length),
   },
   processes: {
     title: 'Processes',
@@ -357,7 +366,10 @@ export function select(figure: Figure, seen: Observation): Selection {
   const requests = seen.load.requests
     .filter(({ kind, dueMs }) => isChosen[kind] === true && dueMs >= window.fromMs && dueMs < window.toMs)
     .filter(({ servedBy = '' }) => only === undefined || only === servedBy || only === serviceOf(servedBy));
-  return { ...seen, requests, window, of: figure.of };
+  const work = seen.database?.find(
+    (one) => one.window.fromMs === window.fromMs && one.window.toMs === window.toMs,
+  );
+  return { ...seen, requests, window, work, of: figure.of };
 }
 
 export function isLowerBound(figure: Figure, seen: Observation): boolean {

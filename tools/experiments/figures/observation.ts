@@ -1,5 +1,6 @@
 import type { StepMark } from '#contract/console/experiment.js';
 import type { LoadResult } from '#load/load-result.js';
+import type { TimeWindow } from './figure.js';
 
 export type Request = LoadResult['requests'][number];
 
@@ -20,15 +21,20 @@ export interface Observation {
   /** Requests per second, from a search before the load. */
   readonly capacity?: number | undefined;
   readonly ownReads?: { readonly all: number; readonly stale: number } | undefined;
-  readonly database?: DatabaseWork | undefined;
+  readonly database?: readonly DatabaseWork[] | undefined;
   readonly size?: { readonly processes: number; readonly memoryMb: number } | undefined;
 }
 
-/** The work of the database servers during the measurement. */
+/** The work of the database servers and the cache during one time span. */
 export interface DatabaseWork {
+  readonly window: TimeWindow;
   readonly statements: number;
   readonly reads: number;
-  readonly primaryReads: number;
+  /** Undefined if a primary has changed during the span. */
+  readonly primaryReads: number | undefined;
+  readonly cacheReads: number;
+  /** The reads through the cache that sent no query to the database. */
+  readonly cacheHits: number;
   /** The messages of the commit protocols that each instance has executed, by its name. */
   readonly messages: ReadonlyMap<string, number>;
   /** Only a shop of the experiment's own shows them. */

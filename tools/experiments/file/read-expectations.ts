@@ -2,7 +2,7 @@ import type { FigureUnit } from '#contract/console/experiment.js';
 import { toHalfWidth } from '#input/half-width.js';
 import { findName } from '#input/names.js';
 import { scenarioNames, type Scenario } from '#load/scenarios.js';
-import type { Expectation, Variant, WrittenFigure } from './experiment.js';
+import type { Expectation, Step, Variant, WrittenFigure } from './experiment.js';
 import { definitionOf } from '../figures/catalogue.js';
 import { formatTime, type Figure } from '../figures/figure.js';
 import { readDuration, readPercent, unknownWord } from './fields.js';
@@ -14,6 +14,9 @@ interface Context {
   readonly variants: readonly Variant[];
   readonly rounds: number;
 }
+
+/** Reading the counters takes some time, which would distort a shorter span. */
+const minCounterSpanMs = 1_000;
 
 type Comparison = Omit<Extract<Expectation, { kind: 'below' | 'above' }>, 'kind'>;
 
@@ -136,9 +139,16 @@ function* problemsOf(
   if (isShare && of === undefined) yield ['figure', `${name} needs an instance, such as of: inventory-2`];
   if (!isShare && name !== 'success-rate' && name !== 'failure-rate' && of !== undefined)
     yield ['of', `"of" belongs to share, success-rate and failure-rate: narrow ${name} with "scenario"`];
-  for (const key of ['scenario', 'during'] as const)
-    if (figure[key] !== undefined && source !== 'requests')
-      yield [key, `${name} is measured over the whole trial, so it has no "${key}"`];
+  const isCounter = source === 'metrics' || source === 'postgres';
+  if (scenario !== undefined && source !== 'requests')
+    yield ['scenario', `${name} is measured for all scenarios together, so it has no "scenario"`];
+  if (during !== undefined && source !== 'requests' && !isCounter)
+    yield ['during', `${name} is measured over the whole trial, so it has no "during"`];
+  if (during !== undefined && isCounter && during.toMs - during.fromMs < minCounterSpanMs)
+    yield [
+      'during',
+      `${name} comes from counters, which need a span of at least ${formatTime(minCounterSpanMs)}`,
+    ];
   if (name === 'recovery-time' && variants.every(({ steps }) => steps.length === 0))
     yield ['figure', 'recovery-time counts from the last step, and the timeline has none'];
   if (name === 'double-charges' && variants.every(({ load }) => load.scenario.order === undefined))
@@ -159,13 +169,18 @@ function* problemsOf(
         'scenario',
         `the load has no ${scenario.join(' or ')}: it has ${Object.keys(load.scenario).join(', ')}`,
       ];
-    const endsProcess = steps.some(
-      ({ action }) =>
-        action.verb === 'kill' ||
-        action.verb === 'restart' ||
-        (action.verb === 'fault' && action.fault.action === 'crash'),
-    );
-    if (endsProcess && (source === 'metrics' || source === 'postgres'))
-      yield ['figure', `${name} comes from counters, which a process loses at a kill, a crash or a restart`];
+    if (isCounter && steps.some((step) => step.atMs <= (during?.toMs ?? Infinity) && losesCounters(step)))
+      yield [
+        'figure',
+        `${name} comes from counters, which a service or a database loses at a kill, a crash or a restart: ` +
+          'measure "during" a span before that step',
+      ];
   }
+}
+
+/** True if a step ends a process that has counters. Redis and nginx have none that a figure reads. */
+function losesCounters({ action }: Step): boolean {
+  if (action.verb === 'kill' || action.verb === 'restart')
+    return action.targets.some((target) => target !== 'redis' && target !== 'nginx');
+  return action.verb === 'fault' && action.fault.action === 'crash';
 }

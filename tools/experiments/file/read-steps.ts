@@ -11,7 +11,7 @@ import type { Path, Source } from './source.js';
 
 const verbsWith: Readonly<Record<'by' | 'from' | 'share' | 'method', readonly Verb[]>> = {
   by: ['slow', 'delay', 'lag', 'clock'],
-  from: ['cut'],
+  from: ['cut', 'delay'],
   share: ['slow', 'fail', 'fault'],
   method: ['evolve'],
 };
@@ -73,6 +73,7 @@ function* problemsOfAmount(byMs: number | undefined, verb: Verb): Generator<[key
 function toAction(step: WrittenStep, verb: Verb, durationMs: number): Action {
   const { by: byMs = 0, share = 1 } = step;
   const forMs = step.for ?? durationMs - step.at;
+  const links = step.from === undefined ? {} : { from: step.from };
   switch (verb) {
     case 'kill':
       return { verb, targets: step.kill ?? [], ...(step.for !== undefined && { forMs }) };
@@ -82,12 +83,13 @@ function toAction(step: WrittenStep, verb: Verb, durationMs: number): Action {
     case 'drain':
       return { verb, targets: step[verb] ?? [], forMs };
     case 'cut':
-      return { verb, targets: step.cut ?? [], forMs, ...(step.from !== undefined && { from: step.from }) };
+      return { verb, targets: step.cut ?? [], forMs, ...links };
     case 'partition':
       return { verb, targets: step.partition ?? [], forMs, with: [] };
     case 'delay':
+      return { verb, targets: step.delay ?? [], forMs, byMs, ...links };
     case 'clock':
-      return { verb, targets: step[verb] ?? [], forMs, byMs };
+      return { verb, targets: step.clock ?? [], forMs, byMs };
     case 'slow':
       return { verb, targets: step.slow ?? [], forMs, byMs, share };
     case 'fail':

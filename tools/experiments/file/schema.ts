@@ -167,7 +167,9 @@ const verbs = {
   cut: targets.describe('Cuts processes off the network, or only `from` some others.'),
   partition: targets.describe('Separates this group from the other processes. Customers reach both sides.'),
   clock: targets.describe('Shifts the wall clocks of services or PostgreSQL servers `by` an offset.'),
-  delay: targets.describe('Delays the network of processes `by` a time.'),
+  delay: targets.describe(
+    'Delays the network of processes `by` a time, or only the links `from` some others.',
+  ),
   slow: targets.describe('Delays a `share` of the requests of instances `by` a time. Probes stay healthy.'),
   fail: targets.describe('Rejects a `share` of the requests of instances. Probes stay healthy.'),
   lag: targets.describe('Lets database replicas lag `by` a time.'),
@@ -187,7 +189,7 @@ const step = section({
   by: scalar(`a duration such as 200ms, or for a clock ${clockOffsetRange}`, parseOffset)
     .optional()
     .describe('The time that slow, delay and lag add, or the offset of a clock, such as -30s.'),
-  from: targets.describe('cut breaks only the links to these processes.'),
+  from: targets.describe('cut and delay act only on the links to these processes.'),
   share: share().optional().describe('Share of the requests that slow, fail and fault hit. Default: 100%.'),
   method: choice('method', evolveMethods).optional().describe('How evolve moves the data. Default: live.'),
   optional: flag.optional().describe('true: a variant without the target skips this step.'),

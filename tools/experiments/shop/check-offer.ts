@@ -20,8 +20,10 @@ export function checkOffers(experiment: Experiment, offers: ReadonlyMap<Variant,
   for (const [variant, offer] of offers) {
     const problems = [...ofLoad(experiment, variant, offer), ...ofFigures(experiment, variant, offer)];
     for (const { path, ...action } of variant.adjustments)
-      if (!offer.isOwn || offer.hasControlPlane || !isShedding(action))
+      if (!offer.isOwn || offer.hasControlPlane || action.verb !== 'settings')
         problems.push(...ofStep({ path, action, isOptional: false }, offer));
+      else if (action.change.cache !== undefined && !hasCache(offer))
+        problems.push([[...path, 'cache'], needsCache('settings.cache', offer)]);
     if (valueAt(variant.values, 'balancing.eject') === true && !offer.hasControlPlane)
       problems.push([source.latest(variant.paths, ['shop', 'values', 'balancing']), refuseEjection(offer)]);
     if (variant.hasWallClockLease)
@@ -33,10 +35,9 @@ export function checkOffers(experiment: Experiment, offers: ReadonlyMap<Variant,
   checkOptionalSteps(experiment, offers);
 }
 
-/** Without a control plane, a shop of the experiment's own starts with this setting as a value. */
-export const isShedding = (action: Action): boolean =>
-  action.verb === 'settings' && Object.keys(action.change).every((key) => key === 'overload');
-
+const hasCache = ({ targets }: ShopOffer): boolean => targets.some(({ name }) => name === 'redis');
+const needsCache = (what: string, { title }: ShopOffer): string =>
+  `${what} needs the cache, which ${title} lacks: it comes with Redis at stage 7`;
 const needsControlPlane = (what: string, { title }: ShopOffer): string =>
   `${what} needs the coordinator and the control plane of stage 10, which ${title} lacks`;
 const refuseEjection = ({ title }: ShopOffer): string =>
@@ -78,7 +79,8 @@ function* ofStep(
   }
   for (const word of farEndsOf(action)) {
     const at = [...path.slice(0, -1), 'from'];
-    if (action.targets.includes(word)) yield [at, `${word} cannot be cut from itself`];
+    if (action.targets.includes(word))
+      yield [at, `${word} cannot be ${verb === 'cut' ? 'cut' : 'delayed'} from itself`];
     else if (!isOptional && candidatesOf(word, offer.targets).length === 0)
       yield [at, describeMissing(word, offer)];
   }
@@ -105,14 +107,15 @@ function* ofStep(
 }
 
 function farEndsOf(action: Action): readonly string[] {
-  return (action.verb === 'cut' ? action.from : undefined) ?? [];
+  return ('from' in action ? action.from : undefined) ?? [];
 }
 
 function refuseWithoutControlPlane(action: Action, offer: ShopOffer): string {
   if (action.verb === 'balance' && action.change.eject !== undefined) return refuseEjection(offer);
   const refusal = needsControlPlane(action.verb, offer);
   if (!offer.isOwn) return refusal;
-  if (isShedding(action)) return `${refusal}. Outside the timeline, it sets the shedding for a whole trial`;
+  if (action.verb === 'settings')
+    return `${refusal}. Outside the timeline, settings hold for a whole trial at any stage`;
   return action.verb === 'balance' && action.change.frontDoor !== undefined
     ? `${refusal}. From stage 4, load.strategy sets the strategy for a whole trial`
     : refusal;
@@ -154,6 +157,10 @@ function* ofFigures(
     const isConcerned = one.variants.includes(variant.name) || ('other' in one && one.other === variant.name);
     return one.kind !== 'invariants' && isConcerned ? [{ ...one.figure, path: one.path }] : [];
   });
+  // A report can show a variant without a hit rate beside the others, but an expectation needs a value.
+  for (const { path, figure } of expected)
+    if (figure === 'cache-hit-rate' && offer.isOwn && !hasCache(offer))
+      yield [path, needsCache(figure, offer)];
   const shown = figures.filter(({ path }) => path?.[0] === 'figures');
   for (const { path = [], figure, of } of [...shown, ...expected]) {
     const { source } = definitionOf({ figure });

@@ -11,7 +11,7 @@ export interface ShopOrder {
   /** Number of consecutive ports for instances that clients choose from. */
   readonly ports: number;
   readonly clockFaults: boolean;
-  readonly hasWallClockLease: boolean;
+  readonly environment: Readonly<Record<string, string>>;
 }
 
 export type LauncherMessage =

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { newProgress } from '#bootstrap/progress.mjs';
 import { Failure } from '#client/failure.js';
+import type { SettingsChange } from '#contract/control/settings.js';
 import type { Cleanup } from '#hosts/cleanup.js';
 import { needsProxy, plannedTargets, proxyValues } from '#hosts/disturbance.js';
 import { openLocalHost } from '#hosts/open-host.js';
@@ -15,7 +16,7 @@ import { findStateFolder } from '#launcher/state-folder.js';
 import { defaultStage, type ChosenValues } from '#launcher/topology.js';
 import { leavesOf, mappingOf, overlay, type Mapping } from '#launcher/values/mapping.js';
 import type { Experiment, Variant } from '../file/experiment.js';
-import { checkOffers, isShedding } from './check-offer.js';
+import { checkOffers } from './check-offer.js';
 import type { ExperimentShop, ShopOffer, ShopProvider } from './experiment-shop.js';
 import type { LauncherMessage, ShopOrder } from './launcher-process.js';
 import { newShopFolder, removeAbandonedShops, removeShop } from './shop-folders.js';
@@ -78,7 +79,7 @@ export class OwnShops implements ShopProvider {
   async open(variant: Variant, report: Parameters<ShopProvider['open']>[1]): Promise<ExperimentShop> {
     const stage = variant.stage ?? defaultStage;
     const values = overlay(neededValues(stage, variant), this.hasProxy ? proxyValues : {});
-    const faults = { clockFaults: this.hasClockFaults, hasWallClockLease: variant.hasWallClockLease };
+    const faults = { clockFaults: this.hasClockFaults, environment: neededEnvironment(stage, variant) };
     const key = JSON.stringify([
       stage,
       faults,
@@ -121,14 +122,32 @@ function offerOf({ values }: ChosenValues): ShopOffer {
   };
 }
 
-/** The values of the file, and the strategy and settings of a shop that cannot change them while it runs. */
-function neededValues(stage: number, { values, load, adjustments }: Variant): Mapping {
-  if (offerOf(choose(stage, values)).hasControlPlane) return values;
+/** Returns the settings with which a shop must start, because it has no control plane that could change them. */
+function startSettings(stage: number, { values, adjustments }: Variant): SettingsChange | undefined {
+  if (offerOf(choose(stage, values)).hasControlPlane) return undefined;
+  return adjustments
+    .flatMap(({ verb, change }): Mapping[] => (verb === 'settings' ? [change] : []))
+    .reduce(overlay, {});
+}
+
+/** The values of the file, and the strategy and shedding of a shop that cannot change them while it runs. */
+function neededValues(stage: number, variant: Variant): Mapping {
+  const { values, load } = variant;
+  const settings = startSettings(stage, variant);
+  if (settings === undefined) return values;
   const strategy = load.strategy === undefined ? {} : mappingOf('balancing.frontDoor', load.strategy);
-  return [strategy, ...adjustments.filter(isShedding).map(({ change }): Mapping => change)].reduce(
-    overlay,
-    values,
-  );
+  const shedding = settings.overload === undefined ? {} : { overload: settings.overload };
+  return [strategy, shedding].reduce(overlay, values);
+}
+
+/** Returns the variables for the unsafe choices of a variant, which no value of the chart offers. */
+function neededEnvironment(stage: number, variant: Variant): Record<string, string> {
+  const protections = Object.entries(startSettings(stage, variant)?.cache ?? {});
+  const disabled = protections.flatMap(([name, isOn]) => (isOn === false ? name : []));
+  return {
+    ...(variant.hasWallClockLease && { TRISTATE_DATABASE_LEASE: 'wall-clock' }),
+    ...(disabled.length > 0 && { TRISTATE_CACHE_PROTECTIONS_OFF: disabled.join(',') }),
+  };
 }
 
 function startShop(

@@ -1,76 +1,104 @@
 import type { Target } from '#hosts/disturbance.js';
 import type { LoadClock } from '#hosts/load/beside-load.js';
+import { definitionOf, needs } from '../figures/catalogue.js';
+import type { Figure, TimeWindow } from '../figures/figure.js';
 import type { DatabaseWork } from '../figures/observation.js';
 import type { ExperimentShop } from '../shop/experiment-shop.js';
 import { findPrimaries } from '../shop/targets.js';
 import { countRowsRead } from './own-database.js';
 
-interface Counters {
-  readonly statements: number;
-  /** By the server or cache that answered. */
-  readonly reads: ReadonlyMap<string, number>;
-  /** By the instance that executed them. */
-  readonly messages: ReadonlyMap<string, number>;
+/** The counters of a shop at one time. A part that could not be read is undefined. */
+interface Reading {
+  /** The metrics of all services, in the text format of Prometheus. */
+  readonly metrics: string | undefined;
   readonly rows: number | undefined;
+  readonly primaries: readonly string[] | undefined;
 }
 
 /** They watch the database servers, and serve no request. */
 const watchers = new Set(['database-failover', 'control-plane']);
+/** A reading during the load is discarded if it takes longer, because it would count the work of later requests. */
+const maxReadingDelayMs = 500;
+/** The results of `cache_reads_total` for which the read has queried the database. */
+const cacheMisses = new Set(['miss', 'behind', 'unreadable', 'unavailable', 'bypassed']);
 
-/** Reads the counters at the start and at the end of the measurement. Undefined if a process does not respond. */
+/** Reads the counters at both ends of each time span that a figure needs, and returns the work within each span. */
 export async function watchDatabaseWork(
   shop: ExperimentShop,
   targets: readonly Target[],
+  figures: readonly Figure[],
   clock: LoadClock,
-): Promise<DatabaseWork | undefined> {
+): Promise<DatabaseWork[]> {
+  const { host, state } = shop;
   const services = new Set(
     targets.flatMap(({ kind, service }) => (kind === 'service' && !watchers.has(service) ? service : [])),
   );
-  try {
-    const primaries = await findPrimaries(shop.host, targets);
-    await clock.until(0);
-    const before = await readCounters(shop, [...services]);
-    await clock.until(clock.durationMs);
-    const after = await readCounters(shop, [...services]);
-    // After a failover, the reads of a server are partly those of a replica.
-    if (primaries === undefined || primaries.join() !== (await findPrimaries(shop.host, targets))?.join())
-      return undefined;
-    const readsOf = (server: string): number =>
-      (after.reads.get(server) ?? 0) - (before.reads.get(server) ?? 0);
-    return {
-      statements: after.statements - before.statements,
-      reads: [...after.reads.keys()].reduce((sum, server) => sum + readsOf(server), 0),
-      primaryReads: primaries.reduce((sum, server) => sum + readsOf(server), 0),
-      messages: new Map(
-        [...after.messages].map(([name, count]) => [name, count - (before.messages.get(name) ?? 0)]),
-      ),
-      rows: after.rows === undefined ? undefined : after.rows - (before.rows ?? 0),
+  const readMetrics = async (): Promise<string> =>
+    (await Promise.all([...services].map((service) => host.readMetrics(service)))).flat().join('\n');
+  const read = async (atMs: number): Promise<Reading> => {
+    await clock.until(atMs);
+    const inTime = async <T>(reading: Promise<T>): Promise<T | undefined> => {
+      const value = await reading.catch(() => undefined);
+      const isInner = atMs > 0 && atMs < clock.durationMs;
+      return isInner && clock.nowMs > atMs + maxReadingDelayMs ? undefined : value;
     };
-  } catch {
-    return undefined;
-  }
+    const [metrics, rows, primaries] = await Promise.all([
+      inTime(readMetrics()),
+      state !== undefined && needs(figures, 'postgres') ? inTime(countRowsRead(state)) : undefined,
+      findPrimaries(host, targets).catch(() => undefined),
+    ]);
+    return { metrics, rows, primaries };
+  };
+  const windows = figures
+    .filter((figure) => ['metrics', 'postgres'].includes(definitionOf(figure).source))
+    .map(({ during }) => during ?? { fromMs: 0, toMs: clock.durationMs });
+  const times = [...new Set(windows.flatMap(({ fromMs, toMs }) => [fromMs, toMs]))];
+  const readings = new Map(await Promise.all(times.map(async (atMs) => [atMs, await read(atMs)] as const)));
+  return windows.flatMap(
+    (window) => workBetween(window, readings.get(window.fromMs), readings.get(window.toMs)) ?? [],
+  );
 }
 
-async function readCounters({ host, state }: ExperimentShop, services: readonly string[]): Promise<Counters> {
-  const [rows, ...texts] = await Promise.all([
-    state && countRowsRead(state),
-    ...services.map((service) => host.readMetrics(service)),
-  ]);
-  let statements = 0;
-  const reads = new Map<string, number>();
-  const messages = new Map<string, number>();
-  for (const [, name, labels = '', value] of texts
-    .flat()
-    .join('\n')
-    .matchAll(/^(\w+)\{([^}]*)\} (\S+)$/gm)) {
-    if (name === 'sql_statement_duration_seconds_count') statements += Number(value);
-    const server = name === 'reads_total' ? /from="([^"]*)"/.exec(labels)?.[1] : undefined;
-    if (server !== undefined) reads.set(server, (reads.get(server) ?? 0) + Number(value));
-    const instance =
-      name === 'participant_message_duration_seconds_count'
-        ? /process="([^"]*)"/.exec(labels)?.[1]
-        : undefined;
-    if (instance !== undefined) messages.set(instance, (messages.get(instance) ?? 0) + Number(value));
+/** Returns the growth of the counters between two readings, or undefined if the metrics of a service are missing. */
+export function workBetween(window: TimeWindow, before?: Reading, after?: Reading): DatabaseWork | undefined {
+  if (before?.metrics === undefined || after?.metrics === undefined) return undefined;
+  const [earlier, later] = [before.metrics, after.metrics];
+  const growthOf = (name: string, label: string): Map<string, number> => {
+    const start = sumByLabel(earlier, name, label);
+    return new Map(
+      [...sumByLabel(later, name, label)].map(([key, count]) => [key, count - (start.get(key) ?? 0)]),
+    );
+  };
+  const statements = growthOf('sql_statement_duration_seconds_count', 'process');
+  // A counter that has shrunk belongs to a process that has started again, and has lost its earlier count.
+  if ([...statements.values()].some((count) => count < 0)) return undefined;
+  const reads = growthOf('reads_total', 'from');
+  const cacheReads = growthOf('cache_reads_total', 'result');
+  const { primaries } = after;
+  // After a failover, the reads of a server are partly those of a replica.
+  const hasSamePrimaries = primaries !== undefined && primaries.join() === before.primaries?.join();
+  return {
+    window,
+    statements: sum(statements),
+    reads: sum(reads),
+    primaryReads: hasSamePrimaries ? sum(reads, (server) => primaries.includes(server)) : undefined,
+    cacheReads: sum(cacheReads),
+    cacheHits: sum(cacheReads, (result) => !cacheMisses.has(result)),
+    messages: growthOf('participant_message_duration_seconds_count', 'process'),
+    rows: after.rows === undefined || before.rows === undefined ? undefined : after.rows - before.rows,
+  };
+}
+
+function sum(counts: ReadonlyMap<string, number>, isCounted: (key: string) => boolean = () => true): number {
+  return [...counts].reduce((total, [key, count]) => total + (isCounted(key) ? count : 0), 0);
+}
+
+/** Returns the sum of a metric for each value of one label. */
+function sumByLabel(metrics: string, name: string, label: string): Map<string, number> {
+  const sums = new Map<string, number>();
+  for (const [, labels = '', value] of metrics.matchAll(new RegExp(`^${name}\\{([^}]*)\\} (\\S+)$`, 'gm'))) {
+    const key = new RegExp(`\\b${label}="([^"]*)"`).exec(labels)?.[1] ?? '';
+    sums.set(key, (sums.get(key) ?? 0) + Number(value));
   }
-  return { statements, reads, messages, rows };
+  return sums;
 }

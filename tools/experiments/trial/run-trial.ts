@@ -159,7 +159,7 @@ async function observe(
       Promise.all([
         runTimeline(steps, { shop, targets, adjustments }, clock),
         watchOwnReads?.(clock),
-        needs(figures, 'metrics', 'postgres') ? watchDatabaseWork(shop, targets, clock) : undefined,
+        watchDatabaseWork(shop, targets, figures, clock),
         watchCpu(shop, clock),
       ]),
     { onProgress, send: pods === undefined ? undefined : shop.loadInCluster?.(pods) },

@@ -103,7 +103,7 @@ function withOffsets(mark: StepMark, { offsetsMs }: Effect): StepMark {
 }
 
 async function resolveFarEnds(action: Action, context: ActionContext): Promise<Action> {
-  if (action.verb !== 'cut' || action.from === undefined) return action;
+  if (!('from' in action) || action.from === undefined) return action;
   return { ...action, from: await resolveAll(action.from, context) };
 }
 

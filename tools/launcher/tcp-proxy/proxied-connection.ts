@@ -4,7 +4,10 @@ import { separates, unnamedReplica, type Separation } from './separation.js';
 
 /** A fault of the network of one process, or of a group. */
 export interface NetworkFault extends Separation {
-  /** Delay of all that the process sends. Undefined: a cut in both directions. */
+  /**
+   * The time that each round trip gains. It delays all that the process sends, or with `from`, each direction of
+   * these links by half. Undefined: a cut in both directions.
+   */
   readonly delayMs: number | undefined;
   /** Whether it has held a connection, or delayed data. */
   hasActed: boolean;
@@ -87,8 +90,10 @@ export class ProxiedConnection {
   private send(line: DelayLine, sender: string, chunk: Buffer): void {
     line.delayMs = 0;
     for (const fault of this.faults) {
-      if (fault.process !== sender || fault.delayMs === undefined) continue;
-      line.delayMs += fault.delayMs;
+      if (fault.delayMs === undefined) continue;
+      const isOfLink = fault.from !== undefined;
+      if (isOfLink ? !separates(fault, this.client, this.options.server) : fault.process !== sender) continue;
+      line.delayMs += isOfLink ? fault.delayMs / 2 : fault.delayMs;
       fault.hasActed = true;
     }
     line.send(chunk);

@@ -3,7 +3,7 @@ export interface Separation {
   readonly process: string;
   /** A partition: the other processes on its side. */
   readonly with?: readonly string[] | undefined;
-  /** Only the links to these processes are broken. */
+  /** Only the links to these processes are affected. */
   readonly from?: readonly string[] | undefined;
 }
 

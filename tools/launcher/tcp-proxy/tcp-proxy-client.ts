@@ -49,7 +49,7 @@ export class TcpProxyClient {
     await Promise.all(proxies.map(({ name }) => this.change(name, state, ttlMs)));
   }
 
-  /** Delays all that a process sends, or without `delayMs` breaks its links. @returns the id of the fault */
+  /** Delays the links of a process, or without `delayMs` breaks them. @returns the id of the fault */
   async addFault(
     process: string,
     forMs: number,

@@ -88,6 +88,18 @@ describe('TcpProxy', () => {
     expect([cut.hasActed, elsewhere.hasActed]).toEqual([true, false]);
   });
 
+  test('delays only the named link, so that its round trip grows by the delay', async () => {
+    const socket = await open();
+    const link = { process: 'postgres-1', from: ['nginx'], delayMs: 100, hasActed: false };
+    const elsewhere = { ...link, from: ['order-1'], delayMs: long };
+    proxy.disturb([link, elsewhere]);
+    const sentAtMs = performance.now();
+    socket.write('slow');
+    expect(await answer(socket)).toBe('slow');
+    expect(performance.now() - sentAtMs).toBeGreaterThanOrEqual(100);
+    expect([link.hasActed, elsewhere.hasActed]).toEqual([true, false]);
+  });
+
   test('resets connections and refuses new ones in the state refused', async () => {
     const socket = await open();
     // The connection ends with an error, which would reject once().

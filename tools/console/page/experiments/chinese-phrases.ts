@@ -21,6 +21,7 @@ const figures: Readonly<Record<string, string>> = {
   'half-done-orders': '半完成的订单',
   'stale-reads': '过期读',
   'primary-reads': '主库读取占比',
+  'cache-hit-rate': '缓存命中率',
   statements: 'SQL 语句数',
   'rows-read': '读取的行数',
   processes: '进程数',

@@ -3,6 +3,9 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { readExperiment } from '#experiments/file/read-experiment.js';
+import { Source } from '#experiments/file/source.js';
+import { judge } from '#experiments/judge.js';
 import { findFreePorts } from '#launcher/ports.js';
 import { repositoryRoot } from '#launcher/repository.js';
 import { commandsOf, parseTristate } from '../../docs/shell-commands.js';
@@ -12,9 +15,28 @@ const commandMs = 600_000;
 const npx = 'npx() { shift; "$NODE" "$TRISTATE" "$@"; }';
 
 /** On a busy machine a load is late or partly rejected. The command has worked if it says so in its result. */
-function isTooBusy(line, status, output) {
-  if (line.startsWith('npx tristate load ')) return status === 1 && /p50 ms|Bottleneck: /.test(output);
-  return line.startsWith('npx tristate run ') && status === 2 && /undecided/i.test(output);
+const isTooBusy = (line, status, output) =>
+  line.startsWith('npx tristate load ') && status === 1 && /p50 ms|Bottleneck: /.test(output);
+
+const runsExperiment = (line) => line.startsWith('npx tristate run ') && !line.includes('--check');
+
+/**
+ * The expectations of an experiment are its lessons. A busy machine may leave them undecided, but the measured figures
+ * must still show every lesson, and every step must have acted.
+ */
+function expectLessons(status, { file, variants, verdict }) {
+  const isOfMachine = ({ code }) => ['starved', 'load-late', 'step-late'].includes(code);
+  const asIfIdle = variants.map((variant) => ({
+    ...variant,
+    trials: variant.trials.map((trial) => ({
+      ...trial,
+      doubts: trial.doubts.filter((one) => !isOfMachine(one)),
+    })),
+  }));
+  const { expectations } = judge(readExperiment(new Source(file.name, file.text)), asIfIdle);
+  expect(expectations.length).toBeGreaterThan(0);
+  expect(expectations.filter((one) => one.verdict !== 'holds')).toEqual([]);
+  expect(status).toBe(verdict === 'holds' ? 0 : 2);
 }
 
 /** Runs each command as it is written, but in a temporary folder, and with a state folder and a port of its own. */
@@ -31,7 +53,7 @@ describe.each(['architect', 'load-tester'])('the tutorial %s', (tutorial) => {
       encoding: 'utf8',
       timeout: commandMs,
     });
-    return { status, output: `${stdout}${stderr}` };
+    return { status, stdout, output: `${stdout}${stderr}` };
   }
 
   beforeAll(async () => {
@@ -45,10 +67,11 @@ describe.each(['architect', 'load-tester'])('the tutorial %s', (tutorial) => {
   test.each(commandsOf(tutorial).map((line) => [line.split('\n')[0], line]))(
     '%s',
     (_, line) => {
-      const { status, output } = run(line);
-      expect(status === 0 || isTooBusy(line, status, output) ? '' : `exit code ${status}\n${output}`).toBe(
-        '',
-      );
+      const { status, stdout, output } = run(runsExperiment(line) ? `${line} --json` : line);
+      const report = runsExperiment(line) ? JSON.parse(stdout) : {};
+      const problem = status === 0 || isTooBusy(line, status, output) ? '' : `exit code ${status}\n${output}`;
+      expect(report.variants === undefined ? problem : '').toBe('');
+      if (runsExperiment(line)) expectLessons(status, report);
       const reports = [...line.matchAll(/--(?:html|junit) (\S+)/g)].map(([, file]) => file);
       expect(reports.filter((file) => !existsSync(join(folder, file)))).toEqual([]);
     },

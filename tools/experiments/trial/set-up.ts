@@ -34,6 +34,11 @@ export interface SetUpOptions {
 
 const shapeSteps = 5;
 const wavePeriods = 3;
+/**
+ * An idle connection of PostgreSQL reports the rows that it has read after 10 s. With a shorter warm-up, the rows of the
+ * set-up would appear in whichever span of `rows-read` lies 10 s later.
+ */
+const rowStatisticsDelayMs = 12_000;
 
 /** A failure before the first request of the load. Another attempt distorts no figure. */
 class SetUpFailure extends Failure {}
@@ -106,7 +111,14 @@ export async function setUp(
       if (strategy !== undefined) await adjustments.add({ verb: 'balance', change: { frontDoor: strategy } });
     }
     report('visitors', '');
-    const visitors = await planShopLoad(host.shop, toShopLoad(variant.load, shop.otherUrls));
+    const countsRowsInSpan = figures.some(
+      ({ figure, during }) => figure === 'rows-read' && during !== undefined,
+    );
+    const warmUpMs = Math.max(variant.load['warm-up'], countsRowsInSpan ? rowStatisticsDelayMs : 0);
+    const visitors = await planShopLoad(
+      host.shop,
+      toShopLoad({ ...variant.load, 'warm-up': warmUpMs }, shop.otherUrls),
+    );
     const watchOwnReads = needs(figures, 'own-reads')
       ? await prepareOwnReads(host.shop, consistency)
       : undefined;

@@ -63,7 +63,8 @@ function Limits({ report: { capacity, variants } }: ReportProps): JSX.Element {
 
 /** Returns the file's answer, in the language of the page if the file has it, or else the sentence on the outcome. */
 function answerOf(report: ExperimentReport): string {
-  const { answer, fileAnswer } = report;
+  // The state folder may hold the run of an earlier release, whose report has neither field.
+  const { answer = texts().verdicts[report.verdict], fileAnswer = {} }: Partial<ExperimentReport> = report;
   if (language.value === 'en') return answer;
   return fileAnswer.zh ?? fileAnswer.en ?? describeOutcome(report, chineseOutcomeWords);
 }

@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=experiment.schema.json
 question: Which stage serves more browsing customers, and what stops it?
 answer: >-
-  One machine served {capacity in stage 1}, five instances behind nginx {capacity in stage 4}, and with replicas
-  {capacity in stage 5}. With search and cache the shop served {capacity in stage 7}, and as separate services
-  {capacity in stage 10}. The notes under the figures name what stops each stage.
+  The capacity was {capacity in stage 1} on one machine, {capacity in stage 4} with five instances behind nginx,
+  {capacity in stage 5} with replicas, {capacity in stage 7} with search and cache, and {capacity in stage 10} at
+  stage 10. The notes under the figures name what stops each stage.
 about: >-
   Each instance and each server behind nginx gets a tenth of a core, so a stage with more machines has more CPU time, as it
   would in a data centre. Customers list, search and read 2,000 products. The report names the machine that limits each stage.

@@ -5,8 +5,8 @@ answer: >-
   reached {capacity in stage 8}.
 about: >-
   All requests are orders, on the machines of `stage-capacity`. Replicas, search and cache take no write from the primary. Stage 8
-  does, with a PostgreSQL cluster for each database. Its price: the search overloads it, and without a coordinator an order that times out
-  stays PENDING until its customer retries. `tristate evolution` measures this load at all ten stages.
+  does, with a PostgreSQL cluster for each database. Its price: without a coordinator, an order that times out
+  while the capacity is measured stays PENDING until its customer retries. `tristate evolution` measures this load at all ten stages.
 zh:
   question: 促销时，哪个阶段能确认更多订单？
   answer: 只有一个主库的阶段 7 确认订单的速率是 {capacity in stage 7}；每个数据库各有一个集群的阶段 8 达到 {capacity in stage 8}。

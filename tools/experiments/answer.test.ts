@@ -80,6 +80,12 @@ describe('a placeholder', () => {
   });
 });
 
+test.each(['{p99} is the p99.', 'Yes: {p99}.'])('the unquoted answer %s gets a hint', (answer) => {
+  expect(() => readExperiment(new Source('x.yaml', `question: q\nanswer: ${answer}`))).toThrow(
+    /^x.yaml:2:.*Put a text in quotes/,
+  );
+});
+
 describe('without an answer in the file, the report begins with', () => {
   const rounds = (...values: number[]) => values.map((p99) => newTrialForTest({ p99 }));
   const compared = file('rounds: 2\nfigures: [p99]');

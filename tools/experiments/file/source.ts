@@ -46,7 +46,10 @@ export class Source {
     this.throwProblems();
     for (const { code, pos, message } of [...this.document.errors, ...this.document.warnings]) {
       const text = code === 'MULTIPLE_DOCS' ? 'a file has one experiment: remove this ---' : message;
-      this.addAt(pos[0], `not valid YAML: ${text}`);
+      const line = this.tidy.split('\n')[this.lines.linePos(pos[0]).line - 1] ?? '';
+      const isSentence = /^ *(question|answer|about): *(\{|.*: )/i.test(line);
+      const hint = isSentence ? '. Put a text in quotes if it begins with { or contains a colon' : '';
+      this.addAt(pos[0], `not valid YAML: ${text}${hint}`);
     }
     this.throwProblems();
     try {

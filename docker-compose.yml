@@ -418,6 +418,7 @@ services:
       TRISTATE_HTTP_ADDRESS: control-plane:8080
       TRISTATE_CALL_ADDRESS: control-plane:9090
       TRISTATE_ORDER_RETENTION: ${TRISTATE_ORDER_RETENTION:-7d}
+      TRISTATE_INVARIANTS_INTERVAL_SECONDS: '${TRISTATE_INVARIANTS_INTERVAL_SECONDS:-15}'
       TRISTATE_TOPOLOGY: >-
         {"stage": 10, "url": "http://localhost:8080", "processes": [
         {"name": "account-1", "service": "account", "httpAddress": "account-1:8080", "${TRISTATE_TRANSPORT:-grpc}Address": "account-1:9090"},

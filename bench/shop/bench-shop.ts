@@ -61,7 +61,12 @@ export class BenchShop {
       ...(transport !== undefined && { transport }),
       ...(replicas !== undefined && { replicas }),
       own: {
-        values: { ...values, ...(retention !== undefined && { orders: { retention } }) },
+        values: {
+          // The periodic check of the invariants would compete with the measured work.
+          ...(stage === 10 && { monitoring: { invariants: { intervalSeconds: 0 } } }),
+          ...values,
+          ...(retention !== undefined && { orders: { retention } }),
+        },
         sources: ['the options of the benchmark'],
         notices: [],
       },

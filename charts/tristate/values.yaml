@@ -424,11 +424,15 @@ networkPolicy:
   metricsFrom: []
 
 monitoring:
+  invariants:
+    # Pause between two checks of the invariants by the control plane, which exports the results as metrics. The pause
+    # grows with the data, so that the checks use at most 5 % of the time. 0: no periodic check.
+    intervalSeconds: 15
   serviceMonitor:
     enabled: false
     intervalSeconds: 15
     labels: {}
-  # Alerts: errors, no primary, no coordinator, and late replicas.
+  # Alerts: errors, no primary, no coordinator, late replicas, and violated or unchecked invariants.
   prometheusRule:
     enabled: false
     labels: {}

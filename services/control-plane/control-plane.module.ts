@@ -13,6 +13,7 @@ import { ProcessConfig } from '#service-kit/config/process-config.js';
 import { ServiceClients } from '#service-kit/calls/service-clients.js';
 import { ServiceServer } from '#service-kit/calls/service-server.js';
 import { Logger } from '#service-kit/logging/logger.js';
+import { Metrics } from '#service-kit/metrics/metrics.js';
 import { MembershipView } from '#service-kit/membership/members-view.js';
 import type { ServiceDefinition } from '#service-kit/process/run-process.js';
 import { RestClients } from '#service-kit/rest/rest-client.js';
@@ -37,8 +38,10 @@ import { ProcessControl } from './process-control.js';
 import type { AuditLog } from './domain/audit-log.js';
 import { BalancingSettings } from './domain/balancing-settings.js';
 import type { Books } from './domain/check-invariants.js';
+import { checkIfAvailable, InvariantMonitor } from './domain/invariant-monitor.js';
 import { Retention } from './domain/retention.js';
 import { ServiceMembers } from './domain/service-members.js';
+import { registerInvariantMetrics } from './adapters/invariant-metrics.js';
 import { StoredSettings } from './adapters/stored-settings.js';
 import { probe } from './adapters/probe.js';
 
@@ -47,6 +50,7 @@ import { probe } from './adapters/probe.js';
 export class ControlPlaneModule implements OnModuleInit, OnApplicationBootstrap, BeforeApplicationShutdown {
   static readonly openApi = controlPaths;
   private retention: Retention | undefined;
+  private monitor: InvariantMonitor | undefined;
 
   constructor(
     private readonly control: ProcessControl,
@@ -58,6 +62,7 @@ export class ControlPlaneModule implements OnModuleInit, OnApplicationBootstrap,
     private readonly logger: Logger,
     private readonly config: ProcessConfig,
     private readonly clients: ServiceClients,
+    private readonly metrics: Metrics,
     @Inject(BOOKS) private readonly books: () => Books,
   ) {}
 
@@ -127,9 +132,20 @@ export class ControlPlaneModule implements OnModuleInit, OnApplicationBootstrap,
   }
 
   onApplicationBootstrap(): void {
-    const { retentionMs = Infinity, peers } = this.config;
-    if (retentionMs === Infinity) return;
+    const { retentionMs = Infinity, invariantsIntervalMs = 0, peers, service } = this.config;
     const log = peers.has('coordinator') ? remoteRecords('coordinator', this.clients) : undefined;
+    // Below stage 10, every instance of the monolith or the order service has this module, and would repeat the check.
+    if (service === 'control-plane' && invariantsIntervalMs > 0) {
+      this.monitor = new InvariantMonitor({
+        check: () => checkIfAvailable(this.books(), log),
+        publish: registerInvariantMetrics(this.metrics.registry),
+        intervalMs: invariantsIntervalMs,
+        logger: this.logger,
+        nowMs: () => performance.now(),
+      });
+      this.monitor.start();
+    }
+    if (retentionMs === Infinity) return;
     this.retention = new Retention({ books: this.books(), log, retentionMs, logger: this.logger });
     this.retention.start();
   }
@@ -143,6 +159,7 @@ export class ControlPlaneModule implements OnModuleInit, OnApplicationBootstrap,
 
   beforeApplicationShutdown(): void {
     this.retention?.stop();
+    this.monitor?.stop();
     this.stored.close();
     this.members?.close();
     this.control.close();

@@ -34,9 +34,9 @@ interface ComposeService {
   readonly pull_policy?: string;
 }
 
-/** With the default transport and retention. */
+/** With the default transport, retention and interval of the invariants. */
 const composeText = readFileSync(path.join(root, 'docker-compose.yml'), 'utf8').replaceAll(
-  /\$\{TRISTATE_(?:TRANSPORT|ORDER_RETENTION):-(\w+)\}/g,
+  /\$\{TRISTATE_(?:TRANSPORT|ORDER_RETENTION|INVARIANTS_INTERVAL_SECONDS):-(\w+)\}/g,
   '$1',
 );
 

@@ -31,6 +31,7 @@ describe('an upgrade', () => {
     ['orders.protocol="tcc"', orderTakers],
     ['orders.deadlineMs=2500', [...orderTakers, 'front-door']],
     ['orders.retention="36h"', ['control-plane']],
+    ['monitoring.invariants.intervalSeconds=0', ['control-plane']],
     ['consistency.waitMs=50', orderTakers],
     ['overload.enabled=false', [...orderTakers, 'front-door']],
     ['balancing.grpc="ewma"', [...orderTakers, 'control-plane']],

@@ -10,6 +10,8 @@ import { InventoryAudit } from '#services/inventory/adapters/audit.js';
 import { OrderAudit } from '#services/order/adapters/audit.js';
 import { checkInvariants } from '#services/control-plane/domain/check-invariants.js';
 import { assessDamage } from '#experiments/trial/damage.js';
+import { checkIfAvailable } from '#services/control-plane/domain/invariant-monitor.js';
+import { fenceTargets, liftFences } from '#database/evolve/write-fence.js';
 import { pastOrdersSql } from '../../bench/verify/past-orders.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import {
@@ -257,6 +259,30 @@ describe('the conservation laws', () => {
       'account: what is held of each account is what its holds say',
       'inventory: what is reserved is what the reservations say',
     ]);
+  });
+
+  describe('in the periodic check', () => {
+    it('are unknown while the coordinator hangs, and the error names it', async () => {
+      const log = { readProgress: () => new Promise(() => undefined) };
+      await expect(checkIfAvailable(newBooks(), log)).rejects.toThrow('coordinator did not respond');
+    });
+
+    it('are unknown while evolve copies into the database', async () => {
+      const connections = { inEach: (_, sqlOf) => database.command('fence', sqlOf('shop')) };
+      await fenceTargets(connections, {
+        targets: ['shop'],
+        tables: new Map([['shop', [{ name: 'account.entries' }]]]),
+      });
+      try {
+        await expect(checkIfAvailable(newBooks(), undefined)).rejects.toMatchObject({
+          code: 'upstream-unavailable',
+        });
+      } finally {
+        await liftFences(connections, ['shop']);
+      }
+      // `fenceTargets` has emptied the table of debits, so the copy would have looked damaged.
+      expect(await checkIfAvailable(newBooks(), undefined)).toMatchObject({ ok: false });
+    });
   });
 
   describe('with a service that fails once', () => {

@@ -1,5 +1,6 @@
 import { collectDefaultMetrics, Registry } from 'prom-client';
 import { Metrics } from '#service-kit/metrics/metrics.js';
+import { registerInvariantMetrics } from '#services/control-plane/adapters/invariant-metrics.js';
 import { ClusterMetrics } from '#services/database-failover/cluster-metrics.js';
 import { StoreMetrics } from '#services/store/adapters/store-metrics.js';
 
@@ -16,6 +17,8 @@ export function metricsByProcess() {
       .toSorted((one, other) => (one.name < other.name ? -1 : 1))
       .map(({ name, type, labelNames, help }) => [`\`${name}\``, type, labelNames.join(', '), help]);
 
+  const ofControlPlane = new Registry();
+  registerInvariantMetrics(ofControlPlane);
   const ofFailover = new Registry();
   // Gauges read their source only when they are scraped.
   new ClusterMetrics({ registry: ofFailover }).show();
@@ -23,6 +26,7 @@ export function metricsByProcess() {
   store.follow({ onLeaderChange: () => undefined });
   return {
     Services: rowsOf(new Metrics({ service: 'order', process: 'order-1' }).registry),
+    'Control plane': rowsOf(ofControlPlane),
     'Database failover': rowsOf(ofFailover),
     'Replicated store': rowsOf(store.registry),
   };

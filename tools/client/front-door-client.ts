@@ -20,6 +20,8 @@ export type Answer =
       readonly reason: string;
       /** Code of the problem in a response with 503 or 504, for example no-primary. */
       readonly code?: string;
+      /** The explanation in that response, which may name the service that is unavailable. */
+      readonly detail?: string;
     };
 
 export interface Call {
@@ -98,11 +100,16 @@ export class FrontDoorClient {
 function classify({ status, headers, body }: ShopResponse): Answer {
   const servedBy = headers.get('x-served-by') ?? '';
   const answer = { kind: 'answer', status, body, servedBy } as const;
-  const code = problemSchema.safeParse(body).data?.code;
+  const { code, detail } = problemSchema.safeParse(body).data ?? {};
   if (code !== undefined && notTaken.has(code))
     return { ...answer, retryAfterMs: Number(headers.get('retry-after')) * 1000 };
   if (!openStatuses.has(status)) return answer;
-  return { kind: 'unknown', reason: `${status} ${servedBy}`, ...(code !== undefined && { code }) };
+  return {
+    kind: 'unknown',
+    reason: `${status} ${servedBy}`,
+    ...(code !== undefined && { code }),
+    ...(detail !== undefined && { detail }),
+  };
 }
 
 function parseJson(text: string): unknown {
@@ -144,7 +151,8 @@ export function describeLastAnswer(answer: Answer): string {
 
 /** Describes an unexpected response in one line. */
 export function describeAnswer(answer: Answer): string {
-  if (answer.kind === 'unknown') return `no answer (${answer.reason})`;
+  if (answer.kind === 'unknown')
+    return `no answer (${answer.reason}${answer.detail === undefined ? '' : `: ${answer.detail}`})`;
   const problem = problemSchema.safeParse(answer.body);
   if (!problem.success) return `status ${answer.status}`;
   const { code, title, detail } = problem.data;

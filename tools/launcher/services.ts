@@ -124,6 +124,9 @@ function serviceEnvironment(service: PlannedService, context: ServicesContext): 
       TRISTATE_TOPOLOGY: topology(context, url),
       TRISTATE_ORDER_RETENTION: values.orders.retention ?? '7d',
     }),
+    ...(service.service === 'control-plane' && {
+      TRISTATE_INVARIANTS_INTERVAL_SECONDS: String(values.monitoring.invariants?.intervalSeconds ?? 15),
+    }),
     ...((sharesOneProcess || isTraced) && consoleUrl !== undefined && { TRISTATE_CONSOLE_URL: consoleUrl }),
     ...(otlpEndpoint !== '' && { TRISTATE_OTLP_ENDPOINT: otlpEndpoint }),
     ...serviceDatabaseEnvironment(service, context),

@@ -117,6 +117,9 @@ Environment of a process, in the order of tools/launcher/services.ts; a test com
 {{- $plain = append $plain (list "TRISTATE_TOPOLOGY" (include "tristate.topology" .root)) -}}
 {{- $plain = append $plain (list "TRISTATE_ORDER_RETENTION" $values.orders.retention) -}}
 {{- end -}}
+{{- if eq .service "control-plane" -}}
+{{- $plain = append $plain (list "TRISTATE_INVARIANTS_INTERVAL_SECONDS" ($values.monitoring.invariants.intervalSeconds | int | toString)) -}}
+{{- end -}}
 {{- if and (has .service (list "monolith" "inventory")) (gt (int $values.catalogue.products) 194) -}}
 {{- $plain = append $plain (list "TRISTATE_CATALOGUE_PRODUCTS" ($values.catalogue.products | int | toString)) -}}
 {{- end -}}

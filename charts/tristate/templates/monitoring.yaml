@@ -67,6 +67,23 @@ spec:
           annotations:
             summary: No coordinator is active, so new orders remain pending.
         {{- end }}
+        {{- $checkSeconds := int .Values.monitoring.invariants.intervalSeconds }}
+        {{- if and (gt $checkSeconds 0) (gt (int (index .Values.services "control-plane").replicas) 0) }}
+        - alert: ShopInvariantViolated
+          # The gauge is absent while a service is unavailable. Using its last value keeps a short outage from resolving
+          # the alert. The alert needs no `for`, because the control plane reports only violations that persist.
+          expr: max by (invariant) (last_over_time(invariant_violated{ {{- $shop -}} }[5m])) == 1
+          labels: { severity: critical }
+          annotations:
+            summary: "This invariant is violated: {{ "{{ $labels.invariant }}" }}."
+            description: "`tristate verify` lists the affected orders, and says how to repair them."
+        - alert: ShopInvariantsUnchecked
+          expr: time() - (max(invariants_last_check_timestamp_seconds{ {{- $shop -}} }) or vector(0)) > {{ add $checkSeconds 1800 }}
+          for: 15m
+          labels: { severity: warning }
+          annotations:
+            summary: The invariants have not been checked recently, so a violation would raise no alert.
+        {{- end }}
 {{- end }}
 {{- if .Values.monitoring.dashboards.enabled }}
 ---

@@ -97,6 +97,8 @@ export abstract class ProcessConfig {
   abstract readonly transactions: { readonly defaultProtocol: ProtocolName; readonly maxOpen: number };
   /** Time for which the working records of an ended transaction are kept. Absent or Infinity: for ever. */
   abstract readonly retentionMs?: number;
+  /** The control plane's minimum pause between two periodic checks of the invariants. Absent or 0: no periodic check. */
+  abstract readonly invariantsIntervalMs?: number;
   /** The inventory adds products at its start until the catalogue has this size. Absent: the standard catalogue. */
   abstract readonly catalogueProducts?: number;
   abstract readonly topology: Topology | undefined;
@@ -255,6 +257,7 @@ const environmentSchema = z.object({
   TRISTATE_ORDER_PROTOCOL: z.enum(protocolNames).default('saga'),
   TRISTATE_ORDER_DEADLINE_MS: z.coerce.number().int().min(50).max(60_000).default(2000),
   TRISTATE_ORDER_RETENTION: retention.prefault('7d'),
+  TRISTATE_INVARIANTS_INTERVAL_SECONDS: z.coerce.number().int().min(0).max(3_600).default(15),
   TRISTATE_ORDER_MAX_IN_FLIGHT: z.coerce.number().int().min(1).max(100_000).default(4096),
   TRISTATE_CATALOGUE_PRODUCTS: z.coerce.number().int().min(194).max(50_000).default(194),
   TRISTATE_TOPOLOGY: json.pipe(topologySchema).optional(),
@@ -343,6 +346,7 @@ export function readProcessConfig(
     order: { deadlineMs: env.TRISTATE_ORDER_DEADLINE_MS },
     transactions: { defaultProtocol: env.TRISTATE_ORDER_PROTOCOL, maxOpen: env.TRISTATE_ORDER_MAX_IN_FLIGHT },
     retentionMs: env.TRISTATE_ORDER_RETENTION,
+    invariantsIntervalMs: env.TRISTATE_INVARIANTS_INTERVAL_SECONDS * 1_000,
     catalogueProducts: env.TRISTATE_CATALOGUE_PRODUCTS,
     topology: env.TRISTATE_TOPOLOGY,
     consoleUrl: env.TRISTATE_CONSOLE_URL,

@@ -29,6 +29,12 @@ const findPreparedSet: Statement<unknown> = {
   text: `SELECT FROM pg_prepared_xacts WHERE database = current_database() AND gid LIKE 'set:%' LIMIT 1`,
 };
 
+/** Has a row while `evolve` copies data into this database. The comment on the schema is set in write-fence.ts. */
+const findCopyInProgress: Statement<unknown> = {
+  name: 'retention-copy-in-progress',
+  text: `SELECT FROM pg_namespace WHERE nspname = 'evolve_fence' AND obj_description(oid, 'pg_namespace') = 'target'`,
+};
+
 /** The working records of a service, in all its databases. */
 export class PostgresRecords implements WorkingRecords {
   constructor(
@@ -37,6 +43,9 @@ export class PostgresRecords implements WorkingRecords {
   ) {}
 
   async readProgress({ first }: ReadProgressRequest): Promise<ReadProgressReply> {
+    // The retention and the periodic check of the invariants begin with this call. Neither may judge a partial copy.
+    if ((await this.runOnAll(findCopyInProgress, [])).length > 0)
+      throw new Problem('upstream-unavailable', 'This database still receives a copy');
     const rows = await this.runOnAll(progressOf(this.tables), [first]);
     const [nextPage] = firstGids(rows.flatMap((row) => row.nextPage ?? []));
     return {

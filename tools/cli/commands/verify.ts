@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 
 import type { ControlClient } from '#client/control-client.js';
+import { Failure } from '#client/failure.js';
 import { findShop } from '../find-shop.js';
 import { addShopOptions, duration, printJson, type ShopOptions } from '../options.js';
 import { adviseRepair } from '../reports/advise-repair.js';
@@ -29,13 +30,22 @@ export function addVerify(program: Command): void {
 
 async function verify(options: VerifyOptions): Promise<void> {
   const { control } = await findShop(options);
-  const report = await control.invariants(Math.round(options.wait * 1_000));
+  const report = await control.invariants(Math.round(options.wait * 1_000)).catch(explainUnknown);
   if (options.json) printJson(report);
   else {
     const advice = report.ok ? [] : adviseRepair(report, await hasCoordinator(control));
     process.stdout.write(`${[...describeLaws(report), ...advice].join('\n')}\n`);
   }
   process.exitCode = report.ok ? 0 : 1;
+}
+
+/** Rethrows an error of the check. If a service was unavailable, the message says that this is not a violation. */
+function explainUnknown(error: unknown): never {
+  if (!(error instanceof Failure) || error.code !== 'upstream-unavailable') throw error;
+  throw new Failure(
+    `${error.message}.\nThe result is unknown, which is not a violation. Verify again when that service and its database are back.`,
+    { code: error.code },
+  );
 }
 
 /**

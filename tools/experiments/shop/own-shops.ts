@@ -26,6 +26,9 @@ export const maxProcesses = 40;
 /** The bundle of launcher-process.ts. */
 const launcherProgram = join(repositoryRoot, 'dist/bundle/cli/experiment-launcher.js');
 
+/** The queries of the periodic check of the invariants would count in figures such as `rows-read` and `capacity`. */
+const withoutPeriodicCheck = mappingOf('monitoring.invariants.intervalSeconds', 0);
+
 interface RunningShop {
   /** Stage and values. */
   readonly key: string;
@@ -134,7 +137,7 @@ function startSettings(stage: number, { values, adjustments }: Variant): Setting
 function neededValues(stage: number, variant: Variant): Mapping {
   const { values, load } = variant;
   const settings = startSettings(stage, variant);
-  if (settings === undefined) return values;
+  if (settings === undefined) return overlay(withoutPeriodicCheck, values);
   const strategy = load.strategy === undefined ? {} : mappingOf('balancing.frontDoor', load.strategy);
   const shedding = settings.overload === undefined ? {} : { overload: settings.overload };
   return [strategy, shedding].reduce(overlay, values);

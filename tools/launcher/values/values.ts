@@ -106,7 +106,11 @@ export interface Values {
     readonly overrides: Readonly<Record<string, number>>;
     readonly method: QuotaMethod | 'auto';
   };
-  readonly monitoring: { readonly otlpEndpoint: string };
+  readonly monitoring: {
+    readonly otlpEndpoint: string;
+    /** Absent in values that an earlier release has recorded. */
+    readonly invariants?: { readonly intervalSeconds: number };
+  };
   readonly console: { readonly enabled: boolean };
   readonly log: { readonly level: string };
   readonly node: { readonly maxOldSpaceMb: number; readonly maxSemiSpaceMb: number };

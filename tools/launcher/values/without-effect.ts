@@ -61,6 +61,7 @@ const localValues: readonly (readonly [RegExp, Obstacle])[] = [
     needsService('control-plane'),
   ],
   [/^postgres\.(orderShards|maxPreparedTransactions|sharedBuffersMb|networkFaults|patience)$/, none],
+  [/^monitoring\.invariants\.intervalSeconds$/, needsService('control-plane')],
   [/^postgres\.split$/, needsService('monolith')],
   [/^postgres\.layout$/, needs(hasSplitData, 'the monolith keeps all data in one database below stage 8')],
   [/^postgres\.(synchronous|failover|maxReplicaLagMs)$/, needsReplicas],

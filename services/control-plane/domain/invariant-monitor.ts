@@ -1,0 +1,123 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { allGids } from '#transactions/retention/gid-range.js';
+import type { WorkingRecords } from '#transactions/retention/working-records.js';
+import type { Log } from '#transactions/runtime/observers.js';
+import { checkInvariants, type Books, type Law, type Verdict } from './check-invariants.js';
+
+export interface MonitorReport {
+  readonly durationMs: number;
+  /**
+   * Whether each invariant is violated, by its name. Undefined if the check failed, so that all invariants are unknown.
+   * An invariant is missing if this process has only seen it with a violation that is not confirmed yet.
+   */
+  readonly violated: ReadonlyMap<string, boolean> | undefined;
+}
+
+interface MonitorParts {
+  /** Rejects if a service is unavailable. */
+  readonly check: () => Promise<Verdict>;
+  readonly publish: (report: MonitorReport) => void;
+  /** The minimum pause between two checks. */
+  readonly intervalMs: number;
+  readonly logger: Log;
+  readonly nowMs: () => number;
+}
+
+/** After a check, the monitor pauses at least 19 times as long as the check took. So checks use at most 5 % of the time. */
+const pauseFactor = 19;
+/**
+ * A violation is reported once it has lasted this long, which is also the default wait of `verify`. After a crash, the
+ * services disagree about the transactions in flight until the coordinator has finished those transactions.
+ */
+const confirmAfterMs = 15_000;
+/** The delay of the first check, unless the interval is shorter. The other services start during this time. */
+const firstCheckAfterMs = 15_000;
+/** Much shorter than the deadline of a check, because the time spent waiting also lengthens the next pause. */
+const probeTimeoutMs = 2_000;
+
+/** Checks the invariants periodically, and publishes the violations that persist. */
+export class InvariantMonitor {
+  /** For each invariant: when each of its current violations was first seen, by the id of the transaction. */
+  private firstSeenMs = new Map<string, ReadonlyMap<string, number>>();
+  private readonly violated = new Map<string, boolean>();
+  private timer: NodeJS.Timeout | undefined;
+  private isStopped = false;
+
+  constructor(private readonly parts: MonitorParts) {}
+
+  start(pauseMs = Math.min(firstCheckAfterMs, this.parts.intervalMs)): void {
+    if (this.isStopped) return;
+    this.timer = setTimeout(() => void this.runCheck().then((nextMs) => this.start(nextMs)), pauseMs);
+  }
+
+  stop(): void {
+    this.isStopped = true;
+    clearTimeout(this.timer);
+  }
+
+  /** Runs one check and publishes its result. Returns the pause before the next check, in milliseconds. */
+  async runCheck(): Promise<number> {
+    const { check, publish, intervalMs, logger, nowMs } = this.parts;
+    const startedAtMs = nowMs();
+    const verdict = await check().catch((error: unknown) => {
+      if (!this.isStopped) logger.warn({ err: error }, 'cannot check the invariants; retrying');
+      return undefined;
+    });
+    // A failed check restarts the confirmation time, because transactions cannot finish during an outage.
+    this.firstSeenMs = new Map(verdict?.laws.map((law) => [law.name, this.track(law)]));
+    const durationMs = nowMs() - startedAtMs;
+    publish({ durationMs, violated: verdict && this.violated });
+    return Math.max(intervalMs, pauseFactor * durationMs);
+  }
+
+  /**
+   * Updates the state of an invariant, and returns when each of its violations was first seen. The state stays as it is
+   * while no violation is confirmed. Violations are tracked per transaction, so that successive checks that each find
+   * different transactions in flight confirm nothing.
+   */
+  private track({ name, ok, expected, actual, gids = [name] }: Law): ReadonlyMap<string, number> {
+    if (ok) {
+      this.violated.set(name, false);
+      return new Map();
+    }
+    const nowMs = this.parts.nowMs();
+    const earlier = this.firstSeenMs.get(name);
+    const firstSeenMs = new Map(gids.map((gid) => [gid, earlier?.get(gid) ?? nowMs]));
+    const isConfirmed = nowMs - Math.min(...firstSeenMs.values()) >= confirmAfterMs;
+    if (isConfirmed && this.violated.get(name) !== true) {
+      this.violated.set(name, true);
+      this.parts.logger.warn({ invariant: name, expected, actual }, 'an invariant is violated');
+    }
+    return firstSeenMs;
+  }
+}
+
+/**
+ * Checks the invariants once, and rejects if a service is unavailable. That includes the coordinator, although the check
+ * does not read its log: while the coordinator is down, its open transactions look like violations.
+ */
+export async function checkIfAvailable(books: Books, log: WorkingRecords | undefined): Promise<Verdict> {
+  const { account, inventory, order, added = [] } = books;
+  const probeAll = (): Promise<unknown> =>
+    Promise.all([
+      ...Object.entries({ account, inventory, order }).map(([service, { records }]) =>
+        probe(service, records),
+      ),
+      ...added.map(({ service, source }) => probe(service, source.records)),
+      log && probe('coordinator', log),
+    ]);
+  await probeAll();
+  const verdict = await checkInvariants(books, 0);
+  // A service that crashed during the check may have caused the violation.
+  if (!verdict.ok) await probeAll();
+  return verdict;
+}
+
+/** Rejects unless the service can read its database in time. */
+async function probe(service: string, records: WorkingRecords): Promise<void> {
+  const progress = await Promise.race([
+    records.readProgress({ first: allGids.last }),
+    sleep(probeTimeoutMs, undefined, { ref: false }),
+  ]);
+  if (progress === undefined) throw new Error(`${service} did not respond within ${probeTimeoutMs} ms`);
+}

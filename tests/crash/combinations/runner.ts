@@ -1,6 +1,6 @@
 /** Runs a user's commands in one state folder while a customer orders, and checks the shop after the commands. */
 import assert from 'node:assert/strict';
-import { violatingGids } from '#cli/reports/advise-repair.js';
+import { violatingGids } from '#client/repair-all.js';
 import { correctBooks } from '../../customer/audit.js';
 import type { Deal } from '../../customer/deal.js';
 import { allDeals } from '../../customer/plan.js';

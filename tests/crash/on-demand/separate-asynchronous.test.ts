@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { violatingGids } from '#cli/reports/advise-repair.js';
+import { violatingGids } from '#client/repair-all.js';
 import { atomicProtocols } from '../../customer/plan.js';
 import { TestCustomer } from '../../customer/test-customer.js';
 import { tristate } from '../../e2e/shop.js';

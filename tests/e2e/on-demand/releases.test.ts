@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { violatingGids } from '#cli/reports/advise-repair.js';
+import { violatingGids } from '#client/repair-all.js';
 import { atomicProtocols, richAccounts } from '../../customer/plan.js';
 import { TestCustomer } from '../../customer/test-customer.js';
 import { patient, tristate, useShop, type TestShop } from '../shop.js';

@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 
 import type { ControlClient } from '#client/control-client.js';
 import { plainName } from '#input/names.js';
-import { repairAll } from '../repair-all.js';
+import { repairAll } from '#client/repair-all.js';
 import { findShop } from '../find-shop.js';
 import { addShopOptions, allOptions, printJson, type ShopOptions } from '../options.js';
 import { drawDiagram } from '#protocols/trace/diagram/diagram.js';

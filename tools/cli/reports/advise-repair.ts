@@ -1,16 +1,8 @@
 import type { Verdict } from '#client/control-client.js';
+import { violatingGids } from '#client/repair-all.js';
 
-/** An order that has ended differently in two services, as an earlier release names it, without `gids`. */
-const divergedOrder = /[0-9a-f-]{36}(?= was taken without| is confirmed but)/g;
 /** More transactions get one command for all. */
 const maxCommands = 5;
-
-/** The transactions that a verdict names, oldest first. */
-export function violatingGids({ laws }: Pick<Verdict, 'laws'>): string[] {
-  return [
-    ...new Set(laws.flatMap(({ actual, gids }) => gids ?? String(actual).match(divergedOrder) ?? [])),
-  ].sort();
-}
 
 /** Returns advice on how to repair the orders that a verdict reports. A repair needs a coordinator. */
 export function adviseRepair(verdict: Pick<Verdict, 'laws'>, hasCoordinator = true): string[] {

@@ -1,6 +1,7 @@
-import type { ControlClient } from '#client/control-client.js';
-import { violatingGids } from './reports/advise-repair.js';
+import type { ControlClient, Verdict } from './control-client.js';
 
+/** An order that has ended differently in two services, as an earlier release names it, without `gids`. */
+const divergedOrder = /[0-9a-f-]{36}(?= was taken without| is confirmed but)/g;
 /** Repairs run concurrently because each is slow: it first reads the shop's data twice, with a pause in between. */
 const maxConcurrentRepairs = 16;
 /**
@@ -15,6 +16,13 @@ export interface RepairReport {
   readonly repairs: readonly { readonly gid: string; readonly result: string; readonly detail: string }[];
   /** The names of the invariants that are still violated afterwards. */
   readonly violated: readonly string[];
+}
+
+/** The transactions that a verdict names, oldest first. */
+export function violatingGids({ laws }: Pick<Verdict, 'laws'>): string[] {
+  return [
+    ...new Set(laws.flatMap(({ actual, gids }) => gids ?? String(actual).match(divergedOrder) ?? [])),
+  ].sort();
 }
 
 /**

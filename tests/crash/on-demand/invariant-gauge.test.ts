@@ -2,8 +2,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, it } from '@jest/globals';
 import { ControlClient } from '#client/control-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
+import { asSuperuser } from '#launcher/postgres/roles.js';
+import { findStateFolder } from '#launcher/state-folder.js';
 import { correctBooks } from '../../customer/audit.js';
-import { allDeals } from '../../customer/plan.js';
+import { allDeals, richAccounts } from '../../customer/plan.js';
 import { TestCustomer } from '../../customer/test-customer.js';
 import { patient, tristate, useShop } from '../../e2e/shop.js';
 import { waitUntil } from '../../e2e/wait-until.js';
@@ -112,6 +114,70 @@ describe('ten minutes of orders, transfers and kills under flush', () => {
 describe('the gauge of a shop with default values', () => {
   const shop = useShop(10);
   const run = (...args) => tristate([...args, '--state', shop().stateFolder]);
+
+  /** Returns the money and the stock that confirmed orders should have taken but have not, by plain SQL. */
+  async function findMissing() {
+    const { port } = (await shop().status()).processes.find(({ role }) => role === 'primary');
+    const sum = async (database, expression, source) => {
+      const read = (client) => client.query(`SELECT sum(${expression})::int8 AS sum FROM ${source}`);
+      return Number(
+        (await asSuperuser(findStateFolder(shop().stateFolder), port, read, database)).rows[0].sum,
+      );
+    };
+    const isConfirmed = `WHERE status = 'CONFIRMED'`;
+    const billed = await sum('orders', 'total_minor', `orders.orders ${isConfirmed}`);
+    const ordered = await sum(
+      'orders',
+      `(item ->> 'quantity')::int`,
+      `orders.orders, jsonb_array_elements(items) AS item ${isConfirmed}`,
+    );
+    return {
+      moneyMinor:
+        billed - (await sum('account', 'opening_balance_minor - balance_minor', 'account.accounts')),
+      items: ordered - (await sum('inventory', 'initial - available', 'inventory.products')),
+    };
+  }
+
+  it(
+    'rises after the wrong release, stays up after the rollback, and falls after the repair',
+    async () => {
+      const read = await gaugesOf(shop());
+      const customer = await TestCustomer.open(shop().url, { balances: richAccounts(4) });
+      const releaseAndRollBack = async () => {
+        const startedAtMs = performance.now();
+        expect(await run('release', 'start', '-f', 'examples/releases/wrong.yaml')).toMatchObject({
+          exitCode: 0,
+        });
+        await untilGauges(read, 'a violation', ({ violated }) => violated.length > 0);
+        process.stdout.write(
+          `The gauge rose ${Math.round(performance.now() - startedAtMs)} ms after the release began.\n`,
+        );
+        expect(await run('release', 'rollback')).toMatchObject({ exitCode: 0 });
+      };
+      await customer.during(releaseAndRollBack, { pauseMs: 300 });
+
+      const rolledBackAt = Date.now() / 1_000;
+      const { violated } = await untilGauges(
+        read,
+        'a further check',
+        ({ checkedAt }) => checkedAt > rolledBackAt,
+      );
+      const broken = (await shop().verify('--wait', '0')).laws.filter(({ ok }) => !ok);
+      expect(violated).toEqual(broken.map(({ name }) => name));
+      const [money] = broken;
+      expect(await findMissing()).toEqual({
+        moneyMinor: Number(money.actual) - Number(money.expected),
+        items: 0,
+      });
+      expect((await run('verify', '--wait', '0')).stdout).toContain(`(affects ${money.gids.length} order`);
+
+      expect(await run('transaction', 'repair', '--all')).toMatchObject({ exitCode: 0 });
+      await untilGauges(read, 'the fall', (gauges) => gauges.count > 0 && gauges.violated.length === 0);
+      expect(await findMissing()).toEqual({ moneyMinor: 0, items: 0 });
+      expect(await customer.audit()).toEqual(correctBooks);
+    },
+    3 * deadlineMs,
+  );
 
   it('is unknown while a service hangs, and verify names that service', async () => {
     const read = await gaugesOf(shop());

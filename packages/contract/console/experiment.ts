@@ -135,6 +135,8 @@ export interface StepMark {
   readonly acted: boolean;
   /** `clock`: the offset that each process has reported. */
   readonly offsetsMs?: Readonly<Record<string, number>>;
+  /** `repair`: the number of orders that it has completed or undone. */
+  readonly repairedOrders?: number;
 }
 
 export interface Doubt {

@@ -255,6 +255,13 @@ export const catalogue = {
     better: 'lower',
     measure: damagedShare,
   },
+  'repaired-orders': {
+    title: 'Repaired orders',
+    isDamage: true,
+    source: 'orders',
+    unit: 'count',
+    measure: ({ marks = [] }) => marks.reduce((sum, { repairedOrders = 0 }) => sum + repairedOrders, 0),
+  },
   'two-primaries': {
     title: 'Two primaries',
     isDamage: true,

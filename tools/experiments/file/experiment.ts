@@ -54,7 +54,21 @@ export type Action =
   | { readonly verb: 'lock'; readonly context: DataContext }
   | { readonly verb: 'evolve'; readonly to: number; readonly method: EvolveMethod }
   | { readonly verb: 'fault'; readonly fault: WrittenFault; readonly share: number }
+  | ReleaseAction
+  | { readonly verb: 'repair' }
   | Adjustment;
+
+/** The versions in examples/releases. An experiment can release only these, because its file may not name a program. */
+export const badVersions = ['failing', 'slow', 'wrong'] as const;
+
+export interface ReleaseAction {
+  readonly verb: 'release';
+  readonly version: (typeof badVersions)[number] | 'stable';
+  /** `one` adds a canary, and `all` replaces every instance of the service. */
+  readonly instances: 'one' | 'all';
+  /** The canary's share of the traffic, from 0.01 to 1. */
+  readonly share: number;
+}
 
 export const leaseRules = ['monotonic', 'wall-clock'] as const;
 

@@ -172,7 +172,7 @@ function* problemsOf(
     if (isCounter && steps.some((step) => step.atMs <= (during?.toMs ?? Infinity) && losesCounters(step)))
       yield [
         'figure',
-        `${name} comes from counters, which a service or a database loses at a kill, a crash or a restart: ` +
+        `${name} comes from counters, which a service or a database loses at a kill, a crash, a restart or a release: ` +
           'measure "during" a span before that step',
       ];
   }
@@ -182,5 +182,5 @@ function* problemsOf(
 function losesCounters({ action }: Step): boolean {
   if (action.verb === 'kill' || action.verb === 'restart')
     return action.targets.some((target) => target !== 'redis' && target !== 'nginx');
-  return action.verb === 'fault' && action.fault.action === 'crash';
+  return action.verb === 'release' || (action.verb === 'fault' && action.fault.action === 'crash');
 }

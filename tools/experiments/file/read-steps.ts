@@ -1,5 +1,6 @@
 import type { SettingsChange } from '#contract/control/settings.js';
 import type { BalancingChange } from '#client/balancing-client.js';
+import { canaryDefaults } from '#contract/canaries.js';
 import { clockOffsetRange, disturbanceLimits, isClockOffset } from '#contract/faults/disturbance.js';
 import { formatDuration } from '#input/duration.js';
 import { plainName } from '#input/names.js';
@@ -9,11 +10,12 @@ import { formatTime } from '../figures/figure.js';
 import { verbNames, type Verb, type WrittenStep } from './schema.js';
 import type { Path, Source } from './source.js';
 
-const verbsWith: Readonly<Record<'by' | 'from' | 'share' | 'method', readonly Verb[]>> = {
+const verbsWith: Readonly<Record<'by' | 'from' | 'share' | 'method' | 'instances', readonly Verb[]>> = {
   by: ['slow', 'delay', 'lag', 'clock'],
   from: ['cut', 'delay'],
-  share: ['slow', 'fail', 'fault'],
+  share: ['slow', 'fail', 'fault', 'release'],
   method: ['evolve'],
+  instances: ['release'],
 };
 
 /** Checks the steps of one timeline against the duration of a variant's load. */
@@ -50,7 +52,7 @@ function* problemsOf(
   if (step.at >= durationMs) yield ['at', `this step begins at ${formatTime(step.at)}, not before ${end}`];
   else if (endsAtMs > durationMs)
     yield ['for', `this step lasts until ${formatTime(endsAtMs)}, after ${end}`];
-  for (const key of ['by', 'from', 'share', 'method'] as const)
+  for (const key of ['by', 'from', 'share', 'method', 'instances'] as const)
     if (step[key] !== undefined && !verbsWith[key].includes(verb))
       yield [key, `${verb} has no "${key}": it belongs to ${verbsWith[key].join(', ')}`];
   if (verbsWith.by.includes(verb)) yield* problemsOfAmount(step.by, verb);
@@ -58,6 +60,18 @@ function* problemsOf(
     yield ['for', 'evolve has no duration: it lasts until the shop is at that stage'];
   if (verb === 'restart' && step.for !== undefined)
     yield ['for', 'a restart has no duration: kill with "for" keeps a process down'];
+  if (verb === 'repair' && step.for !== undefined)
+    yield ['for', 'a repair has no duration: it lasts until it has tried every damaged order'];
+  if (verb === 'release') yield* problemsOfRelease(step);
+}
+
+function* problemsOfRelease(step: WrittenStep): Generator<[key: string, problem: string]> {
+  if (step.for !== undefined)
+    yield ['for', 'a release has no duration: end it by a later step with "release: stable"'];
+  if (step.release === 'stable' && step.instances === 'one')
+    yield ['instances', '"release: stable" returns all instances to the stable version'];
+  if (step.share !== undefined && (step.release === 'stable' || step.instances === 'all'))
+    yield ['share', 'only a canary has a share, and this step changes all instances'];
 }
 
 function* problemsOfAmount(byMs: number | undefined, verb: Verb): Generator<[key: string, problem: string]> {
@@ -102,6 +116,16 @@ function toAction(step: WrittenStep, verb: Verb, durationMs: number): Action {
     case 'evolve':
       invariant(step.evolve !== undefined, 'the step has its verb');
       return { verb, to: step.evolve, method: step.method ?? 'live' };
+    case 'release':
+      invariant(step.release !== undefined, 'the step has its verb');
+      return {
+        verb,
+        version: step.release,
+        instances: step.instances ?? 'one',
+        share: step.share ?? canaryDefaults.percent / 100,
+      };
+    case 'repair':
+      return { verb };
     case 'fault':
       invariant(step.fault !== undefined, 'the step has its verb');
       return { verb, fault: step.fault, share };

@@ -12,7 +12,7 @@ import { maxWeight, scenarioNames, type ScenarioWeights } from '#load/scenarios.
 import { rateShapeKinds } from '#load/schedule/rate-shape.js';
 import * as balancing from '#protocols/balancing/strategy.js';
 import { evolveMethods } from '#protocols/evolve/phases.js';
-import { dataContexts, leaseRules } from './experiment.js';
+import { badVersions, dataContexts, leaseRules } from './experiment.js';
 import { figureNames } from '../figures/catalogue.js';
 import type { TimeWindow } from '../figures/figure.js';
 import {
@@ -175,6 +175,10 @@ const verbs = {
   lag: targets.describe('Lets database replicas lag `by` a time.'),
   lock: choice('context', dataContexts).optional().describe('Locks the database that holds this context.'),
   evolve: wholeNumber(2, 10).optional().describe('Takes the shop to this later stage, with its data.'),
+  release: choice('version', [...badVersions, 'stable'])
+    .optional()
+    .describe('Rolls out a version of examples/releases to one or all `instances`. stable rolls it back.'),
+  repair: choice('scope', ['all']).optional().describe('Does what `tristate transaction repair --all` does.'),
   fault: fault.optional().describe('A fault at a failpoint: POINT=ACTION[:DURATION][@PROCESS].'),
   settings: settings.optional(),
   balance: balance.optional(),
@@ -190,7 +194,14 @@ const step = section({
     .optional()
     .describe('The time that slow, delay and lag add, or the offset of a clock, such as -30s.'),
   from: targets.describe('cut and delay act only on the links to these processes.'),
-  share: share().optional().describe('Share of the requests that slow, fail and fault hit. Default: 100%.'),
+  share: share()
+    .optional()
+    .describe(
+      'Share of the requests that slow, fail and fault hit (default: 100%), or that a canary gets (10%).',
+    ),
+  instances: choice('scope', ['one', 'all'])
+    .optional()
+    .describe('one releases to a canary, and all replaces every instance. Default: one.'),
   method: choice('method', evolveMethods).optional().describe('How evolve moves the data. Default: live.'),
   optional: flag.optional().describe('true: a variant without the target skips this step.'),
 });

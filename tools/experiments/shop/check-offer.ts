@@ -9,6 +9,7 @@ import { definitionOf } from '../figures/catalogue.js';
 import { unknownWord } from '../file/fields.js';
 import type { Path } from '../file/source.js';
 import { checkEvolve } from './check-evolve.js';
+import { checkReleases } from './check-release.js';
 import type { ShopOffer } from './experiment-shop.js';
 import { candidatesOf, roles, targetWords } from './targets.js';
 
@@ -31,6 +32,7 @@ export function checkOffers(experiment: Experiment, offers: ReadonlyMap<Variant,
     for (const step of variant.steps) problems.push(...ofStep(step, offer));
     for (const [path, message] of problems) source.add(path, message);
     if (offer.isOwn) checkEvolve(experiment, variant);
+    if (offer.isOwn) checkReleases(experiment, variant);
   }
   checkOptionalSteps(experiment, offers);
 }
@@ -38,6 +40,8 @@ export function checkOffers(experiment: Experiment, offers: ReadonlyMap<Variant,
 const hasCache = ({ targets }: ShopOffer): boolean => targets.some(({ name }) => name === 'redis');
 const needsCache = (what: string, { title }: ShopOffer): string =>
   `${what} needs the cache, which ${title} lacks: it comes with Redis at stage 7`;
+const hasServices = ({ targets }: Pick<ShopOffer, 'targets'>): boolean =>
+  targets.some(({ service }) => service === 'order');
 const needsControlPlane = (what: string, { title }: ShopOffer): string =>
   `${what} needs the coordinator and the control plane of stage 10, which ${title} lacks`;
 const refuseEjection = ({ title }: ShopOffer): string =>
@@ -68,8 +72,10 @@ function* ofStep(
 ): Generator<Problem> {
   const { verb } = action;
   if (!('targets' in action)) {
-    if (verb === 'lock' || verb === 'evolve') {
+    if (verb === 'lock' || verb === 'evolve' || verb === 'release') {
       if (!offer.isOwn) yield [path, needsOwnShop(verb)];
+      else if (verb === 'release' && !isOptional && !hasServices(offer))
+        yield [path, `a release needs the separate services of stage 9 or 10, which ${offer.title} lacks`];
     } else if (!offer.hasControlPlane) {
       if (!isOptional) yield [path, refuseWithoutControlPlane(action, offer)];
     } else if (action.verb === 'balance') yield* ofWeights(path, action.change, offer);
@@ -192,5 +198,6 @@ export function canTake({ action }: Step, offer: Pick<ShopOffer, 'targets' | 'ha
     return [...action.targets, ...farEndsOf(action)].every(
       (word) => candidatesOf(word, offer.targets).length > 0,
     );
+  if (action.verb === 'release') return hasServices(offer);
   return action.verb === 'lock' || action.verb === 'evolve' || offer.hasControlPlane;
 }

@@ -5,7 +5,7 @@ import { newProgress } from '#bootstrap/progress.mjs';
 import { Failure } from '#client/failure.js';
 import type { SettingsChange } from '#contract/control/settings.js';
 import type { Cleanup } from '#hosts/cleanup.js';
-import { needsProxy, plannedTargets, proxyValues } from '#hosts/disturbance.js';
+import { plannedTargets, proxyValues } from '#hosts/disturbance.js';
 import { openLocalHost } from '#hosts/open-host.js';
 import { prepareFaketime } from '#launcher/clocks/faketime.js';
 import { publicPorts } from '#launcher/plan.js';
@@ -16,6 +16,7 @@ import { findStateFolder } from '#launcher/state-folder.js';
 import { defaultStage, type ChosenValues } from '#launcher/topology.js';
 import { leavesOf, mappingOf, overlay, type Mapping } from '#launcher/values/mapping.js';
 import type { Experiment, Variant } from '../file/experiment.js';
+import { hasProxies } from './check-evolve.js';
 import { checkOffers } from './check-offer.js';
 import type { ExperimentShop, ShopOffer, ShopProvider } from './experiment-shop.js';
 import type { LauncherMessage, ShopOrder } from './launcher-process.js';
@@ -50,9 +51,7 @@ export class OwnShops implements ShopProvider {
 
   check(experiment: Experiment): Promise<string[]> {
     const { source, variants } = experiment;
-    this.hasProxy = variants
-      .flatMap(({ steps }) => steps)
-      .some(({ action }) => 'targets' in action && action.verb !== 'lag' && needsProxy(action.verb));
+    this.hasProxy = hasProxies(experiment);
     this.hasClockFaults = variants.some(({ steps }) => steps.some(({ action }) => action.verb === 'clock'));
     const offers = new Map<Variant, ShopOffer>();
     const notices = new Set<string>();

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { Failure } from '#client/failure.js';
 import { LauncherClient } from '#client/launcher-client.js';
+import { repairAll } from '#client/repair-all.js';
 import { faultLimits } from '#contract/faults/fault.js';
 import { formatOffset } from '#input/clock-offset.js';
 import type { Target } from '#hosts/disturbance.js';
@@ -14,6 +15,7 @@ import { findPrimaries } from '../shop/targets.js';
 import type { Adjustments } from './adjustments.js';
 import { beginEvolve } from './evolve-shop.js';
 import { lockDatabase } from './own-database.js';
+import { toReleaseRequest } from './release-version.js';
 
 export interface ActionContext {
   readonly shop: ExperimentShop;
@@ -27,6 +29,8 @@ export interface Effect {
   end(): Promise<boolean>;
   /** `clock`, after its end: the offset that each process has reported. */
   offsetsMs?: Readonly<Record<string, number>>;
+  /** `repair`, after its end: the number of orders that it has completed or undone. */
+  repairedOrders?: number;
 }
 
 /** A fault outlives its step by this time if nothing ends it, so that it is still listed when it is asked for. */
@@ -39,7 +43,7 @@ export async function beginAction(
   { shop: { host, state }, adjustments }: ActionContext,
 ): Promise<Effect> {
   const ttlMs = Math.min(faultLimits.maxTtlMs, forMs + ttlReserveMs);
-  const alwaysActs = (end: () => Promise<void>): Effect => ({ end: () => end().then(() => true) });
+  const alwaysActs = (end: () => Promise<unknown>): Effect => ({ end: () => end().then(() => true) });
   switch (action.verb) {
     case 'settings':
     case 'balance':
@@ -52,17 +56,12 @@ export async function beginAction(
         throw new Failure('the shop had no primary at that time');
       return alwaysActs(await lockDatabase(state, primaries, action.context));
     }
-    case 'evolve': {
-      const acts = state && findLiveRun(state)?.acts;
-      if (state === undefined || acts === undefined)
-        throw new Failure('the shop had no launcher at that time');
-      return alwaysActs(
-        await beginEvolve(
-          new LauncherClient(acts.port, readFileSync(state.adminTokenPath, 'utf8').trim()),
-          action,
-        ),
-      );
-    }
+    case 'evolve':
+      return alwaysActs(await beginEvolve(launcherOf(state), action));
+    case 'release':
+      return alwaysActs(() => launcherOf(state).release(toReleaseRequest(action)));
+    case 'repair':
+      return repairOrders(host);
     case 'lag': {
       const { database } = host.control;
       const lags = await Promise.all(targets.map((name) => database.addLag(name, action.byMs, ttlMs)));
@@ -83,6 +82,25 @@ export async function beginAction(
       };
     }
   }
+}
+
+function launcherOf(state: ExperimentShop['state']): LauncherClient {
+  const acts = state && findLiveRun(state)?.acts;
+  if (state === undefined || acts === undefined) throw new Failure('the shop had no launcher at that time');
+  return new LauncherClient(acts.port, readFileSync(state.adminTokenPath, 'utf8').trim());
+}
+
+function repairOrders({ control }: LabHost): Effect {
+  const effect: Effect = {
+    end: async () => {
+      const { repairs } = await repairAll(control);
+      effect.repairedOrders = repairs.filter(
+        ({ result }) => result === 'committed' || result === 'undone',
+      ).length;
+      return true;
+    },
+  };
+  return effect;
 }
 
 async function shiftClocks(
@@ -136,6 +154,11 @@ async function addFault(
 
 /** `slow inventory-2 by 200ms` */
 export function describeAction(action: Action, targets: readonly string[]): string {
+  if (action.verb === 'release') {
+    const scope =
+      action.instances === 'all' ? 'all instances' : `a canary (${Math.round(action.share * 100)}%)`;
+    return action.version === 'stable' ? 'release stable' : `release ${action.version} to ${scope}`;
+  }
   const words: string[] = [action.verb];
   if ('targets' in action) words.push(targets.join(', '));
   if (action.verb === 'lock') words.push(`the database of ${action.context}`);

@@ -85,7 +85,7 @@ function haveStepsActed({ steps, doubts, seen }: SlowTrial): boolean {
   // A late step may have missed another step that it was meant to overlap.
   if (steps.length > 1 && doubts.some(({ code }) => code === 'step-late')) return false;
   return steps.every(({ step, mark }) => {
-    const isUnfinished = mark.verb === 'evolve' && mark.toMs >= durationMs;
+    const isUnfinished = ['evolve', 'release'].includes(mark.verb) && mark.toMs >= durationMs;
     return mark.acted && !isUnfinished && mark.fromMs < (step.atMs + durationMs) / 2;
   });
 }
@@ -144,7 +144,7 @@ function findSuspicions({ seen, steps, timeoutMs, doubts }: SlowTrial): Suspicio
 function restartTimeOf({ step: { action }, mark }: TakenStep): number {
   if (action.verb === 'kill') return mark.targets.every((name) => name === 'redis') ? Infinity : mark.toMs;
   const crashes = action.verb === 'fault' && action.fault.action === 'crash';
-  return crashes || action.verb === 'restart' || action.verb === 'evolve' ? mark.fromMs : Infinity;
+  return crashes || ['restart', 'evolve', 'release'].includes(action.verb) ? mark.fromMs : Infinity;
 }
 
 function estimateFigure(

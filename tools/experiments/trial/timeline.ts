@@ -24,6 +24,11 @@ export interface TimelineResult {
 const maxStepDelayMs = 1_500;
 /** A clock jumps at the next full second, and a process that does not report its offset is given another one. */
 const clockDelayMs = 2_000;
+/**
+ * These steps run one after the other. The launcher refuses a second release while one is in progress, and a repair
+ * that overtook a rollback could be executed by the wrong version.
+ */
+const serialVerbs: ReadonlySet<Action['verb']> = new Set(['release', 'repair'] as const);
 
 /** Takes each step at its time, and resolves when all of them have ended. A step that fails becomes a doubt. */
 export async function runTimeline(
@@ -33,8 +38,16 @@ export async function runTimeline(
 ): Promise<TimelineResult> {
   const offer = { targets: context.targets, hasControlPlane: context.shop.host.can.has('control-plane') };
   const taken = steps.filter((step) => !step.isOptional || canTake(step, offer));
+  let latestSerial: Promise<unknown> | undefined;
   const results = await Promise.all(
-    taken.map(async (step) => ({ step, ...(await runStep(step, context, clock)) })),
+    taken
+      .toSorted((one, other) => one.atMs - other.atMs)
+      .map(async (step) => {
+        const isSerial = serialVerbs.has(step.action.verb);
+        const running = runStep(step, context, clock, isSerial ? latestSerial : undefined);
+        if (isSerial) latestSerial = running;
+        return { step, ...(await running) };
+      }),
   );
   return {
     steps: results,
@@ -47,6 +60,7 @@ async function runStep(
   step: Step,
   context: ActionContext,
   clock: LoadClock,
+  predecessor: Promise<unknown> | undefined,
 ): Promise<{ mark: StepMark; doubt?: Doubt }> {
   const { action, atMs } = step;
   const { verb } = action;
@@ -63,6 +77,7 @@ async function runStep(
     code,
     text: `"${mark.label}" at ${formatTime(atMs)} ${text}`,
   });
+  await predecessor;
   if (!(await clock.until(atMs))) return { mark };
   try {
     const targets = await resolveAll(words, context);
@@ -73,10 +88,11 @@ async function runStep(
     const fromMs = Math.round(clock.nowMs);
     const { acted, toMs } = await awaitEnd(effect, step, fromMs, clock);
     mark = withOffsets({ ...mark, fromMs, toMs, acted }, effect);
+    if (effect.repairedOrders !== undefined) mark = { ...mark, repairedOrders: effect.repairedOrders };
     const why =
       verb === 'clock' ? 'a process did not report the offset' : 'no request of the load reached it';
     if (!acted) return { mark, doubt: doubt('never-acted', `never acted: ${why}`) };
-    if (verb === 'evolve' && toMs >= clock.durationMs)
+    if ((verb === 'evolve' || verb === 'release') && toMs >= clock.durationMs)
       return { mark, doubt: doubt('step-late', 'ended after the load: give the load a longer duration') };
     const lateMs = fromMs - atMs;
     return lateMs > maxStepDelayMs + (verb === 'clock' ? clockDelayMs : 0)
@@ -124,8 +140,8 @@ async function awaitEnd(
   fromMs: number,
   clock: LoadClock,
 ): Promise<{ acted: boolean; toMs: number }> {
-  // These last until the successors are ready.
-  const endsByItself = verb === 'restart' || verb === 'evolve';
+  // These steps last until the successors are ready, or until the repair is done.
+  const endsByItself = verb === 'restart' || verb === 'evolve' || serialVerbs.has(verb);
   const isInstant = forMs === undefined && (verb === 'kill' || endsByItself);
   if (!isInstant) await clock.until(forMs === undefined ? clock.durationMs : fromMs + forMs);
   const endingAtMs = clock.nowMs;

@@ -16,6 +16,7 @@ const figures: Readonly<Record<string, string>> = {
   'confirmed-orders': '已确认的订单',
   'lost-orders': '丢失的订单',
   'damaged-orders': '受损的订单',
+  'repaired-orders': '已修复的订单',
   'damaged-share': '受损订单的占比',
   'two-primaries': '双主时长',
   'half-done-orders': '半完成的订单',

@@ -1,0 +1,27 @@
+import { join } from 'node:path';
+import type { ReleaseRequest } from '#contract/release.js';
+import { repositoryRoot } from '#launcher/repository.js';
+import { readValuesFile } from '#launcher/values/values-file.js';
+import { badVersions, type ReleaseAction } from '../file/experiment.js';
+
+type Canaries = Readonly<Record<string, { readonly canary: { readonly program: string } }>>;
+
+/** Returns the canaries that a file in examples/releases declares, each with the name of its service. */
+function readCanaries(version: string): [service: string, values: Canaries[string]][] {
+  const { values } = readValuesFile(join(repositoryRoot, 'examples/releases', `${version}.yaml`));
+  return Object.entries(values['services'] as Canaries);
+}
+
+/** Returns the launcher's request for a `release` step. In its values, null removes a canary or a program. */
+export function toReleaseRequest({ version, instances, share }: ReleaseAction): ReleaseRequest {
+  const changes =
+    version === 'stable'
+      ? badVersions.flatMap(readCanaries).map(([service]) => [service, { canary: null, program: null }])
+      : readCanaries(version).map(([service, { canary }]) => [
+          service,
+          instances === 'all'
+            ? { canary: null, program: canary.program }
+            : { canary: { ...canary, percent: Math.round(share * 100) } },
+        ]);
+  return { action: 'start', values: { services: Object.fromEntries(changes) } };
+}

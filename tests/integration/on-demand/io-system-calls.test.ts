@@ -35,7 +35,7 @@ async function countCalls(
     const calls = rows.map(([, count, name = '']) => [name, Number(count)] as const);
     return { echoes, calls: Object.fromEntries(calls) };
   } finally {
-    server.close();
+    server.kill();
   }
 }
 

@@ -1,10 +1,9 @@
-import { type ChildProcess, fork } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { InventoryService } from '#generated/tristate/inventory/v1/inventory.js';
+import { ForkedProcess } from '#hosts/forked-process.js';
 import type { Outcome } from '#rpc/outcome.js';
 import type { RecordingPlan } from '#rpc/recording-server-for-test.js';
 import { RpcClient } from '#rpc/rpc-client.js';
@@ -21,7 +20,7 @@ const expectedEnds = ['success', 'timeout', 'sold-out', 'late', 'full', 'unreach
 const wait = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
 let folder = '';
-let server: ChildProcess | undefined;
+let server: ForkedProcess | undefined;
 let port = 0;
 
 beforeEach(() => {
@@ -37,21 +36,9 @@ afterEach(() => {
 /** Starts the server again at the same port. */
 async function start(): Promise<void> {
   const plan: RecordingPlan = { port, effectsPath: path.join(folder, 'effects'), maxRunning };
-  server = fork(
-    path.join(import.meta.dirname, '../../../packages/rpc/recording-server-for-test.js'),
-    [JSON.stringify(plan)],
-    {
-      execArgv: [],
-    },
-  );
-  [port] = (await once(server, 'message')) as [number];
-}
-
-async function end(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
-  if (server === undefined) return;
-  const exited = once(server, 'exit');
-  server.kill(signal);
-  await exited;
+  const program = path.join(import.meta.dirname, '../../../packages/rpc/recording-server-for-test.js');
+  server = new ForkedProcess('The server', program, [JSON.stringify(plan)], { execArgv: [] });
+  port = await server.next<number>();
 }
 
 async function pause(): Promise<void> {
@@ -92,13 +79,13 @@ test('no failed call has an effect, and no successful one lacks it, while the se
     await pause();
     for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
       await wait(stopMs);
-      await end(signal);
+      await server?.stop(signal);
       await start();
     }
   }
   enough.abort();
   await calling;
-  await end('SIGTERM');
+  await server?.stop('SIGTERM');
 
   const effects = readFileSync(path.join(folder, 'effects'), 'utf8').split('\n').slice(0, -1);
   const withEffect = new Set(effects);

@@ -30,9 +30,9 @@ async function serve({ model, port }: ServeOptions): Promise<void> {
   const server = new EchoServer(model, { port });
   const start = await server.start();
   if (start.kind === 'refused') {
-    server.close();
+    server.kill();
     throw new Failure(`Cannot serve with the model ${model}: ${describeRefusal(start.refusal)}`);
   }
   process.stdout.write(`ready ${server.pid} ${start.port}\n`);
-  await server.ended();
+  throw await server.ended;
 }

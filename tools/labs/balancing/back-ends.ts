@@ -1,5 +1,5 @@
-import { fork, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
+import { ForkedProcess } from '#hosts/forked-process.js';
 import type { UpstreamServer } from '#nginx/upstream.js';
 import { findFreePorts } from '#launcher/ports.js';
 import type { BackEndSpec } from './compare-scenario.js';
@@ -10,7 +10,7 @@ interface BackEnd {
   readonly name: string;
   readonly port: number;
   readonly spec: BackEndSpec;
-  child: ChildProcess;
+  child: ForkedProcess;
 }
 
 /** The back-end processes of a comparison. */
@@ -47,13 +47,12 @@ export class BackEnds {
 
   /** Kills the process, as a crash of its machine would: it closes no connection. */
   async kill(index: number): Promise<void> {
-    const { child } = this.at(index);
-    await stop(child, 'SIGKILL');
+    await this.at(index).child.stop('SIGKILL');
   }
 
   /** Stops the process after its requests in flight. */
   async stop(index: number): Promise<void> {
-    await stop(this.at(index).child, 'SIGTERM');
+    await this.at(index).child.stop('SIGTERM');
   }
 
   /** Restarts it on the same port. */
@@ -63,7 +62,7 @@ export class BackEnds {
   }
 
   async close(): Promise<void> {
-    await Promise.all(this.all.map(({ child }) => stop(child, 'SIGKILL')));
+    await Promise.all(this.all.map(({ child }) => child.stop()));
   }
 
   private at(index: number): BackEnd {
@@ -73,20 +72,8 @@ export class BackEnds {
   }
 }
 
-async function startProcess(name: string, port: number, spec: BackEndSpec): Promise<ChildProcess> {
-  const child = fork(program, [name, String(port), String(spec.slots), String(spec.slowness)]);
-  await new Promise<void>((resolve, reject) => {
-    child.once('message', () => resolve());
-    child.once('error', reject);
-    child.once('exit', (code) => reject(new Error(`${name} ended with code ${code} during its start`)));
-  });
+async function startProcess(name: string, port: number, spec: BackEndSpec): Promise<ForkedProcess> {
+  const child = new ForkedProcess(name, program, [name, port, spec.slots, spec.slowness].map(String));
+  await child.next<'ready'>();
   return child;
-}
-
-function stop(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
-  if (child.exitCode !== null || child.signalCode !== null) return Promise.resolve();
-  return new Promise((resolve) => {
-    child.once('exit', () => resolve());
-    child.kill(signal);
-  });
 }

@@ -121,9 +121,9 @@ export const baseLab: Lab<typeof params, BaseEvent, BaseResult> = {
     emit({ kind: 'act', code: 'without', ...without });
     await rest(host, emit);
 
-    const observer = new Observer({ url, deadlineMs, pagesPerOrder, perSecond: observedPerSecond, seconds });
+    const observer = new Observer();
     host.defer(() => observer.close());
-    await observer.ready();
+    await observer.prepare({ url, deadlineMs, pagesPerOrder, perSecond: observedPerSecond, seconds });
     await setShedding(true);
     emit({ kind: 'step', code: 'overload-with-shedding', perSecond, seconds });
     const [shedding, observed] = await Promise.all([openLoop(visitors, perSecond, plan), observer.look()]);

@@ -1,6 +1,7 @@
 // A visitor in a process without other work. It receives a plan, reports that it is ready, and sends its summary.
 import { openLoop } from './loads.js';
-import type { ObserverMessage, ObserverPlan } from './observer.js';
+import type { ObserverPlan } from './observer.js';
+import type { Summary } from './tally.js';
 import { Visitors } from './visitors.js';
 
 const maxConnections = 200;
@@ -9,12 +10,12 @@ async function observe({ url, deadlineMs, pagesPerOrder, perSecond, seconds }: O
   const visitors = new Visitors(url, { customers: 1, maxConnections, deadlineMs, pagesPerOrder });
   await visitors.open();
   const begun = new Promise<void>((resolve) => process.once('message', () => resolve()));
-  await tell({ kind: 'ready' });
+  await tell('ready');
   await begun;
-  await tell({ kind: 'seen', summary: await openLoop(visitors, perSecond, { seconds }) });
+  await tell(await openLoop(visitors, perSecond, { seconds }));
 }
 
-function tell(message: ObserverMessage): Promise<void> {
+function tell(message: 'ready' | Summary): Promise<void> {
   return new Promise((resolve) => process.send?.(message, () => resolve()));
 }
 

@@ -54,7 +54,7 @@ export interface Report {
 export async function measureModel(host: LabHost, plan: ModelPlan, report: Report): Promise<void> {
   const { model } = plan;
   const server = new EchoServer(model);
-  host.defer(() => server.close());
+  host.defer(() => server.kill());
   try {
     const start = await server.start();
     if (start.kind === 'refused') return report.refused({ model, refusal: start.refusal });
@@ -73,7 +73,7 @@ export async function measureModel(host: LabHost, plan: ModelPlan, report: Repor
     if (!(error instanceof Failure)) throw error;
     report.refused({ model, refusal: { code: 'crash', reason: error.message } });
   } finally {
-    server.close();
+    server.kill();
   }
 }
 

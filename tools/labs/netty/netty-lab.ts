@@ -129,7 +129,7 @@ async function measureThreads(
 ): Promise<MeasuredThreads | RefusedThreads> {
   emit({ kind: 'step', code: 'measure', model });
   const server = new EchoServer(model, { program });
-  host.defer(() => server.close());
+  host.defer(() => server.kill());
   const start = await server.start();
   if (start.kind === 'refused') return { model, refusal: start.refusal };
   const client = new EchoClient(start.port, () => messageWithWork(work));
@@ -141,7 +141,7 @@ async function measureThreads(
   emit({ kind: 'step', code: 'block', model });
   const loops = await blockLoop(client.connections, await server.ask<EventLoop[]>('loops'), block);
   client.close();
-  server.close();
+  server.kill();
   requireResponses(count.echoes, `the client of ${model}`, { wrong: count.wrong, missing: count.missing });
   const cpuUs = ((after.cpuMs - before.cpuMs) * 1_000) / count.echoes;
   return { model, ...count, cpuUs, ...timeline, blockMs: block, loops };

@@ -1,5 +1,7 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { ForkedProcess } from '#hosts/forked-process.js';
 import type { LabHost } from '#hosts/lab-host.js';
-import { LabProcess } from './lab-process.js';
+import { startProcess } from './lab-process.js';
 import type {
   CallerReport,
   ClientPlan,
@@ -21,7 +23,7 @@ export async function runReplies(
 ): Promise<Replies> {
   const server = await startServer(host, { part: 'replies', layer });
   const { ends } = await runClient(host, { part: 'replies', layer, callers, calls, port: server.port });
-  server.process.stop();
+  server.process.kill();
   const count = (end: string): number => ends.filter((one) => one === end).length;
   return {
     ...{ layer, callers, calls },
@@ -39,12 +41,14 @@ export async function runOverload(
   const server = await startServer(host, { part: 'overload', layer });
   const report = runClient(host, { part: 'overload', layer, seconds, port: server.port });
   if (pauseMs > 0) {
-    await new Promise((resolve) => setTimeout(resolve, seconds * 500));
-    await server.process.pause(pauseMs);
+    await delay(seconds * 500);
+    server.process.kill('SIGSTOP');
+    await delay(pauseMs);
+    server.process.kill('SIGCONT');
   }
   const { ends, p50Ms } = await report;
-  const effects = new Set(await server.process.report<number[]>());
-  server.process.stop();
+  const effects = new Set(await server.process.ask<number[]>('report'));
+  server.process.kill();
   const count = (end: string, hasEffect?: boolean): number =>
     ends.filter((one, call) => one === end && (hasEffect ?? effects.has(call)) === effects.has(call)).length;
   return {
@@ -59,14 +63,14 @@ export async function runOverload(
   };
 }
 
-async function startServer(host: Host, plan: ServerPlan): Promise<{ process: LabProcess; port: number }> {
-  const started = LabProcess.start(host, 'layer-server-process.js', plan);
-  return { process: started, port: await started.read<number>() };
+async function startServer(host: Host, plan: ServerPlan): Promise<{ process: ForkedProcess; port: number }> {
+  const started = startProcess(host, 'layer-server-process.js', plan);
+  return { process: started, port: await started.next<number>() };
 }
 
 async function runClient(host: Host, plan: ClientPlan): Promise<CallerReport> {
-  const client = LabProcess.start(host, 'layer-client-process.js', plan);
-  const report = await client.read<CallerReport>();
-  client.stop();
+  const client = startProcess(host, 'layer-client-process.js', plan);
+  const report = await client.next<CallerReport>();
+  client.kill();
   return report;
 }

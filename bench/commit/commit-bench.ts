@@ -1,11 +1,12 @@
 import type { Progress } from '#bootstrap/progress.mjs';
+import { requirePgbench } from '../find-tools.js';
 import type { Skew } from '../limit/order-script.js';
 import { coordinatedStage, warmUpClients } from '../order/order-bench.js';
 import { OrderMeasure } from '../order/order-measure.js';
+import type { RoundOptions } from '../order/order-options.js';
 import { withShop } from '../shop/with-shop.js';
 import { describeMachine } from '../report/machine.js';
 import { countsBetween } from './commit-counts.js';
-import type { CommitBenchOptions } from './commit-command.js';
 import {
   summarizeCommits,
   type CommitBenchResult,
@@ -13,6 +14,11 @@ import {
   type CommitFigures,
   type CommitRound,
 } from './commit-result.js';
+
+export interface CommitBenchOptions extends RoundOptions {
+  readonly only: readonly CommitCase[];
+  readonly skew: readonly Skew[];
+}
 
 interface PlannedCase {
   readonly name: CommitCase;
@@ -24,9 +30,9 @@ interface PlannedCase {
 /** Measures every protocol on one shop, with orders for products at random and all for the same one. */
 export async function benchCommits(
   options: CommitBenchOptions,
-  pgbench: string,
   progress: Progress,
 ): Promise<CommitBenchResult> {
+  const pgbench = requirePgbench();
   const { clients, rounds, seconds, warmUp, only, skew: skews } = options;
   const machine = describeMachine({ pgbench });
   let cases: CommitFigures[] = [];

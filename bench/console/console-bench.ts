@@ -17,11 +17,18 @@ import { median } from '#load/median.js';
 import type { BenchShop } from '../shop/bench-shop.js';
 import { readCpuSeconds } from '../shop/cpu-time.js';
 import { withShop } from '../shop/with-shop.js';
-import type { ConsoleBenchOptions } from './console-command.js';
 import type { ConsoleFigure, ConsoleResult } from './console-result.js';
 import { followConsole } from './follow-console.js';
 import { lengthenOrder } from './large-order.js';
 import { MeasuredPage, tabCpuSeconds } from './measured-page.js';
+
+export interface ConsoleBenchOptions {
+  readonly rounds: number;
+  readonly seconds: number;
+  readonly heapMinutes: number;
+  readonly rate: number;
+  readonly quick?: true;
+}
 
 const loadSchema = z.object({ latency: z.object({ p99Ms: z.number() }) });
 const usualEvents = 60;

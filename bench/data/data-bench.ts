@@ -1,9 +1,10 @@
 import type { Progress } from '#bootstrap/progress.mjs';
+import { requirePgbench } from '../find-tools.js';
+import type { TimeOptions } from '../order/order-options.js';
 import { withShop } from '../shop/with-shop.js';
 import { describeMachine } from '../report/machine.js';
 
 import { CacheHits } from './cache-hits.js';
-import type { DataBenchOptions } from './data-command.js';
 import {
   summarizeCache,
   summarizeReads,
@@ -16,6 +17,12 @@ import {
 import { readConnections, ReadThroughput } from './read-throughput.js';
 import { SynchronousCost } from './synchronous-cost.js';
 
+export const dataParts = ['reads', 'cache', 'synchronous'] as const;
+
+export interface DataBenchOptions extends TimeOptions {
+  readonly only: readonly (typeof dataParts)[number][];
+}
+
 /** Customers that order side by side. */
 const orderClients = 16;
 
@@ -27,11 +34,8 @@ const maxReplicas = 2;
  * Measures the data tier: reads from 0, 1 and 2 replicas, cache hits, and the cost of synchronous
  * replication.
  */
-export async function benchData(
-  options: DataBenchOptions,
-  pgbench: string,
-  progress: Progress,
-): Promise<DataBenchResult> {
+export async function benchData(options: DataBenchOptions, progress: Progress): Promise<DataBenchResult> {
+  const pgbench = requirePgbench();
   const { only, seconds, warmUp: warmUpSeconds } = options;
   const bench = new DataBench(options, pgbench, progress);
   return {

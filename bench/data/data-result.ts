@@ -1,5 +1,6 @@
 import type { Machine } from '../report/machine.js';
 import { median } from '#load/median.js';
+import { sumOf } from '../sum-of-counts.js';
 import type { ReadResult } from './read-plan.js';
 
 /** One round: pgbench on every server that the shop reads from, followed by the shop. */
@@ -111,11 +112,4 @@ export function summarizeSynchronous(
     otherAnswers,
     rounds,
   };
-}
-
-export function sumOf(counts: readonly Readonly<Record<string, number>>[]): Record<string, number> {
-  const sum: Record<string, number> = {};
-  for (const [name, count] of counts.flatMap((one) => Object.entries(one)))
-    sum[name] = (sum[name] ?? 0) + count;
-  return sum;
 }

@@ -3,7 +3,8 @@ import { FrontDoorClient } from '#client/front-door-client.js';
 import type { SynchronousMode } from '#contract/choices.js';
 import { OrderMeasure } from '../order/order-measure.js';
 import type { BenchShop } from '../shop/bench-shop.js';
-import { sumOf, type SynchronousRound } from './data-result.js';
+import { sumOf } from '../sum-of-counts.js';
+import type { SynchronousRound } from './data-result.js';
 
 const protocol = 'saga';
 

@@ -28,7 +28,10 @@ const patroniSettings = [
 ] as const;
 
 /** One shop after the other, with the same customers. A lost order or a violated invariant fails the benchmark. */
-export async function benchFailover(rounds: number, progress: Progress): Promise<FailoverResult> {
+export async function benchFailover(
+  { rounds }: { rounds: number },
+  progress: Progress,
+): Promise<FailoverResult> {
   const before = describeMachine({});
   const cases: FailoverCase[] = [];
   const measure = async (name: string, shop: CommandLineShop, crash: Crash): Promise<void> => {

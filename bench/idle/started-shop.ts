@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { z } from 'zod';
 import type { Progress } from '#bootstrap/progress.mjs';
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
@@ -63,4 +64,13 @@ export async function withStartedShop<Result>(
     rmSync(folder, { recursive: true, force: true });
     watcher.kill('SIGKILL');
   }
+}
+
+const loadSchema = z.object({ rates: z.object({ answered: z.number().positive() }) });
+
+/** Reads the output of `tristate load --json`. Its exit code is no guide, because a rejected request also fails it. */
+export function responsesPerSecondOf(output: string): number {
+  const load = loadSchema.safeParse(output.startsWith('{') ? JSON.parse(output) : undefined).data;
+  if (load === undefined) throw new Failure(`The load got no responses:\n${output}`);
+  return load.rates.answered;
 }

@@ -5,6 +5,7 @@ import type { Progress } from '#bootstrap/progress.mjs';
 import type { LoadPlan } from '#load/load-plan.js';
 import { errorCount } from '#load/load-result.js';
 import { runLoad } from '#load/run-load.js';
+import { requireWrk } from '../find-tools.js';
 import { BareServer } from '../reads/bare-server-process.js';
 import { renderWrkScript, runWrk } from '../reads/wrk.js';
 import { describeMachine } from '../report/machine.js';
@@ -16,9 +17,15 @@ import {
   type RateFigures,
   type RateRound,
 } from './load-tester-result.js';
-import type { LoadTesterOptions } from './load-tester-command.js';
 import { reckonedQuantileMs } from './reckoned-latency.js';
 
+export interface LoadTesterOptions {
+  readonly rounds: number;
+  readonly seconds: number;
+  readonly rates?: readonly number[];
+}
+
+const defaultRates = [1_000, 10_000, 20_000];
 const connections = 64;
 const warmUpMs = 2_000;
 const paths = ['/api/products/a', '/api/products/b'];
@@ -30,10 +37,10 @@ const rateOfOneWorker = 25_000;
 /** Measures the load tester, with a server that does no work, and in comparison with a load tester in C. */
 export async function benchLoadTester(
   options: LoadTesterOptions,
-  wrk: string,
   progress: Progress,
 ): Promise<LoadTesterResult> {
-  const { rounds, seconds, rates } = options;
+  const { rounds, seconds, rates = defaultRates } = options;
+  const wrk = requireWrk();
   const machine = describeMachine({ wrk });
   const server = await BareServer.start(body);
   try {

@@ -1,4 +1,5 @@
 import type { Progress } from '#bootstrap/progress.mjs';
+import { requirePgbench, requireWrk } from '../find-tools.js';
 import type { OrderCase } from '../limit/order-script.js';
 import type { BenchShop } from '../shop/bench-shop.js';
 import { withShop } from '../shop/with-shop.js';
@@ -28,11 +29,8 @@ const singleStage = 1;
 export const warmUpClients = 64;
 
 /** Measures every case that is asked for, on one shop for each stage. */
-export async function benchOrders(
-  options: OrderBenchOptions,
-  tools: Tools,
-  progress: Progress,
-): Promise<OrderBenchResult> {
+export async function benchOrders(options: OrderBenchOptions, progress: Progress): Promise<OrderBenchResult> {
+  const tools = { pgbench: requirePgbench(), wrk: requireWrk() };
   const { only, seconds, warmUp: warmUpSeconds } = options;
   const machine = describeMachine({ ...tools });
   const bench = new OrderBench(options, tools, progress);

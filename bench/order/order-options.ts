@@ -1,6 +1,5 @@
-import { InvalidArgumentError, type Command } from 'commander';
-import { jsonOption, wholeNumber } from '#cli/options.js';
-import { findName } from '#input/names.js';
+import type { Command } from 'commander';
+import { wholeNumber } from '#cli/options.js';
 import { customerCount } from '../limit/order-script.js';
 import { wholeDuration } from '../whole-duration.js';
 
@@ -12,7 +11,6 @@ export interface TimeOptions {
   readonly seconds: number;
   readonly warmUp: number;
   readonly rounds: number;
-  readonly json?: true;
 }
 
 export interface RoundOptions extends TimeOptions {
@@ -48,21 +46,6 @@ export function addRoundOptions(command: Command): Command {
   );
 }
 
-export function addOrderOptions(command: Command): Command {
-  return addRoundOptions(command)
-    .option('--only <list>', `which of ${caseNames.join(', ')}`, readCases, [...caseNames])
-    .option('--profile', 'profile the services under the saga with 64 clients instead')
-    .addOption(jsonOption());
-}
-
 function readClients(text: string): number[] {
   return text.split(',').map((part) => wholeNumber(1, customerCount)(part));
-}
-
-function readCases(text: string): CaseName[] {
-  return text.split(',').map((part) => {
-    const found = findName(part, caseNames);
-    if (found === undefined) throw new InvalidArgumentError(`Each must be one of ${caseNames.join(', ')}.`);
-    return found;
-  });
 }

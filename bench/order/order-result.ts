@@ -2,6 +2,7 @@ import type { OrderCase } from '../limit/order-script.js';
 import type { CpuSeconds } from '../shop/cpu-time.js';
 import type { Machine } from '../report/machine.js';
 import { median } from '#load/median.js';
+import { sumOf } from '../sum-of-counts.js';
 
 /** One round: the limit, followed by the shop. */
 export interface OrderRound {
@@ -63,6 +64,7 @@ export function summarizeOrders(
   rounds: readonly OrderRound[],
 ): OrderFigures {
   const middle = (pick: (round: OrderRound) => number): number => median(rounds.map(pick));
+  const { '201': _confirmed, ...otherAnswers } = sumOf(rounds.map(({ statuses }) => statuses));
   const parts = Object.keys(rounds[0]?.cpuMsPerOrder ?? {});
   return {
     case: name,
@@ -76,7 +78,7 @@ export function summarizeOrders(
     cpuMsPerOrder: Object.fromEntries(
       parts.map((part) => [part, middle((round) => round.cpuMsPerOrder[part] ?? 0)]),
     ),
-    otherAnswers: otherAnswers(rounds),
+    otherAnswers,
     rounds,
   };
 }
@@ -92,14 +94,4 @@ export function summarizeReads(connections: number, rounds: readonly ReadRound[]
     ratio: middle((round) => round.readsPerSecond / round.bareReadsPerSecond),
     rounds,
   };
-}
-
-function otherAnswers(rounds: readonly OrderRound[]): Record<string, number> {
-  const others: Record<string, number> = {};
-  for (const { statuses } of rounds) {
-    for (const [status, count] of Object.entries(statuses)) {
-      if (status !== '201') others[status] = (others[status] ?? 0) + count;
-    }
-  }
-  return others;
 }

@@ -5,8 +5,11 @@ import { pathToFileURL } from 'node:url';
 import type { Progress } from '#bootstrap/progress.mjs';
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
+import { requirePgbench } from '../find-tools.js';
 import type { OrderCase } from '../limit/order-script.js';
+import { coordinatedStage, warmUpClients } from '../order/order-bench.js';
 import { OrderMeasure } from '../order/order-measure.js';
+import type { TimeOptions } from '../order/order-options.js';
 import { partOf, type CpuSeconds } from '../shop/cpu-time.js';
 import { withShop } from '../shop/with-shop.js';
 import { describeMachine, type Machine } from '../report/machine.js';
@@ -28,14 +31,8 @@ export interface ProfileResult {
   readonly services: Readonly<Record<string, ProfileSummary>>;
 }
 
-export interface ProfileOptions {
-  readonly name: OrderCase;
-  readonly stage: number;
-  readonly clients: number;
-  readonly warmUpSeconds: number;
-  readonly seconds: number;
-}
-
+const name = 'saga';
+const clients = warmUpClients;
 const writeTimeoutMs = 30_000;
 const agentUrl = pathToFileURL(join(import.meta.dirname, 'agent.js'));
 
@@ -44,16 +41,16 @@ const agentUrl = pathToFileURL(join(import.meta.dirname, 'agent.js'));
  * benchmark.
  */
 export async function profileOrders(
-  { name, stage, clients, warmUpSeconds, seconds }: ProfileOptions,
-  pgbench: string,
+  { warmUp: warmUpSeconds, seconds }: TimeOptions,
   progress: Progress,
 ): Promise<ProfileResult> {
+  const pgbench = requirePgbench();
   const machine = describeMachine({});
   const folder = mkdtempSync(join(tmpdir(), 'tristate-profile-'));
   let result: ProfileResult | undefined;
   try {
     const agent = `${agentUrl.href}?folder=${encodeURIComponent(folder)}`;
-    await withShop({ stage, progress, nodeOptions: `--import=${agent}` }, async (shop) => {
+    await withShop({ stage: coordinatedStage, progress, nodeOptions: `--import=${agent}` }, async (shop) => {
       const measure = await OrderMeasure.prepare(shop, pgbench);
       try {
         await progress.step('warm-up', () => measure.placeOrders(name, clients, warmUpSeconds));

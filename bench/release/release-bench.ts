@@ -6,7 +6,8 @@ import type { Progress } from '#bootstrap/progress.mjs';
 import { Failure } from '#client/failure.js';
 import { repositoryRoot } from '#launcher/repository.js';
 import { withStartedShop } from '../idle/started-shop.js';
-import { describeMachine, type Machine } from '../report/machine.js';
+import { describeMachine } from '../report/machine.js';
+import { buildVersions, measureAlternately, type Comparison } from './versions.js';
 
 export interface ReleaseRound {
   readonly startSeconds: number;
@@ -18,37 +19,24 @@ export interface ReleaseRound {
   readonly goodput: number;
 }
 
-export interface ReleaseResult {
-  readonly machine: Machine;
-  readonly release: string;
-  readonly rounds: readonly Readonly<Record<'former' | 'current', ReleaseRound>>[];
-}
+/** Version 0.2.0. */
+const release = '350614b3';
 
 const experiment = { file: join(repositoryRoot, 'bench/release/one-trial.yaml'), loadSeconds: 10 } as const;
 
 const orders = z.object({ order: z.object({ goodputPerSecond: z.number() }) });
 const labSchema = z.object({ capacity: orders, with: orders });
 
-/** Measures this checkout and the build of an earlier release alternately. They take turns at being first. */
 export async function benchRelease(
-  { release, folder, rounds }: { readonly release: string; readonly folder: string; readonly rounds: number },
+  { rounds }: { rounds: number },
   progress: Progress,
-): Promise<ReleaseResult> {
+): Promise<Comparison<ReleaseRound>> {
+  const roots = await buildVersions(release, progress);
   const machine = describeMachine({});
-  const measured: ReleaseResult['rounds'][number][] = [];
-  for (let round = 1; round <= rounds; round++) {
-    const measure = (name: string, root: string): Promise<ReleaseRound> => {
-      progress.line(`${name}, round ${round} of ${rounds}`);
-      return measureRound(root, folder, progress);
-    };
-    const former = (): Promise<ReleaseRound> => measure(release, folder);
-    const current = (): Promise<ReleaseRound> => measure('this checkout', repositoryRoot);
-    measured.push(
-      round % 2 === 1
-        ? { former: await former(), current: await current() }
-        : { current: await current(), former: await former() },
-    );
-  }
+  const measured = await measureAlternately(rounds, (version, round) => {
+    progress.line(`${version}, round ${round + 1} of ${rounds}`);
+    return measureRound(roots[version], roots.former, progress);
+  });
   return { machine, release, rounds: measured };
 }
 

@@ -6,7 +6,7 @@ import type { Evolution } from '#contract/console/evolution.js';
 import { repositoryRoot } from '#launcher/repository.js';
 import { capacityRowsOf } from '#pictures/capacity.js';
 import { formatFigure } from '#pictures/figure-text.js';
-import type { Section } from './section.js';
+import { gridOf, type Section } from './section.js';
 
 const recording = join(repositoryRoot, 'tools/console/page/recorded/evolution.json');
 
@@ -20,42 +20,30 @@ export function capacitySection(): Section {
   const { capacity } = evolution;
   if (capacity === undefined) return section;
   const { recordedAt, machine } = capacity;
-  const rows = capacityRowsOf(evolution).flatMap((row) =>
-    row.cells.map((cell) => [
-      titleOfRow(row),
-      String(cell.stage),
-      String(cell.instances),
-      cell.cores.toFixed(1),
-      whole(cell.rate.median),
-      cell.rates.map(whole).join(', '),
-      describeStep(row, cell),
-      formatFigure(cell.rate.median / (row.cells[0]?.rate.median ?? 1), 'factor'),
-      cell.limiter,
-      cell.machines
-        .slice(0, 2)
-        .map(({ name, busyPercent }) => `${name} ${busyPercent} %`)
-        .join(', '),
-    ]),
-  );
+  const cells = capacityRowsOf(evolution).flatMap((row) => row.cells.map((cell) => ({ row, cell })));
   const aims =
     'The aims are gains for browsing at stages 2, 3, 5 and 6, with five times stage 1 in every shop, and a gain for the sale at stage 8.';
   return {
     ...section,
     measured: {
       method: `${describeWorkload(capacity).join(' ')} [stages.md](stages.md#capacity) explains the workload. ${aims}`,
-      columns: [
-        'workload',
-        'stage',
-        'instances',
-        'cores',
-        'requests/s',
-        'each shop',
-        'step',
-        '÷ stage 1',
-        'bottleneck',
-        'busiest machines',
-      ],
-      rows,
+      ...gridOf(cells, {
+        workload: ({ row }) => titleOfRow(row),
+        stage: ({ cell }) => cell.stage,
+        instances: ({ cell }) => cell.instances,
+        cores: ({ cell }) => cell.cores.toFixed(1),
+        'requests/s': ({ cell }) => whole(cell.rate.median),
+        'each shop': ({ cell }) => cell.rates.map(whole).join(', '),
+        step: ({ row, cell }) => describeStep(row, cell),
+        '÷ stage 1': ({ row, cell }) =>
+          formatFigure(cell.rate.median / (row.cells[0]?.rate.median ?? 1), 'factor'),
+        bottleneck: ({ cell }) => cell.limiter,
+        'busiest machines': ({ cell }) =>
+          cell.machines
+            .slice(0, 2)
+            .map(({ name, busyPercent }) => `${name} ${busyPercent} %`)
+            .join(', '),
+      }),
       date: recordedAt.slice(0, 10),
       commit: '',
       machine: `${machine.cores} cores, ${(machine.memoryMb / 1_024).toFixed(1)} GiB`,

@@ -1,82 +1,70 @@
-import { minCosts, type CommitBenchResult } from '../commit/commit-result.js';
-import { renderTable } from '#cli/text-table.js';
-import { describeRounds, type Table } from './section.js';
+import { minCosts, type CommitBenchResult, type CommitFigures } from '../commit/commit-result.js';
+import {
+  describeMachineOf,
+  describeRounds,
+  gridOf,
+  warnOfAnswers,
+  type Columns,
+  type Report,
+  type Table,
+} from './section.js';
 
-const commitHeader = [
-  'case',
-  'clients',
-  'orders/s',
-  'p50 ms',
-  'p99 ms',
-  'limit/s',
-  'of the limit',
-  'of the best limit',
-  'messages (min)',
-  'log writes',
-  'WAL flushes (min alone)',
-] as const;
+const caseColumns: Columns<CommitFigures> = {
+  case: (one) => `${one.case}${one.skew === 'hot' ? ', one product' : ''}`,
+  clients: ({ clients }) => clients,
+};
 
-/** The last three columns are for each order. Concurrent orders share flushes. */
-function commitRows({ cases }: CommitBenchResult): string[][] {
-  return cases.map((figures) => {
-    const alike = cases.filter(({ case: name, skew }) => name === figures.case && skew === figures.skew);
-    const { messages, flushes } = minCosts[figures.case];
-    const bestLimit = Math.max(...alike.map(({ limitPerSecond }) => limitPerSecond));
-    return [
-      `${figures.case}${figures.skew === 'hot' ? ', one product' : ''}`,
-      String(figures.clients),
-      figures.ordersPerSecond.toFixed(0),
-      figures.p50Ms.toFixed(1),
-      figures.p99Ms.toFixed(1),
-      figures.limitPerSecond.toFixed(0),
-      figures.ratio.toFixed(2),
-      (figures.ordersPerSecond / bestLimit).toFixed(2),
-      `${figures.perOrder.messages.toFixed(1)} (${messages})`,
-      figures.perOrder.logWrites.toFixed(2),
-      `${figures.perOrder.walFlushes.toFixed(2)} (${flushes})`,
-    ];
-  });
-}
+/** The costs of one order, with the protocol's minimum in brackets. Concurrent orders share flushes. */
+const costColumns: Columns<CommitFigures> = {
+  messages: (one) => `${one.perOrder.messages.toFixed(1)} (${minCosts[one.case].messages})`,
+  'log writes': (one) => one.perOrder.logWrites.toFixed(2),
+  'WAL flushes': (one) => `${one.perOrder.walFlushes.toFixed(2)} (${minCosts[one.case].flushes})`,
+};
 
-export function renderCommitReport(result: CommitBenchResult): string {
-  const { cpu, cores, memoryGiB, kernel, versions, commit, date, loadAverage } = result.machine;
-  const others = result.cases.flatMap(({ case: name, skew, clients, otherAnswers }) => {
-    const counts = Object.entries(otherAnswers).map(([status, count]) => `${count} × ${status}`);
-    return counts.length === 0
-      ? []
-      : [`! ${name}, ${skew}, ${clients} clients: not only 201, but also ${counts.join(', ')}`];
-  });
+export function commitReport(result: CommitBenchResult): Report {
+  const { cases } = result;
+  const bestLimit = ({ case: name, skew }: CommitFigures): number =>
+    Math.max(
+      ...cases.filter((one) => one.case === name && one.skew === skew).map((one) => one.limitPerSecond),
+    );
   return [
-    `${cpu}, ${cores} cores, ${memoryGiB} GiB, ${kernel}`,
-    `${Object.entries(versions)
-      .map(([name, version]) => `${name} ${version}`)
-      .join(', ')}, commit ${commit}, ${date}, load average ${loadAverage}`,
-    '',
-    renderTable(commitHeader, commitRows(result)),
-    '',
-    ...others,
-  ].join('\n');
+    describeMachineOf(result),
+    'The last three columns count for each order, with the minimum for a single order in brackets.',
+    gridOf(cases, {
+      ...caseColumns,
+      'orders/s': (one) => one.ordersPerSecond.toFixed(0),
+      'p50 ms': (one) => one.p50Ms.toFixed(1),
+      'p99 ms': (one) => one.p99Ms.toFixed(1),
+      'limit/s': (one) => one.limitPerSecond.toFixed(0),
+      'of the limit': (one) => one.ratio.toFixed(2),
+      'of the best limit': (one) => (one.ordersPerSecond / bestLimit(one)).toFixed(2),
+      ...costColumns,
+    }),
+    ...cases.map((one) =>
+      warnOfAnswers(`${one.case}, ${one.skew}, ${one.clients} clients`, 201, one.otherAnswers),
+    ),
+  ];
 }
 
 export function commitTable(result: CommitBenchResult): Table {
   const { cases } = result;
-  const rows = commitRows(result);
+  const dividedBySaga = (figures: CommitFigures, figure: 'ordersPerSecond' | 'p50Ms'): string => {
+    const saga = cases.find(
+      (one) => one.case === 'saga' && one.skew === 'spread' && one.clients === figures.clients,
+    );
+    return saga ? (figures[figure] / saga[figure]).toFixed(2) : '';
+  };
   return {
     method:
       'Orders for random products, and all for one product. Rate and latency are relative to the saga with random ' +
       'products and as many clients. The last three columns count for each order, with the minimum of the published ' +
       'protocol for a single order in brackets. Concurrent orders share writes and flushes. ' +
       describeRounds(cases[0]?.rounds.length ?? 0, result),
-    columns: ['case', 'clients', 'rate ÷ saga', 'p50 ÷ saga', 'messages', 'log writes', 'WAL flushes'],
-    rows: cases.map(({ clients, ordersPerSecond, p50Ms }, index) => {
-      const saga = cases.find(
-        (one) => one.case === 'saga' && one.skew === 'spread' && one.clients === clients,
-      );
-      const row = rows[index] ?? [];
-      const ratios = saga
-        ? [(ordersPerSecond / saga.ordersPerSecond).toFixed(2), (p50Ms / saga.p50Ms).toFixed(2)]
-        : ['', ''];
-      return [...row.slice(0, 2), ...ratios, ...row.slice(-3)];
+    ...gridOf(cases, {
+      ...caseColumns,
+      'rate ÷ saga': (one) => dividedBySaga(one, 'ordersPerSecond'),
+      'p50 ÷ saga': (one) => dividedBySaga(one, 'p50Ms'),
+      ...costColumns,
     }),
   };
 }

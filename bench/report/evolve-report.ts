@@ -1,52 +1,26 @@
+import { whole } from '#cli/reports/figures.js';
 import { median } from '#load/median.js';
 import type { EvolveBenchResult, EvolveCase } from '../evolve/evolve-result.js';
-import type { Table } from './section.js';
-
-const columns = [
-  'stages',
-  'past orders',
-  'rows moved',
-  'seconds',
-  'longest pause, ms',
-  'slowest request, ms',
-  'failed requests',
-];
-
-const whole = (value: number): string => Math.round(value).toLocaleString('en-US');
-
-function rowOf(runs: readonly EvolveCase[], { from, to, pastOrders }: EvolveCase): string[] {
-  const spread = (read: (run: EvolveCase) => number): string => {
-    const values = runs.map(read);
-    const range = ` (${whole(Math.min(...values))} to ${whole(Math.max(...values))})`;
-    return whole(median(values)) + (values.length > 1 ? range : '');
-  };
-  const sum = (read: (run: EvolveCase) => number): string =>
-    whole(runs.reduce((total, run) => total + read(run), 0));
-  return [
-    `${from} → ${to}`,
-    whole(pastOrders),
-    whole(median(runs.map(({ rowsMoved }) => rowsMoved))),
-    spread(({ seconds }) => seconds),
-    spread(({ maxPauseMs }) => maxPauseMs),
-    spread(({ maxLatencyMs }) => maxLatencyMs),
-    `${sum(({ failedRequests }) => failedRequests)} of ${sum(({ requests }) => requests)}`,
-  ];
-}
+import { gridOf, spread, type Table } from './section.js';
 
 export function evolveTable({ requestsPerSecond, cases }: EvolveBenchResult): Table {
   const wayOf = ({ from, to, pastOrders }: EvolveCase): string => [from, to, pastOrders].join();
   const ways = new Map(cases.map((one) => [wayOf(one), one]));
+  const valuesOf = (way: EvolveCase, figure: keyof EvolveCase): number[] =>
+    cases.filter((run) => wayOf(run) === wayOf(way)).map((run) => run[figure]);
+  const totalOf = (way: EvolveCase, figure: keyof EvolveCase): string =>
+    whole(valuesOf(way, figure).reduce((total, value) => total + value, 0));
   const method =
     `\`tristate evolve\` at ${requestsPerSecond} requests a second, a fifth of them orders, from clients that never retry. ` +
     'The limit for a pause is 2,000 ms. Their own sums show no lost or doubled order. Repeated runs: median and range.';
-  return {
-    method,
-    columns,
-    rows: [...ways].map(([way, one]) =>
-      rowOf(
-        cases.filter((run) => wayOf(run) === way),
-        one,
-      ),
-    ),
-  };
+  const grid = gridOf([...ways.values()], {
+    stages: ({ from, to }) => `${from} → ${to}`,
+    'past orders': ({ pastOrders }) => whole(pastOrders),
+    'rows moved': (way) => whole(median(valuesOf(way, 'rowsMoved'))),
+    seconds: (way) => spread(valuesOf(way, 'seconds')),
+    'longest pause, ms': (way) => spread(valuesOf(way, 'maxPauseMs')),
+    'slowest request, ms': (way) => spread(valuesOf(way, 'maxLatencyMs')),
+    'failed requests': (way) => `${totalOf(way, 'failedRequests')} of ${totalOf(way, 'requests')}`,
+  });
+  return { method, ...grid };
 }

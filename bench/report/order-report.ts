@@ -1,6 +1,13 @@
 import type { OrderBenchResult, OrderFigures } from '../order/order-result.js';
-import { renderTable } from '#cli/text-table.js';
-import { describeRounds, spread, type Table } from './section.js';
+import {
+  describeMachineOf,
+  describeRounds,
+  spread,
+  warnOfAnswers,
+  type Grid,
+  type Report,
+  type Table,
+} from './section.js';
 
 const orderHeader = [
   'case',
@@ -12,7 +19,6 @@ const orderHeader = [
   'of the limit',
   'of the best limit',
 ] as const;
-const cpuHeader = ['CPU ms for an order', 'clients'] as const;
 
 function orderRows({ orders, reads }: OrderBenchResult): string[][] {
   const rows = orders.map((figures) => [
@@ -40,37 +46,24 @@ function bestLimit(orders: readonly OrderFigures[], name: OrderFigures['case']):
 }
 
 /** Readable summary; the JSON file beside it contains every round. */
-export function renderOrderReport(result: OrderBenchResult): string {
-  const { machine, orders } = result;
-  const { cpu, cores, memoryGiB, kernel, versions, commit, date, loadAverage } = machine;
+export function orderReport(result: OrderBenchResult): Report {
+  const { orders } = result;
   return [
-    `${cpu}, ${cores} cores, ${memoryGiB} GiB, ${kernel}`,
-    `${Object.entries(versions)
-      .map(([name, version]) => `${name} ${version}`)
-      .join(', ')}, commit ${commit}, ${date}, load average ${loadAverage}`,
-    '',
-    renderTable(orderHeader, orderRows(result)),
-    ...(orders.length > 0 ? ['', renderCpuTable(orders)] : []),
-    ...orders.flatMap(unexpectedAnswers),
-    '',
-  ].join('\n');
+    describeMachineOf(result),
+    orderTable(result),
+    orders.length > 0 ? cpuGrid(orders) : undefined,
+    ...orders.map((one) => warnOfAnswers(`${one.case}, ${one.clients} clients`, 201, one.otherAnswers)),
+  ];
 }
 
-function renderCpuTable(orders: readonly OrderFigures[]): string {
+function cpuGrid(orders: readonly OrderFigures[]): Grid {
   const parts = [...new Set(orders.flatMap(({ cpuMsPerOrder }) => Object.keys(cpuMsPerOrder)))];
   const rows = orders.map(({ case: name, clients, cpuMsPerOrder }) => [
     name,
     String(clients),
     ...parts.map((part) => cpuMsPerOrder[part]?.toFixed(2) ?? ''),
   ]);
-  return renderTable([...cpuHeader, ...parts], rows);
-}
-
-function unexpectedAnswers({ case: name, clients, otherAnswers }: OrderFigures): string[] {
-  const others = Object.entries(otherAnswers).map(([status, count]) => `${count} × ${status}`);
-  return others.length === 0
-    ? []
-    : ['', `! ${name}, ${clients} clients: not only 201, but also ${others.join(', ')}`];
+  return { columns: ['CPU ms for an order', 'clients', ...parts], rows };
 }
 
 export function orderTable(result: OrderBenchResult): Table {

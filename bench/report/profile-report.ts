@@ -1,24 +1,20 @@
 import { groups, type Group } from '../profile/group.js';
 import type { ProfileResult } from '../profile/profile-bench.js';
-import { renderTable } from '#cli/text-table.js';
-import type { Table } from './section.js';
+import type { Grid, Report, Table } from './section.js';
 
 /** Groups that do not belong to the time of an order. */
 const notWork: readonly Group[] = ['idle', 'profiler'];
 const topShown = 12;
 
-export function renderProfileReport(result: ProfileResult): string {
+export function profileReport(result: ProfileResult): Report {
   const { orders, ordersPerSecond, clients } = result;
   const names = groupServices(result);
   return [
     `${result.case}, ${clients} clients: ${orders} orders, ${ordersPerSecond.toFixed(0)} a second while profiled`,
-    '',
-    renderTable(['CPU', 'seconds', 'ms for an order'], cpuRows(result)),
-    '',
-    renderTable(['ms for an order, by profile', ...names], groupRows(result)),
-    ...names.flatMap((name) => ['', renderTop(name, result)]),
-    '',
-  ].join('\n');
+    { columns: ['CPU', 'seconds', 'ms for an order'], rows: cpuRows(result) },
+    { columns: ['ms for an order, by profile', ...names], rows: groupRows(result) },
+    ...names.map((name) => topGrid(name, result)),
+  ];
 }
 
 /** Part, seconds, and milliseconds for an order. */
@@ -47,11 +43,11 @@ function groupRows(result: ProfileResult): string[][] {
     .filter((row) => row.slice(1).some((cell) => Number(cell) > 0));
 }
 
-function renderTop(name: string, { services, orders }: ProfileResult): string {
+function topGrid(name: string, { services, orders }: ProfileResult): Grid {
   const rows = (services[name]?.top ?? [])
     .slice(0, topShown)
     .map((one) => [one.name, one.group, perOrder(one.selfMs, orders), one.file]);
-  return renderTable([`${name}: most time of their own`, 'group', 'ms for an order', 'file'], rows);
+  return { columns: [`${name}: most time of their own`, 'group', 'ms for an order', 'file'], rows };
 }
 
 function perOrder(ms: number | undefined, orders: number): string {

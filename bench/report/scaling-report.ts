@@ -1,3 +1,4 @@
+import { whole } from '#cli/reports/figures.js';
 import { busyPercent, formatCores, quotaMethodTexts } from '#contract/machines.js';
 import { median } from '#load/median.js';
 import type {
@@ -7,9 +8,7 @@ import type {
   SplitResult,
   Throughput,
 } from '../scaling/scaling-result.js';
-import { spread, type Table } from './section.js';
-
-const whole = (value: number): string => Math.round(value).toLocaleString('en-US');
+import { gridOf, spread, type Table } from './section.js';
 
 const rates = (runs: readonly Throughput[]): number[] => runs.map(({ perSecond }) => perSecond);
 
@@ -75,36 +74,24 @@ export function layoutTable({ plan, cases }: LayoutResult): Table {
       { unit: ' %' },
     );
   const shops = new Map(cases.map(({ stage, layout }) => [`${stage} ${layout}`, { stage, layout }]));
-  const rows = [...shops.values()].map(({ stage, layout }) => {
-    const runs = runsOf(stage, layout);
-    return [
-      String(stage),
-      layout,
-      spread(rates(runs)),
-      stage === 8 ? ratios(runs, runsOf(7, 'shared')) : '',
-      layout === 'separate' ? ratios(runs, runsOf(stage, 'shared')) : '',
-      busiest(runs, 4),
-      median(runs.map(({ idleCores }) => idleCores)).toFixed(1),
-      whole(Math.max(...runs.map(({ memoryBytes }) => memoryBytes)) / 2 ** 20),
-    ];
-  });
+  const rows = [...shops.values()].map((shop) => ({ ...shop, runs: runsOf(shop.stage, shop.layout) }));
   return {
     method:
       `Confirmed orders of 32 customers. Only the PostgreSQL servers are machines, ${1 + plan.replicas} in each cluster. ` +
       `${describePlan(plan, cases[0])} The shops of stages 7 and 8, and then those of stage 10, run side by side, and are measured alternately. ` +
       `Memory is the highest after a run, without launcher and console. Failed requests: ${failedOf(cases)}. ` +
       'The aim for the separate stage 8 is 150 % of stage 7, and 200 % of the shared layout.',
-    columns: [
-      'stage',
-      'layout',
-      'per second',
-      'of stage 7',
-      'of shared',
-      'busiest machines',
-      'idle cores',
-      'MiB',
-    ],
-    rows,
+    ...gridOf(rows, {
+      stage: ({ stage }) => stage,
+      layout: ({ layout }) => layout,
+      'per second': ({ runs }) => spread(rates(runs)),
+      'of stage 7': ({ stage, runs }) => (stage === 8 ? ratios(runs, runsOf(7, 'shared')) : ''),
+      'of shared': ({ stage, layout, runs }) =>
+        layout === 'separate' ? ratios(runs, runsOf(stage, 'shared')) : '',
+      'busiest machines': ({ runs }) => busiest(runs, 4),
+      'idle cores': ({ runs }) => median(runs.map(({ idleCores }) => idleCores)).toFixed(1),
+      MiB: ({ runs }) => whole(Math.max(...runs.map(({ memoryBytes }) => memoryBytes)) / 2 ** 20),
+    }),
   };
 }
 

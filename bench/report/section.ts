@@ -10,11 +10,25 @@ export interface Section {
   readonly measured?: Table & Origin;
 }
 
-export interface Table {
-  /** What was done, and what the columns mean. */
-  readonly method: string;
+export interface Grid {
   readonly columns: readonly string[];
   readonly rows: readonly (readonly string[])[];
+}
+
+export interface Table extends Grid {
+  /** What was done, and what the columns mean. */
+  readonly method: string;
+}
+
+/** The paragraphs and tables that a benchmark prints. Undefined parts are left out. */
+export type Report = readonly (string | (Grid & Partial<Table>) | undefined)[];
+
+/** Each key is the heading of a column, and its function returns the cell for one row. */
+export type Columns<Row> = Readonly<Record<string, (row: Row) => string | number>>;
+
+export function gridOf<Row>(rows: readonly Row[], columns: Columns<Row>): Grid {
+  const cells = Object.values(columns);
+  return { columns: Object.keys(columns), rows: rows.map((row) => cells.map((cell) => String(cell(row)))) };
 }
 
 export interface Origin {
@@ -57,4 +71,20 @@ export function describeRounds(
 ): string {
   const measured = rounds === 1 ? 'One round' : `Medians of ${rounds} rounds`;
   return `${measured} of ${seconds} s after ${warmUpSeconds} s of warm-up.`;
+}
+
+export function describeMachineOf({ machine }: { readonly machine: Machine }): string {
+  const origin = originOf(machine);
+  const run = `${machine.kernel}, commit ${origin.commit}, ${machine.date}, load average ${machine.loadAverage}`;
+  return `${origin.machine}; ${origin.peers}\n${run}`;
+}
+
+/** Returns a warning if a case got responses with another status than `expected`. @param others counts by status */
+export function warnOfAnswers(
+  name: string,
+  expected: number,
+  others: Readonly<Record<string, number>>,
+): string | undefined {
+  const counts = Object.entries(others).map(([status, count]) => `${count} × ${status}`);
+  return counts.length === 0 ? undefined : `! ${name}: not only ${expected}, but also ${counts.join(', ')}`;
 }

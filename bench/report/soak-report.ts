@@ -1,42 +1,35 @@
 import { formatDuration } from '#input/duration.js';
 import type { SoakResult, SoakSample } from '../soak/soak-result.js';
 import { median } from '#load/median.js';
-import type { Table } from './section.js';
+import { gridOf, type Grid, type Table } from './section.js';
 
 /** Deletions and garbage collections make single samples jump. */
 const samplesPerRow = 8;
 
-export const soakHeader = [
-  'minute',
-  'orders',
-  'log rows',
-  'fences',
-  '3PC rows',
-  'working tables, MB',
-  'heaps, MB',
-  'resident, MB',
-];
-
-export function soakRows({ samples }: SoakResult): string[][] {
-  return samples.flatMap(({ atMs, orders }, index) => {
-    if ((index + 1) % samplesPerRow !== 0) return [];
-    const typical = (read: (sample: SoakSample) => number): number =>
-      median(samples.slice(index + 1 - samplesPerRow, index + 1).map(read));
-    const row = [
-      (atMs / 60_000).toFixed(1),
-      String(orders),
-      ...['log', 'fence', 'three_phase'].map((name) =>
-        typical(({ tables }) => tables[name]?.rows ?? 0).toFixed(0),
-      ),
-      typical(({ tables }) => megabytes(tables, 'bytes')).toFixed(1),
-      typical(({ memory }) => megabytes(memory, 'heapBytes')).toFixed(0),
-      typical(({ memory }) => megabytes(memory, 'residentBytes')).toFixed(0),
-    ];
-    return [row];
+function soakGrid({ samples }: SoakResult): Grid {
+  const typical = (last: SoakSample, read: (sample: SoakSample) => number): number =>
+    median(
+      samples
+        .slice(0, samples.indexOf(last) + 1)
+        .slice(-samplesPerRow)
+        .map(read),
+    );
+  const rowsIn = (table: string) => (last: SoakSample) =>
+    typical(last, ({ tables }) => tables[table]?.rows ?? 0).toFixed(0);
+  const lastOfEachRow = samples.filter((_, index) => (index + 1) % samplesPerRow === 0);
+  return gridOf(lastOfEachRow, {
+    minute: ({ atMs }) => (atMs / 60_000).toFixed(1),
+    orders: ({ orders }) => orders,
+    'log rows': rowsIn('log'),
+    fences: rowsIn('fence'),
+    '3PC rows': rowsIn('three_phase'),
+    'working tables, MB': (last) => typical(last, ({ tables }) => megabytes(tables, 'bytes')).toFixed(1),
+    'heaps, MB': (last) => typical(last, ({ memory }) => megabytes(memory, 'heapBytes')).toFixed(0),
+    'resident, MB': (last) => typical(last, ({ memory }) => megabytes(memory, 'residentBytes')).toFixed(0),
   });
 }
 
-export function describeSoak({ stage, retentionMs, restarted, violated }: SoakResult): string {
+function describeSoak({ stage, retentionMs, restarted, violated }: SoakResult): string {
   return [
     `Stage ${stage}, with a retention of ${formatDuration(retentionMs)}.`,
     `Sizes are sums over all services, and medians of ${samplesPerRow} samples.`,
@@ -56,5 +49,5 @@ function megabytes<Key extends string>(
 
 export function soakTable(result: SoakResult): Table {
   const method = `Steady orders with all five protocols, to see whether tables or memory grow. ${describeSoak(result)}`;
-  return { method, columns: soakHeader, rows: soakRows(result) };
+  return { method, ...soakGrid(result) };
 }

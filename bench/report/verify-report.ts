@@ -1,21 +1,14 @@
+import { whole } from '#cli/reports/figures.js';
 import type { VerifyBenchResult } from '../verify/verify-result.js';
-import type { Table } from './section.js';
+import { gridOf, type Table } from './section.js';
 
-const verifyHeader = ['damaged orders, all found', 'seconds', 'largest service afterwards, MB'];
-
-function verifyRows({ cases }: VerifyBenchResult): string[][] {
-  return cases.map(({ damaged, seconds, maxResidentBytes }) => [
-    damaged.toLocaleString('en-US'),
-    seconds.toFixed(1),
-    (maxResidentBytes / 1e6).toFixed(0),
-  ]);
-}
-
-function describeVerify({ stage, orders, days }: VerifyBenchResult): string {
-  return `Stage ${stage}, with ${orders.toLocaleString('en-US')} orders over ${days} days.`;
-}
-
-export function verifyTable(result: VerifyBenchResult): Table {
-  const method = `Time and memory of the check behind \`tristate verify\`. ${describeVerify(result)}`;
-  return { method, columns: verifyHeader, rows: verifyRows(result) };
+export function verifyTable({ stage, orders, days, cases }: VerifyBenchResult): Table {
+  return {
+    method: `Time and memory of the check behind \`tristate verify\`. Stage ${stage}, with ${whole(orders)} orders over ${days} days.`,
+    ...gridOf(cases, {
+      'damaged orders, all found': ({ damaged }) => whole(damaged),
+      seconds: ({ seconds }) => seconds.toFixed(1),
+      'largest service afterwards, MB': ({ maxResidentBytes }) => (maxResidentBytes / 1e6).toFixed(0),
+    }),
+  };
 }

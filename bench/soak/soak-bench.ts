@@ -10,8 +10,14 @@ import { withShop } from '../shop/with-shop.js';
 import type { SoakResult, SoakSample, TableSize } from './soak-result.js';
 import { SteadyOrders } from './steady-orders.js';
 
-export interface SoakPlan extends Pick<SoakResult, 'stage' | 'durationMs' | 'retentionMs'> {
-  readonly ordersPerSecond: number;
+export interface SoakOptions {
+  readonly stage: number;
+  /** Seconds. */
+  readonly duration: number;
+  /** Seconds. */
+  readonly retention: number;
+  /** Orders per second. */
+  readonly rate: number;
 }
 
 const sampleCount = 40;
@@ -25,8 +31,10 @@ const schemasOfTable = {
 };
 
 /** Places orders for a long time, and follows the memory of the services and the size of their working tables. */
-export function benchSoak(plan: SoakPlan, progress: Progress): Promise<SoakResult> {
-  const { stage, durationMs, retentionMs, ordersPerSecond } = plan;
+export function benchSoak(options: SoakOptions, progress: Progress): Promise<SoakResult> {
+  const { stage, rate: ordersPerSecond } = options;
+  const durationMs = options.duration * 1_000;
+  const retentionMs = options.retention * 1_000;
   const machine = describeMachine({});
   return withShop({ stage, progress, retention: `${Math.round(retentionMs / 1_000)}s` }, async (shop) => {
     const frontDoor = new FrontDoorClient(`http://127.0.0.1:${shop.port}`);

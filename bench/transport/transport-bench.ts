@@ -3,6 +3,7 @@ import type { RemoteTransport } from '#contract/choices.js';
 import { withCleanup } from '#hosts/cleanup.js';
 import { transports, type StepTimes } from '#labs/rpc/steps.js';
 import { timeSteps } from '#labs/rpc/time-steps.js';
+import { requirePgbench } from '../find-tools.js';
 import { measureOrders, warmUpClients } from '../order/order-bench.js';
 import { OrderMeasure } from '../order/order-measure.js';
 import type { TimeOptions } from '../order/order-options.js';
@@ -29,9 +30,9 @@ const singleCalls = 2_000;
  */
 export async function benchTransports(
   options: TimeOptions,
-  pgbench: string,
   progress: Progress,
 ): Promise<TransportBenchResult> {
+  const pgbench = requirePgbench();
   const machine = describeMachine({ pgbench });
   const calls: StepTimes[] = [];
   await withCleanup(async (cleanup) => {

@@ -1,24 +1,19 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Command } from 'commander';
-import { z } from 'zod';
-import { newProgress, type Progress } from '#bootstrap/progress.mjs';
-import { jsonOption, wholeNumber } from '#cli/options.js';
+import type { Progress } from '#bootstrap/progress.mjs';
+import { whole } from '#cli/reports/figures.js';
 import { Failure } from '#client/failure.js';
 import type { ShopStatus } from '#launcher/inspect-shop.js';
 import { median } from '#load/median.js';
 import { describeMachine } from '../report/machine.js';
-import { saveAndPrint } from '../report/print-table.js';
 import { originOf, spread, type Section, type Table } from '../report/section.js';
 import { cpuSecondsBetween, partOf, readCpuSeconds } from '../shop/cpu-time.js';
-import { wholeDuration } from '../whole-duration.js';
-import { withStartedShop, type StartedShop } from './started-shop.js';
+import { responsesPerSecondOf, withStartedShop, type StartedShop } from './started-shop.js';
 
 interface IdleOptions {
   readonly seconds: number;
   readonly warmUp: number;
   readonly load: number;
   readonly rounds: number;
-  readonly json?: true;
 }
 
 /** One figure for each part of the shop. Instances of a service count together. */
@@ -31,24 +26,10 @@ interface Measured {
 
 const clients = 256;
 
-const loadSchema = z.object({ rates: z.object({ answered: z.number().positive() }) });
-
-export function addIdleBench(program: Command): void {
-  program
-    .command('idle')
-    .description('CPU time of a shop without requests, and its memory before and after heavy load')
-    .option('--seconds <number>', 'length of the measurement in seconds', wholeDuration(1, 600), 30)
-    .option('--warm-up <seconds>', 'time between the start and the measurement', wholeDuration(1, 600), 90)
-    .option('--load <seconds>', 'duration of the heavy load', wholeDuration(1, 600), 40)
-    .option('--rounds <number>', 'shops that are measured one after the other', wholeNumber(1, 20), 3)
-    .addOption(jsonOption())
-    .action(run);
-}
-
-async function run(options: IdleOptions): Promise<void> {
+/** Returns a finished section of the results page, because the single rounds are not stored. */
+export async function benchIdle(options: IdleOptions, progress: Progress): Promise<Required<Section>> {
   if (process.platform !== 'linux') throw new Failure('This benchmark reads /proc, and so needs Linux.');
-  const { seconds, warmUp, load, json } = options;
-  const progress = newProgress({ stream: process.stderr });
+  const { seconds, warmUp, load } = options;
   const origin = originOf(describeMachine({}));
   const rounds: Measured[] = [];
   while (rounds.length < options.rounds)
@@ -69,12 +50,7 @@ async function run(options: IdleOptions): Promise<void> {
       ['all', ...byColumn.map((columns) => spread(columns.map((column) => sumOf(Object.values(column)))))],
     ],
   };
-  const section: Section = {
-    title: 'Idle shop',
-    command: 'npm run bench -- idle',
-    measured: { ...table, ...origin },
-  };
-  saveAndPrint('measured/idle', section, table, json);
+  return { title: 'Idle shop', command: 'npm run bench -- idle', measured: { ...table, ...origin } };
 }
 
 async function measure(shop: StartedShop, options: IdleOptions, progress: Progress): Promise<Measured> {
@@ -88,10 +64,7 @@ async function measure(shop: StartedShop, options: IdleOptions, progress: Progre
     shop.command('load', '--closed', '--connections', `${clients}`, ...length, '--json'),
   );
   const loaded = memoryOf(await shop.status());
-  // The command also fails if the shop has rejected requests, which it may under this load.
-  const result = loadSchema.safeParse(output.startsWith('{') ? JSON.parse(output) : undefined);
-  if (!result.success) throw new Failure(`The load got no responses:\n${output}`);
-  return { columns: [first, later, idle, loaded], responsesPerSecond: result.data.rates.answered };
+  return { columns: [first, later, idle, loaded], responsesPerSecond: responsesPerSecondOf(output) };
 }
 
 /** Milliseconds of CPU time a second. */
@@ -116,8 +89,4 @@ function memoryOf({ processes }: ShopStatus): Column {
 
 function sumOf(values: readonly number[]): number {
   return values.reduce((sum, value) => sum + value, 0);
-}
-
-function whole(value: number): string {
-  return Math.round(value).toLocaleString('en-US');
 }

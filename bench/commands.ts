@@ -1,0 +1,242 @@
+import { Option, type Command } from 'commander';
+import type { Progress } from '#bootstrap/progress.mjs';
+import { duration, wholeNumber } from '#cli/options.js';
+import { benchAction } from './bench-action.js';
+import { benchCommits } from './commit/commit-bench.js';
+import { commitCases } from './commit/commit-result.js';
+import { benchConsole, type ConsoleBenchOptions } from './console/console-bench.js';
+import { benchData, dataParts } from './data/data-bench.js';
+import { benchDbos } from './dbos/dbos-bench.js';
+import { benchEvolve } from './evolve/evolve-bench.js';
+import { benchFailover } from './failover/failover-bench.js';
+import { benchIdle } from './idle/idle-bench.js';
+import { listOf } from './list-of.js';
+import { benchLoadTester } from './load-tester/load-tester-bench.js';
+import { benchOrders } from './order/order-bench.js';
+import { addRoundOptions, addTimeOptions, caseNames, type OrderBenchOptions } from './order/order-options.js';
+import { profileOrders } from './profile/profile-bench.js';
+import { benchOrderRate } from './release/order-rate-bench.js';
+import { benchRelease } from './release/release-bench.js';
+import { benchStart } from './release/start-bench.js';
+import { commitReport } from './report/commit-report.js';
+import { consoleTable } from './report/console-report.js';
+import { dataReport } from './report/data-report.js';
+import { dbosTable } from './report/dbos-report.js';
+import { evolveTable } from './report/evolve-report.js';
+import { failoverTable } from './report/failover-report.js';
+import { loadTesterReport } from './report/load-tester-report.js';
+import { orderReport } from './report/order-report.js';
+import { profileReport } from './report/profile-report.js';
+import { orderRateTable, releaseTable, startTable } from './report/release-report.js';
+import { layoutTable, scalingTable, splitTable } from './report/scaling-report.js';
+import { soakTable } from './report/soak-report.js';
+import { storeTable } from './report/store-report.js';
+import { transportReport } from './report/transport-report.js';
+import { verifyTable } from './report/verify-report.js';
+import { benchLayout } from './scaling/layout-bench.js';
+import { benchScaling } from './scaling/scaling-bench.js';
+import type { ScalingPlan } from './scaling/scaling-result.js';
+import { benchSplit } from './scaling/split-bench.js';
+import { benchSoak, type SoakOptions } from './soak/soak-bench.js';
+import { benchStore } from './store/store-bench.js';
+import { benchTransports } from './transport/transport-bench.js';
+import { benchVerify } from './verify/verify-bench.js';
+import { wholeDuration } from './whole-duration.js';
+
+/** Adds a command for each benchmark: its options, the function that measures, and the function that reports. */
+export function addBenches(program: Command): void {
+  addThroughputBenches(program);
+  addScalingBenches(program);
+  addComponentBenches(program);
+  addOperationBenches(program);
+  addReleaseBenches(program);
+}
+
+function addThroughputBenches(program: Command): void {
+  const skews = ['spread', 'hot'] as const;
+  addRoundOptions(program.command('order'))
+    .description('orders and product reads per second, each as a ratio to a limit measured beside it')
+    .addOption(onlyOption(caseNames))
+    .option('--profile', 'profile the services under the saga with 64 clients instead')
+    .action((options: OrderBenchOptions) =>
+      options.profile
+        ? benchAction('order-profile', profileOrders, profileReport)(options)
+        : benchAction('order', benchOrders, orderReport)(options),
+    );
+  addRoundOptions(program.command('dbos'))
+    .description('the saga beside the same order as a workflow of DBOS, which this command installs')
+    .option('--processes <number>', 'processes of DBOS', wholeNumber(1, 4), 2)
+    .option(
+      '--pool-size <number>',
+      'connections in each of the two pools of a DBOS process',
+      wholeNumber(2, 32),
+      10,
+    )
+    .action(benchAction('dbos', benchDbos, dbosTable));
+  addRoundOptions(program.command('commit'))
+    .description(
+      'orders per second of each commit protocol, and what each order costs in messages and flushes',
+    )
+    .addOption(onlyOption(commitCases))
+    .option('--skew <list>', 'products at random (spread), or all the same (hot)', listOf(skews), [...skews])
+    .action(benchAction('commit', benchCommits, commitReport));
+  addTimeOptions(program.command('data'))
+    .description('reads from replicas, hits of the cache, and the cost of synchronous replication, as ratios')
+    .addOption(onlyOption(dataParts))
+    .action(benchAction('data', benchData, dataReport));
+}
+
+function onlyOption(names: readonly string[]): Option {
+  return new Option('--only <list>', `which of ${names.join(', ')}`).argParser(listOf(names)).default(names);
+}
+
+interface ScalingOptions extends Omit<ScalingPlan, 'cores'> {
+  readonly millicores: number;
+}
+
+function addScalingBenches(program: Command): void {
+  const addBench = (name: string, millicores: number, seconds: number): Command =>
+    program
+      .command(name)
+      .option('--runs <number>', 'repetitions of each measurement', wholeNumber(1, 10), 3)
+      .option('--seconds <number>', 'duration of a measurement', wholeNumber(1, 60), seconds)
+      .option(
+        '--warm-up-seconds <number>',
+        'warm-up of a service, without the quotas',
+        wholeNumber(1, 40),
+        10,
+      )
+      .option('--millicores <number>', 'CPU of each machine', wholeNumber(50, 8_000), millicores);
+  const scaling = (options: ScalingOptions, progress: Progress) => benchScaling(planOf(options), progress);
+  const split = (options: ScalingOptions, progress: Progress) => benchSplit(planOf(options), progress);
+  const layout = (options: ScalingOptions & { readonly replicas: number }, progress: Progress) =>
+    benchLayout({ ...planOf(options), replicas: options.replicas }, progress);
+  addBench('scaling', 150, 10)
+    .description('reads and orders with 1 to 4 instances, on machines with a CPU quota')
+    .action(benchAction('scaling', scaling, scalingTable));
+  addBench('split', 200, 3)
+    .description('stage 5 beside stage 4, on machines with a CPU quota: the cost and the gain of replicas')
+    .action(benchAction('split', split, splitTable));
+  addBench('layout', 200, 10)
+    .description(
+      'orders with one PostgreSQL cluster and with one for each database, on small database machines',
+    )
+    .option('--replicas <number>', 'replicas of each cluster', wholeNumber(0, 2), 1)
+    .action(benchAction('layout', layout, layoutTable));
+}
+
+function planOf({ runs, seconds, warmUpSeconds, millicores }: ScalingOptions): ScalingPlan {
+  return { runs, seconds, warmUpSeconds, cores: millicores / 1_000 };
+}
+
+function addComponentBenches(program: Command): void {
+  program
+    .command('load')
+    .description('the load tester itself: its highest rate beside that of wrk, and how well it keeps a rate')
+    .option('--rounds <number>', 'how often each is measured', wholeNumber(1, 100), 3)
+    .option('--seconds <number>', 'how long each time', wholeDuration(1, 120), 8)
+    .option(
+      '--rates <numbers...>',
+      'requests per second of the open loop',
+      (text: string, former?: readonly number[]) => [...(former ?? []), wholeNumber(1, 100_000)(text)],
+    )
+    .action(benchAction('load', benchLoadTester, loadTesterReport));
+  program
+    .command('console')
+    .description('the web console in Chromium: times, frames, CPU and memory, beside their bounds')
+    .option('--rounds <number>', 'how often each time is measured', wholeNumber(1, 100), 10)
+    .option('--seconds <number>', 'how long CPU time and frames are counted', wholeDuration(2, 120), 10)
+    .option(
+      '--heap-minutes <number>',
+      'how long a page stays open for its memory',
+      wholeDuration(1, 60, 'm'),
+      30,
+    )
+    .option('--rate <number>', 'requests per second that the topology shows', wholeNumber(1, 2_000), 120)
+    .addOption(
+      new Option(
+        '--quick',
+        'about a minute: 3 rounds of 2 s, without latency and memory; saves nothing',
+      ).implies({ rounds: 3, seconds: 2 }),
+    )
+    .action((options: ConsoleBenchOptions) =>
+      benchAction(options.quick ? undefined : 'console', benchConsole, consoleTable)(options),
+    );
+  addTimeOptions(program.command('transport'))
+    .description('the same orders, and single calls, over REST, gRPC and the RPC')
+    .action(benchAction('transport', benchTransports, transportReport));
+  program
+    .command('store')
+    .description("the replicated store beside Debian's etcd (packages etcd-server and etcd-client)")
+    .option('--rounds <number>', 'rounds of each measurement; the two alternate', wholeNumber(1, 50), 5)
+    .option('--seconds <number>', 'length of a round', wholeDuration(1, 60), 2)
+    .action(benchAction('store', benchStore, storeTable));
+  program
+    .command('failover')
+    .description("the write gap after a killed primary: the shop's own failover beside Patroni")
+    .option('--rounds <number>', 'kills in each case', wholeNumber(1, 20), 3)
+    .action(benchAction('failover', benchFailover, failoverTable));
+}
+
+function addOperationBenches(program: Command): void {
+  const time = duration(10, 86_400, 's');
+  const soak = async (options: SoakOptions, progress: Progress) => {
+    const result = await benchSoak(options, progress);
+    if (result.violated.length > 0 || result.restarted.length > 0) process.exitCode = 1;
+    return result;
+  };
+  program
+    .command('verify')
+    .description('the check of the invariants on a month of orders, of which none, some and all are damaged')
+    .option('--orders <number>', 'past orders', wholeNumber(1, 10_000_000), 1_000_000)
+    .option('--days <number>', 'days over which they are spread', wholeNumber(1, 3_650), 30)
+    .option('--stage <number>', 'stage of the shop', wholeNumber(1, 10), 10)
+    .action(benchAction('verify', benchVerify, verifyTable));
+  program
+    .command('evolve')
+    .description(
+      'the way from stage 4 to stage 10 under load, and the pause of a split with many past orders',
+    )
+    .option('--runs <number>', 'runs from stage 4 to stage 10', wholeNumber(0, 10), 3)
+    .option(
+      '--orders <numbers>',
+      'past orders of each run from stage 7 to stage 8',
+      (text) => text.split(',').map(wholeNumber(0, 10_000_000)),
+      [100_000, 1_000_000],
+    )
+    .action(benchAction('evolve', benchEvolve, evolveTable));
+  program
+    .command('soak')
+    .description('memory and working tables under steady orders of all protocols')
+    .addOption(new Option('--duration <time>', 'length of the run').argParser(time).default(1_200, '20m'))
+    .addOption(
+      new Option('--retention <time>', 'orders.retention of the shop').argParser(time).default(30, '30s'),
+    )
+    .option('--rate <number>', 'orders per second, at most', wholeNumber(1, 10_000), 50)
+    .option('--stage <number>', 'stage of the shop', wholeNumber(1, 10), 10)
+    .action(benchAction('soak', soak, soakTable));
+  program
+    .command('idle')
+    .description('CPU time of a shop without requests, and its memory before and after heavy load')
+    .option('--seconds <number>', 'length of the measurement in seconds', wholeDuration(1, 600), 30)
+    .option('--warm-up <seconds>', 'time between the start and the measurement', wholeDuration(1, 600), 90)
+    .option('--load <seconds>', 'duration of the heavy load', wholeDuration(1, 600), 40)
+    .option('--rounds <number>', 'shops that are measured one after the other', wholeNumber(1, 20), 3)
+    .action(benchAction('measured/idle', benchIdle, ({ measured }) => measured));
+}
+
+function addReleaseBenches(program: Command): void {
+  const addBench = (name: string, rounds: number): Command =>
+    program
+      .command(name)
+      .option('--rounds <number>', 'measurements of each version', wholeNumber(1, 20), rounds);
+  addBench('release', 3)
+    .description('start time, duration of an experiment, and orders in an overload, beside version 0.2.0')
+    .action(benchAction('release', benchRelease, releaseTable));
+  addBench('start', 5)
+    .description('time of `npm start` with existing data, beside the last release without a code cache')
+    .action(benchAction('start', benchStart, startTable));
+  addBench('order-rate', 3)
+    .description('orders a second in the default shop, beside the last release without layouts')
+    .action(benchAction('order-rate', benchOrderRate, orderRateTable));
+}

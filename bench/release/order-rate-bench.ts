@@ -1,0 +1,26 @@
+import type { Progress } from '#bootstrap/progress.mjs';
+import { responsesPerSecondOf, withStartedShop, type StartedShop } from '../idle/started-shop.js';
+import { describeMachine } from '../report/machine.js';
+import { buildVersions, measureAlternately, type Comparison } from './versions.js';
+
+/** The last release that knows one PostgreSQL cluster only. */
+const release = '7acfcf37';
+const plan = { customers: 32, warmUpSeconds: 12, seconds: 15 };
+
+/** The figures are orders a second. */
+export type OrderRateResult = Comparison<number> & typeof plan;
+
+export async function benchOrderRate(
+  { rounds }: { rounds: number },
+  progress: Progress,
+): Promise<OrderRateResult> {
+  const roots = await buildVersions(release, progress);
+  const machine = describeMachine({});
+  const args = `load --closed --scenario order --connections ${plan.customers} --clients ${plan.customers} --warm-up ${plan.warmUpSeconds} --duration ${plan.seconds} --json`;
+  const measure = async (shop: StartedShop): Promise<number> =>
+    responsesPerSecondOf(await progress.step('orders', () => shop.command(...args.split(' '))));
+  const measured = await measureAlternately(rounds, (version) =>
+    withStartedShop(progress, measure, { shop: roots[version], commands: roots.former }),
+  );
+  return { machine, release, ...plan, rounds: measured };
+}

@@ -73,9 +73,9 @@ async function commitRound(
   const answered = Object.values(result.statuses).reduce((sum, count) => sum + count, 0);
   return {
     limitPerSecond,
-    ordersPerSecond: (result.placed / result.measuredMs) * 1000,
-    p50Ms: result.p50Us / 1000,
-    p99Ms: result.p99Us / 1000,
+    ordersPerSecond: result.perSecond,
+    p50Ms: result.p50Ms,
+    p99Ms: result.p99Ms,
     statuses: result.statuses,
     loadCpuShare: result.cpuShare,
     cpuMsPerOrder: Object.fromEntries(

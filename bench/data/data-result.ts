@@ -1,7 +1,13 @@
+import type { LoadResult } from '../load/generate-load.js';
 import type { Machine } from '../report/machine.js';
 import { median } from '#load/median.js';
 import { sumOf } from '../sum-of-counts.js';
-import type { ReadResult } from './read-plan.js';
+
+export interface ReadResult extends Pick<LoadResult, 'statuses' | 'servers'> {
+  readonly readsPerSecond: number;
+  readonly p50Ms: number;
+  readonly p99Ms: number;
+}
 
 /** One round: pgbench on every server that the shop reads from, followed by the shop. */
 export interface ReadRound {

@@ -6,17 +6,14 @@ import { FrontDoorClient } from '#client/front-door-client.js';
 import type { Account } from '#client/open-account.js';
 import { createLimitDatabase, type LimitDatabase } from '../limit/limit-database.js';
 import { runPgbench } from '../limit/pgbench.js';
+import { generateLoad } from '../load/generate-load.js';
 import type { BenchShop } from '../shop/bench-shop.js';
-import { runChild } from '../run-child.js';
 import { databaseAt } from './database-servers.js';
-import type { ReadRound } from './data-result.js';
-import type { ReadPlan, ReadResult } from './read-plan.js';
+import type { ReadResult, ReadRound } from './data-result.js';
 import { renderSelectScript } from './select-script.js';
 
 export const readConnections = 32;
 const readers = 16;
-const connectMs = 500;
-const loadProgram = join(import.meta.dirname, 'read-load.js');
 
 /**
  * Reads of own accounts through the shop from any server, and the same statement on the same servers by
@@ -51,15 +48,14 @@ export class ReadThroughput {
       path: `/api/accounts/${customer.customer.id}`,
       token: await customer.bearerToken(),
     }));
-    const plan: ReadPlan = {
-      url: `http://127.0.0.1:${this.shop.port}`,
-      connections: readConnections,
-      requests: await Promise.all(requests),
-      consistency: 'eventual',
-      warmUpMs: connectMs,
-      measureMs: seconds * 1000,
-    };
-    return runChild<ReadPlan, ReadResult>(loadProgram, plan);
+    const { perSecond, p50Ms, p99Ms, statuses, servers } = await generateLoad({
+      port: this.shop.port,
+      clients: readConnections,
+      seconds,
+      customers: await Promise.all(requests),
+      headers: { 'X-Consistency': 'eventual' },
+    });
+    return { readsPerSecond: perSecond, p50Ms, p99Ms, statuses, servers };
   }
 
   close(): void {

@@ -51,8 +51,8 @@ export class SynchronousCost {
   ): Promise<{ shop: number; pgbench: number }> {
     await this.control.database.setSynchronous(mode);
     const pgbench = await this.orders.runLimit(protocol, this.clients, seconds);
-    const { placed, measuredMs, statuses } = await this.orders.placeOrders(protocol, this.clients, seconds);
+    const { perSecond, statuses } = await this.orders.placeOrders(protocol, this.clients, seconds);
     this.statuses = sumOf([this.statuses, statuses]);
-    return { shop: (placed / measuredMs) * 1000, pgbench };
+    return { shop: perSecond, pgbench };
   }
 }

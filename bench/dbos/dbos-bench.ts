@@ -1,7 +1,7 @@
 import type { Progress } from '#bootstrap/progress.mjs';
 import { Failure } from '#client/failure.js';
 import { requirePgbench } from '../find-tools.js';
-import type { LoadResult } from '../load/load-plan.js';
+import type { LoadResult } from '../load/generate-load.js';
 import { coordinatedStage } from '../order/order-bench.js';
 import { OrderMeasure } from '../order/order-measure.js';
 import type { RoundOptions } from '../order/order-options.js';
@@ -85,8 +85,8 @@ async function measureInTurn(sides: Sides, options: RoundOptions, progress: Prog
 }
 
 /** Only confirmed orders count. A pending order (202) is a late one, and any other response spoils the comparison. */
-function rateOf(side: Side, { placed, measuredMs, p50Us, p99Us, statuses }: LoadResult): Rate {
+function rateOf(side: Side, { perSecond, p50Ms, p99Ms, statuses }: LoadResult): Rate {
   if (Object.keys(statuses).some((status) => status !== '201' && status !== '202'))
     throw new Failure(`Orders of ${side} failed. Responses by status: ${JSON.stringify(statuses)}`);
-  return { ordersPerSecond: (placed / measuredMs) * 1000, p50Ms: p50Us / 1000, p99Ms: p99Us / 1000 };
+  return { ordersPerSecond: perSecond, p50Ms, p99Ms };
 }

@@ -1,17 +1,12 @@
 import cluster, { type Worker } from 'node:cluster';
-import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import pg from 'pg';
 import { Failure } from '#client/failure.js';
 import type { LimitDatabase } from '../limit/limit-database.js';
 import { accountIds, priceMinor, productCount, skuOf } from '../limit/order-script.js';
-import type { LoadPlan, LoadResult } from '../load/load-plan.js';
-import { runChild } from '../run-child.js';
+import { generateLoad, type LoadResult } from '../load/generate-load.js';
 import type { DbosPlan } from './dbos-process.js';
 import { recordSteps } from './order-steps.js';
-
-const loadProgram = join(import.meta.dirname, '../load/main.js');
-const connectMs = 500;
 
 /** The order as a DBOS application: processes that share one port, on the database that has the schemas of all services. */
 export class DbosShop {
@@ -48,13 +43,11 @@ export class DbosShop {
   }
 
   async placeOrders(clients: number, seconds: number): Promise<LoadResult> {
-    const result = await runChild<LoadPlan, LoadResult>(loadProgram, {
+    const result = await generateLoad({
       port: this.port,
       clients,
-      warmUpMs: connectMs,
-      measureMs: seconds * 1000,
-      keyPrefix: randomBytes(6).toString('hex'),
-      tokens: accountIds,
+      seconds,
+      customers: accountIds.map((token) => ({ token, path: '/api/orders' })),
       bodies: Array.from({ length: productCount }, (_, index) =>
         JSON.stringify({ items: [{ sku: skuOf(index), quantity: 1 }] }),
       ),

@@ -116,7 +116,7 @@ export async function measureOrders(
   seconds: number,
   limitPerSecond: number,
 ): Promise<OrderRound> {
-  const { placed, measuredMs, p50Us, p99Us, statuses, cpuShare, cpuSeconds } = await measure.placeOrders(
+  const { perSecond, p50Ms, p99Ms, statuses, cpuShare, cpuSeconds } = await measure.placeOrders(
     name,
     clients,
     seconds,
@@ -124,9 +124,9 @@ export async function measureOrders(
   const answered = Object.values(statuses).reduce((sum, count) => sum + count, 0);
   return {
     limitPerSecond,
-    ordersPerSecond: (placed / measuredMs) * 1000,
-    p50Ms: p50Us / 1000,
-    p99Ms: p99Us / 1000,
+    ordersPerSecond: perSecond,
+    p50Ms,
+    p99Ms,
     statuses,
     loadCpuShare: cpuShare,
     cpuMsPerOrder: Object.fromEntries(

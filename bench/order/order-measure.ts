@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,22 +13,19 @@ import {
   type Skew,
 } from '../limit/order-script.js';
 import { connectSeconds, runPgbench } from '../limit/pgbench.js';
-import type { LoadPlan, LoadResult } from '../load/load-plan.js';
+import { generateLoad, type LoadResult } from '../load/generate-load.js';
 import type { BenchShop } from '../shop/bench-shop.js';
 import { cpuSecondsBetween, readCpuSeconds, type CpuSeconds } from '../shop/cpu-time.js';
-import { runChild } from '../run-child.js';
 
 export interface OrderMeasurement extends LoadResult {
   /** CPU seconds of each part of the shop, over warm-up and measurement. */
   readonly cpuSeconds: CpuSeconds;
 }
 
-const loadProgram = join(import.meta.dirname, '../load/main.js');
 /** More orders than a client can place in a second. */
 const maxOrdersPerSecond = 20_000;
 /** Order numbers have eight digits. */
 const firstOrderNumber = 10_000_000;
-const connectMs = 500;
 
 /** Places orders on one shop, and runs their limit on its PostgreSQL server. */
 export class OrderMeasure {
@@ -69,13 +65,11 @@ export class OrderMeasure {
     const tokens = await Promise.all(this.customers.map((customer) => customer.bearerToken()));
     const asked = protocol === 'local' ? {} : { protocol };
     const before = readCpuSeconds(this.shop.processes);
-    const result = await runChild<LoadPlan, LoadResult>(loadProgram, {
+    const result = await generateLoad({
       port: this.shop.port,
       clients,
-      warmUpMs: connectMs,
-      measureMs: seconds * 1000,
-      keyPrefix: randomBytes(6).toString('hex'),
-      tokens,
+      seconds,
+      customers: tokens.map((token) => ({ token, path: '/api/orders' })),
       bodies: (skew === 'hot' ? this.skus.slice(0, 1) : this.skus).map((sku) =>
         JSON.stringify({ items: [{ sku, quantity: 1 }], ...asked }),
       ),

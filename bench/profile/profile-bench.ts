@@ -59,9 +59,8 @@ export async function profileOrders(
         writeFileSync(join(folder, stopFile), '');
         const names = shop.processes.filter(({ kind }) => kind === 'service').map((process) => process.name);
         const profiles = await readProfiles(folder, names);
-        const { placed, measuredMs, statuses, cpuSeconds } = measured;
+        const { perSecond: ordersPerSecond, statuses, cpuSeconds } = measured;
         const orders = Object.values(statuses).reduce((sum, count) => sum + count, 0);
-        const ordersPerSecond = (placed / measuredMs) * 1000;
         const services = summarizeServices(profiles);
         result = { machine, case: name, clients, seconds, orders, ordersPerSecond, cpuSeconds, services };
       } finally {

@@ -7,11 +7,11 @@ import {
 import type { CommitAct, CommitEvent, commitLab, CommitResult } from '#labs/commit/commit-lab.js';
 import { faultsOf } from '#labs/commit/perform-act.js';
 import { hasColour } from '../status-line.js';
-import { wrap } from '#protocols/trace/diagram/wrap.js';
 import { comparisonTable } from './comparison.js';
 import { describeTracedOrder } from './describe-traced-order.js';
 import { describeInvariants } from './describe-verdict.js';
 import type { LabTexts } from './lab-texts.js';
+import { indent } from './scenario-text.js';
 import { traceSteps } from './trace-steps.js';
 
 interface ScenarioTexts {
@@ -74,8 +74,6 @@ const scenarios: Readonly<Record<ScenarioName, ScenarioTexts>> = {
   },
 };
 
-const textWidth = 100;
-
 export const commitTexts: LabTexts<(typeof commitLab)['params'], CommitEvent, CommitResult> = {
   summary: 'show a weakness of 2PC or of sagas, and other protocols under the same fault',
   params: { scenario: 'weakness to show' },
@@ -128,12 +126,6 @@ function scenariosAsJson(): object[] {
       command: commandOf({ name, ...rest }, act),
     })),
   }));
-}
-
-function indent(text: string): string {
-  return wrap(text, textWidth)
-    .map((line) => `  ${line}`)
-    .join('\n');
 }
 
 /** The same act without the second customer, if it makes sense alone. */

@@ -1,14 +1,13 @@
 import type { ActSummary, PaxosCourse, PaxosEvent, paxosLab, PaxosResult } from '#labs/paxos/paxos-lab.js';
 import { paxosActTitle, paxosTexts as texts } from '#pictures/consensus/paxos-texts.js';
 import { drawDiagram } from '#protocols/trace/diagram/diagram.js';
-import { wrap } from '#protocols/trace/diagram/wrap.js';
 import { paxosScenarios } from '#simulator/paxos/scenarios.js';
 import { hasColour } from '../status-line.js';
 import { alignColumns } from '../text-table.js';
 import { whole } from './figures.js';
 import type { LabTexts } from './lab-texts.js';
+import { indent, listSituations } from './scenario-text.js';
 
-const textWidth = 100;
 const legend =
   '● state on disk   ★ chosen   ☠ crash   ○ restart   ✗ message that never arrived   ┄ arrives later';
 
@@ -25,10 +24,7 @@ export const paxosTexts: LabTexts<(typeof paxosLab)['params'], PaxosEvent, Paxos
     pace: 'with --real: real time for each simulated millisecond',
   },
   help: 'The order of the course is that of --list. Each scenario names the next one.',
-  list: () => ({
-    text: paxosScenarios.map((name) => [name, indent(texts.en[name].situation), ''].join('\n')).join('\n'),
-    json: paxosScenarios.map((name) => ({ name, situation: texts.en[name].situation })),
-  }),
+  list: () => listSituations(paxosScenarios, texts.en),
   steps: {
     course: ({ act }) => paxosActTitle(act, 'en') ?? act,
     process: ({ member, pid }) => `${member} is process ${pid}`,
@@ -90,7 +86,7 @@ function describeChosen({ chosen }: Pick<PaxosCourse, 'chosen'>): string {
 function renderLesson({ scenario, ok, acts }: Extract<PaxosEvent, { readonly code: 'lesson' }>): string {
   const next = paxosScenarios[paxosScenarios.indexOf(scenario) + 1];
   const hint = next === undefined ? '' : `\n  Next: npx tristate lab paxos --scenario ${next}`;
-  if (ok) return `${wrap(texts.en[scenario].lesson, textWidth).join('\n  ')}${hint}`;
+  if (ok) return `${indent(texts.en[scenario].lesson).trimStart()}${hint}`;
   const differing = acts.filter(
     (act) => Math.max(0, ...act.chosen.map(({ values }) => values.length)) !== act.expected,
   );
@@ -99,10 +95,4 @@ function renderLesson({ scenario, ok, acts }: Extract<PaxosEvent, { readonly cod
 
 function describeDifference(act: ActSummary): string {
   return `${paxosActTitle(act.act, 'en') ?? act.act}: ${act.expected} chosen values were expected, and the acceptors chose ${describeChosen(act)}.`;
-}
-
-function indent(text: string): string {
-  return wrap(text, textWidth)
-    .map((line) => `  ${line}`)
-    .join('\n');
 }

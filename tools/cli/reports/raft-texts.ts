@@ -1,14 +1,13 @@
 import type { RaftCourse, RaftEvent, raftLab } from '#labs/raft/raft-lab.js';
 import { raftTexts as texts } from '#pictures/consensus/raft-texts.js';
 import { drawDiagram } from '#protocols/trace/diagram/diagram.js';
-import { wrap } from '#protocols/trace/diagram/wrap.js';
 import { raftScenarios } from '#simulator/raft/scenarios.js';
 import { hasColour } from '../status-line.js';
 import { alignColumns } from '../text-table.js';
 import { whole } from './figures.js';
 import type { LabTexts } from './lab-texts.js';
+import { indent, listSituations } from './scenario-text.js';
 
-const textWidth = 100;
 const legend =
   '★ elected, or committed   ● vote   ☠ crash   ○ restart   ✗ message that never arrived   Heartbeats are left out.';
 
@@ -22,10 +21,7 @@ export const raftTexts: LabTexts<(typeof raftLab)['params'], RaftEvent, RaftCour
     real: 'run each server as a process, with its log on disk and messages over TCP',
     pace: 'with --real: real time for each simulated millisecond',
   },
-  list: () => ({
-    text: raftScenarios.map((name) => [name, indent(texts.en[name].situation), ''].join('\n')).join('\n'),
-    json: raftScenarios.map((name) => ({ name, situation: texts.en[name].situation })),
-  }),
+  list: () => listSituations(raftScenarios, texts.en),
   steps: {
     course: ({ scenario }) => scenario,
     process: ({ member, pid }) => `${member} is process ${pid}`,
@@ -36,7 +32,7 @@ export const raftTexts: LabTexts<(typeof raftLab)['params'], RaftEvent, RaftCour
   result: renderResult,
   verdicts: {
     lesson: ({ scenario, ok, conflicts }) => {
-      if (ok) return wrap(texts.en[scenario].lesson, textWidth).join('\n  ');
+      if (ok) return indent(texts.en[scenario].lesson).trimStart();
       return conflicts > 0
         ? `The servers have committed different entries in ${conflicts} places of the log.`
         : 'The course differs from the description of the scenario.';
@@ -54,10 +50,4 @@ function renderResult({ members, leaders, committed, messages }: RaftCourse): st
     ...logs,
     ['messages', whole(messages)],
   ]).join('\n');
-}
-
-function indent(text: string): string {
-  return wrap(text, textWidth)
-    .map((line) => `  ${line}`)
-    .join('\n');
 }

@@ -11,7 +11,7 @@ import { inspectShop, type ShopStatus } from '#launcher/inspect-shop.js';
 import { repositoryRoot } from '#launcher/repository.js';
 import { findLiveRun } from '#launcher/run-record.js';
 import { openStateFolder } from '#launcher/state-folder.js';
-import { BenchShop, stopWhenOrphaned } from '../shop/bench-shop.js';
+import { BenchShop, removeShopWhenOrphaned } from '../shop/bench-shop.js';
 
 const startMs = 180_000;
 
@@ -34,7 +34,7 @@ export async function withStartedShop<Result>(
 ): Promise<Result> {
   const folder = mkdtempSync(join(tmpdir(), 'tristate-bench-'));
   const state = openStateFolder(folder);
-  const watcher = stopWhenOrphaned(folder);
+  const watcher = removeShopWhenOrphaned(folder);
   const command = (...args: string[]): Promise<string> => {
     const line = [join(builds.commands, 'bootstrap/cli.mjs'), ...args, '--state', folder];
     return new Promise((resolve) =>

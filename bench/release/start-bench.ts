@@ -10,7 +10,7 @@ import { waitFor } from '#client/wait-for.js';
 import { findLiveRun } from '#launcher/run-record.js';
 import { findStateFolder } from '#launcher/state-folder.js';
 import { describeMachine } from '../report/machine.js';
-import { BenchShop, stopWhenOrphaned } from '../shop/bench-shop.js';
+import { BenchShop, removeShopWhenOrphaned } from '../shop/bench-shop.js';
 import { buildVersions, measureAlternately, type Comparison } from './versions.js';
 
 /** The last release without a code cache. */
@@ -35,7 +35,7 @@ export async function benchStart(
     stateFolder: mkdtempSync(join(tmpdir(), 'tristate-bench-')),
   });
   const sides = { former: newSide(roots.former), current: newSide(roots.current) };
-  const watchers = Object.values(sides).map(({ stateFolder }) => stopWhenOrphaned(stateFolder));
+  const watchers = Object.values(sides).map(({ stateFolder }) => removeShopWhenOrphaned(stateFolder));
   try {
     const measured = await measureAlternately(rounds + 1, (version, round) => {
       const title = round === 0 ? 'new data' : `round ${round} of ${rounds}`;

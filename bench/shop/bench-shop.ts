@@ -1,4 +1,4 @@
-import { spawn, type ChildProcess } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,6 +13,7 @@ import { findFreePorts } from '#launcher/ports.js';
 import { findLiveRun, type RunningProcess } from '#launcher/run-record.js';
 import { repositoryRoot } from '#launcher/repository.js';
 import type { Mapping } from '#launcher/values/mapping.js';
+import { stopWhenOrphaned } from '../../tests/containers/engine.js';
 
 const verdictSchema = z.object({
   ok: z.boolean(),
@@ -50,7 +51,7 @@ export class BenchShop {
     readonly port: number,
     { stage, progress, transport, replicas, retention, values, sheds, nodeOptions }: BenchShopOptions,
   ) {
-    this.watcher = stopWhenOrphaned(this.folder);
+    this.watcher = removeShopWhenOrphaned(this.folder);
     this.shop = new LocalShop({
       stage,
       port,
@@ -147,13 +148,7 @@ export class BenchShop {
 }
 
 /** A separate process cleans up if the benchmark is killed. */
-export function stopWhenOrphaned(folder: string): ChildProcess {
-  const script = join(repositoryRoot, 'tests/e2e/stop-when-orphaned.mjs');
-  const down = [join(repositoryRoot, 'bootstrap/cli.mjs'), 'down', '--state', folder, '--delete-data'];
-  const watcher = spawn(process.execPath, [script, process.execPath, ...down], {
-    stdio: ['pipe', 'ignore', 'ignore'],
-    detached: true,
-  });
-  watcher.unref();
-  return watcher;
+export function removeShopWhenOrphaned(folder: string): ChildProcess {
+  const program = join(repositoryRoot, 'bootstrap/cli.mjs');
+  return stopWhenOrphaned(process.execPath, program, 'down', '--state', folder, '--delete-data');
 }

@@ -1,8 +1,8 @@
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { Command, Option } from 'commander';
 import { newProgress } from '#bootstrap/progress.mjs';
 import { Failure } from '#client/failure.js';
 import { jsonOption, printJson } from '#cli/options.js';
-import { findName } from '#input/names.js';
+import { listOf } from '../../bench/list-of.js';
 import { withShop } from '../../bench/shop/with-shop.js';
 import { describeMachine } from '../../bench/report/machine.js';
 import { runProgram } from '../run-program.js';
@@ -172,17 +172,9 @@ function render(reports: readonly CaseReport[]): string {
 }
 
 function readProtocols(text: string): readonly ProvenProtocol[] {
-  return text === 'all' ? provenProtocols : readList(text, provenProtocols);
+  return text === 'all' ? provenProtocols : listOf(provenProtocols)(text);
 }
 
 function readActions(text: string): readonly CrashAction[] {
-  return readList(text, crashActions);
-}
-
-function readList<Name extends string>(text: string, known: readonly Name[]): Name[] {
-  return text.split(',').map((part) => {
-    const found = findName(part, known);
-    if (found === undefined) throw new InvalidArgumentError(`Each must be one of ${known.join(', ')}.`);
-    return found;
-  });
+  return listOf(crashActions)(text);
 }

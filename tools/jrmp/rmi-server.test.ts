@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { afterEach, expect, test } from '@jest/globals';
 import fc from 'fast-check';
+import { waitUntil } from '../../tests/e2e/wait-until.js';
 import { toPlain } from './plain-value.js';
 import { fromJavaClient } from './recorded-messages.js';
 import { stubOf } from './remote-reference.js';
@@ -216,9 +217,5 @@ async function send(server: RmiServer, bytes: Buffer): Promise<Socket> {
 }
 
 async function eventually(condition: () => boolean): Promise<void> {
-  const deadlineMs = performance.now() + 60_000;
-  while (!condition()) {
-    if (performance.now() > deadlineMs) throw new Error('The condition was not met within 60 s.');
-    await new Promise((resolve) => setTimeout(resolve, 10));
-  }
+  await waitUntil('the condition', 60_000, () => condition() || undefined);
 }

@@ -1,19 +1,7 @@
+import { seededRandom } from '../seeded-random.js';
 import { Chooser, type Choice } from './chooser.js';
 import type { ClientStrategy } from './strategy.js';
 import type { Target } from './target.js';
-
-/**
- * Pseudo-random numbers from 0 to below 1; mulberry32 (T. Ettinger): the same seed gives the same numbers.
- */
-export function newRandomForTest(seed: number): () => number {
-  let state = seed;
-  return () => {
-    state = (state + 0x6d2b79f5) | 0;
-    let mixed = Math.imul(state ^ (state >>> 15), 1 | state);
-    mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed;
-    return ((mixed ^ (mixed >>> 14)) >>> 0) / 0x1_0000_0000;
-  };
-}
 
 /** Instances a, b, c … with these weights. */
 export function targetsOf(...weights: readonly number[]): Target[] {
@@ -39,7 +27,7 @@ export class ChooserForTest {
   ) {
     this.chooser = new Chooser(strategy, options.self ?? 'order-1');
     this.chooser.update(targets);
-    this.random = newRandomForTest(options.seed ?? 1);
+    this.random = seededRandom(options.seed ?? 1);
   }
 
   choose(key = ''): string | undefined {

@@ -1,4 +1,4 @@
-import type { ResponseHeader, SnapshotResponse } from '#generated/store/rpc.js';
+import type { ResponseHeader } from '#generated/store/rpc.js';
 import type { Access } from '../domain/access.js';
 import type { ClusterRequests } from '../domain/cluster-requests.js';
 import type { KeyRequests } from '../domain/key-requests.js';
@@ -18,5 +18,3 @@ export interface StoreApi {
   /** Whether this member knows a leader. */
   readonly hasLeader: () => boolean;
 }
-
-export type SnapshotParts = Iterable<SnapshotResponse>;

@@ -14,6 +14,7 @@ import { readJvm } from '#labs/rmi/jvm-values.js';
 import { bindSharedObjects, declarations } from '#labs/rmi/shared-objects.js';
 import { findServer } from '#launcher/find-server.js';
 import { findFreePorts } from '#launcher/ports.js';
+import { waitUntil } from '../../e2e/wait-until.js';
 
 const programs = {
   HelloRmiDemo: `public interface HelloRmiDemo extends java.rmi.Remote {
@@ -158,9 +159,5 @@ describe('programs written in Java', () => {
 });
 
 async function eventually(condition: () => boolean): Promise<void> {
-  const deadlineMs = performance.now() + 20_000;
-  while (!condition()) {
-    if (performance.now() > deadlineMs) throw new Error('The condition was not met within 20 s.');
-    await new Promise((resolve) => setTimeout(resolve, 20));
-  }
+  await waitUntil('the condition', 20_000, () => condition() || undefined);
 }

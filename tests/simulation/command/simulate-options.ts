@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { Command, Option } from 'commander';
+import { wholeNumber } from '#cli/options.js';
 import { acceptAnySpelling } from '#cli/spelling.js';
 import { commitProtocols, type CommitProtocolName } from '#protocols/commit/catalogue.js';
 
@@ -40,14 +41,19 @@ export function parseOptions(args: readonly string[]): SimulateOptions {
     .option(
       '--schedules <count>',
       'number of schedules, divided among the protocols',
-      whole(1, maxSchedules),
+      wholeNumber(1, maxSchedules),
       10_000,
     )
-    .option('--seed <number>', 'seed of the first schedule; the others follow it', whole(0, 2 ** 52), 1987)
+    .option(
+      '--seed <number>',
+      'seed of the first schedule; the others follow it',
+      wholeNumber(0, 2 ** 52),
+      1987,
+    )
     .option(
       '--workers <count>',
       'number of threads',
-      whole(1, maxWorkers),
+      wholeNumber(1, maxWorkers),
       Math.min(maxWorkers, availableParallelism()),
     )
     .option('--without <names>', 'omit parts of a schedule, as in the report of a failure; not for raft', '')
@@ -70,14 +76,5 @@ export function parseOptions(args: readonly string[]): SimulateOptions {
     ...others,
     protocols: protocol === 'all' ? all : names.filter((name) => name === protocol),
     without: without.split(',').filter((name) => name !== ''),
-  };
-}
-
-function whole(min: number, max: number): (text: string) => number {
-  return (text) => {
-    const value = Number(text);
-    if (!/^\d+$/.test(text) || value < min || value > max)
-      throw new InvalidArgumentError(`It has to be a whole number from ${min} to ${max}.`);
-    return value;
   };
 }

@@ -55,5 +55,3 @@ export function timedMethod(transport: TransportName, stopwatch: Stopwatch) {
     responseDeserialize: timed(method.responseDeserialize),
   };
 }
-
-export type TimedMethod = ReturnType<typeof timedMethod>;

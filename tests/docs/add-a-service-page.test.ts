@@ -1,7 +1,8 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { listFiles, root } from '#bootstrap/folders.mjs';
+import { expectGenerated } from '../run/expect-generated.js';
 
 /** A link to a file of the example, and the block of code after it. */
 const listing = /^(\[[^\]]+\]\(\.\.\/(examples\/[^)]+)\)\n\n```\w+\n)[^]*?^```$/gm;
@@ -19,8 +20,7 @@ describe.each([
       shown.push(file);
       return `${head}${readFileSync(path.join(root, file), 'utf8')}\`\`\``;
     });
-    if (process.env['UPDATE'] === '1') writeFileSync(page, expected);
-    expect(readFileSync(page, 'utf8')).toBe(expected);
+    expectGenerated(page, expected);
     expect(shown.sort()).toEqual(listFiles(example, ''));
   });
 });

@@ -10,11 +10,7 @@ import { valueAt } from '#launcher/values/mapping.js';
 import { readProcessConfig } from '#service-kit/config/process-config.js';
 import { Metrics } from '#service-kit/metrics/metrics.js';
 import { tristate } from '../e2e/shop.js';
-
-function expectGenerated(file: string, text: string): void {
-  if (process.env['UPDATE'] === '1') writeFileSync(file, text);
-  expect(readFileSync(file, 'utf8')).toBe(text);
-}
+import { expectGenerated } from '../run/expect-generated.js';
 
 describe('the table of former names', () => {
   it('is in the chart', () => {

@@ -1,7 +1,7 @@
-import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from '@jest/globals';
+import { test } from '@jest/globals';
 import { Help, type Command, type Option } from 'commander';
+import { expectGenerated } from '../../tests/run/expect-generated.js';
 import { newProgram } from './main.js';
 import { repositoryRoot } from '#launcher/repository.js';
 
@@ -13,8 +13,7 @@ const usualFlags = commonFlags.slice(0, 4);
 
 test('docs/commands.md has the help text of every command; UPDATE=1 rewrites it', () => {
   const rendered = renderPage(newProgram());
-  if (process.env['UPDATE'] === '1') writeFileSync(page, rendered);
-  expect(readFileSync(page, 'utf8')).toBe(rendered);
+  expectGenerated(page, rendered);
 });
 
 function renderPage(program: Command): string {

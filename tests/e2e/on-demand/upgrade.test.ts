@@ -1,4 +1,4 @@
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -12,6 +12,7 @@ import { readBooks } from '../../crash/kills/read-books.js';
 import type { Deal } from '../../customer/deal.js';
 import { competingOrders, richAccounts } from '../../customer/plan.js';
 import { TestCustomer } from '../../customer/test-customer.js';
+import { expectGenerated } from '../../run/expect-generated.js';
 import { correctBooks, EvolvingShop } from '../evolving-shop.js';
 import { expectOpen } from '../launched-shops.js';
 import { sendTransfer } from '../send-transfer.js';
@@ -44,9 +45,7 @@ describe.each(releases)('the release %s', (commit) => {
   it('has the recorded surface', async () => {
     const earlier = new Set(releases.slice(0, releases.indexOf(commit)).flatMap(recordedSurface));
     const surface = (await readSurface(folder)).filter((name) => !earlier.has(name));
-    if (process.env['UPDATE'] === '1')
-      writeFileSync(`tests/releases/${commit}/surface.txt`, `${surface.join('\n')}\n`);
-    expect(recordedSurface(commit)).toEqual(surface);
+    expectGenerated(`tests/releases/${commit}/surface.txt`, `${surface.join('\n')}\n`);
   });
 
   it('is replaced after a stop, with its data, JSON fields and metrics', () =>

@@ -1,6 +1,6 @@
-import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from '@jest/globals';
+import { expectGenerated } from '../../../../tests/run/expect-generated.js';
 import type { ProtocolEvent } from '../protocol-event.js';
 import { drawDiagram } from './diagram.js';
 import { Story } from '../story-for-test.js';
@@ -13,8 +13,7 @@ describe('a space-time diagram', () => {
   it.each(Object.keys(stories))('%s', (name) => {
     const file = path.join(folder, `${name}.txt`);
     const drawn = drawDiagram(stories[name]?.().events ?? []);
-    if (process.env['UPDATE'] === '1') writeFileSync(file, drawn);
-    expect(drawn).toBe(readFileSync(file, 'utf8'));
+    expectGenerated(file, drawn);
   });
 
   it('does not depend on the order of the events, and has at most 120 columns', () => {

@@ -1,7 +1,7 @@
-import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { stories } from '#protocols/trace/stories-for-test.js';
+import { expectGenerated } from '../../../../tests/run/expect-generated.js';
 import { pictureOf } from './picture.js';
 import { tellStep } from './tell.js';
 import { chinese } from './words/sentences-zh.js';
@@ -20,8 +20,7 @@ describe('the steps of an order in plain words', () => {
     ]);
     const told = `${lines.join('\n')}\n`;
     const file = path.join(golden, `${name}.txt`);
-    if (process.env['UPDATE'] === '1') writeFileSync(file, told);
-    expect(told).toBe(readFileSync(file, 'utf8'));
+    expectGenerated(file, told);
   });
 
   it('each sentence is short', () => {

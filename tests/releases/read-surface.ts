@@ -7,7 +7,7 @@ import { valueAt } from '#launcher/values/mapping.js';
 
 /** Commit of 0.4.0. Each run of CI opens data that this release has written. */
 export const lastRelease = '0342a919';
-/** Commits of the earlier releases. Each has a folder here, with its files of values and its public names. */
+/** Commits of the earlier releases. Each has a folder here, with the files of values and the public names that were new. */
 export const releases = ['359437f', 'c4cd0cb', '350614b3', '7acfcf37', lastRelease];
 
 /** The public names that first appeared in this release. */

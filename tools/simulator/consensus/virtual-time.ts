@@ -1,18 +1,12 @@
-import { Agenda, type Planned } from '../kernel/agenda.js';
-
-interface Happening extends Planned {
-  readonly run: () => void;
-}
+import { Agenda } from '../kernel/agenda.js';
 
 /** Time of a simulation. It passes only from one planned event to the next. */
 export class VirtualTime {
   nowMs = 0;
-  private readonly agenda = new Agenda<Happening>();
-  private planned = 0;
+  private readonly agenda = new Agenda<() => void>();
 
   plan(delayMs: number, run: () => void): void {
-    this.planned += 1;
-    this.agenda.add({ atMs: this.nowMs + delayMs, order: this.planned, run });
+    this.agenda.add(this.nowMs + delayMs, run);
   }
 
   /** Runs the events of the next `durationMs`, or fewer if `isDone` holds after one of them. */
@@ -20,10 +14,10 @@ export class VirtualTime {
     let isOver = false;
     this.plan(durationMs, () => (isOver = true));
     while (!isOver && isDone?.() !== true) {
-      const next = this.agenda.takeFirst();
+      const next = this.agenda.takeDue();
       if (next === undefined) return;
       this.nowMs = next.atMs;
-      next.run();
+      next.event();
     }
   }
 }

@@ -48,7 +48,6 @@ export interface MemberState {
   readonly timers: Map<string, number>;
 }
 
-type Planned<Message> = { readonly atMs: number; readonly order: number } & Task<Message>;
 type Task<Message> =
   | { readonly kind: 'action'; readonly action: Action }
   | { readonly kind: 'arrival'; readonly message: GroupMessage<Message> }
@@ -72,13 +71,12 @@ export class Group<Message> {
   readonly events: ProtocolEvent[] = [];
   readonly states = new Map<string, MemberState>();
   nowMs = 0;
-  private readonly agenda = new Agenda<Planned<Message>>();
+  private readonly agenda = new Agenda<Task<Message>>();
   private readonly random: () => number;
   /** Pairs of members without a connection. */
   private readonly unlinked = new Set<string>();
   /** For the events of each message. */
   private readonly sentAtUs = new Map<number, number>();
-  private planned = 0;
   private timerRounds = 0;
   private lastUs = 0;
 
@@ -86,7 +84,7 @@ export class Group<Message> {
     this.random = seededRandom(options.seed);
     for (const member of options.members)
       this.states.set(member, { isRunning: false, isCut: false, records: [], life: 0, timers: new Map() });
-    for (const action of options.actions) this.plan(action.atMs, { kind: 'action', action });
+    for (const action of options.actions) this.agenda.add(action.atMs, { kind: 'action', action });
   }
 
   /** All members start at time 0, before the first action. */
@@ -96,22 +94,18 @@ export class Group<Message> {
 
   /** Advances to the next event of a member. @returns nothing if none is left before the given time */
   next(untilMs: number): Due<Message> | undefined {
-    for (;;) {
-      const atMs = this.nextAtMs;
-      if (atMs === undefined || atMs > untilMs) {
-        this.nowMs = Math.max(this.nowMs, Math.min(untilMs, atMs ?? this.nowMs));
-        return undefined;
-      }
-      const planned = this.agenda.takeFirst();
-      this.nowMs = atMs;
-      const due = planned && this.resolve(planned);
+    for (let next = this.agenda.takeDue(untilMs); next !== undefined; next = this.agenda.takeDue(untilMs)) {
+      this.nowMs = next.atMs;
+      const due = this.resolve(next.event);
       if (due !== undefined) return due;
     }
+    if (this.nextAtMs !== undefined) this.nowMs = Math.max(this.nowMs, untilMs);
+    return undefined;
   }
 
   /** When the next event is due. */
   get nextAtMs(): number | undefined {
-    return this.agenda.first?.atMs;
+    return this.agenda.nextAtMs;
   }
 
   /** Carries out what a member has done. */
@@ -129,7 +123,7 @@ export class Group<Message> {
           const round = ++this.timerRounds;
           state.timers.set(effect.timer, round);
           const atMs = this.nowMs + this.between(effect.minMs, effect.maxMs);
-          this.plan(atMs, { kind: 'timer', member, life: state.life, timer: effect.timer, round });
+          this.agenda.add(atMs, { kind: 'timer', member, life: state.life, timer: effect.timer, round });
           break;
         }
         case 'cancel':
@@ -151,7 +145,7 @@ export class Group<Message> {
     this.record(member, { kind: 'crashed' });
   }
 
-  private resolve(planned: Planned<Message>): Due<Message> | undefined {
+  private resolve(planned: Task<Message>): Due<Message> | undefined {
     if (planned.kind === 'action') return this.act(planned.action);
     if (planned.kind === 'arrival') return this.deliver(planned.message);
     const { member, life, timer: name, round } = planned;
@@ -211,7 +205,7 @@ export class Group<Message> {
     const sentAtUs = this.record(from, { kind: 'sent', message: this.options.nameOf(message), to });
     this.sentAtUs.set(sent.id, sentAtUs);
     if (this.stateOf(from).isCut) sent.lostAtMs = this.nowMs;
-    else this.plan(sent.arrivesAtMs, { kind: 'arrival', message: sent });
+    else this.agenda.add(sent.arrivesAtMs, { kind: 'arrival', message: sent });
   }
 
   private deliver(message: GroupMessage<Message>): Due<Message> | undefined {
@@ -235,10 +229,6 @@ export class Group<Message> {
     this.lastUs = Math.max(this.lastUs + 1, Math.round(this.nowMs * usPerMs));
     this.events.push({ gid: 'group', process, atUs: this.lastUs, what });
     return this.lastUs;
-  }
-
-  private plan(atMs: number, task: Task<Message>): void {
-    this.agenda.add({ atMs, order: ++this.planned, ...task });
   }
 
   private between(minMs: number, maxMs: number): number {

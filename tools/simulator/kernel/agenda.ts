@@ -1,23 +1,23 @@
-/** Planned event. `order` keeps simultaneous events in the order in which they were planned. */
-export interface Planned {
+interface Planned<Event> {
   readonly atMs: number;
+  /** Keeps simultaneous events in the order in which they were planned. */
   readonly order: number;
+  readonly event: Event;
 }
 
 /** Planned events as a binary heap, with the earliest one first. */
-export class Agenda<Entry extends Planned> {
-  private readonly heap: Entry[] = [];
+export class Agenda<Event> {
+  private readonly heap: Planned<Event>[] = [];
+  private planned = 0;
 
-  get size(): number {
-    return this.heap.length;
+  /** The time of the earliest event. */
+  get nextAtMs(): number | undefined {
+    return this.heap[0]?.atMs;
   }
 
-  get first(): Entry | undefined {
-    return this.heap[0];
-  }
-
-  add(entry: Entry): void {
+  add(atMs: number, event: Event): void {
     const { heap } = this;
+    const entry = { atMs, order: this.planned++, event };
     let at = heap.length;
     heap.push(entry);
     while (at > 0) {
@@ -30,11 +30,13 @@ export class Agenda<Entry extends Planned> {
     heap[at] = entry;
   }
 
-  takeFirst(): Entry | undefined {
+  /** Removes and returns the earliest event, unless it is later than `untilMs`. */
+  takeDue(untilMs = Infinity): Planned<Event> | undefined {
     const { heap } = this;
     const first = heap[0];
+    if (first === undefined || first.atMs > untilMs) return undefined;
     const last = heap.pop();
-    if (first === undefined || last === undefined || heap.length === 0) return first;
+    if (last === undefined || heap.length === 0) return first;
     let at = 0;
     for (;;) {
       let child = 2 * at + 1;
@@ -54,6 +56,6 @@ export class Agenda<Entry extends Planned> {
   }
 }
 
-function isEarlier(one: Planned, other: Planned): boolean {
+function isEarlier(one: Planned<unknown>, other: Planned<unknown>): boolean {
   return one.atMs < other.atMs || (one.atMs === other.atMs && one.order < other.order);
 }

@@ -1,13 +1,11 @@
 import { actingPoint, type Coverage } from './coverage.js';
 import { noFaults, type FaultPlan, type PlannedFault } from './fault-plan.js';
-import { Agenda, type Planned } from './agenda.js';
+import { Agenda } from './agenda.js';
 import { requireOwnTurn, runPromiseCallbacks } from './promise-callbacks.js';
 import { type Random } from './random.js';
 import { type SimulatedProcess } from './simulated-process.js';
 
-interface Happening extends Planned {
-  atMs: number;
-  order: number;
+interface Happening {
   /** Process whose memory the event needs; undefined for databases and the simulation itself. */
   readonly process: SimulatedProcess | undefined;
   readonly incarnation: number;
@@ -32,7 +30,6 @@ export class World {
   readonly history: string[] = [];
   private readonly agenda = new Agenda<Happening>();
   private readonly processes: SimulatedProcess[] = [];
-  private planned = 0;
   private foreground = 0;
   private happenings = 0;
   private faults: FaultPlan = noFaults;
@@ -192,18 +189,14 @@ export class World {
    */
   run(untilMs: number, isOver: () => boolean): void {
     requireOwnTurn();
-    for (let next = this.agenda.takeFirst(); next !== undefined; next = this.agenda.takeFirst()) {
-      if (next.atMs > untilMs) {
-        this.agenda.add(next);
-        this.nowMs = untilMs;
-        return;
-      }
+    for (let next = this.agenda.takeDue(untilMs); next !== undefined; next = this.agenda.takeDue(untilMs)) {
       this.nowMs = next.atMs;
-      this.happen(next);
+      this.happen(next.event);
       runPromiseCallbacks();
       if (this.failure !== undefined) throw this.failure;
       if (this.foreground === 0 && isOver()) return;
     }
+    if (this.agenda.nextAtMs !== undefined) this.nowMs = untilMs;
   }
 
   logLine(line: string): void {
@@ -219,9 +212,7 @@ export class World {
       process.pausedUntilMs > this.nowMs &&
       process.incarnation === next.incarnation
     ) {
-      next.atMs = process.pausedUntilMs;
-      next.order = this.planned++;
-      this.agenda.add(next);
+      this.agenda.add(process.pausedUntilMs, next);
       return;
     }
     if (!next.isBackground) this.foreground -= 1;
@@ -235,8 +226,8 @@ export class World {
     isBackground: boolean,
   ): Happening {
     const incarnation = process === undefined ? 0 : process.incarnation;
-    const happening = { atMs, order: this.planned++, process, incarnation, isBackground, run };
-    this.agenda.add(happening);
+    const happening = { process, incarnation, isBackground, run };
+    this.agenda.add(atMs, happening);
     return happening;
   }
 

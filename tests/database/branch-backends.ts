@@ -1,12 +1,12 @@
 import type { Database } from '#database/postgres/database.js';
 import type { BranchDatabase } from '#transactions/participant/branch-database.js';
 import type { Participant } from '#transactions/participant/participant.js';
-import { Coverage } from '#simulator/kernel/coverage.js';
-import { ProcessLife } from '#simulator/kernel/process-life.js';
-import { inOwnTurn } from '#simulator/kernel/promise-callbacks.js';
-import { Random } from '#simulator/kernel/random.js';
-import { SimulatedProcess } from '#simulator/kernel/simulated-process.js';
-import { World } from '#simulator/kernel/world.js';
+import { Coverage } from '../simulation/kernel/coverage.js';
+import { ProcessLife } from '../simulation/kernel/process-life.js';
+import { inOwnTurn } from '../simulation/kernel/promise-callbacks.js';
+import { Random } from '../simulation/kernel/random.js';
+import { SimulatedProcess } from '../simulation/kernel/simulated-process.js';
+import { World } from '../simulation/kernel/world.js';
 import { OrderDatabase } from '../simulation/shop/order-database.js';
 import { actionNames, gidOf, orderBranch } from '../simulation/shop/orders-to-place.js';
 import { ParticipantConnection } from '../simulation/shop/participant-connection.js';

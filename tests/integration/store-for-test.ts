@@ -1,5 +1,5 @@
 import { findFreePorts } from '#launcher/ports.js';
-import { SingleMemberLog } from '#services/store/consensus/single-member-log.js';
+import { SingleMemberLog } from '#services/store/consensus/single-member-log-for-test.js';
 import { StoreMetrics } from '#services/store/adapters/store-metrics.js';
 import { startStoreMember, type StoreMember } from '#services/store/store-member.js';
 

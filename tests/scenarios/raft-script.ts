@@ -4,8 +4,8 @@ import {
   describeEntry,
   describeMessage,
   describePosition,
-} from '#simulator/consensus/describe-member-event.js';
-import { SimulatedDisk, type DiskWrite } from '#simulator/consensus/simulated-disk.js';
+} from '../simulation/consensus/describe-member-event.js';
+import { SimulatedDisk, type DiskWrite } from '../simulation/consensus/simulated-disk.js';
 
 /**
  * A Raft cluster, one event after another. Nothing happens by itself: messages and writes wait for a command.

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { runRaftCampaign } from '#simulator/consensus/raft-campaign.js';
-import { inOwnTurn } from '#simulator/kernel/promise-callbacks.js';
+import { runRaftCampaign } from '../simulation/consensus/raft-campaign.js';
+import { inOwnTurn } from '../simulation/kernel/promise-callbacks.js';
 import { runCampaign } from '../simulation/campaign.js';
 import { raftReportOf, reportOf } from '../simulation/failure-report.js';
 

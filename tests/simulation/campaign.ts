@@ -1,6 +1,6 @@
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import { reachablePoints } from './faults/reachable-points.js';
-import { actingPoint, Coverage } from '#simulator/kernel/coverage.js';
+import { actingPoint, Coverage } from './kernel/coverage.js';
 import { runSchedule, type ScheduleName } from './schedule.js';
 
 /** Schedules with consecutive seeds. */

@@ -1,6 +1,6 @@
 import { describe, expect, it, jest } from '@jest/globals';
-import { inOwnTurn } from '#simulator/kernel/promise-callbacks.js';
 import { runsAll } from '../run/runs-all.js';
+import { inOwnTurn } from './kernel/promise-callbacks.js';
 import { coverageOf, runCampaign, type Campaign, type CampaignResult } from './campaign.js';
 import { reportOf } from './failure-report.js';
 import { runSchedule } from './schedule.js';

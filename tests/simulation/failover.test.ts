@@ -2,11 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { Memory, Seen, SynchronousMode } from '#protocols/failover/cluster.js';
 import { Failover, type Decision } from '#protocols/failover/failover.js';
 import { Leadership } from '#protocols/failover/leadership.js';
-import {
-  runFailover,
-  type FailoverOutcome,
-  type FailoverRun,
-} from '#simulator/failover/failover-simulation.js';
+import { runFailover, type FailoverOutcome, type FailoverRun } from './failover/failover-simulation.js';
 
 const names = ['postgres-1', 'postgres-2', 'postgres-3'];
 

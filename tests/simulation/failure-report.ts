@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { runRaftSchedule } from '#simulator/consensus/raft-schedule.js';
+import { runRaftSchedule } from './consensus/raft-schedule.js';
 import { runSchedule, type ScheduleName } from './schedule.js';
 import { shrink } from './shrink.js';
 

@@ -1,5 +1,5 @@
-import type { FaultPlan } from '#simulator/kernel/fault-plan.js';
-import type { World } from '#simulator/kernel/world.js';
+import type { FaultPlan } from './kernel/fault-plan.js';
+import type { World } from './kernel/world.js';
 
 export interface ScheduleCounts {
   readonly committed: number;

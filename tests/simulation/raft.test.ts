@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { runRaftCampaign } from '#simulator/consensus/raft-campaign.js';
-import { runRaftSchedule } from '#simulator/consensus/raft-schedule.js';
+import { runRaftCampaign } from './consensus/raft-campaign.js';
+import { runRaftSchedule } from './consensus/raft-schedule.js';
 import { raftReportOf } from './failure-report.js';
 
 /** Fixed seeds, so that the result depends only on the code; `npm run simulate` covers more. */

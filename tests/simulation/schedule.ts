@@ -1,10 +1,10 @@
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import { drawFaults } from './faults/draw-faults.js';
 import { reductionsOf, withoutParts, type Drawn, type Reduction } from './faults/reductions.js';
-import { Coverage } from '#simulator/kernel/coverage.js';
-import type { FaultPlan } from '#simulator/kernel/fault-plan.js';
-import { Random } from '#simulator/kernel/random.js';
-import { World } from '#simulator/kernel/world.js';
+import { Coverage } from './kernel/coverage.js';
+import type { FaultPlan } from './kernel/fault-plan.js';
+import { Random } from './kernel/random.js';
+import { World } from './kernel/world.js';
 import { Violation, type Law } from './laws/violation.js';
 import { healingMs, operateRepairs, type Play, type ScheduleCounts } from './play.js';
 import { drawOutages, drawShop } from './shop/draw-shop.js';

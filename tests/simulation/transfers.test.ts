@@ -1,6 +1,6 @@
 import { describe, expect, it, jest } from '@jest/globals';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
-import { inOwnTurn } from '#simulator/kernel/promise-callbacks.js';
+import { inOwnTurn } from './kernel/promise-callbacks.js';
 import { coverageOf, runCampaign, type CampaignResult } from './campaign.js';
 import { reportOf } from './failure-report.js';
 

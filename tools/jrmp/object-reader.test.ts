@@ -5,7 +5,7 @@ import { ProtocolError } from './errors.js';
 import type { JavaValue } from './java-values.js';
 import { defaultStreamLimits, ObjectReader, type StreamLimits } from './object-reader.js';
 import { toPlain } from './plain-value.js';
-import { fromJavaClient, fromJavaServer, gadgetChain } from './recorded-messages.js';
+import { fromJavaClient, fromJavaServer, gadgetChain } from './recorded-messages-for-test.js';
 import { readCallHead, readResult } from './transport.js';
 
 class EndOfMessage extends Error {}

@@ -3,7 +3,7 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { afterEach, expect, test } from '@jest/globals';
 import { JavaException } from './errors.js';
 import { toPlain } from './plain-value.js';
-import { fromJavaClient, fromJavaServer } from './recorded-messages.js';
+import { fromJavaClient, fromJavaServer } from './recorded-messages-for-test.js';
 import { RmiClient } from './rmi-client.js';
 import type { RmiEvent } from './rmi-events.js';
 import { RmiServer } from './rmi-server.js';

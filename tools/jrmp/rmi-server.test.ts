@@ -4,7 +4,7 @@ import { afterEach, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { waitUntil } from '../../tests/e2e/wait-until.js';
 import { toPlain } from './plain-value.js';
-import { fromJavaClient } from './recorded-messages.js';
+import { fromJavaClient } from './recorded-messages-for-test.js';
 import { stubOf } from './remote-reference.js';
 import { RmiClient } from './rmi-client.js';
 import type { RmiEvent } from './rmi-events.js';

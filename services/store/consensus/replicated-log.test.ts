@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { StateMachine } from './replicated-log.js';
-import { SingleMemberLog } from './single-member-log.js';
+import { SingleMemberLog } from './single-member-log-for-test.js';
 
 function newLog(): { log: SingleMemberLog; entries: string[] } {
   const entries: string[] = [];

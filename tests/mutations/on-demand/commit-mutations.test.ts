@@ -1,6 +1,6 @@
 import { describe, expect, it, jest } from '@jest/globals';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
-import { inOwnTurn } from '#simulator/kernel/promise-callbacks.js';
+import { inOwnTurn } from '../../simulation/kernel/promise-callbacks.js';
 import type { Law } from '../../simulation/laws/violation.js';
 import { runSchedule } from '../../simulation/schedule.js';
 import { mutations } from '../planted-bugs.js';

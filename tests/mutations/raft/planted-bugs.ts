@@ -1,5 +1,5 @@
-import type { RaftProperty } from '#simulator/consensus/raft-properties.js';
-import type { NewRaft } from '#simulator/consensus/simulated-cluster.js';
+import type { RaftProperty } from '../../simulation/consensus/raft-properties.js';
+import type { NewRaft } from '../../simulation/consensus/simulated-cluster.js';
 import * as broken from './broken-raft.js';
 
 export interface PlantedBug {

@@ -1,4 +1,4 @@
-import { inOwnTurn } from '#simulator/kernel/promise-callbacks.js';
+import { inOwnTurn } from '../kernel/promise-callbacks.js';
 import { runSchedule, type ScheduleName } from '../schedule.js';
 import {
   add,

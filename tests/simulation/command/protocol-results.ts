@@ -12,7 +12,7 @@ import {
   runRaftCampaign,
   type RaftCampaign,
   type RaftCampaignResult,
-} from '#simulator/consensus/raft-campaign.js';
+} from '../consensus/raft-campaign.js';
 import type { ScheduleName } from '../schedule.js';
 import { raftReportOf, reportOf } from '../failure-report.js';
 import type { SimulatedProtocol } from './simulate-options.js';

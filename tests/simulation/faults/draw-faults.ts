@@ -1,14 +1,14 @@
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import { actionsAt } from '#protocols/commit/failpoints.js';
-import { actingPoint } from '#simulator/kernel/coverage.js';
+import { actingPoint } from '../kernel/coverage.js';
 import {
   calmNetwork,
   type FaultPlan,
   type Incident,
   type NetworkFaults,
   type PlannedFault,
-} from '#simulator/kernel/fault-plan.js';
-import type { Random } from '#simulator/kernel/random.js';
+} from '../kernel/fault-plan.js';
+import type { Random } from '../kernel/random.js';
 import { reachablePoints } from './reachable-points.js';
 
 const maxArmed = 4;

@@ -1,4 +1,4 @@
-import { calmNetwork, type FaultPlan } from '#simulator/kernel/fault-plan.js';
+import { calmNetwork, type FaultPlan } from '../kernel/fault-plan.js';
 import type { ShopPlan } from '../shop/draw-shop.js';
 
 /**

@@ -25,7 +25,7 @@ import type { Trace } from '#service-kit/trace/trace.js';
 import type { BranchInbox } from '#services/coordinator/adapters/participant-channels.js';
 import type { Term } from '#services/coordinator/domain/active-coordinator.js';
 import type { RepairPhase, RepairSender } from '#services/coordinator/domain/repair.js';
-import type { ProcessLife } from '#simulator/kernel/process-life.js';
+import type { ProcessLife } from '../kernel/process-life.js';
 
 /** Sends a request to a participant. Its responses arrive at the channels while they are open. */
 export type SendToParticipant = (from: BranchChannels, request: BranchRequest) => void;

@@ -1,7 +1,7 @@
 import type { ExecuteReply, ExecuteRequest } from '#generated/tristate/coordinator/v1/coordinator.js';
-import type { ProcessLife } from '#simulator/kernel/process-life.js';
 import type { Ask, ExecuteResult } from '#transactions/client/coordinator-channels.js';
 import { CoordinatorClient } from '#transactions/client/coordinator-client.js';
+import type { ProcessLife } from '../kernel/process-life.js';
 import type { CoordinatorProcess } from './coordinator-process.js';
 import { newLog } from './observation.js';
 

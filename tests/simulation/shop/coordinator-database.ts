@@ -1,6 +1,6 @@
 import type { LogRecord } from '#protocols/commit/messages.js';
-import { SimulatedProcess } from '#simulator/kernel/simulated-process.js';
-import type { World } from '#simulator/kernel/world.js';
+import { SimulatedProcess } from '../kernel/simulated-process.js';
+import type { World } from '../kernel/world.js';
 import type { Tables } from './database-connection.js';
 import { LockTable } from './lock-table.js';
 import { gidOf, indexOfGid } from './orders-to-place.js';

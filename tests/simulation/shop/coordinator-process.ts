@@ -11,9 +11,9 @@ import { GroupCommitLog } from '#services/coordinator/adapters/transaction-log.j
 import { ActiveCoordinator, type Term } from '#services/coordinator/domain/active-coordinator.js';
 import { openTerm } from '#services/coordinator/open-term.js';
 import { firstTermOf } from '#transactions/participant/terms.js';
-import { ProcessLife } from '#simulator/kernel/process-life.js';
-import { SimulatedProcess } from '#simulator/kernel/simulated-process.js';
-import type { World } from '#simulator/kernel/world.js';
+import { ProcessLife } from '../kernel/process-life.js';
+import { SimulatedProcess } from '../kernel/simulated-process.js';
+import type { World } from '../kernel/world.js';
 import { BranchChannels, type SendToParticipant } from './branch-channels.js';
 import type { CoordinatorDatabase } from './coordinator-database.js';
 import { DatabaseConnection } from './database-connection.js';

@@ -1,6 +1,6 @@
-import type { Random } from '#simulator/kernel/random.js';
-import { SimulatedProcess } from '#simulator/kernel/simulated-process.js';
-import type { World } from '#simulator/kernel/world.js';
+import type { Random } from '../kernel/random.js';
+import { SimulatedProcess } from '../kernel/simulated-process.js';
+import type { World } from '../kernel/world.js';
 import type { Wish } from './draw-shop.js';
 
 export type Response =

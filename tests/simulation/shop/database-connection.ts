@@ -2,8 +2,8 @@ import { Problem } from '#contract/errors/problem.js';
 import { Durability, type PrimaryAccess } from '#database/postgres/durability.js';
 import type { Session, Sql, Statement } from '#database/postgres/sql.js';
 import { sqlState } from '#database/postgres/sql-state.js';
-import type { ProcessLife } from '#simulator/kernel/process-life.js';
-import type { SimulatedProcess } from '#simulator/kernel/simulated-process.js';
+import type { ProcessLife } from '../kernel/process-life.js';
+import type { SimulatedProcess } from '../kernel/simulated-process.js';
 import type { LockOwner, LockTable } from './lock-table.js';
 import type { SimulatedCluster } from './simulated-cluster.js';
 

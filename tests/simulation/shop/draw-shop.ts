@@ -1,5 +1,5 @@
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
-import type { Random } from '#simulator/kernel/random.js';
+import type { Random } from '../kernel/random.js';
 import { branchCount, type Portion } from './orders-to-place.js';
 import type { Outage } from './simulated-cluster.js';
 

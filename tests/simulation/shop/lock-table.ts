@@ -1,4 +1,4 @@
-import type { World } from '#simulator/kernel/world.js';
+import type { World } from '../kernel/world.js';
 
 /** Database transaction, in flight or prepared, that may hold locks. */
 export interface LockOwner {

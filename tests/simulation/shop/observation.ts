@@ -3,7 +3,7 @@ import type { ProtocolEvent } from '#protocols/trace/protocol-event.js';
 import type { Count, Durations, Level, Log } from '#transactions/runtime/observers.js';
 import { HybridClock } from '#service-kit/trace/hybrid-clock.js';
 import { Trace } from '#service-kit/trace/trace.js';
-import type { ProcessLife } from '#simulator/kernel/process-life.js';
+import type { ProcessLife } from '../kernel/process-life.js';
 import { indexOfGid } from './orders-to-place.js';
 
 const nothing = (): void => undefined;

@@ -9,9 +9,9 @@ import {
 } from '#services/order/domain/place-order.js';
 import { PriceList } from '#services/order/domain/price-list.js';
 import { ResumeOrders } from '#services/order/domain/resume-orders.js';
-import { ProcessLife } from '#simulator/kernel/process-life.js';
-import type { SimulatedProcess } from '#simulator/kernel/simulated-process.js';
-import type { World } from '#simulator/kernel/world.js';
+import { ProcessLife } from '../kernel/process-life.js';
+import type { SimulatedProcess } from '../kernel/simulated-process.js';
+import type { World } from '../kernel/world.js';
 import type { Laws } from '../laws/laws.js';
 import { WatchedRequest, type NoEffectPromises } from '../laws/no-effect-promises.js';
 import { newCoordinatorClient } from './coordinator-calls.js';

@@ -1,6 +1,6 @@
 import type { Session, Statement } from '#database/postgres/sql.js';
 import type { BranchDatabase } from '#transactions/participant/branch-database.js';
-import type { ProcessLife } from '#simulator/kernel/process-life.js';
+import type { ProcessLife } from '../kernel/process-life.js';
 import {
   commitIn,
   DatabaseConnection,

@@ -1,8 +1,8 @@
 import { undoneCode } from '#transactions/participant/branch-message.js';
 import type { SetRow } from '#transactions/participant/fence.js';
 import type { Marker } from '#transactions/participant/three-phase-markers.js';
-import type { World } from '#simulator/kernel/world.js';
 import { sqlState } from '#database/postgres/sql-state.js';
+import type { World } from '../kernel/world.js';
 import type { BranchState, Watch } from './branch-state.js';
 import { SqlError } from './database-connection.js';
 import { LockTable, type LockOwner } from './lock-table.js';

@@ -9,9 +9,9 @@ import type { BranchHandler } from '#transactions/participant/branch-handler.js'
 import { debitAccount } from '#services/account/adapters/debit-account.js';
 import { reserveStock } from '#services/inventory/adapters/reserve-stock.js';
 import { confirmOrder } from '#services/order/adapters/confirm-order.js';
-import { ProcessLife } from '#simulator/kernel/process-life.js';
-import { SimulatedProcess } from '#simulator/kernel/simulated-process.js';
-import type { World } from '#simulator/kernel/world.js';
+import { ProcessLife } from '../kernel/process-life.js';
+import { SimulatedProcess } from '../kernel/simulated-process.js';
+import type { World } from '../kernel/world.js';
 import type { Watch } from './branch-state.js';
 import { newLog, newTrace, noMetric } from './observation.js';
 import { branchNames, indexOfGid } from './orders-to-place.js';

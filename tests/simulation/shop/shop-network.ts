@@ -1,7 +1,7 @@
 import type { BranchReply, BranchRequest } from '#generated/tristate/participant/v1/participant.js';
-import type { Random } from '#simulator/kernel/random.js';
-import type { World } from '#simulator/kernel/world.js';
 import { toPhase } from '#transactions/participant/branch-message.js';
+import type { Random } from '../kernel/random.js';
+import type { World } from '../kernel/world.js';
 import type { BranchChannels } from './branch-channels.js';
 import type { CoordinatorProcess } from './coordinator-process.js';
 import type { ShopPlan } from './draw-shop.js';

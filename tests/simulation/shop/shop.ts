@@ -4,8 +4,8 @@ import {
   type BranchRequest,
 } from '#generated/tristate/participant/v1/participant.js';
 import { toPhase } from '#transactions/participant/branch-message.js';
-import type { Random } from '#simulator/kernel/random.js';
-import type { World } from '#simulator/kernel/world.js';
+import type { Random } from '../kernel/random.js';
+import type { World } from '../kernel/world.js';
 import { Laws } from '../laws/laws.js';
 import { NoEffectPromises } from '../laws/no-effect-promises.js';
 import type { BranchChannels } from './branch-channels.js';

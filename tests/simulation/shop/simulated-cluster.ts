@@ -1,6 +1,6 @@
 import { Problem } from '#contract/errors/problem.js';
-import type { ProcessLife } from '#simulator/kernel/process-life.js';
-import type { World } from '#simulator/kernel/world.js';
+import type { ProcessLife } from '../kernel/process-life.js';
+import type { World } from '../kernel/world.js';
 
 /** One failure of a cluster. */
 export interface Outage {

@@ -1,7 +1,7 @@
 import type { Failpoint } from '#protocols/commit/failpoints.js';
 import { InjectedFault, type Failpoints, type Hit } from '#service-kit/faults/failpoints.js';
-import { pointIndex } from '#simulator/kernel/coverage.js';
-import type { ProcessLife } from '#simulator/kernel/process-life.js';
+import { pointIndex } from '../kernel/coverage.js';
+import type { ProcessLife } from '../kernel/process-life.js';
 
 /** The failpoints of a simulated process, at which the faults of the schedule act. */
 export class SimulatedFailpoints implements Failpoints {

@@ -1,8 +1,8 @@
 import { maxAmountMinor } from '#contract/account/schemas.js';
 import type { BranchReply, BranchRequest } from '#generated/tristate/participant/v1/participant.js';
 import type { TransferRequest } from '#services/account/transfers/domain/send-transfer.js';
-import type { Random } from '#simulator/kernel/random.js';
-import type { World } from '#simulator/kernel/world.js';
+import type { Random } from '../kernel/random.js';
+import type { World } from '../kernel/world.js';
 import type { BranchChannels } from '../shop/branch-channels.js';
 import { CoordinatorDatabase } from '../shop/coordinator-database.js';
 import { CoordinatorProcess } from '../shop/coordinator-process.js';

@@ -6,10 +6,10 @@ import {
   type SendTransferResult,
   type TransferRequest,
 } from '#services/account/transfers/domain/send-transfer.js';
-import { ProcessLife } from '#simulator/kernel/process-life.js';
-import type { SimulatedProcess } from '#simulator/kernel/simulated-process.js';
-import type { World } from '#simulator/kernel/world.js';
 import { ResumeLoop } from '#transactions/client/resume-loop.js';
+import { ProcessLife } from '../kernel/process-life.js';
+import type { SimulatedProcess } from '../kernel/simulated-process.js';
+import type { World } from '../kernel/world.js';
 import { WatchedRequest, type NoEffectPromises } from '../laws/no-effect-promises.js';
 import { newCoordinatorClient } from '../shop/coordinator-calls.js';
 import type { CoordinatorProcess } from '../shop/coordinator-process.js';

@@ -1,5 +1,5 @@
-import type { FaultPlan } from '#simulator/kernel/fault-plan.js';
-import type { World } from '#simulator/kernel/world.js';
+import type { FaultPlan } from '../kernel/fault-plan.js';
+import type { World } from '../kernel/world.js';
 import { Violation } from '../laws/violation.js';
 import { healingMs, operateRepairs, type Play, type ScheduleCounts } from '../play.js';
 import { indexOfGid } from '../shop/orders-to-place.js';

@@ -1,7 +1,7 @@
 import type { MemberEffect, MemberEvent } from '#protocols/consensus/member.js';
 import type { ProtocolEvent } from '#protocols/trace/protocol-event.js';
 import { seededRandom } from '#protocols/seeded-random.js';
-import { Agenda } from '../kernel/agenda.js';
+import { Agenda } from '../agenda.js';
 import type { Action } from './action.js';
 
 /** A message between two members, with its way through the network. */

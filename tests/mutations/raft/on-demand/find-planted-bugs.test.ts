@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { runRaftCampaign } from '#simulator/consensus/raft-campaign.js';
+import { runRaftCampaign } from '../../../simulation/consensus/raft-campaign.js';
 import { plantedBugs } from '../planted-bugs.js';
 
 const maxSchedules = 50_000;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { runRaftSchedule } from '#simulator/consensus/raft-schedule.js';
+import { runRaftSchedule } from '../../../simulation/consensus/raft-schedule.js';
 import { plantedBugs } from '../planted-bugs.js';
 
 /**

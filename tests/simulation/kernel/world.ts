@@ -1,6 +1,6 @@
+import { Agenda } from '#simulator/agenda.js';
 import { actingPoint, type Coverage } from './coverage.js';
 import { noFaults, type FaultPlan, type PlannedFault } from './fault-plan.js';
-import { Agenda } from './agenda.js';
 import { requireOwnTurn, runPromiseCallbacks } from './promise-callbacks.js';
 import { type Random } from './random.js';
 import { type SimulatedProcess } from './simulated-process.js';

@@ -1,4 +1,4 @@
-import { Agenda } from '../kernel/agenda.js';
+import { Agenda } from '#simulator/agenda.js';
 
 /** Time of a simulation. It passes only from one planned event to the next. */
 export class VirtualTime {

@@ -5,11 +5,12 @@ import type { Section } from './section.js';
 
 const resultsFolder = join(repositoryRoot, 'bench/results');
 
-/** Result of a benchmark, as stored in the repository. */
+/** Stores the result of a benchmark in the repository, without the long lists `loads`, which no table reads. */
 export function saveResult(name: string, result: unknown): string {
   mkdirSync(resultsFolder, { recursive: true });
   const path = join(resultsFolder, `${name}.json`);
-  writeFileSync(path, `${JSON.stringify(result, null, 2)}\n`);
+  const json = JSON.stringify(result, (key, value: unknown) => (key === 'loads' ? undefined : value), 2);
+  writeFileSync(path, `${json}\n`);
   return path;
 }
 

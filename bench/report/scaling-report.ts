@@ -1,5 +1,5 @@
 import { whole } from '#cli/reports/figures.js';
-import { busyPercent, formatCores, quotaMethodTexts } from '#contract/machines.js';
+import { formatCores, quotaMethodTexts } from '#contract/machines.js';
 import { median } from '#load/median.js';
 import type {
   LayoutResult,
@@ -17,9 +17,13 @@ const failedOf = (runs: readonly Throughput[]): number => runs.reduce((sum, { fa
 /** The busiest machine of each service or server, by its median over the runs. */
 function busiest(runs: readonly Throughput[], count: number): string {
   const serviceOf = (name: string): string => name.replace(/-\d+$/, '');
-  const services = new Set(runs.flatMap(({ loads }) => loads.map(({ name }) => serviceOf(name))));
-  const percentOf = (service: string, { loads }: Throughput): number =>
-    Math.max(...loads.filter(({ name }) => serviceOf(name) === service).map(busyPercent));
+  const services = new Set(runs.flatMap(({ busyPercent }) => Object.keys(busyPercent).map(serviceOf)));
+  const percentOf = (service: string, { busyPercent }: Throughput): number =>
+    Math.max(
+      ...Object.entries(busyPercent).flatMap(([name, percent]) =>
+        serviceOf(name) === service ? [percent] : [],
+      ),
+    );
   return [...services]
     .map((service) => ({ service, percent: median(runs.map((run) => percentOf(service, run))) }))
     .sort((one, other) => other.percent - one.percent)

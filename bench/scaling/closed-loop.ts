@@ -1,5 +1,6 @@
 import { Failure } from '#client/failure.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
+import { busyPercent } from '#contract/machines.js';
 import { besideLoad } from '#hosts/load/beside-load.js';
 import { planShopLoad } from '#hosts/load/shop-load.js';
 import { withoutQuotas } from '#hosts/load/without-quotas.js';
@@ -61,11 +62,13 @@ export class ClosedLoop {
     });
     if (cpu.machines === undefined) throw new Failure('The shop has no machines.');
     const rounded = (cores: number): number => Math.round(cores * 1_000) / 1_000;
+    const loads = busiestMachines(cpu).map((one) => ({ ...one, usedCores: rounded(one.usedCores) }));
     return {
       perSecond: Math.round(load.rates.answered),
       failed: errorCount(load.total),
       method: cpu.machines.method,
-      loads: busiestMachines(cpu).map((one) => ({ ...one, usedCores: rounded(one.usedCores) })),
+      busyPercent: Object.fromEntries(loads.map((one) => [one.name, busyPercent(one)])),
+      loads,
       idleCores: rounded(cpu.idle),
     };
   }

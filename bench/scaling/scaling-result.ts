@@ -16,8 +16,10 @@ export interface Throughput {
   /** Requests without their expected response. */
   readonly failed: number;
   readonly method: QuotaMethod;
-  /** The busiest first. */
-  readonly loads: readonly MachineLoad[];
+  /** The share of its quota that each machine used, by the machine's name. The busiest machine is first. */
+  readonly busyPercent: Readonly<Record<string, number>>;
+  /** The same machines in detail. Only --json has this field; `saveResult` leaves it out. */
+  readonly loads?: readonly MachineLoad[];
   /** Of this computer. Without idle cores, the machines are not the only limit. */
   readonly idleCores: number;
 }

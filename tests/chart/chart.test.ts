@@ -1,21 +1,28 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { parse } from 'yaml';
+import { expectGenerated } from '../run/expect-generated.js';
+import { describeDifferences } from './differences.js';
 import { containersOf, workloadsOf } from './pods.js';
 import { schemaFindings, unknownFields } from './kubernetes-schemas.js';
 import { type KubernetesObject, helm, objectsOf, render, template, valueFiles } from './render.js';
 import { chartFolder, root } from './tools.js';
 
-/** The other stages differ from these only in numbers. */
-const goldenFiles = [
-  'stages/01-single.yaml',
-  'stages/03-cluster.yaml',
-  'stages/08-database-split.yaml',
-  'stages/10-services.yaml',
-  'ci/managed-databases-values.yaml',
-  'ci/high-availability-values.yaml',
+/**
+ * Only stage 10 has a complete golden file. The golden file of each of these values holds the differences from the
+ * output for its base. The other stages differ from these only in numbers.
+ */
+const goldenDifferences = [
+  { file: 'stages/08-database-split.yaml', base: 'stages/10-services.yaml' },
+  { file: 'stages/03-cluster.yaml', base: 'stages/08-database-split.yaml' },
+  { file: 'stages/01-single.yaml', base: 'stages/03-cluster.yaml' },
+  { file: 'ci/managed-databases-values.yaml', base: 'stages/10-services.yaml' },
+  { file: 'ci/high-availability-values.yaml', base: 'stages/10-services.yaml' },
 ];
+
+const goldenOf = (file: string): string =>
+  path.join(root, 'tests/chart/golden', file.replace('/', '-').replace(/\.yaml$/, '.golden'));
 
 /** Tests the chart with the lint of Helm, the schemas of Kubernetes, and golden files. */
 describe('the chart', () => {
@@ -58,20 +65,17 @@ describe('the chart', () => {
     expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([]);
   });
 
-  // UPDATE=1 rewrites the golden files; review the difference.
   it('renders stage 10 by default', () => {
     expect(render('ci/default-values.yaml')).toBe(render('stages/10-services.yaml'));
   });
 
-  it.each(goldenFiles)('renders the golden file with %s', (file) => {
-    const golden = path.join(
-      root,
-      'tests/chart/golden',
-      file.replace('/', '-').replace(/\.yaml$/, '.golden'),
-    );
-    const rendered = render(file);
-    if (process.env['UPDATE'] === '1') writeFileSync(golden, rendered);
-    expect(rendered.split('\n')).toEqual(readFileSync(golden, 'utf8').split('\n'));
+  // UPDATE=1 rewrites the golden files; review the difference.
+  it('renders the golden file of stage 10', () => {
+    expectGenerated(goldenOf('stages/10-services.yaml'), render('stages/10-services.yaml'));
+  });
+
+  it.each(goldenDifferences)('renders the golden differences of $file from $base', ({ file, base }) => {
+    expectGenerated(goldenOf(file), describeDifferences(render(base), render(file)));
   });
 
   it('uses different names for the objects of another release', () => {

@@ -31,7 +31,10 @@ function verdictOf(
   const steps = variants[0].steps.map((one) => {
     const fromMs = one.atMs + lateMs;
     const { verb, targets } = one.action;
-    return { step: one, mark: { verb, targets, acted, fromMs, toMs: fromMs + (one.forMs ?? 0) } };
+    return {
+      step: one,
+      mark: { verb, targets, acted, fromMs, toMs: fromMs + (one.forMs ?? more.startMs ?? 0) },
+    };
   });
   const doubts = [{ code: 'starved', text: '' }, ...(acted ? [] : [{ code: 'never-acted', text: '' }])];
   const idleEstimates = estimateForIdleMachine(figures, { seen, steps, doubts, timeoutMs: 5_000 });
@@ -104,6 +107,14 @@ describe('on a starved machine', () => {
     expect(verdictOf(expectation, { step: pause, acted: false })).toBe('undecided');
     expect(verdictOf(expectation, { step: pause, lateMs: 6_000 })).toBe('undecided');
     expect(verdictOf(expectation, { resultAt: between(1_000, 10_000, timedOut) })).toBe('undecided');
+  });
+
+  test('a bad release explains its errors, and a slow start or rollback causes no failure', () => {
+    const step = '{ at: 1s, release: failing }, { at: 6s, release: stable }';
+    const trial = { step, startMs: 2_500, resultAt: between(3_500, 8_500, refused) };
+    expect(verdictOf('{ figure: failed-requests, during: 4s-6s, max: 0 }', trial)).toBe('fails');
+    expect(verdictOf('{ figure: failed-requests, during: 7s-10s, max: 0 }', trial)).toBe('undecided');
+    expect(verdictOf('{ figure: failed-requests, min: 1 }', { step, startMs: 3_500 })).toBe('undecided');
   });
 
   test('lost orders are a fact', () => {

@@ -3,7 +3,7 @@ import { describeFailure } from '#load/request-outcome.js';
 import { definitionOf, dependsOnTiming, measureFigure, select } from '../figures/catalogue.js';
 import { keyOf, type Figure } from '../figures/figure.js';
 import type { Observation, Request } from '../figures/observation.js';
-import type { Action } from '../file/experiment.js';
+import type { Action, Step } from '../file/experiment.js';
 import type { TakenStep } from './timeline.js';
 
 /** A response that takes longer than this, without a step that delays it, shows that the machine was slow. */
@@ -16,6 +16,10 @@ const minAnsweredShare = 0.2;
 const usualStepDelayMs = 200;
 /** No killed process serves again within this time, however fast the machine is. */
 const minOutageMs = 500;
+/** A version that served for less time before the next release has not been tested. */
+const minReleaseMs = 2_000;
+/** These steps last until their processes are ready, which takes longer on a slow machine. */
+const startingVerbs = ['restart', 'evolve', 'release'];
 
 /** The doubts that only say that a trial ran slowly. Any other doubt spoils all figures. */
 const slownessDoubts: ReadonlySet<Doubt['code']> = new Set(['starved', 'load-late', 'step-late'] as const);
@@ -55,6 +59,8 @@ interface Suspicions {
   readonly isUnexplained: FailureTest;
   /** True if the request was due between the planned and the actual beginning or end of a late step. */
   readonly isShifted: (request: Request) => boolean;
+  /** True if the request was due while a step was still starting its processes. */
+  readonly isDuringStart: (request: Request) => boolean;
   /** True if the request was slow, or was due after a process had begun to restart. */
   readonly isSlowed: (request: Request) => boolean;
 }
@@ -86,8 +92,23 @@ function haveStepsActed({ steps, doubts, seen }: SlowTrial): boolean {
   if (steps.length > 1 && doubts.some(({ code }) => code === 'step-late')) return false;
   return steps.every(({ step, mark }) => {
     const isUnfinished = ['evolve', 'release'].includes(mark.verb) && mark.toMs >= durationMs;
-    return mark.acted && !isUnfinished && mark.fromMs < (step.atMs + durationMs) / 2;
+    const isReplacedEarly = mark.verb === 'release' && mark.toMs + minReleaseMs > nextReleaseMs(step, steps);
+    return mark.acted && !isUnfinished && !isReplacedEarly && mark.fromMs < (step.atMs + durationMs) / 2;
   });
+}
+
+/** Returns the planned time of the first release after `step`, or Infinity. */
+const nextReleaseMs = (step: Step, steps: readonly TakenStep[]): number =>
+  Math.min(
+    ...steps.map(({ step: { action, atMs } }) =>
+      action.verb === 'release' && atMs > step.atMs ? atMs : Infinity,
+    ),
+  );
+
+/** Returns the time at which the effect of a step ends. A bad version keeps running until the next release. */
+function endOfEffect({ step, mark }: TakenStep, steps: readonly TakenStep[]): number {
+  if (step.action.verb === 'release' && step.action.version !== 'stable') return nextReleaseMs(step, steps);
+  return Math.max(mark.toMs, mark.fromMs + minOutageMs);
 }
 
 const hasFailed = (request: Request, test: FailureTest): boolean =>
@@ -107,10 +128,9 @@ function findSuspicions({ seen, steps, timeoutMs, doubts }: SlowTrial): Suspicio
   const blocks = ({ step: { action } }: TakenStep): boolean =>
     ['kill', 'pause', 'lock', 'cut', 'partition', 'fault'].includes(action.verb) ||
     addedMs(action) >= timeoutMs;
+  const effects = steps.map((taken) => ({ ...taken, endMs: endOfEffect(taken, steps) }));
   const stepsDuring = ({ dueMs, doneMs }: Request): TakenStep[] =>
-    steps.filter(
-      ({ step, mark }) => doneMs >= step.atMs && dueMs <= Math.max(mark.toMs, mark.fromMs + minOutageMs),
-    );
+    effects.filter(({ step, endMs }) => doneMs >= step.atMs && dueMs <= endMs);
   const isSlow = (request: Request): boolean => {
     const delayMs = stepsDuring(request).reduce((sum, { step }) => sum + addedMs(step.action), 0);
     return request.doneMs - request.dueMs > delayMs + Math.min(slowResponseMs, timeoutMs / 4);
@@ -136,6 +156,11 @@ function findSuspicions({ seen, steps, timeoutMs, doubts }: SlowTrial): Suspicio
           dueMs >= plannedMs + usualStepDelayMs && dueMs < actualMs;
         return isBetween(atMs, mark.fromMs) || isBetween(atMs + forMs, mark.toMs);
       }),
+    isDuringStart: ({ dueMs }) =>
+      steps.some(
+        ({ mark }) =>
+          startingVerbs.includes(mark.verb) && dueMs >= mark.fromMs + minOutageMs && dueMs < mark.toMs,
+      ),
     isSlowed: (request) => isSlow(request) || request.dueMs >= restartMs,
   };
 }
@@ -144,7 +169,7 @@ function findSuspicions({ seen, steps, timeoutMs, doubts }: SlowTrial): Suspicio
 function restartTimeOf({ step: { action }, mark }: TakenStep): number {
   if (action.verb === 'kill') return mark.targets.every((name) => name === 'redis') ? Infinity : mark.toMs;
   const crashes = action.verb === 'fault' && action.fault.action === 'crash';
-  return crashes || ['restart', 'evolve', 'release'].includes(action.verb) ? mark.fromMs : Infinity;
+  return crashes || startingVerbs.includes(action.verb) ? mark.fromMs : Infinity;
 }
 
 function estimateFigure(
@@ -153,7 +178,7 @@ function estimateFigure(
   suspicions: Suspicions,
   wasOnSchedule: boolean,
 ): IdleEstimate | undefined {
-  const { isUnanswered, isUnexplained, isShifted, isSlowed, keptUp } = suspicions;
+  const { isUnanswered, isUnexplained, isShifted, isDuringStart, isSlowed, keptUp } = suspicions;
   const { unit, source, isDamage } = definitionOf(figure);
   const value = measureFigure(figure, seen);
   const { requests } = select(figure, seen);
@@ -171,7 +196,7 @@ function estimateFigure(
   const withoutUnexplained = measureWithout(isUnexplained);
   const uncertain = requests.filter(
     (request) =>
-      (figure.during !== undefined && isShifted(request)) ||
+      (figure.during !== undefined && (isShifted(request) || isDuringStart(request))) ||
       (!isOutcome && (isSlowed(request) || hasFailed(request, isUnexplained))),
   ).length;
   const share = uncertain / requests.length;

@@ -1,30 +1,34 @@
 import { expect, test } from '@jest/globals';
-import { boundsOf, isStall, isWarmingUp, judgeProbe, nextRate } from './capacity-search.js';
+import { boundsOf, isWarmingUp, judgeProbe, nextRate, rangeOf } from './capacity-search.js';
 import { newCounts } from './load-result.js';
 
 function search(capacity: number, estimate: number, maxRate = 20_000, spoiledProbes = 0) {
-  const probes: { rate: number; verdict: 'served' | 'slow' }[] = [];
+  const probes: { rate: number; answered: number; verdict: 'served' | 'slow' }[] = [];
   for (
     let rate = nextRate(estimate, probes, maxRate);
     rate !== undefined;
     rate = nextRate(estimate, probes, maxRate)
   )
-    probes.push({ rate, verdict: rate <= capacity && probes.length >= spoiledProbes ? 'served' : 'slow' });
+    probes.push({
+      rate,
+      answered: Math.min(rate, capacity),
+      verdict: rate <= capacity && probes.length >= spoiledProbes ? 'served' : 'slow',
+    });
   return { found: boundsOf(probes).served?.rate ?? 0, probes: probes.length };
 }
 
 test.each([
   [360, 330, 4],
   [360, 400, 4],
-  [360, 120, 9],
+  [360, 120, 10],
   [360, 1_000, 10],
-  [3, 3, 2],
+  [3, 3, 4],
 ])(
-  'a capacity of %d is found within 7 %% from the estimate %d, in at most %d probes',
+  'a capacity of %d is found within 13 %% from the estimate %d, in at most %d probes',
   (capacity, estimate, most) => {
     const { found, probes } = search(capacity, estimate);
     expect(found).toBeLessThanOrEqual(capacity);
-    expect(found).toBeGreaterThanOrEqual(capacity / 1.07);
+    expect(found).toBeGreaterThanOrEqual(capacity / 1.13);
     expect(probes).toBeLessThanOrEqual(most);
   },
 );
@@ -39,26 +43,25 @@ test.each([
   expect(isWarmingUp(counts)).toBe(expected);
 });
 
-test.each([
-  [[10, 900, 400, 10], true],
-  [[10, 10, 10, 900], true],
-  [[100, 300, 500, 700], false],
-  [[600, 600, 600, 600], false],
-])('latencies of %j ms in successive seconds show a single stall: %s', (latencies, expected) => {
-  const seconds = latencies.map((ms) => {
-    const second = newCounts();
-    second.latency.record(ms * 1_000);
-    return second;
-  });
-  expect(isStall({ seconds }, 500)).toBe(expected);
-});
-
 test.each([1, 2, 3])(
   'a disturbance that spoils the first %d probes costs at most a quarter',
   (spoiledProbes) => {
     expect(search(360, 340, 20_000, spoiledProbes).found).toBeGreaterThanOrEqual(0.75 * 360);
   },
 );
+
+test.each([
+  ['100+ 110+ 121- 133-', 100, 133],
+  ['100+ 110- 121+ 133-', 100, 133],
+  ['90+ 100- 110- 121+ 133-', 90, 133],
+  ['100+ 110+', 100, null],
+  ['1- 2-', 0, 2],
+])('the probes %s, of which + were served, support the range from %s to %s', (text, min, max) => {
+  const probes = text
+    .split(' ')
+    .map((one) => ({ rate: parseInt(one), verdict: one.endsWith('+') ? 'served' : 'slow' }));
+  expect(rangeOf(probes)).toEqual({ min, max });
+});
 
 test('the search ends at a shop that serves nothing, and at the highest rate', () => {
   expect([search(0, 100).found, search(Infinity, 100, 200).found]).toEqual([0, 200]);

@@ -9,10 +9,11 @@ const maxFailedPercent = 1;
 /** In a short probe, a queue that grows for ever could still be within the bound. A share of the elapsed time. */
 const maxLatencyGrowth = 0.05;
 
-/** The factor between two probes. It is squared with each further step in one direction. */
-const stride = 1.12;
-/** The search ends when the rate that was not served is within this factor of the one that was. */
-const resolution = 1.07;
+/** The factor between two probes. It is squared with each step after the second in one direction. */
+const stride = 1.1;
+const maxStride = 3;
+/** The probes that decide the result are bisected until they are within this factor of their neighbours. */
+const resolution = 1.13;
 /** A result far below this share of the estimate is checked by a probe there: a vacuum can spoil several probes in a row. */
 const recheckShare = 0.85;
 export const maxProbes = 10;
@@ -26,6 +27,14 @@ export interface Probe {
   readonly p99Ms: number;
   readonly failedPercent: number;
   readonly verdict: 'served' | 'failing' | 'slow' | 'queueing';
+}
+
+/** The rates between which the probes place the capacity, in requests per second. */
+export interface CapacityRange {
+  /** 0 if no rate was served. */
+  readonly min: number;
+  /** Null if the shop served the highest rate of the search. */
+  readonly max: number | null;
 }
 
 export function judgeProbe(
@@ -45,13 +54,6 @@ export function judgeProbe(
   return { ...figures, verdict: isGrowing ? 'queueing' : 'served' };
 }
 
-/** Whether a single stall explains why a probe was not served: half of its seconds were far within the bound. */
-export function isStall({ seconds }: Pick<LoadResult, 'seconds'>, maxP99Ms: number): boolean {
-  const quickUs = (maxP99Ms * 1_000) / 2;
-  const quick = seconds.filter((one) => errorCount(one) === 0 && one.latency.quantileUs(0.99) <= quickUs);
-  return quick.length >= seconds.length / 2;
-}
-
 /** A smaller gain of throughput is within the noise of a few seconds. */
 const minWarmUpGain = 1.1;
 
@@ -66,7 +68,7 @@ export function isWarmingUp(responsesPerSecond: readonly number[]): boolean {
   return third > 0 && sum(latest) > minWarmUpGain * sum(before);
 }
 
-type Tried = Pick<Probe, 'rate' | 'verdict'>;
+type Tried = Pick<Probe, 'rate' | 'answered' | 'verdict'>;
 
 /** The highest rate that was served, and the lowest one above it that was not. */
 export function boundsOf<One extends Tried>(
@@ -77,17 +79,58 @@ export function boundsOf<One extends Tried>(
   return { served: sorted[at], unserved: sorted[at + 1] };
 }
 
-/** Strides away from the estimate until the capacity is enclosed, and then bisects. Undefined at the end. */
-export function nextRate(estimate: number, probes: readonly Tried[], maxRate: number): number | undefined {
+/** Returns the second-highest rate that was served, and the second-lowest rate that was not. */
+function confirmationsOf(probes: readonly Tried[]): { below: number | undefined; above: number | undefined } {
+  const sorted = probes.toSorted((one, other) => one.rate - other.rate);
+  return {
+    below: sorted.filter(({ verdict }) => verdict === 'served').at(-2)?.rate,
+    above: sorted.filter(({ verdict }) => verdict !== 'served').at(1)?.rate,
+  };
+}
+
+/**
+ * Near the capacity, a single probe can go either way. So each end of the range rests on two probes: the shop served two
+ * rates at or above `min`, and failed at two rates at or below `max`.
+ */
+export function rangeOf(probes: readonly Tried[]): CapacityRange {
   const { served, unserved } = boundsOf(probes);
-  const factor = stride ** (2 ** (probes.length - 1));
-  let wanted = estimate;
-  if (served && unserved) {
-    const isEnclosed = unserved.rate <= served.rate * resolution;
-    if (isEnclosed && served.rate * resolution >= recheckShare * estimate) return undefined;
-    wanted = isEnclosed ? recheckShare * estimate : Math.sqrt(served.rate * unserved.rate);
-  } else if (served) wanted = Math.ceil(served.rate * Math.min(factor, 2));
-  else if (unserved) wanted = Math.floor(unserved.rate / Math.min(factor, 4));
-  const rate = Math.min(maxRate, Math.max(1, Math.round(wanted)));
-  return probes.length >= maxProbes || probes.some((probe) => probe.rate === rate) ? undefined : rate;
+  const { below = served?.rate ?? 0, above = 0 } = confirmationsOf(probes);
+  return { min: below, max: unserved === undefined ? null : Math.max(above, unserved.rate) };
+}
+
+/** Returns the rate of the next probe, or undefined at the end of the search. */
+export function nextRate(estimate: number, probes: readonly Tried[], maxRate: number): number | undefined {
+  if (probes.length >= maxProbes) return undefined;
+  return missingRates(estimate, probes)
+    .map((rate) => Math.min(maxRate, Math.max(1, Math.round(rate))))
+    .find((rate) => !probes.some((probe) => probe.rate === rate));
+}
+
+/** Returns the factor of the next step, after this many steps in the same direction. */
+const strideAfter = (steps: number): number => Math.min(maxStride, stride ** (2 ** Math.max(0, steps - 1)));
+
+/** Strides away from the estimate until the capacity is enclosed, bisects, and then confirms both ends of the range. */
+function missingRates(estimate: number, probes: readonly Tried[]): number[] {
+  const { served, unserved } = boundsOf(probes);
+  if (unserved === undefined) {
+    const failedRates = probes.filter(({ verdict }) => verdict !== 'served').map(({ rate }) => rate);
+    const servedInARow = probes.filter(({ rate }) => rate > Math.max(0, ...failedRates)).length;
+    return [served ? Math.ceil(served.rate * strideAfter(servedInARow - 1)) : estimate];
+  }
+  if (served === undefined) {
+    // An overloaded shop answers about as many requests as it can serve. But a stall also lowers that throughput, so the
+    // first jumps are limited.
+    const achieved = Math.max(unserved.answered, unserved.rate / strideAfter(probes.length + 1));
+    return [Math.floor(Math.min(achieved, unserved.rate / strideAfter(probes.length - 1)))];
+  }
+  const { below = 0, above = Infinity } = confirmationsOf(probes);
+  const rates = [];
+  if (unserved.rate > served.rate * resolution) {
+    const middle = Math.sqrt(served.rate * unserved.rate);
+    rates.push(Math.min(middle, Math.max(served.rate * stride, unserved.answered)));
+  }
+  if (above > unserved.rate * resolution) rates.push(Math.ceil(unserved.rate * stride));
+  if (served.rate * resolution < recheckShare * estimate) rates.push(recheckShare * estimate);
+  if (served.rate > below * resolution) rates.push(Math.floor(served.rate / stride));
+  return rates;
 }

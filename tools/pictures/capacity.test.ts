@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { stepTo } from './capacity.js';
+import { formatCapacity, stepTo } from './capacity.js';
 
 const cellOf = (stage, [min, median, max], doubts = []) => ({ stage, rate: { min, median, max }, doubts });
 const before = cellOf(1, [90, 100, 102]);
@@ -23,6 +23,25 @@ test.each([
 ])('after 90 to 102 requests a second and then %j, %j is: %s', (second, third, kind) => {
   const cells = [before, cellOf(2, second), cellOf(3, third)];
   expect(stepTo({ cells }, cells[2]).kind).toBe(kind);
+});
+
+test.each([
+  [{ min: 125, max: 170 }, 'gain'],
+  [{ min: 115, max: 170 }, 'same'],
+])('after a search that supports 90 to 120, a shop with 140 and the range %j is: %s', (range, kind) => {
+  const cells = [
+    { ...before, range: { min: 90, max: 120 } },
+    { ...cellOf(2, [140, 140, 140]), range },
+  ];
+  expect(stepTo({ cells }, cells[1]).kind).toBe(kind);
+});
+
+test.each([
+  [{ min: 900, max: 1_200 }, '1,000 requests/s (between 900 and 1,200)'],
+  [{ min: 900, max: null }, '1,000 requests/s or more'],
+  [undefined, '1,000 requests/s'],
+])('a capacity with the range %j is written as %s', (range, text) => {
+  expect(formatCapacity({ rate: 1_000, range })).toBe(text);
 });
 
 test('a step needs the stage before, and two figures without a doubt', () => {

@@ -1,4 +1,6 @@
 import type { CapacityCell, CapacityRow, Evolution } from '#contract/console/evolution.js';
+import type { CapacityReport } from '#contract/console/experiment.js';
+import { formatFigure } from './figure-text.js';
 import { drawRow } from './matrix.js';
 import { shape, type Shape } from './shape.js';
 
@@ -16,6 +18,19 @@ export const capacityRowsOf = ({ capacity, sale }: Pick<Evolution, 'capacity' | 
 export const idOf = ({ workload }: CapacityRow): 'capacity' | 'sale' =>
   workload.percent.order === 100 ? 'sale' : 'capacity';
 
+/** Returns the result of one search with its range, such as `594 requests/s (between 540 and 720)`. */
+export function formatCapacity({ rate, range }: Pick<CapacityReport, 'rate' | 'range'>): string {
+  const text = `${formatFigure(rate, 'count')} requests/s`;
+  if (range === undefined || rate === 0) return text;
+  if (range.max === null) return `${text} or more`;
+  return `${text} (between ${formatFigure(range.min, 'count')} and ${formatFigure(range.max, 'count')})`;
+}
+
+/** Returns the median capacity of a stage, in a range that covers the rates of all its shops and the range of their searches. */
+export function spreadOf({ rate, range = rate }: CapacityCell): CapacityCell['rate'] {
+  return { median: rate.median, min: Math.min(rate.min, range.min), max: Math.max(rate.max, range.max) };
+}
+
 export interface CapacityStep {
   readonly before: CapacityCell;
   /** `gain` and `loss` are beyond the spread: the ranges of the two stages do not overlap. */
@@ -25,7 +40,8 @@ export interface CapacityStep {
 }
 
 /** The change since the previous stage. Undefined if that stage is missing, or if either figure is doubtful. */
-export function stepTo(row: CapacityRow, { stage, rate, doubts }: CapacityCell): CapacityStep | undefined {
+export function stepTo(row: CapacityRow, own: CapacityCell): CapacityStep | undefined {
+  const { stage, rate, doubts } = own;
   const before = row.cells.find((cell) => cell.stage === stage - 1);
   if (before === undefined || before.rate.median === 0 || doubts.length + before.doubts.length > 0)
     return undefined;
@@ -35,18 +51,18 @@ export function stepTo(row: CapacityRow, { stage, rate, doubts }: CapacityCell):
   const previous = stepTo(row, before);
   const references = previous?.kind === 'same' ? [before, previous.before] : [before];
   const factors = references.map((cell) => rate.median / cell.rate.median);
-  if (rate.min > before.rate.max && Math.min(...factors) > minFactor)
+  if (spreadOf(own).min > spreadOf(before).max && Math.min(...factors) > minFactor)
     return { before, kind: 'gain', percent };
-  const isLoss = rate.max < before.rate.min && Math.max(...factors) < 1 / minFactor;
+  const isLoss = spreadOf(own).max < spreadOf(before).min && Math.max(...factors) < 1 / minFactor;
   return { before, kind: isLoss ? 'loss' : 'same', percent };
 }
 
 /** The bar of a stage beside that of the stage before, each with its range, on the scale of the whole row. */
 export function drawStep({ cells }: CapacityRow, cell: CapacityCell): Shape {
   const height = 40;
-  const max = Math.max(1, ...cells.map(({ rate }) => rate.max));
+  const max = Math.max(1, ...cells.map((one) => spreadOf(one).max));
   const yOf = (rate: number): number => Math.round(10 * height * (1 - rate / max)) / 10;
-  const barOf = ({ rate }: CapacityCell, x: number, name: string): Shape =>
+  const barOf = (rate: CapacityCell['rate'], x: number, name: string): Shape =>
     shape('g', { class: name }, [
       shape('rect', { x, y: yOf(rate.median), width: 26, height: height - yOf(rate.median) }),
       shape('path', { d: `M${x + 13} ${yOf(rate.min)}V${yOf(rate.max)}` }),
@@ -55,7 +71,10 @@ export function drawStep({ cells }: CapacityRow, cell: CapacityCell): Shape {
   return shape(
     'svg',
     { viewBox: `0 0 80 ${height}`, preserveAspectRatio: 'none', class: 'step-plot', 'aria-hidden': 'true' },
-    [...(before === undefined ? [] : [barOf(before, 12, 'before')]), barOf(cell, 42, 'own')],
+    [
+      ...(before === undefined ? [] : [barOf(spreadOf(before), 12, 'before')]),
+      barOf(spreadOf(cell), 42, 'own'),
+    ],
   );
 }
 

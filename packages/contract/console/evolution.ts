@@ -48,6 +48,8 @@ export interface CapacityCell {
   /** Requests per second: of each shop, and their spread. */
   readonly rates: readonly number[];
   readonly rate: Spread;
+  /** The medians of the lower and the upper ends of the searches' ranges. Absent in recordings of earlier releases. */
+  readonly range?: { readonly min: number; readonly max: number };
   /**
    * The bottleneck in a word: `app`, `database`, `app + DB`, `primary`, `replicas`, or a service. `computer`: the one that
    * ran all machines and the load. `waiting`: nothing was short of CPU.

@@ -28,6 +28,8 @@ export interface ExperimentReport {
 export interface CapacityReport {
   /** Requests per second. */
   readonly rate: number;
+  /** The rates between which the probes of the search place the capacity. Absent in reports of earlier releases. */
+  readonly range?: { readonly min: number; readonly max: number | null };
   readonly bottleneck: string;
 }
 

@@ -1,6 +1,7 @@
 import type { Capacity, MeasuredProbe } from '#hosts/load/find-capacity.js';
 import { renderHtmlTable, renderPage, renderParagraph } from '#load/report/html-page.js';
 import { renderPlot, type PlotLine } from '#load/report/svg-plot.js';
+import { formatCapacity } from '#pictures/capacity.js';
 import { formatFigure } from '#pictures/figure-text.js';
 import { alignColumns, renderTable } from '../text-table.js';
 
@@ -25,12 +26,12 @@ function cellsOf(probe: MeasuredProbe): string[] {
   ];
 }
 
-function summarize({ rate, maxP99Ms, bottleneck }: Capacity): string[] {
+function summarize({ rate, range, maxP99Ms, bottleneck }: Capacity): string[] {
   const terms = `with a p99 of at most ${formatFigure(maxP99Ms, 'ms')} and at most 1 % failures`;
   return [
     rate === 0
       ? `The shop served no rate ${terms}.`
-      : `Capacity: ${formatFigure(rate, 'count')} requests/s, ${terms}.`,
+      : `Capacity: ${formatCapacity({ rate, range })}, ${terms}.`,
     `Bottleneck: ${bottleneck.text}.`,
   ];
 }

@@ -6,6 +6,7 @@ import type {
   TrialReport,
 } from '#contract/console/experiment.js';
 import { formatOffset } from '#input/clock-offset.js';
+import { formatCapacity } from '#pictures/capacity.js';
 import { hasManyErrors } from '#pictures/course.js';
 import { formatFigure, formatSpread } from '#pictures/figure-text.js';
 import { listWarnings } from '#pictures/warning-text.js';
@@ -152,13 +153,13 @@ export function listNotes(report: ExperimentReport): string[] {
       ? ['≥ means that the shop had not recovered when the load ended.']
       : []),
     ...(capacity
-      ? [`Rates in % refer to a capacity of ${capacity.rate} requests/s. Bottleneck: ${capacity.bottleneck}.`]
+      ? [`Rates in % refer to a capacity of ${formatCapacity(capacity)}. Bottleneck: ${capacity.bottleneck}.`]
       : []),
     ...listMachines(report),
     ...listClocks(report),
     ...variants.flatMap(({ name, trials: [trial] }) =>
       trial?.capacity
-        ? `Bottleneck${variants.length > 1 ? ` of ${name}` : ''}: ${trial.capacity.bottleneck}.`
+        ? `Capacity${variants.length > 1 ? ` of ${name}` : ''}: ${formatCapacity(trial.capacity)}. Bottleneck: ${trial.capacity.bottleneck}.`
         : [],
     ),
   ];

@@ -1,5 +1,5 @@
 import type { CapacityCell, CapacityRow } from '#contract/console/evolution.js';
-import { drawCapacities, drawMachines, drawStep, idOf, stepTo } from '#pictures/capacity.js';
+import { drawCapacities, drawMachines, drawStep, idOf, spreadOf, stepTo } from '#pictures/capacity.js';
 import { escapeHtml } from '#pictures/escape-html.js';
 import { formatFigure, formatSpread } from '#pictures/figure-text.js';
 import { toSvgText } from '#pictures/shape.js';
@@ -42,14 +42,16 @@ export function renderCapacityRows(rows: readonly CapacityRow[], stages: readonl
 
 /** Hidden until its cell links to it. */
 export function renderCapacityRun(row: CapacityRow, cell: CapacityCell): string {
-  const { stage, rate, bottleneck, doubts } = cell;
+  const { stage, bottleneck, doubts } = cell;
   const before = stepTo(row, cell)?.before;
-  const compared = before ? ` Stage ${before.stage} had ${formatSpread(before.rate, 'per-second')}.` : '';
+  const compared = before
+    ? ` Stage ${before.stage} had ${formatSpread(spreadOf(before), 'per-second')}.`
+    : '';
   const machinesTitle = 'The busiest machines, just above the capacity';
   return [
     `<div class="run" id="${idOf(row)}-at-${stage}"><article><a class="close" href="#matrix">Close</a>`,
     `<h3>Stage ${stage}: ${titleOfRow(row)}</h3>`,
-    `<p><b>${formatSpread(rate, 'per-second')}</b> with ${cell.cores} cores.${compared}</p>`,
+    `<p><b>${formatSpread(spreadOf(cell), 'per-second')}</b> with ${cell.cores} cores.${compared}</p>`,
     `<p>Bottleneck: ${escapeHtml(bottleneck)}.</p>`,
     ...doubts.map((text) => `<p class="doubt">${escapeHtml(text)}</p>`),
     `<p class="legend">At each stage: capacity</p>${toSvgText(drawCapacities(row, stage, 'Capacity at each stage'))}`,

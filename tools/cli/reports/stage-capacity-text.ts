@@ -1,5 +1,5 @@
 import type { CapacityCell, CapacityRow } from '#contract/console/evolution.js';
-import { idOf, stepTo } from '#pictures/capacity.js';
+import { idOf, spreadOf, stepTo } from '#pictures/capacity.js';
 import { formatFigure, formatRange } from '#pictures/figure-text.js';
 import { alignColumns } from '../text-table.js';
 import { whole } from './figures.js';
@@ -26,7 +26,7 @@ export function describeCapacities(row: CapacityRow): string {
         String(cell.stage),
         cell.cores.toFixed(1),
         formatFigure(cell.rate.median, 'per-second'),
-        formatRange(cell.rate, 'count') || '±0',
+        formatRange(spreadOf(cell), 'count') || '±0',
         describeStep(row, cell),
       ]),
     ],
@@ -61,6 +61,6 @@ export function describeWorkload({ workload, cells, machine, recordedAt }: Capac
       ? []
       : [`Each database has a PostgreSQL cluster of its own at stage ${separate.join(', ')}.`]),
     `Median of ${cells[0]?.rates.length} shops on ${machine.cores} cores, ${recordedAt.slice(0, 10)}. ` +
-      '"Same" means that a difference is within 15 %, has not appeared in every shop, or only reverses such a difference.',
+      '"Same" means that a difference is within 15 %, that the ranges overlap, or that it only reverses such a difference.',
   ];
 }

@@ -4,7 +4,12 @@ import { readExperiment } from '../file/read-experiment.js';
 import { mergeCapacity, toCapacityCell, toCapacityRow } from './stage-capacity.js';
 
 const search = (rate, process, kind = 'machine') => ({
-  details: { rate, bottleneck: { kind, process, text: `${process} at ${rate}` }, probes: [] },
+  details: {
+    rate,
+    range: { min: rate - 30, max: rate + 60 },
+    bottleneck: { kind, process, text: `${process} at ${rate}` },
+    probes: [],
+  },
   doubts: [],
   primaries: ['postgres-1', 'orders-postgres-1'],
 });
@@ -14,6 +19,7 @@ test('a cell has the median, the range, and the bottleneck of the median search'
   expect(toCapacityCell(6, found)).toMatchObject({
     rates: [330, 280, 300],
     rate: { median: 300, min: 280, max: 330 },
+    range: { min: 270, max: 360 },
     limiter: 'app',
     bottleneck: 'monolith-2 at 300',
   });

@@ -84,6 +84,10 @@ export function toCapacityCell(stage: number, found: readonly StageSearch[]): Ca
       min: Math.min(...rates),
       max: Math.max(...rates),
     },
+    range: {
+      min: Math.round(median(found.map(({ details }) => details.range.min))),
+      max: Math.round(median(found.map(({ details }) => details.range.max ?? details.rate))),
+    },
     limiter: limiterOf(stage, middle, primaries),
     bottleneck: middle.bottleneck.text,
     machines: machines

@@ -39,13 +39,13 @@ export async function searchCapacity(
       report: (text) => report('load', `finding the capacity, ${text}`),
     },
   );
-  const { rate, bottleneck, probes } = details;
+  const { rate, range, bottleneck, probes } = details;
   // Without the processes of the shop, its own work would count as that of other programs.
   const doubts = state === undefined ? [] : doubtsOfMachine(probes.map(({ cpu }) => cpu));
   if (bottleneck.kind === 'generator')
     doubts.push({ code: 'load-late', text: `The limit was ${bottleneck.text}.` });
   return {
-    capacity: { rate, bottleneck: bottleneck.text },
+    capacity: { rate, range, bottleneck: bottleneck.text },
     details,
     doubts: doubts.map(({ code, text }) => ({ code, text: `In the search for the capacity: ${text}` })),
   };

@@ -3,7 +3,15 @@ import { waitFor } from '#client/wait-for.js';
 import { isInstance } from '#contract/machines.js';
 import { findLiveRun } from '#launcher/run-record.js';
 import type { StateFolder } from '#launcher/state-folder.js';
-import { boundsOf, isStall, isWarmingUp, judgeProbe, nextRate, type Probe } from '#load/capacity-search.js';
+import {
+  boundsOf,
+  isWarmingUp,
+  judgeProbe,
+  nextRate,
+  rangeOf,
+  type CapacityRange,
+  type Probe,
+} from '#load/capacity-search.js';
 import type { LoadPlan } from '#load/load-plan.js';
 import type { LoadResult } from '#load/load-result.js';
 import type { LoadProgress, runLoad } from '#load/run-load.js';
@@ -37,6 +45,8 @@ export interface MeasuredProbe extends Probe {
 export interface Capacity {
   /** Requests per second; 0 if no rate was served. */
   readonly rate: number;
+  /** Includes `rate`, and shows how certain that figure is. */
+  readonly range: CapacityRange;
   readonly maxP99Ms: number;
   readonly bottleneck: Bottleneck;
   /** By their rate. */
@@ -48,14 +58,14 @@ type LoadTimes = Pick<LoadPlan, 'warmUpMs' | 'durationMs'>;
 type Requests = Omit<LoadPlan, 'durationMs' | 'warmUpMs' | 'timeoutMs'>;
 
 /** A closed loop warms the shop up without overloading it, and its throughput is near the capacity. */
-export const estimate = { connections: 32, warmUpMs: 1_000, durationMs: 4_000 } as const;
+export const estimate = { connections: 32, warmUpMs: 500, durationMs: 2_000 } as const;
 /** The warm-up is extended by the factor while the throughput still rises, up to the maximum. */
 const warmUpTimes = { minMs: 6_000, factor: 1.5, maxMs: 60_000 } as const;
 /** The least warm-up for each instance on a machine. Code that V8 compiles later would use up its small quota. */
 const responsesPerInstance = 800;
 /** Of the estimate. A probe above the capacity costs more time than one below, since the shop must calm down after it. */
 const firstProbeShare = 0.95;
-const probeTimes = { warmUpMs: 500, durationMs: 4_000 } as const;
+const probeTimes = { warmUpMs: 500, durationMs: 3_000 } as const;
 /** Shares of the capacity that only complete the curve. */
 const curve = { shares: [0.3, 0.6], warmUpMs: 0, durationMs: 2_000 } as const;
 /** A longer timeout would let an overloaded probe leave a queue to the next one. */
@@ -125,14 +135,12 @@ export async function findCapacity(
   };
   const run = (changes: Partial<LoadPlan> & LoadTimes): Promise<{ load: LoadResult; done: CpuUse }> =>
     besideLoad(host, { ...plan, ...changes }, watchCpu, { send });
-  const probe = async (rate: number, times: LoadTimes, mayRepeat = false): Promise<MeasuredProbe> => {
+  const probe = async (rate: number, times: LoadTimes): Promise<MeasuredProbe> => {
     report(`${rate} requests/s`);
     await awaitCalm(members);
     const loop = { ...plan.loop, kind: 'open', shape: { kind: 'constant', rate } } as const;
     const { load, done: cpu } = await run({ loop, ...times, workers: workersFor?.(rate) ?? plan.workers });
-    const judged = judgeProbe(rate, load, maxP99Ms);
-    if (mayRepeat && judged.verdict !== 'served' && isStall(load, maxP99Ms)) return probe(rate, times);
-    return { ...judged, cpu };
+    return { ...judgeProbe(rate, load, maxP99Ms), cpu };
   };
   report('warm-up');
   await warmUp(host, plan, { state, send, warmUpMs });
@@ -142,12 +150,19 @@ export async function findCapacity(
   const throughput = (load.total.latency.count * 1_000) / estimate.durationMs;
   const probes: MeasuredProbe[] = [];
   const next = (): number | undefined => nextRate(firstProbeShare * throughput, probes, maxRate);
-  for (let rate = next(); rate !== undefined; rate = next()) probes.push(await probe(rate, probeTimes, true));
+  for (let rate = next(); rate !== undefined; rate = next()) probes.push(await probe(rate, probeTimes));
   const { served, unserved } = boundsOf(probes);
   const rate = served?.rate ?? 0;
+  const range = rangeOf(probes);
   const lowest = Math.min(...probes.map((one) => one.rate));
   for (const lower of new Set(curve.shares.map((share) => Math.round(share * rate))))
     if (withCurve === true && lower > 0 && lower < lowest) probes.push(await probe(lower, curve));
   const bottleneck = nameBottleneck(unserved?.cpu, workersFor?.(rate) ?? plan.workers);
-  return { rate, maxP99Ms, bottleneck, probes: probes.toSorted((one, other) => one.rate - other.rate) };
+  return {
+    rate,
+    range,
+    maxP99Ms,
+    bottleneck,
+    probes: probes.toSorted((one, other) => one.rate - other.rate),
+  };
 }

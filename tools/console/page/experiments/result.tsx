@@ -2,6 +2,7 @@ import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import type { ExperimentReport, FigureReport } from '#contract/console/experiment.js';
 import type { RunSummary } from '#contract/console/runs.js';
+import { formatCapacity } from '#pictures/capacity.js';
 import { formatMedian, formatRange } from '#pictures/figure-text.js';
 import { notableRounds } from '#pictures/notable-rounds.js';
 import { describeOutcome } from '#pictures/outcome-text.js';
@@ -44,9 +45,10 @@ export function Result({ run, report }: ReportProps & { readonly run: RunSummary
 /** The capacities with their bottlenecks, and the CPU quotas, in the words of the command line. */
 function Limits({ report: { capacity, variants } }: ReportProps): JSX.Element {
   const lines = [
-    capacity && `100 % = ${capacity.rate}/s. Bottleneck: ${capacity.bottleneck}.`,
+    capacity && `100 % = ${formatCapacity(capacity)}. Bottleneck: ${capacity.bottleneck}.`,
     ...variants.flatMap(({ name, trials: [trial] }) => [
-      trial?.capacity && `Bottleneck of ${name}: ${trial.capacity.bottleneck}.`,
+      trial?.capacity &&
+        `Capacity of ${name}: ${formatCapacity(trial.capacity)}. Bottleneck: ${trial.capacity.bottleneck}.`,
       trial?.machines,
     ]),
   ];

@@ -1,6 +1,6 @@
 import { Fragment, type JSX } from 'preact';
 import type { CapacityCell, CapacityRow } from '#contract/console/evolution.js';
-import { drawCapacities, drawMachines, drawStep, idOf, stepTo } from '#pictures/capacity.js';
+import { drawCapacities, drawMachines, drawStep, idOf, spreadOf, stepTo } from '#pictures/capacity.js';
 import { formatFigure, formatRange } from '#pictures/figure-text.js';
 import { Dialog } from '../parts/dialog.js';
 import { Picture } from '../parts/picture.js';
@@ -106,7 +106,7 @@ export function CapacityRun({ row, cell, close }: CellProps & { readonly close: 
       <div class="cell-run">
         <p>
           <b>{formatFigure(rate.median, 'per-second')}</b>
-          <span class="muted">{formatRange(rate, 'per-second')}</span> ·{' '}
+          <span class="muted">{formatRange(spreadOf(cell), 'per-second')}</span> ·{' '}
           {t.carries(cell.cores, t.limiter(limiter))}
         </p>
         {limiter === 'computer' && <p>{t.computer}</p>}

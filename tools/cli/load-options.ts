@@ -6,7 +6,7 @@ import { askIfTrustedProxy, hasClientAddresses } from '#load/client-addresses.js
 import type { Arrivals, LoadPlan, RequestKind } from '#load/load-plan.js';
 import { reachTarget, requireTarget, toRequestTarget } from '#load/load-target.js';
 import { parseHeaders, toHeaderLines } from '#load/request-headers.js';
-import { defaultRetry, type RetryKey, type RetryPolicy } from '#load/retry-policy.js';
+import { defaultRetry, findHedgeProblem, type RetryKey, type RetryPolicy } from '#load/retry-policy.js';
 import { toMix } from '#load/scenarios.js';
 import { maxRateOf, type RateShape } from '#load/schedule/rate-shape.js';
 import { prepareVisitors } from '#load/shop-visitors.js';
@@ -37,6 +37,7 @@ export interface LoadOptions extends ShopOptions, LoadParams {
   readonly retryBudget?: number;
   readonly retryKey?: RetryKey;
   readonly ignoreRetryAfter?: true;
+  readonly hedge?: number;
 }
 
 const defaultConnections = { open: 1_024, closed: 64 };
@@ -140,15 +141,22 @@ function retryFrom({
   retryBudget,
   retryKey,
   ignoreRetryAfter,
+  hedge,
+  timeout,
 }: LoadOptions): RetryPolicy | undefined {
-  if ((attempts ?? backoff ?? retryBudget ?? retryKey ?? ignoreRetryAfter) === undefined) return undefined;
-  return {
+  if ((attempts ?? backoff ?? retryBudget ?? retryKey ?? ignoreRetryAfter ?? hedge) === undefined)
+    return undefined;
+  const policy = {
     attempts: attempts ?? defaultRetry.attempts,
     backoffMs: backoff ?? defaultRetry.backoffMs,
     budget: retryBudget === undefined ? undefined : retryBudget / 100,
     key: retryKey ?? defaultRetry.key,
     obeysRetryAfter: ignoreRetryAfter === undefined,
+    hedgeMs: hedge,
   };
+  const problem = findHedgeProblem(policy, timeout);
+  if (problem !== undefined) throw new Failure(`--hedge cannot work: ${problem}.`);
+  return policy;
 }
 
 export function workersFor(rate: number): number {

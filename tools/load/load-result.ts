@@ -1,6 +1,6 @@
 import { Histogram } from '#protocols/histogram.js';
 import type { LoadPlan, LoggedRequest } from './load-plan.js';
-import type { ClientCounts } from './recorder.js';
+import type { ClientCounts, HedgeCounts } from './recorder.js';
 import type { MeasuredRequest } from './request-log.js';
 import { newOutcomes, type OutcomeCounts } from './request-outcome.js';
 import { judgeSchedule, type ScheduleVerdict } from './schedule-verdict.js';
@@ -19,8 +19,9 @@ export interface LoadCounts {
   outcomes: OutcomeCounts;
   /** Retried after an idle connection was closed. */
   retries: number;
-  /** Attempts that their client has repeated, by reason. */
+  /** Attempts that their client has repeated, by reason. Hedges count under `hedgeReason`. */
   repeated: Record<string, number>;
+  hedges: HedgeCounts;
   /** Latencies of expected responses, from the scheduled start, in microseconds. */
   latency: Histogram;
   /** Number of expected responses from each back end. */
@@ -77,6 +78,7 @@ export function newCounts(): LoadCounts {
     outcomes: newOutcomes(),
     retries: 0,
     repeated: {},
+    hedges: { won: 0, secondOrders: 0 },
     latency: new Histogram(),
     backEndCounts: {},
   };
@@ -86,7 +88,7 @@ export function errorCount({ errors }: Pick<LoadCounts, 'errors'>): number {
   return Object.values(errors).reduce((sum, count) => sum + count, 0);
 }
 
-/** First attempts and the retries of clients. */
+/** First attempts, and the retries and hedges of clients. */
 export function attemptCount({ due, repeated }: Pick<LoadCounts, 'due' | 'repeated'>): number {
   return Object.values(repeated).reduce((sum, count) => sum + count, due);
 }

@@ -69,6 +69,7 @@ export class LoadTally {
       counts.inTime += report.inTime;
       counts.retries += report.retries;
       addAll(counts.repeated, report.repeated ?? {});
+      addAll(counts.hedges, report.hedges ?? {});
       addAll(counts.errors, report.errors);
       addAll(counts.outcomes, report.outcomes);
       for (const latency of Object.values(report.kinds)) counts.latency.add(latency);

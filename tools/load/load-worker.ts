@@ -3,6 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { WorkerPlan } from './load-plan.js';
 import { ClosedLoopRun } from './loop/closed-loop.js';
+import { Hedges } from './loop/hedges.js';
 import { OpenLoopRun } from './loop/open-loop.js';
 import { Pacer } from './loop/pacer.js';
 import { Retries } from './loop/retries.js';
@@ -19,6 +20,8 @@ import type { WorkerMessage } from './worker-message.js';
 
 const sweepIntervalMs = 50;
 const reportIntervalMs = 500;
+/** A user of a closed loop has one request at a time, but each attempt that has lost to its hedge still holds a connection. */
+const maxConnectionsPerUser = 16;
 
 class LoadWorker {
   private readonly pacer: Pacer;
@@ -27,6 +30,7 @@ class LoadWorker {
   private readonly run: OpenLoopRun | ClosedLoopRun;
   private readonly log: RequestLog | undefined;
   private readonly retries: Retries | undefined;
+  private readonly hedges: Hedges | undefined;
 
   constructor(private readonly plan: WorkerPlan) {
     this.pacer = new Pacer(plan.beginsAtEpochMs - performance.timeOrigin);
@@ -50,6 +54,9 @@ class LoadWorker {
       this.newEvents(),
       () => this.pacer.now(),
     );
+    const hedgeMs = plan.retry?.hedgeMs;
+    if (hedgeMs !== undefined && this.retries !== undefined)
+      this.hedges = new Hedges(hedgeMs, this.retries, this.pool, this.recorder, this.pacer);
     const onDue = (request: TimedRequest): void => {
       this.recorder.due(request);
       this.retries?.noteRequest();
@@ -82,18 +89,23 @@ class LoadWorker {
 
   private newEvents(): PoolEvents {
     return {
-      onSent: (request) => this.recorder.sent(request),
+      onSent: (request) => {
+        this.recorder.sent(request);
+        this.hedges?.sent(request);
+      },
       onRetry: (request) => this.recorder.retried(request),
       onOverLimit: (request) => this.recorder.overLimit(request),
-      onAnswer: (request, head, doneMs) => {
-        if (isRetryable(head.status) && this.repeat(request, head)) return;
+      onAnswer: (attempt, head, doneMs) => {
+        const request = this.hedges === undefined ? attempt : this.hedges.ended(attempt, head);
+        if (request === undefined || (isRetryable(head.status) && this.repeat(request, head))) return;
         this.recorder.answered(request, head, doneMs);
         this.log?.answered(request, head, this.recorder.outcomeOf(request, head.status), doneMs);
         if (this.run instanceof OpenLoopRun) this.run.pump(doneMs);
         else this.run.answered(request, head);
       },
-      onLoss: (request, kind) => {
-        if (this.repeat(request, kind)) return;
+      onLoss: (attempt, kind) => {
+        const request = this.hedges === undefined ? attempt : this.hedges.ended(attempt, kind);
+        if (request === undefined || this.repeat(request, kind)) return;
         this.recorder.lost(request, kind);
         this.log?.lost(request, kind, this.recorder.outcomeOf(request, kind), this.pacer.now());
         if (this.run instanceof ClosedLoopRun) this.run.lost(request);
@@ -122,11 +134,10 @@ class LoadWorker {
   }
 }
 
-/** Clients of a closed loop have one request in flight each, and need no limit. */
 function connectionLimits(plan: WorkerPlan): number[] {
   const { loop, workers } = plan;
   const limits = shareOut(plan, loop.connections / workers);
-  return loop.kind === 'open' ? limits : limits.map(() => loop.connections);
+  return loop.kind === 'open' ? limits : limits.map(() => loop.connections * maxConnectionsPerUser);
 }
 
 function send(message: WorkerMessage): Promise<void> {

@@ -11,6 +11,14 @@ import type { RetryKey } from './retry-policy.js';
 import { isRejection, type ResponseHead } from './wire/response-reader.js';
 import type { LossKind, TimedRequest } from './wire/timed-request.js';
 
+/** What became of the hedges. `repeated` counts how many were sent. */
+export type HedgeCounts = {
+  /** Hedges whose response ended their request. */
+  won: number;
+  /** Requests for which both attempts confirmed an order of their own, so that the customer paid twice. */
+  secondOrders: number;
+};
+
 /** New results of the requests scheduled in one second. */
 export interface SecondReport {
   readonly second: number;
@@ -23,6 +31,8 @@ export interface SecondReport {
   readonly retries: number;
   /** Attempts that their client has repeated, by reason. */
   readonly repeated?: Readonly<Record<string, number>>;
+  /** Absent in the reports of a pod whose image is too old for hedging. */
+  readonly hedges?: Readonly<HedgeCounts>;
   readonly errors: Readonly<Record<string, number>>;
   /** Rejected orders, by reason. */
   readonly rejections?: Readonly<Record<string, number>>;
@@ -50,6 +60,7 @@ class Second {
   retries = 0;
   overLimit = 0;
   readonly repeated: Record<string, number> = {};
+  readonly hedges: HedgeCounts = { won: 0, secondOrders: 0 };
   readonly rejections: Record<string, number> = {};
   readonly errors: Record<string, number> = {};
   readonly outcomes = newOutcomes();
@@ -107,6 +118,10 @@ export class Recorder {
 
   repeated(request: TimedRequest, reason: string): void {
     addTo(this.secondOf(request).repeated, reason);
+  }
+
+  hedged(request: TimedRequest, result: keyof HedgeCounts): void {
+    this.secondOf(request).hedges[result] += 1;
   }
 
   overLimit(request: TimedRequest): void {

@@ -10,6 +10,26 @@ export interface RetryPolicy {
   readonly key: RetryKey;
   /** Whether a client first waits as long as Retry-After says. */
   readonly obeysRetryAfter: boolean;
+  /**
+   * If the first attempt has no response after this time, a second attempt is sent beside it. This hedge counts as one
+   * of `attempts`, and needs `budget` as a retry does. Undefined: no hedging.
+   */
+  readonly hedgeMs?: number | undefined;
+}
+
+/** The reason under which a hedge is counted, beside the failures after which attempts were repeated. */
+export const hedgeReason = 'hedge';
+
+/** Returns the reason why a policy could never send its hedge, or undefined if it can. */
+export function findHedgeProblem(
+  { hedgeMs, attempts }: { readonly hedgeMs?: number | undefined; readonly attempts: number },
+  timeoutMs: number,
+): string | undefined {
+  if (hedgeMs === undefined) return undefined;
+  if (attempts < 2) return 'a hedge is a second attempt, so it needs at least 2 attempts';
+  return hedgeMs < timeoutMs
+    ? undefined
+    : `a hedge after ${hedgeMs} ms would never be sent, because the timeout ends the first attempt after ${timeoutMs} ms`;
 }
 
 export const retryKeys = ['same', 'new'] as const;

@@ -147,7 +147,7 @@ function addRetryOptions(command: Command): Command {
   return command
     .option(
       '--attempts <number>',
-      `most attempts of a request (default: 1, or ${defaultRetry.attempts} with one of the next four options)`,
+      `most attempts of a request (default: 1, or ${defaultRetry.attempts} with one of the next five options)`,
       wholeNumber(1, retryLimits.maxAttempts),
     )
     .option(
@@ -157,15 +157,21 @@ function addRetryOptions(command: Command): Command {
     )
     .option(
       '--retry-budget <percent>',
-      'most retries as a share of the requests (default: no limit)',
+      'most retries and hedges as a share of the requests (default: no limit)',
       percent(1, 100),
     )
     .addOption(
-      new Option('--retry-key <name>', 'idempotency key of a retried order (default: same)').choices(
-        retryKeys,
-      ),
+      new Option(
+        '--retry-key <name>',
+        'idempotency key of a retried or hedged order (default: same)',
+      ).choices(retryKeys),
     )
-    .option('--ignore-retry-after', 'retry without the wait that Retry-After asks for');
+    .option('--ignore-retry-after', 'retry without the wait that Retry-After asks for')
+    .option(
+      '--hedge <ms>',
+      'send a second attempt if the first has no response after this time (default: never)',
+      duration(1, retryLimits.maxPauseMs),
+    );
 }
 
 function addCapacityOptions(command: Command): Command {
@@ -184,13 +190,13 @@ function addCapacityOptions(command: Command): Command {
       'log',
       'events',
     ],
-    ...['attempts', 'backoff', 'retryBudget', 'retryKey', 'ignoreRetryAfter'],
+    ...['attempts', 'backoff', 'retryBudget', 'retryKey', 'ignoreRetryAfter', 'hedge'],
   ];
   return command
     .addOption(
       new Option(
         '--find-capacity',
-        'find the highest rate that the shop serves, and its bottleneck',
+        'find the highest rate that the shop serves, its range, and the bottleneck',
       ).conflicts(ofOneLoad),
     )
     .addOption(
@@ -222,7 +228,7 @@ async function searchCapacity(options: LoadCommandOptions): Promise<void> {
       workersFor: workers === undefined && !inCluster ? workersFor : undefined,
       // `control` throws without an admin token.
       members: { find: async () => shop.control.members.find() },
-      withCurve: true,
+      withCurve: html !== undefined,
       report: (text) => showStatus(`finding the capacity: ${text}`),
     });
   });

@@ -1,5 +1,6 @@
 import type { Course, StepMark, TrialReport } from '#contract/console/experiment.js';
 import { describeFailure } from '#load/request-outcome.js';
+import { hedgeReason } from '#load/retry-policy.js';
 import { isConfirmed, isExpected, isLost, latencyMs } from './catalogue.js';
 import type { Observation, Request } from './observation.js';
 import { groupByPrimary } from './two-primaries.js';
@@ -75,7 +76,7 @@ export function failuresOf({ load }: Observation): NonNullable<TrialReport['fail
   const countsOf = (reason: string): { final: number; retried: number } =>
     (counts[reason] ??= { final: 0, retried: 0 });
   for (const request of load.requests) {
-    for (const { reason } of request.earlier ?? []) countsOf(reason).retried += 1;
+    for (const { reason } of request.earlier ?? []) if (reason !== hedgeReason) countsOf(reason).retried += 1;
     if (request.outcome !== 'success') countsOf(describeFailure(request)).final += 1;
   }
   return counts;

@@ -1,4 +1,5 @@
 import type { StepMark } from '#contract/console/experiment.js';
+import { hedgeReason } from '#load/retry-policy.js';
 import { isRejection } from '#load/wire/response-reader.js';
 import type { TimeWindow } from './figure.js';
 import type { Request } from './observation.js';
@@ -16,9 +17,9 @@ export interface Recovery {
   readonly isComplete: boolean;
 }
 
-/** A retried request shows trouble even if it has succeeded in the end. A sold-out product does not. */
-const isTroubled = ({ outcome, status = 0, earlier }: Request): boolean =>
-  earlier !== undefined || (outcome !== 'success' && !isRejection(status));
+/** A retried request shows trouble even if it has succeeded in the end. A hedge or a sold-out product does not. */
+const isTroubled = ({ outcome, status = 0, earlier = [] }: Request): boolean =>
+  earlier.some(({ reason }) => reason !== hedgeReason) || (outcome !== 'success' && !isRejection(status));
 
 /**
  * The time from the last change of the timeline until nine of ten requests succeed at their first attempt again, in

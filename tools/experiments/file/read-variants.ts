@@ -1,7 +1,7 @@
 import type { SettingsChange } from '#contract/control/settings.js';
 import { overlay } from '#launcher/values/mapping.js';
 import { toHeaderLines } from '#load/request-headers.js';
-import { defaultRetry } from '#load/retry-policy.js';
+import { defaultRetry, findHedgeProblem } from '#load/retry-policy.js';
 import { defaultWeights } from '#load/scenarios.js';
 import type { Variant } from './experiment.js';
 import { text } from './fields.js';
@@ -115,6 +115,8 @@ function* problemsOf(load: Load): Generator<[key: string, problem: string]> {
     yield ['peak', 'a constant rate has no peak: add shape: ramp'];
   if (shape !== 'constant' && peak === undefined) yield ['shape', `the shape ${shape} needs a peak rate`];
   const attempts = load.retry === undefined ? 1 : (load.retry.attempts ?? defaultRetry.attempts);
+  const hedgeProblem = findHedgeProblem({ hedgeMs: load.retry?.hedge, attempts }, load.timeout);
+  if (hedgeProblem !== undefined) yield ['retry', hedgeProblem];
   const maxRate = Math.max(rate, peak ?? 0) * attempts;
   const counted = attempts === 1 ? '' : `, and each of the ${attempts} attempts counts`;
   if (maxRate > limits.maxRate)

@@ -92,13 +92,18 @@ const retry = section({
   backoff: duration(0, retryLimits.maxPauseMs)
     .optional()
     .describe('Longest random pause before the first retry; doubles with each. Default: 0.'),
-  budget: share().optional().describe('Most retries as a share of the requests. Default: no limit.'),
+  budget: share()
+    .optional()
+    .describe('Most retries and hedges as a share of the requests. Default: no limit.'),
   key: choice('kind of key', retryKeys)
     .optional()
-    .describe('Idempotency key of a retried order. Default: same.'),
+    .describe('Idempotency key of a retried or hedged order. Default: same.'),
   'retry-after': flag
     .optional()
     .describe('Whether a client waits as long as Retry-After says. Default: true.'),
+  hedge: duration(1, retryLimits.maxPauseMs)
+    .optional()
+    .describe('Sends a second attempt if the first has no response after this time. Default: never.'),
 });
 
 const load = section({
@@ -123,7 +128,7 @@ const load = section({
   clients: wholeNumber(1, maxClients).optional().describe('Each has an address and an account. Default: 16.'),
   'hot-client': share().optional().describe('Share of the requests that come from one client.'),
   timeout: duration(10, 30_000).optional().describe('Deadline of each attempt. Default: 5s.'),
-  retry: retry.optional().describe('How clients repeat a request that has failed. Default: never.'),
+  retry: retry.optional().describe('How clients repeat a failed or slow request. Default: never.'),
   strategy: strategy.optional().describe('Balancing strategy of nginx.'),
   protocol: choice('protocol', protocolNames).optional().describe('Commit protocol of the orders.'),
   consistency: choice('consistency level', consistencyLevels).optional().describe('Level of the reads.'),

@@ -164,5 +164,6 @@ function toPolicy(retry: NonNullable<Load['retry']>): RetryPolicy {
     budget: retry.budget,
     key: retry.key ?? defaultRetry.key,
     obeysRetryAfter: retry['retry-after'] ?? defaultRetry.obeysRetryAfter,
+    hedgeMs: retry.hedge,
   };
 }

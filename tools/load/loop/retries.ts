@@ -26,14 +26,20 @@ export class Retries {
     this.budget?.earn();
   }
 
+  /** Takes one further attempt from the budget. Returns false if the budget is spent. */
+  spendBudget(): boolean {
+    return this.budget?.spend() ?? true;
+  }
+
   /** @returns false if the request ends with this attempt */
   repeat(request: TimedRequest, failed: Omit<FailedAttempt, 'retriedAtMs'>, retryAfterMs: number): boolean {
     // A shop that is not warm yet must not begin the measurement in a storm.
     if (request.dueMs < 0) return false;
     const count = request.earlier.length + 1;
     const random = uniform(this.seed, request.number, firstJitterPurpose + count);
-    const pauseMs = pauseBeforeRetryMs(this.policy, count, retryAfterMs, random);
-    if (pauseMs === undefined || this.budget?.spend() === false) return false;
+    const toldMs = Math.max(retryAfterMs, (request.notBeforeMs ?? 0) - this.pacer.now());
+    const pauseMs = pauseBeforeRetryMs(this.policy, count, toldMs, random);
+    if (pauseMs === undefined || !this.spendBudget()) return false;
     this.waiting += 1;
     setTimeout(() => {
       this.waiting -= 1;

@@ -58,7 +58,14 @@ export class PodSender {
       kind: 'plan',
       plan: { ...plan, beginsAtEpochMs: plan.beginsAtEpochMs + this.clockOffsetMs },
     });
-    return { ended: this.relay(onMessage), kill: () => this.close() };
+    const check = (message: WorkerMessage): void => {
+      // A sender that does not know hedging would silently send the load without it.
+      const lacksHedges = message.kind === 'seconds' && message.seconds.some(({ hedges }) => !hedges);
+      if (lacksHedges && plan.retry?.hedgeMs !== undefined)
+        throw new Failure(`The image of the pod ${this.pod} is too old for hedging. Upgrade the release.`);
+      onMessage(message);
+    };
+    return { ended: this.relay(check), kill: () => this.close() };
   }
 
   /** Stops the load of the pod, which then ends. */

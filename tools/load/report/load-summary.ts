@@ -1,6 +1,7 @@
 import { histogramRelativeError, type Histogram } from '#protocols/histogram.js';
 import type { LoadPlan } from '../load-plan.js';
 import { attemptCount, errorCount, type LoadCounts, type LoadResult } from '../load-result.js';
+import { hedgeReason } from '../retry-policy.js';
 
 export interface LatencySummary {
   readonly count: number;
@@ -41,6 +42,7 @@ export function summarizeLoad(result: LoadResult): object {
       total: attemptCount(total),
       amplification: round(attemptCount(total) / Math.max(1, total.due)),
       repeatedByReason: total.repeated,
+      hedges: { sent: total.repeated[hedgeReason] ?? 0, ...total.hedges },
     },
     outcomes: total.outcomes,
     orders: result.orders,
@@ -92,16 +94,24 @@ function describeSenders({ clients, sharesAddress, isTrustedProxy, workers, pods
   return `${isOne ? 'one client address' : `${clients} client addresses`}, ${workers === 1 ? 'one process' : `${workers} processes`}`;
 }
 
-/** A sentence on the retries of the clients; none if they do not retry. */
+/** A sentence on the retries and hedges of the clients; none if they do not retry. */
 export function describeAttempts({ plan, total }: LoadResult): string[] {
   if (plan.retry === undefined) return [];
   const attempts = attemptCount(total);
-  if (attempts === total.due) return ['No client had to retry.'];
-  const reasons = Object.entries(total.repeated).map(([reason, count]) => `${count} × ${reason}`);
-  return [
-    `${total.due} requests took ${attempts} attempts, an amplification of ${(attempts / total.due).toFixed(2)}. ` +
-      `Clients retried after ${reasons.join(', ')}.`,
+  const { hedgeMs } = plan.retry;
+  if (attempts === total.due)
+    return [hedgeMs === undefined ? 'No client had to retry.' : 'No request was hedged or retried.'];
+  const { [hedgeReason]: hedges, ...retries } = total.repeated;
+  const reasons = Object.entries(retries).map(([reason, count]) => `${count} × ${reason}`);
+  const sentences = [
+    `${total.due} requests took ${attempts} attempts, an amplification of ${(attempts / total.due).toFixed(2)}.`,
   ];
+  if (hedges !== undefined)
+    sentences.push(
+      `Clients hedged ${hedges} after ${hedgeMs} ms, and the hedge won ${total.hedges.won} times.`,
+    );
+  if (reasons.length > 0) sentences.push(`Clients retried after ${reasons.join(', ')}.`);
+  return [sentences.join(' ')];
 }
 
 /** Warnings that limit the meaning of the latencies. */
@@ -116,6 +126,10 @@ export function describeWarnings({ total, orders }: LoadResult): string[] {
       `${rejected} of ${all} answered orders were rejected: ${reasons.join(', ')}. The rate and the latencies include them.`,
     );
   if (pending > 0) warnings.push(`${pending} of ${all} answered orders were still pending (status 202).`);
+  if (total.hedges.secondOrders > 0)
+    warnings.push(
+      `${total.hedges.secondOrders} hedged orders were charged twice: the attempt that lost the race also confirmed an order.`,
+    );
   return warnings;
 }
 

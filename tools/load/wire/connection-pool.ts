@@ -77,6 +77,12 @@ export class ConnectionPool {
     return count;
   }
 
+  /** True if a request of this client would not have to wait for the end of another request. */
+  canSendAtOnce(number: number): boolean {
+    const { idle, line, open, opening, limit } = this.of(number);
+    return idle.length > 0 || open - opening + line.length < limit;
+  }
+
   submit(request: TimedRequest): void {
     const client = this.of(request.client);
     const idle = client.idle.pop();

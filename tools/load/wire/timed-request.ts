@@ -14,8 +14,10 @@ export interface TimedRequest {
   readonly takenUpMs: number;
   /** Start of this attempt, from which its timeout counts. For the first attempt it is `dueMs`. */
   readonly startMs: number;
-  /** The attempts that the client has repeated. */
+  /** The attempts that the client has repeated, and the other attempt of a hedged pair. */
   readonly earlier: readonly FailedAttempt[];
+  /** The time until which the other attempt of a hedged pair was told to wait by Retry-After. */
+  readonly notBeforeMs?: number | undefined;
   /** Time of writing to a connection; NaN before. */
   sentMs: number;
   /** This attempt is sent again: its first connection was closed without a byte of a response. */
@@ -23,7 +25,7 @@ export interface TimedRequest {
 }
 
 export interface FailedAttempt {
-  /** From `describeFailure()`. */
+  /** From `describeFailure()`, or `hedgeReason`. */
   readonly reason: string;
   /** Whether it may have had its effect. */
   readonly isUnknown: boolean;

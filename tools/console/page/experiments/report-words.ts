@@ -2,9 +2,9 @@ import type { Doubt } from '#contract/console/experiment.js';
 import { plotWords } from '#pictures/course-plots.js';
 import type { OutcomeWords } from '#pictures/outcome-text.js';
 import { warningWords } from '#pictures/warning-text.js';
-import { inChinese as invariantInChinese } from '../shell/chinese-invariants.js';
+import { inChinese as invariantInChinese } from '#pictures/chinese-invariants.js';
 import { translations } from '../shell/language.js';
-import { inChinese } from './chinese-phrases.js';
+import { inChinese } from '#pictures/chinese-phrases.js';
 
 const chineseDoubts: Readonly<Record<Doubt['code'], string>> = {
   starved: '本机的 CPU 被其他程序占满',

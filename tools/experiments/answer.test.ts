@@ -17,26 +17,29 @@ describe("the file's answer", () => {
   test('has its figures filled in if the expectations hold', () => {
     const report = newReportForTest(answered, { 'old way': old, new: trials({ 'lost-orders': 0 }) });
     expect(report.answer).toBe('Yes, for 6.9 s, and 68 orders were lost.');
-    expect(report.fileAnswer).toEqual({ en: report.answer, zh: '会，持续6.9 s。' });
+    expect(report.zh.answer).toBe('会，持续6.9 s。');
   });
 
   test('gives way to the expectation that failed', () => {
     const report = newReportForTest(answered, { 'old way': old, new: trials({ 'lost-orders': 3 }) });
     expect(report.answer).toBe('Failed in “new”: expected that lost-orders is at most 0, but found 3.');
-    expect(report.fileAnswer).toEqual({});
+    expect(report.zh.answer).toMatch(/^不成立：在“new”中，预期丢失的订单.*实测为 3。$/);
   });
 
   test('gives way to the reason of an undecided run', () => {
     const doubtful = trials({ 'lost-orders': 0 }, { doubts: [neverActed] });
     const report = newReportForTest(answered, { 'old way': old, new: doubtful });
     expect(report.answer).toMatch(/^Undecided in “new”: the step never acted/);
-    expect(report.fileAnswer).toEqual({});
+    expect(report.zh.answer).toMatch(/^在“new”中，无法判定：时间线中的一个步骤没有生效/);
   });
 
   test('is not printed with a gap', () => {
     const unmeasured = trials({ outage: null, 'lost-orders': 0 });
     const report = newReportForTest(answered, { 'old way': unmeasured, new: trials({ 'lost-orders': 0 }) });
-    expect([report.verdict, report.fileAnswer]).toEqual(['holds', {}]);
+    expect([report.verdict, report.answer]).toEqual([
+      'holds',
+      expect.stringMatching(/^One round names no winner/),
+    ]);
   });
 
   test.each(listShipped())('of %s exists in English and in Chinese, with the same placeholders', (name) => {

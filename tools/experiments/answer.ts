@@ -1,7 +1,8 @@
 import type { ExperimentReport } from '#contract/console/experiment.js';
 import { formatMedian } from '#pictures/figure-text.js';
-import { describeOutcome, outcomeWords, type JudgedReport } from '#pictures/outcome-text.js';
+import { chineseOutcomeWords } from './chinese-outcome.js';
 import type { AnswerPart, Experiment } from './file/experiment.js';
+import { describeOutcome, outcomeWords, type JudgedReport } from './outcome-text.js';
 
 /** Follows an answer that quotes a figure which a busy machine may have changed. */
 const busyRemarks = { en: ' (Measured on a busy machine.)', zh: '（测量时机器很忙。）' } as const;
@@ -12,8 +13,8 @@ export function withAnswer({ answer }: Experiment, report: JudgedReport): Experi
     report.verdict === 'holds' ? fillIn(answer[language], report, busyRemarks[language]) : undefined,
   );
   const { question, ...rest } = report;
-  const fileAnswer = { ...(en !== undefined && { en }), ...(zh !== undefined && { zh }) };
-  return { question, answer: en ?? describeOutcome(report, outcomeWords), fileAnswer, ...rest };
+  const chinese = zh ?? en ?? describeOutcome(report, chineseOutcomeWords);
+  return { question, answer: en ?? describeOutcome(report, outcomeWords), zh: { answer: chinese }, ...rest };
 }
 
 /** Returns undefined if a placeholder's figure was not measured, because the answer would have a gap. */

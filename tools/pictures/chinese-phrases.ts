@@ -1,3 +1,15 @@
+import type { Doubt } from '#contract/console/experiment.js';
+
+export const chineseDoubts: Readonly<Record<Doubt['code'], string>> = {
+  starved: '本机的 CPU 被其他程序占满',
+  'never-acted': '时间线中的一个步骤没有生效',
+  'step-late': '时间线中的一个步骤开始得太晚',
+  'load-late': '负载发送得太晚',
+  'no-response': '没有请求得到预期的响应',
+  command: '命令失败，或商店在命令之后没有恢复',
+  unmeasured: '有指标无法测量',
+};
+
 const figures: Readonly<Record<string, string>> = {
   requests: '请求数',
   'success-rate': '成功率',

@@ -6,8 +6,8 @@ export interface ExperimentReport {
   readonly question: string;
   /** The file's answer if the expectations hold. Otherwise, a sentence on the winner, the failure or the doubt. */
   readonly answer: string;
-  /** The file's answer with its figures filled in, by language. Empty unless the expectations hold. */
-  readonly fileAnswer: { readonly en?: string; readonly zh?: string };
+  /** The same in Chinese, for the console. It is English if the file has only an English answer. */
+  readonly zh: { readonly answer: string };
   readonly about?: string;
   readonly file: { readonly name: string; readonly text: string };
   /** ISO 8601. */

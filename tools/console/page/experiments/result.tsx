@@ -5,11 +5,10 @@ import type { RunSummary } from '#contract/console/runs.js';
 import { formatCapacity } from '#pictures/capacity.js';
 import { formatMedian, formatRange } from '#pictures/figure-text.js';
 import { notableRounds } from '#pictures/notable-rounds.js';
-import { describeOutcome } from '#pictures/outcome-text.js';
 import { listWarnings } from '#pictures/warning-text.js';
 import { language } from '../shell/language.js';
 import { Phrase } from './phrase.js';
-import { chineseOutcomeWords, reportWords } from './report-words.js';
+import { reportWords } from './report-words.js';
 import { texts } from './texts.js';
 import { CoursePlots, Warnings } from './trial.js';
 
@@ -26,7 +25,7 @@ export function Result({ run, report }: ReportProps & { readonly run: RunSummary
   return (
     <>
       <p role="status" data-verdict={verdict} translate={false}>
-        {signs[verdict]} {answerOf(report)}
+        {signs[verdict]} {answerOf(report) ?? t.verdicts[verdict]}
       </p>
       <Warnings texts={listWarnings(report, reportWords().warnings)} />
       <Figures report={report} />
@@ -63,12 +62,9 @@ function Limits({ report: { capacity, variants } }: ReportProps): JSX.Element {
   );
 }
 
-/** Returns the file's answer, in the language of the page if the file has it, or else the sentence on the outcome. */
-function answerOf(report: ExperimentReport): string {
-  // The state folder may hold the run of an earlier release, whose report has neither field.
-  const { answer = texts().verdicts[report.verdict], fileAnswer = {} }: Partial<ExperimentReport> = report;
-  if (language.value === 'en') return answer;
-  return fileAnswer.zh ?? fileAnswer.en ?? describeOutcome(report, chineseOutcomeWords);
+/** Returns undefined for the report of an earlier release, which a used state folder may still hold. */
+function answerOf({ answer, zh }: Partial<ExperimentReport>): string | undefined {
+  return language.value === 'zh' ? zh?.answer : answer;
 }
 
 function Figures({ report: { figures, variants } }: ReportProps): JSX.Element {

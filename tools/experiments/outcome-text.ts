@@ -4,9 +4,9 @@ import type {
   ExperimentReport,
   FigureReport,
 } from '#contract/console/experiment.js';
-import { formatMedian } from './figure-text.js';
+import { formatMedian } from '#pictures/figure-text.js';
 
-export type JudgedReport = Omit<ExperimentReport, 'answer' | 'fileAnswer'>;
+export type JudgedReport = Omit<ExperimentReport, 'answer' | 'zh'>;
 
 /** The name of a variant, or undefined in a report that has only one variant. */
 type Variant = string | undefined;
@@ -23,7 +23,7 @@ function clauseOf({ code, text }: Doubt): string {
   return sentences.map((one) => one.replace(/^[A-Z](?=[a-z ])/, (first) => first.toLowerCase())).join('; ');
 }
 
-/** The parts of the sentence of `describeOutcome`. The console has a Chinese version. */
+/** The parts of the sentence of `describeOutcome`. chinese-outcome.ts has the same parts in Chinese. */
 export const outcomeWords = {
   figure: ({ key }: FigureReport): string => key,
   value: (value: string, variant: string): string => value + inVariant(variant),

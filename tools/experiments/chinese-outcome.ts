@@ -1,0 +1,30 @@
+import { inChinese as invariantInChinese } from '#pictures/chinese-invariants.js';
+import { chineseDoubts, inChinese } from '#pictures/chinese-phrases.js';
+import type { OutcomeWords } from './outcome-text.js';
+
+const inVariant = (variant: string | undefined): string =>
+  variant === undefined ? '' : `在“${variant}”中，`;
+
+export const chineseOutcomeWords: OutcomeWords = {
+  figure: ({ key }) => inChinese(key),
+  value: (value, variant) => `“${variant}”为 ${value}`,
+  list: (items) => items.join('，'),
+  failed: ({ text, observed }, variant) =>
+    `不成立：${inVariant(variant)}预期${inChinese(text)}，实测为 ${inChinese(observed)}`,
+  broken: (name, orders, variant) =>
+    `不成立：${inVariant(variant)}不变量“${invariantInChinese(name)}”被破坏${orders === 0 ? '' : `，影响 ${orders} 笔订单`}`,
+  moreFailed: (count) => `；另有 ${count} 项检查不成立`,
+  undecided: (check, variant) =>
+    check === undefined
+      ? `${inVariant(variant)}无法判定`
+      : `${inVariant(variant)}无法判定是否“${inChinese(check.text)}”`,
+  because: (reason) => `：${typeof reason === 'string' ? inChinese(reason) : chineseDoubts[reason.code]}`,
+  won: (variant, figure, own, others) => `“${variant}”在 ${figure} 上胜出，为 ${own}，而${others}`,
+  noWinner: (figure, values, rounds) =>
+    `${rounds === 1 ? '只有一轮，不评出优胜者' : '没有变体胜出'}；${figure}：${values}`,
+  measured: (values, hasExpectations) => `${hasExpectations ? '所有预期都成立' : '实验测得'}：${values}`,
+  lost: (orders, variant) => `；但${inVariant(variant)}有 ${orders} 笔已确认的订单丢失`,
+  damaged: (orders, variant) =>
+    `；但${inVariant(variant)}有不变量被破坏${orders === 0 ? '' : `，影响 ${orders} 笔订单`}`,
+  fullStop: '。',
+};

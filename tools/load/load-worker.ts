@@ -137,7 +137,8 @@ class LoadWorker {
 function connectionLimits(plan: WorkerPlan): number[] {
   const { loop, workers } = plan;
   const limits = shareOut(plan, loop.connections / workers);
-  return loop.kind === 'open' ? limits : limits.map(() => loop.connections * maxConnectionsPerUser);
+  const perUser = plan.retry?.hedgeMs === undefined ? 1 : maxConnectionsPerUser;
+  return loop.kind === 'open' ? limits : limits.map(() => loop.connections * perUser);
 }
 
 function send(message: WorkerMessage): Promise<void> {

@@ -2,12 +2,21 @@
 import { z } from 'zod';
 import { fullWeight } from '#protocols/balancing/strategy.js';
 import type { Target } from '#protocols/balancing/target.js';
+import type { Pulse } from './console/pulse.js';
 
 /** The defaults of `services.NAME.canary`. _canaries.tpl has the same numbers. */
 export const canaryDefaults = { replicas: 1, percent: 10 } as const;
 
 /** Returns the name of a service's canaries. Each instance adds its number, as in `account-canary-1`. */
 export const canaryName = (service: string): string => `${service}-canary`;
+
+/** Returns `0.4.0`, or for a canary also the share of its service's requests: `0.4.0+wrong (canary, 10 %)`. */
+export function describeVersion({
+  version = '',
+  canaryPercent,
+}: Pick<Pulse, 'version' | 'canaryPercent'>): string {
+  return canaryPercent === undefined ? version : `${version} (canary, ${canaryPercent} %)`;
+}
 
 /**
  * TRISTATE_CANARIES: the share and the addresses of the canaries, by service. Only the stages without a control plane

@@ -55,6 +55,8 @@ export interface TrialReport {
   readonly capacity?: CapacityReport;
   /** The CPU quotas, and what enforces them, as a sentence. Absent for a shop without quotas. */
   readonly machines?: string;
+  /** The versions of the instances, as a sentence. Absent if all instances ran the same version throughout. */
+  readonly versions?: string;
   /** null: the shop did not respond to the check. */
   readonly invariants: {
     readonly ok: boolean;

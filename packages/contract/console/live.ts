@@ -17,6 +17,10 @@ export interface ShopNode {
   readonly state: NodeState;
   /** Time since the last response; 0 while it responds. */
   readonly silentMs: number;
+  /** Only of a service that has responded. */
+  readonly version?: string | undefined;
+  /** Only of a canary: the share of its service's requests that all canaries get together. */
+  readonly canaryPercent?: number | undefined;
   readonly inFlight?: number;
   /** Mean duration of the requests since the last frame; absent without a request. */
   readonly latencyMs?: number;

@@ -6,6 +6,7 @@ import { describeMachines } from '#contract/machines.js';
 import { consistencyLevels, protocolNames } from '#contract/choices.js';
 import { withCleanup, type Cleanup } from '#hosts/cleanup.js';
 import { withoutQuotas } from '#hosts/load/without-quotas.js';
+import { withVersions } from '#hosts/observe/versions.js';
 import { findLiveRun } from '#launcher/run-record.js';
 import { lockShop } from '#launcher/shop-lock.js';
 import { findCapacity } from '#hosts/load/find-capacity.js';
@@ -246,11 +247,13 @@ async function load(options: LoadCommandOptions): Promise<void> {
   try {
     prepareOutputFiles({ csv, log, html });
     const shop = await findServer(options);
-    const result = await withCleanup((cleanup) => measure(shop, options, cleanup, emit));
+    const [result, versions] = await withVersions(shop, () =>
+      withCleanup((cleanup) => measure(shop, options, cleanup, emit)),
+    );
     emit({ kind: 'result', code: 'result', ...summarizeLoad(result) });
     const verdicts = judgeLoad(result);
     for (const verdict of verdicts) emit(verdict);
-    report(result, shop, options);
+    report(result, shop, options, { versions });
     process.exitCode = verdicts.every(({ ok }) => ok) ? 0 : 1;
   } catch (error) {
     if (!options.events) throw error;
@@ -259,16 +262,22 @@ async function load(options: LoadCommandOptions): Promise<void> {
   }
 }
 
-function report(result: LoadResult, shop: FoundShop, options: LoadCommandOptions, interrupted?: true): void {
+function report(
+  result: LoadResult,
+  shop: FoundShop,
+  options: LoadCommandOptions,
+  { versions, interrupted }: { versions?: string | undefined; interrupted?: true },
+): void {
   const { csv, log, html, json, events } = options;
   const machines = listMachines(shop);
+  const notes = versions === undefined ? machines : [...machines, versions];
   clearStatus();
-  if (json) printJson({ ...summarizeLoad(result), machines: machines[0], interrupted });
-  else if (!events) process.stdout.write(`\n${[describeLoad(result), ...machines].join('\n')}\n`);
+  if (json) printJson({ ...summarizeLoad(result), machines: machines[0], versions, interrupted });
+  else if (!events) process.stdout.write(`\n${[describeLoad(result), ...notes].join('\n')}\n`);
   // After the figures are printed, so that a full disk does not lose them.
   if (csv !== undefined) writeOutputFile(csv, renderCsv(result));
   if (log !== undefined) writeOutputFile(log, renderLog(result.log));
-  if (html !== undefined) writeOutputFile(html, renderLoadHtml(result, new Date(), machines));
+  if (html !== undefined) writeOutputFile(html, renderLoadHtml(result, new Date(), notes));
 }
 
 /** @param result undefined if the load has not begun */
@@ -280,7 +289,7 @@ function reportInterrupted(
   if (result === undefined || result.plan.durationMs === 0)
     return tellInterrupted('before the measurement began, so there is no report');
   tellInterrupted(`after ${(result.plan.durationMs / 1000).toFixed(1)} s of the measurement`);
-  report(result, shop, options, true);
+  report(result, shop, options, { interrupted: true });
 }
 
 /** The password hashes of the new accounts would keep a small machine busy for seconds. */

@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 
 import { Failure } from '#client/failure.js';
 import { LauncherClient } from '#client/launcher-client.js';
+import { describeVersion } from '#contract/canaries.js';
 import type { ReleaseRequest } from '#contract/release.js';
 import { plainName } from '#input/names.js';
 import { chartFolder } from '#launcher/repository.js';
@@ -11,7 +12,6 @@ import { findStateFolder } from '#launcher/state-folder.js';
 import { readOwnValues, type ValuesOptions } from '#launcher/values/own-values.js';
 import { readSchema } from '#launcher/values/schema.js';
 import { jsonOption, noUrlOption, printJson, stateOption, type CommonOptions } from '../options.js';
-import { describeVersion } from '../reports/members-table.js';
 import { alignColumns } from '../text-table.js';
 import { addValuesOptions } from '../values-options.js';
 

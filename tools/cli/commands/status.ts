@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 
 import { inspectRemoteShop, type InspectedProcess } from '#client/inspect-remote-shop.js';
+import { describeVersion } from '#contract/canaries.js';
 import { busyPercent, formatCores, quotaMethodTexts, type MachineLoads } from '#contract/machines.js';
 import { formatOffset } from '#input/clock-offset.js';
 import { readEvolveRecord } from '#launcher/evolve/evolve-record.js';
@@ -11,7 +12,6 @@ import { findLostStateFolder, readRunRecord, type RunRecord } from '#launcher/ru
 import { findStateFolder, stateArgument, type StateFolder } from '#launcher/state-folder.js';
 import { findShop } from '../find-shop.js';
 import { addShopOptions, printJson, type ShopOptions } from '../options.js';
-import { describeVersion } from '../reports/members-table.js';
 import { alignColumns } from '../text-table.js';
 
 export function addStatus(program: Command): void {

@@ -155,7 +155,8 @@ export function listNotes(report: ExperimentReport): string[] {
     ...(capacity
       ? [`Rates in % refer to a capacity of ${formatCapacity(capacity)}. Bottleneck: ${capacity.bottleneck}.`]
       : []),
-    ...listMachines(report),
+    ...listSentences(report, 'machines'),
+    ...listSentences(report, 'versions'),
     ...listClocks(report),
     ...variants.flatMap(({ name, trials: [trial] }) =>
       trial?.capacity
@@ -173,8 +174,9 @@ function listClocks({ variants }: ExperimentReport): string[] {
   return texts.size === 0 ? [] : [`Clocks, as the processes reported them: ${[...texts].join(', ')}.`];
 }
 
-function listMachines({ variants }: ExperimentReport): string[] {
-  const texts = variants.map(({ trials: [trial] }) => trial?.machines);
+/** Returns a sentence of the trials once if all variants share it, and otherwise with the name of each variant. */
+function listSentences({ variants }: ExperimentReport, subject: 'machines' | 'versions'): string[] {
+  const texts = variants.map(({ trials: [trial] }) => trial?.[subject]);
   if (new Set(texts).size === 1) return texts[0] === undefined ? [] : [texts[0]];
   return variants.flatMap(({ name }, index) => texts[index]?.replace(':', ` of ${name}:`) ?? []);
 }

@@ -1,4 +1,4 @@
-import type { Pulse } from '#contract/console/pulse.js';
+import { describeVersion } from '#contract/canaries.js';
 import type { ListedMember, ListedMembers } from '#contract/membership/listed-members.js';
 import { alignColumns } from '../text-table.js';
 
@@ -30,14 +30,6 @@ export function membersTable({ version, detector, settled, members }: ListedMemb
     ? []
     : ['! The control plane has just started. Its view changes after all members are known'];
   return `${[head, ...young, '', ...lines].join('\n')}\n`;
-}
-
-/** Returns `0.4.0`, or for a canary also the share of its service's requests: `0.4.0+wrong (canary, 10 %)`. */
-export function describeVersion({
-  version = '',
-  canaryPercent,
-}: Pick<Pulse, 'version' | 'canaryPercent'>): string {
-  return canaryPercent === undefined ? version : `${version} (canary, ${canaryPercent} %)`;
 }
 
 function suspectedBy(periodic: boolean, phi: boolean): string {

@@ -100,7 +100,11 @@ function describeProcess(process: Observation, { members }: ShopView): ShopNode 
     kind: 'service',
     state,
     silentMs,
-    ...(now !== undefined && { inFlight: now.pulse.inFlight }),
+    ...(now !== undefined && {
+      inFlight: now.pulse.inFlight,
+      version: now.pulse.version,
+      canaryPercent: now.pulse.canaryPercent,
+    }),
     ...usageOf(process),
     ...(service === 'coordinator' && state === 'responding' && now !== undefined && termOf(now.pulse)),
     ...(member !== undefined && {

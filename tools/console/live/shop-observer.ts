@@ -158,6 +158,14 @@ export class ShopObserver {
     const { topology } = processes;
     const { processes: observed, nginx, members } = processes.observe();
     const nowMs = performance.now();
+    // Canaries come and go while the shop runs, and the picture should follow them without the usual delay.
+    const hasJoined = members?.members.some(
+      ({ name, canaryPercent }) => canaryPercent !== undefined && !observed.some((one) => one.name === name),
+    );
+    const mayHaveLeft = observed.some(
+      ({ state, now }) => state === 'down' && now?.pulse.canaryPercent !== undefined,
+    );
+    if (hasJoined === true || mayHaveLeft) void this.topology.refresh('at-once');
     const ofLauncher = this.disturbances.value ?? [];
     // A process that is silent or kept down still exists, so that its shop has not ended.
     if (ofLauncher.length > 0 || observed.some(({ state }) => state !== 'down')) this.existedAtMs = nowMs;

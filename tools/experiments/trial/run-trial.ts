@@ -3,6 +3,7 @@ import { describeMachines } from '#contract/machines.js';
 import { besideLoad } from '#hosts/load/beside-load.js';
 import { warmUp } from '#hosts/load/find-capacity.js';
 import type { CpuUse } from '#hosts/observe/cpu-use.js';
+import { withVersions } from '#hosts/observe/versions.js';
 import { findLiveRun } from '#launcher/run-record.js';
 import type { LoadResult } from '#load/load-result.js';
 import type { LoadProgress } from '#load/run-load.js';
@@ -64,9 +65,11 @@ export async function runTrial(
     await warmUp(host, prepared.plan, { state });
   }
   const cpuBefore = await probeCpu(shop);
-  const { timeline, cpu, ...underLoad }: UnderLoad = await (command === undefined
-    ? observe(shop, variant, prepared, options)
-    : observeCommand(shop, variant, prepared, { ...options, command }));
+  const [{ timeline, cpu, ...underLoad }, versions] = await withVersions<UnderLoad>(host, () =>
+    command === undefined
+      ? observe(shop, variant, prepared, options)
+      : observeCommand(shop, variant, prepared, { ...options, command }),
+  );
   const size = await measureSize(shop);
   report('settle', '');
   const { orders, order, invariants, damagedOrderIds, isShopGone } = await settle(
@@ -104,6 +107,7 @@ export async function runTrial(
       failures: failuresOf(seen),
       ...(search && { capacity: search.capacity }),
       ...(machines !== undefined && { machines }),
+      ...(versions !== undefined && { versions }),
       invariants,
       doubts,
       ...(idleEstimates && { idleEstimates }),

@@ -41,7 +41,7 @@ export function Result({ run, report }: ReportProps & { readonly run: RunSummary
   );
 }
 
-/** The capacities with their bottlenecks, and the CPU quotas, in the words of the command line. */
+/** The capacities with their bottlenecks, the CPU quotas and the versions, in the words of the command line. */
 function Limits({ report: { capacity, variants } }: ReportProps): JSX.Element {
   const lines = [
     capacity && `100 % = ${formatCapacity(capacity)}. Bottleneck: ${capacity.bottleneck}.`,
@@ -49,6 +49,7 @@ function Limits({ report: { capacity, variants } }: ReportProps): JSX.Element {
       trial?.capacity &&
         `Capacity of ${name}: ${formatCapacity(trial.capacity)}. Bottleneck: ${trial.capacity.bottleneck}.`,
       trial?.machines,
+      trial?.versions?.replace(':', ` of ${name}:`),
     ]),
   ];
   return (

@@ -141,11 +141,12 @@ function GroupChoice({ group: { act, name, others }, send }: GroupChoiceProps) {
 
 /** The console and the control plane can disagree: the page shows both states. */
 function describeObservations(node: ShopNode): string {
-  const { member, term, state, silentMs, inFlight, cpuPercent, machine } = node;
+  const { member, term, state, silentMs, inFlight, cpuPercent, machine, version } = node;
   const t = texts();
   const cpu = cpuPercent === undefined ? [] : [t.cpu(cpuPercent)];
   const own = state === 'responding' ? t.responding : t[state](duration(silentMs));
   return [
+    ...(version === undefined ? [] : [`v${version}`]),
     ...(term === undefined ? [] : [t.term(term)]),
     t.console(own),
     ...(member === undefined ? [] : [t.controlPlane(memberStates()[member] ?? member)]),

@@ -47,6 +47,11 @@ export function NodeButton({ node, box, isActive }: NodeButtonProps) {
   );
   const text =
     state === 'responding' && fault !== undefined && !node.ejected ? fault.what : describeNode(node, figures);
+  // The name of a release follows the plus sign of the version. A canary of another image may have none.
+  const { version = '', canaryPercent } = node;
+  const releaseName = version.split('+')[1];
+  const release =
+    canaryPercent === undefined ? releaseName : `${releaseName ?? version} · ${canaryPercent} %`;
   const style = box && {
     left: `${box.x}px`,
     top: `${box.y}px`,
@@ -74,6 +79,7 @@ export function NodeButton({ node, box, isActive }: NodeButtonProps) {
     >
       <b>{name}</b>
       <span>{isNew ? texts().newRoles[role] : text}</span>
+      {release !== undefined && <i class="release">{release}</i>}
       {side !== undefined && (
         <i class="side" role="img" aria-label={networkTexts().side(side)} title={networkTexts().side(side)}>
           {side}

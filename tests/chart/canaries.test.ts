@@ -40,6 +40,10 @@ describe('a canary in the chart', () => {
     },
   );
 
+  it('runs the program of the shop again if `program` is empty', () => {
+    expect(objects(undefined, 'services.account.program=""')).toEqual(objects(undefined));
+  });
+
   it('runs its own image, and otherwise the program of its service', () => {
     const all = objects(
       undefined,

@@ -77,8 +77,8 @@ export function planService(service: PlannedService, context: ServicesContext): 
 
 /** Returns the `program` of the values that an instance runs, or else the name of its service. */
 function programOfInstance({ service, canaryPercent }: PlannedService, { services }: Values): string {
-  const { program = service, canary } = services[service] ?? {};
-  return canaryPercent === undefined ? program : (canary?.program ?? program);
+  const { program, canary } = services[service] ?? {};
+  return (canaryPercent !== undefined && canary?.program) || program || service;
 }
 
 function serviceEnvironment(service: PlannedService, context: ServicesContext): Record<string, string> {

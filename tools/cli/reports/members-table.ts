@@ -11,7 +11,12 @@ const columns: readonly [title: string, of: (member: ListedMember) => string][] 
   ],
   ['version', describeVersion],
   ['for', ({ sinceMs }) => describeDuration(sinceMs)],
-  ['share', ({ weight, slowStartShare }) => `${Math.round(weight * slowStartShare)} %`],
+  // The share of a canary follows from its percentage in the column `version`, and not from its weight.
+  [
+    'share',
+    ({ weight, slowStartShare, canaryPercent }) =>
+      canaryPercent === undefined ? `${Math.round(weight * slowStartShare)} %` : '-',
+  ],
   ['φ', ({ phi }) => phi.toFixed(1)],
   ['missed', ({ missedBeats }) => String(missedBeats)],
   ['suspected by', ({ detectors: { periodic, phi } }) => suspectedBy(periodic, phi)],

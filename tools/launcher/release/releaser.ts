@@ -65,7 +65,7 @@ export class Releaser {
       const program = before.values.services[name]?.program;
       if (program === values.services[name]?.program) continue;
       if (request.action === 'rollback') formerPrograms.delete(name);
-      else formerPrograms.set(name, program ?? null);
+      else formerPrograms.set(name, program || null);
     }
     const instances = shop.current.plan.services
       .filter(({ service }) => services.has(service))
@@ -113,7 +113,7 @@ export class Releaser {
 
   /** Returns the change that takes a service back to its former program, or nothing if it has had no other. */
   private returnOf(name: string): (readonly [string, Mapping])[] {
-    const isReplaced = isBuiltIn(name) && this.shop.current.values.services[name].program !== undefined;
+    const isReplaced = isBuiltIn(name) && Boolean(this.shop.current.values.services[name].program);
     const program = this.formerPrograms.get(name) ?? (isReplaced ? null : undefined);
     return program === undefined ? [] : [[name, { program }]];
   }

@@ -18,7 +18,7 @@ export function servicesWithCanary({ services }: Services): ServiceName[] {
 /** Returns an error for each canary that names only an image. On this machine it would run the stable version. */
 export function canariesWithoutProgram({ services }: Services): string[] {
   return servicesWithCanary({ services })
-    .filter((name) => services[name]?.canary?.program === undefined)
+    .filter((name) => !services[name]?.canary?.program)
     .map(
       (name) =>
         `services.${name}.canary has only an image, which needs Kubernetes: set services.${name}.canary.program`,

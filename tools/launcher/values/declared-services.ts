@@ -35,7 +35,7 @@ export function declarationsOf(values: Services): Declarations {
 
 /** File that Node runs. The build makes a bundle of each folder with a main.ts. */
 export function programOf(service: ServiceName, { services }: Services): string {
-  return fileOfProgram(services[service]?.program ?? service);
+  return fileOfProgram(services[service]?.program || service);
 }
 
 /** Returns the file that Node runs for a `program` of the values. */
@@ -52,7 +52,7 @@ export function missingPrograms(values: Services): string[] {
       { key: `services.${name}.canary.program`, program: canaryOf(service)?.program },
     ]);
   return named.flatMap(({ key, program }) =>
-    program === undefined || existsSync(fileOfProgram(program))
+    !program || existsSync(fileOfProgram(program))
       ? []
       : `${key} is ${program}, but ${fileOfProgram(program)} does not exist: ` +
         'name a folder with a main.ts, or a JavaScript file',

@@ -51,10 +51,10 @@ test('the view is told by name, with what each detector says', () => {
   expect(table.split('\n')).toEqual([
     'view 7, failure detector phi-accrual',
     '',
-    'name       state            for    share  φ    missed  suspected by  load  in flight  loop lag',
-    'account-1  alive, draining  3 min  100 %  0.0  0       -             12 %  3          1.3 ms',
-    'order-1    suspect          0.6 s  100 %  9.3  7       periodic, φ   12 %  3          1.3 ms',
-    'order-2    alive            4.2 s  25 %   0.0  0       -             12 %  3          1.3 ms',
+    'name       state            version  for    share  φ    missed  suspected by  load  in flight  loop lag',
+    'account-1  alive, draining  0.1.0    3 min  100 %  0.0  0       -             12 %  3          1.3 ms',
+    'order-1    suspect          0.1.0    0.6 s  100 %  9.3  7       periodic, φ   12 %  3          1.3 ms',
+    'order-2    alive            0.1.0    4.2 s  25 %   0.0  0       -             12 %  3          1.3 ms',
     '',
   ]);
 });

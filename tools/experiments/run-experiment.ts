@@ -7,6 +7,7 @@ import type {
   TrialReport,
 } from '#contract/console/experiment.js';
 import { withAnswer } from './answer.js';
+import { withCommandFailure } from './command-failure.js';
 import type { Experiment, Variant } from './file/experiment.js';
 import { withCapacity } from './file/read-variants.js';
 import { judge } from './judge.js';
@@ -76,7 +77,7 @@ export async function runExperiment(
     const own = done.filter((one) => one.variant === variant);
     return { name: variant.name, stage: own[0]?.stage ?? 0, trials: own.map(({ trial }) => trial) };
   });
-  return withAnswer(experiment, {
+  const judged = withCommandFailure({
     question,
     ...(about !== undefined && { about }),
     file: { name: source.name, text: source.text },
@@ -87,6 +88,7 @@ export async function runExperiment(
     variants,
     ...judge(experiment, variants),
   });
+  return withAnswer(experiment, judged);
 }
 
 /** Measures once, for the first variant with a rate such as `45%`, so that all variants get the same load. */

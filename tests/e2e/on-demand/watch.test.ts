@@ -47,8 +47,9 @@ it.each([
   ['exit 3', 'The command failed with exit code 3.'],
   ['kill -9 $$', 'The command was killed by SIGKILL.'],
 ])('ends with 2 after `%s`', async (script, doubt) => {
-  const { exitCode, trial } = await watch(script);
+  const { exitCode, report, trial } = await watch(script);
   expect(trial.doubts).toContainEqual({ code: 'command', text: doubt });
+  expect(report.answer).toMatch(/^Undecided: the command/);
   expect(exitCode).toBe(2);
 });
 

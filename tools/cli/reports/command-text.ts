@@ -8,10 +8,10 @@ export function listGaps({ variants }: ExperimentReport): StepMark[] {
   return variants[0]?.trials[0]?.course.marks.filter(({ verb }) => verb === 'no-load') ?? [];
 }
 
-/** Says when the command of `tristate run FILE -- COMMAND` ran. Empty for an experiment without a command. */
-export function listCommandNotes(report: ExperimentReport): string[] {
+/** Says when the command of `tristate run FILE -- COMMAND` ran. Undefined for an experiment without a command. */
+export function listCommandNotes(report: ExperimentReport): string[] | undefined {
   const { command, course } = report.variants[0]?.trials[0] ?? {};
-  if (command === undefined || course === undefined) return [];
+  if (command === undefined || course === undefined) return undefined;
   const end =
     command.signal === null ? `ended with exit code ${command.exitCode}` : `was killed by ${command.signal}`;
   return [

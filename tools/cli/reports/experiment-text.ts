@@ -135,8 +135,7 @@ export function listNotes(report: ExperimentReport): string[] {
   const hasHarm = variants.some(({ trials }) => trials.some(({ course }) => course.lost ?? course.damaged));
   const isCutOff = figures.some(({ spreads }) => spreads.some((spread) => spread?.isLowerBound));
   return [
-    ...listCommandNotes(report),
-    describeMethod(report),
+    ...(listCommandNotes(report) ?? [describeMethod(report)]),
     ...(hasErrors ? ['Latencies leave out the requests that ended in an error or a timeout.'] : []),
     ...(figures.some(({ isDoubtful }) => isDoubtful)
       ? ['(?) marks the figures that a doubtful trial may have changed.']

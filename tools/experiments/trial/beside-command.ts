@@ -1,7 +1,7 @@
 import { CustomerSession } from '#client/customer-session.js';
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
-import type { CommandEnd, CommandReport, Doubt, StepMark } from '#contract/console/experiment.js';
+import type { CommandReport, Doubt, StepMark } from '#contract/console/experiment.js';
 import type { LabHost } from '#hosts/lab-host.js';
 import { LoadClock } from '#hosts/load/beside-load.js';
 import { ContinuousLoad } from '#hosts/load/continuous-load.js';
@@ -37,7 +37,10 @@ export async function observeCommand(
   // In a cluster the load always comes from a Job. The tunnel of `--kube` depends on one nginx pod, which the command
   // may replace, and the tunnel's failures would then count against the shop.
   const send = shop.loadInCluster?.(pods) ?? runLoad;
-  const logIn = (): Promise<string[]> => authorizationLines(renewSessions(shop.host, customers));
+  const logIn = async (): Promise<string[] | 'accounts-are-gone'> => {
+    const sessions = await logInAgain(shop.host, customers);
+    return sessions.length < customers.length ? 'accounts-are-gone' : authorizationLines(sessions);
+  };
   const load = new ContinuousLoad(plan, { send, logIn });
   shop.host.defer(() => load.stop());
   report('load', `${rate} requests a second${shop.loadInCluster ? ', from a Job in the cluster' : ''}`);
@@ -77,7 +80,7 @@ export async function observeCommand(
         ...marks,
         ...gaps.map((gap) => markOf('no-load', 'no load', gap)),
       ],
-      doubts: [...doubtsOfCommand(ended, endedInTime === undefined ? maxLoadMs : undefined), ...doubts],
+      doubts: endedInTime === undefined ? [loadEndedFirst(maxLoadMs), ...doubts] : doubts,
     },
   };
 }
@@ -92,20 +95,32 @@ function isServing(load: ContinuousLoad, { kinds }: LoadPlan): boolean {
   return recent.length > 0 && recent.every(({ kind }) => servedKinds.has(kind));
 }
 
-function doubtsOfCommand({ exitCode, signal }: CommandEnd, exceededLimitMs: number | undefined): Doubt[] {
-  const texts: string[] = [];
-  if (signal !== null) texts.push(`The command was killed by ${signal}.`);
-  else if (exitCode !== 0) texts.push(`The command failed with exit code ${exitCode}.`);
-  if (exceededLimitMs !== undefined)
-    texts.push(
-      `The command ran longer than the load, whose limit is ${Math.round(exceededLimitMs / 1_000)} s.`,
-    );
-  return texts.map((text) => ({ code: 'command', text }));
+function loadEndedFirst(limitMs: number): Doubt {
+  return {
+    code: 'command',
+    text: `The command ran longer than the load, whose limit is ${Math.round(limitMs / 1_000)} s.`,
+  };
 }
 
-/** Returns sessions without a token, which log in at their first use. */
-function renewSessions({ shop }: LabHost, customers: readonly CustomerSession[]): CustomerSession[] {
-  return customers.map(({ customer }) => new CustomerSession(shop, customer, { timeoutMs: loginTimeoutMs }));
+/**
+ * Logs the customers in anew, and returns the sessions of the accounts that still exist.
+ * @throws Failure if the shop neither accepts nor rejects a login
+ */
+async function logInAgain(
+  { shop }: LabHost,
+  customers: readonly CustomerSession[],
+): Promise<CustomerSession[]> {
+  const sessions: CustomerSession[] = [];
+  for (const { customer } of customers) {
+    const session = new CustomerSession(shop, customer);
+    try {
+      await session.bearerToken(loginTimeoutMs);
+      sessions.push(session);
+    } catch (error) {
+      if (!(error instanceof Failure) || error.code !== 'wrong-credentials') throw error;
+    }
+  }
+  return sessions;
 }
 
 export const shopIsGone: Doubt = {
@@ -127,24 +142,10 @@ export function reconnect(
   const attempt = async (): ReturnType<typeof reconnect> => {
     const host = await command.reopenHost();
     if (!host.can.has('shop')) return undefined;
-    const customers: CustomerSession[] = [];
-    for (const customer of renewSessions(host, formerCustomers))
-      if (await hasAccount(customer)) customers.push(customer);
-    return { shop: { ...shop, host }, customers };
+    return { shop: { ...shop, host }, customers: await logInAgain(host, formerCustomers) };
   };
   return waitFor(() => attempt().catch(() => undefined), {
     timeoutMs: reconnectTimeoutMs,
     intervalMs: pollMs,
   });
-}
-
-/** @throws Failure if the shop neither accepts nor rejects the login */
-async function hasAccount(customer: CustomerSession): Promise<boolean> {
-  try {
-    await customer.bearerToken();
-    return true;
-  } catch (error) {
-    if (error instanceof Failure && error.code === 'wrong-credentials') return false;
-    throw error;
-  }
 }

@@ -34,8 +34,8 @@ interface Sender {
 
 export interface ContinuousLoadOptions {
   readonly send: typeof runLoad;
-  /** Logs the customers in again, and returns the new `clientHeaders`. */
-  readonly logIn: () => Promise<readonly string[]>;
+  /** Logs the customers in again, and returns the new `clientHeaders`. Rejects while the shop is down. */
+  readonly logIn: () => Promise<readonly string[] | 'accounts-are-gone'>;
 }
 
 /**
@@ -105,15 +105,16 @@ export class ContinuousLoad {
     let [renewedAtMs, loginAtMs] = [this.nowMs, this.nowMs];
     while (await delay(pollMs, true, { signal: this.stopped }).catch(() => false)) {
       if (current.state === 'running') {
-        // A reinstalled shop has new keys, and in a cluster a new address, which a new sender looks up.
-        const isOutdated =
-          this.nowMs - renewedAtMs > renewTokensAfterMs ||
-          this.recentRequests(reportDelayMs).some(({ status, loss }) => status === 401 || loss === 'connect');
-        if (!isOutdated || this.nowMs - loginAtMs < minLoginIntervalMs) continue;
-        const clientHeaders = await this.options.logIn().catch(() => undefined);
+        const recent = this.recentRequests(reportDelayMs);
+        // A reinstalled shop has new keys, and in a cluster a new address, which only a new sender looks up.
+        const cannotConnect = recent.some(({ loss }) => loss === 'connect' || loss === 'not-sent');
+        const needsTokens =
+          this.nowMs - renewedAtMs > renewTokensAfterMs || recent.some(({ status }) => status === 401);
+        if (!(cannotConnect || needsTokens) || this.nowMs - loginAtMs < minLoginIntervalMs) continue;
+        const login = await this.options.logIn().catch(() => 'shop-is-down' as const);
         loginAtMs = this.nowMs;
-        if (clientHeaders === undefined) continue;
-        this.plan = { ...this.plan, clientHeaders };
+        if (login === 'shop-is-down' || (login === 'accounts-are-gone' && !cannotConnect)) continue;
+        if (login !== 'accounts-are-gone') this.plan = { ...this.plan, clientHeaders: login };
       }
       // A sender cannot start while the shop or the cluster is down. The next round tries again.
       const next = await this.startSender(0).catch(() => undefined);

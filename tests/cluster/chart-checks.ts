@@ -12,13 +12,14 @@ import { layoutChecks } from './layout-checks.js';
 import { loadChecks } from './load-checks.js';
 import { loseRecordWhileServersAreDown } from './lost-record-check.js';
 import { useOperatorDatabase } from './operator-database.js';
-import { openCustomer, orderDuring, visitDuring } from './order-during.js';
+import { openCustomer, orderDuring } from './order-during.js';
 import { allReady, describePods, ofShop, pods, replaced } from './pods.js';
 import { followTutorial } from './tutorial-check.js';
+import { watchDuring } from './watch-during.js';
 
 const deadlineMs = 300_000;
 /**
- * Share of the requests that may fail at the first attempt. Reads have no excuse, but orders wait for a new primary, for about a
+ * Share of the requests that may fail. Reads have no excuse, but orders wait for a new primary, for about a
  * second after a planned stop, and for up to five seconds after a crash.
  */
 const maxFailed = { planned: 0.1, crash: 0.25 };
@@ -351,7 +352,7 @@ export class ChartChecks {
   }
 
   private underLoad(work: () => Promise<unknown>, maxFailedShare = maxFailed.planned): Promise<string> {
-    return visitDuring(this.url, work, maxFailedShare);
+    return watchDuring(work, maxFailedShare);
   }
 }
 

@@ -7,9 +7,12 @@ import { checkExperiment } from '../containers/experiment-checks.js';
 import { checkClientAddresses, checkNullMarker, checkTraffic, sendReads } from '../containers/load-checks.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { helm, kubectl, namespace, tristate } from './commands.js';
+import { startWatch, watchDuring } from './watch-during.js';
 
 /** Shorter than the interrupted load, so that its own end does not pass the check. */
 const removalDeadlineMs = 120_000;
+/** Share of the requests. It allows for timeouts on a machine that is busy with the new pods. */
+const maxFailedInRollout = 0.02;
 
 /** Checks of load tests, background visitors and the cache lab on the installed release. */
 export const loadChecks: [name: string, check: () => Promise<string | void>][] = [
@@ -17,6 +20,8 @@ export const loadChecks: [name: string, check: () => Promise<string | void>][] =
   ['load: the pods of a Job send it, and are removed', sendFromPods],
   ['load: its Job is removed after Ctrl-C', () => interrupt('SIGINT')],
   ['load: its Job is removed after kill -9', () => interrupt('SIGKILL')],
+  ['load: watch removes its Job after Ctrl-C', interruptWatch],
+  ['load: watch outlasts its own pod and those of nginx', replaceWatchPods],
   ['load: an experiment sends it from pods', () => checkExperiment(tristate, 'pods: 2')],
   ['load: the cache lab shows the effect of the null marker', () => checkNullMarker(tristate)],
   ['load: the cache lab pauses and kills Redis', breakRedis],
@@ -59,6 +64,29 @@ async function interrupt(signal: NodeJS.Signals): Promise<void> {
   await waitUntil('the removal of the Job', removalDeadlineMs, async () =>
     (await listLoadObjects()) === '' ? true : undefined,
   );
+}
+
+async function interruptWatch(): Promise<void> {
+  const { child, ended } = await startWatch();
+  try {
+    assert.match(await listLoadObjects(), /job/);
+  } finally {
+    child.kill('SIGINT');
+    await ended;
+  }
+  assert.equal(child.exitCode, 130);
+  assert.equal(await listLoadObjects(), '');
+}
+
+/** The tunnel of `--kube` ends with an nginx pod, and the load ends with its own pod. Neither is a failure of the shop. */
+async function replaceWatchPods(): Promise<string> {
+  const summary = await watchDuring(async () => {
+    await kubectl('delete', 'pod', '--selector', 'app.kubernetes.io/component=load');
+    await kubectl('rollout', 'restart', 'deployment/shop-tristate-front-door');
+    await kubectl('rollout', 'status', 'deployment/shop-tristate-front-door', '--timeout', '5m');
+  }, maxFailedInRollout);
+  assert.equal(await listLoadObjects(), '');
+  return summary;
 }
 
 async function breakRedis(): Promise<void> {

@@ -60,10 +60,15 @@ export class Containers {
     this.prometheusUrl = `http://127.0.0.1:${ports.prometheus}`;
   }
 
+  /** Returns a complete `docker compose` command for this project, which another process can run. */
+  commandLine(...args: string[]): [string, ...string[]] {
+    const environment = Object.entries(this.environment).map(([name, value]) => `${name}=${value}`);
+    return ['env', ...environment, ...this.composeCommand, ...args];
+  }
+
   /** The command of the README, which also builds a missing image. */
   up(): void {
-    const environment = Object.entries(this.environment).map(([name, value]) => `${name}=${value}`);
-    this.watcher = stopWhenOrphaned('env', ...environment, ...this.composeCommand, ...downArguments);
+    this.watcher = stopWhenOrphaned(...this.commandLine(...downArguments));
     this.compose('up', '--detach');
   }
 

@@ -197,6 +197,11 @@ async function checkLoads(steps: Steps, containers: Containers, adminToken: stri
       (await promisify(execFile)(process.execPath, [program, ...args, ...access])).stdout;
     await steps.run('ip-hash sees the clients of a load', () => checkClientAddresses(tristate));
     await steps.run('an experiment runs on the shop', () => checkExperiment(tristate));
+    await steps.run('watch finds no lost order after a restart of two containers', () => {
+      const restart = containers.commandLine('restart', 'order-1', 'nginx');
+      const output = run(process.execPath, [program, 'run', 'watch', ...access, '--', ...restart]);
+      assert.match(output, /No confirmed order was lost/);
+    });
     await steps.run('the cache lab shows the effect of the null marker', () => checkNullMarker(tristate));
     await steps.run('background visitors order, and end at SIGTERM', async () => {
       containers.upOf('traffic', 'traffic');

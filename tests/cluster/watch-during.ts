@@ -1,0 +1,65 @@
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createInterface } from 'node:readline';
+import { text } from 'node:stream/consumers';
+import type { ExperimentReport } from '#contract/console/experiment.js';
+import { root } from '../chart/tools.js';
+import { namespace } from './commands.js';
+
+/** Starts `tristate run watch` with a command that lasts until its input is closed. Resolves once that command runs. */
+export async function startWatch() {
+  const command = ['sh', '-c', 'echo running; cat'];
+  const args = [
+    'bootstrap/cli.mjs',
+    '--kube',
+    `${namespace}/shop`,
+    'run',
+    'watch',
+    '--json',
+    '--',
+    ...command,
+  ];
+  const child = spawn(process.execPath, args, { cwd: root });
+  const output = text(child.stdout);
+  const ended = once(child, 'close');
+  const running = new Promise((resolve) =>
+    createInterface({ input: child.stderr }).on('line', (line) => line === 'running' && resolve(true)),
+  );
+  if ((await Promise.race([running, ended])) !== true) assert.fail(`The command never ran: ${await output}`);
+  return { child, output, ended };
+}
+
+/**
+ * Does `work` under the load of `tristate run watch`, whose customers do not retry.
+ *
+ * @param maxFailedShare the share of requests, from 0 to 1, that may fail
+ * @returns a summary with the numbers of failed requests and confirmed orders
+ * @throws Error if a larger share fails, if an order is lost, rejected or left pending, or if an invariant is broken
+ */
+export async function watchDuring(work: () => Promise<unknown>, maxFailedShare: number): Promise<string> {
+  const { child, output, ended } = await startWatch();
+  try {
+    await work();
+  } finally {
+    child.stdin.end();
+    await ended;
+  }
+  const report = JSON.parse(await output) as ExperimentReport & { error?: string };
+  const trial = report.variants?.[0]?.trials[0];
+  assert.ok(trial !== undefined, report.error);
+  const { figures, failures = {}, course } = trial;
+  assert.equal(child.exitCode, 0, JSON.stringify([report.expectations, trial.doubts]));
+  assert.equal(figures['half-done-orders'], 0);
+  assert.ok(Number(figures['confirmed-orders']) > 0);
+  const gaps = course.marks.filter(({ verb }) => verb === 'no-load');
+  assert.deepEqual(gaps, [], 'the load must outlast the eviction of its pod');
+  const unexpected = Object.keys(failures).filter((reason) => /^(4\d\d|500)/.test(reason));
+  assert.deepEqual(unexpected, [], 'rejections and internal errors');
+  const summary = `${figures['failed-requests']} of ${figures['requests']} requests failed`;
+  assert.ok(
+    Number(figures['failed-requests']) <= Number(figures['requests']) * maxFailedShare,
+    `${summary}, above ${maxFailedShare * 100} %: ${JSON.stringify(failures)}`,
+  );
+  return `${summary}, none of ${figures['confirmed-orders']} confirmed orders is lost`;
+}

@@ -11,6 +11,6 @@ test.each(['docs', 'docs/labs'])('%s/README.md links to each page of its folder'
   expect(pages.filter((page) => !index.includes(`](${page}`))).toEqual([]);
 });
 
-test("the architect's tutorial has the same commands in Chinese", () => {
-  expect(commandsOf('architect.zh-CN')).toEqual(commandsOf('architect'));
+test.each(['architect', 'developer'])("the %s's tutorial has the same commands in Chinese", (name) => {
+  expect(commandsOf(`${name}.zh-CN`)).toEqual(commandsOf(name));
 });

@@ -33,7 +33,10 @@ export function parseTristate(line) {
     const { operands, unknown } = command.parseOptions(words);
     const inner = command.commands.find((one) => one.name() === operands[0]);
     if (inner === undefined) {
-      const [extra] = [...operands.slice(command.registeredArguments.length), ...unknown];
+      const accepted = command.registeredArguments;
+      const surplus =
+        accepted.at(-1)?.variadic && words.includes('--') ? [] : operands.slice(accepted.length);
+      const [extra] = [...surplus, ...unknown];
       if (extra !== undefined) throw new Error(`${command.name()} does not accept ${extra}`);
       return command;
     }

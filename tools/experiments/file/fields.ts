@@ -37,8 +37,9 @@ export function section<Shape extends z.ZodRawShape>(
 }
 
 export function choice<const Name extends string>(what: string, names: readonly Name[]): z.ZodType<Name> {
+  const expected = names.length > 2 ? `one of ${names.join(', ')}` : names.join(' or ');
   const error = ({ input }: { readonly input?: unknown }): string =>
-    typeof input === 'string' ? unknownWord(what, input, names) : `must be one of ${names.join(', ')}`;
+    typeof input === 'string' ? unknownWord(what, input, names) : `must be ${expected}`;
   return z.preprocess(
     (input) => (typeof input === 'string' ? (findName(input, names) ?? input) : input),
     z.enum(names, { error }),

@@ -15,7 +15,7 @@ variants:
   stage 5: { shop: { stage: 5 } }
   stage 6: { shop: { stage: 6 } }
 rounds: 2
-figures: [rows-read, processes, memory]
+figures: [rows-read, processes]
 expect:
   - { figure: success-rate, min: 100% }
   - { figure: rows-read, variant: stage 5, min: 150 }

@@ -249,7 +249,7 @@ export const catalogue = {
     measure: ({ damagedOrderIds }) => damagedOrderIds?.size,
   },
   'damaged-share': {
-    title: 'Share of damaged orders',
+    title: 'Damaged share',
     ...ofRequests,
     unit: 'percent',
     better: 'lower',

@@ -88,7 +88,8 @@ async function runStep(
     const fromMs = Math.round(clock.nowMs);
     const { acted, toMs } = await awaitEnd(effect, step, fromMs, clock);
     mark = withOffsets({ ...mark, fromMs, toMs, acted }, effect);
-    if (effect.repairedOrders !== undefined) mark = { ...mark, repairedOrders: effect.repairedOrders };
+    const { repairedOrders } = effect;
+    if (repairedOrders !== undefined) mark = { ...mark, repairedOrders, label: `repair (${repairedOrders})` };
     const why =
       verb === 'clock' ? 'a process did not report the offset' : 'no request of the load reached it';
     if (!acted) return { mark, doubt: doubt('never-acted', `never acted: ${why}`) };

@@ -3,7 +3,7 @@ import type { ReleaseRound } from '../release/release-bench.js';
 import type { Comparison, OfVersions } from '../release/versions.js';
 import { spread, type Table } from './section.js';
 
-/** Returns three cells: the figure of the earlier release, that of this version, and their ratio. */
+/** Returns three cells: the earlier release's figure, this version's figure, and their ratio. */
 function compare(rounds: readonly OfVersions<number>[], digits: number): string[] {
   const former = rounds.map((round) => round.former);
   const current = rounds.map((round) => round.current);

@@ -29,7 +29,7 @@ export function separateCanaries(all: Upstreams): { upstreams: Upstreams; canari
   return { upstreams, canaries };
 }
 
-/** Returns the upstream of a service's canaries, and the draw between that upstream and the stable one. */
+/** Returns the upstream of a service's canaries, and the random choice between the canary and stable upstreams. */
 export function canaryLines(
   service: string,
   servers: { readonly canaries: readonly UpstreamServer[]; readonly stable: readonly UpstreamServer[] },

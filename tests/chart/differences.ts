@@ -23,7 +23,7 @@ function splitObjects(rendered: string): [title: string, lines: string[]][] {
 
 /** Returns the shortest list of edits, which keeps the longest common subsequence of the lines. */
 function diffLines(from: readonly string[], to: readonly string[]): string[] {
-  // common[i][j] is the length of that subsequence for the lines from `from[i]` and `to[j]` on.
+  // common[i][j] is the length of the longest common subsequence of `from.slice(i)` and `to.slice(j)`.
   const common = Array.from({ length: from.length + 1 }, () => new Uint32Array(to.length + 1));
   const at = (i: number, j: number): number => common[i]?.[j] ?? 0;
   for (let i = from.length - 1; i >= 0; i--)

@@ -9,8 +9,8 @@ function doubtsOfCommand({ command }: TrialReport): Doubt[] {
 }
 
 /**
- * Makes a run undecided if the user's command has failed, unless an expectation has failed too. This happens after the
- * expectations are judged, because the figures of such a run are still right.
+ * Makes a run undecided if the user's command has failed. A run with a failed expectation stays failed, because a failed
+ * command does not make the figures wrong: a lost order is still lost.
  */
 export function withCommandFailure(report: JudgedReport): JudgedReport {
   if (report.variants.flatMap(({ trials }) => trials.flatMap(doubtsOfCommand)).length === 0) return report;

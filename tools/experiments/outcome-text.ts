@@ -23,7 +23,7 @@ function clauseOf({ code, text }: Doubt): string {
   return sentences.map((one) => one.replace(/^[A-Z](?=[a-z ])/, (first) => first.toLowerCase())).join('; ');
 }
 
-/** The parts of the sentence of `describeOutcome`. chinese-outcome.ts has the same parts in Chinese. */
+/** The phrases from which `describeOutcome` builds its sentence. chinese-outcome.ts has the Chinese phrases. */
 export const outcomeWords = {
   figure: ({ key }: FigureReport): string => key,
   value: (value: string, variant: string): string => value + inVariant(variant),

@@ -1,4 +1,4 @@
-// Runs the capacity search against a simulated queue whose speed varies, as that of a shop on a virtual machine does.
+// Runs the capacity search against a simulated queue whose speed varies, like the speed of a shop on a virtual machine.
 import { expect, test } from '@jest/globals';
 import { boundsOf, judgeProbe, nextRate, rangeOf } from './capacity-search.js';
 import { newCounts } from './load-result.js';

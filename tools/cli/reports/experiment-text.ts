@@ -173,7 +173,7 @@ function listClocks({ variants }: ExperimentReport): string[] {
   return texts.size === 0 ? [] : [`Clocks, as the processes reported them: ${[...texts].join(', ')}.`];
 }
 
-/** Returns a sentence of the trials once if all variants share it, and otherwise with the name of each variant. */
+/** Returns a note on the trials: once if all variants have the same note, and otherwise with each variant's name. */
 function listSentences({ variants }: ExperimentReport, subject: 'machines' | 'versions'): string[] {
   const texts = variants.map(({ trials: [trial] }) => trial?.[subject]);
   if (new Set(texts).size === 1) return texts[0] === undefined ? [] : [texts[0]];

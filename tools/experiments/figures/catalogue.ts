@@ -368,7 +368,7 @@ export function select(figure: Figure, seen: Observation): Selection {
   const { kinds, durationMs } = seen.load.plan;
   const window = figure.during ?? { fromMs: 0, toMs: durationMs };
   const isChosen = kinds.map(({ name }) => figure.scenario?.some((one) => one === name) ?? true);
-  // A share needs the responses of all instances. Any other figure with `of` counts only those of that instance.
+  // A share needs the responses of all instances. Any other figure with `of` counts only the named instance.
   const only = figure.figure.endsWith('share') ? undefined : figure.of;
   const requests = seen.load.requests
     .filter(({ kind, dueMs }) => isChosen[kind] === true && dueMs >= window.fromMs && dueMs < window.toMs)

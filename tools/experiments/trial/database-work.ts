@@ -75,7 +75,7 @@ export function workBetween(window: TimeWindow, before?: Reading, after?: Readin
   const reads = growthOf('reads_total', 'from');
   const cacheReads = growthOf('cache_reads_total', 'result');
   const { primaries } = after;
-  // After a failover, the reads of a server are partly those of a replica.
+  // After a failover, a server's counters include the reads that it served as a replica.
   const hasSamePrimaries = primaries !== undefined && primaries.join() === before.primaries?.join();
   return {
     window,

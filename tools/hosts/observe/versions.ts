@@ -39,7 +39,7 @@ export class VersionLog {
   }
 }
 
-/** Runs `work`, and returns its result together with the sentence of `VersionLog` about that time. */
+/** Runs `work`, and returns its result with a summary of the versions that ran during `work`. */
 export async function withVersions<Result>(
   shop: { readonly control: ControlClient },
   work: () => Promise<Result>,

@@ -41,7 +41,7 @@ export function Result({ run, report }: ReportProps & { readonly run: RunSummary
   );
 }
 
-/** The capacities with their bottlenecks, the CPU quotas and the versions, in the words of the command line. */
+/** Shows each capacity and its bottleneck, the CPU quotas, and the versions. The texts are the same as in the terminal. */
 function Limits({ report: { capacity, variants } }: ReportProps): JSX.Element {
   const lines = [
     capacity && `100 % = ${formatCapacity(capacity)}. Bottleneck: ${capacity.bottleneck}.`,

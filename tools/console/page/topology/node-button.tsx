@@ -47,7 +47,7 @@ export function NodeButton({ node, box, isActive }: NodeButtonProps) {
   );
   const text =
     state === 'responding' && fault !== undefined && !node.ejected ? fault.what : describeNode(node, figures);
-  // The name of a release follows the plus sign of the version. A canary of another image may have none.
+  // In `0.4.0+wrong`, the release name is `wrong`. A version without a plus sign has no release name.
   const { version = '', canaryPercent } = node;
   const releaseName = version.split('+')[1];
   const release =

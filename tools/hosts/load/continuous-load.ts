@@ -14,6 +14,8 @@ const pollMs = 200;
 const renewTokensAfterMs = 5 * 60_000;
 const senderDurationMs = 10 * 60_000;
 const minLoginIntervalMs = 5_000;
+/** The pause after a sender has failed to start. In a cluster, each attempt runs kubectl several times. */
+const restartPauseMs = 1_000;
 /** A sender reports its requests twice a second. The rest of this time is for a busy machine. */
 const reportDelayMs = 3_000;
 
@@ -117,7 +119,7 @@ export class ContinuousLoad {
         if (login !== 'accounts-are-gone') this.plan = { ...this.plan, clientHeaders: login };
       }
       // A sender cannot start while the shop or the cluster is down. The next round tries again.
-      const next = await this.startSender(0).catch(() => undefined);
+      const next = await this.startSender(0).catch(() => delay(restartPauseMs, undefined, { ref: false }));
       if (next === undefined) continue;
       if (current.state === 'running') [renewedAtMs, loginAtMs] = [next.fromMs, next.fromMs];
       void this.retire(current, next.fromMs);

@@ -229,6 +229,7 @@ async function searchCapacity(options: LoadCommandOptions): Promise<void> {
       workersFor: workers === undefined && !inCluster ? workersFor : undefined,
       // `control` throws without an admin token.
       members: { find: async () => shop.control.members.find() },
+      warmsUpFully: true,
       withCurve: html !== undefined,
       report: (text) => showStatus(`finding the capacity: ${text}`),
     });

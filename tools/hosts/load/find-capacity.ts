@@ -1,6 +1,7 @@
 import type { MembersClient } from '#client/members-client.js';
 import { waitFor } from '#client/wait-for.js';
 import { isInstance } from '#contract/machines.js';
+import { listCpuTimes } from '#launcher/cpu-times.js';
 import { findLiveRun } from '#launcher/run-record.js';
 import type { StateFolder } from '#launcher/state-folder.js';
 import {
@@ -33,6 +34,8 @@ export interface CapacityOptions {
   readonly send?: typeof runLoad | undefined;
   /** Minimum of the closed loop before the search; 0 for a shop that has just served this load. */
   readonly warmUpMs?: number | undefined;
+  /** Extends the warm-up of a new shop with CPU quotas until V8 has optimized its code, so that further searches agree. */
+  readonly warmsUpFully?: boolean | undefined;
   /** Adds probes far below the capacity, for a plot of latency against rate. */
   readonly withCurve?: boolean;
   readonly report: (text: string) => void;
@@ -63,6 +66,11 @@ export const estimate = { connections: 32, warmUpMs: 500, durationMs: 2_000 } as
 const warmUpTimes = { minMs: 6_000, factor: 1.5, maxMs: 60_000 } as const;
 /** The least warm-up for each instance on a machine. Code that V8 compiles later would use up its small quota. */
 const responsesPerInstance = 800;
+/**
+ * V8 goes on optimizing an instance until it has used about this much CPU time. The last gains are too slow to show in the
+ * noisy throughput of a warm-up, but together they can raise the capacity by half.
+ */
+const optimizedAfterCpuMs = 20_000;
 /** Of the estimate. A probe above the capacity costs more time than one below, since the shop must calm down after it. */
 const firstProbeShare = 0.95;
 const probeTimes = { warmUpMs: 500, durationMs: 3_000 } as const;
@@ -78,6 +86,16 @@ const closedLoopOf = ({ clients }: Requests): Pick<LoadPlan, 'loop' | 'clients'>
   clients: Math.min(estimate.connections, clients),
 });
 
+/** True if the shop has CPU quotas, and even its busiest instance has not run long enough for V8 to optimize it. */
+function isStillOptimizing(state: StateFolder | undefined): boolean {
+  const run = state && findLiveRun(state);
+  if (run?.machines === undefined) return false;
+  const names = run.machines.machines.flatMap(({ processes }) => processes).filter(isInstance);
+  const pids = new Set(run.processes.filter(({ name }) => names.includes(name)).map(({ pid }) => pid));
+  const times = listCpuTimes().filter(({ pid }) => pids.has(pid));
+  return times.length > 0 && times.every(({ cpuMs }) => cpuMs < optimizedAfterCpuMs);
+}
+
 /**
  * Lets the shop compile its code under the plan's requests, until its throughput stops rising. Its machines have no CPU
  * quota meanwhile.
@@ -85,7 +103,12 @@ const closedLoopOf = ({ clients }: Requests): Pick<LoadPlan, 'loop' | 'clients'>
 export async function warmUp(
   host: Pick<LabHost, 'defer'>,
   asked: Requests,
-  { state, send, warmUpMs = warmUpTimes.minMs }: Pick<CapacityOptions, 'state' | 'send' | 'warmUpMs'>,
+  {
+    state,
+    send,
+    warmUpMs = warmUpTimes.minMs,
+    warmsUpFully,
+  }: Pick<CapacityOptions, 'state' | 'send' | 'warmUpMs' | 'warmsUpFully'>,
 ): Promise<void> {
   if (warmUpMs === 0) return;
   const durationMs = Math.max(warmUpMs, warmUpTimes.maxMs);
@@ -100,7 +123,8 @@ export async function warmUp(
   };
   const isWarm = (): boolean =>
     responsesPerSecond.reduce((sum, count) => sum + count, 0) >= instances * responsesPerInstance &&
-    !isWarmingUp(responsesPerSecond);
+    !isWarmingUp(responsesPerSecond) &&
+    !(warmsUpFully === true && isStillOptimizing(state));
   const untilWarm = async (clock: LoadClock): Promise<void> => {
     for (let atMs = warmUpMs; await clock.until(Math.min(atMs, durationMs)); atMs *= warmUpTimes.factor)
       if (atMs >= durationMs || isWarm()) return;
@@ -123,8 +147,9 @@ async function awaitCalm(client: CapacityOptions['members']): Promise<void> {
 export async function findCapacity(
   host: Pick<LabHost, 'defer'>,
   asked: Requests,
-  { maxP99Ms, maxRate, state, members, workersFor, send, warmUpMs, withCurve, report }: CapacityOptions,
+  options: CapacityOptions,
 ): Promise<Capacity> {
+  const { maxP99Ms, maxRate, state, members, workersFor, send, withCurve, report } = options;
   const timeoutMs = Math.max(minTimeoutMs, 2 * maxP99Ms);
   const plan = { ...asked, retry: undefined, keepLog: false, timeoutMs };
   const watchCpu = async (clock: LoadClock): Promise<CpuUse> => {
@@ -143,7 +168,7 @@ export async function findCapacity(
     return { ...judgeProbe(rate, load, maxP99Ms), cpu };
   };
   report('warm-up');
-  await warmUp(host, plan, { state, send, warmUpMs });
+  await warmUp(host, plan, options);
   const { connections: _connections, ...estimateTimes } = estimate;
   const { load } = await run({ ...estimateTimes, ...closedLoopOf(plan) });
   // `rates.answered` leaves out the requests in flight at the end, which are many of those of a slow shop.

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=experiment.schema.json
 question: Does the database survive the loss of the application server?
 answer: >-
-  It survives the loss of the application's process, and no confirmed order was lost. But the shop was closed
-  meanwhile: {failure-rate in stage 1} of the requests failed at stage 1, and {failure-rate in stage 2} at stage 2.
+  It survives the loss of the application's process, and no confirmed order was lost. But the shop was
+  closed meanwhile: {failure-rate in stage 1} of the requests failed at stage 1, and {failure-rate in stage 2} at stage 2.
 about: >-
   One computer cannot lose only one of two machines: stages 1 and 2 run the same two processes on it, and this experiment
   finds no difference. While their only instance is down, every request fails. The gain of stage 2 in capacity shows

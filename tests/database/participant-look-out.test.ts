@@ -109,8 +109,13 @@ describe('a participant in doubt', () => {
     expect(await balanceOf(database, account)).toBe(700);
   });
 
+  it('repairs a branch that has left no trace, with one debit however often the message arrives', async () => {
+    expect(await tell('redo')).toBe('done');
+    expect(await tell('redo')).toBe('done');
+    expect(await balanceOf(database, account)).toBe(700);
+  });
+
   it('rejects a repair that is impossible, or not needed', async () => {
-    expect(await tell('redo')).toBe('unknown-transaction');
     expect(await tell('can-commit')).toBe('done');
     expect(await decideAlone()).toBe('aborted');
     const other = { gid: randomUUID(), action: debit(account, 800) };

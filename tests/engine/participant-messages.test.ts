@@ -100,7 +100,7 @@ describe('a participant', () => {
       ]);
     });
 
-    it.each(['commit', 'confirm', 'pre-commit', 'do-commit', 'redo'] as const)(
+    it.each(['commit', 'confirm', 'pre-commit', 'do-commit'] as const)(
       '%s of a branch that was never asked for',
       async (phase) => {
         const before = await rejected('unknown-transaction');

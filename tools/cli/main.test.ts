@@ -14,6 +14,7 @@ describe('command line', () => {
       'console',
       'stages',
       'evolve',
+      'release',
       'order',
       'transfer',
       'verify',

@@ -54,7 +54,7 @@ function shorten(violation: Violation): Violation {
   const { expected, actual } = violation;
   const [wanted, found] = [Number(expected), Number(actual)];
   if (!Number.isInteger(wanted) || !Number.isInteger(found))
-    return { ...violation, actual: actual.replace(/: ([^;]*);.*/s, ' ($1, …)') };
+    return { ...violation, actual: actual.replace(/: ([^;,]*)[;,].*/s, ' ($1, …)') };
   const difference = (found - wanted).toLocaleString('en', { signDisplay: 'always' });
   return {
     ...violation,

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=experiment.schema.json
 question: How many SQL statements do hot and missing products cause?
 answer: >-
-  Without a cache, {statements in stage 6} for each request. With the cache, {statements in stage 7}.
+  Without a cache, {statements in stage 6} statements for each request. With the cache, {statements in stage 7}.
 about: >-
   Gain: the cache answers for the popular product, and knows which products do not exist. Price: one more server,
   which can be stale, slow or down. "tristate lab cache" attacks it.

@@ -30,7 +30,7 @@ test.each(frontDoorStrategies)(
       /upstream order_canary \{[^}]*canary:1[^}]*canary:2[^}]*stable:1 max_fails=0 backup;/,
     );
     expect(text).not.toMatch(/upstream order \{[^}]*canary/);
-    expect(text).toContain('proxy_pass http://$upstream_of_order;');
+    expect(text).toMatch(/proxy_pass http:\/\/\$upstream_of_order;\s+proxy_next_upstream_tries 3;/);
   },
 );
 

@@ -333,8 +333,11 @@ function proxiedLines(
   const isControl = service === 'control-plane' || service === 'database-failover';
   const orderTimeoutMs = orderDeadlineMs + answerMarginMs;
   const answerTimeoutMs = readServices.includes(service) ? readTimeoutMs : orderTimeoutMs;
+  const canaryCount = isControl ? 0 : (canaries.get(target)?.length ?? 0);
   return [
-    `proxy_pass http://${canaries.has(target) && !isControl ? drawnUpstream(target) : target};`,
+    `proxy_pass http://${canaryCount > 0 ? drawnUpstream(target) : target};`,
+    // If all canaries refuse the connection, one attempt must be left for a stable instance.
+    ...(canaryCount > 0 ? [`proxy_next_upstream_tries ${canaryCount + 1};`] : []),
     `proxy_read_timeout ${isControl ? controlTimeoutMs : answerTimeoutMs}ms;`,
     // Changes through the control plane, including DELETE, are sent only once.
     ...(isControl && upstream !== 'monolith' ? ['proxy_next_upstream off;'] : []),

@@ -65,7 +65,7 @@ export function plotCourse(course: Course, compared: readonly Course[], words = 
     const names = course.primaries.map(({ epoch }, index) =>
       epoch === null ? words.unknownPrimary : index === 0 ? words.oldPrimary : words.newPrimary,
     );
-    const legend: LegendEntry[] = course.lost ? [['success', words.kept], entryOf('lost')] : [];
+    const legend: LegendEntry[] = harms.length > 0 ? [['success', words.kept], ...harms] : [];
     plots.push(plot(words.primaries, legend, (title) => drawPrimaries(course, compared, names, title)));
   }
   if (course.retries !== undefined) {

@@ -67,9 +67,10 @@ export function drawPrimaries(
       text: formatFigure(rate, 'per-second'),
     })),
   );
-  const lanes = primaries.flatMap(({ counts, lost }, index) => {
+  const lanes = primaries.flatMap(({ counts, lost, damaged = [] }, index) => {
     const layers = [
-      { name: 'success', counts: subtract(counts, lost) },
+      { name: 'success', counts: subtract(subtract(counts, lost), damaged) },
+      { name: 'damaged', counts: damaged },
       { name: 'lost', counts: lost },
     ];
     const y = yOf(baseOf(index) + topRate / maxRate) - 3;

@@ -117,6 +117,8 @@ export interface Course {
     readonly counts: readonly number[];
     /** The part of `counts` that the shop lost later. */
     readonly lost: readonly number[];
+    /** The part of `counts` that breaks an invariant. Absent if no order of this primary does. */
+    readonly damaged?: readonly number[];
   }[];
   readonly p99Ms: readonly (number | null)[];
   /** Requests without an expected response, which have no latency. */

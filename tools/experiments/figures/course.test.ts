@@ -32,7 +32,7 @@ test('a course has the lost and the damaged orders, and the orders of each prima
     damaged: [0, 1, 0],
     primaries: [
       { epoch: 1, counts: [1, 1, 0], lost: [0, 1, 0] },
-      { epoch: 2, counts: [0, 1, 0], lost: [0, 0, 0] },
+      { epoch: 2, counts: [0, 1, 0], lost: [0, 0, 0], damaged: [0, 1, 0] },
       { epoch: null, counts: [0, 0, 1], lost: [0, 0, 0] },
     ],
   });

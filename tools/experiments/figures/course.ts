@@ -34,12 +34,11 @@ export function courseOf(seen: Observation, marks: readonly StepMark[]): Course 
   };
   const instances = [...new Set(requests.flatMap(({ servedBy }) => servedBy ?? []))].sort();
   const lost = count((request) => isLost(seen, request));
-  const damaged = count(
-    (request) =>
-      isConfirmed(request) &&
-      !isLost(seen, request) &&
-      seen.damagedOrderIds?.has(request.orderId ?? '') === true,
-  );
+  const isDamaged = (request: Request): boolean =>
+    isConfirmed(request) &&
+    !isLost(seen, request) &&
+    seen.damagedOrderIds?.has(request.orderId ?? '') === true;
+  const damaged = count(isDamaged);
   // An order that is confirmed after the end of the load belongs to the last bin.
   const countResponses = (orders: readonly Request[]): number[] =>
     countTimes(orders.map(({ doneMs }) => Math.min(doneMs, durationMs - 1)));
@@ -47,6 +46,7 @@ export function courseOf(seen: Observation, marks: readonly StepMark[]): Course 
     epoch,
     counts: countResponses(orders),
     lost: countResponses(orders.filter((order) => isLost(seen, order))),
+    ...(orders.some(isDamaged) && { damaged: countResponses(orders.filter(isDamaged)) }),
   }));
   return {
     durationMs,

@@ -43,13 +43,19 @@ export async function bundlePage() {
     loader: { '.woff2': 'file', '.svg': 'copy' },
     metafile: true,
   });
-  for (const { path, contents } of outputFiles)
-    writeFileSync(`${path}.gz`, gzipSync(contents, { level: constants.Z_BEST_COMPRESSION }));
+  for (const { path, contents } of outputFiles) writeFileSync(`${path}.gz`, smallestGzip(contents));
   const names = Object.keys(metafile.outputs).map((path) => basename(path));
   writeFileSync(join(root, next, 'index.html'), pageWith(names));
   writeFileSync(join(root, next, 'exported.html'), await bundleAsOneFile());
   rmSync(join(root, target), { recursive: true, force: true });
   renameSync(join(root, next), join(root, target));
+}
+
+/** zlib's `memLevel` sets the size of its blocks, and the best size differs between files that mix code and Chinese text. */
+function smallestGzip(contents) {
+  return [5, 6, 7, 8]
+    .map((memLevel) => gzipSync(contents, { level: constants.Z_BEST_COMPRESSION, memLevel }))
+    .reduce((smallest, next) => (next.length < smallest.length ? next : smallest));
 }
 
 /** The same page with all its files inside it. `tristate console --export` fills in `%DATA%`. */

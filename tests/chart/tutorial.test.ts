@@ -13,12 +13,13 @@ describe('the tutorial for kind and minikube', () => {
 
   test('installs and upgrades with values that Helm renders, and with the image that it has built', () => {
     const image = wordsOf(commands.find((line) => line.startsWith('docker build')))[3];
-    const releases = commands.filter((line) => /^helm (install|upgrade) /.test(line));
-    expect(releases).toHaveLength(2);
+    // The upgrades are the commands after `run watch --`.
+    const releases = commands.flatMap((line) => /\bhelm (?:install|upgrade) .*/.exec(line)?.[0] ?? []);
+    expect(releases).toHaveLength(3);
     for (const line of releases) {
-      const [, , release, chart, ...options] = wordsOf(line).filter(
-        (word) => word !== '--reset-then-reuse-values',
-      );
+      const [, , release, chart, ...options] = wordsOf(line)
+        .filter((word) => word !== '--reset-then-reuse-values')
+        .map((word) => (word.endsWith('.yaml') ? join(repositoryRoot, word) : word));
       const { status, output, errors } = helm('template', release, join(repositoryRoot, chart), ...options);
       expect([status, errors]).toEqual([0, expect.not.stringContaining('Error')]);
       expect(output).toContain(`image: ${image}\n`);

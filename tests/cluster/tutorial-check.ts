@@ -10,7 +10,7 @@ const versions = [
   { group: '/sys/fs/cgroup/tristate-cluster', limit: 'memory.max', none: 'max' },
 ];
 
-/** What the text of the tutorial promises, in the order of its commands. All other commands must succeed. */
+/** The results that the tutorial promises, in the order of its commands. All other commands must succeed. */
 const lessons = [
   { command: /after-log=crash/, exitCode: 0, output: /☠ crash.*takes over.*CONFIRMED/s },
   { command: /run watch .* kill primary/, exitCode: 0, output: /No confirmed order was lost/ },

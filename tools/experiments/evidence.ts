@@ -7,7 +7,7 @@ export interface Interval {
   readonly high: number;
 }
 
-/** What a trial proves about a figure. Without a doubt, both intervals contain only the measured value. */
+/** The bounds that a trial sets on a figure. Without a doubt, both intervals contain only the measured value. */
 export interface Evidence {
   /** An expectation holds if it is true for all of these values. */
   readonly toHold: Interval;

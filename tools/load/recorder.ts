@@ -11,7 +11,7 @@ import type { RetryKey } from './retry-policy.js';
 import { isRejection, type ResponseHead } from './wire/response-reader.js';
 import type { LossKind, TimedRequest } from './wire/timed-request.js';
 
-/** What became of the hedges. `repeated` counts how many were sent. */
+/** The outcomes of the hedged attempts. `repeated` counts how many were sent. */
 export type HedgeCounts = {
   /** Hedges whose response ended their request. */
   won: number;

@@ -157,7 +157,7 @@ export interface Doubt {
   readonly text: string;
 }
 
-/** What a trial that ran slowly would have counted on an idle machine. */
+/** Estimates of the counts that a slow trial would have had on an idle machine. */
 export interface IdleEstimates {
   /** True if the load left on time, and the shop answered it promptly until the first step. */
   readonly keptUp: boolean;

@@ -37,7 +37,7 @@ interface RunOptions extends ShopOptions {
   readonly events?: true;
 }
 
-/** What the command line asks for, besides its options. */
+/** The arguments of the command line, without its options. */
 interface RunRequest {
   readonly experiment: Experiment;
   /** The words after `--`. Empty if there is no command. */

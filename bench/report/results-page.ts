@@ -38,7 +38,7 @@ const introduction = `# Results
 
 Each subject has one table, with its method, command and machine. The load generator always shared the two cores with the
 shop, and the speed of the machine varied between runs. So compare figures within a table, and not between tables or with
-other machines. *p50* and *p99* are percentiles of the latency. [benchmarks.md](benchmarks.md) explains the benchmarks, and
+other machines. *p50* and *p99* are percentiles of the latency. [benchmarks.md](design/benchmarks.md) explains the benchmarks, and
 the files in \`bench/results/\` have the single rounds, the load average and the measured commit.`;
 
 export function renderResultsPage(sections: readonly Section[]): string {

@@ -25,7 +25,7 @@ stage:
 #   routes            paths that nginx passes to it, each with all paths below it. With $ at the end: only that path
 #   calls             services whose API it may call; `coordinator` lets it start transactions
 #   participant       true: it executes branches of transactions, has failpoints, and `verify` checks it
-# order, inventory, account and a service of your own can run another version (docs/releases.md):
+# order, inventory, account and a service of your own can run another version (docs/design/releases.md):
 #   program           folder with its main.ts, in services/ or examples/; or the path of a JavaScript file
 #   image             its image in a cluster, if that of the shop does not contain the program
 #   canary            a second version beside it: {program, image, replicas: 1, percent: 10}
@@ -76,7 +76,7 @@ services:
     database: shop
     databasePoolSize: 16
 
-# Calls between the services: grpc, rpc (docs/transport.md), or rest. rest has neither a coordinator nor a control
+# Calls between the services: grpc, rpc (docs/design/transport.md), or rest. rest has neither a coordinator nor a control
 # plane: set their replicas to 0.
 transport: grpc
 

@@ -18,7 +18,7 @@ export interface Step {
 
 type State = 'untouched' | 'prepared' | 'applied' | 'tried' | 'confirmed' | 'refused' | 'cancelled';
 
-/** Saga, TCC and 2PC: the fence of docs/participants.md. */
+/** Saga, TCC and 2PC: the fence of docs/design/participants.md. */
 export class FencedBranch implements ExpectedBranch {
   private state: State = 'untouched';
 

@@ -9,7 +9,7 @@ const listing = /^(\[[^\]]+\]\(\.\.\/(examples\/[^)]+)\)\n\n```\w+\n)[^]*?^```$/
 
 describe.each([
   ['docs/add-a-service.md', 'examples/shipping'],
-  ['docs/coordinator.md', 'examples/tickets'],
+  ['docs/design/coordinator.md', 'examples/tickets'],
 ])('%s', (name, example) => {
   const page = path.join(root, name);
 

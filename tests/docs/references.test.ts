@@ -26,15 +26,18 @@ function expectGenerated(page, generated) {
   expect(read(page)).toBe(wanted);
 }
 
-test(`docs/errors.md has every error code; ${update}`, () => {
+test(`docs/reference/errors.md has every error code; ${update}`, () => {
   const rows = Object.entries(errorCodes)
     .toSorted(([, one], [, other]) => one.http - other.http)
     .map(([code, { http, grpc, title }]) => [`\`${code}\``, http, grpc, title]);
-  expectGenerated('docs/errors.md', tables(['code', 'HTTP', 'gRPC', 'title'], { Codes: rows }));
+  expectGenerated('docs/reference/errors.md', tables(['code', 'HTTP', 'gRPC', 'title'], { Codes: rows }));
 });
 
-test(`docs/metrics.md has every metric; ${update}`, () => {
-  expectGenerated('docs/metrics.md', tables(['metric', 'type', 'labels', 'meaning'], metricsByProcess()));
+test(`docs/reference/metrics.md has every metric; ${update}`, () => {
+  expectGenerated(
+    'docs/reference/metrics.md',
+    tables(['metric', 'type', 'labels', 'meaning'], metricsByProcess()),
+  );
 });
 
 test('only the files that metrics-reference.ts reads create metrics', () => {
@@ -54,11 +57,11 @@ test('only the files that metrics-reference.ts reads create metrics', () => {
   );
 });
 
-test(`docs/variables.md has every environment variable; ${update}`, () => {
-  const page = 'docs/variables.md';
+test(`docs/reference/variables.md has every environment variable; ${update}`, () => {
+  const page = 'docs/reference/variables.md';
   expectGenerated(page, tables(['variable', 'default', 'meaning'], variablesByReader(files, read(page))));
 });
 
-test('each variable has a meaning; write it into its row of docs/variables.md', () => {
-  expect(read('docs/variables.md').match(/^\| `TRISTATE_.*\| +\|$/gm) ?? []).toEqual([]);
+test('each variable has a meaning; write it into its row of docs/reference/variables.md', () => {
+  expect(read('docs/reference/variables.md').match(/^\| `TRISTATE_.*\| +\|$/gm) ?? []).toEqual([]);
 });

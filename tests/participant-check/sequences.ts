@@ -10,7 +10,7 @@ export interface Expected {
   readonly state: BranchState;
 }
 
-/** The table of docs/participants.md. A state that a phase omits stays as it is, with the response `done`. */
+/** The table of docs/design/participants.md. A state that a phase omits stays as it is, with the response `done`. */
 const transitions: Partial<
   Record<ParticipantPhase, Partial<Record<BranchState, BranchState | { answer: string }>>>
 > = {

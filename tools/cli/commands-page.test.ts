@@ -5,13 +5,13 @@ import { expectGenerated } from '../../tests/run/expect-generated.js';
 import { newProgram } from './main.js';
 import { repositoryRoot } from '#launcher/repository.js';
 
-const page = join(repositoryRoot, 'docs/commands.md');
+const page = join(repositoryRoot, 'docs/reference/commands.md');
 const helpWidth = 110;
 /** The page explains these once. */
 const commonFlags = ['--state', '--url', '--admin-token-file', '--json', '--events'];
 const usualFlags = commonFlags.slice(0, 4);
 
-test('docs/commands.md has the help text of every command; UPDATE=1 rewrites it', () => {
+test('docs/reference/commands.md has the help text of every command; UPDATE=1 rewrites it', () => {
   const rendered = renderPage(newProgram());
   expectGenerated(page, rendered);
 });
@@ -26,7 +26,7 @@ function renderPage(program: Command): string {
     '',
     'Run each command as `npx tristate COMMAND`. `--help` prints the text below, together with the common options.',
     'A command has the first four of them, unless its section names others.',
-    '`npx tristate --kube NAMESPACE/RELEASE COMMAND` uses a shop in [Kubernetes](kubernetes.md), for each command with `--url`.',
+    '`npx tristate --kube NAMESPACE/RELEASE COMMAND` uses a shop in [Kubernetes](../kubernetes.md), for each command with `--url`.',
     '',
     '| common option | meaning |',
     '|---|---|',

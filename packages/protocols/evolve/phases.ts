@@ -5,7 +5,7 @@
 export const evolveMethods = ['live', 'stop-and-copy', 'unfenced'] as const;
 export type EvolveMethod = (typeof evolveMethods)[number];
 
-/** docs/evolve.md describes each phase. `switch` writes the record that is the point of no return. */
+/** docs/design/evolve.md describes each phase. `switch` writes the record that is the point of no return. */
 export const evolvePhases = [
   'prepare',
   'stop',

@@ -35,7 +35,7 @@ interface Settings {
 /** The engine adds one branch. */
 const maxBranches = maxBranchesPerTransaction - 1;
 
-/** Begins the transactions of an added service (docs/coordinator.md). */
+/** Begins the transactions of an added service (docs/design/coordinator.md). */
 export class Transactions {
   constructor(
     private readonly intents: ServiceIntents,

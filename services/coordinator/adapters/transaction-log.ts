@@ -42,7 +42,7 @@ interface Waiting {
   readonly written: () => void;
 }
 
-/** A retired transaction has ended in all services, and its records were deleted (docs/retention.md). */
+/** A retired transaction has ended in all services, and its records were deleted (docs/design/retention.md). */
 const isRetired = (gid: string): string => `(
       ${gid} < (SELECT horizon FROM coordinator.retention)
       AND (SELECT true FROM coordinator.retained WHERE retained.gid = ${gid}) IS NULL)`;

@@ -106,7 +106,7 @@ export function addUp(program: Command): void {
     .option(
       '--store <urls>',
       'etcd cluster that replaces the replicated store of stage 10, for example http://localhost:2379; separate several ' +
-        'members by commas. docs/store.md has the variables for a login and for TLS',
+        'members by commas. docs/design/store.md has the variables for a login and for TLS',
       readHttpUrls,
     )
     .option('--detach', 'return as soon as the shop is ready, and leave it running')

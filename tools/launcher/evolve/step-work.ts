@@ -36,7 +36,7 @@ export interface StepOptions extends PlannedStep {
   readonly onFenced: () => Promise<void>;
 }
 
-/** The work that the three methods have in common. docs/evolve.md explains the phases. */
+/** The work that the three methods have in common. docs/design/evolve.md explains the phases. */
 export class StepWork {
   readonly databases: ShopDatabases;
   readonly processes: Succession;

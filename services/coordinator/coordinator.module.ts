@@ -34,8 +34,8 @@ import { openTerm } from './open-term.js';
 import { tracer } from '#service-kit/spans/tracer.js';
 
 /**
- * The coordinator of distributed transactions, active or standby. Each term has its own log, runtime and
- * streams.
+ * The coordinator of distributed transactions. A process is either active or a standby. Each time it becomes active, it
+ * starts a new term, with a new log writer, a new runtime and new streams to the participants.
  */
 @Module({})
 export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdown {
@@ -116,10 +116,10 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
       sql: this.database,
       term,
       isOver: () => this.database.members.epoch !== epoch,
-      // Also if the response of a participant has caused the write.
+      // Attribute each write to its transaction, even if a participant's reply has triggered the write.
       forRequest: (gid, write) =>
         runInScope({ correlationId: gid, span: tracer?.transactions.parentFor(gid) }, write),
-      // In one cluster, the participants notice a failover themselves.
+      // If all databases share a cluster, the participants notice a failover themselves, and need no request to wait.
       stalled: this.policy.sharesEpochs ? undefined : () => channels?.askToWait(),
       fenced: () => this.leadership.depose(term, 'the log contains a later term'),
       metrics,

@@ -20,7 +20,10 @@ export interface TermParts {
   readonly depose: (why: string, laterTerm?: number) => void;
   /** Maximum number of open transactions. */
   readonly maxOpen: number;
-  /** Whether the log and each participant are in different clusters, so that one can lose what the others keep. */
+  /**
+   * True if the log and the participants are in separate PostgreSQL clusters. A failover of one cluster can then lose
+   * its part of a transaction, while the other clusters keep their parts.
+   */
   readonly hasOwnCluster?: boolean;
   readonly failpoints: Failpoints;
   readonly trace: Trace;
@@ -34,11 +37,12 @@ export interface TermParts {
   readonly clock: Clock;
 }
 
-/** Connects the parts of a coordinator for one term. */
+/** Creates and connects the objects that a coordinator uses during one term. */
 export function openTerm({ number, log, connect, depose, maxOpen, ...parts }: TermParts): Term {
   const channels = connect({
     receive: (gid, answer) => {
-      // The log may have lost the pre-commit record. The response to the next message tells whether it has.
+      // With separate clusters, ignore a 3PC branch's report that it has committed by timeout. A failover may have lost
+      // the log's pre-commit record, and the branch's reply to the next message will show whether the two disagree.
       const isCommittedAlone = answer.type === 'decided-alone' && answer.outcome === 'committed';
       if (!isCommittedAlone || parts.hasOwnCluster !== true) runtime.receive(gid, answer);
     },
@@ -46,7 +50,8 @@ export function openTerm({ number, log, connect, depose, maxOpen, ...parts }: Te
     correlationOf: (gid) => runtime.correlationOf(gid),
     rejected: (gid, branch, phase, code, knownTerm) => {
       if (code === 'old-term') depose('a participant knows a later term', knownTerm);
-      // A contradiction is the only rejection that no retry can change.
+      // Other rejections are left to the protocol's retries. A contradiction, in which the message conflicts with the
+      // branch's stored state, is permanent, so it must be handled here.
       if (code !== contradictionCode) return;
       if (isRepairPhase(phase)) repairs.receive(gid, branch, phase, 'refused');
       else if (phase !== undefined) contradicted(gid, branch, phase);
@@ -58,7 +63,7 @@ export function openTerm({ number, log, connect, depose, maxOpen, ...parts }: Te
     const mayBeLost = parts.hasOwnCluster === true;
     if (mayBeLost && (phase === 'cancel' || phase === 'abort'))
       return runtime.endCommittedBranch(gid, branch, phase);
-    // To 3PC, a branch that has lost its vote is one that has aborted alone.
+    // If a failover has lost a branch's vote, 3PC treats the branch as if it had aborted by timeout.
     const hasLostVote = mayBeLost && (phase === 'pre-commit' || phase === 'do-commit');
     runtime.receive(gid, {
       type: 'refused',

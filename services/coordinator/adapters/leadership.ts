@@ -5,20 +5,23 @@ import type { Level, Log } from '#transactions/runtime/observers.js';
 import { olderThan } from '#database/postgres/older-than.js';
 import { acknowledgesNothing, anyRow, type Sql, type Statement } from '#database/postgres/sql.js';
 
-/** Delay after a failed query. After a failover of the database, all transactions wait for this. */
+/**
+ * The delay before a failed query is retried. It is short, because after a database failover all transactions wait for
+ * it.
+ */
 const againMs = 50;
 
-/** Silence of the active coordinator after which another takes over. */
+/** A standby takes over if the active coordinator has not renewed its lease for this long. */
 export const leaseMs = 1_200;
 /** Interval at which the active coordinator renews its lease, and a standby checks it. */
 export const renewMs = 250;
 
 interface LeaseRow {
-  /** Null after the term was given up. */
+  /** The process name of the active coordinator, or null if that coordinator has released the lease. */
   readonly holder: string | null;
-  /** Changes with each renewal. */
+  /** The timestamp of the latest renewal. A standby only checks whether this value changes. */
   readonly renewal: string;
-  /** Whether the database's wall clock shows a recent renewal. */
+  /** True if the lease has not expired according to the database's wall clock. */
   readonly looksFresh: boolean;
 }
 
@@ -32,8 +35,11 @@ const look: Statement<LeaseRow> = {
 };
 
 /**
- * FOR UPDATE waits for log writes of the old term, which hold the row FOR KEY SHARE. Later writes find the
- * new term. A renewal of the lease waits for neither. Nothing happens if the lease was renewed after the look.
+ * Starts a new term, unless the lease was renewed after the caller read it ($1 is the renewal that the caller saw).
+ *
+ * Every log write locks this row FOR KEY SHARE. So FOR UPDATE waits for the old term's writes in flight, and its later
+ * writes see the new term and write nothing. Renewing the lease takes a weaker lock, which does not wait for log
+ * writes.
  */
 const takeOver: Statement<{ term: number }> = {
   name: 'leadership-take-over',
@@ -81,18 +87,18 @@ const giveUp: Statement<never> = {
 
 /** Callbacks at the start and end of a term. */
 export interface Office {
-  /** From now on, no earlier term can write to the log. */
+  /** Called after this process has won the term. No coordinator of an earlier term can write to the log any more. */
   enter(term: number): Promise<void>;
-  /** Another coordinator may be active already, so all transactions must be abandoned. */
+  /** Called when the term ends. Another coordinator may be active already, so all transactions must be abandoned. */
   leave(): void;
-  /** Writes the remaining records before an orderly end of the term. */
+  /** Called during a graceful shutdown, before the lease is released, to flush the buffered log records. */
   settle(): Promise<void>;
 }
 
 interface LeadershipParts {
   readonly sql: Sql;
   readonly processName: string;
-  /** The lowest term that is valid now. */
+  /** Returns the first term of the database's current epoch. Each database failover starts a higher range of terms. */
   readonly firstTerm: () => number;
   readonly office: Office;
   readonly failpoints: Failpoints;
@@ -102,24 +108,28 @@ interface LeadershipParts {
     readonly traffic: { term: number | undefined };
   };
   readonly logger: Log;
-  /** Factor for the lease. Default: 1. */
+  /** Multiplies the duration of the lease, for slow machines. Default: 1. */
   readonly patience?: number;
-  /** Default: the system's. */
+  /** Default: the system clock. */
   readonly clock?: Clock;
 }
 
 const nobody = { gid: '', correlationId: '' };
 
 /**
- * Elects the active coordinator by a lease in the database (Gray and Cheriton, "Leases", SOSP 1989). A standby
- * takes over when it has seen the same renewal for the whole lease, by its own monotonic clock. A lease cannot stop a
- * paused process. So every term has a number that fences it: see transaction-log.ts.
+ * Elects the active coordinator with a lease in the database (Gray and Cheriton, "Leases", SOSP 1989). A standby takes
+ * over when it has seen no renewal for the duration of the lease, measured by its own monotonic clock.
+ *
+ * A lease alone cannot stop a paused process that still believes it is active. So each takeover starts a term with a
+ * higher number, and both the log (transaction-log.ts) and the participants reject writes from an earlier term.
  */
 export class Leadership {
   private term: number | undefined;
   private readonly clock: Clock;
   private readonly leaseMs: number;
-  /** The latest renewal of another term, and the time at which it expires. */
+  /**
+   * The latest renewal that this standby has seen, and the local time at which the lease expires unless it is renewed.
+   */
   private watched: { readonly renewal: string; readonly overAtMs: number } | undefined;
   /**
    * A term above this coordinator's own that a participant has reported. The next takeover attempt passes it to
@@ -139,19 +149,19 @@ export class Leadership {
     this.leaseMs = Math.round(leaseMs * (parts.patience ?? 1));
   }
 
-  /** The term of this process; undefined while another one is active. */
+  /** The term of this process, or undefined while this process is a standby. */
   get activeTerm(): number | undefined {
     return this.term;
   }
 
-  /** Resolves after the first attempt, so that a single coordinator is active then. */
+  /** Resolves after the first takeover attempt, so a coordinator without a competitor is active when its start ends. */
   async start(): Promise<void> {
     this.round = this.oneRound();
     await this.round;
     await this.entering;
   }
 
-  /** Call this when another coordinator is or may be active. It does nothing if `term` has ended already. */
+  /** Ends `term` because another coordinator is, or may be, active. Does nothing if `term` has already ended. */
   depose(term: number, why: string, laterTerm?: number): void {
     if (this.term !== term) return;
     this.reportedTerm = laterTerm;
@@ -160,8 +170,8 @@ export class Leadership {
   }
 
   /**
-   * A failover of the database may have lost recent decisions. So the active coordinator starts again from
-   * the log.
+   * Ends the current term after a database failover. The failover may have lost recent decisions that are still in
+   * memory, so the next term must rebuild its state from the log.
    */
   beginAgain(why: string): void {
     if (this.term !== undefined) this.depose(this.term, why);
@@ -192,7 +202,7 @@ export class Leadership {
       else await this.renew(this.term);
       this.isFailing = false;
     } catch (error) {
-      // The term continues: while the database is unavailable, no other coordinator can take over.
+      // Keep the term, because no other coordinator can take over while the database is unavailable.
       this.isFailing = true;
       if (!wasFailing)
         this.parts.logger.warn({ err: error }, 'cannot read the lease of the active coordinator');
@@ -216,7 +226,10 @@ export class Leadership {
     else if (this.term === term) this.showActive(sentAtMs);
   }
 
-  /** A coordinator that cannot renew its lease may have been replaced, so it reports to be active only during it. */
+  /**
+   * Reports this coordinator as active in the metrics, but only until its lease expires. A coordinator that cannot
+   * renew its lease may have been replaced.
+   */
   private showActive(renewedAtMs: number): void {
     const leftMs = renewedAtMs + this.leaseMs - this.clock.nowMs();
     this.cancelExpiry();
@@ -230,8 +243,10 @@ export class Leadership {
   }
 
   /**
-   * A lease under this process's own name has no other holder. So it need not be watched after a restart, or after a
-   * failover of the database. While it looks fresh, the standby has its turn.
+   * True if this process may take the lease. Normally it must first watch the lease go unrenewed for its whole
+   * duration. That wait is skipped if the lease has this process's own name, as after a restart or a database failover,
+   * because no other process can be holding it. The wall clock must then show the lease as expired, which gives the
+   * standby its chance to take over first.
    */
   private isVacant({ holder, renewal, looksFresh }: LeaseRow): boolean {
     if (holder === null || (holder === this.parts.processName && !looksFresh)) return true;
@@ -276,7 +291,7 @@ export class Leadership {
     metrics.coordinatorTerm.set(this.term);
     this.showActive(sentAtMs);
     logger.info({ term: this.term }, 'now the active coordinator');
-    // Not awaited, since the lease must be renewed in the meantime.
+    // Do not await the recovery, because the lease must be renewed while the recovery runs.
     this.entering = this.enter(office, this.term);
   }
 

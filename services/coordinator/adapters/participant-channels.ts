@@ -40,7 +40,9 @@ import { tracer } from '#service-kit/spans/tracer.js';
 /** Receiver of the participants' responses. */
 export interface BranchInbox {
   receive(gid: string, answer: BranchEvent): void;
-  /** Correlation id of the request behind a transaction; undefined if the transaction is not open. */
+  /**
+   * Returns the correlation id of the request that began a transaction, or undefined if the transaction is not open.
+   */
   correlationOf(gid: string): string | undefined;
   /**
    * A participant has rejected a message. If `code` is `old-term`, `knownTerm` may give the highest term that the
@@ -53,11 +55,11 @@ export interface BranchInbox {
     code: string,
     knownTerm?: number,
   ): void;
-  /** Response to `sendRepair`. */
+  /** A participant has responded to a message from `sendRepair`. */
   repairAnswered(gid: string, branch: number, phase: RepairPhase, result: 'done' | 'refused'): void;
-  /** A branch has waited for a decision for too long. */
+  /** A participant asks for the decision about a branch that has been in doubt for too long. */
   inDoubt(inquiry: BranchInquiry): void;
-  /** 3PC: a branch of a transaction that is not open has decided alone. */
+  /** A 3PC participant reports that it has decided a branch by timeout, and the transaction is no longer open here. */
   decidedAlone(inquiry: BranchInquiry, outcome: 'committed' | 'aborted'): void;
 }
 
@@ -76,18 +78,25 @@ interface ChannelsParts {
   readonly logger: Logger;
 }
 
-/** Time to wait for the streams. A takeover must not be delayed by processes that are down. */
+/** How long `ready` waits for the streams. It is short, so that participants that are down do not delay a takeover. */
 const readyWithinMs = 250;
 
 /**
- * The coordinator's streams to all participants: one to each process. The strategy chooses one for each
- * message. A message is lost if no stream is open, or its stream breaks. The protocols retry.
+ * The coordinator's streams to the participants, one stream for each instance. The load-balancing strategy picks a
+ * stream for each message. A message is lost if no stream is open or if its stream breaks; the commit protocols retry
+ * lost messages.
  */
 export class ParticipantChannels implements BranchSender {
   private readonly ofService = new Map<string, ServiceChannels<Channel>>();
-  /** The latest announcement of each instance. It counts also while the instance is down. */
+  /**
+   * The actions that each instance announced when its stream last opened. They are remembered while the instance is
+   * down.
+   */
   private readonly actions = new WeakMap<Channel, readonly string[]>();
-  /** Their process is not of version 0.1. After a rollback, the next stream to the same address may lead to one that is. */
+  /**
+   * The channels whose current stream has announced actions, which proves that the instance is newer than version 0.1.
+   * A channel is removed when it reconnects, because a rollback may have put version 0.1 at the same address.
+   */
   private readonly announcedOnStream = new WeakSet<Channel>();
   private readonly waiting = new Set<() => void>();
 
@@ -120,7 +129,7 @@ export class ParticipantChannels implements BranchSender {
     return messageCopies(hit).then((copies) => this.write(message, copies));
   }
 
-  /** Sends a message outside of the protocols, which repairs a diverged branch. */
+  /** Sends a `redo` or `undo` message to repair a diverged branch. These messages belong to no commit protocol. */
   sendRepair(
     { gid, branches, correlationId }: Transaction,
     branch: number,
@@ -134,7 +143,9 @@ export class ParticipantChannels implements BranchSender {
     channel?.write(this.request(message, action, channel));
   }
 
-  /** Tells all instances of all participants that the coordinator waits for its log. */
+  /**
+   * Tells every participant instance that a log write is stalled, so that 3PC branches do not decide by timeout yet.
+   */
   askToWait(): void {
     const { term, trace } = this.parts;
     const request = BranchRequest.create({ phase: WirePhase.WAIT, term, sender: trace.process });
@@ -143,8 +154,8 @@ export class ParticipantChannels implements BranchSender {
   }
 
   /**
-   * Resolves when the streams to all available processes are open, and the actions are known. Earlier messages would be lost, and
-   * retried only after a second.
+   * Resolves when all streams are open and every participant has announced its actions, or after `readyWithinMs`. A
+   * message sent before that could be lost, and would be retried only a second later.
    */
   ready(): Promise<void> {
     if (this.allOpen()) return Promise.resolve();
@@ -181,8 +192,9 @@ export class ParticipantChannels implements BranchSender {
   }
 
   /**
-   * During a rolling upgrade, only some instances have a new action. If none has it any more, the message is lost. The
-   * transaction then stays open, since nothing else can compensate the branch.
+   * Picks an instance that supports the branch's action. During a rolling upgrade, only some instances have a new
+   * action. If no instance has the action any more, this returns undefined and the message is dropped. The transaction
+   * then stays open, because no other code can compensate the branch.
    */
   private choose(branch: Branch, gid: string): Channel | undefined {
     const { participant, action, routingKey } = branch;
@@ -289,7 +301,11 @@ export class ParticipantChannels implements BranchSender {
     inbox.repairAnswered(gid, branch, phase, result === Result.DONE ? 'done' : 'refused');
   }
 
-  /** No failpoints here: the participant repeats these messages, or is asked. */
+  /**
+   * Handles a message that a participant sends on its own initiative: an inquiry about a branch in doubt, or the report
+   * of a decision by timeout. These messages have no failpoints. A lost inquiry is repeated, and a decision by timeout
+   * is reported again in the reply to the coordinator's next message.
+   */
   private receiveUnaskedReply(channel: Channel, reply: BranchReply): void {
     const { gid, branch, result, code, sender: from, sentAtUs } = reply;
     const { inbox, trace } = this.parts;
@@ -324,7 +340,7 @@ export class ParticipantChannels implements BranchSender {
   }
 }
 
-/** Identical for a message and its response. */
+/** Returns a key that is the same for a request and its reply, so that the load balancer can match them. */
 function messageId({ gid, branch, phase }: BranchRequest | BranchReply): string {
   return `${gid}/${branch}/${phase}`;
 }

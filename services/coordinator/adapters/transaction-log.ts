@@ -23,7 +23,7 @@ interface LogRow {
     code?: string;
     diverged?: readonly number[];
     repair?: string;
-    /** In an end record: the outcome outlives the retention. */
+    /** Set in an end record if the outcome must be kept after the retention period. */
     isKept?: true;
   } | null;
 }
@@ -42,14 +42,15 @@ interface Waiting {
   readonly written: () => void;
 }
 
-/** A retired transaction has ended in all services, and its records were deleted (docs/design/retention.md). */
+/** Returns an SQL condition that is true if a transaction has ended everywhere, and its records were deleted. */
 const isRetired = (gid: string): string => `(
       ${gid} < (SELECT horizon FROM coordinator.retention)
       AND (SELECT true FROM coordinator.retained WHERE retained.gid = ${gid}) IS NULL)`;
 
 /**
- * Writes nothing and returns no row if the term has ended. So a replaced coordinator cannot decide. A retired
- * transaction gets no new records: a late inquiry would log a presumed abort, whatever its outcome was.
+ * Appends a batch of records. If the term has ended, it writes nothing and returns no row, so a replaced coordinator
+ * cannot decide anything. Records of retired transactions are skipped, because a late inquiry would otherwise log a
+ * presumed abort for a transaction that may have committed.
  */
 const write: Statement<{ term: number }> = {
   name: 'log-write',
@@ -79,7 +80,10 @@ const readOpen: Statement<LogRow> = {
     ORDER BY gid, kind <> 'begin'`,
 };
 
-/** The single writer assigns increasing numbers, so no record below this mark can follow. */
+/**
+ * Advances `open_from`, the sequence number at which a takeover starts reading, to the oldest open transaction. This is
+ * safe because the log has a single writer, so no record with a lower number can appear later.
+ */
 const moveMark: Statement<never> = {
   name: 'log-mark',
   text: `
@@ -100,7 +104,9 @@ const readOne: Statement<LogRow | { kind: 'retired' }> = {
     ) AS record ORDER BY kind <> 'begin'`,
 };
 
-/** The horizon stands for the deleted records. */
+/**
+ * Reads the highest gid that was ever logged. The retention horizon is an upper bound for the gids of deleted records.
+ */
 const readMaxGid: Statement<{ gid: string | null }> = {
   name: 'log-max-gid',
   text: `
@@ -112,21 +118,21 @@ interface LogParts {
   readonly sql: Sql;
   /** Term of the writing coordinator. */
   readonly term: number;
-  /** Whether the database may have lost decisions of this term. */
+  /** True after a database failover, which may have lost decisions of this term. The log then stops writing. */
   readonly isOver?: () => boolean;
-  /** Runs a write on behalf of the request with this id, for logs and counters. Default: of no request. */
+  /** Runs a write in the logging and tracing context of the transaction with this id. Default: no context. */
   readonly forRequest?: <Result>(id: string, write: () => Promise<Result>) => Promise<Result>;
-  /** Called at intervals while a write waits, and does not succeed. */
+  /** Called every `stalledAfterMs` while a write has not succeeded. */
   readonly stalled?: (() => void) | undefined;
   /** Called when the term has ended, and no more records can be written. */
   readonly fenced: () => void;
   readonly metrics: { readonly logRecords: Count; readonly logWrites: Count };
   readonly logger: Log;
-  /** Default: the system's. */
+  /** Default: the system clock. */
   readonly clock?: Clock;
 }
 
-/** Records of one write have the same time. Then this is their possible order. */
+/** Reads a transaction's records by time. Records of one batch share a timestamp, and are sorted in protocol order. */
 const readHistory: Statement<HistoryRow> = {
   name: 'log-history',
   text: `
@@ -138,24 +144,26 @@ const readHistory: Statement<HistoryRow> = {
 /** Maximum number of records in one write. */
 const maxBatchSize = 256;
 /**
- * Time in memory for a record that no effect waits for. It grows with the records of the latest write: under load, a
- * forced write soon takes the record along.
+ * How long a record that is not forced may stay buffered. The delay grows with the size of the previous batch, because
+ * under load a forced write will soon flush the record anyway.
  */
 const lazyMs = { perRecord: 20, max: 100 };
-/** A write that takes this long has stalled. It is well below the time after which a branch of 3PC decides alone. */
+/**
+ * A write counts as stalled after this time, which is well below the timeout after which a 3PC branch decides alone.
+ */
 const stalledAfterMs = 500;
 const firstRetryMs = 100;
 const maxRetryMs = 2_000;
 
 /**
- * The coordinator's log in PostgreSQL, with group commit: records that arrive during a write go into the next
- * one. So many transactions share one flush. A failed write is retried without a limit, since every decision
- * must be logged. After the end of the term, nothing is written, and no promise resolves.
+ * The coordinator's log in PostgreSQL, with group commit: records that arrive during a write are batched into the next
+ * write, so many transactions share one flush. A failed write is retried without limit, because every decision must be
+ * logged. Once the term has ended, nothing is written, and the promises of `append` never resolve.
  */
 export class GroupCommitLog implements CoordinatorLog {
   private waiting: Waiting[] = [];
   private writing = false;
-  /** Whether the waiting records must be written now. */
+  /** True if the buffered records must be written as soon as possible. */
   private isDue = false;
   private lazyMs = lazyMs.perRecord;
   private readonly clock: Clock;
@@ -164,7 +172,7 @@ export class GroupCommitLog implements CoordinatorLog {
   /** Resolves when all records so far are on disk. */
   private allWritten = Promise.resolve();
   private isFenced = false;
-  /** Callers of `flushed`. A race with a promise of the whole term would keep each of them in memory. */
+  /** The pending calls of `flushed`. Racing each call against one promise for the term's end would leak memory. */
   private readonly flushing = new Set<() => void>();
 
   constructor(private readonly parts: LogParts) {
@@ -189,7 +197,7 @@ export class GroupCommitLog implements CoordinatorLog {
     return this.allWritten;
   }
 
-  /** Resolves when all records are on disk, or can never be. */
+  /** Resolves when all records appended so far are on disk, or when the term has ended. */
   async flushed(): Promise<void> {
     if (this.waiting.length > 0) this.writeSoon();
     if (this.isFenced) return;
@@ -202,7 +210,7 @@ export class GroupCommitLog implements CoordinatorLog {
     });
   }
 
-  /** The open transactions. Records without a begin record are ignored. */
+  /** Returns the open transactions. Records of a transaction without a begin record are ignored. */
   async readOpen(): Promise<LoggedTransaction[]> {
     const byGid = new Map<string, LogRow[]>();
     for (const row of await this.parts.sql.run(readOpen, [])) {
@@ -236,10 +244,9 @@ export class GroupCommitLog implements CoordinatorLog {
   }
 
   /**
-   * Outcome of a transaction; undefined if it is open or unknown. An end record that is not on disk yet
-   * counts too. Otherwise an ended transaction could start again, and be aborted.
-   *
-   * @throws Error if the transaction is retired, and only the service that began it still has the outcome
+   * Returns the outcome of a transaction, or undefined if it is open or unknown. Buffered records are flushed first.
+   * Otherwise a transaction whose end record is still buffered could be started again, and be aborted.
+   * @throws Error if the transaction is retired, so that only its initiator still knows the outcome
    */
   async outcomeOf(gid: string): Promise<LoggedOutcome | undefined> {
     await this.flushed();
@@ -258,7 +265,7 @@ export class GroupCommitLog implements CoordinatorLog {
     return has('end') ? ended : undefined;
   }
 
-  /** Records of the same turn of the event loop belong together. */
+  /** Schedules a write after the current turn of the event loop, so that all records of this turn share one batch. */
   private writeSoon(): void {
     this.isDue = true;
     if (this.writing) return;
@@ -299,7 +306,7 @@ export class GroupCommitLog implements CoordinatorLog {
     this.parts.fenced();
   }
 
-  /** False if the term has ended. */
+  /** Writes one batch, and retries until the write succeeds. Returns false if the term has ended. */
   private async writeGroup(group: readonly Waiting[]): Promise<boolean> {
     const { sql, term, isOver, metrics, logger, forRequest = atOnce } = this.parts;
     const values = [
@@ -337,7 +344,7 @@ function atOnce<Result>(_id: string, write: () => Promise<Result>): Promise<Resu
   return write();
 }
 
-/** Undefined without rows. A transaction that was aborted before its begin record has no branches. */
+/** Returns undefined if there are no rows. Without a begin record, as after a presumed abort, `branches` is empty. */
 function toTransaction(rows: readonly LogRow[]): LoggedTransaction | undefined {
   const [first] = rows;
   if (first === undefined) return undefined;
@@ -352,7 +359,7 @@ function toTransaction(rows: readonly LogRow[]): LoggedTransaction | undefined {
   };
 }
 
-/** Records of a transaction on disk, from any term; undefined if it is unknown. */
+/** Returns the records that any term has written for a transaction, or undefined if there are none. */
 export async function readLogOnDisk(
   sql: Sql,
   gid: string,
@@ -370,14 +377,14 @@ export async function readLogOnDisk(
 function bodyOf({ protocol, branches, correlationId }: Transaction, record: LogRecord): string | null {
   if (record.kind === 'begin')
     return JSON.stringify({ protocol, branches: branches.map(toLogged), correlationId });
-  // The retention cannot ask this initiator whether it knows the outcome.
+  // Keep this outcome forever, because the retention job cannot check whether this initiator has learned it.
   if (record.kind === 'end' && branches[0]?.initiator === unauditedInitiator)
     return JSON.stringify({ isKept: true });
   if (record.kind === 'diverged') return JSON.stringify({ diverged: record.branches });
   return record.kind === 'abort' ? JSON.stringify({ code: record.code }) : null;
 }
 
-/** Undefined for records that do not belong to a protocol. */
+/** Returns undefined for the records of a repair, which the commit protocols do not know. */
 function toRecord({ kind, body }: LogRow): LogRecord | undefined {
   if (kind === 'undoing' || kind === 'repaired') return undefined;
   if (kind === 'abort') return { kind, code: body?.code ?? '' };

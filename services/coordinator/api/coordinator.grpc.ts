@@ -27,19 +27,19 @@ import type { BranchPositions } from '../domain/branch-positions.js';
 import type { Mismatch } from '../domain/repair.js';
 import { runInSpan, tracer } from '#service-kit/spans/tracer.js';
 
-/** Delay before a rejected caller may retry. Most open transactions have ended by then. */
+/** How long a caller should wait after `overloaded` or `unavailable`. Most open transactions have ended by then. */
 const retryAfterMs = 1_000;
 
 interface ServerParts {
   readonly server: ServiceServer;
   readonly coordinator: ActiveCoordinator;
-  /** Epoch of the callers' databases, as far as this process knows it. */
+  /** Returns the latest known epoch of the callers' database, or 0 if the callers use other clusters than the log. */
   readonly epoch: () => number;
-  /** Only in a shop with several clusters. */
+  /** Collects the WAL positions of the branches. Only needed if each database has its own cluster. */
   readonly positions?: BranchPositions | undefined;
-  /** A standby can read the log too. */
+  /** Reads a transaction's records from the database, which also works on a standby. */
   readonly readLog: (gid: string) => Promise<{ protocol: string; records: RecordOnDisk[] } | undefined>;
-  /** Hands over to a standby. */
+  /** Releases the lease, so that a standby takes over. Called when this process begins to shut down. */
   readonly retire: () => void;
   readonly failpoints: Failpoints;
   readonly trace: Trace;
@@ -53,7 +53,7 @@ export type ExecuteParts = Pick<
   readonly logger: Log;
 };
 
-/** Serves no requests until the returned endpoint is resumed. */
+/** Registers the coordinator's gRPC service. `Execute` accepts no requests until the returned endpoint is resumed. */
 export function serveCoordinator(parts: ServerParts): StreamEndpoint<ExecuteRequest, ExecuteReply> {
   const endpoint = new StreamEndpoint<ExecuteRequest, ExecuteReply>(
     (request) => receiveInSpan(parts, request),
@@ -74,7 +74,9 @@ export function serveCoordinator(parts: ServerParts): StreamEndpoint<ExecuteRequ
   return endpoint;
 }
 
-/** The span succeeds with any response. That of the transaction shows whether it has committed. */
+/**
+ * Handles a request in a tracing span, which succeeds on any reply. The transaction's own span shows commit or abort.
+ */
 function receiveInSpan(parts: ServerParts, request: ExecuteRequest): ReturnType<typeof receiveExecute> {
   const span = tracer?.start({ name: 'Coordinator/Execute', kind: 'server' }, request.correlationId, request);
   if (span === undefined) return receiveExecute(parts, request);
@@ -86,7 +88,8 @@ function receiveInSpan(parts: ServerParts, request: ExecuteRequest): ReturnType<
 }
 
 /**
- * Passes a request through its failpoint. Without a response, the caller asks again.
+ * Validates and executes a request, and applies the faults that are injected at its failpoints. Returns undefined to
+ * send no reply, in which case the caller asks again.
  */
 export async function receiveExecute(
   parts: ExecuteParts,
@@ -100,13 +103,14 @@ export async function receiveExecute(
   const { gid, correlationId } = transaction;
   const { sender: from, sentAtUs } = request;
   parts.trace.received(gid, correlationId, { message: 'execute', from, sentAtUs });
-  // The caller's record of the transaction may be lost. If it is not, the caller will ask again.
+  // Ignore a request from before a database failover, which may have lost the caller's record of the transaction. If
+  // the record has survived, the caller will ask again.
   if (request.epoch < parts.epoch()) return undefined;
   const hit = parts.failpoints.hit('coordinator.execute.after-receive', transaction);
   if (hit === undefined) return execute(parts, transaction, request);
   const { termNumber } = parts.coordinator;
   const copies = await messageCopies(hit);
-  // The term ended during the delay, so another coordinator may have executed the request.
+  // If the term has ended during an injected delay, drop the request: another coordinator may have executed it.
   if (parts.coordinator.termNumber !== termNumber) return undefined;
   const replies = await Promise.all(
     Array.from({ length: copies }, () => execute(parts, transaction, request)),
@@ -175,7 +179,7 @@ function requireGid(gid: string): void {
   if (!gidPattern.test(gid)) throw new Problem('validation-failed', 'gid is not a UUID in lower case');
 }
 
-/** The transaction, or the error in the request. */
+/** Returns the transaction, or a sentence that explains why the request is invalid. */
 function toTransaction({
   gid,
   protocol: wire,

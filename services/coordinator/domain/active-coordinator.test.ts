@@ -19,7 +19,7 @@ const transaction: Transaction = {
   correlationId: 'a-request',
 };
 
-/** Coordinator whose branches agree at once. */
+/** Creates a coordinator whose participants accept every message immediately. */
 function newCoordinatorForTest(known: Partial<CoordinatorLog>, ready: Promise<void> = Promise.resolve()) {
   const [sent, written]: [string[], string[]] = [[], []];
   const log: CoordinatorLog = {

@@ -28,7 +28,7 @@ export interface LoggedTransaction {
   readonly repair?: 'undoing' | 'repaired';
 }
 
-/** A record on disk. */
+/** A log record in the form in which it is shown to an operator. */
 export interface RecordOnDisk {
   readonly kind: string;
   /** The code of an abort, the diverged branches, or the result of a repair. */
@@ -38,39 +38,38 @@ export interface RecordOnDisk {
 }
 
 /**
- * Outcome of a transaction. `presumed`: it was aborted because of a branch in doubt, without any other
- * record. So its other branches do not know it yet.
+ * The outcome of a transaction according to the log. `presumed` means that the abort was logged without a begin record,
+ * for example in reply to a branch in doubt. The other branches have then not been told about the abort.
  */
 export type LoggedOutcome = { outcome: 'committed' } | { outcome: 'aborted'; code: string; presumed?: true };
 
-/** The log of one term's coordinator. */
+/** The transaction log, as the coordinator of one term reads and writes it. */
 export interface CoordinatorLog extends TransactionLog {
-  /** The transactions that have not ended. */
+  /** Returns the transactions that have a begin record, but no end record. */
   readOpen(): Promise<LoggedTransaction[]>;
-  /** The highest gid in the log; empty if the log is. */
+  /** Returns the highest gid that was ever logged, or an empty string if the log is empty. */
   readMaxGid(): Promise<string>;
-  /** Moves the start of the next `readOpen` past ended transactions. Does not throw. */
+  /** Stores a checkpoint, so that the next `readOpen` skips the transactions that have ended. Never throws. */
   passEnded(): Promise<void>;
-  /** Includes all records appended before; undefined for an unknown transaction. */
+  /** Returns a transaction with all records appended before this call, or undefined if the transaction is unknown. */
   read(gid: string): Promise<LoggedTransaction | undefined>;
   /**
-   * Writes a record of a repair, which is on disk when the promise resolves. LogRecord has only those of the
-   * protocols.
+   * Appends a record of a repair, and resolves when it is on disk. `append` takes only the commit protocols' records.
    */
   appendRepair(transaction: Transaction, kind: 'undoing' | 'repaired', detail: string): Promise<void>;
   outcomeOf(gid: string): Promise<LoggedOutcome | undefined>;
-  /** Resolves when all records are on disk, or can never be. */
+  /** Resolves when all records appended so far are on disk, or when the term has ended. */
   flushed(): Promise<void>;
 }
 
 /** Why a branch cannot be sent. */
 export interface Undeliverable {
-  /** `unavailable`: its participant has not announced its actions yet. */
+  /** `unavailable` is temporary: the branch's participant has not announced its actions yet. */
   readonly code: RefusalCode | 'unavailable';
   readonly detail: string;
 }
 
-/** `overloaded` and `unavailable` decide nothing: a later request may run the transaction. */
+/** The result of a request. `overloaded` and `unavailable` are not decisions: a retry may still run the transaction. */
 export type Execution = Ending | 'overloaded' | 'unavailable';
 
 /** The parts of a coordinator during one term. */
@@ -87,25 +86,27 @@ export interface Term {
   };
 }
 
-/** Accepts requests while this coordinator is active. */
+/** Turns the handling of requests on when this coordinator becomes active, and off when its term ends. */
 interface RequestIntake {
   resume(): void;
   suspend(): void;
 }
 
-/** Maximum wait for the last records when a coordinator hands over. No caller depends on them. */
+/** How long a shutdown waits for buffered log records. Losing them is safe, because no reply has depended on them. */
 const settleMs = 1_000;
 
-/** Interval at which the start of the log for a takeover moves past ended transactions. */
+/** The interval between checkpoints of the log. A checkpoint limits how much of the log a takeover has to read. */
 const passEndedEveryMs = 10_000;
 
 /**
- * The coordinator during its terms: recovers open transactions at the start, and abandons them at the end.
+ * Executes transactions while this process is the active coordinator. It recovers the open transactions from the log
+ * when a term starts, and abandons them to the next coordinator when the term ends.
  */
 export class ActiveCoordinator {
   private term: Term | undefined;
+  /** The term that ended last. `settle` flushes its log. */
   private left: Term | undefined;
-  /** Earlier terms have logged no transaction with a higher gid. */
+  /** The highest gid that earlier terms have logged. A request with a higher gid cannot be in their part of the log. */
   private maxEarlierGid = '';
   private readonly starts: GroupStart;
   private cancelPassing = (): void => undefined;
@@ -119,12 +120,12 @@ export class ActiveCoordinator {
     this.starts = new GroupStart(clock);
   }
 
-  /** Undefined while another coordinator is active. */
+  /** The number of the current term, or undefined while this process is a standby. */
   get termNumber(): number | undefined {
     return this.term?.number;
   }
 
-  /** Recovers open transactions before it accepts new ones. */
+  /** Starts a term. New requests are accepted only after the open transactions have been recovered from the log. */
   async enter(number: number): Promise<void> {
     const term = this.open(number);
     this.term = term;
@@ -162,8 +163,9 @@ export class ActiveCoordinator {
   }
 
   /**
-   * Runs a transaction to its end, joins it if it is open, or returns its outcome. `resumed`: it may have
-   * been requested before.
+   * Runs a transaction to its end. A request for a transaction that is already open waits for it, and a request for a
+   * transaction that has ended gets the recorded outcome.
+   * @param resumed true if the caller may have requested this transaction before
    */
   execute(transaction: Transaction, resumed: boolean): Promise<Execution> {
     const { term } = this;
@@ -171,7 +173,10 @@ export class ActiveCoordinator {
     return this.starts.run(() => this.executeNow(term, transaction, resumed));
   }
 
-  /** Starts or refuses the transaction in the same turn as its last check. Otherwise it may end in between. */
+  /**
+   * There must be no `await` between the last check that the transaction is unknown and its start or refusal. Otherwise
+   * a concurrent request could finish the transaction in between, and it would be decided twice.
+   */
   private async executeNow(term: Term, transaction: Transaction, resumed: boolean): Promise<Execution> {
     const { gid } = transaction;
     const { log, runtime, inDoubt } = term;
@@ -181,7 +186,7 @@ export class ActiveCoordinator {
       if (decided?.outcome === 'aborted' && decided.presumed === true && !isRefusal(decided.code))
         return abortAll(term, transaction, decided.code);
       if (decided !== undefined) return decided;
-      // The transaction may have been refused, or aborted because of a branch in doubt, while the log was read.
+      // Read the log again if the transaction was refused, or aborted by an inquiry, during the read.
       if (!inDoubt.knows(gid)) break;
     }
     if (this.term !== term) return 'dropped';
@@ -191,14 +196,18 @@ export class ActiveCoordinator {
       return obstacle.code === 'unavailable' ? obstacle.code : inDoubt.refuse(transaction, obstacle.code);
     }
     const ending = runtime.execute(transaction, resumed);
-    // A refusal promises that nothing was done. The client of a resumed transaction has been told that it is pending.
-    // And without a log, nothing shows whether a retry has overtaken this request at an earlier coordinator. These two
-    // stay unknown, and wait for room.
+    // A refusal promises the caller that the transaction had no effect. Never refuse a resumed transaction, because its
+    // client has already been told that it is pending. Never refuse under a protocol without a log either, because an
+    // earlier coordinator may have run a retry without leaving a record. In both cases answer `overloaded`, so that the
+    // caller tries again later.
     const mayRefuse = !resumed && commitProtocols[transaction.protocol].recovers;
     return ending === 'overloaded' && mayRefuse ? inDoubt.refuse(transaction, overloadedCode) : ending;
   }
 
-  /** Even the first request for a transaction can arrive after its end, if a retry has overtaken it. */
+  /**
+   * True if the log may already have this transaction, and must be read before the transaction starts. This can happen
+   * even for a first request, because a retry may have overtaken it.
+   */
   private mayBeLogged({ runtime, inDoubt }: Term, gid: string): boolean {
     return (
       gid <= this.maxEarlierGid ||
@@ -215,7 +224,7 @@ export class ActiveCoordinator {
     });
   }
 
-  /** Repairs a diverged transaction; `standby`: another coordinator can. */
+  /** Repairs a diverged transaction. Returns `standby` if this process is not the active coordinator. */
   repair(gid: string, mismatch?: Mismatch): Promise<RepairResult> | 'standby' {
     return this.term?.repairs.repair(gid, mismatch) ?? 'standby';
   }
@@ -232,8 +241,8 @@ function findUndeliverable({ channels }: Term, { branches }: Transaction): Undel
 }
 
 /**
- * The log has no branches of the transaction, but the caller sends them. Each is told that the transaction
- * was aborted.
+ * Sends a presumed abort to every branch. The log has no begin record that lists the branches, so they are taken from
+ * the caller's request.
  */
 function abortAll(
   { runtime, number }: Term,

@@ -1,8 +1,9 @@
 import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
 
 /**
- * Collects the positions that the participants report, while a caller waits for the transaction. They are not logged:
- * without them, the caller's next read asks the primary.
+ * Collects the WAL positions at which the participants have committed their branches, so that the caller can read its
+ * own writes from a replica. The positions are not logged. If they are lost, the caller's next read goes to the
+ * primary.
  */
 export class BranchPositions {
   private readonly byGid = new Map<string, Map<number, string>>();
@@ -12,8 +13,9 @@ export class BranchPositions {
   }
 
   /**
-   * The result of `run`, and the position of each branch. There are none if one is missing, since its branch may be in
-   * the same cluster as another one. Of several callers, the first gets them.
+   * Returns the result of `run`, and the WAL position of each branch. Positions are returned only if every branch has
+   * reported its position, because a partial list could understate the position of a cluster that two branches share.
+   * If several callers wait for the same transaction, only the first caller gets the positions.
    */
   async collect<Result>(
     { gid, branches }: Transaction,

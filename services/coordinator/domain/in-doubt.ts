@@ -7,13 +7,15 @@ import { commitProtocols, type CommitProtocolName } from '#protocols/commit/cata
 import type { CommitProtocol, LogRecord, Outcome, Phase, RefusalCode } from '#protocols/commit/messages.js';
 import type { CoordinatorLog, LoggedTransaction } from './active-coordinator.js';
 
-/** Code of an abort without a decision in the log. */
+/** The error code of a presumed abort, in which a transaction is aborted because the log has no decision for it. */
 export const presumedAbortCode = 'coordinator-restarted';
 
-/** Maximum number of cached decisions. They save a query of the log for each inquiry. */
+/** The maximum number of cached decisions. The cache saves a query of the log when an inquiry is repeated. */
 const maxRemembered = 1_024;
 
-/** Maximum number of decisions that wait for the log. Beyond it, a refusal decides nothing. */
+/**
+ * The maximum number of decisions that wait for the log. At this limit, `refuse` logs nothing and returns `overloaded`.
+ */
 const maxDeciding = 4_096;
 
 const readAgainMs = 500;
@@ -24,9 +26,9 @@ export interface BranchInquiry {
   readonly branch: number;
   /** The phase that the branch has completed; undefined if unknown. */
   readonly phase: Phase | undefined;
-  /** Name of the process. */
+  /** The name of the participant's process. */
   readonly from: string;
-  /** Sends the decision to the participant, which needs no action for it. */
+  /** Sends the decision back on the inquiry's stream. The message does not need the branch's action or payload. */
   sendDecision(phase: Phase, code: string): void;
 }
 
@@ -39,17 +41,18 @@ interface InDoubtParts {
   readonly log: CoordinatorLog;
   readonly isOpen: (gid: string) => boolean;
   readonly trace: Trace;
-  /** Default: the system's. */
+  /** Default: the system clock. */
   readonly clock?: Clock;
   readonly metrics: { readonly inDoubt: Count; readonly transactionsDiverged: Count };
   readonly logger: Log;
 }
 
 /**
- * Answers participants that wait for a decision (the inquiry of R*; Mohan, Lindsay and Obermarck, TODS 1986,
- * section 3). Either the decision is in the log, or the transaction is aborted (presumed abort). Unlike in
- * R*, the abort is logged before the response. Since the begin record is not forced, the transaction may be
- * requested again, and must not be committed then.
+ * Answers participants that ask for the decision about a branch in doubt (the inquiry of R*; Mohan, Lindsay and
+ * Obermarck, TODS 1986, section 3). If the log has no decision, the transaction is aborted (presumed abort).
+ *
+ * Unlike in R*, this abort is logged before the reply. The begin record may have been lost because it is not forced to
+ * disk, so the caller may request the same transaction again. The logged abort keeps that request from committing.
  */
 export class InDoubt {
   private readonly deciding = new Map<string, Promise<Decision | undefined>>();
@@ -59,26 +62,27 @@ export class InDoubt {
   constructor(private readonly parts: InDoubtParts) {}
 
   /**
-   * Call this when all open transactions of earlier terms are recovered. From then on, a transaction that is
-   * not open can be aborted.
+   * Enables the answers to inquiries. Call this only after the open transactions of earlier terms have been recovered,
+   * because from then on an undecided transaction that is not open is presumed to be aborted.
    */
   begin(): void {
     this.isOpenTakenUp = true;
   }
 
-  /** Whether the log contains the outcome of this transaction, or is about to. */
+  /** True if a decision for this transaction is cached, or is being read from or written to the log. */
   knows(gid: string): boolean {
     return this.decided.get(gid) !== undefined || this.deciding.has(gid);
   }
 
-  /** Whether the transaction may have been aborted here so long ago that only the log knows it. */
+  /** True if a decision for this transaction may have been evicted from the cache, so that only the log has it. */
   mayHaveForgotten(gid: string): boolean {
     return this.decided.mayHaveForgotten(gid);
   }
 
   /**
-   * Aborts a transaction instead of starting it. It must be neither open nor in the log. Its caller acts on the refusal,
-   * which must therefore bind all other requests for this transaction, in all terms.
+   * Aborts a transaction instead of starting it. The transaction must be neither open nor in the log. The abort is
+   * logged before this returns: the caller relies on the refusal, so no other request, in any term, may run the
+   * transaction.
    */
   async refuse(transaction: Transaction, code: RefusalCode): Promise<Outcome | 'overloaded'> {
     if (this.deciding.size >= maxDeciding) return 'overloaded';
@@ -93,15 +97,15 @@ export class InDoubt {
     return (await deciding).outcome;
   }
 
-  /** Waits for a decision that is being read or made. */
+  /** Waits until a pending read or write of this transaction's decision has finished. */
   async settled(gid: string): Promise<void> {
     await this.deciding.get(gid);
   }
 
   async answer(inquiry: BranchInquiry): Promise<void> {
     const { gid, branch } = inquiry;
-    // An open transaction, or one that is about to be recovered, will inform the branch itself. A presumed
-    // abort before that could contradict the votes and a commit of the other branches.
+    // Do not answer for a transaction that is open or may still be recovered, because its protocol will send the
+    // decision. A presumed abort could contradict a commit that the other branches receive.
     if (!this.isOpenTakenUp || this.parts.isOpen(gid)) return;
     try {
       const decision = await this.decide(inquiry);
@@ -113,12 +117,15 @@ export class InDoubt {
       this.parts.metrics.inDoubt.inc({ outcome: outcome.outcome });
       this.parts.logger.info({ gid, branch, phase }, 'sent the decision to a branch in doubt');
     } catch (error) {
-      // The participant retries.
+      // Logging the error is enough, because the participant repeats its inquiry.
       this.parts.logger.warn({ err: error, gid }, 'cannot respond to a branch in doubt');
     }
   }
 
-  /** 3PC: a branch has decided alone after its transaction was removed here. */
+  /**
+   * Handles a 3PC branch that has decided by timeout, when its transaction is no longer open. If the branch's outcome
+   * contradicts the logged decision, the transaction is logged as diverged.
+   */
   async decidedAlone({ gid, branch, from }: BranchInquiry, outcome: 'committed' | 'aborted'): Promise<void> {
     const { log, trace, metrics, logger } = this.parts;
     const found = await this.readAgain(gid);
@@ -131,7 +138,7 @@ export class InDoubt {
     await log.append(found.transaction, { kind: 'diverged', branches: [branch] }, true);
   }
 
-  /** Reads until the log responds: the participant does not repeat that it has decided. */
+  /** Retries the read until it succeeds, because the participant reports its decision only once. */
   private async readAgain(gid: string): Promise<LoggedTransaction | undefined> {
     const { log, logger, clock = systemClock } = this.parts;
     for (;;) {
@@ -162,13 +169,13 @@ export class InDoubt {
   private async lookUpOrAbort(gid: string): Promise<Decision | undefined> {
     const { log, isOpen } = this.parts;
     const found = await log.read(gid);
-    // The transaction has started again in the meantime.
+    // If a request has started the transaction again during the read, its protocol will send the decision.
     if (isOpen(gid)) return undefined;
     const outcome = found === undefined ? undefined : decisionOf(found.records);
-    // Only the begin record names the protocol. A presumed abort of an earlier term may have none.
+    // Only the begin record has the protocol. A transaction that an earlier term presumed aborted may lack that record.
     const hasBegin = found?.records.some(({ kind }) => kind === 'begin') === true;
     const protocol = hasBegin ? found.transaction.protocol : undefined;
-    // Branches of the other protocols do not wait for an abort that is not in the log.
+    // Presume an abort only if the transaction's protocol uses that rule. Under other protocols, send no answer.
     if (outcome === undefined && protocol !== undefined && !commitProtocols[protocol].presumesAbort)
       return undefined;
     if (outcome === undefined) await this.presumeAbort(gid, found);
@@ -200,7 +207,10 @@ export class InDoubt {
   }
 }
 
-/** Undefined without a decision in the log. */
+/**
+ * Returns the decision in these records, or undefined if there is none. A pre-commit without an abort counts as a
+ * commit.
+ */
 export function decisionOf(records: readonly LogRecord[]): Outcome | undefined {
   const aborted = records.find((record) => record.kind === 'abort');
   if (aborted !== undefined) return { outcome: 'aborted', code: aborted.code };
@@ -209,15 +219,13 @@ export function decisionOf(records: readonly LogRecord[]): Outcome | undefined {
     : undefined;
 }
 
-/**
- * Phase that delivers the decision to a waiting branch; undefined if the protocol has no waiting branches.
- */
+/** Returns the phase that tells a waiting branch the decision, or undefined if the protocol's branches never wait. */
 function phaseOf({ outcome, protocol }: Decision, asked: Phase | undefined): Phase | undefined {
   const { voting } = protocol === undefined ? presumedProtocol(asked) : commitProtocols[protocol];
   return outcome.outcome === 'committed' ? voting?.commit : voting?.abort;
 }
 
-/** The protocol of a transaction without a begin record, by the vote of its branch. */
+/** Infers the protocol of a transaction without a begin record from the phase in which its branch has voted. */
 function presumedProtocol(vote: Phase | undefined): CommitProtocol<unknown> {
   const fits = ({ presumesAbort, voting }: CommitProtocol<unknown>): boolean =>
     presumesAbort && voting?.vote === vote;

@@ -10,7 +10,7 @@ type Answer = 'done' | 'refused' | undefined;
 interface Setting {
   readonly records?: LogRecord[];
   readonly repair?: 'undoing' | 'repaired';
-  /** Response of a branch; undefined if it is silent. */
+  /** Returns the answer of a branch, or undefined if the branch does not answer. */
   readonly answer?: (branch: number, phase: RepairPhase) => Answer;
 }
 
@@ -22,7 +22,7 @@ const diverged: LogRecord[] = [
   { kind: 'end' },
 ];
 
-/** Repairs of a transaction with three branches. `happened` lists all records and messages in order. */
+/** Sets up the repair of a transaction with three branches. `happened` lists all records and messages in order. */
 function newRepairsForTest({ records = diverged, repair, answer = () => 'done' }: Setting = {}) {
   const happened: string[] = [];
   const branch = { participant: 'shop', action: 'work', payload: { amount: 1 }, routingKey: 'key' };

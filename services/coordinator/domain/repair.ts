@@ -8,23 +8,23 @@ import type { CoordinatorLog } from './active-coordinator.js';
 import { decisionOf } from './in-doubt.js';
 
 export type RepairResult =
-  /** The missing branches have done their work. */
+  /** The branches that had not committed were executed again, so the whole transaction is now committed. */
   | 'committed'
-  /** A missing branch was rejected, so the others were undone. */
+  /** All branches were undone, because the transaction had to abort or because a branch could not be executed again. */
   | 'undone'
   | 'nothing-to-repair'
   | 'unknown-transaction';
 
 export type { RepairPhase };
 
-/** The books of the services disagree about a transaction. This is what its initiator knows of it. */
+/** What the initiator knows about a transaction for which the records of the services disagree. */
 export interface Mismatch {
   readonly isConfirmed: boolean;
-  /** Undefined if the initiator has lost its record. */
+  /** The transaction with its branches, or undefined if the initiator has lost its record of it. */
   readonly transaction: Transaction | undefined;
 }
 
-/** Sends a message to a branch, and may lose it. */
+/** Sends a repair message to a branch. Delivery is not guaranteed, so the repair retries. */
 export interface RepairSender {
   sendRepair(transaction: Transaction, branch: number, phase: RepairPhase, code: string): void;
 }
@@ -35,34 +35,39 @@ interface RepairParts {
   readonly isOpen: (gid: string) => boolean;
   readonly trace: Trace;
   readonly logger: Log;
-  /** Default: the system's. */
+  /** Default: the system clock. */
   readonly clock?: Clock;
 }
 
 type RepairAnswer = 'done' | 'refused';
 
-/** The message of a repair that waits for its response. */
+/** A repair message that has been sent, and has not been answered yet. */
 interface Asking {
   readonly branch: number;
   readonly phase: RepairPhase;
-  /** Undefined: no response has arrived in time. */
+  /** Called with the participant's answer, or with undefined if no answer has arrived in time. */
   readonly answered: (answer: RepairAnswer | undefined) => void;
 }
 
 const askAgainMs = 500;
 /** After 30 s without a response, the repair ends with an error, and can be requested again. */
 const maxAttempts = 60;
-/** Pauses of `askAgainMs` for an open transaction to end. Together they exceed its longest pause between retries. */
+/**
+ * How many times a repair waits `askAgainMs` for an open transaction to end. The total is longer than the transaction's
+ * longest backoff, so the transaction retries at least once in that time.
+ */
 const maxPausesForEnd = 6;
 
 /**
- * Repairs a diverged transaction, so that all its branches end in the same way. It first goes forward, and redoes
- * one branch after the other. So a branch runs only after those that precede it. If a branch refuses, the repair
- * undoes all of them in reverse order. A message has no effect on a branch in the right state. The change of
- * direction is logged before the first undo, and the end after all responses. So an interrupted repair can be repeated.
+ * Repairs a diverged transaction, so that all its branches end in the same way. A transaction that should have
+ * committed is rolled forward: each branch is redone, one at a time and in the original order. If a branch refuses, or
+ * if the transaction should have aborted, all branches are undone in reverse order.
  *
- * The log has no record of a branch that was lost by a failover of one of several clusters, or by a bug in its
- * participant. The caller then reports a `Mismatch`.
+ * An interrupted repair can safely be repeated. Redo and undo are idempotent, the decision to undo is logged before the
+ * first undo, and the end of the repair is logged only after all branches have answered.
+ *
+ * The log does not show every divergence: a branch can also be lost in a failover of its own cluster, or through a bug
+ * in its participant. In these cases the caller passes a `Mismatch`.
  */
 export class Repairs {
   private readonly running = new Map<string, Promise<RepairResult>>();
@@ -74,7 +79,9 @@ export class Repairs {
     this.clock = parts.clock ?? systemClock;
   }
 
-  /** Continues if the caller is gone. Concurrent callers share one repair. */
+  /**
+   * Starts a repair, or joins the running repair of this transaction. The repair continues if the caller disconnects.
+   */
   repair(gid: string, mismatch?: Mismatch): Promise<RepairResult> {
     let running = this.running.get(gid);
     if (running === undefined) {
@@ -96,12 +103,12 @@ export class Repairs {
 
   private async run(gid: string, mismatch: Mismatch | undefined): Promise<RepairResult> {
     const { log, isOpen, logger } = this.parts;
-    // A divergence is logged at the end of its transaction.
+    // Wait for an open transaction to end, because a divergence is logged only then.
     for (let pause = 0; pause < maxPausesForEnd && isOpen(gid); pause += 1)
       await new Promise<void>((resolve) => this.clock.after(askAgainMs, resolve));
     const found = await log.read(gid);
     const { records = [], repair } = found ?? {};
-    // Only the begin record has the branches.
+    // Only the begin record lists the branches. If the log has lost that record, use the initiator's list.
     const isComplete = records.some(({ kind }) => kind === 'begin');
     const transaction = (isComplete ? undefined : mismatch?.transaction) ?? found?.transaction;
     if (transaction === undefined || (mismatch !== undefined && transaction.branches.length === 0))
@@ -142,14 +149,14 @@ export class Repairs {
     });
   }
 
-  /** False as soon as a branch refuses. */
+  /** Redoes the branches in order. Stops and returns false if a branch refuses. */
   private async redoAll(transaction: Transaction): Promise<boolean> {
     for (const branch of transaction.branches.keys())
       if ((await this.ask(transaction, branch, 'redo')) === 'refused') return false;
     return true;
   }
 
-  /** Sends the phase to a branch until it responds. */
+  /** Sends `redo` or `undo` to a branch, and retries until the branch answers. Throws after `maxAttempts`. */
   private async ask(transaction: Transaction, branch: number, phase: RepairPhase): Promise<RepairAnswer> {
     const { gid } = transaction;
     for (let attempt = 1; attempt <= maxAttempts; attempt += 1) {

@@ -1,4 +1,7 @@
-/** Errors for other clients' sessions and transactions that block `evolve`. Each suggests a command to end them. */
+/**
+ * Builds the errors for database sessions and transactions that block `evolve`. Each error suggests a shell command
+ * that ends them.
+ */
 import { Failure } from '#client/failure.js';
 import { findOpenTransactions, type OpenTransaction } from '#database/evolve/open-transactions.js';
 import type { Inspection } from '../deletion/inspect-databases.js';
@@ -20,7 +23,10 @@ export async function refuseOpenSessions(databases: ShopDatabases, inspection: I
   );
 }
 
-/** PostgreSQL neither drops nor renames a database that has a prepared transaction. */
+/**
+ * Throws if one of the databases has a prepared transaction, because PostgreSQL refuses to drop or rename such a
+ * database.
+ */
 export async function refusePreparedTransactions(
   databases: ShopDatabases,
   names: readonly string[],
@@ -35,7 +41,7 @@ export async function refusePreparedTransactions(
   }
 }
 
-/** Lists the open transactions of one cluster, and then the command that ends them. */
+/** Returns a message that lists the open transactions of a cluster, followed by the command that ends them. */
 export function describeTransactions(
   databases: ShopDatabases,
   cluster: string,

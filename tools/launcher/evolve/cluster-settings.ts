@@ -27,7 +27,7 @@ export function withoutPromotions(clusters: SettingsByCluster): SettingsByCluste
   );
 }
 
-/** Gives the clusters of a stage their settings, through the running database failover of that stage. Idempotent. */
+/** Applies the settings to the stage's clusters by calling the stage's running failover service. Idempotent. */
 export async function applyClusterSettings(
   shop: ShopParts,
   stage: PlannedStage,
@@ -63,7 +63,7 @@ export function writeClusterSettings({ site }: ShopParts, cluster: string, all: 
   writeClusterRecord(path, { ...record, mode: settings.failover, synchronous: settings.synchronous });
 }
 
-/** Whether the database failover of a stage keeps its records in a store. */
+/** True if the stage's failover service keeps its cluster records in a key-value store (the shop's own, or etcd). */
 export function usesStore({ store, postgres }: Values): boolean {
   return postgres.replicas > 0 && (store.replicas > 0 || store.external.length > 0);
 }

@@ -8,11 +8,14 @@ import { serverOf, ShopDatabases } from './shop-databases.js';
 import { Late } from './waits.js';
 
 const pollMs = 250;
-/** A transaction of the shop ends sooner. */
+/** A transaction that stays open for longer than this is assumed to be another client's, since the shop's are short. */
 export const longTransactionMs = 3_000;
-/** A transaction is still named this long after it was last seen blocking, since the wait ends before its error arrives. */
+/**
+ * How long a transaction is still reported as a blocker after it was last seen blocking. A statement stops waiting
+ * shortly before its timeout error arrives, and that error should still name the blocker.
+ */
 const blockerMemoryMs = 2_000;
-/** A primary that is silent for this long interrupts the current phase. */
+/** If a primary does not respond for this long, the current phase is interrupted. `postgres.patience` multiplies it. */
 const maxSilenceMs = 20_000;
 
 interface SeenTransaction extends OpenTransaction {
@@ -20,7 +23,7 @@ interface SeenTransaction extends OpenTransaction {
   readonly blockingAtMs: number;
 }
 
-/** Observes the primaries of the running stage during a run: whether they respond, and which transactions stay open. */
+/** Polls the primaries of the running stage during a run, to detect outages and long-running transactions. */
 export class DatabaseWatch {
   private readonly outages: EvolveOutage[] = [];
   private readonly databases: ShopDatabases;
@@ -36,12 +39,15 @@ export class DatabaseWatch {
     void this.observe();
   }
 
-  /** Aborts when a primary has been silent for too long. Later work gets a new signal. */
+  /**
+   * A signal that aborts when a primary has not responded for `maxSilenceMs`. An aborted signal is replaced with a new
+   * signal, so that later work can run.
+   */
   get silence(): AbortSignal {
     return this.silent.signal;
   }
 
-  /** The transactions for which a statement of the run waits now, or has just waited. */
+  /** Describes the transactions that block a statement of `evolve` now, or did so within `blockerMemoryMs`. */
   get blockers(): string[] {
     return this.describe(
       ({ blockingAtMs, firstSeenAtMs }) =>
@@ -49,14 +55,14 @@ export class DatabaseWatch {
     );
   }
 
-  /** The transactions that have written, and stay open. */
+  /** Describes the transactions that have written data, and have been open for longer than `longTransactionMs`. */
   get longTransactions(): string[] {
     return this.describe(
       ({ hasWritten, firstSeenAtMs }) => hasWritten && performance.now() - firstSeenAtMs > longTransactionMs,
     );
   }
 
-  /** The times in which a primary was down or silent. One that still lasts counts up to now. */
+  /** Returns the periods in which a primary was down or unresponsive. An ongoing outage is counted up to now. */
   readOutages(): readonly EvolveOutage[] {
     this.endOutage();
     return this.outages;
@@ -85,7 +91,7 @@ export class DatabaseWatch {
       timer.abort();
       if (this.isClosed) return;
       if (typeof found !== 'string') this.remember(found.flat());
-      // The servers of a former stage stop after its step.
+      // If the stage has changed during the query, the failure is not an outage: a step stops the old stage's servers.
       else if (plan === this.shop.current.plan) this.downSinceMs ??= askedAtMs;
       if (typeof found === 'string') await this.connections.close();
       if (found === 'silent') this.interrupt(limitMs);
@@ -101,7 +107,8 @@ export class DatabaseWatch {
       const blockingAtMs = transaction.isBlocking ? nowMs : (before?.blockingAtMs ?? -Infinity);
       return { ...transaction, firstSeenAtMs: before?.firstSeenAtMs ?? nowMs, blockingAtMs };
     });
-    // A transaction that only holds locks is listed only while it blocks.
+    // The query returns a transaction that has not written only while that transaction blocks a statement. Keep it for
+    // `blockerMemoryMs` longer, so that an error can still name it.
     const recent = this.transactions.filter(
       (one) =>
         !one.hasWritten &&

@@ -1,4 +1,7 @@
-/** Removes the traces of a recorded step: after its last phase, as its undo, or at the next start after a crash. */
+/**
+ * Cleans up the step that is recorded in `evolve.json`. This code runs after the step's last phase, when the step is
+ * undone, and at the first start after a crash.
+ */
 import { rmSync } from 'node:fs';
 import pg from 'pg';
 
@@ -56,7 +59,7 @@ async function complete(databases: ShopDatabases, { moves, to }: RecordedStep): 
     await liftFences(connections, targets);
     await dropPublications(connections, sources);
     if ((await fencedAs(connections, 'source', sources)).length === sources.length) return;
-    // Only the method `unfenced` switches before its sources are read-only.
+    // A source is still writable, which only the method `unfenced` allows after the switch. Make it read-only now.
     const plan = await planCopy(connections, moves);
     await blockWrites(connections, plan, lockTimeoutMs);
     await fenceSources(connections, plan, to);
@@ -66,7 +69,8 @@ async function complete(databases: ShopDatabases, { moves, to }: RecordedStep): 
 async function undo(shop: ShopParts, databases: ShopDatabases, step: RecordedStep): Promise<string[]> {
   const sources = await databases.existing(sourcesOf(step.moves));
   const targets = await databases.existing(targetsOf(step.moves));
-  // The record may be older than the databases, for example after it was restored from a backup.
+  // Check the targets for data that exists nowhere else before dropping them. `evolve.json` may be outdated, for
+  // example if it was restored from a backup.
   const { uniqueData } = await inspectDatabases(databases, targets);
   await databases.use(async (connections) => {
     if (uniqueData.length === 0) await liftFences(connections, sources);
@@ -82,12 +86,18 @@ async function undo(shop: ShopParts, databases: ShopDatabases, step: RecordedSte
   return (await deleteGuarded({ kind: 'unused', databases, names, clusters })).kept;
 }
 
-/** The store remembers the epoch of such a cluster, and would apply it to a new one of the same name. */
+/**
+ * True if a replica of this cluster has ever been promoted. The key-value store then remembers the cluster's epoch, and
+ * would wrongly apply that epoch to a new cluster of the same name. So callers avoid deleting such a cluster.
+ */
 export function hasFailedOver({ site }: ShopParts, cluster: string): boolean {
   return (readClusterRecord(recordPathOf(site.state.clusterRecordPath, cluster))?.epoch ?? 1) > 1;
 }
 
-/** Removes the settings that the database failover has given to the single servers of the running stage. */
+/**
+ * Resets the replication settings on the running stage's servers that have no replicas. The next stage's failover
+ * service may have changed these settings, and commits would then wait for replicas that no longer exist.
+ */
 export async function releaseSingleServers(shop: ShopParts, databases: ShopDatabases): Promise<void> {
   const settings = ['synchronous_standby_names', 'synchronous_commit', 'default_transaction_read_only'];
   for (const { name } of shop.current.plan.clusters.filter(({ members }) => members.length === 0))
@@ -98,7 +108,11 @@ export async function releaseSingleServers(shop: ShopParts, databases: ShopDatab
     );
 }
 
-/** For the replicas of a step that is undone, after their processes have ended. */
+/**
+ * Deletes the replication slots and data folders of the replicas that an undone step has created. The replicas'
+ * processes must have stopped.
+ * @returns a sentence for each folder that the deletion guard has kept
+ */
 async function removeReplicas(
   shop: ShopParts,
   databases: ShopDatabases,

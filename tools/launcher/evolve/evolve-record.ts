@@ -8,26 +8,38 @@ import type { OwnValues } from '../values/own-values.js';
 import { convertRun, type FormerRun } from './former-records.js';
 import type { StageState } from './stage-state.js';
 
+/** The step in progress, with everything that is needed to complete or undo it after a crash. */
 export interface RecordedStep {
   readonly to: number;
   readonly moves: readonly Move[];
-  /** The point of no return: from now on, the data is in the targets. */
+  /** True once the step has passed its point of no return. From then on, the target databases have the current data. */
   readonly isSwitched: boolean;
-  /** The sources may be read-only. Until nginx has turned to the new side, only a launcher can let the shop write again. */
+  /**
+   * True once the switch has begun, so the source databases may already be read-only. If the launcher crashes before
+   * nginx routes to the new processes, the shop cannot write until a launcher is started again.
+   */
   readonly isSwitching?: boolean;
   /** The databases that the step creates besides its targets, such as the coordinator's. */
   readonly addedDatabases?: readonly string[];
-  /** The single servers that get their first replicas, and with them a record, by the name of their cluster. */
+  /**
+   * The names of the clusters that have no cluster record yet, because they have never had replicas. Undoing the step
+   * deletes the record and the replicas that the step has added to these clusters.
+   */
   readonly grownClusters?: readonly string[];
-  /** The user's own `max_slot_wal_keep_size` by cluster, which the copy replaces. */
+  /**
+   * The user's `max_slot_wal_keep_size` of each cluster. The copy overrides this setting, and the clean-up restores it.
+   */
   readonly slotLimits?: Readonly<Record<string, string>>;
 }
 
 export interface RecordedRun {
-  /** The stage that has the data. */
+  /** The stage whose databases have the current data. It advances at the switch of each step. */
   readonly stage: number;
   readonly to: number;
-  /** The state of each stage of the run, in order. Written once, before the first step, and never derived again. */
+  /**
+   * The state of each stage of the run, in order. The states are written once, before the first step. Recovery reads
+   * them, and never computes them again.
+   */
   readonly states: readonly StageState[];
   /**
    * The values that the user has given to `up` and to earlier runs. They are used to plan a further run. A stage is
@@ -36,33 +48,39 @@ export interface RecordedRun {
   readonly earlier: OwnValues;
   /** The values that the user has given to this run. */
   readonly ahead?: OwnValues | undefined;
-  /** How `evolve` starts the shop again after a crash of its launcher. */
+  /** The options with which the `evolve` command restarts the shop if the launcher crashes. */
   readonly restart?: DetachedOptions | undefined;
   readonly step?: RecordedStep | undefined;
 }
 
-/** The databases in which some stages keep their accounts, products and orders. */
+/** A group of databases with accounts, products and orders. Consecutive stages, such as 1 to 7, share a group. */
 export interface RecordedData {
-  /** The stage that has opened them last. */
+  /** The stage that most recently ran on these databases. */
   readonly stage: number;
   readonly databases: readonly string[];
-  /** The options with which `up` opens them, besides --state, quoted for a shell. */
+  /** The options with which `up` starts the shop on these databases, quoted for a shell, and without --state. */
   readonly upOptions: string;
-  /** `evolve` has filled them. */
+  /** True if `evolve` has copied the data of an earlier stage into these databases. */
   readonly isEvolved?: boolean | undefined;
-  /** The first of the databases to which `evolve` has moved the data. */
+  /** Identifies the group to which `evolve` has moved this data, by the name of that group's first database. */
   readonly movedTo?: string | undefined;
 }
 
-/** The record that `evolve` keeps in the data folder. It writes each change before it acts. */
+/**
+ * The content of `evolve.json` in the data folder. `evolve` records each change here before it makes the change, so
+ * that the next start can recover from a crash.
+ */
 export interface EvolveRecord {
-  /** Present from the beginning of a run until all its traces are removed. */
+  /** The current or interrupted run. It is removed only after the run has been cleaned up completely. */
   readonly run?: RecordedRun | undefined;
-  /** Databases whose data has moved. This list is for messages: only the fence in a database allows its deletion. */
+  /**
+   * The databases whose data has moved to a later stage. This list is only used for messages. Whether a database may be
+   * deleted is decided by the write block in the database itself.
+   */
   readonly readOnly: readonly string[];
-  /** The stage after the latest switch. */
+  /** The stage to which `evolve` has most recently switched. */
   readonly reachedStage?: number;
-  /** The latest one comes first. */
+  /** The groups of databases in this state folder. The most recently used group comes first. */
   readonly data?: readonly RecordedData[];
   /**
    * True if a step has suspended automatic promotions in the store of its next stage. The store keeps that setting even
@@ -87,7 +105,7 @@ export function stateOf({ states }: Pick<RecordedRun, 'states'>, stage: number):
   return found;
 }
 
-/** The change survives a power failure when this returns. */
+/** Updates `evolve.json` atomically. The change is on disk when this function returns. */
 export function updateEvolveRecord(state: StateFolder, change: Partial<EvolveRecord>): void {
   const path = pathOf(state);
   const text = `${JSON.stringify({ ...readEvolveRecord(state), ...change }, null, 2)}\n`;

@@ -43,9 +43,9 @@ import { StopAndCopyStep } from './stop-and-copy-step.js';
 import { UnfencedStep } from './unfenced-step.js';
 
 export interface EvolverOptions {
-  /** Those with which the shop has started. */
+  /** The options that selected the shop's values at its start. */
   readonly values: ShopValuesOptions;
-  /** Only the own shop of an experiment may lose orders. */
+  /** True if the method `unfenced`, which loses orders, is allowed. Only an experiment's temporary shop allows it. */
   readonly allowsUnfenced: boolean;
   readonly restart: DetachedOptions | undefined;
   /** Called when the processes of the shop have changed. */
@@ -62,20 +62,27 @@ const methods: Record<EvolveMethod, new (work: StepWork) => StepMethod> = {
   unfenced: UnfencedStep,
 };
 
-/** Time that the stop of the shop waits for a cancelled step. */
+/** How long a shutdown of the shop waits for a cancelled step to end. */
 const cancelTimeoutMs = 6_000;
 
-/** Takes a running shop to a later stage. It works in the launcher, so a run outlives the command that began it. */
+/**
+ * Moves a running shop to a later stage. One execution of `evolve` is a run. A run has one step for each stage on the
+ * way, and each step consists of phases (packages/protocols/evolve/phases.ts). A step that moves data copies it from
+ * the old stage's databases, the sources, to the new stage's databases, the targets. Its point of no return is the
+ * switch, after which the targets have the current data.
+ *
+ * This class runs inside the launcher, so a run continues if the command that requested it is killed.
+ */
 export class Evolver {
   private run: EvolveRun | undefined;
   private request: EvolveRequest | undefined;
   private watch: DatabaseWatch | undefined;
-  /** The values that the user has given to `up`, and to the runs that have taken a step. */
+  /** The values that the user has given to `up`, and to every run that has completed at least one step. */
   own: OwnValues;
   private beganAtMs = 0;
   private cancelling = new AbortController();
   private ended: Promise<void> = Promise.resolve();
-  /** From the checks of a request to the end of its run, and during a deletion. */
+  /** True while a request is being checked, a run is in progress, or old databases are being deleted. */
   isBusy = false;
   private isStopping = false;
   private isStopped = false;
@@ -87,7 +94,7 @@ export class Evolver {
     this.own = options.values.own ?? noOwnValues;
   }
 
-  /** Resolves when the run has begun. */
+  /** Checks the request, and starts the run in the background. Use `read` to follow the progress of the run. */
   async begin(request: EvolveRequest): Promise<EvolveReply> {
     if (this.isBusy) return this.join(request);
     this.isBusy = true;
@@ -168,6 +175,10 @@ export class Evolver {
     return this.shop.current.values.stage.number;
   }
 
+  /**
+   * Attaches a new `evolve` command to the run in progress, if it asks for the same stage and the command that followed
+   * the run has exited. Refuses every other request.
+   */
   private join({ to, follower, dryRun }: EvolveRequest): EvolveReply {
     const { request } = this;
     const isOrphan = this.run?.state === 'running' && this.follower === undefined;
@@ -177,7 +188,9 @@ export class Evolver {
     return this.read();
   }
 
-  /** The command that follows the latest run, unless that command has ended. */
+  /**
+   * The process of the `evolve` command that shows the latest run's progress, or undefined if that process has exited.
+   */
   private get follower(): EvolveRequest['follower'] {
     const follower = this.request?.follower;
     return follower !== undefined && isAlive(follower) ? follower : undefined;
@@ -212,7 +225,7 @@ export class Evolver {
     return { ...planned, ownObjects: steps.length > 0 ? await refuseUnsafeSteps(shop, steps) : [] };
   }
 
-  /** Never rejects. */
+  /** Takes the steps of a run, and adds the summary. It never rejects: an error is stored in `run.error`. */
   private async perform(run: EvolveRun, planned: PlannedRun, request: EvolveRequest): Promise<void> {
     const { shop } = this;
     const { own: ahead, restartMs } = request;
@@ -287,6 +300,10 @@ export class Evolver {
     }
   }
 
+  /**
+   * Called at each failpoint of a step. Injects the fault that `--fault` has requested for this failpoint, at most
+   * once.
+   */
   private async reach(point: EvolveFailpoint): Promise<void> {
     const { request, shop } = this;
     this.options.onChange();

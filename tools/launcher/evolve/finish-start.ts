@@ -8,10 +8,11 @@ import type { SettingsByCluster } from './stage-state.js';
 import { TrialCustomer } from './trial-customer.js';
 
 /**
- * When the services of a shop have started: ends an interrupted run, and records which data the stage has opened.
+ * Called once the services of a shop have started. Cleans up after an interrupted run, and records in `evolve.json`
+ * which databases this stage uses.
  * @param clusters the cluster settings to restore, from `settingsToRestore`
  * @param requested the values that the user has passed to this start, which replace stored settings
- * @returns lines that name the other stages with data
+ * @returns lines that tell the user which other stages have data
  */
 export async function finishStart(
   shop: ShopParts,
@@ -25,7 +26,8 @@ export async function finishStart(
   await restoreState(shop, clusters, requested);
   if (external?.hasDatabase === true) return [];
   recordOpenedData(state, values, upOptionsOf(values, runOptions));
-  // A locked table of another stage must not fail this start.
+  // These lines are only advice, so an error, for example from a locked table of another stage, must not fail the
+  // start.
   return describeOtherData(shop).catch((error: Error) => [
     `! The data of the other stages could not be read: ${error.message}`,
   ]);

@@ -10,7 +10,7 @@ import { readStageState, type ClusterSettings } from './stage-state.js';
 
 /** A run as 0.3.0 and 0.4.0 have recorded it. 0.3.0 has neither `clusters` nor `values`. */
 export interface FormerRun extends Omit<RecordedRun, 'states' | 'earlier'> {
-  /** Automatic promotions were on, and are suspended during the run. */
+  /** True if automatic promotions were enabled before the run, which has suspended them. */
   readonly resumesFailover: boolean;
   /** The clusters whose promotions the run may have suspended. Defaults to the shared cluster. */
   readonly clusters?: readonly string[];

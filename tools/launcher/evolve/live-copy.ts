@@ -23,21 +23,26 @@ import { Late, type Report } from './waits.js';
 const progressPollMs = 200;
 const catchUpPollMs = 5;
 const silentReplicaMs = 300;
-/** A wait outside of a pause is given up after this time without any progress. */
+/** The step fails if a wait makes no progress for this long. `postgres.patience` multiplies it. */
 const maxStallMs = 30_000;
-/** A phase says what it waits for after this time without progress. */
+/** After this long without progress, the phase tells the user what it is waiting for. */
 const reportAfterMs = 2_000;
-/** A subscription starts two server processes for each table, which keep a core busy. One stays free for the customers. */
+/**
+ * The maximum number of subscriptions that copy tables at the same time. Each subscription starts two server processes
+ * for the table that it copies, which keep one core busy. One core is left free to serve customers.
+ */
 const maxCopyingSubscriptions = Math.max(1, availableParallelism() - 1);
 
-/** `true` when a wait is over. Otherwise a text that changes with each progress. */
+/** The result of one poll: `true` if the wait is over, and otherwise a text that changes whenever there is progress. */
 type Progress = true | string;
 
-/** The copy by logical replication, which follows the sources until the switch. */
+/**
+ * Copies the source databases to the targets by logical replication, and keeps the targets current until the switch.
+ */
 export class LiveCopy {
-  /** Outside of any transaction. */
+  /** Connections that never hold a transaction open, so their queries see the latest commits. */
   readonly connections: Connections;
-  /** One connection to each replica, under its port. */
+  /** One connection to each replica. The replica's port takes the place of the database name. */
   private readonly replicas: Connections;
 
   /** @param next the stage whose servers have the targets */
@@ -50,7 +55,7 @@ export class LiveCopy {
     this.replicas = new Connections((port) => connectAsSuperuser(shop.site.state, Number(port)));
   }
 
-  /** Resolves when all tables are copied. */
+  /** Starts the replication, and resolves when the initial copy of every table is complete. */
   async start(plan: CopyPlan, report: Report): Promise<void> {
     const { connections, databases } = this;
     await this.keepAllLog(plan);
@@ -63,7 +68,8 @@ export class LiveCopy {
       if (readyTables === tables) return true;
       for (const next of waiting.splice(0, maxCopyingSubscriptions - copyingSubscriptions))
         await enableSubscription(connections, next);
-      // A table becomes ready when the next commit arrives, which an idle shop would not send.
+      // PostgreSQL reports a copied table as ready only when another commit arrives. An idle shop commits nothing, so
+      // commit a marker row.
       await setMark(connections, plan);
       return `${readyTables} ${rowsInProgress}`;
     });
@@ -71,10 +77,13 @@ export class LiveCopy {
   }
 
   /**
-   * Resolves when the targets have all that was committed before the call, on disk and on their replicas. Within one
-   * cluster, a session expects its writes on a replica from the position of their commit in the source.
+   * Resolves when everything that was committed before this call is on the targets' disks, and has been replayed by the
+   * targets' replicas. The replicas must be included because of read-your-writes: if source and target share a cluster,
+   * a session token has the WAL position of the commit in the source. A replica could reach that position before it has
+   * the copied row.
    *
-   * @param limit `deadlineMs` by `performance.now()` within a pause; otherwise the wait lasts while it makes progress
+   * @param limit during a pause, a `deadlineMs` on the clock of `performance.now()`. Outside of a pause there is no
+   * deadline, and the wait continues as long as it makes progress.
    */
   async catchUp(
     plan: CopyPlan,
@@ -86,7 +95,7 @@ export class LiveCopy {
     let applied = '';
     await this.waitFor('the copy', limit, async () => {
       if (await hasMark()) return true;
-      // Throws if the replication has stopped.
+      // Read the progress now and then. `readCopyProgress` also throws if the replication has stopped.
       if (++polls % 50 === 0) applied = (await readCopyProgress(connections, plan)).applied;
       return applied;
     });
@@ -94,7 +103,7 @@ export class LiveCopy {
       databases.clustersOf(plan.targets).includes(name),
     );
     const caughtUp = clusters.map(async ({ name, members }) => {
-      // The subscriptions commit asynchronously. This commit flushes their commits.
+      // The subscriptions commit asynchronously. Make one synchronous commit, which flushes their earlier commits too.
       await connections.query(serverOf(name), `SELECT pg_logical_emit_message(true, 'evolve', '')`);
       const [flushed] = await connections.query<{ lsn: string }>(
         serverOf(name),
@@ -113,7 +122,11 @@ export class LiveCopy {
     await this.connections.close();
   }
 
-  /** The copy of a large table writes more log than a slot may keep otherwise. */
+  /**
+   * Removes the limit on the WAL that replication slots may retain, because copying a large table can exceed that
+   * limit, which would invalidate the slot. The user's own limits are saved in `evolve.json`, so that they can be
+   * restored.
+   */
   private async keepAllLog({ sources }: CopyPlan): Promise<void> {
     const { databases } = this;
     const own = `SELECT setting FROM pg_file_settings WHERE name = 'max_slot_wal_keep_size' AND sourcefile LIKE '%.auto.conf'`;
@@ -126,7 +139,10 @@ export class LiveCopy {
       await alterSystem(databases, cluster, ['SET max_slot_wal_keep_size = -1']);
   }
 
-  /** A replica that is down serves no reads. One that is silent, starting, or has restarted counts as behind. */
+  /**
+   * Returns `true` if the replica has replayed the WAL up to `lsn`, or if it is down, because it then serves no stale
+   * reads. A replica that does not respond, is starting, or has dropped the connection counts as lagging.
+   */
   private async readReplay({ port }: PlannedMember, lsn: string | undefined): Promise<Progress> {
     const isBehind = 'SELECT pg_last_wal_replay_lsn() AS lsn WHERE pg_last_wal_replay_lsn() < $1';
     const asked = this.replicas.query<{ lsn: string }>(String(port), isBehind, [lsn]).then(
@@ -139,6 +155,7 @@ export class LiveCopy {
     return Promise.race([asked, delay(silentReplicaMs, '', { ref: false })]);
   }
 
+  /** Polls `read` until it returns `true`. Throws at the deadline, or after `maxStallMs` without progress. */
   private async waitFor(
     what: string,
     { deadlineMs = Infinity, report, pollMs }: { deadlineMs?: number; report?: Report; pollMs?: number },

@@ -9,22 +9,40 @@ import { gateTimeoutMs } from './succession.js';
 import { TrialCustomer } from './trial-customer.js';
 import { Late, untilAborted, type Report } from './waits.js';
 
-/** A pause is given up after this time, unless it has reached the switch. `postgres.patience` multiplies it. */
+/**
+ * The longest time for which requests are held. A pause that has not reached the switch by then is abandoned, and tried
+ * again later. `postgres.patience` multiplies it.
+ */
 const maxPauseMs = 1_200;
-/** Time for the clients to give up their idle connections before the first reload of nginx. */
+/**
+ * How long to wait, after keep-alive was turned off, before nginx is first reloaded. Clients drop their idle
+ * connections in this time. A reload would reset those connections.
+ */
 const keepAliveEndMs = 1_000;
-/** Rows of each table that are compared again at the switch. A fixed number keeps the pause independent of the data. */
+/**
+ * How many of the newest rows of each table are compared again just before the switch. The number is fixed, so that the
+ * length of the pause does not depend on the amount of data.
+ */
 const maxRecomparedRows = 500;
-/** The first orders of the new processes are slow, and must not share the CPU with the removal of the copy. */
+/**
+ * The delay before the clean-up. The first orders in the new processes are slow, and should not have to compete with
+ * the clean-up for CPU time.
+ */
 const firstOrdersMs = 1_500;
 
-/** The method `live`, in the order of its phases: requests wait for a moment, and none fails. */
+/**
+ * Implements the method `live`, which holds requests for a short pause instead of failing them. The public methods are
+ * the phases of a step, in the order in which they run.
+ */
 export class LiveStep implements StepMethod {
   private readonly liveCopy: LiveCopy;
   private readonly beganAtMs = performance.now();
-  /** Whether nginx runs without its limits, since waiting requests are no overload. */
+  /** True once nginx runs without its overload limits. Otherwise it would mistake the held requests for overload. */
   private isUnlimited = false;
-  /** Applies the tested configuration with which nginx turns to the new processes. Only the first `open` has it. */
+  /**
+   * Reloads nginx with an already validated configuration that routes to the new processes. `pause` sets this function,
+   * and the first attempt of `open` uses and clears it.
+   */
   private turnFrontDoor: (() => Promise<void>) | undefined;
 
   constructor(private readonly work: StepWork) {
@@ -46,7 +64,10 @@ export class LiveStep implements StepMethod {
     await this.liveCopy.start(this.work.plan, report);
   }
 
-  /** Only snapshots of the same state can be equal. A short pause provides them. */
+  /**
+   * Compares all rows of the sources and the targets. They can only be equal in snapshots of the same state, so the
+   * snapshots are taken during a short pause. The slow comparison then runs while the shop serves traffic again.
+   */
   async compare(report: Report): Promise<void> {
     const { databases, plan } = this.work;
     const all = [...plan.sources, ...plan.targets];
@@ -65,7 +86,7 @@ export class LiveStep implements StepMethod {
   async pause(report: Report): Promise<void> {
     const { work } = this;
     await work.settleOrders(abandonedAfterMs);
-    // Idle connections have closed during a long copy.
+    // Warm up the new processes now, because their idle database connections may have closed during a long copy.
     await untilAborted(work.processes.warmUpNext(), work.databases.signal);
     await this.approachPause(report);
     this.turnFrontDoor = await work.shop.frontDoor.prepareUnlimited(work.step.next);
@@ -73,6 +94,7 @@ export class LiveStep implements StepMethod {
     await this.inTime('the half-done orders', work.settleOrders(0));
   }
 
+  /** Locks the source tables against writes, waits until the targets have caught up, and makes the final checks. */
   async fence(): Promise<void> {
     const { holder, plan } = this.work;
     await this.blockAndCatchUp();
@@ -88,7 +110,7 @@ export class LiveStep implements StepMethod {
   async open(): Promise<void> {
     const { work, turnFrontDoor } = this;
     this.turnFrontDoor = undefined;
-    // A repeated attempt has lost the locks on the targets.
+    // When `open` is retried, the locks on the targets are gone, so use the slower path that does not need them.
     if (turnFrontDoor === undefined) await work.openNextSide();
     else {
       await openTargets(work.holder, work.plan.targets);
@@ -104,7 +126,7 @@ export class LiveStep implements StepMethod {
     await Promise.all([work.holder.close(), this.liveCopy.close()]);
     if (work.plan.targets.length > 0) await delay(firstOrdersMs);
     await work.cleanUp();
-    // Restores the limits.
+    // Reload nginx with its normal configuration, which restores the overload limits.
     await work.shop.frontDoor.serve(work.step.next);
   }
 
@@ -121,7 +143,7 @@ export class LiveStep implements StepMethod {
     await this.work.undo();
   }
 
-  /** Does all that would otherwise lengthen the pause. */
+  /** Does as much work as possible before requests are held, so that the pause stays short. */
   private async approachPause(report: Report): Promise<void> {
     const { shop, databases, holder, plan } = this.work;
     if (!this.isUnlimited) {
@@ -131,11 +153,12 @@ export class LiveStep implements StepMethod {
       await untilAborted(shop.frontDoor.awaitFormerWorkers(), databases.signal);
       this.isUnlimited = true;
     }
-    // Opens the connections.
+    // This empty query opens the connections that will take the locks.
     await holder.inEach([...plan.sources, ...plan.targets], () => 'SELECT');
     await this.liveCopy.catchUp(plan, { report });
   }
 
+  /** Begins a pause: the old processes hold new requests at their gates, and finish the requests in flight. */
   private async closeGates(): Promise<void> {
     const { work } = this;
     work.pausedAtMs = performance.now();
@@ -158,7 +181,7 @@ export class LiveStep implements StepMethod {
     if (!isDone) throw new Late(`A pause was too short for ${what}.`);
   }
 
-  /** Time that the current pause may still take. */
+  /** The time that is left until the current pause must be abandoned. */
   private get leftMs(): number {
     const { pausedAtMs = 0, step } = this.work;
     return Math.max(1, Math.round(pausedAtMs + maxPauseMs * step.from.postgres.patience - performance.now()));

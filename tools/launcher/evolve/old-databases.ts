@@ -1,4 +1,7 @@
-/** `evolve --delete-old`. The databases themselves must show that their rows live elsewhere. */
+/**
+ * Implements `evolve --delete-old`. It does not trust `evolve.json`: a database is deleted only if an inspection shows
+ * that its rows also exist in another database.
+ */
 import { Failure } from '#client/failure.js';
 import type { DeleteOldRequest } from '#contract/evolve.js';
 import { fencedAs } from '#database/evolve/write-fence.js';
@@ -21,7 +24,10 @@ export function deleteOldCommand({ path }: StateFolder): string {
   return `npx tristate evolve${stateArgument(path)} --delete-old`;
 }
 
-/** The databases whose data has moved. The record speaks for servers that do not run. */
+/**
+ * Returns the databases whose data has moved to a later stage. Running servers are asked for their write blocks. For
+ * stopped servers, `evolve.json` is trusted.
+ */
 export async function findOldDatabases(shop: ShopParts): Promise<string[]> {
   const databases = new ShopDatabases(shop);
   const runs = (name: string): boolean => databases.isRunning(databases.clusterOf(name));
@@ -30,7 +36,10 @@ export async function findOldDatabases(shop: ShopParts): Promise<string[]> {
   return [...fenced, ...readEvolveRecord(shop.site.state).readOnly.filter((name) => !runs(name))];
 }
 
-/** @throws Failure with the way forward, before anything is deleted */
+/**
+ * Deletes the databases whose data has moved, or renames the databases that the request sets aside.
+ * @throws Failure with advice for the user, before anything is deleted
+ */
 export async function deleteOldDatabases(
   shop: ShopParts,
   request: DeleteOldRequest,

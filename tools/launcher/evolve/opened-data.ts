@@ -1,4 +1,4 @@
-/** Tells the user which stage has which data, and the command that opens it. */
+/** Builds the messages that tell the user which stage has which data, and the commands that start those stages. */
 import { fencedAs } from '#database/evolve/write-fence.js';
 import { placementOf } from '../plan.js';
 import { existingRoles } from '../postgres/roles.js';
@@ -10,15 +10,18 @@ import { readEvolveRecord, updateEvolveRecord, type RecordedData } from './evolv
 import { ShopDatabases } from './shop-databases.js';
 import { differencesFromStage, setOptionsOf } from './stage-values.js';
 
-/** The first stage with each set of databases. */
+/** Stages 1 to 7, stages 8 and 9, and stage 10 each share a group of databases. These are the groups' first stages. */
 const firstStages = [1, 8, 10];
 
-/** The databases with a stage's accounts, products and orders. */
+/** Returns the names of the databases that contain a stage's accounts, products and orders. */
 export function dataOf(values: Values): string[] {
   return [...new Set(Object.values(placementOf(values)).flat())];
 }
 
-/** @param others the options that are not values, for example ` --port 9000` */
+/**
+ * Returns the options with which `up` starts a shop with these values.
+ * @param others the options that are not chart values, for example ` --port 9000`
+ */
 export function upOptionsOf(values: Values, others: string): string {
   return `--stage ${values.stage.number}${setOptionsOf(differencesFromStage(values))}${others}`;
 }
@@ -27,12 +30,12 @@ export function upCommand({ path }: StateFolder, { upOptions }: Pick<RecordedDat
   return `npx tristate up${stateArgument(path)} ${upOptions}`;
 }
 
-/** The command that stops the running stage, and opens this data. */
+/** Returns the shell command that stops the running stage, and starts the stage that has `data`. */
 export function switchCommand(state: StateFolder, data: Pick<RecordedData, 'upOptions'>): string {
   return `npx tristate down${stateArgument(state.path)} && ${upCommand(state, data)}`;
 }
 
-/** A line for the start of a shop. */
+/** Returns the line with which `up` tells the user which databases the stage uses. */
 export function describeOpenedData(state: StateFolder, values: Values): string {
   const own = dataOf(values);
   const opens = `Stage ${values.stage.number} opens the ${own.length === 1 ? 'database' : 'databases'} ${own.join(', ')}`;
@@ -51,7 +54,10 @@ export function recordOpenedData(state: StateFolder, values: Values, upOptions: 
     updateEvolveRecord(state, { data: [opened, ...data.filter((one) => one !== before)] });
 }
 
-/** The list of the record after the switch of a step. */
+/**
+ * Returns the new `data` list of `evolve.json` after a switch. The new stage's databases come first, and the groups
+ * whose data has moved point to them with `movedTo`.
+ */
 export function withMovedData(
   data: readonly RecordedData[],
   { from, to, upOptions }: { readonly from: Values; readonly to: Values; readonly upOptions: string },
@@ -66,7 +72,10 @@ export function withMovedData(
   return [{ stage: to.stage.number, databases, upOptions, isEvolved: true }, ...others];
 }
 
-/** The data of all stages that have run. For a folder of an earlier release, the names of the databases tell the stage. */
+/**
+ * Lists the groups of databases of all stages that have run in this state folder. Earlier releases did not record these
+ * groups, so the stage of an unrecorded group is inferred from the names of its databases.
+ */
 export function listData({ state, runOptions }: Pick<ShopSite, 'state' | 'runOptions'>): RecordedData[] {
   const { data = [], reachedStage = 0 } = readEvolveRecord(state);
   const known = existingRoles(state);
@@ -92,7 +101,7 @@ export function listData({ state, runOptions }: Pick<ShopSite, 'state' | 'runOpt
   return [...data, ...guessed];
 }
 
-/** The command that starts the stopped shop: with the data that it has opened last, unless that is read-only. */
+/** Returns the command that starts the stopped shop on its most recently used databases that are still writable. */
 export function restartCommand(state: StateFolder): string {
   const { readOnly } = readEvolveRecord(state);
   const all = listData({ state, runOptions: ' --detach' });
@@ -100,7 +109,7 @@ export function restartCommand(state: StateFolder): string {
   return upCommand(state, open ?? { upOptions: '--stage 1 --detach' });
 }
 
-/** The data that continues the read-only data of the running stage. */
+/** Returns the group of databases to which `evolve` has moved the data of the stage with these values. */
 export function findSuccessor(all: readonly RecordedData[], values: Values): RecordedData | undefined {
   const [first] = dataOf(values);
   const others = all.filter(({ databases }) => databases[0] !== first);
@@ -110,7 +119,10 @@ export function findSuccessor(all: readonly RecordedData[], values: Values): Rec
   );
 }
 
-/** The last lines of `up` and `evolve`: each other stage that has data of the user, with the command that opens it. */
+/**
+ * Returns the last lines that `up` and `evolve` print. They list the other stages that have data of the user, each with
+ * the command that starts it.
+ */
 export async function describeOtherData(shop: ShopParts): Promise<string[]> {
   const { state } = shop.site;
   const { values } = shop.current;
@@ -145,7 +157,10 @@ export async function isReadOnly(databases: ShopDatabases, names: readonly strin
   return (await databases.use((connections) => fencedAs(connections, 'source', names))).length > 0;
 }
 
-/** Whether databases accept writes, and are more than those of a new shop. The record speaks for servers that do not run. */
+/**
+ * True if the databases are writable, and contain more than the seed data of a new shop. If their servers are stopped,
+ * only the list of read-only databases in `evolve.json` is checked.
+ */
 async function hasOpenData(shop: ShopParts, databases: ShopDatabases, data: RecordedData): Promise<boolean> {
   if (!databases.clustersOf(data.databases).every((cluster) => databases.isRunning(cluster)))
     return !data.databases.some((name) => readEvolveRecord(shop.site.state).readOnly.includes(name));

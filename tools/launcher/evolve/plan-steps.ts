@@ -26,15 +26,18 @@ export interface PlannedStep {
 
 /** The parts of the user's command. Error messages use them to suggest a command that resolves the error. */
 interface GivenCommand {
-  /** The option --state. */
+  /** The option --state as text for a command, or an empty string for the default state folder. */
   readonly at: string;
-  /** For example ` --to 10 --set log.level=warn`. */
+  /** The other options of the `evolve` command, for example ` --to 10 --set log.level=warn`. */
   readonly options: string;
   /** The options of `up` that are not chart values, for example ` --port 9000 --detach`. */
   readonly runOptions?: string | undefined;
 }
 
-/** One step for each stage up to `to`. @throws Failure if the values of two stages do not fit together */
+/**
+ * Plans one step for each stage after the current stage, up to `to`.
+ * @throws Failure if `evolve` cannot get from the values of one stage to the values of the next stage
+ */
 export function planSteps(
   current: Values,
   to: number,
@@ -58,7 +61,10 @@ export function planSteps(
   return steps;
 }
 
-/** Only accounts, products and orders are copied, so the database of an added service cannot change its cluster. */
+/**
+ * Throws if a step would put an existing database into another cluster. `evolve` copies only accounts, products and
+ * orders, so the database of a user-added service would be left behind.
+ */
 function refuseUnmovedDatabases(from: Values, to: Values, { at, options }: GivenCommand): void {
   const clusterIn = (values: Values, database: string): string | undefined =>
     clustersOf(values).find(({ databases }) => databases.includes(database))?.name;
@@ -72,7 +78,10 @@ function refuseUnmovedDatabases(from: Values, to: Values, { at, options }: Given
     );
 }
 
-/** Servers that run keep their number. Databases that stay keep their shards and their layout. */
+/**
+ * Adjusts the next stage's values to what a step cannot change. Running PostgreSQL replicas keep their number, and a
+ * running Redis keeps its settings. If the databases do not move, they keep their shards and their layout.
+ */
 function withRunningServers(next: Values, running: Values): Values {
   const { postgres, redis, services } = running;
   const keepsDatabases = hasSplitData(running) && services.order.database === next.services.order.database;
@@ -93,7 +102,11 @@ function withRunningServers(next: Values, running: Values): Values {
   };
 }
 
-/** New ports for the services. Servers that run keep theirs, and so does a database failover that has the same clusters to watch. */
+/**
+ * Plans the processes of the next stage. The services get new ports, because they start while the old services still
+ * run. Running PostgreSQL, Redis and store servers keep their ports. The failover service keeps running too, unless the
+ * step changes the clusters that it monitors.
+ */
 export async function planNextStage({ site, current }: ShopParts, values: Values): Promise<PlannedStage> {
   const running = current.plan;
   const others = await findFreePorts(portsNeeded(values), [
@@ -133,7 +146,9 @@ export async function planNextStage({ site, current }: ShopParts, values: Values
   };
 }
 
-/** A process that is down for a moment needs its port again. */
+/**
+ * Returns all ports of a plan. They must not be reused even if they look free, because their process may be restarting.
+ */
 function portsOf({ services, members, store, clusters, redisPort }: ShopPlan): number[] {
   return [
     ...services.flatMap(({ httpPort, callPort }) => [httpPort, callPort]),

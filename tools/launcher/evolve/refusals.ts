@@ -27,16 +27,19 @@ import { serverOf, ShopDatabases } from './shop-databases.js';
 import { differencesFromStage, setOptionsOf } from './stage-values.js';
 
 const bytesPerMb = 1024 * 1024;
-/** Room for the orders and logs that arrive during the run. */
+/** The disk space that is reserved for the orders and logs that are written during the run. */
 const reserveBytes = 200 * bytesPerMb;
-/** Each server stores a copy, and for a while also its log, which is about twice as large. */
+/**
+ * The disk space that each server needs for one byte of copied data: one byte for the copy itself, and temporarily
+ * about two bytes of WAL.
+ */
 const bytesPerCopiedByte = 3;
 const bytesPerNewServer = 60 * bytesPerMb;
 
 /**
- * Changes nothing.
- * @returns the user's own objects, which the steps leave behind
- * @throws Failure with the way forward, if the shop cannot take these steps
+ * Checks that the shop can take these steps safely. Changes nothing.
+ * @returns the database objects that the user has created, such as views, which the steps do not copy
+ * @throws Failure with advice for the user, if a check fails
  */
 export async function refuseUnsafeSteps(shop: ShopParts, steps: readonly PlannedStep[]): Promise<string[]> {
   const { site, current } = shop;
@@ -82,7 +85,10 @@ export function refuseExternalServers({ site, current: { values } }: ShopParts):
   );
 }
 
-/** Refuses what only an experiment may do in its own shop: lose orders, or evolve while a lab injects faults. */
+/**
+ * Refuses two things that only an experiment may do, in its temporary shop: using the method that loses orders, and
+ * evolving while a lab injects faults.
+ */
 export function refuseExperimentalRun(
   { site: { state } }: ShopParts,
   { to, method }: Pick<EvolveRequest, 'to' | 'method'>,
@@ -110,7 +116,9 @@ export function refuseLowerStage(shop: ShopParts, to: number): never {
   );
 }
 
-/** A step ends with trial orders, whose result must not depend on the version that happens to get them. */
+/**
+ * Refuses to evolve with a canary, because the result of the smoke test would depend on which version gets its orders.
+ */
 function refuseCanaries({ site }: ShopParts, steps: readonly PlannedStep[]): void {
   const [service] = steps.flatMap(({ from, to }) => [...servicesWithCanary(from), ...servicesWithCanary(to)]);
   if (service === undefined) return;
@@ -166,7 +174,11 @@ async function refuseChangedColumns(databases: ShopDatabases, { moves }: Planned
     );
 }
 
-/** The slot of a copy waits for every transaction of its server that has written. The shop's own end within moments. */
+/**
+ * Throws if a server of the source databases has a long-running transaction. Creating the copy's replication slot waits
+ * for every transaction on that server that has written data. The shop's own transactions are short, so only
+ * transactions that are still open after `longTransactionMs` are reported.
+ */
 async function refuseOpenTransactions(databases: ShopDatabases, sources: readonly string[]): Promise<void> {
   for (const cluster of databases.clustersOf(sources)) {
     const read = (): Promise<OpenTransaction[]> =>
@@ -216,7 +228,11 @@ async function refuseFullDisk(
   );
 }
 
-/** @param bytes size of all databases of one server, and of those whose data moves */
+/**
+ * Estimates the free disk space that the steps need.
+ * @param bytes `server` is the size of all databases, which each new replica clones. `data` is the size of the
+ * databases whose data moves.
+ */
 export function neededBytes(steps: readonly PlannedStep[], bytes: { server: number; data: number }): number {
   return steps.reduce((sum, { from, to, moves }) => {
     const clones = (to.postgres.replicas - from.postgres.replicas) * bytes.server;

@@ -46,8 +46,9 @@ export function replaceDatabases(databases: ShopDatabases, step: PlannedStep): P
       refuseObstacles(databases, step, inspection);
     const clusters = databases.clustersOf(names).filter((cluster) => !isReused(cluster));
     const { kept } = await deleteGuarded({ kind: 'unused', databases, names, clusters, onInspected });
-    // If the guard keeps a database, it cannot drop an unfinished copy in that database on which a user's view depends.
-    // The database then still has its target fence, and the step must be refused.
+    // If the deletion guard keeps a database because a user's view depends on an unfinished copy in it, the guard
+    // cannot drop that copy either. The database then still has the write block of a target, and the step must be
+    // refused.
     const left = await databases.existing(
       names.filter((name) => databases.isRunning(databases.clusterOf(name))),
     );

@@ -161,12 +161,14 @@ function latestSettings({ states, stage }: RecordedRun): SettingsByCluster {
   return Object.fromEntries([...states, ...reached].flatMap(({ clusters }) => Object.entries(clusters)));
 }
 
-/** Whether a step of the run has passed its point of no return. From then on, the values given to the run are in force. */
+/**
+ * True if a step of the run has passed its point of no return. From then on, the values given to the run are in force.
+ */
 function hasSwitched({ states, stage }: RecordedRun): boolean {
   return states.some(({ values }) => values.stage.number < stage);
 }
 
-/** The values that decide which databases and servers have the data. */
+/** Returns the values that determine in which databases and on which servers the data is stored. */
 function placeOfData(values: Values): unknown[] {
   return [placementOf(values), layoutOf(values), values.postgres.replicas];
 }

@@ -4,7 +4,7 @@ import { internalOrdersPrefix } from '#contract/gate.js';
 import type { PlannedStage } from '../plan.js';
 import type { ShopParts } from '../shop-parts.js';
 
-/** Continues a PENDING order in a process of the stage, as a retry by its customer would. */
+/** Asks an instance of the stage to resume a PENDING order, which has the same effect as a retry by the customer. */
 export async function resumeOrder(shop: ShopParts, { plan }: PlannedStage, id: string): Promise<void> {
   const instance = plan.services.find(({ service }) => service === 'order' || service === 'monolith');
   const client = new FrontDoorClient(`http://127.0.0.1:${instance?.httpPort}`, { 'x-consistency': 'strong' });

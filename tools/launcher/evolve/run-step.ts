@@ -12,29 +12,35 @@ import { Late, type Report } from './waits.js';
 
 const backOffMs = 1_000;
 
-/** The work of one method for each of its phases. packages/protocols/evolve decides their order. */
+/**
+ * The implementation of a method such as `live`, with one function for each phase. The state machine in
+ * packages/protocols/evolve/step.ts decides the order in which the functions are called.
+ */
 export type StepMethod = Partial<Record<EvolvePhase, (report: Report) => Promise<void>>> & {
-  /** Ends a pause without a switch. */
+  /** Abandons a pause, so that the old processes serve requests again. */
   release?(): Promise<void>;
   undo(): Promise<void>;
 };
 
 export interface StepParts {
   readonly method: StepMethod;
-  /** Those that the method uses. */
+  /** The instance through which `method` connects. Interrupting a phase closes the connections of this instance. */
   readonly databases: ShopDatabases;
   readonly watch: DatabaseWatch;
-  /** Shows the state of each phase. */
+  /** The progress that the user sees. `runStep` updates the state of each phase in it. */
   readonly view: EvolveStepView;
   readonly reach: (point: EvolveFailpoint) => Promise<void>;
   readonly isSwitched: () => boolean;
-  /** Cancels a step that has not switched. */
+  /** Aborts when the user cancels the run. It is ignored once the step has reached its switch. */
   readonly signal: AbortSignal;
-  /** The shop stops. Its next start ends the step. */
+  /** True if the shop is shutting down. The step is then abandoned, and the next start completes or undoes it. */
   readonly isStopped: () => boolean;
 }
 
-/** Executes the effects of the core, and gives it their outcome, until the step has ended. */
+/**
+ * Runs one step to its end. It executes the effects that the step's state machine returns, and reports their success or
+ * failure to the state machine as the next event.
+ */
 export async function runStep(parts: StepParts): Promise<StepState> {
   let { state, effects } = begin(parts.view.phases.map(({ name }) => name));
   while (effects.length > 0) {

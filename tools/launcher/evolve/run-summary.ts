@@ -1,4 +1,6 @@
-/** The end of a run: what its customers have noticed, and whether the shop is whole. */
+/**
+ * Builds the summary of a run: how the run affected customers, and whether the shop works and its data is consistent.
+ */
 import { ControlClient } from '#client/control-client.js';
 import { Failure } from '#client/failure.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
@@ -17,7 +19,7 @@ import { valuesInForce, type StageState } from './stage-state.js';
 import { TrialCustomer } from './trial-customer.js';
 
 const invariantsWaitMs = 15_000;
-/** Time for a restarted primary to accept writes again. */
+/** How long the final checks wait for a restarted primary to accept writes again. */
 const recoveryTimeoutMs = 60_000;
 
 interface EndedRun {
@@ -25,9 +27,9 @@ interface EndedRun {
   readonly reached: StageState;
   readonly watch: DatabaseWatch;
   readonly beganAt: Date;
-  /** As in the request. */
+  /** How long the shop was down, if the command had to restart it to continue an interrupted run. */
   readonly restartMs: number | undefined;
-  /** The user is waiting for the end, and gets no check of the invariants. */
+  /** True if the user has cancelled the run. The slow check of the invariants is then skipped. */
   readonly isCancelled: boolean;
 }
 
@@ -102,14 +104,15 @@ async function compareServers(
   return differences;
 }
 
-/** @returns the reason why trial orders have failed */
+/** Runs the smoke test. Returns the reason for its failure, or undefined if the shop can write. */
 async function findWriteFailure(
   shop: ShopParts,
   databases: ShopDatabases,
   watch: DatabaseWatch,
 ): Promise<string | undefined> {
   let reason: string | undefined;
-  // The trial orders have their own limit. The other errors come from a primary that is restarting.
+  // A `Failure` is final, because the smoke test has already retried until its own timeout. Any other error comes from
+  // a primary that is restarting, so try again.
   const isDecided = async (): Promise<boolean> => {
     reason = undefined;
     try {

@@ -15,7 +15,10 @@ interface PrimaryRow {
   readonly synchronous: SynchronousMode;
 }
 
-/** The launcher's sessions override `synchronous_commit`, so the server's own setting is read from its files. */
+/**
+ * Reads a primary's databases, connected replicas and synchronous mode. The launcher's sessions override
+ * `synchronous_commit`, so the server's own setting is read from the configuration files.
+ */
 const ofPrimary = `SELECT
   ARRAY(SELECT datname::text FROM pg_database WHERE datname = ANY ($1) ORDER BY datname) AS databases,
   (SELECT count(DISTINCT application_name)::int FROM pg_stat_replication
@@ -41,7 +44,10 @@ export async function readServers(shop: ShopParts, databases: ShopDatabases): Pr
   return { layout: clusters.length > 1 ? 'separate' : 'shared', clusters };
 }
 
-/** For example `account-postgres has synchronous none instead of flush`. Empty if the servers match the state. */
+/**
+ * Describes how the servers differ from the recorded state, for example `account-postgres has synchronous none instead
+ * of flush`. Returns an empty list if they match.
+ */
 export function differencesFromState(servers: EvolveServers, { values, clusters }: StageState): string[] {
   if (servers.layout !== layoutOf(values))
     return [`the layout is ${servers.layout} instead of ${layoutOf(values)}`];

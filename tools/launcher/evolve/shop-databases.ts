@@ -36,12 +36,16 @@ import { untilAborted } from './waits.js';
 export { serverOf };
 const serverPattern = /^@(.*)\/(.+)$/;
 
-/** The migrations do not change while this process runs. */
+/**
+ * Caches the schema and seed data of a new shop. The migrations that create them cannot change while this process runs.
+ */
 let newShop: NewShop | undefined;
 
-/** The databases of all stages in a state folder, as their superuser. */
+/** Gives superuser access to the databases of all stages in a state folder, including stages that are not running. */
 export class ShopDatabases implements GuardedDatabases {
-  /** Interrupts the current work of `during`. */
+  /**
+   * The signal that was passed to the latest call of `during`. Long waits use it to stop when that work is interrupted.
+   */
   signal: AbortSignal = new AbortController().signal;
   private readonly clients = new Set<pg.Client>();
 
@@ -57,12 +61,13 @@ export class ShopDatabases implements GuardedDatabases {
     );
     this.clients.add(client.once('end', () => this.clients.delete(client)));
     if (this.signal.aborted) this.disconnect();
-    // Autovacuum gives up its lock after this time, which would otherwise add a second to a pause.
+    // PostgreSQL cancels an autovacuum that blocks a lock only after `deadlock_timeout`. The default would make a pause
+    // one second longer.
     await client.query(`SET deadlock_timeout = '20ms'`);
     return client;
   };
 
-  /** Runs work that `signal` can interrupt. All connections then end, and the work fails with the signal's reason. */
+  /** Runs `work`. If `signal` aborts, all connections are closed, and the work fails with the signal's reason. */
   async during(signal: AbortSignal, work: () => Promise<void>): Promise<void> {
     const disconnect = (): void => this.disconnect();
     this.signal = signal;
@@ -93,13 +98,16 @@ export class ShopDatabases implements GuardedDatabases {
     return [...new Set(folders.map(clusterOfMember))];
   }
 
-  /** The cluster in which a database lies, if it exists. The data folders decide this, whichever stage runs. */
+  /**
+   * Returns the database's dedicated cluster if a data folder exists for it, and otherwise the shared cluster. The
+   * result does not depend on the running stage.
+   */
   clusterOf(database: string): string {
     const own = this.clusters.find((name) => name === clusterOfDatabase(database));
     return serverPattern.exec(database)?.[1] ?? own ?? sharedCluster;
   }
 
-  /** Without duplicates, and without clusters that do not exist. */
+  /** Returns the clusters of these databases, without duplicates. Clusters that have no data folder are omitted. */
   clustersOf(databases: readonly string[]): string[] {
     const named = databases.map((database) => this.clusterOf(database));
     return this.clusters.filter((cluster) => named.includes(cluster));
@@ -138,7 +146,7 @@ export class ShopDatabases implements GuardedDatabases {
     return this.shop.site.supervisor.has(this.primaryOf(cluster));
   }
 
-  /** Name of the process. */
+  /** Returns the process name of the cluster's primary. */
   primaryOf(cluster: string): string {
     return this.shop.clusters.replicated.get(cluster)?.primary ?? serverName(cluster);
   }
@@ -159,7 +167,7 @@ export class ShopDatabases implements GuardedDatabases {
     return `env ${password} ${psql} ${address} -c "${sql.replaceAll(/["$`\\]/g, '\\$&')}"`;
   }
 
-  /** The databases of all stages that have run, as the files of their passwords name them. */
+  /** The databases of all stages that have run. Each database has a password file, so no server has to be asked. */
   get known(): string[] {
     return existingRoles(this.shop.site.state);
   }
@@ -172,7 +180,9 @@ export class ShopDatabases implements GuardedDatabases {
     return this.known.filter((name) => name !== superuser && name !== clusterDatabase);
   }
 
-  /** Starts the primaries of those of the databases' clusters that do not run, for the time of the work. */
+  /**
+   * Runs `work` while the databases are reachable. Stopped clusters are started for the work, and stopped afterwards.
+   */
   async visit<T>(databases: readonly string[], work: () => Promise<T>): Promise<T> {
     const { shop } = this;
     const stopped = this.clustersOf(databases).filter((cluster) => !this.isRunning(cluster));
@@ -193,9 +203,10 @@ export class ShopDatabases implements GuardedDatabases {
     }
   }
 
-  /** Those of the names that exist. Their clusters must run. */
+  /** Returns the names for which a database exists. The clusters of these databases must be running. */
   async existing(names: readonly string[]): Promise<string[]> {
-    // A database whose DROP was interrupted has the limit -2, and accepts no connections.
+    // Ignore a database whose DROP was interrupted. PostgreSQL marks it with `datconnlimit = -2`, and refuses
+    // connections.
     const text = 'SELECT datname FROM pg_database WHERE datname = ANY ($1) AND datconnlimit <> -2';
     const found: string[] = [];
     for (const cluster of this.clustersOf(names)) {
@@ -212,7 +223,9 @@ export class ShopDatabases implements GuardedDatabases {
     return newShop;
   }
 
-  /** For example `orders in shop_order_1`. Empty if no customer has ever used these databases. */
+  /**
+   * Describes the tables with customer data, for example `orders in shop_order_1`. Empty if the databases are unused.
+   */
   async findCustomerData(databases: readonly string[]): Promise<string[]> {
     return (await this.findUsedTables(databases)).map(({ description }) => description);
   }
@@ -224,7 +237,7 @@ export class ShopDatabases implements GuardedDatabases {
     return this.use((connections) => findUsedTables(connections, databases, unused));
   }
 
-  /** For example `view public.sales in shop`. */
+  /** Describes the database objects that the user has created, for example `view public.sales in shop`. */
   async findOwnObjects(databases: readonly string[]): Promise<string[]> {
     if (databases.length === 0) return [];
     const { objects } = await this.readNewShop();
@@ -246,7 +259,7 @@ export class ShopDatabases implements GuardedDatabases {
   private portOf(cluster: string): number {
     const primary = this.primaryOf(cluster);
     const { current, site } = this.shop;
-    // A single server changes its name when it gets replicas, and keeps its port.
+    // Fall back to the plan, because a standalone server is renamed when it gets replicas. Its port stays the same.
     const port =
       site.supervisor.planned().find(({ name }) => name === primary)?.port ??
       current.plan.clusters.find(({ name }) => name === cluster)?.port;
@@ -254,7 +267,10 @@ export class ShopDatabases implements GuardedDatabases {
     return port;
   }
 
-  /** The server rolls back the transactions. A paused server could not confirm an orderly end. */
+  /**
+   * Destroys the sockets, which makes the server roll back their transactions. A graceful close is not used, because it
+   * would hang if the server is frozen.
+   */
   private disconnect(): void {
     for (const client of this.clients) client.connection.stream.destroy();
   }

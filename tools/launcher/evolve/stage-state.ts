@@ -43,8 +43,9 @@ export function readStageState(
 }
 
 /**
- * The state after a step. A cluster takes the settings of the clusters from which its data comes.
- * @param given the values given to this run, which replace those settings
+ * Plans the state after a step. A cluster inherits the settings of the clusters from which its data comes. If those
+ * clusters have different settings, it inherits the safest setting.
+ * @param given the values given to this run, which take precedence over inherited settings
  */
 export function planStageState(before: StageState, { to, moves }: PlannedStep, given: Mapping): StageState {
   if (to.postgres.replicas === 0) return { values: to, clusters: {} };
@@ -62,7 +63,7 @@ export function planStageState(before: StageState, { to, moves }: PlannedStep, g
       const rank = (settings: ClusterSettings): number =>
         bySafety[key].findIndex((choice) => choice === settings[key]);
       const safest = origins.toSorted((one, other) => rank(one) - rank(other)).at(-1);
-      // A cluster without earlier data, such as the coordinator's, follows the other clusters.
+      // A cluster that receives no data, such as the coordinator's, takes the setting that all earlier clusters share.
       return safest?.[key] ?? commonSetting(before, key) ?? ofValues[key];
     };
     return { failover: choose('failover'), synchronous: choose('synchronous') };

@@ -1,4 +1,4 @@
-/** The user's values on their way through the stages. */
+/** Decides which of the user's chart values apply to each stage of a run, and formats values for messages. */
 import { shellWord } from '#bootstrap/shell-word.mjs';
 import { isBuiltIn } from '#contract/service-names.js';
 import { chartFolder } from '../repository.js';
@@ -8,11 +8,11 @@ import { leavesOf, mappingOf, overlay, valueAt, type Mapping } from '../values/m
 import { noOwnValues, type OwnValues } from '../values/own-values.js';
 import type { PlannedStep } from './plan-steps.js';
 
-/** Values of servers that a step does not restart. */
+/** Matches the values that take effect only when a server restarts. A step does not restart these servers. */
 const fixedWhileRunning =
   /^(postgres\.(sharedBuffersMb|maxPreparedTransactions)$|redis\.maxMemoryMb$|console\.|machines\.)/;
 
-/** The later values win. */
+/** Merges two groups of values from the user. If both set a key, `later` takes precedence. */
 export function joinOwnValues(earlier: OwnValues = noOwnValues, later: OwnValues = noOwnValues): OwnValues {
   return {
     values: overlay(earlier.values, later.values),
@@ -22,8 +22,9 @@ export function joinOwnValues(earlier: OwnValues = noOwnValues, later: OwnValues
 }
 
 /**
- * The values of a stage on the way to the stage `to`. A stage replaces the values that `up` was given. Those given to
- * `evolve` describe `to`, and apply to an earlier stage wherever its files agree with those of `to`.
+ * Returns the values of `stage`, one of the stages that a run to `to` passes through. The values that a stage sets
+ * itself override the values that were given to `up`. The values given to `evolve` (`ahead`) are meant for the stage
+ * `to`. Such a value overrides the default of an earlier stage only if both stages have the same default for its key.
  */
 export function valuesOnTheWay(
   options: ShopValuesOptions,
@@ -53,7 +54,7 @@ export function differencesFromStage(values: Values): Mapping {
   );
 }
 
-/** For example ` --set postgres.orderShards=4`, quoted for a shell. */
+/** Formats values as command-line options, quoted for a shell, for example ` --set postgres.orderShards=4`. */
 export function setOptionsOf(values: Mapping): string {
   const options = Array.from(leavesOf(values), ([path, value]) => {
     const isPlain = typeof value === 'string' ? /^[a-z/][\w./:-]*$/i.test(value) : typeof value !== 'object';
@@ -64,7 +65,10 @@ export function setOptionsOf(values: Mapping): string {
   return options.join('');
 }
 
-/** Names each of the user's values that a step replaces, and each value given to `evolve` that will have no effect. */
+/**
+ * Returns a notice for each value of the user that a step overrides, and for each value given to `evolve` that will
+ * have no effect, or only after a restart.
+ */
 export function describeReplaced(
   current: Values,
   steps: readonly PlannedStep[],

@@ -21,7 +21,7 @@ import { Succession } from './succession.js';
 import { TrialCustomer } from './trial-customer.js';
 import { Late, untilAborted } from './waits.js';
 
-/** The request that began an older PENDING order has ended. */
+/** A PENDING order older than this counts as abandoned, because the request that placed it has timed out by then. */
 export const abandonedAfterMs = 3_000;
 
 export interface StepOptions extends PlannedStep {
@@ -30,23 +30,23 @@ export interface StepOptions extends PlannedStep {
   readonly clusterSettings: SettingsByCluster;
   /** The options with which `up` starts the next stage. They are saved in `evolve.json`. */
   readonly upOptions: string;
-  /** Receives the figures of the step. */
+  /** The progress that the user sees. The step adds its measurements, such as the number of moved rows. */
   readonly view: EvolveStepView;
-  /** The failpoint within the switch. */
+  /** The failpoint in the middle of the switch: the sources are read-only, but the switch is not recorded yet. */
   readonly onFenced: () => Promise<void>;
 }
 
-/** The work that the three methods have in common. docs/design/evolve.md explains the phases. */
+/** The operations that all three methods of `evolve` share. docs/design/evolve.md explains the phases. */
 export class StepWork {
   readonly databases: ShopDatabases;
   readonly processes: Succession;
-  /** Holds the locks on the sources. */
+  /** The connections whose open transactions hold the table locks. Closing the connections releases the locks. */
   readonly holder: Connections;
-  /** Has no tables until `closeTargets`, and in a step that moves no data. */
+  /** The tables to copy. The plan is empty until `closeTargets` has run, and stays empty if the step moves no data. */
   plan: CopyPlan = { sources: [], targets: [], flows: [], tables: new Map() };
-  /** The half-done orders that this step has resumed. */
+  /** The ids of the PENDING orders that this step has resumed. */
   private readonly resumed = new Set<string>();
-  /** Since when requests wait or fail, by `performance.now()`. */
+  /** The `performance.now()` at which the shop stopped serving requests, or undefined while it serves them. */
   pausedAtMs: number | undefined;
 
   constructor(
@@ -58,7 +58,10 @@ export class StepWork {
     this.holder = new Connections(this.databases.connect);
   }
 
-  /** Records the step, and replaces unused databases of the next stage by empty ones. */
+  /**
+   * Deletes unused leftover databases of the next stage, records the step in `evolve.json`, and creates empty
+   * databases.
+   */
   async prepare(): Promise<void> {
     const { shop, step, databases } = this;
     const { state } = shop.site;
@@ -77,7 +80,7 @@ export class StepWork {
         .filter((name) => readClusterRecord(recordPathOf(state.clusterRecordPath, name)) === undefined),
     };
     updateRecordedRun(state, { step: recorded });
-    // An added service needs its keys.
+    // Create the secrets of the user-added services that the next stage runs.
     openStateFolder(
       state.path,
       addedServices(step.to).map(([name]) => name),
@@ -85,7 +88,7 @@ export class StepWork {
     await untilAborted(this.processes.createDatabases(), databases.signal);
   }
 
-  /** Empties the targets, and closes them for all writers but the copy. */
+  /** Empties the target tables, and installs a write block that lets only the copy write to them. */
   async closeTargets(): Promise<void> {
     await this.databases.use(async (connections) => {
       this.plan = await planCopy(connections, this.step.moves);
@@ -93,7 +96,10 @@ export class StepWork {
     });
   }
 
-  /** Resumes the PENDING orders of at least this age, if the next stage is the first with a coordinator. */
+  /**
+   * Resumes the PENDING orders that are at least `minAgeMs` old, so that they are finished or cancelled. This is needed
+   * only before the first stage with a coordinator, because the coordinator would have no record of these orders.
+   */
   async settleOrders(minAgeMs: number): Promise<void> {
     const ids = await findHalfDone(this.holder, this.shardsToSettle, minAgeMs);
     for (const id of ids) this.resumed.add(id);
@@ -107,7 +113,10 @@ export class StepWork {
     if (left.length > 0) throw new Late(`${left.length} orders stay half done, for example ${left[0]}.`);
   }
 
-  /** The sources become read-only before the record. In the other order, a crash between the two could lose orders. */
+  /**
+   * Makes the sources read-only, and then records the switch. If the switch were recorded first, a crash in between
+   * would leave the old processes writing orders to the sources, and those orders would be lost.
+   */
   async fenceAndRecordSwitch(): Promise<void> {
     const { state } = this.shop.site;
     const step = readEvolveRecord(state).run?.step;
@@ -118,7 +127,7 @@ export class StepWork {
     this.recordSwitch();
   }
 
-  /** The point of no return. Idempotent. */
+  /** Records the switch in `evolve.json`, which is the step's point of no return. Idempotent. */
   recordSwitch(): void {
     const { shop, step } = this;
     const record = readEvolveRecord(shop.site.state);
@@ -136,7 +145,7 @@ export class StepWork {
     );
   }
 
-  /** Opens the targets, and turns nginx to the new processes. Idempotent. */
+  /** Removes the targets' write blocks, and makes nginx route to the new processes. Idempotent. */
   async openNextSide(): Promise<void> {
     const { shop, step } = this;
     await this.holder.close();
@@ -144,7 +153,7 @@ export class StepWork {
     if (step.to.frontDoor.enabled) await shop.frontDoor.serve(step.next);
   }
 
-  /** Stops the old processes, takes the figures of the step, and removes its traces. Idempotent. */
+  /** Stops the old processes, counts the moved rows and resumed orders, and removes the replication. Idempotent. */
   async cleanUp(): Promise<void> {
     const { shop, databases, processes } = this;
     const { view } = this.step;
@@ -161,11 +170,11 @@ export class StepWork {
     await processes.stopFormerClusters();
   }
 
-  /** Idempotent. */
+  /** Rolls back a step that has not switched: removes what it created, and restores the old stage. Idempotent. */
   async undo(): Promise<void> {
     const { shop, databases, processes } = this;
     await this.holder.close();
-    // Customers come first: after a failure within the switch, some sources are read-only.
+    // Make the sources writable first, so that customers can order again. A failed switch may have left some read-only.
     await databases.use((connections) => liftFences(connections, this.plan.sources));
     await processes.removeNext();
     const kept = await endRecordedStep(shop, databases);
@@ -182,7 +191,7 @@ export class StepWork {
     this.pausedAtMs = undefined;
   }
 
-  /** The former shards if the next stage is the first with a coordinator, and otherwise none. */
+  /** The old stage's order shards if the next stage is the first with a coordinator. Empty for every other step. */
   get shardsToSettle(): readonly string[] {
     const { from, to } = this.step;
     const getsCoordinator = from.services.coordinator.replicas === 0 && to.services.coordinator.replicas > 0;

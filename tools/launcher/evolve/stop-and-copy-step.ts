@@ -7,7 +7,10 @@ import { abandonedAfterMs, type StepWork } from './step-work.js';
 import { gateTimeoutMs } from './succession.js';
 import { untilAborted, type Report } from './waits.js';
 
-/** The method `stop-and-copy`, in the order of its phases: the shop is closed from `stop` to `open`. */
+/**
+ * Implements the method `stop-and-copy`, in which the shop is down from the phase `stop` to the phase `open`. The
+ * methods of this class are the phases of a step, in the order in which they run.
+ */
 export class StopAndCopyStep implements StepMethod {
   constructor(private readonly work: StepWork) {}
 
@@ -45,7 +48,7 @@ export class StopAndCopyStep implements StepMethod {
     report('all rows are equal');
   }
 
-  /** The sources have been locked since `copy`. */
+  /** Only checks that no order is half done. The source tables are already locked, since the phase `copy`. */
   fence(): Promise<void> {
     return this.work.requireSettledOrders();
   }
@@ -65,7 +68,7 @@ export class StopAndCopyStep implements StepMethod {
   }
 
   async undo(): Promise<void> {
-    // A failure within `stop` leaves processes with closed gates.
+    // If the phase `stop` has failed, the old processes may still be holding requests, so open their gates.
     await this.work.processes.changeGates({ state: 'open' }, gateTimeoutMs);
     await this.work.undo();
   }

@@ -17,10 +17,13 @@ import type { SettingsByCluster } from './stage-state.js';
 import { untilAborted, type Report } from './waits.js';
 
 const stopTimeoutMs = 10_500;
-/** Time after which the gates open by themselves, and for their calls outside of a pause. */
+/**
+ * Each process has a gate at which it can hold new requests. A closed gate reopens by itself after this time, in case
+ * the launcher has crashed. This is also the timeout of a call to a gate outside of a pause.
+ */
 export const gateTimeoutMs = 6_000;
 
-/** Each needs only those before it to become ready. Added services follow. */
+/** The order in which services start. A service depends only on earlier entries. User-added services start last. */
 const startOrder = [
   'database-failover',
   'control-plane',
@@ -32,7 +35,11 @@ const startOrder = [
   'coordinator',
 ];
 
-/** The processes of two stages during a step. Until the switch the new ones are NAME.next, and then the old ones NAME.old. */
+/**
+ * Replaces the processes of one stage with the processes of the next stage. Both groups run side by side during a step,
+ * so they need distinct names: the new processes are called NAME.next until `takeOver`, and afterwards the old
+ * processes are called NAME.old.
+ */
 export class Succession {
   readonly from: PlannedStage;
   private readonly before: readonly ProcessPlan[];
@@ -49,7 +56,10 @@ export class Succession {
     this.before = shop.site.supervisor.planned();
   }
 
-  /** Creates the databases that the next stage adds to running servers. A new cluster creates its own at its start. */
+  /**
+   * Creates the databases that the next stage adds to running clusters. A new cluster creates its databases when it
+   * starts.
+   */
   async createDatabases(): Promise<void> {
     const { shop, from, to } = this;
     for (const cluster of from.plan.clusters) {
@@ -75,7 +85,7 @@ export class Succession {
     const added = to.plan.services.filter((one) => !from.plan.services.includes(one));
     const rank = ({ service }: PlannedService): number => [...startOrder, service].indexOf(service);
     const waiting = added.toSorted((one, other) => rank(one) - rank(other));
-    // One core stays free for the customers.
+    // While the old processes still serve customers, leave one core free for them.
     const isOpen = from.plan.services.every(({ name }) => shop.site.supervisor.has(name));
     const maxConcurrent = Math.max(1, availableParallelism() - (isOpen ? 1 : 0));
     while (waiting.length > 0) {
@@ -95,7 +105,9 @@ export class Succession {
     report(`${added.length} ${added.length === 1 ? 'process' : 'processes'}`);
   }
 
-  /** Starts new clusters and new replicas, one cluster after the other, so that the customers keep a core. */
+  /**
+   * Starts the new clusters and replicas. It handles one cluster at a time, to leave CPU time for serving customers.
+   */
   private async startClusters(report: Report): Promise<void> {
     const { shop, from, to } = this;
     const context = shop.databaseContext(to);
@@ -116,11 +128,15 @@ export class Succession {
     }
   }
 
-  /** All requests that have waited arrive at once. Without this, they would meet cold code and empty pools. */
+  /**
+   * Warms up the new processes. The held requests all arrive at once after the switch, and would otherwise be slowed
+   * down by code that is not compiled yet and by empty connection pools.
+   */
   async warmUpNext(): Promise<void> {
     const { adminToken: token } = this.shop;
     for (const { service, httpPort } of this.to.plan.services) {
-      // A strong read bypasses the cache, which both stages share.
+      // Read with strong consistency, which bypasses the Redis cache. Both stages share that cache, so the new
+      // processes must not fill it before they have the data.
       const client = new FrontDoorClient(`http://127.0.0.1:${httpPort}`, { 'x-consistency': 'strong' });
       await client.call({ method: 'POST', path: '/warm-up', token });
       if (['monolith', 'inventory', 'search'].includes(service))
@@ -128,13 +144,16 @@ export class Succession {
     }
   }
 
-  /** The database failover keeps running, since the primary's lease would expire without it. */
+  /** Stops the old services, except for the failover service, which must keep renewing the primary's lease. */
   stopFormer(): Promise<void> {
     const names = this.gated.map(({ name }) => name);
     return this.shop.site.supervisor.remove(names, stopTimeoutMs);
   }
 
-  /** @returns whether the change is in force in all old processes that run */
+  /**
+   * Changes the gates of all old processes, so that they serve, hold or forward new requests.
+   * @returns true if every old process has confirmed the change, or is down
+   */
   async changeGates(body: GateChange, timeoutMs: number): Promise<boolean> {
     const call = { method: 'POST', path: '/gate', token: this.shop.adminToken, body, timeoutMs };
     const results = this.gated.map(async ({ httpPort }) => {
@@ -148,7 +167,7 @@ export class Succession {
     return !(await Promise.all(results)).includes(false);
   }
 
-  /** Gives the new processes their names. Idempotent. */
+  /** Makes the next stage the current stage: NAME becomes NAME.old, and NAME.next becomes NAME. Idempotent. */
   takeOver(): void {
     if (this.hasTakenOver) return;
     this.hasTakenOver = true;
@@ -167,14 +186,14 @@ export class Succession {
     return this.shop.site.supervisor.remove(names, stopTimeoutMs);
   }
 
-  /** Their data stays, and `up` opens it read-only. */
+  /** Stops the clusters that the next stage does not use. Their data is kept, and `up` can open it read-only. */
   async stopFormerClusters(): Promise<void> {
     for (const { name } of this.from.plan.clusters)
       if (!this.to.plan.clusters.some((cluster) => cluster.name === name))
         await this.shop.clusters.stop(name);
   }
 
-  /** Ends all that `startNext` has started. Idempotent. */
+  /** Stops every process that `startNext` has started. Idempotent. */
   async removeNext(): Promise<void> {
     const { shop, before, from, to } = this;
     const { supervisor } = shop.site;
@@ -187,7 +206,7 @@ export class Succession {
         )
         .map(({ name }) => name);
     await supervisor.remove(namesOfNew('service'), stopTimeoutMs);
-    // Before the replicas end, since commits would wait for them.
+    // Turn off synchronous replication before the new replicas stop. Otherwise commits would wait for them forever.
     await releaseSingleServers(shop, this.databases);
     for (const { name } of to.plan.clusters) {
       const former = from.plan.clusters.find((cluster) => cluster.name === name);
@@ -203,7 +222,7 @@ export class Succession {
     await supervisor.remove(namesOfNew(), stopTimeoutMs);
   }
 
-  /** Starts the processes that `stopFormer` has ended. */
+  /** Restarts the processes that `stopFormer` has stopped. */
   async restartFormer(): Promise<void> {
     const { supervisor } = this.shop.site;
     await supervisor.start(this.before.filter(({ name }) => !supervisor.has(name)));

@@ -13,15 +13,23 @@ import type { ShopParts } from '../shop-parts.js';
 import { resumeOrder } from './resume-order.js';
 import type { ShopDatabases } from './shop-databases.js';
 
-/** Time for one order with its retries. It covers the restart of a primary. */
+/** The timeout for one order, including its retries. It is long enough for a primary to restart. */
 const orderTimeoutMs = 30_000;
 const retryIntervalMs = 250;
-/** The coordinator logs the end of a transaction after its response. */
+/**
+ * How long to wait until the orders can be deleted. The coordinator logs a transaction's end only after it has
+ * responded.
+ */
 const endTimeoutMs = 5_000;
-/** The rejections that a trial order gets when every service has written. */
+/**
+ * The rejections that count as a pass. An order gets these codes only if the services could write to their databases.
+ */
 const expectedCodes = ['insufficient-funds', 'unknown-account', 'out-of-stock', 'unknown-sku'];
 
-/** Places the orders that packages/database/evolve/trial-orders.ts describes, and removes them. */
+/**
+ * Tests a stage by placing orders for accounts that do not exist. Such an order runs through the services and writes to
+ * their databases, but is rejected and compensated. Its rows are then deleted.
+ */
 export class TrialCustomer {
   constructor(
     private readonly shop: ShopParts,
@@ -30,15 +38,18 @@ export class TrialCustomer {
   ) {}
 
   /**
-   * Orders once in each shard, through the front door.
-   * @throws Failure unless the shop has written these orders
+   * Places at least one order in each shard, through nginx.
+   * @throws Failure if one of the orders does not get the expected rejection in time
    */
   proveWrites(): Promise<void> {
     const isSharded = placementOf(this.stage.values).orders.length > 1;
     return this.order([this.shop.site.port], isSharded ? trialAccounts : trialAccounts.slice(0, 1));
   }
 
-  /** Runs the code of an order in each process, so that the requests that wait for the switch do not have to compile it. */
+  /**
+   * Places orders directly at each instance that handles orders. This warms up the JIT compiler, so that the requests
+   * that are held during the switch do not run cold code.
+   */
   rehearse(): Promise<void> {
     const instances = this.stage.plan.services.filter(
       ({ service }) => service === 'monolith' || service === 'order',
@@ -49,7 +60,9 @@ export class TrialCustomer {
     );
   }
 
-  /** Finishes and removes the trial orders, also those of an interrupted run. */
+  /**
+   * Resumes PENDING smoke-test orders, and then deletes all smoke-test orders, including an interrupted run's orders.
+   */
   async removeOrders(): Promise<void> {
     const { shop, stage } = this;
     const placement = placementOf(stage.values);
@@ -79,7 +92,10 @@ export class TrialCustomer {
     await this.removeOrders();
   }
 
-  /** Repeats the order under its key until it has an outcome, as a customer would. */
+  /**
+   * Retries an order with the same idempotency key until it gets an expected rejection. After any other 409, such as an
+   * aborted order, the next attempt uses a new key.
+   */
   private async place(client: FrontDoorClient, token: string, sku: string): Promise<void> {
     const { signal } = this.databases;
     const body = { items: [{ sku, quantity: 1 }], protocol: 'saga' };
@@ -105,7 +121,7 @@ export class TrialCustomer {
 
   private async openSigner(): Promise<Sign> {
     const pathOf = (name: string): string => join(this.shop.site.state.secretsFolder, name);
-    // Most launchers never sign a token, and start sooner without this module.
+    // Import this module lazily. Most launchers never sign a token, and start faster without it.
     const { newSigner } = await import('#service-kit/auth/tokens.js');
     return newSigner(
       readFileSync(pathOf('token-key'), 'utf8').trim(),

@@ -4,7 +4,11 @@ import type { StepMethod } from './run-step.js';
 import type { StepWork } from './step-work.js';
 import type { Report } from './waits.js';
 
-/** The method `unfenced`, in the order of its phases: the old side writes on after the end of the copy, so orders are lost. */
+/**
+ * Implements the method `unfenced`, which shows what happens without a write block: the old processes keep writing
+ * after the copy has ended, so orders are lost. The methods of this class are the phases of a step, in the order in
+ * which they run.
+ */
 export class UnfencedStep implements StepMethod {
   private readonly liveCopy: LiveCopy;
 

@@ -1,12 +1,15 @@
 import { Failure } from '#client/failure.js';
 
-/** A wait has exceeded its limit. packages/protocols/evolve/step.ts states where the step then continues. */
+/**
+ * Thrown when a wait times out. Unlike other failures, a timeout in a pause makes the step try the pause again instead
+ * of undoing the step. `afterTimeout` in packages/protocols/evolve/step.ts has the rule for each phase.
+ */
 export class Late extends Failure {}
 
-/** Shows what a phase is doing. */
+/** Shows the user a line of progress for the current phase. */
 export type Report = (text: string) => void;
 
-/** Ends the wait for work that has no signal of its own. The undo of the step ends the work itself. */
+/** Rejects when `signal` aborts. This does not cancel `work`; undoing the step does. */
 export function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {
     const abort = (): void => reject(signal.reason as Error);

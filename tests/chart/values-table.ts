@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { parse } from 'yaml';
-import { mainTypeOf } from '#launcher/values/schema.js';
 import { chartFolder } from './tools.js';
 
 export interface SchemaNode {
@@ -54,15 +53,4 @@ function leavesOf(node: SchemaNode, value: unknown, at: readonly string[]): Leaf
   return Object.entries(properties).flatMap(([key, child]) =>
     child.deprecated ? [] : leavesOf(child, (value as Mapping | undefined)?.[key], [...at, key]),
   );
-}
-
-/** The table of the chart's README. */
-export function valuesTable(): string {
-  const rows = leaves().map(({ path: key, node, value }) => {
-    const kind = node.enum === undefined ? (mainTypeOf(node) ?? '') : node.enum.join(', ');
-    const shown =
-      value === undefined ? '' : `\`${typeof value === 'string' ? value : JSON.stringify(value)}\``;
-    return `| \`${key}\` | ${node.description ?? ''} | ${kind} | ${shown === '``' ? '' : shown} |`;
-  });
-  return ['| value | meaning | type | default |', '| --- | --- | --- | --- |', ...rows].join('\n');
 }

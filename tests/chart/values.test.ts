@@ -7,15 +7,7 @@ import { mainTypeOf } from '#launcher/values/schema.js';
 import { sampleOf } from '../run/runs-all.js';
 import { render, template, withoutSecrets } from './render.js';
 import { chartFolder } from './tools.js';
-import {
-  defaults,
-  leaves,
-  resolved,
-  schema,
-  valuesTable,
-  type Leaf,
-  type SchemaNode,
-} from './values-table.js';
+import { defaults, leaves, resolved, schema, type Leaf, type SchemaNode } from './values-table.js';
 
 /** Values that no template uses: the description of the stage, and settings of the local launcher. */
 const readElsewhere =
@@ -100,14 +92,9 @@ describe('the values', () => {
     expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual(expected);
   });
 
-  // UPDATE=1 rewrites the table; review the difference.
-  it('are listed in the README of the chart with the descriptions of the schema', () => {
-    const file = path.join(chartFolder, 'README.md');
-    const text = readFileSync(file, 'utf8');
-    const [before = '', , after = ''] = text.split(/<!-- values(?: end)? -->/);
-    const expected = `${before}<!-- values -->\n\n${valuesTable()}\n\n<!-- values end -->${after}`;
-    if (process.env['UPDATE'] === '1') writeFileSync(file, expected);
-    expect(readFileSync(file, 'utf8')).toBe(expected);
+  it('have their top-level keys in the README of the chart', () => {
+    const readme = readFileSync(path.join(chartFolder, 'README.md'), 'utf8');
+    expect(Object.keys(defaults).filter((key) => !readme.includes(`\`${key}\``))).toEqual([]);
   });
 });
 

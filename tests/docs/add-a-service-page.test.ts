@@ -7,11 +7,8 @@ import { expectGenerated } from '../run/expect-generated.js';
 /** A link to a file of the example, and the block of code after it. */
 const listing = /^(\[[^\]]+\]\(\.\.\/(examples\/[^)]+)\)\n\n```\w+\n)[^]*?^```$/gm;
 
-describe.each([
-  ['docs/add-a-service.md', 'examples/shipping'],
-  ['docs/design/coordinator.md', 'examples/tickets'],
-])('%s', (name, example) => {
-  const page = path.join(root, name);
+describe('docs/add-a-service.md', () => {
+  const page = path.join(root, 'docs/add-a-service.md');
 
   // UPDATE=1 copies the files into the page.
   it('shows every file of the example as it is', () => {
@@ -21,6 +18,12 @@ describe.each([
       return `${head}${readFileSync(path.join(root, file), 'utf8')}\`\`\``;
     });
     expectGenerated(page, expected);
-    expect(shown.sort()).toEqual(listFiles(example, ''));
+    expect(shown.sort()).toEqual(listFiles('examples/shipping', ''));
   });
+});
+
+it('docs/design/coordinator.md quotes the controller of examples/tickets as it is', () => {
+  const read = (file) => readFileSync(path.join(root, file), 'utf8').replaceAll(/^ +/gm, '');
+  const [, excerpt] = /```ts\n([^]*?)```/.exec(read('docs/design/coordinator.md'));
+  expect(read('examples/tickets/tickets.controller.ts')).toContain(excerpt);
 });

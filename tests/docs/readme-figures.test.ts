@@ -1,0 +1,55 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { repositoryRoot } from '#launcher/repository.js';
+import { expectGenerated } from '../run/expect-generated.js';
+
+/**
+ * The bold numbers of both READMEs, in their order. Each entry has the heading of a table in docs/results.md, the first
+ * cells of a row, and the title of a column. To add a figure, add an entry here, write `**0**` at its place in both
+ * READMEs, and run `UPDATE=1 npm test -- readme-figures`.
+ */
+const figures = [
+  ['Capacity of the stages', 'Browsing | 6', '÷ stage 1'],
+  ['Capacity of the stages', 'Browsing | 6', 'cores'],
+  ['Capacity of the stages', 'Browsing | 1', 'cores'],
+  ['Capacity of the stages', 'Sale | 6', '÷ stage 1'],
+  ['A cluster for each database', '8 | separate', 'of stage 7'],
+  ['A cluster for each database', '8 | shared', 'of stage 7'],
+  ['Saga beside DBOS', '64', 'rate, saga ÷ DBOS'],
+  ['Saga beside DBOS', '1', 'rate, saga ÷ DBOS'],
+  ['Evolve', '4 → 10', 'longest pause, ms'],
+  ['Evolve', '4 → 10', 'failed requests'],
+];
+
+const results = readFileSync(join(repositoryRoot, 'docs/results.md'), 'utf8');
+const boldNumber = /\*\*[\d.,]+\*\*/g;
+const cellsOf = (line = '') => line.split('|').map((cell) => cell.trim());
+
+/** Returns the number with which the cell begins. */
+function readFigure([heading, row, column]) {
+  const lines =
+    results
+      .split(/^#+ /m)
+      .find((section) => section.startsWith(`${heading}\n`))
+      ?.split('\n') ?? [];
+  const titles = cellsOf(lines.find((line) => line.startsWith('|')));
+  const cells = cellsOf(lines.find((line) => line.startsWith(`| ${row} |`)));
+  const number = /^[\d.,]*\d/.exec(cells[titles.indexOf(column)] ?? '')?.[0];
+  if (number === undefined) throw new Error(`"${heading}" has no number in row "${row}", column "${column}"`);
+  return number;
+}
+
+test.each(['README.md', 'README.zh-CN.md'])(
+  '%s has the figures of docs/results.md; UPDATE=1 copies them',
+  (name) => {
+    const file = join(repositoryRoot, name);
+    const text = readFileSync(file, 'utf8');
+    const numbers = figures.map(readFigure);
+    expect(text.match(boldNumber)).toHaveLength(numbers.length);
+    expectGenerated(
+      file,
+      text.replaceAll(boldNumber, () => `**${numbers.shift()}**`),
+    );
+  },
+);

@@ -5,7 +5,7 @@ import { helm, kubectl, namespace, run, tristate } from './commands.js';
 
 const deadlineMs = 30_000;
 
-/** Secrets as in docs/kubernetes.md, and the two that the operator makes. */
+/** Secrets as in docs/standard-engines.md, and the two that the operator makes. */
 const createSecrets = `
 set -e
 folder=$(mktemp -d)

@@ -11,14 +11,19 @@ describe('docs/add-a-service.md', () => {
   const page = path.join(root, 'docs/add-a-service.md');
 
   // UPDATE=1 copies the files into the page.
-  it('shows every file of the example as it is', () => {
+  it('shows the main files of the example as they are', () => {
     const shown: string[] = [];
     const expected = readFileSync(page, 'utf8').replaceAll(listing, (_, head: string, file: string) => {
       shown.push(file);
       return `${head}${readFileSync(path.join(root, file), 'utf8')}\`\`\``;
     });
     expectGenerated(page, expected);
-    expect(shown.sort()).toEqual(listFiles('examples/shipping', ''));
+    expect(shown).toContain('examples/shipping/adapters/book-shipment.ts');
+  });
+
+  it('links to every file of the example', () => {
+    const text = readFileSync(page, 'utf8');
+    expect(listFiles('examples/shipping', '').filter((file) => !text.includes(`](../${file})`))).toEqual([]);
   });
 });
 

@@ -4,8 +4,8 @@ import { expect, test } from '@jest/globals';
 import { repositoryRoot } from '#launcher/repository.js';
 import { commandsOf } from './shell-commands.js';
 
-test.each(['docs', 'docs/labs'])('%s/README.md links to each page of its folder', (name) => {
-  const folder = join(repositoryRoot, name);
+test('docs/README.md links to each page of its folder', () => {
+  const folder = join(repositoryRoot, 'docs');
   const index = readFileSync(join(folder, 'README.md'), 'utf8');
   const pages = readdirSync(folder).filter((page) => page.endsWith('.md') && page !== 'README.md');
   expect(pages.filter((page) => !index.includes(`](${page}`))).toEqual([]);

@@ -5,11 +5,11 @@ answer: >-
   requests, while round robin kept sending it {share in round-robin}.
 about: >-
   One of three instances answers 200 ms later, while its probes stay healthy. Only the strategies that count requests in
-  flight notice it. The hashes send it the same clients as before.
+  flight notice it. The hashes send it the same clients as before, however few or many these are.
 zh:
   question: 所有策略中，哪些能绕开一个变慢的实例？
   answer: 最少连接和随机二选一。它们分别只把 {share in least-conn} 和 {share in random-two} 的请求发给慢实例，而轮询仍然发给它 {share in round-robin}。
-  about: 三个实例中的一个每次响应都慢 200 毫秒，而探针仍然正常。只有统计在途请求的策略能察觉；哈希策略仍把原来的客户端发给它。
+  about: 三个实例中的一个每次响应都慢 200 毫秒，而探针仍然正常。只有统计在途请求的策略能察觉；哈希策略仍把原来的客户端发给它，不论这些客户端是多是少。
 shop: { stage: 10, values: { services: { inventory: { replicas: 3 } } } }
 load: { rate: 200, duration: 10s, warm-up: 2s, clients: 30, scenario: hot-sku }
 variants:

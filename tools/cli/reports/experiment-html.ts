@@ -34,9 +34,9 @@ h3 span { color: var(--muted); font-weight: 400; }
 .figures { table-layout: fixed; min-width: calc(17rem + var(--variants) * 5.5rem); }
 .figures thead th { color: var(--ink); font-weight: 650; white-space: normal; overflow-wrap: anywhere; vertical-align: bottom; }
 .figures th:first-child { width: 17rem; vertical-align: top; white-space: normal; }
-.figures td { vertical-align: top; white-space: normal; }
+.figures td { position: relative; padding-bottom: 0.95rem; vertical-align: top; white-space: normal; }
 .figures small { display: inline-block; color: var(--muted); }
-.figures .bar { display: block; height: 6px; margin-top: 0.15rem; border-radius: 2px; background: var(--line); }
+.figures .bar { position: absolute; bottom: 0.4rem; left: 0; height: 6px; border-radius: 2px; background: var(--line); }
 .figures .winner { color: var(--success); font-weight: 700; }
 .figures .winner .bar { background: var(--success); }
 .checks td { white-space: normal; }

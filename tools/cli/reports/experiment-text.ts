@@ -136,7 +136,9 @@ export function listNotes(report: ExperimentReport): string[] {
   const isCutOff = figures.some(({ spreads }) => spreads.some((spread) => spread?.isLowerBound));
   return [
     ...(listCommandNotes(report) ?? [describeMethod(report)]),
-    ...(hasErrors ? ['Latencies leave out the requests that ended in an error or a timeout.'] : []),
+    ...(hasErrors
+      ? ['Latencies leave out errors and timeouts, so a variant that fails often can look fast.']
+      : []),
     ...(figures.some(({ isDoubtful }) => isDoubtful)
       ? ['(?) marks the figures that a doubtful trial may have changed.']
       : []),
@@ -182,11 +184,9 @@ function listSentences({ variants }: ExperimentReport, subject: 'machines' | 've
 
 function describeMethod({ rounds, variants }: ExperimentReport): string {
   const comparison = variants.length > 1;
-  if (rounds === 1) return comparison ? 'One round has no spread, so it names no winner.' : 'One round.';
+  if (rounds === 1) return comparison ? 'One round, so a small difference may be chance.' : 'One round.';
   const spread = `Median of ${rounds} rounds, with the lowest and the highest.`;
-  return comparison
-    ? `${spread} ★ beats every other variant in all rounds; without it, there is no winner.`
-    : spread;
+  return comparison ? `${spread} ★ marks a value that beats every other variant in all rounds.` : spread;
 }
 
 export function describeVerdict({ verdict, expectations }: ExperimentReport): string {

@@ -44,7 +44,7 @@ export const texts = translations(
     outdated: 'This result belongs to another text than the one in the editor.',
     figure: 'Figure',
     perRequest: ' per request',
-    oneRound: 'One round has no spread, and names no winner.',
+    oneRound: 'One round, so a small difference may be chance.',
     method: (rounds: number) =>
       `Median of ${rounds} rounds, with the lowest and the highest. ★ beats every other variant in all rounds.`,
     expectations: 'Expectations',
@@ -83,7 +83,7 @@ export const texts = translations(
     outdated: '此结果对应的文本与编辑器中的不同。',
     figure: '指标',
     perRequest: '（每个请求）',
-    oneRound: '只有一轮，没有波动范围，因此不评出优胜者。',
+    oneRound: '只有一轮，较小的差异可能是偶然。',
     method: (rounds: number) => `${rounds} 轮的中位数，以及最低值和最高值。★ 表示每一轮都优于其他所有变体。`,
     expectations: '预期',
     overTime: '随时间的变化',

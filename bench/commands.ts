@@ -16,23 +16,23 @@ import { benchOrders } from './order/order-bench.js';
 import { addRoundOptions, addTimeOptions, caseNames, type OrderBenchOptions } from './order/order-options.js';
 import { profileOrders } from './profile/profile-bench.js';
 import { benchOrderRate } from './release/order-rate-bench.js';
-import { benchRelease } from './release/release-bench.js';
+import { benchRelease, type ReleaseRound } from './release/release-bench.js';
 import { benchStart } from './release/start-bench.js';
 import { commitReport } from './report/commit-report.js';
-import { consoleTable } from './report/console-report.js';
-import { dataReport } from './report/data-report.js';
+import {
+  consoleTable,
+  dataReport,
+  failoverTable,
+  loadTesterTable,
+  scheduleTable,
+  storeTable,
+} from './report/component-reports.js';
 import { dbosTable } from './report/dbos-report.js';
-import { evolveTable } from './report/evolve-report.js';
-import { failoverTable } from './report/failover-report.js';
-import { loadTesterReport } from './report/load-tester-report.js';
+import { comparisonTable, evolveTable, soakTable, verifyTable } from './report/operation-reports.js';
 import { orderReport } from './report/order-report.js';
 import { profileReport } from './report/profile-report.js';
-import { orderRateTable, releaseTable, startTable } from './report/release-report.js';
 import { layoutTable, scalingTable, splitTable } from './report/scaling-report.js';
-import { soakTable } from './report/soak-report.js';
-import { storeTable } from './report/store-report.js';
 import { transportReport } from './report/transport-report.js';
-import { verifyTable } from './report/verify-report.js';
 import { benchLayout } from './scaling/layout-bench.js';
 import { benchScaling } from './scaling/scaling-bench.js';
 import type { ScalingPlan } from './scaling/scaling-result.js';
@@ -140,7 +140,9 @@ function addComponentBenches(program: Command): void {
       'requests per second of the open loop',
       (text: string, former?: readonly number[]) => [...(former ?? []), wholeNumber(1, 100_000)(text)],
     )
-    .action(benchAction('load', benchLoadTester, loadTesterReport));
+    .action(
+      benchAction('load', benchLoadTester, (result) => [loadTesterTable(result), scheduleTable(result)]),
+    );
   program
     .command('console')
     .description('the web console in Chromium: times, frames, CPU and memory, beside their bounds')
@@ -230,6 +232,12 @@ function addReleaseBenches(program: Command): void {
     program
       .command(name)
       .option('--rounds <number>', 'measurements of each version', wholeNumber(1, 20), rounds);
+  const releaseTable = comparisonTable<ReleaseRound>({
+    'npm start with new data, s': (round) => round.startSeconds,
+    'experiment beyond its load of 10 s, s': (round) => round.overheadSeconds,
+  });
+  const startTable = comparisonTable<number>({ 'npm start with existing data, s': (seconds) => seconds });
+  const orderRateTable = comparisonTable<number>({ 'sagas a second, in a closed loop': (rate) => rate });
   addBench('release', 3)
     .description('start time, duration of an experiment, and orders in an overload, beside version 0.2.0')
     .action(benchAction('release', benchRelease, releaseTable));

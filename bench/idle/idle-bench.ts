@@ -5,7 +5,7 @@ import { Failure } from '#client/failure.js';
 import type { ShopStatus } from '#launcher/inspect-shop.js';
 import { median } from '#load/median.js';
 import { describeMachine } from '../report/machine.js';
-import { originOf, spread, type Section, type Table } from '../report/section.js';
+import { originOf, spread, sumOf, type Section, type Table } from '../report/section.js';
 import { cpuSecondsBetween, partOf, readCpuSeconds } from '../shop/cpu-time.js';
 import { responsesPerSecondOf, withStartedShop, type StartedShop } from './started-shop.js';
 
@@ -85,8 +85,4 @@ function memoryOf({ processes }: ShopStatus): Column {
     memory[partOf(name)] = (memory[partOf(name)] ?? 0) + memoryBytes / 2 ** 20;
   }
   return memory;
-}
-
-function sumOf(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0);
 }

@@ -21,12 +21,10 @@ export function capacitySection(): Section {
   if (capacity === undefined) return section;
   const { recordedAt, machine } = capacity;
   const cells = capacityRowsOf(evolution).flatMap((row) => row.cells.map((cell) => ({ row, cell })));
-  const aims =
-    'The aims are gains for browsing at stages 2, 3, 5 and 6, with five times stage 1 in every shop, and a gain for the sale at stage 8.';
   return {
     ...section,
     measured: {
-      method: `${describeWorkload(capacity).join(' ')} [stages.md](stages.md#capacity) explains the workload. ${aims}`,
+      method: `${describeWorkload(capacity).join(' ')} [stages.md](stages.md#capacity) explains the workload.`,
       ...gridOf(cells, {
         workload: ({ row }) => titleOfRow(row),
         stage: ({ cell }) => cell.stage,

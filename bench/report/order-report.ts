@@ -3,47 +3,13 @@ import {
   describeMachineOf,
   describeRounds,
   spread,
+  tableOf,
+  valuesOf,
   warnOfAnswers,
   type Grid,
   type Report,
   type Table,
 } from './section.js';
-
-const orderHeader = [
-  'case',
-  'clients',
-  'orders/s',
-  'p50 ms',
-  'p99 ms',
-  'limit/s',
-  'of the limit',
-  'of the best limit',
-] as const;
-
-function orderRows({ orders, reads }: OrderBenchResult): string[][] {
-  const rows = orders.map((figures) => [
-    `${figures.case} (stage ${figures.stage})`,
-    String(figures.clients),
-    figures.ordersPerSecond.toFixed(0),
-    figures.p50Ms.toFixed(1),
-    figures.p99Ms.toFixed(1),
-    figures.limitPerSecond.toFixed(0),
-    spread(
-      figures.rounds.map((round) => round.ordersPerSecond / round.limitPerSecond),
-      { digits: 2 },
-    ),
-    (figures.ordersPerSecond / bestLimit(orders, figures.case)).toFixed(2),
-  ]);
-  if (reads === undefined) return rows;
-  const { connections, readsPerSecond, p50Ms, p99Ms, limitPerSecond, ratio } = reads;
-  const read = [readsPerSecond.toFixed(0), p50Ms.toFixed(1), p99Ms.toFixed(1), limitPerSecond.toFixed(0)];
-  return [...rows, ['product reads (stage 10)', String(connections), ...read, ratio.toFixed(2), '']];
-}
-
-/** With many connections PostgreSQL does less than with some: a ratio to that alone would flatter the shop. */
-function bestLimit(orders: readonly OrderFigures[], name: OrderFigures['case']): number {
-  return Math.max(...orders.filter((one) => one.case === name).map(({ limitPerSecond }) => limitPerSecond));
-}
 
 /** Readable summary; the JSON file beside it contains every round. */
 export function orderReport(result: OrderBenchResult): Report {
@@ -68,17 +34,43 @@ function cpuGrid(orders: readonly OrderFigures[]): Grid {
 
 export function orderTable(result: OrderBenchResult): Table {
   const { orders, reads } = result;
-  const share = Math.max(
-    0,
-    ...orders.flatMap(({ rounds }) => rounds.map(({ loadCpuShare }) => loadCpuShare)),
-  );
-  return {
-    method:
-      'Each client sends its next request after the response. The *limit* is pgbench with the SQL of the same order, or ' +
-      'for reads a bare HTTP server. The *best limit* is its highest rate with any number of clients. ' +
-      `${describeRounds((orders[0] ?? reads)?.rounds.length ?? 0, result)} ` +
-      `The load generator used at most ${(share * 100).toFixed(0)} % of a core.`,
-    columns: orderHeader,
-    rows: orderRows(result),
+  const loadShares = orders.flatMap(({ rounds }) => valuesOf(rounds, 'loadCpuShare'));
+  const method =
+    'Each client sends its next request after the response. The *limit* is pgbench with the SQL of the same order, or ' +
+    'for reads a bare HTTP server. The *best limit* is its highest rate with any number of clients. ' +
+    `${describeRounds((orders[0] ?? reads)?.rounds.length ?? 0, result)} ` +
+    `The load generator used at most ${(Math.max(0, ...loadShares) * 100).toFixed(0)} % of a core.`;
+  const rows = orders.map((one) => ({
+    ...one,
+    name: `${one.case} (stage ${one.stage})`,
+    perSecond: one.ordersPerSecond,
+    ofLimit: spread(
+      one.rounds.map((round) => round.ordersPerSecond / round.limitPerSecond),
+      { digits: 2 },
+    ),
+    ofBestLimit: (one.ordersPerSecond / bestLimit(orders, one.case)).toFixed(2),
+  }));
+  const readRow = reads && {
+    ...reads,
+    name: 'product reads (stage 10)',
+    clients: reads.connections,
+    perSecond: reads.readsPerSecond,
+    ofLimit: reads.ratio.toFixed(2),
+    ofBestLimit: '',
   };
+  return tableOf(method, readRow ? [...rows, readRow] : rows, {
+    case: ({ name }) => name,
+    clients: ({ clients }) => clients,
+    'orders/s': ({ perSecond }) => perSecond.toFixed(0),
+    'p50 ms': ({ p50Ms }) => p50Ms.toFixed(1),
+    'p99 ms': ({ p99Ms }) => p99Ms.toFixed(1),
+    'limit/s': ({ limitPerSecond }) => limitPerSecond.toFixed(0),
+    'of the limit': ({ ofLimit }) => ofLimit,
+    'of the best limit': ({ ofBestLimit }) => ofBestLimit,
+  });
+}
+
+/** With many connections PostgreSQL does less than with some: a ratio to that alone would flatter the shop. */
+function bestLimit(orders: readonly OrderFigures[], name: OrderFigures['case']): number {
+  return Math.max(...orders.filter((one) => one.case === name).map(({ limitPerSecond }) => limitPerSecond));
 }

@@ -1,6 +1,6 @@
 import { groups, type Group } from '../profile/group.js';
 import type { ProfileResult } from '../profile/profile-bench.js';
-import type { Grid, Report, Table } from './section.js';
+import type { Grid, Report } from './section.js';
 
 /** Groups that do not belong to the time of an order. */
 const notWork: readonly Group[] = ['idle', 'profiler'];
@@ -52,14 +52,4 @@ function topGrid(name: string, { services, orders }: ProfileResult): Grid {
 
 function perOrder(ms: number | undefined, orders: number): string {
   return ((ms ?? 0) / orders).toFixed(3);
-}
-
-export function profileTable(result: ProfileResult): Table {
-  return {
-    method:
-      `CPU time for each saga with ${result.clients} clients, as the kernel counts it while the services are profiled. ` +
-      'Instances of a service count together. The command also prints the time by library and by function.',
-    columns: ['processes', 'ms for an order'],
-    rows: cpuRows(result).map(([part = '', , ms = '']) => [part, ms]),
-  };
 }

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { summarizeOrders } from '../order/order-result.js';
 import { orderTable } from './order-report.js';
-import { leadingQuestions, readSections, renderResultsPage, resultsPage } from './results-page.js';
+import { readSections, renderResultsPage, resultsPage } from './results-page.js';
 import { originOf } from './section.js';
 
 const round = (ordersPerSecond: number, limitPerSecond: number) => ({
@@ -48,9 +48,8 @@ test('each subject has one table, whose rows fill its columns', () => {
   expect(uneven.map(({ title }) => title)).toEqual([]);
 });
 
-test('the page begins with a table for each leading question', () => {
-  const titles = renderResultsPage(readSections()).match(/(?<=^## ).*/gm) ?? [];
-  expect(titles.slice(0, titles.indexOf('Further results'))).toEqual([...leadingQuestions.keys()]);
+test('the page has no internal aim, and no comparison with an earlier version', () => {
+  expect(renderResultsPage(readSections()).match(/\baims?\b|this version/gi)).toBeNull();
 });
 
 test('the page names no commit', () => {

@@ -3,10 +3,17 @@ import { join } from 'node:path';
 import type { Command } from 'commander';
 import { renderMarkdownTable } from '#cli/text-table.js';
 import { repositoryRoot } from '#launcher/repository.js';
-import { benchSections } from './bench-sections.js';
 import { capacitySection } from './capacity-report.js';
-import { readRecords } from './results-folder.js';
-import type { Section } from './section.js';
+import { commitTable } from './commit-report.js';
+import { failoverTable, loadTesterTable, storeTable } from './component-reports.js';
+import { dbosTable } from './dbos-report.js';
+import type { Machine } from './machine.js';
+import { evolveTable } from './operation-reports.js';
+import { orderTable } from './order-report.js';
+import { readRecords, readResult } from './results-folder.js';
+import { layoutTable, scalingTable, splitTable } from './scaling-report.js';
+import { originOf, type Section, type Table } from './section.js';
+import { transportTable } from './transport-report.js';
 
 export const resultsPage = join(repositoryRoot, 'docs/results.md');
 
@@ -17,44 +24,48 @@ export function addDocs(program: Command): void {
     .action(() => writeFileSync(resultsPage, renderResultsPage(readSections())));
 }
 
-/** The benchmarks, followed by the tables that were copied from the output of other commands. */
+/** Returns the sections in the page's order: the benchmarks, and then the tables that were copied from other commands. */
 export function readSections(): Section[] {
-  return [capacitySection(), ...benchSections(), ...readRecords()];
+  return [
+    capacitySection(),
+    benchSection('Evolve', 'evolve', evolveTable),
+    benchSection('Orders', 'order', orderTable),
+    benchSection('Saga beside DBOS', 'dbos', dbosTable),
+    benchSection('Commit protocols', 'commit', commitTable),
+    benchSection('Transports', 'transport', transportTable),
+    benchSection('Scaling', 'scaling', scalingTable),
+    benchSection('Stage 5 beside stage 4', 'split', splitTable),
+    benchSection('A cluster for each database', 'layout', layoutTable),
+    benchSection('Database failover with Patroni', 'failover', failoverTable),
+    benchSection('Store beside etcd', 'store', storeTable),
+    benchSection('Load tester', 'load', loadTesterTable),
+    ...readRecords(),
+  ];
 }
 
-/** The sections with which the page begins, by their titles. */
-export const leadingQuestions: ReadonlyMap<string, string> = new Map([
-  ['Capacity of the stages', 'How many customers does each stage carry, and what limits it?'],
-  ['Evolve', 'Does the shop keep selling while it grows?'],
-  ['Beside version 0.2.0', 'How long do a first start and an experiment take?'],
-  ['Saga beside DBOS', 'How fast is an order, compared with a workflow library?'],
-  ['Database failover with Patroni', 'How long do writes stop when the primary dies?'],
-  ['Idle shop', 'How much CPU time and memory does the shop need?'],
-]);
+function benchSection<Result extends { readonly machine: Machine }>(
+  title: string,
+  bench: string,
+  render: (result: Result) => Table,
+): Section {
+  const result = readResult<Result>(bench);
+  const measured = result && { ...render(result), ...originOf(result.machine) };
+  return { title, command: `npm run bench -- ${bench}`, ...(measured && { measured }) };
+}
 
 const introduction = `# Results
 
 <!-- Generated from bench/results: npm run bench -- docs -->
 
-Each subject has one table, with its method, command and machine. The load generator always shared the two cores with the
-shop, and the speed of the machine varied between runs. So compare figures within a table, and not between tables or with
-other machines. *p50* and *p99* are percentiles of the latency. [benchmarks.md](design/benchmarks.md) explains the benchmarks, and
+The load generator always shared the two cores with the shop, and the speed of the machine varied between runs. So compare
+figures within a table, and not between tables or with other machines. [Benchmarks](design/benchmarks.md) explains the methods, and
 the files in \`bench/results/\` have the single rounds, the load average and the measured commit.`;
 
 export function renderResultsPage(sections: readonly Section[]): string {
-  const leading = [...leadingQuestions.keys()].flatMap((title) =>
-    sections.filter((one) => one.title === title),
-  );
-  const others = sections.filter((one) => !leading.includes(one));
   const letters = letterMachines(sections);
-  const render = (section: Section): string => renderSection(section, letters);
   const parts = [
     introduction,
-    leading.map(({ title }) => `- [${leadingQuestions.get(title)}](#${anchorOf(title)})`).join('\n'),
-    ...leading.map(render),
-    '## Further results',
-    'The other benchmarks follow, and then the tables of labs and tests in alphabetical order.',
-    ...others.map(render),
+    ...sections.map((section) => renderSection(section, letters)),
     '## Machines',
     [...letters].map(([machine, letter]) => `- ${letter}: ${machine}`).join('\n'),
   ];
@@ -82,11 +93,4 @@ function renderSection({ title, command, measured }: Section, letters: ReadonlyM
   return [`## ${title}`, method, renderMarkdownTable(columns, rows), origin.filter(Boolean).join('; ')].join(
     '\n\n',
   );
-}
-
-function anchorOf(title: string): string {
-  return title
-    .toLowerCase()
-    .replaceAll(/[^\w -]/g, '')
-    .replaceAll(' ', '-');
 }

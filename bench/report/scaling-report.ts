@@ -63,7 +63,7 @@ export function scalingTable({ plan, cases }: ScalingResult): Table {
     method:
       'Stage 10. Reads of one product with 1 to 4 inventory instances, and sagas with 1 to 4 instances each of order, ' +
       `inventory and account. ${describePlan(plan, cases[0])} nginx has no quota. The runs of a load share one shop, whose instances are drained one by one. ` +
-      `Each row has 32 customers for each instance. Failed requests: ${failedOf(cases)}. The aim for reads is 80 % of linear.`,
+      `Each row has 32 customers for each instance. Failed requests: ${failedOf(cases)}.`,
     columns: ['load', 'instances', 'per second', 'of linear', 'busiest machines', 'idle cores'],
     rows,
   };
@@ -83,8 +83,7 @@ export function layoutTable({ plan, cases }: LayoutResult): Table {
     method:
       `Confirmed orders of 32 customers. Only the PostgreSQL servers are machines, ${1 + plan.replicas} in each cluster. ` +
       `${describePlan(plan, cases[0])} The shops of stages 7 and 8, and then those of stage 10, run side by side, and are measured alternately. ` +
-      `Memory is the highest after a run, without launcher and console. Failed requests: ${failedOf(cases)}. ` +
-      'The aim for the separate stage 8 is 150 % of stage 7, and 200 % of the shared layout.',
+      `Memory is the highest after a run, without launcher and console. Failed requests: ${failedOf(cases)}.`,
     ...gridOf(rows, {
       stage: ({ stage }) => stage,
       layout: ({ layout }) => layout,
@@ -117,7 +116,7 @@ export function splitTable({ plan, cases }: SplitResult): Table {
     method:
       'Requests per second with the standard catalogue, without and with two replicas. The shops run side by side, and are ' +
       `measured alternately. ${describePlan(plan, cases[0]?.stage4)} ` +
-      `Failed requests: ${failedOf(cases.flatMap(({ stage4, stage5 }) => [stage4, stage5]))}. The aim is at least 90 %.`,
+      `Failed requests: ${failedOf(cases.flatMap(({ stage4, stage5 }) => [stage4, stage5]))}.`,
     columns: ['load', 'stage 4', 'busiest machines', 'stage 5', 'busiest machines', 'stage 5 of stage 4'],
     rows,
   };

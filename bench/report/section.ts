@@ -31,6 +31,22 @@ export function gridOf<Row>(rows: readonly Row[], columns: Columns<Row>): Grid {
   return { columns: Object.keys(columns), rows: rows.map((row) => cells.map((cell) => String(cell(row)))) };
 }
 
+export function tableOf<Row>(method: string, rows: readonly Row[], columns: Columns<Row>): Table {
+  return { method, ...gridOf(rows, columns) };
+}
+
+/** Returns the same figure of each round. */
+export function valuesOf<Key extends string>(
+  rounds: readonly Record<NoInfer<Key>, number>[],
+  figure: Key,
+): number[] {
+  return rounds.map((round) => round[figure]);
+}
+
+export function sumOf(values: readonly number[]): number {
+  return values.reduce((sum, value) => sum + value, 0);
+}
+
 export interface Origin {
   readonly date: string;
   /** Kept in the result file, and not shown. */

@@ -1,9 +1,10 @@
-import type { TransportBenchResult, TransportFigures } from '../transport/transport-result.js';
 import { warmUpClients } from '../order/order-bench.js';
+import type { TransportBenchResult, TransportFigures } from '../transport/transport-result.js';
 import {
   describeMachineOf,
   describeRounds,
-  gridOf,
+  sumOf,
+  tableOf,
   warnOfAnswers,
   type Report,
   type Table,
@@ -12,60 +13,34 @@ import {
 /** Services, without the database and nginx: the transport changes nothing there. */
 const services = ['order', 'inventory', 'account', 'coordinator'];
 
-function serviceCpuMs({ cpuMsPerOrder }: TransportFigures): number {
-  return services.reduce((sum, service) => sum + (cpuMsPerOrder[service] ?? 0), 0);
-}
-
 export function transportReport(result: TransportBenchResult): Report {
-  const { orders } = result;
+  const { orders, calls } = result;
+  const grpcUs = calls.find(({ transport }) => transport === 'grpc')?.totalUs ?? NaN;
   return [
     describeMachineOf(result),
-    gridOf(orders, {
-      stage: ({ stage }) => stage,
-      transport: ({ transport }) => transport,
-      'orders/s': (one) => one.ordersPerSecond.toFixed(0),
-      'of the limit': (one) => one.ratio.toFixed(2),
-      'to gRPC': (one) => dividedByGrpc(orders, one, ({ ratio }) => ratio),
-      'p50 ms': (one) => one.p50Ms.toFixed(1),
-      'CPU ms an order': (one) => serviceCpuMs(one).toFixed(2),
-    }),
-    callTable(result),
-    ...orders.map((one) => warnOfAnswers(`stage ${one.stage}, ${one.transport}`, 201, one.otherAnswers)),
-  ];
-}
-
-function dividedByGrpc(
-  orders: readonly TransportFigures[],
-  figures: TransportFigures,
-  read: (figures: TransportFigures) => number,
-): string {
-  const grpc = orders.find(({ stage, transport }) => stage === figures.stage && transport === 'grpc');
-  return (grpc ? read(figures) / read(grpc) : NaN).toFixed(2);
-}
-
-export function transportTable(result: TransportBenchResult): Table {
-  const { orders } = result;
-  return {
-    method:
-      `Orders of ${warmUpClients} clients over each transport, relative to gRPC at the same stage. The CPU time is that of ` +
-      `the services that call each other. ${describeRounds(orders[0]?.rounds.length ?? 0, result)}`,
-    ...gridOf(orders, {
-      stage: ({ stage }) => stage,
-      transport: ({ transport }) => transport,
-      'rate ÷ gRPC': (one) => dividedByGrpc(orders, one, ({ ratio }) => ratio),
-      'CPU time ÷ gRPC': (one) => dividedByGrpc(orders, one, serviceCpuMs),
-    }),
-  };
-}
-
-export function callTable({ calls }: TransportBenchResult): Table {
-  const grpcUs = calls.find(({ transport }) => transport === 'grpc')?.totalUs ?? NaN;
-  return {
-    method: 'Time of a call between two processes without a database, one call after the other.',
-    ...gridOf(calls, {
+    transportTable(result),
+    tableOf('Time of a call between two processes without a database, one call after the other.', calls, {
       'single call': ({ transport }) => (transport === 'http' ? 'HTTP with JSON' : transport),
       µs: ({ totalUs }) => totalUs.toFixed(0),
       'to gRPC': ({ totalUs }) => (totalUs / grpcUs).toFixed(2),
     }),
-  };
+    ...orders.map((one) => warnOfAnswers(`stage ${one.stage}, ${one.transport}`, 201, one.otherAnswers)),
+  ];
+}
+
+export function transportTable(result: TransportBenchResult): Table {
+  const { orders } = result;
+  const grpcRatio = ({ stage }: TransportFigures): number =>
+    orders.find((one) => one.stage === stage && one.transport === 'grpc')?.ratio ?? NaN;
+  const method =
+    `Orders of ${warmUpClients} clients. *÷ gRPC* compares the rates after dividing each by that of pgbench in the same round. ` +
+    `The CPU time is that of the services that call each other. ${describeRounds(orders[0]?.rounds.length ?? 0, result)}`;
+  return tableOf(method, orders, {
+    stage: ({ stage }) => stage,
+    transport: ({ transport }) => transport,
+    'orders/s': (one) => one.ordersPerSecond.toFixed(0),
+    '÷ gRPC': (one) => (one.ratio / grpcRatio(one)).toFixed(2),
+    'p50 ms': (one) => one.p50Ms.toFixed(1),
+    'CPU ms an order': (one) => sumOf(services.map((service) => one.cpuMsPerOrder[service] ?? 0)).toFixed(2),
+  });
 }

@@ -1,8 +1,8 @@
 // A launcher with one machine, whose process has a child that never rests. Arguments: state folder, machines.method.
 import { LocalMachines } from '#launcher/local-machines.js';
 import { ProcessSupervisor } from '#launcher/process-supervisor.js';
-import { serveActs } from '#launcher/serve-acts.js';
-import { ServerActs } from '#launcher/server-acts.js';
+import { serveActions } from '#launcher/serve-actions.js';
+import { ServerActions } from '#launcher/server-actions.js';
 import { stateMarker } from '#launcher/services.js';
 import { openStateFolder } from '#launcher/state-folder.js';
 
@@ -10,12 +10,12 @@ const [folder, method] = process.argv.slice(2);
 const state = openStateFolder(folder);
 const ignore = () => undefined;
 const supervisor = new ProcessSupervisor(state.logsFolder, { onChange: ignore, onLine: ignore });
-const acts = new ServerActs({ supervisor });
+const actions = new ServerActions({ supervisor });
 const machines = new LocalMachines({
   state,
   supervisor,
   values: () => ({ machines: { cpu: 0.05, overrides: {}, method }, postgres: {} }),
-  isPaused: (pid) => acts.isPaused(pid),
+  isPaused: (pid) => actions.isPaused(pid),
   onChange: ignore,
   onLine: ignore,
 });
@@ -34,6 +34,6 @@ await supervisor.start([
   },
 ]);
 machines.start();
-const { port } = await serveActs(acts, 'token', undefined, machines);
+const { port } = await serveActions(actions, 'token', undefined, machines);
 process.on('disconnect', () => process.exit());
 process.send({ port, cgroup: machines.record.cgroup });

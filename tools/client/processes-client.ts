@@ -2,7 +2,7 @@ import {
   pulseSchema,
   selfReplySchema,
   selfTimeoutMs,
-  type SelfAct,
+  type SelfAction,
   type SelfReply,
 } from '#contract/console/pulse.js';
 import { processPulsesSchema, type ProcessPulse } from '#contract/control/process-openapi.js';
@@ -19,7 +19,7 @@ const relayMs = 2_000;
 export interface Processes {
   list(): Promise<readonly ProcessPulse[]>;
   /** @throws Failure if the process does not exist, or does not respond */
-  act(name: string, act: SelfAct): Promise<SelfReply>;
+  act(name: string, action: SelfAction): Promise<SelfReply>;
 }
 
 /** Reaches the processes through the front door. */
@@ -32,7 +32,7 @@ export class ProcessesClient implements Processes {
       .processes;
   }
 
-  act(name: string, body: SelfAct): Promise<SelfReply> {
+  act(name: string, body: SelfAction): Promise<SelfReply> {
     const path = `/control/processes/${encodeURIComponent(name)}`;
     const call = { method: 'POST', path, body, timeoutMs: selfTimeoutMs(body) + relayMs } as const;
     return this.admin.request(call, selfReplySchema, `${name} could not be changed`);
@@ -59,7 +59,7 @@ export class DirectProcesses implements Processes {
     return Promise.all(read);
   }
 
-  async act(name: string, body: SelfAct): Promise<SelfReply> {
+  async act(name: string, body: SelfAction): Promise<SelfReply> {
     const process = this.processes.find((one) => one.name === name);
     if (process === undefined) {
       const names = this.processes.map((one) => one.name).join(', ');

@@ -13,7 +13,7 @@ import { serveLive } from './live/live-routes.js';
 import { ShopObserver } from './live/shop-observer.js';
 import { LauncherChannel, type ParentChannel } from './launcher/launcher-channel.js';
 import { OrderedPauses } from './processes/ordered-pauses.js';
-import { ProcessActs } from './processes/process-acts.js';
+import { ProcessActions } from './processes/process-actions.js';
 import { serveProcesses } from './processes/process-routes.js';
 import { serveSessions } from './http/session-routes.js';
 import { Sessions } from './sessions/sessions.js';
@@ -55,14 +55,14 @@ export function newConsole(config: ConsoleConfig, logger: Logger, parent: Parent
   const kinds = new RunKinds(commandLine, shop);
   const pauses = new OrderedPauses();
   const launcherClient = (): LauncherClient | undefined =>
-    launcher.acts && new LauncherClient(launcher.acts.port, adminToken);
+    launcher.actions && new LauncherClient(launcher.actions.port, adminToken);
   const observer: ShopObserver = new ShopObserver({
     shop,
     adminToken,
     hub,
     plans,
     pauses,
-    listDisturbances: () => acts.listDisturbances(),
+    listDisturbances: () => actions.listDisturbances(),
     readMachines: async () => launcherClient()?.machineLoads(),
     where: config.where,
     can: () => capabilitiesOf(commandLine, parent, launcher),
@@ -95,9 +95,9 @@ export function newConsole(config: ConsoleConfig, logger: Logger, parent: Parent
   });
   serveStages(app, { plans, shop, launcher, runs, growth });
   const servers = (): readonly PlannedNode[] => observer.plannedServers;
-  const acts: ProcessActs = new ProcessActs({ shop, pauses, servers, launcher, adminToken });
-  serveProcesses(app, acts);
-  serveShop(app, { shop, customers, placed, sales, ...faultsBy(acts) });
+  const actions: ProcessActions = new ProcessActions({ shop, pauses, servers, launcher, adminToken });
+  serveProcesses(app, actions);
+  serveShop(app, { shop, customers, placed, sales, ...faultsBy(actions) });
   serveTheatre(app, new OrderEvents(shop), placed);
   servePage(app, config.command);
   observer.start();
@@ -117,8 +117,8 @@ function capabilitiesOf(
   return [
     ...(commandLine.isInstalled ? (['run-labs'] as const) : []),
     ...(parent.connected === true ? (['switch-stage', 'signal-servers'] as const) : []),
-    ...(launcher.acts?.hasNetworkFaults === true ? (['network-faults'] as const) : []),
-    ...(launcher.acts?.hasClockFaults === true ? (['clock-faults'] as const) : []),
+    ...(launcher.actions?.hasNetworkFaults === true ? (['network-faults'] as const) : []),
+    ...(launcher.actions?.hasClockFaults === true ? (['clock-faults'] as const) : []),
   ];
 }
 
@@ -136,9 +136,9 @@ function publishSwitch(hub: LiveHub, change: StageSwitch): void {
   hub.publish({ kind: 'stage-switch', change }, () => snapshot);
 }
 
-function faultsBy(acts: ProcessActs): Omit<FaultParts, 'shop'> {
+function faultsBy(actions: ProcessActions): Omit<FaultParts, 'shop'> {
   return {
-    pause: (name, forMs) => acts.pause(name, forMs),
-    keepDown: (name, forMs) => acts.act(name, { act: 'kill', forMs }),
+    pause: (name, forMs) => actions.pause(name, forMs),
+    keepDown: (name, forMs) => actions.act(name, { act: 'kill', forMs }),
   };
 }

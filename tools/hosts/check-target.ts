@@ -34,8 +34,8 @@ function findTarget(targets: readonly Target[], name: string): Target {
 
 function checkVerb(verb: Verb, target: Target): void {
   if (target.verbs.includes(verb)) return;
-  const act = verb === 'clock' ? 'shift the clock of' : verb;
-  throw new Failure(`Cannot ${act} ${target.name}: ${obstacleOf(verb, target)}.`);
+  const action = verb === 'clock' ? 'shift the clock of' : verb;
+  throw new Failure(`Cannot ${action} ${target.name}: ${obstacleOf(verb, target)}.`);
 }
 
 /** Why a fault of the network or of a clock cannot act on a process. Undefined for other verbs. */

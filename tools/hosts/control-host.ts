@@ -3,7 +3,7 @@ import { Failure } from '#client/failure.js';
 import { FrontDoorClient, type Call, type ShopResponse } from '#client/front-door-client.js';
 import type { Processes } from '#client/processes-client.js';
 import { waitFor } from '#client/wait-for.js';
-import { maxSelfPauseMs, type RequestAct } from '#contract/console/pulse.js';
+import { maxSelfPauseMs, type RequestAction } from '#contract/console/pulse.js';
 import type { ListedDisturbance } from '#contract/faults/disturbance.js';
 import { waitForView, type ViewStamp } from './front-door-view.js';
 import { checkTarget } from './check-target.js';
@@ -39,7 +39,7 @@ export interface ShopAccess {
 /** Ends a disturbance. It is called once. */
 export type End = (() => Promise<DisturbanceEnd>) & Pick<ActiveDisturbance, 'offsetMs'>;
 
-/** For an act that is over, or that nothing can end earlier. */
+/** For an action that is over, or that nothing can end earlier. */
 export const hasActed: End = () => Promise.resolve({ acted: true });
 
 const frontDoorFollowsMs = 10_000;
@@ -155,7 +155,7 @@ export class ControlHost implements LabHost {
       case 'slow':
       case 'fail': {
         const { verb, ...fields } = disturbance;
-        return this.disturbRequests(name, { act: verb, ...fields } as RequestAct);
+        return this.disturbRequests(name, { act: verb, ...fields } as RequestAction);
       }
       case 'drain':
         return this.drain(name, disturbance.forMs);
@@ -182,9 +182,9 @@ export class ControlHost implements LabHost {
     return waitForView(this.shop.url, view, frontDoorFollowsMs);
   }
 
-  private async disturbRequests(name: string, act: RequestAct): Promise<End> {
+  private async disturbRequests(name: string, action: RequestAction): Promise<End> {
     const { processes } = this;
-    const { id } = await processes.act(name, act);
+    const { id } = await processes.act(name, action);
     return async () => {
       // A process that has ended has taken its count along.
       const requests = (await processes.act(name, { act: 'heal', id }).catch(() => undefined))?.requests;

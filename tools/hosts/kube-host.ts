@@ -94,12 +94,12 @@ export class KubeHost extends ControlHost {
   /** The control plane reaches every service. `kubectl exec` takes a second longer, and serves where there is none. */
   protected override get processes(): Processes {
     const { processes } = this.control;
-    const act: Processes['act'] = async (name, selfAct) => {
+    const act: Processes['act'] = async (name, selfAction) => {
       const topology = this.can.has('control-plane')
         ? await this.control.topology().catch(() => undefined)
         : undefined;
       const hasRoute = topology?.processes.some((one) => one.name === name) === true;
-      return (hasRoute ? processes : this.pods).act(name, selfAct);
+      return (hasRoute ? processes : this.pods).act(name, selfAction);
     };
     return { list: () => processes.list(), act };
   }

@@ -53,7 +53,7 @@ export class LocalHost extends ControlHost {
 
   override async listTargets(): Promise<readonly Target[]> {
     const hasClockFaults = findLiveRun(this.state)?.hasClockFaults;
-    return localTargets(this.acts.targets, this.can.has('network-faults'), hasClockFaults);
+    return localTargets(this.actions.targets, this.can.has('network-faults'), hasClockFaults);
   }
 
   override async findRole(role: Role): Promise<string | undefined> {
@@ -63,7 +63,7 @@ export class LocalHost extends ControlHost {
     }
     const ofDatabase = parseDatabaseRole(role);
     if (ofDatabase?.role !== 'primary') return super.findRole(role);
-    const [first, second] = serversOfRole(ofDatabase, this.acts.targets);
+    const [first, second] = serversOfRole(ofDatabase, this.actions.targets);
     if (second === undefined) return first?.name;
     return readClusterRecord(recordPathOf(this.state.clusterRecordPath, clusterOfMember(second.name)))
       ?.primary;
@@ -124,7 +124,7 @@ export class LocalHost extends ControlHost {
   }
 
   protected override get processes(): Processes {
-    const services = this.acts.targets.filter(({ kind }) => kind === 'service');
+    const services = this.actions.targets.filter(({ kind }) => kind === 'service');
     const addressed = services.map(({ name, service, port }) => ({
       name,
       service,
@@ -138,7 +138,7 @@ export class LocalHost extends ControlHost {
     const { verb } = disturbance;
     if (verb === 'slow' || verb === 'fail')
       return this.rememberEnd(name, await super.begin(target, disturbance));
-    if (verb === 'drain' && this.acts.targets.some(({ service }) => service === 'control-plane'))
+    if (verb === 'drain' && this.actions.targets.some(({ service }) => service === 'control-plane'))
       return super.begin(target, disturbance);
     if (verb === 'kill' || verb === 'restart') await this.collectCounts(name);
     if (verb === 'restart') {
@@ -173,10 +173,10 @@ export class LocalHost extends ControlHost {
   }
 
   private get launcher(): LauncherClient {
-    return new LauncherClient(this.acts.port, this.access.adminToken);
+    return new LauncherClient(this.actions.port, this.access.adminToken);
   }
 
-  private get acts(): NonNullable<RunRecord['acts']> {
+  private get actions(): NonNullable<RunRecord['acts']> {
     const acts = findLiveRun(this.state)?.acts;
     if (acts === undefined)
       throw new Failure('The shop is starting, or has stopped. See `npx tristate status`.');

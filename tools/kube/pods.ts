@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
 import type { NodeKind } from '#contract/console/live.js';
-import { selfReplySchema, type SelfAct, type SelfReply } from '#contract/console/pulse.js';
+import { selfReplySchema, type SelfAction, type SelfReply } from '#contract/console/pulse.js';
 import { clusterOfMember, sharedCluster } from '#contract/database/cluster-names.js';
 import { serviceNames } from '#contract/service-names.js';
 import type { Kubectl } from './kubectl.js';
@@ -102,7 +102,7 @@ export class Pods {
   }
 
   /** Makes the process of a service act on itself. */
-  async act(process: string, act: SelfAct): Promise<SelfReply> {
+  async act(process: string, action: SelfAction): Promise<SelfReply> {
     const { name } = (await this.find(process)).metadata;
     const reply = await this.kubectl.run([
       'exec',
@@ -112,7 +112,7 @@ export class Pods {
       '--eval',
       callSelf,
       '/self',
-      JSON.stringify(act),
+      JSON.stringify(action),
     ]);
     return selfReplySchema.parse(JSON.parse(reply));
   }

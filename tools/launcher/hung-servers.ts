@@ -4,7 +4,7 @@ import { connectionProbeMs, ConnectionWatch } from '#database/postgres/connectio
 import { sqlState } from '#database/postgres/sql-state.js';
 
 import type { RunningProcess } from './run-record.js';
-import type { ServerActs } from './server-acts.js';
+import type { ServerActions } from './server-actions.js';
 import type { ShopParts } from './shop-parts.js';
 
 /**
@@ -23,7 +23,7 @@ export class HungServers {
 
   constructor(
     private readonly shop: Pick<ShopParts, 'site' | 'current'>,
-    private readonly acts: Pick<ServerActs, 'isPaused'>,
+    private readonly actions: Pick<ServerActions, 'isPaused'>,
   ) {}
 
   async watch(hasStopped: () => boolean): Promise<void> {
@@ -46,7 +46,7 @@ export class HungServers {
     const watch = this.watches.get(pid) ?? newWatch(port);
     this.watches.set(pid, watch);
     // A server that was paused on purpose with `tristate process pause` is not hung, and must not be killed.
-    if (this.acts.isPaused(pid)) return watch.reset();
+    if (this.actions.isPaused(pid)) return watch.reset();
     const probed = watch.probe();
     if (watch.isRefusing) {
       progress.line(`! ${name} accepts no new connections, and is killed`);

@@ -48,7 +48,7 @@ export class Launcher {
       // After a restart, the console has no record of the change.
       onStart: () => {
         this.change?.publish();
-        this.publishActs();
+        this.publishActions();
       },
     });
   }
@@ -67,7 +67,7 @@ export class Launcher {
       await this.run.claim((text) => this.options.progress.line(text));
       const consoleUrl = await this.console?.choosePort();
       const [started] = await Promise.all([this.shop.start(consoleUrl), this.console?.start()]);
-      this.publishActs();
+      this.publishActions();
       return { ...started, consoleAddress: await this.console?.newAddress() };
     } catch (error) {
       await this.stop();
@@ -95,8 +95,8 @@ export class Launcher {
     this.run.release();
   }
 
-  private publishActs(): void {
-    this.console?.send({ kind: 'acts', acts: this.run.acts });
+  private publishActions(): void {
+    this.console?.send({ kind: 'actions', actions: this.run.actions });
   }
 
   private async switchStage(to: number): Promise<void> {
@@ -110,7 +110,7 @@ export class Launcher {
     this.change = change;
     const isReady = await this.shop.switchTo(to, (state) => change.enter(state));
     this.change = undefined;
-    this.publishActs();
+    this.publishActions();
     change.enter(isReady ? 'ready' : 'failed');
   }
 }

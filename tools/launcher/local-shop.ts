@@ -27,8 +27,8 @@ import type { StartedCluster } from './postgres/start-database.js';
 import { OwnRun } from './own-run.js';
 import { Releaser } from './release/releaser.js';
 import { readRunRecord } from './run-record.js';
-import { serveActs, type ServedActs } from './serve-acts.js';
-import { ServerActs } from './server-acts.js';
+import { serveActions, type ServedActions } from './serve-actions.js';
+import { ServerActions } from './server-actions.js';
 import { ShopParts } from './shop-parts.js';
 import { dataFolderOf, openStateFolder, type StateFolder } from './state-folder.js';
 import { ProcessSupervisor, type ProcessPlan } from './process-supervisor.js';
@@ -104,8 +104,8 @@ export class LocalShop {
   private network: ProxiedNetwork | undefined;
   /** Only with clock faults. */
   private clocks: ShiftedClocks | undefined;
-  private acts: ServedActs | undefined;
-  private serverActs: ServerActs | undefined;
+  private actions: ServedActions | undefined;
+  private serverActions: ServerActions | undefined;
   /** Only with CPU quotas. */
   private machines: LocalMachines | undefined;
   private ending: Promise<void> | undefined;
@@ -240,7 +240,7 @@ export class LocalShop {
       nodeOptions,
       network,
       external,
-      areSeparated: (one: string, other: string) => this.serverActs?.areSeparated(one, other) === true,
+      areSeparated: (one: string, other: string) => this.serverActions?.areSeparated(one, other) === true,
     };
     const parts = new ShopParts(site, { values, plan });
     const planned = parts.current;
@@ -272,7 +272,7 @@ export class LocalShop {
       later.length > 0 && progress.step('replicas', () => replicas ?? startReplicas(later)),
     ]);
     const otherData = await finishStart(parts, settings, this.requested);
-    await this.acceptActs(parts);
+    await this.acceptActions(parts);
     await waitUntilWritable(parts.current.plan.services);
     this.startMachines();
     this.run.update({ phase: 'ready' });
@@ -299,7 +299,7 @@ export class LocalShop {
       state: this.state,
       supervisor: this.supervisor,
       values: () => this.parts?.current.values ?? this.values,
-      isPaused: (pid) => this.serverActs?.isPaused(pid) === true,
+      isPaused: (pid) => this.serverActions?.isPaused(pid) === true,
       onChange: (machines) => this.run.update({ machines }),
       onLine: (text) => this.options.progress.line(text),
     });
@@ -312,11 +312,11 @@ export class LocalShop {
     if (text !== undefined) this.options.progress.line(`✓ ${text}`);
   }
 
-  private async acceptActs(parts: ShopParts): Promise<void> {
+  private async acceptActions(parts: ShopParts): Promise<void> {
     const { supervisor, network, options } = this;
     const { adminToken, frontDoor } = parts;
     const proxy = network && new TcpProxyClient(network.controlPort, adminToken);
-    const acts = new ServerActs({
+    const actions = new ServerActions({
       supervisor,
       proxy,
       clocks: this.clocks,
@@ -324,8 +324,8 @@ export class LocalShop {
         return frontDoor.drains;
       },
     });
-    this.serverActs = acts;
-    void new HungServers(parts, acts).watch(() => this.hasStopped);
+    this.serverActions = actions;
+    void new HungServers(parts, actions).watch(() => this.hasStopped);
     this.evolver = new Evolver(parts, {
       values: options,
       allowsUnfenced: options.allowsUnfenced === true,
@@ -333,17 +333,17 @@ export class LocalShop {
       onChange: () => this.recordTargets(parts),
     });
     const releaser = new Releaser(parts, this.evolver, () => this.recordTargets(parts));
-    this.acts = await serveActs(acts, adminToken, this.evolver, this.machines, releaser);
+    this.actions = await serveActions(actions, adminToken, this.evolver, this.machines, releaser);
     this.recordTargets(parts);
   }
 
   private recordTargets({ current }: ShopParts): void {
-    if (this.acts === undefined || this.hasStopped) return;
+    if (this.actions === undefined || this.hasStopped) return;
     const targets = this.supervisor.planned().flatMap(({ name, kind, port }) => {
       const service = current.plan.services.find((one) => one.name === name)?.service ?? kind;
       return kind === 'tcp-proxy' ? [] : [{ name, kind, port, service }];
     });
-    this.run.update({ stage: this.stage, acts: { port: this.acts.port, targets } });
+    this.run.update({ stage: this.stage, acts: { port: this.actions.port, targets } });
   }
 
   private notify(notices: readonly string[]): void {
@@ -381,7 +381,7 @@ export class LocalShop {
     this.supervisor.close();
     this.parts?.clusters.close();
     this.parts?.frontDoor.close();
-    await this.acts?.close();
+    await this.actions?.close();
     const timer = setTimeout(() => this.kill(), wholeStopMs);
     for (const kind of stopOrder) {
       const names = this.supervisor.names(kind);

@@ -1,5 +1,5 @@
 import { Failure } from '#client/failure.js';
-import type { LauncherActs } from '#contract/console/launcher-messages.js';
+import type { LauncherActions } from '#contract/console/launcher-messages.js';
 import { endLauncher, endLeftOvers } from './left-overs.js';
 import {
   claimRun,
@@ -38,7 +38,7 @@ export class OwnRun {
   }
 
   /** Undefined while no shop is ready. */
-  get acts(): LauncherActs | undefined {
+  get actions(): LauncherActions | undefined {
     const { acts, processes, hasClockFaults = false } = this.record;
     const hasNetworkFaults = processes.some(({ kind }) => kind === 'tcp-proxy');
     return acts && { port: acts.port, hasNetworkFaults, hasClockFaults };

@@ -7,7 +7,7 @@ export interface MessageToLauncher {
 }
 
 /** Where the launcher accepts disturbances of the running shop. */
-export interface LauncherActs {
+export interface LauncherActions {
   readonly port: number;
   readonly hasNetworkFaults: boolean;
   readonly hasClockFaults?: boolean;
@@ -16,4 +16,4 @@ export interface LauncherActs {
 /** Messages of the launcher to the console. */
 export type MessageToConsole =
   | { readonly kind: 'stage-switch'; readonly change: StageSwitch }
-  | { readonly kind: 'acts'; readonly acts?: LauncherActs | undefined };
+  | { readonly kind: 'actions'; readonly actions?: LauncherActions | undefined };

@@ -81,7 +81,7 @@ export interface ActiveFault {
 
 export type Surroundings = 'local' | 'compose' | 'chart';
 
-/** Possible acts at this console. The page disables the buttons of all others, and shows the reason. */
+/** Possible actions at this console. The page disables the buttons of all others, and shows the reason. */
 export const consoleCapabilities = [
   'switch-stage',
   'signal-servers',

@@ -62,7 +62,7 @@ export const observerCorrelationId = 'console';
 export const maxSelfPauseMs = 60_000;
 
 /** Body of `POST /self`: the process acts on itself. */
-export const selfActSchema = z.discriminatedUnion('act', [
+export const selfActionSchema = z.discriminatedUnion('act', [
   z.strictObject({ act: z.literal('kill') }),
   z.strictObject({ act: z.literal('restart') }),
   z.strictObject({ act: z.literal('pause'), forMs: z.int().min(1).max(maxSelfPauseMs) }),
@@ -71,10 +71,10 @@ export const selfActSchema = z.discriminatedUnion('act', [
   /** Ends one `slow` or `fail`, or without an id all. */
   z.strictObject({ act: z.literal('heal'), id: z.uuid().optional() }),
 ]);
-export type SelfAct = Readonly<z.infer<typeof selfActSchema>>;
-export type RequestAct = Extract<SelfAct, { readonly act: 'slow' | 'fail' }>;
+export type SelfAction = Readonly<z.infer<typeof selfActionSchema>>;
+export type RequestAction = Extract<SelfAction, { readonly act: 'slow' | 'fail' }>;
 
-/** The response repeats the act. */
+/** The response repeats the action. */
 export const selfReplySchema = z.object({
   act: z.string(),
   id: z.string().optional().meta({ description: 'slow and fail: names the fault for `heal`' }),
@@ -85,7 +85,7 @@ export const selfReplySchema = z.object({
 });
 export type SelfReply = z.infer<typeof selfReplySchema>;
 
-/** Time for the response to an act. The number of requests that a fault has hit is worth waiting for the end of a pause. */
-export function selfTimeoutMs(act: SelfAct): number {
-  return 3_000 + (act.act === 'heal' && act.id !== undefined ? maxSelfPauseMs : 0);
+/** Time for the response to an action. The number of requests that a fault has hit is worth waiting for the end of a pause. */
+export function selfTimeoutMs(action: SelfAction): number {
+  return 3_000 + (action.act === 'heal' && action.id !== undefined ? maxSelfPauseMs : 0);
 }

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { pulseSchema, selfActSchema, selfReplySchema } from '../console/pulse.js';
+import { pulseSchema, selfActionSchema, selfReplySchema } from '../console/pulse.js';
 import type { PathItems } from '../openapi/openapi.js';
 
 const processPulseSchema = z.object({
@@ -25,8 +25,8 @@ export const processPaths: PathItems = {
       summary: 'Kill, restart or pause a process, make its requests slow or fail, or heal it',
       admin: true,
       parameters: [{ name: 'name', in: 'path', description: 'For example inventory-2' }],
-      body: selfActSchema,
-      answers: { 202: { description: 'The process has accepted the act', schema: selfReplySchema } },
+      body: selfActionSchema,
+      answers: { 202: { description: 'The process has accepted the action', schema: selfReplySchema } },
       problems: [
         'unauthenticated',
         'forbidden',

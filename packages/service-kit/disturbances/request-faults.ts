@@ -1,12 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { RequestAct } from '#contract/console/pulse.js';
+import type { RequestAction } from '#contract/console/pulse.js';
 import { Problem } from '#contract/errors/problem.js';
 import type { ListedDisturbance } from '#contract/faults/disturbance.js';
 import { workTally } from '../traffic/work-tally.js';
 import { TimedFaults } from './timed-faults.js';
 
 interface RequestFault {
-  readonly act: RequestAct;
+  readonly action: RequestAction;
   seen: number;
   hits: number;
 }
@@ -29,8 +29,8 @@ export class RequestFaults {
   }
 
   /** @returns the id of the fault */
-  add(act: RequestAct): string {
-    return this.faults.add({ act, seen: 0, hits: 0 }, act.forMs);
+  add(action: RequestAction): string {
+    return this.faults.add({ action, seen: 0, hits: 0 }, action.forMs);
   }
 
   /** Ends one fault, or all. @returns the number of requests that were hit; undefined for an unknown id */
@@ -40,12 +40,12 @@ export class RequestFaults {
   }
 
   list(name: string): ListedDisturbance[] {
-    return this.faults.list().map(({ id, fault: { act }, leftMs }) => ({
+    return this.faults.list().map(({ id, fault: { action }, leftMs }) => ({
       id,
       name,
-      verb: act.act,
-      ...(act.act === 'slow' && { byMs: act.byMs }),
-      share: act.share,
+      verb: action.act,
+      ...(action.act === 'slow' && { byMs: action.byMs }),
+      share: action.share,
       leftMs,
     }));
   }
@@ -55,10 +55,10 @@ export class RequestFaults {
     let waitMs = 0;
     let isAdmitted = true;
     for (const fault of this.faults.active) {
-      const { act } = fault;
-      if ((fault.seen++ * goldenRatio) % 1 >= act.share) continue;
+      const { action } = fault;
+      if ((fault.seen++ * goldenRatio) % 1 >= action.share) continue;
       fault.hits += 1;
-      if (act.act === 'slow') waitMs += act.byMs;
+      if (action.act === 'slow') waitMs += action.byMs;
       else isAdmitted = false;
     }
     if (waitMs > 0) await delay(waitMs);

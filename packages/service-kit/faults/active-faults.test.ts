@@ -53,8 +53,8 @@ describe('an injected fault', () => {
     });
   });
 
-  /** Number of acts in ten requests. */
-  const actsOfTen = async (occasion = order): Promise<number> => {
+  /** Number of hits in ten requests. */
+  const hitsOfTen = async (occasion = order): Promise<number> => {
     let acted = 0;
     for (let turn = 0; turn < 10; turn += 1) {
       const hit = faults.hit(point, occasion);
@@ -80,12 +80,12 @@ describe('an injected fault', () => {
     ['on its own request', { correlationId: 'watched' }, 10],
   ])('acts %s', async (_name, change, expected) => {
     faults.replace([fault(change)]);
-    expect(await actsOfTen()).toBe(expected);
+    expect(await hitsOfTen()).toBe(expected);
   });
 
   it('counts only its own request', async () => {
     faults.replace([fault({ correlationId: 'watched', nth: 2, times: 1 })]);
-    expect(await actsOfTen(other)).toBe(0);
+    expect(await hitsOfTen(other)).toBe(0);
     expect(faults.hit(point, order)).toBeUndefined();
     await expect(faults.hit(point, order)).rejects.toThrow(InjectedFault);
   });
@@ -106,22 +106,22 @@ describe('an injected fault', () => {
   it('ends after its time, by the monotonic clock', async () => {
     faults.replace([fault({ leftMs: 1_000 })]);
     now = 999;
-    expect(await actsOfTen()).toBe(10);
+    expect(await hitsOfTen()).toBe(10);
     now = 1_000;
-    expect(await actsOfTen()).toBe(0);
+    expect(await hitsOfTen()).toBe(0);
   });
 
   it('keeps its counts and its end when it is sent again', async () => {
     faults.replace([fault({ times: 12, leftMs: 1_000 })]);
-    expect(await actsOfTen()).toBe(10);
+    expect(await hitsOfTen()).toBe(10);
     faults.replace([fault({ times: 12, leftMs: 5_000 }), fault({ id: 'fault-2', correlationId: 'nobody' })]);
-    expect(await actsOfTen()).toBe(2);
+    expect(await hitsOfTen()).toBe(2);
     now = 1_000;
     faults.replace([fault({ times: 0, leftMs: 5_000 })]);
-    expect(await actsOfTen()).toBe(0);
+    expect(await hitsOfTen()).toBe(0);
   });
 
-  it('completes its last delay after its maximum of acts', async () => {
+  it('completes its last delay after its maximum of hits', async () => {
     faults.replace([fault({ action: 'delay', durationMs: 60, times: 1 })]);
     const started = performance.now();
     const delayed = faults.hit(point, order);
@@ -172,7 +172,7 @@ describe('an injected fault', () => {
     expect(done).toEqual(['told pause gid-1 true', 'paused 10000', 'told crash gid-1 true', 'killed']);
   });
 
-  it('records each act in the trace and in the metrics', async () => {
+  it('records each hit in the trace and in the metrics', async () => {
     faults.replace([fault({ action: 'delay', durationMs: 1, times: 2 })]);
     for (let turn = 0; turn < 3; turn += 1) await faults.hit(point, order);
     expect(events.map(({ gid, process, what }) => ({ gid, process, what }))).toEqual(
@@ -201,7 +201,7 @@ describe('an injected fault', () => {
   ])('is ignored with %s, without an effect on a valid one', async (_name, change) => {
     faults.replace([fault(change), fault({ id: 'right' })]);
     expect(faults.size).toBe(1);
-    expect(await actsOfTen()).toBe(10);
+    expect(await hitsOfTen()).toBe(10);
   });
 
   it('is one of at most 64', () => {

@@ -8,10 +8,10 @@ import { checkFault, faultLimits, type Fault } from '#contract/faults/fault.js';
 import { ownProcess, type OwnProcess } from './own-process.js';
 
 /**
- * Called for each act of a fault. The promise resolves when the control plane has acknowledged the report, or
+ * Called for each hit of a fault. The promise resolves when the control plane has acknowledged the report, or
  * is not connected.
  */
-export type ActReporter = (fault: Fault, gid: string, atUs: number, mustArrive: boolean) => Promise<void>;
+export type HitReporter = (fault: Fault, gid: string, atUs: number, mustArrive: boolean) => Promise<void>;
 
 interface Armed {
   readonly fault: Fault;
@@ -38,7 +38,7 @@ interface ActiveFaultsOptions {
 export class ActiveFaults implements Failpoints {
   private readonly byPoint = new Map<Failpoint, Armed[]>();
   private expiry: NodeJS.Timeout | undefined;
-  private report: ActReporter = () => Promise.resolve();
+  private report: HitReporter = () => Promise.resolve();
   private readonly random: () => number;
   private readonly nowMs: () => number;
   private readonly process: OwnProcess;
@@ -49,7 +49,7 @@ export class ActiveFaults implements Failpoints {
     this.process = options.process ?? ownProcess;
   }
 
-  reportTo(report: ActReporter): void {
+  reportTo(report: HitReporter): void {
     this.report = report;
   }
 
@@ -131,7 +131,7 @@ export class ActiveFaults implements Failpoints {
     const atUs = this.options.trace.record(gid, correlationId, { kind: 'fault', point, action });
     this.options.metrics.faultsActed.inc({ point, action });
     this.options.logger.warn({ fault: fault.id, point, action, gid }, 'a fault acts');
-    // After the act, the process could not report any more.
+    // After the action, the process could not report any more.
     const mustArrive = action === 'crash' || action === 'pause';
     const told = this.report(fault, gid, atUs, mustArrive);
     switch (action) {

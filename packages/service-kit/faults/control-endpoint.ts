@@ -40,7 +40,7 @@ export class ControlEndpoint {
     private readonly logger: Logger,
   ) {
     faults.reportTo((fault, gid, atUs, mustArrive) => {
-      // Events before the act are reported first.
+      // Events before the hit are reported first.
       recorder.flush();
       return this.reportActedFault(fault.id, gid, atUs, mustArrive);
     });

@@ -2,10 +2,10 @@ import { Body, Controller, Get, HttpCode, Optional, Post, Query, Res, UseGuards 
 import type { FastifyReply } from 'fastify';
 import { ContextDatabases } from '#database/contexts/context-databases.js';
 import { gateChangeSchema, type GateChange } from '#contract/gate.js';
-import { selfActSchema, type Pulse, type SelfAct, type SelfReply } from '#contract/console/pulse.js';
+import { selfActionSchema, type Pulse, type SelfAction, type SelfReply } from '#contract/console/pulse.js';
 import { ProcessConfig } from '../config/process-config.js';
 import { requestFaults } from '../disturbances/request-faults.js';
-import { actOnSelf } from '../faults/self-acts.js';
+import { actOnSelf } from '../faults/self-actions.js';
 import { Health } from '../health/health.js';
 import { Logger } from '../logging/logger.js';
 import { Metrics } from '../metrics/metrics.js';
@@ -84,7 +84,7 @@ export class OperationsController {
   @HttpCode(202)
   @UseGuards(SelfGuard)
   act(
-    @Body({ schema: selfActSchema }) body: SelfAct,
+    @Body({ schema: selfActionSchema }) body: SelfAction,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): SelfReply {
     return actOnSelf(body, reply.raw, this.logger);

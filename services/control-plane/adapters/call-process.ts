@@ -4,7 +4,7 @@ import {
   selfReplySchema,
   selfTimeoutMs,
   type Pulse,
-  type SelfAct,
+  type SelfAction,
   type SelfReply,
 } from '#contract/console/pulse.js';
 
@@ -30,13 +30,17 @@ export function readMetrics(httpAddress: string): Promise<string | undefined> {
     .catch(() => undefined);
 }
 
-/** Passes an operator's act to a process, with the operator's own token. @throws Problem */
-export async function relayAct(httpAddress: string, act: SelfAct, authorization: string): Promise<SelfReply> {
+/** Passes an operator's action to a process, with the operator's own token. @throws Problem */
+export async function relayAction(
+  httpAddress: string,
+  action: SelfAction,
+  authorization: string,
+): Promise<SelfReply> {
   const response = await fetch(`http://${httpAddress}/self`, {
     method: 'POST',
     headers: { authorization, 'content-type': 'application/json' },
-    body: JSON.stringify(act),
-    signal: AbortSignal.timeout(selfTimeoutMs(act)),
+    body: JSON.stringify(action),
+    signal: AbortSignal.timeout(selfTimeoutMs(action)),
   }).catch((cause: unknown) => {
     throw new Problem('upstream-unavailable', 'The process does not respond', { cause });
   });

@@ -121,13 +121,13 @@ describe('InjectedFaults', () => {
     expect(audit.list().filter(({ what }) => what === 'fault-removed')).toHaveLength(2);
   });
 
-  it('counts the acts of all processes together', () => {
+  it('counts the hits of all processes together', () => {
     const { id } = add({ ...drop, times: 5 });
     const left = (process: string): number | undefined => faults.faultsOf(process)[0]?.times;
     faults.acted('inventory-1', id);
     faults.acted('inventory-1', id);
     faults.acted('inventory-2', id);
-    // Each process subtracts its own acts itself.
+    // Each process subtracts its own hits itself.
     expect([left('inventory-1'), left('inventory-2')]).toEqual([4, 3]);
     faults.detached('inventory-1');
     expect([left('inventory-1'), left('inventory-2')]).toEqual([2, 3]);

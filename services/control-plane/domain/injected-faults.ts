@@ -42,7 +42,7 @@ export interface FaultView {
   readonly times?: number;
   readonly correlationId?: string;
   readonly addedAt: string;
-  /** Number of acts in all processes. */
+  /** Number of hits in all processes. */
   readonly acted: number;
 }
 
@@ -77,14 +77,14 @@ interface Held {
   readonly correlationId: string;
   readonly addedAt: string;
   acted: number;
-  /** Acts by process since its current stream opened, which the process counts itself. */
+  /** Hits by process since its current stream opened, which the process counts itself. */
   readonly actedHere: Map<string, number>;
 }
 
-/** Maximum number of ended faults to keep, so that their acts stay visible. */
+/** Maximum number of ended faults to keep, so that their hits stay visible. */
 const maxEnded = 100;
 
-const everyAct = { percent: 100, nth: 1, times: 0 } as const;
+const everyHit = { percent: 100, nth: 1, times: 0 } as const;
 
 interface InjectedFaultsOptions {
   readonly targets: readonly Target[];
@@ -125,7 +125,7 @@ export class InjectedFaults {
     const checked = this.check(request);
     if ('code' in checked) return { result: 'refused', ...checked };
     const { point, action, processes } = checked;
-    const { ttlMs, percent = everyAct.percent, nth = everyAct.nth, correlationId = '' } = request;
+    const { ttlMs, percent = everyHit.percent, nth = everyHit.nth, correlationId = '' } = request;
     const takesTime = action === 'delay' || action === 'pause';
     const fault: Held = {
       id: uuidv7(),
@@ -138,7 +138,7 @@ export class InjectedFaults {
       percent,
       nth,
       // A crash acts once by default. Otherwise the restarted process would crash again.
-      times: request.times ?? (action === 'crash' ? 1 : everyAct.times),
+      times: request.times ?? (action === 'crash' ? 1 : everyHit.times),
       correlationId,
       addedAt: new Date().toISOString(),
       acted: 0,
@@ -194,12 +194,12 @@ export class InjectedFaults {
         percent,
         nth,
         correlationId,
-        // The process counts its own acts, so only those of the others are subtracted.
+        // The process counts its own hits, so only those of the others are subtracted.
         times: counts.times === 0 ? 0 : counts.times - counts.acted + (counts.actedHere.get(process) ?? 0),
       }));
   }
 
-  /** Counts an act that a process has reported. Undefined if the fault has ended in the meantime. */
+  /** Counts a hit that a process has reported. Undefined if the fault has ended in the meantime. */
   acted(process: string, id: string): { point: Failpoint; action: FaultAction } | undefined {
     const fault = this.held.get(id);
     if (fault === undefined) return this.ended.find((one) => one.id === id);

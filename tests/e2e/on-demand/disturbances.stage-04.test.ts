@@ -4,7 +4,7 @@ import { expect, it } from '@jest/globals';
 import { plannedTargets, type Target } from '#hosts/disturbance.js';
 import { chartFolder } from '#launcher/repository.js';
 import { readValues } from '#launcher/topology.js';
-import { describeActs } from '../../console/describe-acts.js';
+import { describeActions } from '../../console/describe-actions.js';
 import { cliPath, tristate, useShop } from '../shop.js';
 import { waitUntil } from '../wait-until.js';
 import { deadlineMs, forMs, useHosts } from './disturbed-shop.js';
@@ -148,7 +148,7 @@ it('a pause ends after its time although its command was killed', async () => {
   await readUntil('a product', ({ status }) => status === 200);
 });
 
-describeActs(shop, local, 'monolith-2');
+describeActions(shop, local, 'monolith-2');
 
 it('the command leaves its fault, lists it, and heals it', async () => {
   expect((await command('slow', 'monolith-1', '--by', '1s', '--percent', '50', '--for', '5m')).stdout).toBe(

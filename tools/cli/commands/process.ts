@@ -21,7 +21,7 @@ import { openHost } from '../open-host.js';
 import { addShopOptions, duration, percent, printJson, type ShopOptions } from '../options.js';
 import { alignColumns } from '../text-table.js';
 
-interface ActOptions extends ShopOptions {
+interface ActionOptions extends ShopOptions {
   /** Seconds. */
   readonly for?: number;
   /** The same for `pause`. */
@@ -69,7 +69,7 @@ export function addProcess(program: Command): void {
     const command = group.command(name).description(description);
     command.argument('<name>', 'process or role, for example inventory-2 or primary', readName);
     for (const option of options) command.addOption(option);
-    return addShopOptions(command).action((target: string, given: ActOptions) => act(name, target, given));
+    return addShopOptions(command).action((target: string, given: ActionOptions) => act(name, target, given));
   };
   const seconds = new Option('--seconds <number>', 'duration of the pause').argParser(readSeconds).default(5);
 
@@ -194,7 +194,7 @@ async function resolveNames(host: LabHost, given: readonly string[]): Promise<st
   return [...new Set(await Promise.all(given.map((one) => resolveName(host, one))))];
 }
 
-async function partition(given: readonly string[], options: ActOptions): Promise<void> {
+async function partition(given: readonly string[], options: ActionOptions): Promise<void> {
   const host = await open(options);
   const names = await resolveNames(host, given);
   const [name = '', ...others] = names;
@@ -205,7 +205,7 @@ async function partition(given: readonly string[], options: ActOptions): Promise
   else process.stdout.write(`${names.join(', ')}: ${doneTexts.partition} for ${seconds} s\n`);
 }
 
-async function shiftClock(host: LabHost, name: string, options: ActOptions): Promise<void> {
+async function shiftClock(host: LabHost, name: string, options: ActionOptions): Promise<void> {
   const { by: byMs = 0, for: seconds = defaultSeconds } = options;
   const forMs = Math.round(seconds * 1_000);
   const { offsetMs } = await host.disturb(name, { verb: 'clock', forMs, byMs });
@@ -216,7 +216,7 @@ async function shiftClock(host: LabHost, name: string, options: ActOptions): Pro
   process.stdout.write(`${name}: ${doneTexts.clock} by ${formatOffset(byMs)} for ${seconds} s; ${report}\n`);
 }
 
-async function act(verb: string, given: string, options: ActOptions): Promise<void> {
+async function act(verb: string, given: string, options: ActionOptions): Promise<void> {
   const host = await open(options);
   const name = await resolveName(host, given);
   if (verb === 'clock') return shiftClock(host, name, options);

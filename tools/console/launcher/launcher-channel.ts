@@ -1,5 +1,5 @@
 import type {
-  LauncherActs,
+  LauncherActions,
   MessageToConsole,
   MessageToLauncher,
 } from '#contract/console/launcher-messages.js';
@@ -17,7 +17,7 @@ export interface ParentChannel {
 /** Channel to the launcher of a local shop. In containers there is none, and it closes if the launcher ends. */
 export class LauncherChannel {
   /** Undefined without a launcher, and while no shop is ready. */
-  acts: LauncherActs | undefined;
+  actions: LauncherActions | undefined;
   private change: StageSwitch | undefined;
 
   constructor(
@@ -25,11 +25,11 @@ export class LauncherChannel {
     private readonly onChange: (change: StageSwitch) => void,
   ) {
     parent.on('message', (message) => {
-      if (message.kind === 'acts') this.acts = message.acts;
+      if (message.kind === 'actions') this.actions = message.actions;
       else this.update(message.change);
     });
     parent.on('disconnect', () => {
-      this.acts = undefined;
+      this.actions = undefined;
       if (this.change !== undefined && this.isChanging) this.update({ ...this.change, state: 'failed' });
     });
   }

@@ -2,7 +2,7 @@ import { ControlClient } from '#client/control-client.js';
 import { Failure } from '#client/failure.js';
 import { describeError, FrontDoorClient } from '#client/front-door-client.js';
 import { DirectProcesses } from '#client/processes-client.js';
-import { observerCorrelationId, type SelfAct } from '#contract/console/pulse.js';
+import { observerCorrelationId, type SelfAction } from '#contract/console/pulse.js';
 import type { Topology } from '#contract/control/schemas.js';
 import { ConsoleProblem } from '../http/console-problem.js';
 
@@ -35,11 +35,11 @@ export class RunningShop {
   }
 
   /** Makes a process act on itself. */
-  async act(name: string, act: SelfAct): Promise<void> {
+  async act(name: string, action: SelfAction): Promise<void> {
     const { topology, adminToken } = this;
     if (topology === undefined) throw new ConsoleProblem('shop-unavailable');
     try {
-      await new DirectProcesses(topology.processes, adminToken).act(name, act);
+      await new DirectProcesses(topology.processes, adminToken).act(name, action);
     } catch (error) {
       const isUnknown = error instanceof Failure && error.code === 'unknown-process';
       throw new ConsoleProblem(isUnknown ? 'unknown-process' : 'shop-unavailable', describeError(error));

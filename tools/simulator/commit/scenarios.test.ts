@@ -37,10 +37,10 @@ const names = ['customer', 'coordinator', 'inventory', 'account', 'order'];
 const anyAction = fc.oneof(
   fc.record({
     atMs: fc.nat(6_500),
-    act: fc.constant('drop' as const),
+    verb: fc.constant('drop' as const),
     message: fc.integer({ min: 1, max: 40 }),
   }),
-  fc.record({ atMs: fc.nat(6_500), act: fc.constant('stop' as const), member: fc.constantFrom(...names) }),
+  fc.record({ atMs: fc.nat(6_500), verb: fc.constant('stop' as const), member: fc.constantFrom(...names) }),
 );
 const undone = /^(aborted|cancelled)$/;
 
@@ -49,7 +49,7 @@ test.each(['2pc', 'tcc', 'saga'] as const)(
   'with %s, all services and the customer agree after any losses and crashes',
   (protocol) => {
     const property = fc.property(fc.array(anyAction, { maxLength: 8 }), (faults) => {
-      const starts = names.map((member): Action => ({ atMs: 10_000, act: 'start', member }));
+      const starts = names.map((member): Action => ({ atMs: 10_000, verb: 'start', member }));
       const actions = [...faults, ...starts];
       const { group } = runCommit(protocol, 'over-cautious-abort', { actions, untilMs: settledMs });
       const ends = names.slice(2).map((name) => {

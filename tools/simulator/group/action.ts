@@ -1,9 +1,9 @@
 /** A change from outside, at a moment of simulated time. */
 export type Action = { readonly atMs: number } & (
-  | { readonly act: 'stop' | 'start' | 'cut' | 'join'; readonly member: string }
-  | { readonly act: 'unlink' | 'link'; readonly member: string; readonly other: string }
-  | { readonly act: 'request'; readonly member: string; readonly value: string }
-  | { readonly act: 'drop'; readonly message: number }
+  | { readonly verb: 'stop' | 'start' | 'cut' | 'join'; readonly member: string }
+  | { readonly verb: 'unlink' | 'link'; readonly member: string; readonly other: string }
+  | { readonly verb: 'request'; readonly member: string; readonly value: string }
+  | { readonly verb: 'drop'; readonly message: number }
 );
 
 const pattern =
@@ -23,17 +23,17 @@ export function parseActions(text: string): Action[] {
 }
 
 function parseAction(line: string): Action {
-  const [, time, act, member = '', pair, asked = '', value = '', message] = pattern.exec(line) ?? [];
+  const [, time, verb, member = '', pair, asked = '', value = '', message] = pattern.exec(line) ?? [];
   if (time === undefined) throw new Error(`"${line}" is not an action`);
   const atMs = Number(time);
-  if (message !== undefined) return { atMs, act: 'drop', message: Number(message) };
-  if (pair === 'request') return { atMs, act: pair, member: asked, value };
-  if (pair !== undefined) return { atMs, act: pair as 'link', member: asked, other: value };
-  return { atMs, act: act as 'stop', member };
+  if (message !== undefined) return { atMs, verb: 'drop', message: Number(message) };
+  if (pair === 'request') return { atMs, verb: pair, member: asked, value };
+  if (pair !== undefined) return { atMs, verb: pair as 'link', member: asked, other: value };
+  return { atMs, verb: verb as 'stop', member };
 }
 
 export function writeAction(action: Action): string {
-  if (action.act === 'drop') return `${action.atMs} drop ${action.message}`;
+  if (action.verb === 'drop') return `${action.atMs} drop ${action.message}`;
   const value = 'value' in action ? ` ${action.value}` : 'other' in action ? ` ${action.other}` : '';
-  return `${action.atMs} ${action.act} ${action.member}${value}`;
+  return `${action.atMs} ${action.verb} ${action.member}${value}`;
 }

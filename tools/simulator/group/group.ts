@@ -156,7 +156,7 @@ export class Group<Message> {
   }
 
   private act(action: Action): Due<Message> | undefined {
-    if (action.act === 'drop') {
+    if (action.verb === 'drop') {
       const message = this.messages[action.message - 1];
       if (message !== undefined && message.arrivesAtMs > this.nowMs) message.lostAtMs ??= this.nowMs;
       return undefined;
@@ -164,7 +164,7 @@ export class Group<Message> {
     const { member } = action;
     const state = this.states.get(member);
     if (state === undefined) return undefined;
-    switch (action.act) {
+    switch (action.verb) {
       case 'stop':
         this.stop(member);
         return undefined;
@@ -172,7 +172,7 @@ export class Group<Message> {
         return state.isRunning ? undefined : this.startMember(member);
       case 'cut':
       case 'join':
-        state.isCut = action.act === 'cut';
+        state.isCut = action.verb === 'cut';
         return undefined;
       case 'unlink':
         this.unlinked.add(pairOf(member, action.other));

@@ -87,9 +87,9 @@ type Course = Partial<PaxosAct> &
   Pick<PaxosAct, 'code' | 'actions'> & { readonly rules?: Partial<PaxosPlan> };
 
 /** The actions that do the same to several members. */
-function each(atMs: number, act: string, from: number, to: number): string {
+function each(atMs: number, verb: string, from: number, to: number): string {
   const places = Array.from({ length: Math.max(0, to - from + 1) }, (_, index) => from + index);
-  return places.map((place) => `${atMs} ${act} acceptor-${place}\n`).join('');
+  return places.map((place) => `${atMs} ${verb} acceptor-${place}\n`).join('');
 }
 
 /** Each acceptor is near one of three proposers, and receives its messages first. */

@@ -48,7 +48,7 @@ describe('a space-time diagram', () => {
     ]);
   });
 
-  it('combines the repeated acts of a fault into one line', () => {
+  it('combines the repeated hits of a fault into one line', () => {
     const story = new Story().log('coordinator-1', 'begin');
     for (let time = 0; time < 40; time++) {
       story.addEvent('coordinator-1', {

@@ -7,7 +7,7 @@ import { evolveRun, shop } from '../shell/live.js';
 import { isOperator } from '../shell/session.js';
 import { useTraffic } from '../topology/use-traffic.js';
 import { blacken, isBlack, openProjector, shownAddress } from './projector.js';
-import { ProcessActs } from './process-acts.js';
+import { ProcessActions } from './process-actions.js';
 import {
   builtInName,
   builtInTalk,
@@ -116,7 +116,7 @@ export function Screen() {
         <p class="muted">{following === undefined ? t.end : t.following(following.notes)}</p>
       </section>
       <Outline />
-      <ProcessActs />
+      <ProcessActions />
       <OwnTalk />
     </div>
   );

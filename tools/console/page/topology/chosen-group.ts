@@ -1,10 +1,10 @@
 import { signal } from '@preact/signals';
 import type { ShopNode } from '#contract/console/live.js';
-import type { GroupAct } from './node-acts.js';
+import type { GroupAction } from './node-actions.js';
 
 /** A cut or a partition for which the operator is choosing processes. */
 export interface ChosenGroup {
-  readonly act: GroupAct;
+  readonly act: GroupAction;
   readonly name: string;
   readonly others: readonly string[];
 }

@@ -9,13 +9,13 @@ import { duration } from '../shell/language.js';
 import { frame, shop } from '../shell/live.js';
 import { describeProblem } from '../shell/problem-texts.js';
 import { isOperator } from '../shell/session.js';
-import { actTexts, networkTexts } from './act-texts.js';
+import { actionTexts, networkTexts } from './action-texts.js';
 import { chosenGroup, type ChosenGroup } from './chosen-group.js';
-import { actsOn, actWith, type NodeAct } from './node-acts.js';
+import { actionsOn, actionWith, type NodeAction } from './node-actions.js';
 import { describeMachine, memberStates, texts } from './texts.js';
 import { isExported } from '../shell/exported.js';
 
-const keys: Readonly<Record<NodeAct['act'], string>> = {
+const keys: Readonly<Record<NodeAction['act'], string>> = {
   kill: 'k',
   keepDown: 'o',
   pause: 'p',
@@ -33,32 +33,32 @@ const keys: Readonly<Record<NodeAct['act'], string>> = {
 export function ChosenNode({ node }: { readonly node: ShopNode }) {
   const t = texts();
   const problem = useSignal<string | undefined>(undefined);
-  const pointed = useSignal<NodeAct['act']>('kill');
-  const acts = actsOn(node, {
+  const pointed = useSignal<NodeAction['act']>('kill');
+  const actions = actionsOn(node, {
     isOperator: isExported || isOperator.value,
     canSignalServers: isExported || shop.value?.can.includes('signal-servers') === true,
     hasNetworkFaults: shop.value?.can.includes('network-faults') === true,
     hasClockFaults: shop.value?.can.includes('clock-faults') === true,
     instances: frame.value?.nodes.filter(({ service }) => service === node.service) ?? [],
   }).filter(({ act }) => !isExported || (act === 'keepDown' && node.name === keptDownProcess));
-  const shown = acts.find(({ act }) => act === pointed.value) ?? acts[0];
-  const send = async ({ act, body }: Pick<NodeAct, 'act' | 'body'>): Promise<void> => {
+  const shown = actions.find(({ act }) => act === pointed.value) ?? actions[0];
+  const send = async ({ act, body }: Pick<NodeAction, 'act' | 'body'>): Promise<void> => {
     problem.value = undefined;
     chosenGroup.value = undefined;
     try {
       await call('POST', `/api/processes/${node.name}`, body);
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
-      // The control plane drains a process. All other acts reach the process itself.
+      // The control plane drains a process. All other actions reach the process itself.
       const isOwn = error.code === 'shop-unavailable' && act !== 'drain' && act !== 'undrain';
       problem.value = isOwn ? t.noResponse : describeProblem(error.code);
     }
   };
-  const run = ({ act, body }: NodeAct): void => {
+  const run = ({ act, body }: NodeAction): void => {
     if (act === 'cut' || act === 'partition') chosenGroup.value = { act, name: node.name, others: [] };
     else void send({ act, body });
   };
-  useKeys(acts, run);
+  useKeys(actions, run);
   useEffect(() => () => void (chosenGroup.value = undefined), []);
   if (chosenGroup.value !== undefined) return <GroupChoice group={chosenGroup.value} send={send} />;
   return (
@@ -71,19 +71,19 @@ export function ChosenNode({ node }: { readonly node: ShopNode }) {
           <span role="alert">{problem.value}</span>
         )}
       </p>
-      <div class="node-acts" role="group" aria-label={node.name}>
-        {acts.map((one) => (
+      <div class="node-actions" role="group" aria-label={node.name}>
+        {actions.map((one) => (
           <button
             key={one.act}
             type="button"
             disabled={one.obstacle !== undefined}
-            title={one.obstacle === undefined ? actTexts()[one.act][1] : t[one.obstacle]}
+            title={one.obstacle === undefined ? actionTexts()[one.act][1] : t[one.obstacle]}
             aria-keyshortcuts={keys[one.act]}
             onMouseEnter={() => (pointed.value = one.act)}
             onFocus={() => (pointed.value = one.act)}
             onClick={() => run(one)}
           >
-            {actTexts()[one.act][0]}
+            {actionTexts()[one.act][0]}
           </button>
         ))}
         {shown !== undefined &&
@@ -100,11 +100,11 @@ export function ChosenNode({ node }: { readonly node: ShopNode }) {
   );
 }
 
-function useKeys(acts: readonly NodeAct[], run: (act: NodeAct) => void): void {
+function useKeys(actions: readonly NodeAction[], run: (act: NodeAction) => void): void {
   useEffect(() => {
     const press = (event: KeyboardEvent): void => {
       if (event.repeat || !isForPage(event) || chosenGroup.value !== undefined) return;
-      const pressed = acts.find(({ act, obstacle }) => keys[act] === event.key && obstacle === undefined);
+      const pressed = actions.find(({ act, obstacle }) => keys[act] === event.key && obstacle === undefined);
       if (pressed !== undefined) run(pressed);
     };
     addEventListener('keydown', press);
@@ -114,19 +114,19 @@ function useKeys(acts: readonly NodeAct[], run: (act: NodeAct) => void): void {
 
 interface GroupChoiceProps {
   readonly group: ChosenGroup;
-  readonly send: (act: Pick<NodeAct, 'act' | 'body'>) => Promise<void>;
+  readonly send: (act: Pick<NodeAction, 'act' | 'body'>) => Promise<void>;
 }
 
-/** Replaces the acts while the operator chooses processes in the picture. */
+/** Replaces the actions while the operator chooses processes in the picture. */
 function GroupChoice({ group: { act, name, others }, send }: GroupChoiceProps) {
   const t = networkTexts();
-  const { body, command } = actWith(act, name, others);
+  const { body, command } = actionWith(act, name, others);
   return (
     <>
       <p class="observed" role="status">
         <b>{name}</b> {t.choose[act]}
       </p>
-      <div class="node-acts" role="group" aria-label={name}>
+      <div class="node-actions" role="group" aria-label={name}>
         <button type="button" onClick={() => void send({ act, body })}>
           {t.begin[act]}
         </button>

@@ -57,7 +57,7 @@ export function FollowedOrder({ gid }: { readonly gid: string }) {
       <p class="observed" aria-live="polite">
         {order === undefined ? t.ordering : <ShownStep />}
       </p>
-      <div class="node-acts">
+      <div class="node-actions">
         <button
           type="button"
           disabled={order === undefined || replayed.value !== undefined}

@@ -4,7 +4,7 @@ import type { NodeState } from '#contract/console/pulse.js';
 import { busyPercent, isMachineFull } from '#contract/machines.js';
 import { setParameters } from '../shell/address.js';
 import { faults, frame } from '../shell/live.js';
-import { networkTexts } from './act-texts.js';
+import { networkTexts } from './action-texts.js';
 import { chosenGroup, toggleMember } from './chosen-group.js';
 import type { Box } from './place-nodes.js';
 import { findSides } from './sides.js';

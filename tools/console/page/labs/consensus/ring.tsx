@@ -223,7 +223,7 @@ function Processes({ moment: { members, messages, hub }, atMs, add }: ProcessesP
           class={`member ${isRunning ? (isCut ? 'silent' : '') : 'down'} ${held?.kind ?? ''}`}
           style={styleOf(places.get(name))}
           title={isRunning ? t.stop(name) : t.start(name)}
-          onClick={() => add({ atMs, act: isRunning ? 'stop' : 'start', member: name })}
+          onClick={() => add({ atMs, verb: isRunning ? 'stop' : 'start', member: name })}
         >
           <b>
             {memberName(name)} {outcome !== undefined && <OutcomeMark outcome={outcome} />}
@@ -251,7 +251,7 @@ function Processes({ moment: { members, messages, hub }, atMs, add }: ProcessesP
           )}
           title={t.drop(name, from, to)}
           aria-label={t.drop(name, from, to)}
-          onClick={() => add({ atMs, act: 'drop', message: id })}
+          onClick={() => add({ atMs, verb: 'drop', message: id })}
         >
           <code>{name}</code>
         </button>

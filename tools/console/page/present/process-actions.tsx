@@ -12,7 +12,7 @@ const texts = translations(
 const pauseMs = 5_000;
 
 /** Faults for the running shop, without a hand on the projector's window. */
-export function ProcessActs() {
+export function ProcessActions() {
   const t = texts();
   const chosen = useSignal('');
   if (!isOperator.value) return null;
@@ -21,7 +21,7 @@ export function ProcessActs() {
   const act = (body: object): void =>
     void call('POST', `/api/processes/${name}`, body).catch(() => undefined);
   return (
-    <section class="acts-on-shop">
+    <section class="actions-on-shop">
       <select
         aria-label={t.process}
         value={name}

@@ -9,22 +9,22 @@ import type { Evolver } from './evolve/evolver.js';
 import { newAdminServer } from './admin-server.js';
 import type { LocalMachines } from './local-machines.js';
 import type { Releaser } from './release/releaser.js';
-import type { ServerActs } from './server-acts.js';
+import type { ServerActions } from './server-actions.js';
 
-export interface ServedActs {
+export interface ServedActions {
   readonly port: number;
   /** Ends all disturbances: a paused process could not stop in order. */
   close(): Promise<void>;
 }
 
-/** Offers the acts of the launcher to commands and to the console, on the loopback interface. `LauncherClient` calls them. */
-export async function serveActs(
-  acts: ServerActs,
+/** Offers the actions of the launcher to commands and to the console, on the loopback interface. `LauncherClient` calls them. */
+export async function serveActions(
+  actions: ServerActions,
   adminToken: string,
   evolver?: Evolver,
   machines?: LocalMachines,
   releaser?: Releaser,
-): Promise<ServedActs> {
+): Promise<ServedActions> {
   const server = newAdminServer(adminToken, async (call, body) => {
     if (call === 'POST /evolve') return evolver?.begin(evolveRequestSchema.parse(body));
     if (call === 'GET /evolve') return evolver?.read();
@@ -37,15 +37,15 @@ export async function serveActs(
       machines?.suspend(quotaSuspensionSchema.parse(body).forMs);
       return {};
     }
-    if (call === 'GET /disturbances') return acts.list();
-    if (call === 'DELETE /disturbances') return { removed: await acts.endAll() };
+    if (call === 'GET /disturbances') return actions.list();
+    if (call === 'DELETE /disturbances') return { removed: await actions.endAll() };
     const [, id] = /^DELETE \/disturbances\/([\w-]+)$/.exec(call) ?? [];
-    if (id !== undefined) return acts.end(id);
+    if (id !== undefined) return actions.end(id);
     const [, method, name] = /^(POST|DELETE) \/processes\/([\w-]+)\/disturbances$/.exec(call) ?? [];
     if (name === undefined) return undefined;
     return method === 'POST'
-      ? acts.begin(name, disturbanceSchema.parse(body))
-      : { removed: await acts.endAll(name) };
+      ? actions.begin(name, disturbanceSchema.parse(body))
+      : { removed: await actions.endAll(name) };
   });
   // A shop that was stopped during its start does not close this server.
   server.unref();
@@ -54,7 +54,7 @@ export async function serveActs(
     port: (server.address() as AddressInfo).port,
     close: async () => {
       server.close().closeAllConnections();
-      await acts.endAll();
+      await actions.endAll();
     },
   };
 }

@@ -1,8 +1,8 @@
 import { translations } from '../shell/language.js';
-import type { NodeAct } from './node-acts.js';
+import type { NodeAction } from './node-actions.js';
 
 /** For each act: the text of its button, and its effect. */
-export const actTexts = translations<Readonly<Record<NodeAct['act'], readonly [string, string]>>>(
+export const actionTexts = translations<Readonly<Record<NodeAction['act'], readonly [string, string]>>>(
   {
     kill: ['Kill', 'It ends at once, and starts again'],
     keepDown: ['Keep down', 'It is killed, and stays down for 30 s'],
@@ -31,7 +31,7 @@ export const actTexts = translations<Readonly<Record<NodeAct['act'], readonly [s
   },
 );
 
-/** For acts that name further processes, and for their picture. */
+/** For actions that name further processes, and for their picture. */
 export const networkTexts = translations(
   {
     choose: {

@@ -20,7 +20,7 @@ import type { RunningShop } from '../shop/running-shop.js';
 import type { OrderedPauses } from './ordered-pauses.js';
 
 /** Body of `POST /api/processes/:name`. */
-export const processActSchema = z.discriminatedUnion('act', [
+export const processActionSchema = z.discriminatedUnion('act', [
   z.strictObject({ act: z.literal('kill'), forMs: slowFields.forMs.optional() }),
   z.strictObject({ act: z.literal('pause'), forMs: z.int().min(1).max(maxSelfPauseMs) }),
   z.strictObject({ act: z.literal('slow'), ...slowFields }),
@@ -32,9 +32,9 @@ export const processActSchema = z.discriminatedUnion('act', [
   z.strictObject({ act: z.literal('drain') }),
   z.strictObject({ act: z.literal('undrain') }),
 ]);
-export type ProcessAct = z.infer<typeof processActSchema>;
+export type ProcessAction = z.infer<typeof processActionSchema>;
 
-interface ActParts {
+interface ActionParts {
   readonly shop: RunningShop;
   readonly pauses: OrderedPauses;
   /** PostgreSQL, Redis and nginx at the present stage. */
@@ -43,20 +43,20 @@ interface ActParts {
   readonly adminToken: string;
 }
 
-/** Acts of an operator on single processes, and their end. */
-export class ProcessActs {
-  constructor(private readonly parts: ActParts) {}
+/** Actions of an operator on single processes, and their end. */
+export class ProcessActions {
+  constructor(private readonly parts: ActionParts) {}
 
   /** @throws ConsoleProblem */
-  async act(name: string, act: ProcessAct): Promise<void> {
+  async act(name: string, action: ProcessAction): Promise<void> {
     const { shop, pauses } = this.parts;
-    if (act.act === 'drain' || act.act === 'undrain') return this.drain(name, act.act);
-    if (act.act === 'slow' || act.act === 'fail') return shop.act(name, act);
-    if (act.act === 'pause') return this.pause(name, act.forMs);
-    const { act: verb, ...fields } = act;
+    if (action.act === 'drain' || action.act === 'undrain') return this.drain(name, action.act);
+    if (action.act === 'slow' || action.act === 'fail') return shop.act(name, action);
+    if (action.act === 'pause') return this.pause(name, action.forMs);
+    const { act: verb, ...fields } = action;
     // Without a launcher, a service can still end itself. A paused one would obey only after its pause.
     const endsItself =
-      verb === 'kill' && act.forMs === undefined && !this.isServer(name) && !pauses.has(name);
+      verb === 'kill' && action.forMs === undefined && !this.isServer(name) && !pauses.has(name);
     if (endsItself && this.launcher === undefined) return shop.act(name, { act: 'kill' });
     await this.askLauncher(name, { verb, ...fields } as Disturbance);
   }
@@ -102,7 +102,7 @@ export class ProcessActs {
 
   private get launcher(): LauncherClient | undefined {
     const { launcher, adminToken } = this.parts;
-    return launcher.acts && new LauncherClient(launcher.acts.port, adminToken);
+    return launcher.actions && new LauncherClient(launcher.actions.port, adminToken);
   }
 
   private async askLauncher(name: string, disturbance: Disturbance): Promise<void> {
@@ -133,14 +133,14 @@ export class ProcessActs {
     await Promise.all(drained.map(({ name }) => members.undrain(name)));
   }
 
-  private async drain(name: string, act: 'drain' | 'undrain'): Promise<void> {
+  private async drain(name: string, verb: 'drain' | 'undrain'): Promise<void> {
     const { shop } = this.parts;
     if (shop.topology?.processes.some((one) => one.name === name) !== true)
       throw new ConsoleProblem('unknown-process');
     if (!shop.has('control-plane'))
       throw new ConsoleProblem('not-here', 'Only stage 10 has a control plane, which drains processes');
     try {
-      await shop.control.members[act](name);
+      await shop.control.members[verb](name);
     } catch (error) {
       if (error instanceof Failure && error.code === 'last-member')
         throw new ConsoleProblem('not-here', `${name} is the last one of its service`);

@@ -1,18 +1,18 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import type { SelfAct } from '#contract/console/pulse.js';
+import type { SelfAction } from '#contract/console/pulse.js';
 import { ConsoleProblem } from '../http/console-problem.js';
 import { LauncherChannel } from '../launcher/launcher-channel.js';
 import { LauncherForTest } from '../launcher/launcher-for-test.js';
 import { RunningShop } from '../shop/running-shop.js';
 import { OrderedPauses } from './ordered-pauses.js';
-import { ProcessActs } from './process-acts.js';
+import { ProcessActions } from './process-actions.js';
 
-/** Notes the acts that its processes receive. */
+/** Notes the actions that its processes receive. */
 class ShopForTest extends RunningShop {
   readonly received: string[] = [];
   isSilent = false;
 
-  override async act(name: string, { act }: SelfAct): Promise<void> {
+  override async act(name: string, { act }: SelfAction): Promise<void> {
     this.received.push(`${act} ${name}`);
     if (this.isSilent) throw new ConsoleProblem('shop-unavailable');
   }
@@ -22,25 +22,25 @@ const pause = { act: 'pause', forMs: 5_000 } as const;
 
 let shop: ShopForTest;
 let pauses: OrderedPauses;
-let acts: ProcessActs;
-/** No launcher accepts acts, as in containers. */
+let actions: ProcessActions;
+/** No launcher accepts actions, as in containers. */
 beforeEach(() => {
   shop = new ShopForTest('http://127.0.0.1:1', '');
   pauses = new OrderedPauses();
   const launcher = new LauncherChannel(new LauncherForTest(), () => undefined);
-  acts = new ProcessActs({ shop, pauses, servers: () => [], launcher, adminToken: '' });
+  actions = new ProcessActions({ shop, pauses, servers: () => [], launcher, adminToken: '' });
 });
 
 test('a process that has paused itself gets no second pause, and no kill', async () => {
-  await Promise.all([acts.act('order-1', pause), acts.act('order-1', pause)]);
-  await expect(acts.act('order-1', { act: 'kill' })).rejects.toMatchObject({ code: 'not-here' });
-  await acts.act('order-2', { act: 'kill' });
+  await Promise.all([actions.act('order-1', pause), actions.act('order-1', pause)]);
+  await expect(actions.act('order-1', { act: 'kill' })).rejects.toMatchObject({ code: 'not-here' });
+  await actions.act('order-2', { act: 'kill' });
   expect(shop.received).toEqual(['pause order-1', 'kill order-2']);
 });
 
 test('without a launcher, a process can be slow, but cannot be kept down', async () => {
-  await acts.act('order-1', { act: 'slow', forMs: 1_000, byMs: 200, share: 1 });
-  await expect(acts.act('order-1', { act: 'kill', forMs: 1_000 })).rejects.toMatchObject({
+  await actions.act('order-1', { act: 'slow', forMs: 1_000, byMs: 200, share: 1 });
+  await expect(actions.act('order-1', { act: 'kill', forMs: 1_000 })).rejects.toMatchObject({
     code: 'not-here',
   });
   expect(shop.received).toEqual(['slow order-1']);
@@ -48,6 +48,6 @@ test('without a launcher, a process can be slow, but cannot be kept down', async
 
 test('a pause that fails is not listed', async () => {
   shop.isSilent = true;
-  await expect(acts.act('order-1', pause)).rejects.toMatchObject({ code: 'shop-unavailable' });
+  await expect(actions.act('order-1', pause)).rejects.toMatchObject({ code: 'shop-unavailable' });
   expect(pauses.list()).toEqual([]);
 });

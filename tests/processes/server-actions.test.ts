@@ -8,20 +8,20 @@ import { LauncherClient } from '#client/launcher-client.js';
 import { waitFor } from '#client/wait-for.js';
 import { ProcessSupervisor } from '#launcher/process-supervisor.js';
 import { isAlive, listProcesses, processTree } from '#launcher/process-table.js';
-import { serveActs, type ServedActs } from '#launcher/serve-acts.js';
-import { ServerActs } from '#launcher/server-acts.js';
+import { serveActions, type ServedActions } from '#launcher/serve-actions.js';
+import { ServerActions } from '#launcher/server-actions.js';
 
 jest.setTimeout(60_000);
 const forMs = 50_000;
 
 let folder: string;
 let supervisor: ProcessSupervisor;
-let served: ServedActs;
+let served: ServedActions;
 let launcher: LauncherClient;
 
 /** The server has a child process, as nginx has a worker. */
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'tristate-acts-'));
+  folder = mkdtempSync(join(tmpdir(), 'tristate-actions-'));
   supervisor = new ProcessSupervisor(folder, { onChange: () => undefined, onLine: () => undefined });
   await supervisor.start([
     {
@@ -37,7 +37,7 @@ beforeEach(async () => {
       isReady: async () => readFileSync(join(folder, 'nginx.log'), 'utf8').includes('ready'),
     },
   ]);
-  served = await serveActs(new ServerActs({ supervisor }), 'token');
+  served = await serveActions(new ServerActions({ supervisor }), 'token');
   launcher = new LauncherClient(served.port, 'token');
 });
 

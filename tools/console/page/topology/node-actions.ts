@@ -1,13 +1,13 @@
 import type { ShopNode } from '#contract/console/live.js';
 import { servesRequests } from '#contract/faults/serves-requests.js';
 
-/** Reason for which an act is impossible, as the name of its text. */
+/** Reason for which an action is impossible, as the name of its text. */
 export type Obstacle = 'operatorNeeded' | 'launcherNeeded' | 'drainNeedsStage10' | 'lastInstance';
 
-/** Acts for which the operator chooses further processes. */
-export type GroupAct = 'cut' | 'partition';
+/** Actions for which the operator chooses further processes. */
+export type GroupAction = 'cut' | 'partition';
 
-export interface NodeAct {
+export interface NodeAction {
   readonly act:
     | 'kill'
     | 'keepDown'
@@ -15,7 +15,7 @@ export interface NodeAct {
     | 'slow'
     | 'fail'
     | 'delay'
-    | GroupAct
+    | GroupAction
     | 'clock'
     | 'drain'
     | 'undrain';
@@ -38,7 +38,7 @@ interface Circumstances {
 
 const forMs = 30_000;
 
-/** The body of each act, and its options in a terminal. Without options, a command has the same values. */
+/** The body of each action, and its options in a terminal. Without options, a command has the same values. */
 const settings = {
   kill: [{ act: 'kill' }, ''],
   keepDown: [{ act: 'kill', forMs }, ' --for 30s'],
@@ -51,18 +51,18 @@ const settings = {
   clock: [{ act: 'clock', forMs, byMs: -30_000 }, ' --by -30s'],
   drain: [{ act: 'drain' }, ''],
   undrain: [{ act: 'undrain' }, ''],
-} as const satisfies Record<NodeAct['act'], unknown>;
+} as const satisfies Record<NodeAction['act'], unknown>;
 
-/** The acts for a process or server. Only services can be slow, fail, or be drained. */
-export function actsOn(node: ShopNode, circumstances: Circumstances): NodeAct[] {
+/** The actions for a process or server. Only services can be slow, fail, or be drained. */
+export function actionsOn(node: ShopNode, circumstances: Circumstances): NodeAction[] {
   const { name, kind, service, draining = false } = node;
-  const acts: NodeAct['act'][] = ['kill', 'keepDown', 'pause'];
-  if (kind === 'service' && servesRequests(service)) acts.push('slow', 'fail');
-  if (kind !== 'nginx' && circumstances.hasNetworkFaults) acts.push('delay', 'cut', 'partition');
+  const actions: NodeAction['act'][] = ['kill', 'keepDown', 'pause'];
+  if (kind === 'service' && servesRequests(service)) actions.push('slow', 'fail');
+  if (kind !== 'nginx' && circumstances.hasNetworkFaults) actions.push('delay', 'cut', 'partition');
   if ((kind === 'service' || kind === 'postgres') && circumstances.hasClockFaults === true)
-    acts.push('clock');
-  if (kind === 'service') acts.push(draining ? 'undrain' : 'drain');
-  return acts.map((act) => {
+    actions.push('clock');
+  if (kind === 'service') actions.push(draining ? 'undrain' : 'drain');
+  return actions.map((act) => {
     const [body, options] = settings[act];
     return {
       act,
@@ -75,11 +75,11 @@ export function actsOn(node: ShopNode, circumstances: Circumstances): NodeAct[] 
 }
 
 /** A cut or a partition with the chosen processes. A cut without any isolates its process. */
-export function actWith(
-  act: GroupAct,
+export function actionWith(
+  act: GroupAction,
   name: string,
   others: readonly string[],
-): Pick<NodeAct, 'body' | 'command'> {
+): Pick<NodeAction, 'body' | 'command'> {
   const command = `npx tristate process ${act} ${name}`;
   if (act === 'partition')
     return { body: { act, forMs, with: others }, command: [command, ...others].join(' ') };
@@ -88,7 +88,7 @@ export function actWith(
 }
 
 function findObstacle(
-  act: NodeAct['act'],
+  act: NodeAction['act'],
   { name, kind, member }: ShopNode,
   { isOperator, canSignalServers, instances }: Circumstances,
 ): Obstacle | undefined {

@@ -15,7 +15,7 @@ import type { ProcessSupervisor } from './process-supervisor.js';
 import { separates } from './tcp-proxy/separation.js';
 import type { TcpProxyClient } from './tcp-proxy/tcp-proxy-client.js';
 
-interface Act {
+interface Action {
   readonly name: string;
   readonly disturbance: Disturbance;
   /** The process that a pause has stopped. */
@@ -27,7 +27,7 @@ interface Act {
   acted?: Promise<boolean>;
 }
 
-export interface ActParts {
+export interface ActionParts {
   readonly supervisor: ProcessSupervisor;
   /** Absent without network faults. */
   readonly proxy?: TcpProxyClient | undefined;
@@ -41,52 +41,52 @@ export interface ActParts {
  * Disturbances that only the launcher can make: signals, a process that stays down, the network, clocks, and drains
  * without a control plane. Each ends after its time, also if whoever asked for it has ended.
  */
-export class ServerActs {
-  private readonly acts = new TimedFaults<Act>((act) => {
-    act.acted = Promise.resolve(act.undo()).catch(() => false);
+export class ServerActions {
+  private readonly actions = new TimedFaults<Action>((action) => {
+    action.acted = Promise.resolve(action.undo()).catch(() => false);
   });
 
-  constructor(private readonly parts: ActParts) {}
+  constructor(private readonly parts: ActionParts) {}
 
   /** @throws Problem if the process does not exist, or if this shop cannot do that to it */
   async begin(name: string, disturbance: Disturbance): Promise<BegunDisturbance> {
     const unknown = [name, ...othersOf(disturbance)].find((one) => !this.parts.supervisor.has(one));
     if (unknown !== undefined) throw new Problem('not-found', `The shop has no process ${unknown}`);
-    const act: Act = { name, disturbance, undo: () => false };
+    const action: Action = { name, disturbance, undo: () => false };
     const forMs = ('forMs' in disturbance ? disturbance.forMs : undefined) ?? 0;
-    const id = this.acts.add(act, forMs);
+    const id = this.actions.add(action, forMs);
     try {
-      const view = await this.perform(act);
-      const { offsetMs } = act;
+      const view = await this.perform(action);
+      const { offsetMs } = action;
       return { id, ...(view !== undefined && { view }), ...(offsetMs !== undefined && { offsetMs }) };
     } catch (error) {
-      this.acts.end(id);
+      this.actions.end(id);
       throw error;
     }
   }
 
   async end(id: string): Promise<DisturbanceEnd> {
-    const act = this.acts.end(id);
-    const acted = (await act?.acted) ?? false;
-    return { acted, ...(act?.offsetMs !== undefined && { offsetMs: act.offsetMs }) };
+    const action = this.actions.end(id);
+    const acted = (await action?.acted) ?? false;
+    return { acted, ...(action?.offsetMs !== undefined && { offsetMs: action.offsetMs }) };
   }
 
   /** Ends the disturbances that name a process, or of all. @returns their number */
   async endAll(name?: string): Promise<number> {
-    const ended = this.acts.endAll(
-      (act) => name === undefined || [act.name, ...othersOf(act.disturbance)].includes(name),
+    const ended = this.actions.endAll(
+      (action) => name === undefined || [action.name, ...othersOf(action.disturbance)].includes(name),
     );
     await Promise.all(ended.flatMap(({ acted }) => acted ?? []));
     return ended.length;
   }
 
   isPaused(pid: number): boolean {
-    return this.acts.active.some(({ pausedPid }) => pausedPid === pid);
+    return this.actions.active.some(({ pausedPid }) => pausedPid === pid);
   }
 
   /** Whether a cut or a partition lies between two processes. */
   areSeparated(one: string, other: string): boolean {
-    return this.acts.active.some(
+    return this.actions.active.some(
       ({ name, disturbance }) =>
         (disturbance.verb === 'cut' || disturbance.verb === 'partition') &&
         separates({ process: name, ...disturbance }, one, other),
@@ -94,7 +94,7 @@ export class ServerActs {
   }
 
   list(): ListedDisturbance[] {
-    return this.acts.list().map(({ id, fault: { name, disturbance }, leftMs }) => ({
+    return this.actions.list().map(({ id, fault: { name, disturbance }, leftMs }) => ({
       id,
       name,
       verb: disturbance.verb,
@@ -105,17 +105,17 @@ export class ServerActs {
     }));
   }
 
-  /** Sets `undo` before it waits for anything, since the time of the act may end meanwhile. */
-  private async perform(act: Act): Promise<BegunDisturbance['view']> {
-    const { name, disturbance } = act;
+  /** Sets `undo` before it waits for anything, since the time of the action may end meanwhile. */
+  private async perform(action: Action): Promise<BegunDisturbance['view']> {
+    const { name, disturbance } = action;
     const { proxy, drains } = this.parts;
     const { verb } = disturbance;
-    if (verb === 'kill') await this.kill(act, disturbance.forMs !== undefined);
-    else if (verb === 'pause') this.pause(act);
-    else if (verb === 'clock') await this.shiftClock(act, disturbance.byMs);
+    if (verb === 'kill') await this.kill(action, disturbance.forMs !== undefined);
+    else if (verb === 'pause') this.pause(action);
+    else if (verb === 'clock') await this.shiftClock(action, disturbance.byMs);
     else if (verb === 'drain' && drains !== undefined) {
       const { view, undrain } = drains.drain(name);
-      act.undo = () => {
+      action.undo = () => {
         undrain();
         return true;
       };
@@ -123,50 +123,50 @@ export class ServerActs {
     } else if ((verb === 'cut' || verb === 'partition' || verb === 'delay') && proxy !== undefined) {
       const delayMs = verb === 'delay' ? disturbance.byMs : undefined;
       const added = proxy.addFault(name, disturbance.forMs, delayMs, disturbance);
-      act.undo = async () => proxy.endFault(await added);
+      action.undo = async () => proxy.endFault(await added);
       await added;
     } else throw new Problem('action-not-possible-here', `The launcher of this shop cannot ${verb} ${name}`);
     return undefined;
   }
 
-  private async kill(act: Act, staysDown: boolean): Promise<void> {
+  private async kill(action: Action, staysDown: boolean): Promise<void> {
     const { supervisor } = this.parts;
-    const release = staysDown ? supervisor.keepDown(act.name) : undefined;
-    const ended = supervisor.kill(act.name);
-    act.undo = () => {
+    const release = staysDown ? supervisor.keepDown(action.name) : undefined;
+    const ended = supervisor.kill(action.name);
+    action.undo = () => {
       release?.();
       return staysDown || ended !== undefined;
     };
-    this.acts.endAll(({ name, disturbance }) => name === act.name && disturbance.verb === 'pause');
+    this.actions.endAll(({ name, disturbance }) => name === action.name && disturbance.verb === 'pause');
     await ended;
   }
 
-  private async shiftClock(act: Act, byMs: number): Promise<void> {
+  private async shiftClock(action: Action, byMs: number): Promise<void> {
     const { supervisor, clocks } = this.parts;
-    const process = supervisor.planned().find(({ name }) => name === act.name);
+    const process = supervisor.planned().find(({ name }) => name === action.name);
     if (clocks === undefined || process === undefined || !hasShiftableClock(process))
       throw new Problem(
         'action-not-possible-here',
-        `The launcher of this shop cannot shift the clock of ${act.name}`,
+        `The launcher of this shop cannot shift the clock of ${action.name}`,
       );
-    clocks.shift(act.name, byMs);
+    clocks.shift(action.name, byMs);
     const confirmed = clocks.confirm(process);
-    act.undo = async () => {
+    action.undo = async () => {
       // A process that was down at the beginning may have started meanwhile.
-      act.offsetMs = (await confirmed) ?? (await clocks.confirm(process));
-      clocks.shift(act.name, -byMs);
+      action.offsetMs = (await confirmed) ?? (await clocks.confirm(process));
+      clocks.shift(action.name, -byMs);
       await clocks.confirm(process);
-      return act.offsetMs !== undefined;
+      return action.offsetMs !== undefined;
     };
-    act.offsetMs = await confirmed;
+    action.offsetMs = await confirmed;
   }
 
-  private pause(act: Act): void {
-    const process = this.parts.supervisor.running().find(({ name }) => name === act.name);
+  private pause(action: Action): void {
+    const process = this.parts.supervisor.running().find(({ name }) => name === action.name);
     if (process === undefined) return;
     const frozen = freezeTree(process);
-    act.pausedPid = process.pid;
-    act.undo = () => {
+    action.pausedPid = process.pid;
+    action.undo = () => {
       if (!this.isPaused(process.pid)) thaw(frozen);
       return frozen.length > 0;
     };

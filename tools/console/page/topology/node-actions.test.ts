@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { ShopNode } from '#contract/console/live.js';
-import { actsOn } from './node-acts.js';
+import { actionsOn } from './node-actions.js';
 
 const order: ShopNode = {
   name: 'order-1',
@@ -20,9 +20,9 @@ const operator = {
 };
 
 const obstacles = (node: ShopNode, circumstances = operator) =>
-  Object.fromEntries(actsOn(node, circumstances).map(({ act, obstacle }) => [act, obstacle]));
+  Object.fromEntries(actionsOn(node, circumstances).map(({ act, obstacle }) => [act, obstacle]));
 
-test('acts that are impossible have a reason', () => {
+test('actions that are impossible have a reason', () => {
   expect(obstacles(member)).toEqual({ keepDown: 'launcherNeeded' });
   expect(obstacles(member, { ...operator, isOperator: false })['kill']).toBe('operatorNeeded');
   expect(obstacles(order)['drain']).toBe('drainNeedsStage10');
@@ -36,17 +36,19 @@ test('acts that are impossible have a reason', () => {
   expect(obstacles(redis, { ...operator, canSignalServers: true })['kill']).toBeUndefined();
 });
 
-test('a process has only the acts that can hit it', () => {
-  const acts = (node: ShopNode) =>
+test('a process has only the actions that can hit it', () => {
+  const actions = (node: ShopNode) =>
     Object.keys(obstacles(node, { ...operator, hasNetworkFaults: true })).join(' ');
-  expect(acts(member)).toBe('kill keepDown pause slow fail delay cut partition drain');
-  expect(acts({ ...member, service: 'control-plane' })).toBe('kill keepDown pause delay cut partition drain');
-  expect(acts({ ...redis, kind: 'nginx' })).toBe('kill keepDown pause');
+  expect(actions(member)).toBe('kill keepDown pause slow fail delay cut partition drain');
+  expect(actions({ ...member, service: 'control-plane' })).toBe(
+    'kill keepDown pause delay cut partition drain',
+  );
+  expect(actions({ ...redis, kind: 'nginx' })).toBe('kill keepDown pause');
   expect(obstacles(member)).not.toHaveProperty('delay');
 });
 
-test('each act has its command and its request', () => {
-  expect(actsOn(member, operator)[2]).toMatchObject({
+test('each action has its command and its request', () => {
+  expect(actionsOn(member, operator)[2]).toMatchObject({
     command: 'npx tristate process pause order-1 --seconds 5',
     request: 'POST /api/processes/order-1 {"act":"pause","forMs":5000}',
   });

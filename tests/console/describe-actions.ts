@@ -6,7 +6,7 @@ import type { TestShop } from '../e2e/shop.js';
 import { startBrowser } from './browser.js';
 
 /** The buttons of the Topology screen, in the console of a launcher with network faults. */
-export function describeActs(shop: () => TestShop, host: () => LabHost, name: string): void {
+export function describeActions(shop: () => TestShop, host: () => LabHost, name: string): void {
   it('the console makes faults, shows them and those of others, and heals them', async () => {
     const url = requireRun(shop().stateFolder).run.console?.url ?? '';
     const browser = await startBrowser();

@@ -75,7 +75,7 @@ export function describeMatrix(console: () => ConsoleUnderTest, { theme, languag
     const { course } = recording.runs.find((run) => run.experiment === experiment && run.stage === stage)!;
     await page.locator(`[data-cell=${id}-${stage}]`).click();
     const dialog = page.getByRole('dialog');
-    await dialog.locator('.course').first().waitFor();
+    await dialog.locator('.time-series').first().waitFor();
     expect(await dialog.locator('.cell-run > p > b').first().innerText()).toBe(formatFigure(value, unit));
     expect(await dialog.locator('.row-plot .chosen text').allTextContents()).toEqual([
       formatFigure(value, unit),

@@ -131,7 +131,7 @@ export function describeOperations(shop: () => Shop): void {
     }
   });
 
-  it('records the course of a confirmed and of a rejected order', async () => {
+  it('records the history of a confirmed and of a rejected order', async () => {
     const [product] = await plentifulProducts(guest());
     const rich = await Customer.open(shop().url);
     const poor = await Customer.open(shop().url, 0);

@@ -155,7 +155,7 @@ export function describeFaults(shop: () => TestShop): void {
     expect(await statusOfAnOrder()).toBe(202);
   });
 
-  it('kills a process once, and shows the course of the order', async () => {
+  it('kills a process once, and shows the history of the order', async () => {
     const before = (await shop().status()).processes;
     const trace = { correlationId: 'watched', ttlMs: 60_000 };
     expect((await admin().call('POST', '/control/traces', { body: trace })).status).toBe(201);

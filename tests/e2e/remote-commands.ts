@@ -32,7 +32,7 @@ export function describeRemoteCommands(shop: () => TestShop): void {
       expect(await read('balance', 'show')).toMatchObject({ frontDoor: 'round-robin' });
     });
 
-    it('place an order as a new customer, and show its course', async () => {
+    it('place an order as a new customer, and show its history', async () => {
       const { orders } = ordersSchema.parse(await read('order', '--wait'));
       expect(orders).toEqual([expect.objectContaining({ outcome: 'CONFIRMED' })]);
       const id = orders[0]?.id ?? '';

@@ -18,7 +18,7 @@ export interface ScheduleCounts {
   readonly lostCommits?: number;
 }
 
-/** The course of a schedule, with orders or with transfers. */
+/** The run of a schedule, with orders or with transfers. */
 export interface Play {
   /** @throws Error if an invariant is violated */
   run(): void;

@@ -9,8 +9,8 @@ const folder = path.join(import.meta.dirname, '..', '..', 'console');
 const kib = 1_024;
 const maxFirstViewBytes = 60 * kib;
 const maxTotalBytes = 175 * kib;
-/** A simulated course with its protocol cores and its picture, which only its lab loads. */
-const maxCourseBytes = 15 * kib;
+/** A simulation with its protocol cores and its picture, which only its lab loads. */
+const maxSimulationBytes = 15 * kib;
 const maxFontBytes = 50 * kib;
 
 const assets = readdirSync(path.join(folder, 'assets'));
@@ -44,13 +44,13 @@ it('keeps the first view of the page small', () => {
 });
 
 it('keeps all scripts and styles small', () =>
-  expect(sizeOf(named(/^(?!ring-|\w+-course-).*\.(js|css)\.gz$/))).toBeLessThanOrEqual(maxTotalBytes));
+  expect(sizeOf(named(/^(?!ring-|\w+-simulation-).*\.(js|css)\.gz$/))).toBeLessThanOrEqual(maxTotalBytes));
 
-it('keeps the cores of each simulated course small', () => {
-  const cores = named(/^\w+-course-.*\.js\.gz$/);
+it('keeps the cores of each simulation small', () => {
+  const cores = named(/^\w+-simulation-.*\.js\.gz$/);
   expect(cores).toHaveLength(4);
   for (const core of cores)
-    expect(sizeOf([core, ...named(/^ring-.*\.js/)])).toBeLessThanOrEqual(maxCourseBytes);
+    expect(sizeOf([core, ...named(/^ring-.*\.js/)])).toBeLessThanOrEqual(maxSimulationBytes);
 });
 
 it('keeps the font small', () => {

@@ -7,7 +7,7 @@ import type {
   TrialReport,
   VariantReport,
 } from '#contract/console/experiment.js';
-import { hasManyErrors } from '#pictures/course.js';
+import { hasManyErrors } from '#pictures/time-series.js';
 import { formatFigure, formatSpread } from '#pictures/figure-text.js';
 import { divide, evidenceOf, evidenceOfRounds, hadTime, type Evidence } from './evidence.js';
 import type { Expectation, Experiment } from './file/experiment.js';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Plot } from './course-plots.js';
+import type { Plot } from './time-series-plots.js';
 import { escapeHtml } from './escape-html.js';
 import { toSvgText } from './shape.js';
 

@@ -48,7 +48,7 @@ export interface TrialReport {
   readonly figures: Readonly<Record<string, number | null>>;
   /** The keys of the figures that may be higher: the shop had not recovered when the load ended. */
   readonly lowerBounds?: readonly string[];
-  readonly course: Course;
+  readonly course: TimeSeries;
   /** By status and code, or by the reason of a missing response: requests that ended so, and retried attempts. */
   readonly failures?: Readonly<Record<string, { readonly final: number; readonly retried: number }>>;
   /** Only with the figure `capacity`. */
@@ -100,7 +100,7 @@ export interface Violation {
 }
 
 /** The requests of a trial over time, in bins by their scheduled start. */
-export interface Course {
+export interface TimeSeries {
   readonly durationMs: number;
   readonly binMs: number;
   readonly outcomes: Readonly<Record<keyof Counts, readonly number[]>>;

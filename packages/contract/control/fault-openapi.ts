@@ -106,7 +106,7 @@ const transactionPaths: PathItems = {
   },
   '/control/transactions/{gid}': {
     get: {
-      summary: 'Show the course of a transaction',
+      summary: 'Show the history of a transaction',
       admin: true,
       parameters: [gidParameter],
       answers: {

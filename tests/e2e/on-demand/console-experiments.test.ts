@@ -84,7 +84,9 @@ describe('the Experiments screen beside a local shop', () => {
       expect(await figure('failed-requests')).toBeGreaterThan(0);
       expect((await figure('failed-requests')) + (await figure('confirmed-orders'))).toBe(30);
       expect(await page.locator('.experiment-result h2').innerText()).toBe('What fails <b>here</b>?');
-      expect(await page.locator('.course .step text').allTextContents()).toEqual(['fail monolith (50%)']);
+      expect(await page.locator('.time-series .step text').allTextContents()).toEqual([
+        'fail monolith (50%)',
+      ]);
       expect(download.suggestedFilename()).toBe('slow-instance.html');
       const report = readFileSync(await download.path(), 'utf8');
       expect(report).toContain('What fails &lt;b&gt;here&lt;/b&gt;?');

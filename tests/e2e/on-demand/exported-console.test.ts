@@ -69,10 +69,10 @@ describe('a link to a screen of the exported console', () => {
     ['/stages/8', '.architecture', 'Recorded'],
     ['/grow/8', '.first-order[data-state=confirmed]', 'Recorded'],
     ['/labs', '.lab-list li', 'Simulated or recorded'],
-    ['/labs/commit', '.group-course', 'Simulated'],
-    ['/labs/paxos?scenario=duel', '.group-course', 'Simulated'],
+    ['/labs/commit', '.group-simulation', 'Simulated'],
+    ['/labs/paxos?scenario=duel', '.group-simulation', 'Simulated'],
     ['/labs/heartbeat', '.sliders', 'Simulated'],
-    ['/labs/raft?scenario=leader-dies&lang=zh', '.group-course', '模拟'],
+    ['/labs/raft?scenario=leader-dies&lang=zh', '.group-simulation', '模拟'],
   ])('opens %s, names its source, and offers nothing that cannot act', async (address, part, source) => {
     const { page } = watched;
     await page.goto(`${url}#${address}`);

@@ -5,7 +5,7 @@ import type {
   VariantReport,
 } from '#contract/console/experiment.js';
 import { escapeHtml } from '#pictures/escape-html.js';
-import { plotCourse } from '#pictures/course-plots.js';
+import { plotTimeSeries } from '#pictures/time-series-plots.js';
 import { formatFigure, formatMedian, formatRange } from '#pictures/figure-text.js';
 import { notableRounds } from '#pictures/notable-rounds.js';
 import { renderPlot, renderReportPage } from '#pictures/report-page.js';
@@ -117,7 +117,7 @@ function renderCells({ spreads, unit, winner }: FigureReport, names: readonly st
 function renderRounds(report: ExperimentReport): string[] {
   const { variants, rounds } = report;
   const shown = notableRounds(report);
-  const courses = variants.flatMap(({ trials }) => trials.map(({ course }) => course));
+  const compared = variants.flatMap(({ trials }) => trials.map(({ course }) => course));
   const folded = Array.from({ length: rounds }, (_, index) => index + 1).filter(
     (round) => !shown.includes(round),
   );
@@ -128,7 +128,7 @@ function renderRounds(report: ExperimentReport): string[] {
       const parts =
         trial === undefined
           ? []
-          : [...plotCourse(trial.course, courses).map(renderPlot), ...renderFailures(trial)];
+          : [...plotTimeSeries(trial.course, compared).map(renderPlot), ...renderFailures(trial)];
       rows = Math.max(rows, parts.length + 1);
       // A single variant has the room for a card for each plot.
       return variants.length === 1 ? parts : `<h3>${titleOf(variant)}</h3>${parts.join('\n')}`;

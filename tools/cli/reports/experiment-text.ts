@@ -7,7 +7,7 @@ import type {
 } from '#contract/console/experiment.js';
 import { formatOffset } from '#input/clock-offset.js';
 import { formatCapacity } from '#pictures/capacity.js';
-import { hasManyErrors } from '#pictures/course.js';
+import { hasManyErrors } from '#pictures/time-series.js';
 import { formatFigure, formatSpread } from '#pictures/figure-text.js';
 import { listWarnings } from '#pictures/warning-text.js';
 import { wrap } from '#protocols/trace/diagram/wrap.js';

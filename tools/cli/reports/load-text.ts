@@ -16,7 +16,7 @@ export const loadTexts = {
   summary: 'send requests on a fixed schedule, and measure their latencies',
   params: {
     rate: 'initial requests per second',
-    shape: 'course of the rate',
+    shape: 'shape of the rate',
     peak: 'highest rate of the shape, by default 5 × the initial rate',
     steps: 'steps from the initial rate to the peak',
     period: 'period of a wave, by default a third of the run',

@@ -1,6 +1,6 @@
 import type { Evolution, MatrixRow, MatrixRun } from '#contract/console/evolution.js';
 import { escapeHtml } from '#pictures/escape-html.js';
-import { plotCourse, plotWords } from '#pictures/course-plots.js';
+import { plotTimeSeries, plotWords } from '#pictures/time-series-plots.js';
 import { formatFigure } from '#pictures/figure-text.js';
 import { cellStyleOf, changeAt, drawRow } from '#pictures/matrix.js';
 import { toSvgText } from '#pictures/shape.js';
@@ -63,12 +63,12 @@ function renderRun(
   rows: readonly MatrixRow[],
   alike: readonly MatrixRun[],
 ): string {
-  const courses = alike.map((one) => one.course);
+  const compared = alike.map((one) => one.course);
   const figures = rows.map(({ measure, unit, cells }) => {
     const value = cells.find((cell) => cell.stage === stage)?.value ?? null;
     return `${escapeHtml(measure)}: <b>${formatFigure(value, unit)}</b>`;
   });
-  const plots = plotCourse(course, courses).filter(({ title }) => title !== plotWords.instances);
+  const plots = plotTimeSeries(course, compared).filter(({ title }) => title !== plotWords.instances);
   return [
     `<div class="run" id="${anchorOf(experiment, stage)}"><article><a class="close" href="#matrix">Close</a>`,
     `<h3>Stage ${stage}: ${escapeHtml(rows[0]?.pressure ?? '')}</h3><p>${figures.join(' · ')}</p>`,

@@ -1,4 +1,4 @@
-import type { ActSummary, PaxosCourse, PaxosEvent, paxosLab, PaxosResult } from '#labs/paxos/paxos-lab.js';
+import type { ActSummary, PaxosRun, PaxosEvent, paxosLab, PaxosResult } from '#labs/paxos/paxos-lab.js';
 import { paxosActTitle, paxosTexts as texts } from '#pictures/consensus/paxos-texts.js';
 import { drawDiagram } from '#protocols/trace/diagram/diagram.js';
 import { paxosScenarios } from '#simulator/paxos/scenarios.js';
@@ -30,12 +30,12 @@ export const paxosTexts: LabTexts<(typeof paxosLab)['params'], PaxosEvent, Paxos
     process: ({ member, pid }) => `${member} is process ${pid}`,
   },
   heading: ({ scenario }) => `${scenario}\n${indent(texts.en[scenario].situation)}`,
-  act: renderCourse,
+  act: renderRun,
   result: ({ acts }) => renderOutcomes(acts),
   verdicts: { lesson: renderLesson },
 };
 
-function renderCourse({ act, members, events, omitted }: PaxosCourse): string {
+function renderRun({ act, members, events, omitted }: PaxosRun): string {
   const title = paxosActTitle(act, 'en');
   const more = omitted === 0 ? '' : `… and ${whole(omitted)} more events\n`;
   const diagram = drawDiagram(events, { lanes: members, legend, colour: hasColour() });
@@ -43,8 +43,8 @@ function renderCourse({ act, members, events, omitted }: PaxosCourse): string {
 }
 
 /** A column for each act. */
-function renderOutcomes(acts: readonly PaxosCourse[]): string {
-  const row = (title: string, cell: (act: PaxosCourse) => string): string[] => [title, ...acts.map(cell)];
+function renderOutcomes(acts: readonly PaxosRun[]): string {
+  const row = (title: string, cell: (act: PaxosRun) => string): string[] => [title, ...acts.map(cell)];
   const hasLearners = acts.some(({ plan }) => plan.learners > 0);
   const hasReads = acts.some(({ reads }) => reads.length > 0);
   const rows = [
@@ -71,7 +71,7 @@ function renderOutcomes(acts: readonly PaxosCourse[]): string {
 }
 
 /** Multi-Paxos runs phase 1 once, single-decree Paxos for each command. */
-function commandRows({ phase1Messages, phase2Messages }: PaxosCourse): string[][] {
+function commandRows({ phase1Messages, phase2Messages }: PaxosRun): string[][] {
   const { op1 = 0, op2 = 0 } = phase2Messages;
   return [
     ['messages for op1, as for each command of single-decree Paxos', whole(phase1Messages + op1)],
@@ -79,7 +79,7 @@ function commandRows({ phase1Messages, phase2Messages }: PaxosCourse): string[][
   ];
 }
 
-function describeChosen({ chosen }: Pick<PaxosCourse, 'chosen'>): string {
+function describeChosen({ chosen }: Pick<PaxosRun, 'chosen'>): string {
   return chosen.map(({ values }) => values.join(' and ')).join(', ') || 'nothing';
 }
 
@@ -90,7 +90,7 @@ function renderLesson({ scenario, ok, acts }: Extract<PaxosEvent, { readonly cod
   const differing = acts.filter(
     (act) => Math.max(0, ...act.chosen.map(({ values }) => values.length)) !== act.expected,
   );
-  return `The course differs from the derivation. ${differing.map(describeDifference).join(' ')}`;
+  return `The run differs from the derivation. ${differing.map(describeDifference).join(' ')}`;
 }
 
 function describeDifference(act: ActSummary): string {

@@ -1,4 +1,4 @@
-import type { RaftCourse, RaftEvent, raftLab } from '#labs/raft/raft-lab.js';
+import type { RaftRun, RaftEvent, raftLab } from '#labs/raft/raft-lab.js';
 import { raftTexts as texts } from '#pictures/consensus/raft-texts.js';
 import { drawDiagram } from '#protocols/trace/diagram/diagram.js';
 import { raftScenarios } from '#simulator/raft/scenarios.js';
@@ -11,7 +11,7 @@ import { indent, listSituations } from './scenario-text.js';
 const legend =
   '★ elected, or committed   ● vote   ☠ crash   ○ restart   ✗ message that never arrived   Heartbeats are left out.';
 
-export const raftTexts: LabTexts<(typeof raftLab)['params'], RaftEvent, RaftCourse> = {
+export const raftTexts: LabTexts<(typeof raftLab)['params'], RaftEvent, RaftRun> = {
   summary: 'show how Raft elects leaders and replicates a log',
   params: {
     scenario: 'situation to show',
@@ -35,12 +35,12 @@ export const raftTexts: LabTexts<(typeof raftLab)['params'], RaftEvent, RaftCour
       if (ok) return indent(texts.en[scenario].lesson).trimStart();
       return conflicts > 0
         ? `The servers have committed different entries in ${conflicts} places of the log.`
-        : 'The course differs from the description of the scenario.';
+        : 'The run differs from the description of the scenario.';
     },
   },
 };
 
-function renderResult({ members, leaders, committed, messages }: RaftCourse): string {
+function renderResult({ members, leaders, committed, messages }: RaftRun): string {
   const logs = members.map((member) => [
     `log of ${member}`,
     (committed[member] ?? []).join(', ') || 'nothing committed',

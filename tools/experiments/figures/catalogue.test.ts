@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { defaultRetry } from '#load/retry-policy.js';
 import { isLowerBound, measureFigure } from './catalogue.js';
-import { courseOf, failuresOf } from './course.js';
+import { timeSeriesOf, failuresOf } from './time-series.js';
 import type { Figure } from './figure.js';
 import type { Observation, Request } from './observation.js';
 
@@ -105,7 +105,7 @@ test('a purchase is charged double if several of its keys are confirmed', () => 
 test('a trial has its failures by reason, and its attempts at their own time', () => {
   expect(failuresOf(seen)).toEqual({ 202: { final: 1, retried: 0 }, 503: { final: 1, retried: 0 } });
   expect(failuresOf(storm(1_900))).toEqual({ timeout: { final: 0, retried: 10 } });
-  expect(courseOf(storm(1_900), []).retries?.attempts.slice(6, 9)).toEqual([3, 12, 3]);
+  expect(timeSeriesOf(storm(1_900), []).retries?.attempts.slice(6, 9)).toEqual([3, 12, 3]);
 });
 
 test.each([

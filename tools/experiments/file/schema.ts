@@ -119,7 +119,7 @@ const load = section({
   )
     .optional()
     .describe('One scenario, or the weight of each.'),
-  shape: choice('shape', rateShapeKinds).optional().describe('Course of the rate between rate and peak.'),
+  shape: choice('shape', rateShapeKinds).optional().describe('Shape of the rate between rate and peak.'),
   peak: rate.optional().describe('Highest rate of a shape.'),
   arrivals: choice('kind of arrivals', arrivalKinds)
     .optional()

@@ -9,7 +9,7 @@ import type { LoadResult } from '#load/load-result.js';
 import type { LoadProgress } from '#load/run-load.js';
 import type { Variant } from '../file/experiment.js';
 import { isLowerBound, measureFigure, needs } from '../figures/catalogue.js';
-import { courseOf, failuresOf } from '../figures/course.js';
+import { timeSeriesOf, failuresOf } from '../figures/time-series.js';
 import { keyOf } from '../figures/figure.js';
 import type { Observation } from '../figures/observation.js';
 import type { ExperimentShop, ShopProvider } from '../shop/experiment-shop.js';
@@ -103,7 +103,7 @@ export async function runTrial(
     report: {
       figures: Object.fromEntries(figures.map((figure) => [keyOf(figure), measureFigure(figure, seen)])),
       ...(lowerBounds.length > 0 && { lowerBounds }),
-      course: courseOf(seen, timeline.marks),
+      course: timeSeriesOf(seen, timeline.marks),
       failures: failuresOf(seen),
       ...(search && { capacity: search.capacity }),
       ...(machines !== undefined && { machines }),

@@ -1,7 +1,7 @@
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import { commitScenarios as simulatedScenarios } from '#simulator/commit/scenarios.js';
 
-/** The simulated courses of the console have one order each, so `isolation` exists only in the shop. */
+/** The simulations of the console have one order each, so `isolation` exists only in the shop. */
 export const scenarioNames = [...simulatedScenarios, 'isolation'] as const;
 export type ScenarioName = (typeof scenarioNames)[number];
 

@@ -8,7 +8,7 @@ import { runProcesses } from '../group/run-processes.js';
 import type { LabHost } from '#hosts/lab-host.js';
 import type { Act, Lab, Step, Verdict } from '../lab.js';
 
-export interface PaxosCourse extends PaxosOutcome {
+export interface PaxosRun extends PaxosOutcome {
   /** Names the rules, and the text of the act. */
   readonly act: string;
   readonly plan: PaxosPlan;
@@ -23,16 +23,16 @@ export interface PaxosCourse extends PaxosOutcome {
 export interface PaxosResult {
   readonly scenario: PaxosScenario;
   readonly seed: number;
-  readonly acts: readonly PaxosCourse[];
+  readonly acts: readonly PaxosRun[];
 }
 
 export type PaxosEvent =
   | Step<'course', { readonly act: string }>
   | Step<'process', { readonly member: string; readonly pid: number }>
-  | Act<'course', PaxosCourse>
+  | Act<'course', PaxosRun>
   | Verdict<'lesson', { readonly scenario: PaxosScenario; readonly acts: readonly ActSummary[] }>;
 
-export type ActSummary = Pick<PaxosCourse, 'act' | 'expected' | 'plan'> & PaxosOutcome;
+export type ActSummary = Pick<PaxosRun, 'act' | 'expected' | 'plan'> & PaxosOutcome;
 
 const params = z.strictObject({
   scenario: z.enum(paxosScenarios).default('one-acceptor'),
@@ -67,17 +67,17 @@ export const paxosLab: Lab<typeof params, PaxosEvent, PaxosResult> = {
 
   async run(host, options, emit) {
     const { scenario, seed, scheme } = options;
-    const acts: PaxosCourse[] = [];
+    const acts: PaxosRun[] = [];
     for (const act of paxosActs(scenario, { ...options, scheme: scheme as 1 | 2 | 3 })) {
       emit({ kind: 'step', code: 'course', act: act.code });
       const events = options.real ? await runReal(host, act, options, emit) : runPaxosAct(act, seed).events;
-      const course: PaxosCourse = {
+      const run: PaxosRun = {
         ...{ act: act.code, plan: act.plan, expected: act.chosen, members: membersOf(act.plan) },
         ...observePaxos(events, act.plan.acceptors),
         ...{ events: events.slice(0, maxEvents), omitted: Math.max(0, events.length - maxEvents) },
       };
-      emit({ kind: 'act', code: 'course', ...course });
-      acts.push(course);
+      emit({ kind: 'act', code: 'course', ...run });
+      acts.push(run);
     }
     return { scenario, seed, acts };
   },

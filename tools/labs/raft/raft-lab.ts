@@ -13,7 +13,7 @@ import {
 import { runProcesses } from '../group/run-processes.js';
 import type { Act, Lab, Step, Verdict } from '../lab.js';
 
-export interface RaftCourse extends RaftOutcome {
+export interface RaftRun extends RaftOutcome {
   readonly scenario: RaftScenario;
   readonly members: readonly string[];
   /** Without heartbeats and their responses. */
@@ -24,7 +24,7 @@ export interface RaftCourse extends RaftOutcome {
 export type RaftEvent =
   | Step<'course', { readonly scenario: RaftScenario }>
   | Step<'process', { readonly member: string; readonly pid: number }>
-  | Act<'course', RaftCourse>
+  | Act<'course', RaftRun>
   | Verdict<'lesson', { readonly scenario: RaftScenario; readonly conflicts: number }>;
 
 const params = z.strictObject({
@@ -45,7 +45,7 @@ const params = z.strictObject({
 });
 
 /** Shows elections and replication with the Raft core of the store. It needs no shop. */
-export const raftLab: Lab<typeof params, RaftEvent, RaftCourse> = {
+export const raftLab: Lab<typeof params, RaftEvent, RaftRun> = {
   id: 'raft',
   params,
   needs: [],
@@ -60,13 +60,13 @@ export const raftLab: Lab<typeof params, RaftEvent, RaftCourse> = {
         onStart: (member, pid) => emit({ kind: 'step', code: 'process', member, pid }),
       });
     const outcome = observeRaft(group.events);
-    const course = {
+    const run = {
       ...{ scenario, members: serversOf(act.plan), ...outcome },
       events: group.events.filter(({ what }) => !('message' in what && isRoutine(what.message))),
       isAsExpected: act.expected(outcome),
     };
-    emit({ kind: 'act', code: 'course', ...course });
-    return course;
+    emit({ kind: 'act', code: 'course', ...run });
+    return run;
   },
 
   judge: ({ scenario, isAsExpected: ok, conflicts }) => [

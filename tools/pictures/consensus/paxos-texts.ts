@@ -4,7 +4,7 @@ import type { PaxosScenario } from '#simulator/paxos/scenarios.js';
 export interface ScenarioText {
   /** The rules of this step, and the situation. */
   readonly situation: string;
-  /** True if the course of the group is as expected. */
+  /** The conclusion, which holds if the group behaves as expected. */
   readonly lesson: string;
 }
 

@@ -66,7 +66,7 @@ export function paxosActs(scenario: PaxosScenario, choices: PaxosChoices): Paxos
   const majority = Math.floor(acceptors / 2) + 1;
   const learners =
     choices.learners ?? (scenario === 'learners' ? 4 : scenario === 'one-acceptor-dies' ? 1 : 0);
-  const acts = courses[scenario]({ acceptors, majority }, choices);
+  const acts = outlines[scenario]({ acceptors, majority }, choices);
   return acts.map(({ rules = {}, ...act }) => {
     const distinguished = scenario === 'learners' ? distinguishedOf(choices.scheme, learners) : learners;
     return {
@@ -83,7 +83,7 @@ function distinguishedOf(scheme: 1 | 2 | 3, learners: number): number {
   return Math.min(learners, scheme === 1 ? learners : scheme - 1);
 }
 
-type Course = Partial<PaxosAct> &
+type ActOutline = Partial<PaxosAct> &
   Pick<PaxosAct, 'code' | 'actions'> & { readonly rules?: Partial<PaxosPlan> };
 
 /** The actions that do the same to several members. */
@@ -100,7 +100,7 @@ function nearOne(from: string, to: string): number {
 
 const threeProposals = '0 request proposer-1 V1\n0 request proposer-2 V2\n0 request proposer-3 V3';
 
-const courses: Readonly<Record<PaxosScenario, (sizes: Sizes, choices: PaxosChoices) => Course[]>> = {
+const outlines: Readonly<Record<PaxosScenario, (sizes: Sizes, choices: PaxosChoices) => ActOutline[]>> = {
   'one-acceptor': () => [
     {
       code: 'one-acceptor',

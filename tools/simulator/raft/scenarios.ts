@@ -61,7 +61,7 @@ const star = ['1 2', '1 4', '1 5', '2 4', '2 5', '4 5'].map((pair) =>
 );
 
 /** Server 1 is leader from about 150 ms on, where the elections are ordered. */
-const courses: Readonly<Record<RaftScenario, (choices: RaftChoices) => RaftAct>> = {
+const acts: Readonly<Record<RaftScenario, (choices: RaftChoices) => RaftAct>> = {
   'first-election': () => ({
     ...{ plan: { ...three, elections: 'random' }, actions: '', untilMs: 350 },
     expected: hasLeader,
@@ -160,7 +160,7 @@ const courses: Readonly<Record<RaftScenario, (choices: RaftChoices) => RaftAct>>
 const pairs = new Set(['server-1 server-4', 'server-2 server-3', 'server-1 server-2', 'server-2 server-1']);
 
 export function raftAct(scenario: RaftScenario, choices: RaftChoices): RaftAct {
-  return courses[scenario](choices);
+  return acts[scenario](choices);
 }
 
 export function newRaftGroup(

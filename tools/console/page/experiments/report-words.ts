@@ -1,5 +1,5 @@
 import { chineseDoubts } from '#pictures/chinese-phrases.js';
-import { plotWords } from '#pictures/course-plots.js';
+import { plotWords } from '#pictures/time-series-plots.js';
 import { warningWords } from '#pictures/warning-text.js';
 import { inChinese as invariantInChinese } from '#pictures/chinese-invariants.js';
 import { translations } from '../shell/language.js';

@@ -10,7 +10,7 @@ import { language } from '../shell/language.js';
 import { Phrase } from './phrase.js';
 import { reportWords } from './report-words.js';
 import { texts } from './texts.js';
-import { CoursePlots, Warnings } from './trial.js';
+import { TimeSeriesPlots, Warnings } from './trial.js';
 
 interface ReportProps {
   readonly report: ExperimentReport;
@@ -172,7 +172,7 @@ export function Plots({ report }: ReportProps): JSX.Element {
             <h3 translate={false}>
               {name} {!name.endsWith(String(stage)) && <span class="muted">{t.stage(stage)}</span>}
             </h3>
-            {course !== undefined && <CoursePlots course={course} compared={compared} />}
+            {course !== undefined && <TimeSeriesPlots series={course} compared={compared} />}
           </article>
         );
       })}

@@ -1,20 +1,20 @@
 import type { JSX } from 'preact';
-import type { Course } from '#contract/console/experiment.js';
-import { plotCourse } from '#pictures/course-plots.js';
+import type { TimeSeries } from '#contract/console/experiment.js';
+import { plotTimeSeries } from '#pictures/time-series-plots.js';
 import { Picture } from '../parts/picture.js';
 import { reportWords } from './report-words.js';
 
 interface PlotsProps {
-  readonly course: Course;
-  /** All courses that share the scales and the colours. */
-  readonly compared: readonly Course[];
+  readonly series: TimeSeries;
+  /** All time series that share the scales and the colours. */
+  readonly compared: readonly TimeSeries[];
 }
 
 /** The requests of one trial over time. */
-export function CoursePlots({ course, compared }: PlotsProps): JSX.Element {
+export function TimeSeriesPlots({ series, compared }: PlotsProps): JSX.Element {
   return (
-    <div class="course-plots">
-      {plotCourse(course, compared, reportWords().plots).map(({ title, legend, picture }) => (
+    <div class="time-series-plots">
+      {plotTimeSeries(series, compared, reportWords().plots).map(({ title, legend, picture }) => (
         <figure key={title}>
           <figcaption>
             <b>{title}</b>

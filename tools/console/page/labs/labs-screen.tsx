@@ -11,11 +11,13 @@ const texts = translations(
   { loading: '正在加载专题……', unknown: '没有这个名称的专题。' },
 );
 
-const HeartbeatCourse = lazy(async () => (await import('./heartbeat/heartbeat-course.js')).HeartbeatCourse);
+const HeartbeatSimulation = lazy(
+  async () => (await import('./heartbeat/heartbeat-simulation.js')).HeartbeatSimulation,
+);
 
 export function Screen() {
   const [, , id] = path.value.split('/');
-  if (id === 'heartbeat') return <HeartbeatCourse />;
+  if (id === 'heartbeat') return <HeartbeatSimulation />;
   const labs = kinds.value?.filter((kind) => kind.id !== 'load');
   if (labs === undefined)
     return (

@@ -6,7 +6,7 @@ import { formatFigure } from '#pictures/figure-text.js';
 import { drawRow } from '#pictures/matrix.js';
 import { listTrialWarnings } from '#pictures/warning-text.js';
 import { reportWords } from '../experiments/report-words.js';
-import { CoursePlots, Warnings } from '../experiments/trial.js';
+import { TimeSeriesPlots, Warnings } from '../experiments/trial.js';
 import { Dialog } from '../parts/dialog.js';
 import { Picture } from '../parts/picture.js';
 import { call, type ApiError } from '../shell/api.js';
@@ -54,7 +54,7 @@ export function CellRun({ row, index, close }: CellRunProps): JSX.Element {
           <>
             <Warnings texts={listTrialWarnings(run, reportWords().warnings)} />
             <p class="muted requests">{t.requests}</p>
-            <CoursePlots course={run.course} compared={runs.value.map(({ course }) => course)} />
+            <TimeSeriesPlots series={run.course} compared={runs.value.map(({ course }) => course)} />
           </>
         )}
         <Link to={`/experiments/${row.experiment}`}>{t.experiment}</Link>

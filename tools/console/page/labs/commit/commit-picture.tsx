@@ -5,7 +5,7 @@ import { OutcomeMark } from '../../parts/outcome-mark.js';
 import { parameter } from '../../shell/address.js';
 import { duration, translations } from '../../shell/language.js';
 import { Link } from '../../shell/link.js';
-import { CommitCourse } from '../consensus/lazy-ring.js';
+import { CommitSimulation } from '../consensus/lazy-ring.js';
 import { eventsOf, type PictureProps } from '../lab-view.js';
 
 const texts = translations(
@@ -64,7 +64,7 @@ export function CommitPicture(props: PictureProps) {
   const started = props.events.find(({ code }) => code === 'start')?.['params'] as
     | { scenario?: string }
     | undefined;
-  // The simulated courses have one order, and isolation needs two.
+  // The simulations have one order, and isolation needs two.
   const isSimulated = (parameter('scenario') ?? started?.scenario) !== 'isolation';
   const max = Math.max(
     ...acts.flatMap(({ holds, order, rival }) => [
@@ -75,7 +75,7 @@ export function CommitPicture(props: PictureProps) {
   );
   return (
     <>
-      {isSimulated ? <CommitCourse {...props} /> : <p>{texts().isolation}</p>}
+      {isSimulated ? <CommitSimulation {...props} /> : <p>{texts().isolation}</p>}
       {acts.length > 0 && <h2>{texts().measured}</h2>}
       <div class="acts">
         {acts.map((act) => (

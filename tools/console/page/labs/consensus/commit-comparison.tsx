@@ -3,7 +3,7 @@ import { observeCommit, simulatedProtocols, type CommitScenario } from '#simulat
 import { Bars } from '../../parts/bars.js';
 import { OutcomeMark } from '../../parts/outcome-mark.js';
 import { duration, translations } from '../../shell/language.js';
-import type { Choice } from './course.js';
+import type { Choice } from './simulation.js';
 import { heldKindOf } from './run-choice.js';
 
 const texts = translations(

@@ -11,7 +11,7 @@ import {
   type CommitScenario,
 } from '#simulator/commit/scenarios.js';
 import type { MemberState } from '#simulator/group/group.js';
-import { inFlight, type Choice, type Course, type Moment } from './course.js';
+import { inFlight, type Choice, type Simulation, type Moment } from './simulation.js';
 import { heldKindOf, runChoice } from './run-choice.js';
 
 const hub = 'coordinator';
@@ -20,7 +20,7 @@ const outcomes: Readonly<Record<string, Outcome>> = {
 };
 
 /** One order, as a group of processes. */
-export const commitGroup: Course = {
+export const commitGroup: Simulation = {
   scenarios: commitScenarios,
   frameMs: 10,
   textOf: (scenario, language) => commitTexts[language][scenario as CommitScenario],

@@ -4,7 +4,7 @@ import { patienceMs } from '#simulator/commit/customer.js';
 import { commitUntilMs } from '#simulator/commit/scenarios.js';
 import type { Outcome } from '#contract/console/attempt-outcome.js';
 import { OutcomeMark } from '../../parts/outcome-mark.js';
-import type { Choice } from './course.js';
+import type { Choice } from './simulation.js';
 import { memberName } from './member-name.js';
 import { heldKindOf, runChoice } from './run-choice.js';
 
@@ -21,13 +21,13 @@ interface Lane {
   readonly end?: { readonly atMs: number; readonly outcome: Outcome };
 }
 
-/** The whole course below the time: who waits, who holds locks, and who is down. */
+/** The whole simulation below the time: who waits, who holds locks, and who is down. */
 export function CommitLanes({ choice }: { readonly choice: Choice }) {
   const share = (ms: number): string => `${(100 * ms) / commitUntilMs}%`;
   return (
     <>
       {lanesOf(choice).map(({ name, spans, end }) => (
-        <div key={name} class="course-lane" aria-hidden="true">
+        <div key={name} class="simulation-lane" aria-hidden="true">
           <span>{memberName(name)}</span>
           <span class="spans">
             {spans.map(({ kind, fromMs, toMs }) => (

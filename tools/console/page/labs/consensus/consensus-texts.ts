@@ -13,7 +13,7 @@ const chineseParams: Record<keyof typeof params, string> = {
 };
 
 const lesson = ({ ok }: { readonly ok: boolean }): string =>
-  ok ? 'The course shows the lesson of the scenario.' : 'The course differs from the scenario.';
+  ok ? 'The run shows the lesson of the scenario.' : 'The run differs from the scenario.';
 const chineseLesson = ({ ok }: { readonly ok: boolean }): string =>
   ok ? '过程符合场景的结论。' : '过程与场景不同。';
 

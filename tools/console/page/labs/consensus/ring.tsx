@@ -6,11 +6,11 @@ import { parameter, setParameters } from '../../shell/address.js';
 import { duration, language, translations } from '../../shell/language.js';
 import { run } from '../../shell/live.js';
 import type { PictureProps } from '../lab-view.js';
-import type { Choice, Course, Moment } from './course.js';
+import type { Choice, Simulation, Moment } from './simulation.js';
 import { memberName } from './member-name.js';
 
 export interface RingProps extends PictureProps {
-  readonly course: Course;
+  readonly simulation: Simulation;
 }
 
 const texts = translations(
@@ -69,24 +69,24 @@ const firstFrame = 15;
  * The processes of a group in a ring, with their messages. The cores run in this page. The address has the scenario, the
  * time and the visitor's actions, so that a link shows the same moment.
  */
-export function Ring({ course, events }: RingProps) {
+export function Ring({ simulation, events }: RingProps) {
   const t = texts();
-  const choice = useChoice(course, events);
+  const choice = useChoice(simulation, events);
   const { act, actions } = choice;
-  const untilMs = course.durationOf(choice);
-  const atMs = Math.min(untilMs, Number(parameter('at') ?? firstFrame * course.frameMs) || 0);
-  const moment = course.runUntil(choice, atMs);
+  const untilMs = simulation.durationOf(choice);
+  const atMs = Math.min(untilMs, Number(parameter('at') ?? firstFrame * simulation.frameMs) || 0);
+  const moment = simulation.runUntil(choice, atMs);
   /** An action in the past starts a new branch of time. */
   const add = (action: Action): void => {
     const earlier = actions.filter((one) => one.atMs <= atMs);
     setParameters({ do: [...earlier, action].map(writeAction).join(';') });
   };
-  const { situation, lesson } = course.textOf(choice.scenario, language.value);
-  const { Lanes, Comparison } = course;
+  const { situation, lesson } = simulation.textOf(choice.scenario, language.value);
+  const { Lanes, Comparison } = simulation;
   return (
-    <div class="group-course">
+    <div class="group-simulation">
       <div class="group-controls">
-        {course.actsOf(choice, language.value).map((title, index) => (
+        {simulation.actsOf(choice, language.value).map((title, index) => (
           <button
             key={title}
             type="button"
@@ -100,7 +100,7 @@ export function Ring({ course, events }: RingProps) {
       <p>{situation}</p>
       <Processes moment={moment} atMs={atMs} add={add} />
       <div class="group-time">
-        <Time {...{ atMs, untilMs, frameMs: course.frameMs, isIdle: moment.messages.length === 0 }} />
+        <Time {...{ atMs, untilMs, frameMs: simulation.frameMs, isIdle: moment.messages.length === 0 }} />
         {Lanes !== undefined && <Lanes choice={choice} />}
       </div>
       {actions.length > 0 && (
@@ -121,7 +121,7 @@ export function Ring({ course, events }: RingProps) {
 }
 
 /** The address has priority over the latest run. */
-function useChoice({ scenarios }: Course, events: RingProps['events']): Choice {
+function useChoice({ scenarios }: Simulation, events: RingProps['events']): Choice {
   const started = events.find(({ code }) => code === 'start')?.['params'] as
     | { scenario?: string }
     | undefined;
@@ -150,7 +150,7 @@ function Time({ atMs, untilMs, frameMs, isIdle }: TimeProps) {
   const button = useRef<HTMLButtonElement>(null);
   const latestRun = run.value?.id;
   const knownRun = useRef(latestRun);
-  // A run shows its course at once, also where the player is below the fold.
+  // A run shows its simulation at once, also where the player is below the fold.
   useEffect(() => {
     if (latestRun === knownRun.current) return;
     knownRun.current = latestRun;

@@ -5,7 +5,7 @@ import {
   type CommitScenario,
   type SimulatedProtocol,
 } from '#simulator/commit/scenarios.js';
-import type { Choice } from './course.js';
+import type { Choice } from './simulation.js';
 
 /** The protocol is the chosen act. */
 export function runChoice(

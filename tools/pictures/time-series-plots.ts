@@ -1,4 +1,4 @@
-import type { Course } from '#contract/console/experiment.js';
+import type { TimeSeries } from '#contract/console/experiment.js';
 import {
   drawAttempts,
   drawInstances,
@@ -10,7 +10,7 @@ import {
   maxAttemptRateOf,
   maxLatencyOf,
   maxRateOf,
-} from './course.js';
+} from './time-series.js';
 import type { Shape } from './shape.js';
 
 /** The titles and legends of the plots. The console has a Chinese version. */
@@ -45,50 +45,54 @@ export interface Plot {
 /**
  * Returns the plots of one trial over time, for the HTML reports and the console.
  *
- * @param compared the courses of all trials, which share the scales and the colours
+ * @param compared the time series of all trials, which share the scales and the colours
  */
-export function plotCourse(course: Course, compared: readonly Course[], words = plotWords): Plot[] {
+export function plotTimeSeries(
+  series: TimeSeries,
+  compared: readonly TimeSeries[],
+  words = plotWords,
+): Plot[] {
   const plot = (title: string, legend: readonly LegendEntry[], draw: (title: string) => Shape): Plot => ({
     title,
     legend,
     picture: draw(title),
   });
   const entryOf = (name: keyof typeof words): LegendEntry => [name, words[name]];
-  const harms = (['lost', 'damaged'] as const).filter((name) => name in course).map(entryOf);
+  const harms = (['lost', 'damaged'] as const).filter((name) => name in series).map(entryOf);
   const maxRate = maxRateOf(compared);
   const plots = [
     plot(words.outcomes, [entryOf('success'), ...harms, entryOf('failure'), entryOf('timeout')], (title) =>
-      drawOutcomes(course, maxRate, title),
+      drawOutcomes(series, maxRate, title),
     ),
   ];
-  if (course.primaries !== undefined) {
-    const names = course.primaries.map(({ epoch }, index) =>
+  if (series.primaries !== undefined) {
+    const names = series.primaries.map(({ epoch }, index) =>
       epoch === null ? words.unknownPrimary : index === 0 ? words.oldPrimary : words.newPrimary,
     );
     const legend: LegendEntry[] = harms.length > 0 ? [['success', words.kept], ...harms] : [];
-    plots.push(plot(words.primaries, legend, (title) => drawPrimaries(course, compared, names, title)));
+    plots.push(plot(words.primaries, legend, (title) => drawPrimaries(series, compared, names, title)));
   }
-  if (course.retries !== undefined) {
+  if (series.retries !== undefined) {
     const legend: LegendEntry[] = [
       ['line', words.attempts],
       ['success', words.successes],
     ];
     plots.push(
-      plot(words.retries, legend, (title) => drawAttempts(course, maxAttemptRateOf(compared), title)),
+      plot(words.retries, legend, (title) => drawAttempts(series, maxAttemptRateOf(compared), title)),
     );
   }
-  const hasErrors = course.p99Ms.some((_, bin) => hasManyErrors(course, bin));
+  const hasErrors = series.p99Ms.some((_, bin) => hasManyErrors(series, bin));
   plots.push(
     plot(words.latency, hasErrors ? [['failure', words.errors]] : [], (title) =>
-      drawLatency(course, maxLatencyOf(compared), title),
+      drawLatency(series, maxLatencyOf(compared), title),
     ),
   );
   const instances = [...new Set(compared.flatMap(({ servedBy }) => Object.keys(servedBy)))].sort();
   if (instances.length > 1) {
     const legend = instances
       .map((name, index): LegendEntry => [`instance-${index % instanceColours}`, name])
-      .filter(([, name]) => name in course.servedBy);
-    plots.push(plot(words.instances, legend, (title) => drawInstances(course, maxRate, instances, title)));
+      .filter(([, name]) => name in series.servedBy);
+    plots.push(plot(words.instances, legend, (title) => drawInstances(series, maxRate, instances, title)));
   }
   return plots;
 }

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
-import type { Course } from '#contract/console/experiment.js';
-import { plotCourse } from './course-plots.js';
+import type { TimeSeries } from '#contract/console/experiment.js';
+import { plotTimeSeries } from './time-series-plots.js';
 import type { Shape } from './shape.js';
 
-const healthy: Course = {
+const healthy: TimeSeries = {
   durationMs: 2_000,
   binMs: 1_000,
   outcomes: { success: [10, 10], failure: [0, 0], timeout: [0, 0] },
@@ -20,15 +20,15 @@ const barsOf = (picture: Shape | undefined, name: string) =>
     .map(([, bottom, top]) => [Number(top), Number(bottom)]);
 
 test('lost and damaged orders take their part of the successes, and only then appear in the legend', () => {
-  const course = { ...healthy, lost: [0, 6], damaged: [0, 4] };
-  const [harmed] = plotCourse(course, [course]);
+  const series = { ...healthy, lost: [0, 6], damaged: [0, 4] };
+  const [harmed] = plotTimeSeries(series, [series]);
   expect(['success', 'damaged', 'lost'].map((name) => barsOf(harmed?.picture, name))).toEqual([
     [[8, 108]],
     [[68, 108]],
     [[8, 68]],
   ]);
   expect(harmed?.legend.map(([name]) => name)).toEqual(['success', 'lost', 'damaged', 'failure', 'timeout']);
-  expect(plotCourse(healthy, [course])[0]?.legend).toHaveLength(3);
+  expect(plotTimeSeries(healthy, [series])[0]?.legend).toHaveLength(3);
 });
 
 test('each primary has a lane of its own', () => {
@@ -36,7 +36,7 @@ test('each primary has a lane of its own', () => {
     { epoch: 1, counts: [0, 5], lost: [0, 5] },
     { epoch: 2, counts: [0, 5], lost: [0, 0] },
   ];
-  const course = { ...healthy, primaries };
-  const picture = plotCourse(course, [course])[1]?.picture;
+  const series = { ...healthy, primaries };
+  const picture = plotTimeSeries(series, [series])[1]?.picture;
   expect([barsOf(picture, 'lost'), barsOf(picture, 'success')]).toEqual([[[24.7, 58]], [[74.7, 108]]]);
 });

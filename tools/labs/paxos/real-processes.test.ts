@@ -8,7 +8,7 @@ import { Cleanup } from '#hosts/cleanup.js';
 const cleanup = new Cleanup();
 afterAll(() => cleanup.run());
 
-test('processes with logs on disk take the same course as the simulation', async () => {
+test('processes with logs on disk take the same steps as the simulation', async () => {
   // The acceptor in both majorities is killed, and continues from its log.
   const act = paxosActs('forgetful-acceptor', { scheme: 1, leader: false, seed: 1 })[1];
   if (act === undefined) throw new Error('the scenario has two acts');

@@ -8,9 +8,9 @@ import {
   type RaftAct,
   type RaftScenario,
 } from '#simulator/raft/scenarios.js';
-import { inFlight, numberOf, seedOf, type Choice, type Course } from './course.js';
+import { inFlight, numberOf, seedOf, type Choice, type Simulation } from './simulation.js';
 
-export const course: Course = {
+export const simulation: Simulation = {
   scenarios: raftScenarios,
   frameMs: 1,
   textOf: (scenario, language) => raftTexts[language][scenario as RaftScenario],

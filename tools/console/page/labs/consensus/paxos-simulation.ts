@@ -4,12 +4,12 @@ import { runGroup } from '#simulator/group/run-group.js';
 import { nameOfMessage, newPaxosMember } from '#simulator/paxos/paxos-group.js';
 import { newPaxosGroup } from '#simulator/paxos/run-act.js';
 import { paxosActs, paxosScenarios, type PaxosAct, type PaxosScenario } from '#simulator/paxos/scenarios.js';
-import { inFlight, numberOf, seedOf, type Choice, type Course, type Entry } from './course.js';
+import { inFlight, numberOf, seedOf, type Choice, type Simulation, type Entry } from './simulation.js';
 
 /** A livelock goes on for ever, and is clear after this time. */
 const maxShownMs = 1_000;
 
-export const course: Course = {
+export const simulation: Simulation = {
   scenarios: paxosScenarios,
   frameMs: 1,
   textOf: (scenario, language) => paxosTexts[language][scenario as PaxosScenario],

@@ -1,4 +1,4 @@
-import type { Course, StepMark, TrialReport } from '#contract/console/experiment.js';
+import type { TimeSeries, StepMark, TrialReport } from '#contract/console/experiment.js';
 import { describeFailure } from '#load/request-outcome.js';
 import { hedgeReason } from '#load/retry-policy.js';
 import { isConfirmed, isExpected, isLost, latencyMs } from './catalogue.js';
@@ -9,7 +9,7 @@ const binSizesMs = [250, 500, 1_000, 2_000, 5_000, 10_000, 30_000, 60_000];
 const maxBins = 60;
 
 /** The requests over time, for the plots. */
-export function courseOf(seen: Observation, marks: readonly StepMark[]): Course {
+export function timeSeriesOf(seen: Observation, marks: readonly StepMark[]): TimeSeries {
   const { requests, plan } = seen.load;
   const { durationMs } = plan;
   const binMs = binSizesMs.find((size) => durationMs / size <= maxBins) ?? durationMs;

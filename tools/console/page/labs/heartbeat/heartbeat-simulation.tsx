@@ -33,7 +33,7 @@ const rounds = 40;
 const restMs = 250;
 
 /** The detectors run in this page. Each movement of a slider draws the trace again. */
-export function HeartbeatCourse() {
+export function HeartbeatSimulation() {
   const names = heartbeatTexts();
   const pauseMs = Number(parameter('pause') ?? 1_500);
   const loss = Number(parameter('loss') ?? 0);

@@ -1,29 +1,29 @@
 import { expect, test } from '@jest/globals';
 import { parseActions } from '#simulator/group/action.js';
 import { commitGroup as commit } from './commit-group.js';
-import type { Choice, Course } from './course.js';
-import { course as paxos } from './paxos-course.js';
-import { course as raft } from './raft-course.js';
+import type { Choice, Simulation } from './simulation.js';
+import { simulation as paxos } from './paxos-simulation.js';
+import { simulation as raft } from './raft-simulation.js';
 
 const choose = (scenario: string, actions = '', act = 0): Choice => ({
   ...{ scenario, act, actions: parseActions(actions) },
   parameter: () => undefined,
 });
 
-test.each<[string, Course]>([
+test.each<[string, Simulation]>([
   ['Paxos', paxos],
   ['Raft', raft],
   ['the commit protocols', commit],
-])('every scenario of %s runs to its end', (_name, course) => {
-  for (const scenario of course.scenarios)
-    for (const act of [0, ...course.actsOf(choose(scenario), 'en').keys()]) {
+])('every scenario of %s runs to its end', (_name, simulation) => {
+  for (const scenario of simulation.scenarios)
+    for (const act of [0, ...simulation.actsOf(choose(scenario), 'en').keys()]) {
       const choice = choose(scenario, '', act);
-      const { members } = course.runUntil(choice, course.durationOf(choice));
+      const { members } = simulation.runUntil(choice, simulation.durationOf(choice));
       expect(members.some(({ log }) => log.length > 0)).toBe(scenario !== 'duel' || act === 1);
     }
 });
 
-test('a dropped message and a stopped process change the course', () => {
+test('a dropped message and a stopped process change the simulation', () => {
   const stateOf = (actions: string): readonly string[] =>
     paxos.runUntil(choose('promise', actions), 24).messages.map(({ name }) => name);
   expect(stateOf('').length).toBeGreaterThan(0);

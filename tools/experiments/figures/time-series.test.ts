@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { plainPositions } from '#database/consistency/cluster-for-test.js';
 import { SessionTokens, unplacedLsn } from '#database/consistency/session-token.js';
 import { measureFigure } from './catalogue.js';
-import { courseOf } from './course.js';
+import { timeSeriesOf } from './time-series.js';
 import type { Observation, Request } from './observation.js';
 
 const tokens = new SessionTokens('k'.repeat(64));
@@ -20,14 +20,14 @@ const observe = (...requests: Request[]): Observation => ({
   damagedOrderIds: new Set(['unpaid', 'lost']),
 });
 
-test('a course has the lost and the damaged orders, and the orders of each primary at their response', () => {
+test('a time series has the lost and the damaged orders, and the orders of each primary at their response', () => {
   const seen = observe(
     order('kept', 0, 1),
     order('lost', 200, 1),
     order('unpaid', 300, 2),
     order('unplaced', 700, 2, unplacedLsn),
   );
-  expect(courseOf(seen, [])).toMatchObject({
+  expect(timeSeriesOf(seen, [])).toMatchObject({
     lost: [1, 0, 0],
     damaged: [0, 1, 0],
     primaries: [
@@ -38,8 +38,8 @@ test('a course has the lost and the damaged orders, and the orders of each prima
   });
 });
 
-test('a course without harm and with one primary has none of these', () => {
-  const { lost, damaged, primaries } = courseOf(observe(order('kept', 0, 1)), []);
+test('a time series without harm and with one primary has none of these', () => {
+  const { lost, damaged, primaries } = timeSeriesOf(observe(order('kept', 0, 1)), []);
   expect([lost, damaged, primaries]).toEqual([undefined, undefined, undefined]);
 });
 

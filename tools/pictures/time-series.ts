@@ -1,4 +1,4 @@
-import type { Course } from '#contract/console/experiment.js';
+import type { TimeSeries } from '#contract/console/experiment.js';
 import { formatFigure } from './figure-text.js';
 import { shape, type Shape } from './shape.js';
 
@@ -15,13 +15,13 @@ const maxLabelLength = 58;
 export const instanceColours = 8;
 
 const round = (value: number): number => Math.round(value * 10) / 10;
-const xOf = ({ durationMs }: Course, atMs: number): number =>
+const xOf = ({ durationMs }: TimeSeries, atMs: number): number =>
   round(plot.left + (Math.min(atMs, durationMs) / durationMs) * (plot.right - plot.left));
 const yOf = (share: number): number => round(plot.bottom - share * (plot.bottom - plot.top));
 
-/** The most requests per second in any bin of these courses. Plots that share it can be compared. */
-export function maxRateOf(courses: readonly Course[]): number {
-  const rates = courses.flatMap(({ outcomes: { success, failure, timeout }, binMs }) =>
+/** The most requests per second in any bin of these time series. Plots that share it can be compared. */
+export function maxRateOf(compared: readonly TimeSeries[]): number {
+  const rates = compared.flatMap(({ outcomes: { success, failure, timeout }, binMs }) =>
     success.map((count, bin) => ((count + (failure[bin] ?? 0) + (timeout[bin] ?? 0)) * 1_000) / binMs),
   );
   return Math.max(1, ...rates);
@@ -31,8 +31,8 @@ const subtract = (counts: readonly number[], part: readonly number[]): number[] 
   counts.map((count, bin) => count - (part[bin] ?? 0));
 
 /** Requests per second by their outcome. Lost and damaged orders are no successes. Only this plot names the steps. */
-export function drawOutcomes(course: Course, maxRate: number, title: string): Shape {
-  const { outcomes, lost = [], damaged = [] } = course;
+export function drawOutcomes(series: TimeSeries, maxRate: number, title: string): Shape {
+  const { outcomes, lost = [], damaged = [] } = series;
   const layers = [
     { name: 'success', counts: subtract(subtract(outcomes.success, lost), damaged) },
     { name: 'damaged', counts: damaged },
@@ -40,7 +40,7 @@ export function drawOutcomes(course: Course, maxRate: number, title: string): Sh
     { name: 'failure', counts: outcomes.failure },
     { name: 'timeout', counts: outcomes.timeout },
   ];
-  return frame(course, title, rateTicks(maxRate), drawStack(course, layers, maxRate), drawLabels(course));
+  return frame(series, title, rateTicks(maxRate), drawStack(series, layers, maxRate), drawLabels(series));
 }
 
 /**
@@ -48,12 +48,12 @@ export function drawOutcomes(course: Course, maxRate: number, title: string): Sh
  * the same time, the shop had two primaries.
  */
 export function drawPrimaries(
-  course: Course,
-  compared: readonly Course[],
+  series: TimeSeries,
+  compared: readonly TimeSeries[],
   names: readonly string[],
   title: string,
 ): Shape {
-  const { primaries = [] } = course;
+  const { primaries = [] } = series;
   const rates = compared.flatMap(({ primaries: lanes = [], binMs }) =>
     lanes.flatMap(({ counts }) => counts.map((count) => (count * 1_000) / binMs)),
   );
@@ -75,48 +75,48 @@ export function drawPrimaries(
     ];
     const y = yOf(baseOf(index) + topRate / maxRate) - 3;
     const name = shape('text', { x: plot.left + 2, y, class: 'lane' }, [names[index] ?? '']);
-    return [...drawStack(course, layers, maxRate, baseOf(index)), name];
+    return [...drawStack(series, layers, maxRate, baseOf(index)), name];
   });
-  return frame(course, title, ticks, lanes);
+  return frame(series, title, ticks, lanes);
 }
 
-/** Responses per second of each instance. @param instances of all compared courses, in the order of their colours */
+/** Responses per second of each instance. @param instances of all compared time series, in the order of their colours */
 export function drawInstances(
-  course: Course,
+  series: TimeSeries,
   maxRate: number,
   instances: readonly string[],
   title: string,
 ): Shape {
   const layers = instances.map((name, index) => ({
     name: `instance-${index % instanceColours}`,
-    counts: course.servedBy[name] ?? [],
+    counts: series.servedBy[name] ?? [],
   }));
-  return frame(course, title, rateTicks(maxRate), drawStack(course, layers, maxRate));
+  return frame(series, title, rateTicks(maxRate), drawStack(series, layers, maxRate));
 }
 
-/** The most attempts per second in any bin of these courses. */
-export function maxAttemptRateOf(courses: readonly Course[]): number {
-  const rates = courses.flatMap(({ retries, binMs }) =>
+/** The most attempts per second in any bin of these time series. */
+export function maxAttemptRateOf(compared: readonly TimeSeries[]): number {
+  const rates = compared.flatMap(({ retries, binMs }) =>
     [...(retries?.attempts ?? []), ...(retries?.successes ?? [])].map((count) => (count * 1_000) / binMs),
   );
   return Math.max(1, ...rates);
 }
 
 /** The attempts that the clients send as a line, over the successes that they get. */
-export function drawAttempts(course: Course, maxRate: number, title: string): Shape {
-  const { attempts = [], successes = [] } = course.retries ?? {};
-  return frame(course, title, rateTicks(maxRate), [
-    ...drawStack(course, [{ name: 'success', counts: successes }], maxRate),
+export function drawAttempts(series: TimeSeries, maxRate: number, title: string): Shape {
+  const { attempts = [], successes = [] } = series.retries ?? {};
+  return frame(series, title, rateTicks(maxRate), [
+    ...drawStack(series, [{ name: 'success', counts: successes }], maxRate),
     drawLine(
-      course,
-      attempts.map((count) => (count * 1_000) / course.binMs / maxRate),
+      series,
+      attempts.map((count) => (count * 1_000) / series.binMs / maxRate),
     ),
   ]);
 }
 
 /** Whether more than 1 % of the requests in these bins have no latency, so that a p99 of the others flatters. */
 export function hasManyErrors(
-  { errors = [], outcomes }: Course,
+  { errors = [], outcomes }: TimeSeries,
   fromBin: number,
   toBin = fromBin + 1,
 ): boolean {
@@ -126,33 +126,33 @@ export function hasManyErrors(
 }
 
 /** The 99th percentile of each bin, on a logarithmic scale from 1 ms. Where it is an error, a bar is at the top. */
-export function drawLatency(course: Course, maxMs: number, title: string): Shape {
+export function drawLatency(series: TimeSeries, maxMs: number, title: string): Shape {
   const decades = Math.max(1, Math.ceil(Math.log10(Math.max(1, maxMs))));
   const ticks = Array.from({ length: decades + 1 }, (_, power) => ({
     share: power / decades,
     text: formatFigure(10 ** power, 'ms'),
   }));
-  const { p99Ms, binMs } = course;
+  const { p99Ms, binMs } = series;
   const heights = p99Ms.map((ms, bin) =>
-    ms === null || hasManyErrors(course, bin) ? null : Math.log10(Math.max(1, ms)) / decades,
+    ms === null || hasManyErrors(series, bin) ? null : Math.log10(Math.max(1, ms)) / decades,
   );
   const errorBars = p99Ms.map((_, bin) => {
-    const [left, right] = [xOf(course, bin * binMs), xOf(course, (bin + 1) * binMs)];
-    return hasManyErrors(course, bin) ? `M${left} 1V${plot.top}H${right}V1z` : '';
+    const [left, right] = [xOf(series, bin * binMs), xOf(series, (bin + 1) * binMs)];
+    return hasManyErrors(series, bin) ? `M${left} 1V${plot.top}H${right}V1z` : '';
   });
-  return frame(course, title, ticks, [
-    drawLine(course, heights),
+  return frame(series, title, ticks, [
+    drawLine(series, heights),
     shape('path', { d: errorBars.join(''), class: 'failure' }),
   ]);
 }
 
 /** @param heights of each bin from 0 to 1; null for a gap */
-function drawLine(course: Course, heights: readonly (number | null)[]): Shape {
-  const { binMs } = course;
+function drawLine(series: TimeSeries, heights: readonly (number | null)[]): Shape {
+  const { binMs } = series;
   const path = heights.map((height, bin) => {
     if (height === null) return '';
-    const start = `${(heights[bin - 1] ?? null) === null ? 'M' : 'L'}${xOf(course, bin * binMs)} ${yOf(height)}`;
-    return `${start}H${xOf(course, (bin + 1) * binMs)}`;
+    const start = `${(heights[bin - 1] ?? null) === null ? 'M' : 'L'}${xOf(series, bin * binMs)} ${yOf(height)}`;
+    return `${start}H${xOf(series, (bin + 1) * binMs)}`;
   });
   return shape('path', { d: path.join(''), class: 'latency' });
 }
@@ -169,19 +169,19 @@ function rateTicks(maxRate: number): Tick[] {
 }
 
 function drawStack(
-  course: Course,
+  series: TimeSeries,
   layers: readonly { readonly name: string; readonly counts: readonly number[] }[],
   maxRate: number,
   base = 0,
 ): Shape[] {
-  const { binMs } = course;
+  const { binMs } = series;
   const below: number[] = [];
   return layers.map(({ name, counts }) => {
     const bars = counts.map((count, bin) => {
       const from = below[bin] ?? base;
       const to = from + (count * 1_000) / binMs / maxRate;
       below[bin] = to;
-      const [left, right] = [xOf(course, bin * binMs), round(xOf(course, (bin + 1) * binMs) - 0.8)];
+      const [left, right] = [xOf(series, bin * binMs), round(xOf(series, (bin + 1) * binMs) - 0.8)];
       return count === 0 ? '' : `M${left} ${yOf(from)}V${yOf(to)}H${right}V${yOf(from)}z`;
     });
     return shape('path', { d: bars.join(''), class: name });
@@ -189,18 +189,18 @@ function drawStack(
 }
 
 function frame(
-  course: Course,
+  series: TimeSeries,
   title: string,
   ticks: readonly Tick[],
   data: readonly Shape[],
   labels: readonly Shape[] = [],
 ): Shape {
   const height = plot.bottom + axisHeight + labels.length * markHeight;
-  const seconds = course.durationMs / 1_000;
+  const seconds = series.durationMs / 1_000;
   const step = tickStepsSeconds.find((one) => seconds / one <= maxTicks) ?? seconds;
   const times = Array.from({ length: Math.floor(seconds / step) + 1 }, (_, index) => index * step);
-  const spans = course.marks.map(({ fromMs, toMs }) => [xOf(course, fromMs), xOf(course, toMs)] as const);
-  return shape('svg', { viewBox: `0 0 ${width + 6} ${height}`, role: 'img', class: 'course' }, [
+  const spans = series.marks.map(({ fromMs, toMs }) => [xOf(series, fromMs), xOf(series, toMs)] as const);
+  return shape('svg', { viewBox: `0 0 ${width + 6} ${height}`, role: 'img', class: 'time-series' }, [
     shape('title', {}, [title]),
     ...spans.map(([x, end]) =>
       shape('rect', { x, y: 0, width: round(end - x), height: plot.bottom, class: 'span' }),
@@ -218,16 +218,16 @@ function frame(
       class: 'edge',
     }),
     ...times.map((time) =>
-      shape('text', { x: xOf(course, time * 1_000), y: plot.bottom + 14, class: 'middle' }, [`${time} s`]),
+      shape('text', { x: xOf(series, time * 1_000), y: plot.bottom + 14, class: 'middle' }, [`${time} s`]),
     ),
     ...labels,
   ]);
 }
 
 /** A bar for the time of each step below the axis, with its text. */
-function drawLabels(course: Course): Shape[] {
-  return course.marks.map(({ label, fromMs, toMs, acted }, index) => {
-    const [x, end] = [xOf(course, fromMs), xOf(course, toMs)];
+function drawLabels(series: TimeSeries): Shape[] {
+  return series.marks.map(({ label, fromMs, toMs, acted }, index) => {
+    const [x, end] = [xOf(series, fromMs), xOf(series, toMs)];
     const y = plot.bottom + axisHeight + index * markHeight;
     const text = label.length > maxLabelLength ? `${label.slice(0, maxLabelLength - 1)}…` : label;
     const textX = round(Math.max(plot.left, Math.min(x, width - text.length * characterWidth)));
@@ -239,6 +239,6 @@ function drawLabels(course: Course): Shape[] {
   });
 }
 
-export function maxLatencyOf(courses: readonly Course[]): number {
-  return Math.max(1, ...courses.flatMap(({ p99Ms }) => p99Ms.map((ms) => ms ?? 0)));
+export function maxLatencyOf(compared: readonly TimeSeries[]): number {
+  return Math.max(1, ...compared.flatMap(({ p99Ms }) => p99Ms.map((ms) => ms ?? 0)));
 }

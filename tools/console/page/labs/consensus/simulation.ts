@@ -37,8 +37,8 @@ export interface Choice {
   readonly parameter: (name: string) => string | undefined;
 }
 
-/** The simulated course of a lab. */
-export interface Course {
+/** The simulation of a lab. */
+export interface Simulation {
   readonly scenarios: readonly string[];
   /** Simulated time of a frame, in which a message makes a small step. */
   readonly frameMs: number;
@@ -46,7 +46,7 @@ export interface Course {
   /** Titles of the groups that a scenario compares. */
   readonly actsOf: (choice: Choice, language: Language) => string[];
   readonly durationOf: (choice: Choice) => number;
-  /** Runs the group from its beginning. The same seed and actions give the same course. */
+  /** Runs the group from its beginning. The same seed and actions give the same simulation. */
   readonly runUntil: (choice: Choice, atMs: number) => Moment;
   /** Rows below the slider, with its scale. */
   readonly Lanes?: FunctionComponent<{ readonly choice: Choice }>;

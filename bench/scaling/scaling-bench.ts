@@ -8,7 +8,7 @@ import { ClosedLoop } from './closed-loop.js';
 import type { ScalingPlan, ScalingResult } from './scaling-result.js';
 
 const maxInstances = 4;
-/** With a fixed number of customers, more instances would make smaller sets, which cost the primary more for each order. */
+/** With a fixed number of customers, more instances would make smaller batches, which cost the primary more for each order. */
 const customersPerInstance = 32;
 /** The primary needs a while to open connections and prepare statements, and to finish the work of the warm-up. */
 const settleSeconds = 20;

@@ -44,7 +44,7 @@ export class AccountModule implements OnModuleInit {
   }
 
   onModuleInit(): void {
-    // The first handler also ends the prepared sets of version 0.1, which contain only debits.
+    // The first handler also ends the prepared batches of version 0.1, which contain only debits.
     for (const handler of [debitAccount, withdraw, deposit]) this.participant.register(handler);
     this.audit.register('account', new AccountAudit(this.databases.account.database));
   }

@@ -52,7 +52,7 @@ export function onPostgres(open: () => Database): Backend {
   };
 }
 
-/** The debit is a handler of business SQL, beside the set-based one. */
+/** The debit is a handler of business SQL, beside the batching one. */
 export function onPlainHandler(open: () => Database): Backend {
   return (action, refuses, test) =>
     onPostgres(open)(action, refuses, (branch) => {

@@ -40,7 +40,7 @@ describe('the check of a participant', () => {
     ).resolves.toBeUndefined());
 
   it.each([
-    ['a set-based handler', debitAccount],
+    ['a batching handler', debitAccount],
     ['a handler without steps for TCC', defineHandler(withoutTcc)],
   ])('accepts %s', (_, handler) =>
     expect(checkParticipant({ handler, arrange, database })).resolves.toBeUndefined(),

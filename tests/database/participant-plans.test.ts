@@ -32,7 +32,7 @@ const countReads: Statement<{ name: string; rows: number }> = {
     WHERE relnamespace IN ('inventory'::regnamespace, 'account'::regnamespace)`,
 };
 
-describe('the plans of the statements for sets', () => {
+describe('the plans of the statements for batches', () => {
   let postgres: PostgresForTest;
   let database: Database;
   let sku: string;

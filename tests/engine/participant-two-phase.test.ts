@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Database } from '#database/postgres/database.js';
 import type { Phase } from '#protocols/commit/messages.js';
 import type { Branch } from '#transactions/branches/branch.js';
-import { branchesOfSet } from '#transactions/participant/legacy-sets.js';
+import { branchesOfBatch } from '#transactions/participant/legacy-batches.js';
 import { reserveStock } from '#services/inventory/adapters/reserve-stock.js';
 import { confirmOrder } from '#services/order/adapters/confirm-order.js';
 import { waitUntil } from '../e2e/wait-until.js';
@@ -46,11 +46,11 @@ describe('two-phase commit', () => {
   });
 });
 
-describe('a prepared set of data format 2', () => {
+describe('a prepared batch of data format 2', () => {
   const newGids = (length: number) => Array.from({ length }, () => randomUUID());
 
   /** Leaves the database as a killed participant of that format does. Returns the name on the server. */
-  async function prepareSet(gids: readonly string[], action: Branch): Promise<string> {
+  async function prepareBatch(gids: readonly string[], action: Branch): Promise<string> {
     const handler = newParticipantForTest(database).handler(action.action);
     const digitsOf = (gid: string) =>
       Buffer.from(`0000${gid.replaceAll('-', '')}`, 'hex')
@@ -72,11 +72,11 @@ describe('a prepared set of data format 2', () => {
   }
 
   it('lists its branches in its name', () => {
-    expect(branchesOfSet('set:AABm1UAHC1-P4pLXG1-j5oLCD_-1UAAABwAL__AAAAAP8B')).toEqual([
+    expect(branchesOfBatch('set:AABm1UAHC1-P4pLXG1-j5oLCD_-1UAAABwAL__AAAAAP8B')).toEqual([
       { gid: '019b5500-1c2d-7e3f-8a4b-5c6d7e8f9a0b', branch: 0 },
       { gid: 'fffb5500-0000-7000-bfff-00000000ff01', branch: 2 },
     ]);
-    expect(['set:', 'set:short', 'search'].flatMap(branchesOfSet)).toEqual([]);
+    expect(['set:', 'set:short', 'search'].flatMap(branchesOfBatch)).toEqual([]);
   });
 
   it.each([
@@ -86,7 +86,7 @@ describe('a prepared set of data format 2', () => {
     [20, 7],
   ])('of %i branches ends when %i are aborted', async (size, aborted) => {
     const [sku, gids] = [await newProduct(database, size), newGids(size)];
-    await prepareSet(gids, onePiece(sku));
+    await prepareBatch(gids, onePiece(sku));
     const sendAll = async (toAborted: Phase, toOthers: Phase) => {
       const answers = [];
       for (const [i, gid] of gids.entries())
@@ -102,7 +102,7 @@ describe('a prepared set of data format 2', () => {
 
   it('is compensated after a crash between its commit and the compensation', async () => {
     const [sku, aborted, committed] = [await newProduct(database, 2), randomUUID(), randomUUID()];
-    const id = await prepareSet([aborted, committed], onePiece(sku));
+    const id = await prepareBatch([aborted, committed], onePiece(sku));
     await query("INSERT INTO inventory.set_decisions VALUES ($1, 0, 'insufficient-funds')", aborted);
     await database.command('commit-prepared', `COMMIT PREPARED '${id}'`);
     expect(await send('abort', aborted, onePiece(sku))).toBe('done');
@@ -112,7 +112,7 @@ describe('a prepared set of data format 2', () => {
 
   it('of orders is divided, so that each order follows its own decision', async () => {
     const [aborted, committed] = [await newPendingOrder(database), await newPendingOrder(database)];
-    await prepareSet([aborted, committed], confirm);
+    await prepareBatch([aborted, committed], confirm);
     expect([await send('abort', aborted, confirm), await send('commit', committed, confirm)]).toEqual([
       'done',
       'done',
@@ -123,16 +123,16 @@ describe('a prepared set of data format 2', () => {
   });
 
   it('is reported as in doubt, branch by branch', async () => {
-    const sets = [newGids(3), newGids(20)];
+    const batches = [newGids(3), newGids(20)];
     const ids = [];
-    for (const gids of sets) ids.push(await prepareSet(gids, onePiece(await newProduct(database, 20))));
+    for (const gids of batches) ids.push(await prepareBatch(gids, onePiece(await newProduct(database, 20))));
     const participant = newBareParticipantForTest(database);
     participant.register(reserveStock(() => undefined));
     const reported = new Set<string>();
     await participant.start(({ gid }) => reported.add(gid).size);
     try {
       await waitUntil('all are in doubt', 30_000, () => reported.size >= 23 || undefined);
-      expect(reported).toEqual(new Set(sets.flat()));
+      expect(reported).toEqual(new Set(batches.flat()));
     } finally {
       await participant.stop();
       for (const id of ids) await database.command('rollback-prepared', `ROLLBACK PREPARED '${id}'`);

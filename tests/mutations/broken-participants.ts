@@ -7,7 +7,7 @@ import { PreparedTransactions } from '#transactions/participant/prepared-transac
 import { Terms } from '#transactions/participant/terms.js';
 import { threePhaseName } from '#transactions/participant/three-phase-branches.js';
 import { TwoPhaseBranches, twoPhaseName } from '#transactions/participant/two-phase-branches.js';
-import { SetQueue } from '#transactions/runtime/set-queue.js';
+import { BatchQueue } from '#transactions/runtime/batch-queue.js';
 import { confirmOrder } from '#services/order/adapters/confirm-order.js';
 import { orderBranch } from '../simulation/shop/orders-to-place.js';
 import { ParticipantConnection } from '../simulation/shop/participant-connection.js';
@@ -181,28 +181,28 @@ export const confirmedOrderStays = replace<typeof confirmOrder.undo>(
   () => (sql, key) => confirmOrder.forbid(sql, { ...key, code: 'cancelled' }),
 );
 
-type RunSet = (...set: unknown[]) => Promise<readonly ApplyResult[]>;
+type RunBatch = (...batch: unknown[]) => Promise<readonly ApplyResult[]>;
 
 const changedResults = (change: (results: readonly ApplyResult[]) => readonly ApplyResult[]): Plant =>
-  replace<RunSet>(Fence.prototype, 'runFenced', (original) => {
-    return async function (this: unknown, ...set) {
-      return change(await original.apply(this, set));
+  replace<RunBatch>(Fence.prototype, 'runFenced', (original) => {
+    return async function (this: unknown, ...batch) {
+      return change(await original.apply(this, batch));
     };
   });
 
-/** A rejected branch takes the others of its set along. */
+/** A rejected branch takes the others of its batch along. */
 export const rejectsNeighbours = changedResults((results) => {
   const refused = results.find(({ result }) => result === 'refused');
   return refused === undefined ? results : results.map(() => refused);
 });
 
-/** Gives the results of a set to the wrong branches. */
+/** Gives the results of a batch to the wrong branches. */
 export const mixesResults = changedResults((results) => [...results].reverse());
 
-/** Judges each branch of a set as if it were alone. */
+/** Judges each branch of a batch as if it were alone. */
 export const forgetsNeighbours = replace<() => boolean>(tables, 'mustWait', () => () => false);
 
-/** Rejects a branch for which only the others of its set leave too little. */
+/** Rejects a branch for which only the others of its batch leave too little. */
 export const rejectsInsteadOfWaiting = replace<
   (gids: readonly number[], state: string) => { place: number; state: string }[]
 >(tables, 'work', (original) => {
@@ -216,8 +216,8 @@ export const rejectsInsteadOfWaiting = replace<
   };
 });
 
-/** Takes a repeated message into the set in which the first one waits. */
-export const repeatsWithinSet = replace<(...registration: unknown[]) => void>(
+/** Takes a repeated message into the batch in which the first one waits. */
+export const repeatsWithinBatch = replace<(...registration: unknown[]) => void>(
   Participant.prototype,
   'register',
   (original) => {
@@ -229,16 +229,16 @@ export const repeatsWithinSet = replace<(...registration: unknown[]) => void>(
   },
 );
 
-/** Reports the branches of a failed set as done. */
-export const failedSetIsDone = replace<(item: object) => Promise<unknown>>(
-  SetQueue.prototype,
+/** Reports the branches of a failed batch as done. */
+export const failedBatchIsDone = replace<(item: object) => Promise<unknown>>(
+  BatchQueue.prototype,
   'add',
   (original) => {
     return function (this: unknown, item) {
       const result = original.call(this, item);
-      // New orders are stored in sets too.
+      // New orders are stored in batches too.
       return 'branch' in item
-        ? result.catch(() => ({ result: { result: 'applied', fresh: true }, setSize: 1 }))
+        ? result.catch(() => ({ result: { result: 'applied', fresh: true }, batchSize: 1 }))
         : result;
     };
   },

@@ -26,8 +26,8 @@ export interface CampaignResult {
   refused: number;
   /** `none`: orders with incomplete branches. */
   broken: number;
-  /** Number of statements that executed a set of several branches. */
-  sets: number;
+  /** Number of statements that executed a batch of several branches. */
+  batches: number;
   /** Unconfirmed commits that the failovers of single clusters have lost. */
   lostCommits: number;
   /** Number of effects of faults at each failpoint. */
@@ -50,7 +50,7 @@ export function runCampaign({ protocol, transfers, firstSeed, schedules }: Campa
     total.undone += result.undone;
     total.refused += result.refused;
     total.broken += result.broken;
-    total.sets += result.sets;
+    total.batches += result.batches;
     total.lostCommits += result.lostCommits ?? 0;
     if (result.violation === undefined) continue;
     total.failure = name;
@@ -69,7 +69,7 @@ export function emptyResult(protocol: CommitProtocolName, transfers = false): Ca
     undone: 0,
     refused: 0,
     broken: 0,
-    sets: 0,
+    batches: 0,
     lostCommits: 0,
   };
   return { protocol, transfers, ...counts, hits: [], failure: undefined };
@@ -83,7 +83,7 @@ export function addResult(total: CampaignResult, part: CampaignResult): void {
   total.undone += part.undone;
   total.refused += part.refused;
   total.broken += part.broken;
-  total.sets += part.sets;
+  total.batches += part.batches;
   total.lostCommits += part.lostCommits;
   part.hits.forEach((hits, point) => (total.hits[point] = (total.hits[point] ?? 0) + hits));
   total.failure ??= part.failure;

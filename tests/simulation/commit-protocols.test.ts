@@ -34,7 +34,7 @@ describe('a shop with lost, late and repeated messages, crashes, pauses and part
     if (protocol === '3pc')
       expect(Math.min(result.undone, result.diverged - result.undone)).toBeGreaterThan(0);
     // Branches of several orders were executed together. 2PC and 3PC prepare them one by one.
-    if (protocol === 'saga' || protocol === 'tcc') expect(result.sets).toBeGreaterThan(schedules / 10);
+    if (protocol === 'saga' || protocol === 'tcc') expect(result.batches).toBeGreaterThan(schedules / 10);
     // Faults have affected nearly every failpoint; a longer run covers the others.
     const { reachable, missed } = coverageOf(result);
     expect(missed.length).toBeLessThan(reachable / 5);

@@ -12,8 +12,8 @@ export interface ScheduleCounts {
   readonly refused: number;
   /** Orders of `none` whose branches have different outcomes; transfers of 3PC too, if no repair is possible. */
   readonly broken: number;
-  /** Number of statements that executed a set of several branches. */
-  readonly sets: number;
+  /** Number of statements that executed a batch of several branches. */
+  readonly batches: number;
   /** Unconfirmed commits that the failovers of single clusters have lost. */
   readonly lostCommits?: number;
 }

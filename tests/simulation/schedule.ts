@@ -105,7 +105,7 @@ function playOrders(
   const count = (): ScheduleCounts => {
     const { committed, aborted, diverged } = shop.laws;
     const broken = protocol === 'none' ? brokenOrders(shop) : 0;
-    const sets = shop.databases.reduce((sum, { sharedStatements }) => sum + sharedStatements, 0);
+    const batches = shop.databases.reduce((sum, { sharedStatements }) => sum + sharedStatements, 0);
     const undone = [...diverged].filter((gid) => shop.log.has(gid, 'undoing')).length;
     return {
       committed,
@@ -114,7 +114,7 @@ function playOrders(
       undone,
       refused: shop.customers.refused,
       broken,
-      sets,
+      batches,
       lostCommits: shop.clusters.reduce((sum, { lostCommits }) => sum + lostCommits, 0),
     };
   };

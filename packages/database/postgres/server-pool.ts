@@ -17,7 +17,7 @@ const connectTimeoutMs = 3_000;
 const maxSilenceMs = statementTimeoutMs + 2_000;
 
 export const plannerSettings = {
-  // Otherwise PostgreSQL plans a statement for a set again at each use, which takes a third of its time.
+  // Otherwise PostgreSQL plans a statement for a batch again at each use, which takes a third of its time.
   plan_cache_mode: 'force_generic_plan',
   // A plan outlives the size of its tables. One made for a few orders would read all of them under load.
   enable_seqscan: 'off',

@@ -24,7 +24,7 @@ export type What =
   /**
    * Durable change of a participant's branch, for example prepared, committed, refused out-of-stock. Inside a
    * local transaction it becomes durable with the commit. `service`: service of the branch, if several share
-   * the process. `setSize`: number of branches that the same statement changed, if there were several.
+   * the process. `setSize`: the batch size, if the same statement changed several branches.
    */
   | { kind: 'did'; branch: number; state: string; service?: string; action?: string; setSize?: number }
   /** Order without a coordinator: one local transaction, or a sequence of them. */

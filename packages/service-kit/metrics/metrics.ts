@@ -168,7 +168,7 @@ export class Metrics {
   ]);
   readonly setsDivided = this.counter(
     'participant_sets_divided_total',
-    'Sets of branches that failed and ran again in parts',
+    'Batches of branches that failed and ran again in parts',
     [],
   );
   readonly messagesRejected = this.counter(

@@ -36,7 +36,7 @@ export async function runInSpan<Result>(
   }
 }
 
-/** Runs work that several requests share, such as one statement for a set of orders. Each of their traces shows it. */
+/** Runs work that several requests share, such as one statement for a batch of orders. Each of their traces shows it. */
 export function runForSpans<Result>(
   owners: readonly { readonly span: Span | undefined }[],
   work: () => Result,

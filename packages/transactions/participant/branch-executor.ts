@@ -5,7 +5,7 @@ import { invalidPayloadCode } from '#protocols/commit/messages.js';
 import { committedAloneCode } from '#protocols/commit/three-phase-commit/participant.js';
 import { Semaphore } from '#service-kit/overload/semaphore.js';
 import type { Clock } from '../runtime/clock.js';
-import { allAlone, inHalves, SetQueue } from '../runtime/set-queue.js';
+import { allAlone, inHalves, BatchQueue } from '../runtime/batch-queue.js';
 import type { BranchDatabase } from './branch-database.js';
 import {
   contradicted,
@@ -34,19 +34,19 @@ import { VoteTurns } from './vote-turns.js';
 /** Connections reserved for decisions, which release the locks that other statements wait for. */
 const connectionsForDecisions = 2;
 
-/** Maximum number of branches in a set. */
+/** Maximum number of branches in a batch. */
 const maxBranches = 256;
 
-/** The result of a branch, with the number of branches in its set. */
-interface InSet<Result> {
+/** The result of a branch, with the number of branches in its batch. */
+interface InBatch<Result> {
   readonly result: Result;
-  readonly setSize: number;
+  readonly batchSize: number;
 }
 
-type Queue<Item, Result> = Pick<SetQueue<Item, InSet<Result>>, 'add'>;
+type Queue<Item, Result> = Pick<BatchQueue<Item, InBatch<Result>>, 'add'>;
 
-/** The sets of one action. */
-interface HandlerSets {
+/** The queues of one action. */
+interface HandlerQueues {
   readonly apply: Queue<BranchWork, ApplyResult>;
   readonly try: Queue<BranchWork, ApplyResult>;
   readonly confirm: Queue<BranchKey, Change>;
@@ -80,9 +80,9 @@ export class BranchExecutor {
   private readonly work: Semaphore;
   private readonly votes: VoteTurns;
   private readonly maxWorking: number;
-  private readonly sets = new Map<BranchHandler, HandlerSets>();
+  private readonly queues = new Map<BranchHandler, HandlerQueues>();
 
-  /** @param divided called when a set runs again in parts, after the failure of one of its branches */
+  /** @param divided called when a batch runs again in parts, after the failure of one of its branches */
   constructor(
     private readonly database: BranchDatabase,
     private readonly handlers: Handlers,
@@ -101,7 +101,7 @@ export class BranchExecutor {
     const answer = await this.performPhase(task);
     // The branch has left no trace, because a failover or a faulty release has lost it. The repair executes it anew.
     if (task.phase === 'redo' && answer.type === 'invalid' && answer.code === 'unknown-transaction')
-      return applied('applied', await this.setsOf(task.handler).apply.add(workOf(task)));
+      return applied('applied', await this.queuesOf(task.handler).apply.add(workOf(task)));
     return policyOf(this.database).failsOverAlone ? this.afterLoss(answer) : answer;
   }
 
@@ -122,19 +122,19 @@ export class BranchExecutor {
     const handler = this.mayBelongToOther(task) ? await this.ownerOf(task) : task.handler;
     switch (phase) {
       case 'apply':
-        return applied('applied', await this.setsOf(handler).apply.add(workOf(task)));
+        return applied('applied', await this.queuesOf(handler).apply.add(workOf(task)));
       case 'try':
-        return applied('tried', await this.setsOf(handler).try.add(workOf(task)));
+        return applied('tried', await this.queuesOf(handler).try.add(workOf(task)));
       case 'confirm':
-        return confirmed(await this.setsOf(handler).confirm.add(key));
+        return confirmed(await this.queuesOf(handler).confirm.add(key));
       case 'cancel':
-        return cancelled(await this.setsOf(handler).cancel.add({ ...key, code }));
+        return cancelled(await this.queuesOf(handler).cancel.add({ ...key, code }));
       case 'prepare':
-        return this.setsOf(handler).twoPhase.prepare(workOf(task), task.attempt);
+        return this.queuesOf(handler).twoPhase.prepare(workOf(task), task.attempt);
       case 'commit':
-        return this.setsOf(handler).twoPhase.commit(key);
+        return this.queuesOf(handler).twoPhase.commit(key);
       case 'abort':
-        return this.setsOf(handler).twoPhase.abort(key, code);
+        return this.queuesOf(handler).twoPhase.abort(key, code);
       case 'can-commit':
         return this.votes.use(() => this.threePhase.canCommit(workOf(task), task.attempt, handler));
       case 'pre-commit':
@@ -144,7 +144,10 @@ export class BranchExecutor {
       case 'redo':
         return this.work.use(() => this.threePhase.redo(workOf(task), handler));
       case 'undo':
-        return cancelled({ result: await this.work.use(() => handler.undo(this.database, key)), setSize: 1 });
+        return cancelled({
+          result: await this.work.use(() => handler.undo(this.database, key)),
+          batchSize: 1,
+        });
     }
   }
 
@@ -162,7 +165,7 @@ export class BranchExecutor {
     const code = invalidPayloadCode;
     const { fence } = await this.work.use(() => handler.forbid(this.database, { ...key, code }));
     const result = applyResultOf(fence?.state === 'cancelled' ? { state: 'refused', code } : fence);
-    return applied('applied', { result, setSize: 1 });
+    return applied('applied', { result, batchSize: 1 });
   }
 
   /** A coordinator that has no record of a transaction decides a reservation without naming its action. */
@@ -176,11 +179,11 @@ export class BranchExecutor {
     return (await this.handlers.ofReservation(this.database, key)) ?? handler;
   }
 
-  private setsOf(handler: BranchHandler): HandlerSets {
-    const known = this.sets.get(handler);
+  private queuesOf(handler: BranchHandler): HandlerQueues {
+    const known = this.queues.get(handler);
     if (known !== undefined) return known;
     const { database, work, votes, prepared, threePhase } = this;
-    const sets: HandlerSets = {
+    const queues: HandlerQueues = {
       apply: this.newQueue(handler, (branches) => work.use(() => handler.apply(database, branches))),
       try: this.newQueue(handler, (branches) => work.use(() => handler.try(database, branches))),
       // It may wait for a row of a prepared transaction, so it must leave the reserved connections to its decision.
@@ -190,8 +193,8 @@ export class BranchExecutor {
       cancel: this.newQueue(handler, (branches) => work.use(() => handler.cancel(database, branches))),
       twoPhase: new TwoPhaseBranches({ database, handler, prepared, threePhase, work, votes }),
     };
-    this.sets.set(handler, sets);
-    return sets;
+    this.queues.set(handler, queues);
+    return queues;
   }
 
   private newQueue<Item, Result>(
@@ -199,9 +202,9 @@ export class BranchExecutor {
     work: (items: readonly Item[]) => Promise<readonly Result[]>,
   ): Queue<Item, Result> {
     if (handler.runsAlone === true)
-      return { add: async (item) => ({ result: await only(work([item])), setSize: 1 }) };
-    return new SetQueue(
-      async (items) => (await work(items)).map((result) => ({ result, setSize: items.length })),
+      return { add: async (item) => ({ result: await only(work([item])), batchSize: 1 }) };
+    return new BatchQueue(
+      async (items) => (await work(items)).map((result) => ({ result, batchSize: items.length })),
       {
         clock: this.clock,
         maxItems: maxBranches,
@@ -220,19 +223,19 @@ export class BranchExecutor {
   }
 }
 
-function applied(did: 'applied' | 'tried', { result, setSize }: InSet<ApplyResult>): Answer {
+function applied(did: 'applied' | 'tried', { result, batchSize }: InBatch<ApplyResult>): Answer {
   return result.result === 'applied'
-    ? done(did, result.fresh, setSize)
-    : { type: 'refused', code: result.code, did: `refused ${result.code}`, setSize };
+    ? done(did, result.fresh, batchSize)
+    : { type: 'refused', code: result.code, did: `refused ${result.code}`, batchSize };
 }
 
-function confirmed({ result: { fence, fresh }, setSize }: InSet<Change>): Answer {
-  if (fence?.state === 'confirmed' || fence?.state === 'applied') return done('confirmed', fresh, setSize);
+function confirmed({ result: { fence, fresh }, batchSize }: InBatch<Change>): Answer {
+  if (fence?.state === 'confirmed' || fence?.state === 'applied') return done('confirmed', fresh, batchSize);
   return contradicted(fence);
 }
 
-function cancelled({ result: { fence, fresh }, setSize }: InSet<Change>): Answer {
-  if (fence?.state === 'cancelled' || fence?.state === 'refused') return done('cancelled', fresh, setSize);
+function cancelled({ result: { fence, fresh }, batchSize }: InBatch<Change>): Answer {
+  if (fence?.state === 'cancelled' || fence?.state === 'refused') return done('cancelled', fresh, batchSize);
   return contradicted(fence);
 }
 

@@ -41,8 +41,8 @@ export interface Cancellation extends BranchKey {
 }
 
 /**
- * Runs one action of a service. `defineHandler` builds one from business SQL. A set-based handler implements this
- * interface itself: each change is one statement, which writes the data and the fences of a set of branches together.
+ * Runs one action of a service. `defineHandler` builds one from business SQL. A batching handler implements this
+ * interface itself: each change is one statement, which writes the data and the fences of a batch of branches together.
  * The results have the order of the branches. A rejected branch does not affect the others.
  *
  * The statement is atomic in every case: alone (saga, TCC), under PREPARE TRANSACTION (2PC, 3PC), or in the local
@@ -58,7 +58,7 @@ export interface BranchHandler<Payload = unknown> {
    * True if `cancel` cannot undo the work after its commit, and `confirm` can do it at any time after a yes.
    */
   readonly isFinal?: true;
-  /** True if a set would be no faster. Each branch then gets a connection of its own. */
+  /** True if a batch would be no faster. Each branch then gets a connection of its own. */
   readonly runsAlone?: true;
   /** Does the work, unless the fence shows that it was done, rejected or cancelled. */
   apply(sql: Sql, branches: readonly BranchWork<Payload>[]): Promise<readonly ApplyResult[]>;
@@ -82,10 +82,10 @@ export interface BranchHandler<Payload = unknown> {
   changed?(payload: Payload): void;
 }
 
-/** The result of a set with one branch. */
+/** The result of a batch with one branch. */
 export async function only<Result>(results: Promise<readonly Result[]>): Promise<Result> {
   const [result, ...others] = await results;
-  if (result === undefined || others.length > 0) throw new Error('A set of one branch has one result');
+  if (result === undefined || others.length > 0) throw new Error('A batch of one branch has one result');
   return result;
 }
 

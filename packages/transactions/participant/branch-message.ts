@@ -96,10 +96,10 @@ export type InvalidCode =
   /** The participant has carried out the opposite decision. A correct coordinator never sends both. */
   | 'contradiction';
 
-/** `did` names a durable change, for the trace. `setSize`: number of branches that one statement has changed. */
+/** `did` names a durable change, for the trace. `batchSize`: number of branches that one statement has changed. */
 export type Answer =
-  | { readonly type: 'done'; readonly did?: string; readonly setSize?: number }
-  | { readonly type: 'refused'; readonly code: string; readonly did?: string; readonly setSize?: number }
+  | { readonly type: 'done'; readonly did?: string; readonly batchSize?: number }
+  | { readonly type: 'refused'; readonly code: string; readonly did?: string; readonly batchSize?: number }
   | { readonly type: 'invalid'; readonly code: InvalidCode };
 
 /** A success without a change. */
@@ -107,8 +107,8 @@ export const doneBefore: Answer = { type: 'done' };
 
 export const invalid = (code: InvalidCode): Answer => ({ type: 'invalid', code });
 
-export const done = (did: string, fresh: boolean, setSize = 1): Answer =>
-  fresh ? { type: 'done', did, setSize } : doneBefore;
+export const done = (did: string, fresh: boolean, batchSize = 1): Answer =>
+  fresh ? { type: 'done', did, batchSize } : doneBefore;
 
 /** The fence does not match the decision. */
 export function contradicted(fence: FenceState | undefined): Answer {

@@ -15,10 +15,10 @@ export interface FenceRow {
   code: string | null;
 }
 
-/** A row of a set's result, for the branch at this place (from 1). */
-export interface SetRow {
+/** A row of a batch's result, for the branch at this place (from 1). */
+export interface BatchRow {
   place: number;
-  /** `waiting`: only the next statement can decide this branch, after the others of its set. */
+  /** `waiting`: only the next statement can decide this branch, after the others of its batch. */
   state: FenceRow['state'] | 'waiting';
   code: string | null;
 }
@@ -34,8 +34,8 @@ const maxAttempts = 3;
  */
 export class Fence {
   private readonly findRows: Statement<FenceRow & { place: number }>;
-  private readonly forbidRow: Statement<SetRow>;
-  private readonly sealRow: Statement<SetRow>;
+  private readonly forbidRow: Statement<BatchRow>;
+  private readonly sealRow: Statement<BatchRow>;
 
   constructor(schema: string) {
     this.findRows = {
@@ -66,11 +66,11 @@ export class Fence {
     return (await this.findAll(sql, [branch]))[0];
   }
 
-  /** Runs a statement that does or reserves the work. Branches that wait for others of their set follow. */
+  /** Runs a statement that does or reserves the work. Branches that wait for others of their batch follow. */
   async runFenced<Payload>(
     sql: Sql,
     branches: readonly BranchWork<Payload>[],
-    statement: Statement<SetRow>,
+    statement: Statement<BatchRow>,
     valuesOf: (payloads: readonly Payload[]) => readonly unknown[],
   ): Promise<readonly ApplyResult[]> {
     const results = new Map<BranchKey, ApplyResult>();
@@ -90,7 +90,7 @@ export class Fence {
       const known = open.filter((branch) => !results.has(branch) && !waiting.has(branch));
       const fences = await this.findAll(sql, known);
       known.forEach((branch, index) => results.set(branch, applyResultOf(fences[index])));
-      if (waiting.size === open.length) throw new Error('A statement decided no branch of its set');
+      if (waiting.size === open.length) throw new Error('A statement decided no branch of its batch');
       open = open.filter((branch) => waiting.has(branch));
     }
     return branches.map((branch) => results.get(branch) as ApplyResult);
@@ -104,11 +104,11 @@ export class Fence {
   async decide(
     sql: Sql,
     branches: readonly BranchKey[],
-    statement: Statement<SetRow>,
+    statement: Statement<BatchRow>,
     from: readonly FenceState['state'][],
   ): Promise<readonly Change[]> {
     const changes = new Map<BranchKey, Change>();
-    const deciding: Statement<SetRow> = { ...statement, hasWritten: anyRow };
+    const deciding: Statement<BatchRow> = { ...statement, hasWritten: anyRow };
     let open = branches;
     for (let look = 1; look <= maxAttempts && open.length > 0; look += 1) {
       for (const { place, state, code } of await sql.run(deciding, keysOf(open))) {
@@ -140,7 +140,7 @@ export class Fence {
    *
    * @throws Error if such a `redo` came between the two steps. The repair repeats its message.
    */
-  async undo(sql: Sql, branch: BranchKey, statement: Statement<SetRow>): Promise<Change> {
+  async undo(sql: Sql, branch: BranchKey, statement: Statement<BatchRow>): Promise<Change> {
     await this.decide(sql, [branch], statement, ['applied', 'tried', 'confirmed']);
     const [change] = await this.decide(sql, [branch], this.sealRow, ['cancelled']);
     if (change?.fence?.state !== 'refused') throw new Error('The branch is being worked on');
@@ -160,7 +160,7 @@ export class Fence {
  * True if `rows` prove that the statement has written a fence row, so that its commit has waited for a synchronous
  * replica. A row in the state `refused` or `waiting` does not prove that.
  */
-function hasDoneWork(rows: readonly SetRow[]): boolean {
+function hasDoneWork(rows: readonly BatchRow[]): boolean {
   return rows.some(({ state }) => state === 'applied' || state === 'tried');
 }
 
@@ -177,3 +177,6 @@ function freshResult(fence: FenceState): ApplyResult {
 export function toFenceState({ state, code }: FenceRow): FenceState {
   return state === 'refused' ? { state, code: code ?? 'cancelled' } : { state };
 }
+
+// The former name, which added services may import.
+export type { BatchRow as SetRow };

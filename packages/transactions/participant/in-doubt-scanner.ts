@@ -13,7 +13,7 @@ import type { BranchDatabase } from './branch-database.js';
 import type { BranchHandler, BranchKey } from './branch-handler.js';
 import { hasJumped, type ClockReading } from './clock-jumps.js';
 import type { DecidedAlone, ThreePhaseBranches } from './three-phase-branches.js';
-import { branchesOfSet, preparedSets } from './legacy-sets.js';
+import { branchesOfBatch, preparedBatches } from './legacy-batches.js';
 import type { Terms } from './terms.js';
 
 const betweenLooksMs = 500;
@@ -43,8 +43,8 @@ export interface InDoubtScannerParts {
 }
 
 interface Waiting {
-  readonly kind: 'prepared' | 'set' | 'tried' | 'three-phase' | 'term' | 'clock';
-  /** Of a legacy set: the name of its prepared transaction. */
+  readonly kind: 'prepared' | 'batch' | 'tried' | 'three-phase' | 'term' | 'clock';
+  /** Of a legacy batch: the name of its prepared transaction. */
   readonly gid: string | null;
   readonly branch: number | null;
   /** The highest term known to any instance of the service. Of `clock`: the database's epoch milliseconds. */
@@ -100,8 +100,8 @@ export class InDoubtScanner {
     for (const { kind, gid, branch, term } of waiting) {
       if (kind === 'term') this.parts.terms.learn(term ?? 0);
       else if (kind === 'clock') continue;
-      else if (kind === 'set') {
-        for (const key of branchesOfSet(gid ?? '')) await this.resolveBranch('prepared', key);
+      else if (kind === 'batch') {
+        for (const key of branchesOfBatch(gid ?? '')) await this.resolveBranch('prepared', key);
       } else if (gid !== null && branch !== null) await this.resolveBranch(kind, { gid, branch });
     }
   }
@@ -211,7 +211,7 @@ function findWaiting(handlers: InDoubtScannerParts['handlers']): Statement<Waiti
       )
       SELECT kind, gid, branch, NULL::bigint AS term FROM waiting
       UNION ALL (
-        SELECT 'set', name, NULL, NULL FROM ${preparedSets(schema)}
+        SELECT 'batch', name, NULL, NULL FROM ${preparedBatches(schema)}
         WHERE ${olderThan('prepared', inDoubtAfterMs)}
         LIMIT ${maxBranches}
       )

@@ -81,7 +81,7 @@ export class Participant {
     const { database, metrics, logger } = options;
     this.executor = new BranchExecutor(database, this.handlers, this.clock, (error, branches) => {
       metrics.setsDivided.inc({});
-      logger.warn({ err: error, branches }, 'a set of branches failed, and runs again in parts');
+      logger.warn({ err: error, branches }, 'a batch of branches failed, and runs again in parts');
     });
   }
 
@@ -206,10 +206,16 @@ export class Participant {
     }
     if (answer.type !== 'invalid' && answer.did !== undefined) {
       const { gid, branch, correlationId } = request;
-      const { did: state, setSize = 1 } = answer;
+      const { did: state, batchSize = 1 } = answer;
       // A lane stands for the first action of its service, so a diagram names only the others.
       const action = this.handlers.isFirstOfSchema(handler) ? undefined : { action: handler.action.name };
-      const what = { kind: 'did', branch, state, ...action, ...(setSize > 1 && { setSize }) } as const;
+      const what = {
+        kind: 'did',
+        branch,
+        state,
+        ...action,
+        ...(batchSize > 1 && { setSize: batchSize }),
+      } as const;
       this.options.trace.record(gid, correlationId, what);
     }
     // A repeated message counts too: the process that made the change may have crashed before this call.

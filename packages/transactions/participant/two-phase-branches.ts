@@ -2,7 +2,7 @@ import type { Semaphore } from '#service-kit/overload/semaphore.js';
 import type { BranchDatabase } from './branch-database.js';
 import type { BranchHandler, BranchKey, BranchWork } from './branch-handler.js';
 import { contradicted, done, doneBefore, type Answer } from './branch-message.js';
-import { LegacySets } from './legacy-sets.js';
+import { LegacyBatches } from './legacy-batches.js';
 import type { PreparedTransactions } from './prepared-transactions.js';
 import type { ThreePhaseBranches } from './three-phase-branches.js';
 import type { VoteTurns } from './vote-turns.js';
@@ -22,17 +22,17 @@ interface TwoPhaseParts {
  * whole. So no other transaction ever sees the work of a branch that is aborted.
  */
 export class TwoPhaseBranches {
-  private readonly legacySets: LegacySets;
+  private readonly legacyBatches: LegacyBatches;
 
   constructor(private readonly parts: TwoPhaseParts) {
-    this.legacySets = new LegacySets(parts.database, parts.handler, parts.prepared);
+    this.legacyBatches = new LegacyBatches(parts.database, parts.handler, parts.prepared);
   }
 
   async prepare(branch: BranchWork, attempt: number): Promise<Answer> {
     const { prepared, handler, votes } = this.parts;
     const name = twoPhaseName(branch);
     const wasPrepared = async (): Promise<boolean> =>
-      (await prepared.exists(name)) || (await this.legacySets.find(branch)) !== undefined;
+      (await prepared.exists(name)) || (await this.legacyBatches.find(branch)) !== undefined;
     // The prepared transaction holds the lock on its own fence row. A second run would wait for it.
     if (attempt > 1 && (await wasPrepared())) return doneBefore;
     return votes.use(() => prepared.prepare({ name, handler, branch, wasPrepared }));
@@ -41,10 +41,10 @@ export class TwoPhaseBranches {
   async commit(key: BranchKey): Promise<Answer> {
     const { prepared, handler, database } = this.parts;
     if (await prepared.commit(twoPhaseName(key))) return done('committed', true);
-    await this.legacySets.decide(key, null);
+    await this.legacyBatches.decide(key, null);
     const fence = await handler.find(database, key);
     if (fence?.state === 'applied') return doneBefore;
-    return (await this.legacySets.complete(key, null)) ? done('committed', true) : contradicted(fence);
+    return (await this.legacyBatches.complete(key, null)) ? done('committed', true) : contradicted(fence);
   }
 
   /** 3PC aborts with the same message, so this ends a branch of either protocol. */
@@ -52,14 +52,14 @@ export class TwoPhaseBranches {
     const { prepared, handler, threePhase, work } = this.parts;
     const name = twoPhaseName(key);
     // The rollback releases locks, so it must not queue behind the statements that wait for them.
-    if (!(await prepared.rollback(name))) await this.legacySets.decide(key, code);
+    if (!(await prepared.rollback(name))) await this.legacyBatches.decide(key, code);
     // The abort overtakes the queued prepares. Its own may be among them, and would take locks for nothing.
     const answer = await work.useUrgently(async () => {
       // The branch may have been prepared while the abort was queued.
       if (await prepared.exists(name)) await prepared.rollback(name);
       return threePhase.abort(key, handler, code);
     });
-    return answer.type === 'invalid' && (await this.legacySets.complete(key, code))
+    return answer.type === 'invalid' && (await this.legacyBatches.complete(key, code))
       ? done('aborted', true)
       : answer;
   }

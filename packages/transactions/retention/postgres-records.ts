@@ -23,8 +23,8 @@ export interface WorkingTables {
   readonly unsettled: string;
 }
 
-/** Such a set may still commit an aborted branch, and then needs its fence to compensate it (see LegacySets). */
-const findPreparedSet: Statement<unknown> = {
+/** Such a batch may still commit an aborted branch, and then needs its fence to compensate it (see LegacyBatches). */
+const findPreparedBatch: Statement<unknown> = {
   name: 'retention-prepared-set',
   text: `SELECT FROM pg_prepared_xacts WHERE database = current_database() AND gid LIKE 'set:%' LIMIT 1`,
 };
@@ -61,8 +61,8 @@ export class PostgresRecords implements WorkingRecords {
     retentionMs,
     hasCoordinator,
   }: ListUnsettledRequest): Promise<ListUnsettledReply> {
-    if ((await this.runOnAll(findPreparedSet, [])).length > 0)
-      throw new Problem('upstream-unavailable', 'A prepared set of version 0.1 is not recovered yet');
+    if ((await this.runOnAll(findPreparedBatch, [])).length > 0)
+      throw new Problem('upstream-unavailable', 'A prepared batch of version 0.1 is not recovered yet');
     const rows = await this.runOnAll(unsettledOf(this.tables), [first, last, retentionMs, hasCoordinator]);
     return { gids: firstGids(rows.map(({ gid }) => gid)) };
   }

@@ -17,7 +17,7 @@ interface Group {
 }
 
 /**
- * Starts work in groups, so that its next steps arrive together and fit into the same sets. The next group starts once
+ * Starts work in groups, so that its next steps arrive together and fit into the same batches. The next group starts once
  * the queue is as long as the work in flight. If recent starts had more callers, it lingers a moment for them. A light
  * load never waits.
  */

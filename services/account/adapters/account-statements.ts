@@ -1,8 +1,8 @@
-import type { SetRow } from '#transactions/participant/fence.js';
+import type { BatchRow } from '#transactions/participant/fence.js';
 import type { Statement } from '#database/postgres/database.js';
 
 /**
- * Statements of the branches that debit accounts. Each one executes a set of branches, as explained in
+ * Statements of the branches that debit accounts. Each one executes a batch of branches, as explained in
  * services/inventory/adapters/stock-statements.ts.
  *
  * Parameters: $1 gids, $2 branches. Those that do the work have $3 accounts and $4 amounts too.
@@ -74,12 +74,12 @@ const results = `
     SELECT place, state, code FROM fence JOIN asked ON ${ofBranch('fence', 'asked')}`;
 const resultsAndWaiting = `${results} UNION ALL SELECT place, 'waiting', NULL FROM verdict WHERE waits`;
 
-export const debit: Statement<SetRow> = {
+export const debit: Statement<BatchRow> = {
   name: 'account-debit',
   text: `WITH ${firstVerdict('applied')}, ${debited} ${resultsAndWaiting}`,
 };
 
-export const hold: Statement<SetRow> = {
+export const hold: Statement<BatchRow> = {
   name: 'account-hold',
   text: `
     WITH ${firstVerdict('tried')}, ${debitsOf('tried')}, held_now AS (
@@ -92,7 +92,7 @@ export const hold: Statement<SetRow> = {
 };
 
 /** Debits only what the participant of 3PC has aborted alone. */
-export const redo: Statement<SetRow> = {
+export const redo: Statement<BatchRow> = {
   name: 'account-redo',
   text: `
     WITH ${verdict('true')}, fence AS (
@@ -125,7 +125,7 @@ const ofDone = (states: string): string => `
         AND (SELECT state FROM account.fence WHERE ${ofBranch('fence', 'done')}) IN (${states})`;
 
 /** The fence lets only one of a concurrent confirm and cancel have an effect. */
-export const confirm: Statement<SetRow> = {
+export const confirm: Statement<BatchRow> = {
   name: 'account-confirm',
   text: `
     WITH ${asked}, ${lockedOf(ofTried)}, fence AS (
@@ -179,7 +179,7 @@ const takeBack = (doneStates: string): string => `
       FROM total WHERE ${ofTotal}
     ) ${results}`;
 
-export const cancel: Statement<SetRow> = { name: 'account-cancel', text: takeBack("'applied'") };
+export const cancel: Statement<BatchRow> = { name: 'account-cancel', text: takeBack("'applied'") };
 
 /** Only a repair takes back what TCC has confirmed. */
-export const undo: Statement<SetRow> = { name: 'account-undo', text: takeBack("'applied', 'confirmed'") };
+export const undo: Statement<BatchRow> = { name: 'account-undo', text: takeBack("'applied', 'confirmed'") };

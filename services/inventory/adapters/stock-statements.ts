@@ -1,9 +1,9 @@
-import type { SetRow } from '#transactions/participant/fence.js';
+import type { BatchRow } from '#transactions/participant/fence.js';
 import type { Statement } from '#database/postgres/database.js';
 
 /**
- * Statements of the branches that take items out of stock. Each one executes a set of branches. It locks the rows in
- * the order of their skus, so that concurrent sets cannot deadlock, and it writes the data and the fences together.
+ * Statements of the branches that take items out of stock. Each one executes a batch of branches. It locks the rows in
+ * the order of their skus, so that concurrent batches cannot deadlock, and it writes the data and the fences together.
  *
  * Parameters: $1 gids, $2 branches. Those that do the work have the items of all branches too: $3 the place of its
  * branch in $1, $4 skus, $5 quantities, $6 quoted prices.
@@ -86,12 +86,12 @@ const results = `
     SELECT place, state, code FROM fence JOIN asked ON ${ofBranch('fence', 'asked')}`;
 const resultsAndWaiting = `${results} UNION ALL SELECT place, 'waiting', NULL FROM verdict WHERE waits`;
 
-export const take: Statement<SetRow> = {
+export const take: Statement<BatchRow> = {
   name: 'inventory-reserve',
   text: `WITH ${firstVerdict('applied')}, ${taken} ${resultsAndWaiting}`,
 };
 
-export const putAside: Statement<SetRow> = {
+export const putAside: Statement<BatchRow> = {
   name: 'inventory-put-aside',
   text: `
     WITH ${firstVerdict('tried')}, ${itemsOf('tried')}, aside AS (
@@ -104,7 +104,7 @@ export const putAside: Statement<SetRow> = {
 };
 
 /** Takes only items of branches that the participant of 3PC has aborted alone. */
-export const redo: Statement<SetRow> = {
+export const redo: Statement<BatchRow> = {
   name: 'inventory-redo',
   text: `
     WITH ${verdict('true')}, fence AS (
@@ -137,7 +137,7 @@ const ofDone = (states: string): string => `
         AND (SELECT state FROM inventory.fence WHERE ${ofBranch('fence', 'done')}) IN (${states})`;
 
 /** The fence lets only one of a concurrent confirm and cancel have an effect. */
-export const confirm: Statement<SetRow> = {
+export const confirm: Statement<BatchRow> = {
   name: 'inventory-confirm',
   text: `
     WITH ${asked}, ${lockedOf(ofTried)}, fence AS (
@@ -191,7 +191,7 @@ const takeBack = (doneStates: string): string => `
       FROM total WHERE ${ofTotal}
     ) ${results}`;
 
-export const cancel: Statement<SetRow> = { name: 'inventory-cancel', text: takeBack("'applied'") };
+export const cancel: Statement<BatchRow> = { name: 'inventory-cancel', text: takeBack("'applied'") };
 
 /** Only a repair takes back what TCC has confirmed. */
-export const undo: Statement<SetRow> = { name: 'inventory-undo', text: takeBack("'applied', 'confirmed'") };
+export const undo: Statement<BatchRow> = { name: 'inventory-undo', text: takeBack("'applied', 'confirmed'") };

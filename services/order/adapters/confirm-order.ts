@@ -22,7 +22,7 @@ interface StatusRow {
 /** Code with which the branch of an order refuses, if a failover has lost the order and kept its transaction. */
 export const lostOrderCode = 'order-lost';
 
-/** The rows are locked in the order of their ids, so that concurrent sets cannot deadlock. */
+/** The rows are locked in the order of their ids, so that concurrent batches cannot deadlock. */
 const pending = `
     pending AS MATERIALIZED (
       SELECT id FROM orders.orders WHERE id = ANY ($1::uuid[]) AND status = 'PENDING' ORDER BY id FOR UPDATE

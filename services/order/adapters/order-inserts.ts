@@ -1,7 +1,7 @@
 import { Problem } from '#contract/errors/problem.js';
 import type { Database, Sql } from '#database/postgres/database.js';
 import type { Clock } from '#transactions/runtime/clock.js';
-import { inHalves, SetQueue } from '#transactions/runtime/set-queue.js';
+import { inHalves, BatchQueue } from '#transactions/runtime/batch-queue.js';
 import type { NewOrder } from '../domain/orders.js';
 import { insertOrders } from './orders.js';
 
@@ -18,10 +18,10 @@ const otherConnections = 2;
 
 /** Stores new orders. Those that arrive while a statement runs are stored together by the next one. */
 export class OrderInserts {
-  private readonly queue: SetQueue<Waiting, Inserted>;
+  private readonly queue: BatchQueue<Waiting, Inserted>;
 
   constructor(database: Sql & Pick<Database, 'poolSize'>, clock: Clock) {
-    this.queue = new SetQueue((waiting) => insertInTime(database, waiting, clock.nowMs()), {
+    this.queue = new BatchQueue((waiting) => insertInTime(database, waiting, clock.nowMs()), {
       clock,
       maxItems: 256,
       maxConcurrent: Math.max(1, database.poolSize - otherConnections),

@@ -13,7 +13,7 @@ import { OrderInserts, type Inserted } from './order-inserts.js';
 
 export type NotStored = Exclude<Inserted, 'added'>;
 
-/** Orders as intents. For speed, they are inserted in sets, and their own branch records the outcome. */
+/** Orders as intents. For speed, they are inserted in batches, and their own branch records the outcome. */
 export class OrderIntents implements Intents<PricedOrder, Order, NotStored> {
   private readonly inserts: OrderInserts;
 

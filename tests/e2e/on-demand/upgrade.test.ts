@@ -69,7 +69,7 @@ describe.each(releases)('the release %s', (commit) => {
   it('is replaced after kill -9 with orders in flight, and each order has one outcome', () =>
     withFormerShop(folder, async (shop) => {
       const streams = await openStreams(shop, 32);
-      // Only this release prepared several orders as one set.
+      // Only this release prepared several orders as one batch.
       await killAmidOrders(shop, streams, commit === 'c4cd0cb' ? /^set:/ : /./);
       await shop.start();
       await expectOneOutcomeEach(shop, streams);
@@ -172,7 +172,7 @@ async function withFormerShop(
   }
 }
 
-/** A stream for each atomic protocol. c4cd0cb prepares sets of orders if 2PC has many clients. */
+/** A stream for each atomic protocol. c4cd0cb prepares batches of orders if 2PC has many clients. */
 async function openStreams(shop: TestShop, twoPhaseClients: number): Promise<TestCustomer[]> {
   const products = await listProducts(new ShopClient(shop.url));
   const plentiful = products.filter(({ available }) => available >= 10_000);

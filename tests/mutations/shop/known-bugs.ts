@@ -39,9 +39,9 @@ export const knownBugs: readonly KnownBug[] = [
     suite: 'tests/engine/coordinator-channels.test',
   },
   {
-    bug: '2PC: a prepared set of an earlier release ends before all of its decisions',
-    file: 'packages/transactions/participant/legacy-sets.ts',
-    search: 'decisions.length < set.branches.length',
+    bug: '2PC: a prepared batch of an earlier release ends before all of its decisions',
+    file: 'packages/transactions/participant/legacy-batches.ts',
+    search: 'decisions.length < batch.branches.length',
     replacement: 'decisions.length === 0',
     suite: 'tests/engine/participant-two-phase.test',
   },

@@ -58,7 +58,7 @@ export function describeResult(result: Result): Record<string, unknown> {
     const { protocol, schedules, elections, committed, reads } = result;
     return { protocol, schedules, elections, committed, reads, violations };
   }
-  const { protocol, schedules, committed, aborted, diverged, undone, refused, broken, sets } = result;
+  const { protocol, schedules, committed, aborted, diverged, undone, refused, broken, batches } = result;
   const { reachable, missed } = coverageOf(result);
   const failpoints = { reachable, hit: reachable - missed.length, missed };
   return {
@@ -70,7 +70,7 @@ export function describeResult(result: Result): Record<string, unknown> {
     undone,
     refused,
     broken,
-    sets,
+    sets: batches,
     failpoints,
     violations,
   };
@@ -83,11 +83,11 @@ export function linesOf(result: Result, verbose: boolean): string[] {
     const { elections, committed, reads } = result;
     return [`${start} ${elections} elections, ${committed} entries committed, ${reads} reads; ${violations}`];
   }
-  const { protocol, committed, aborted, diverged, undone, refused, broken, sets } = result;
+  const { protocol, committed, aborted, diverged, undone, refused, broken, batches } = result;
   const { reachable, missed } = coverageOf(result);
   const more = protocol === '3pc' ? `, ${diverged} diverged and repaired (${undone} undone)` : '';
   const lost = protocol === 'none' || broken > 0 ? `, ${broken} left half done, as it does` : '';
-  const together = `${sets} sets of several branches`;
+  const together = `${batches} batches of several branches`;
   const hits = `faults at ${reachable - missed.length} of ${reachable} failpoints`;
   return [
     `${start} ${committed} committed, ${aborted} aborted${more}${lost}; ${refused} refusals; ${together}; ${hits}; ${violations}`,

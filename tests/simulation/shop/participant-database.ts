@@ -1,5 +1,5 @@
 import { undoneCode } from '#transactions/participant/branch-message.js';
-import type { SetRow } from '#transactions/participant/fence.js';
+import type { BatchRow } from '#transactions/participant/fence.js';
 import type { Marker } from '#transactions/participant/three-phase-markers.js';
 import { sqlState } from '#database/postgres/sql-state.js';
 import type { World } from '../kernel/world.js';
@@ -179,8 +179,8 @@ export class ParticipantDatabase implements TransactionalTables<OpenWork> {
     return isShort ? shortages[this.branch] : undefined;
   }
 
-  /** Does or reserves the work of a set. All branches are judged first. */
-  private work(gids: readonly number[], state: 'applied' | 'tried'): SetRow[] {
+  /** Does or reserves the work of a batch. All branches are judged first. */
+  private work(gids: readonly number[], state: 'applied' | 'tried'): BatchRow[] {
     const rows = this.judge(gids);
     for (const { place, state: result, code } of rows) {
       const gid = gids[place - 1] ?? -1;
@@ -194,9 +194,9 @@ export class ParticipantDatabase implements TransactionalTables<OpenWork> {
    * Result of each branch that is not in the fence. A branch waits for the next statement if the rows suffice for it
    * alone, and not for all branches up to it.
    */
-  private judge(gids: readonly number[]): SetRow[] {
+  private judge(gids: readonly number[]): BatchRow[] {
     const wanted = new Map<number, number>();
-    return gids.flatMap((gid, index): SetRow[] => {
+    return gids.flatMap((gid, index): BatchRow[] => {
       if (!this.isNew(gid)) return [];
       const code = this.refusalOf(gid);
       if (code !== undefined) return [{ place: index + 1, state: 'refused', code }];
@@ -219,8 +219,8 @@ export class ParticipantDatabase implements TransactionalTables<OpenWork> {
     this.setFence(gid, state, null);
   }
 
-  /** Decides each branch of a set. @param decide returns false if it changes nothing */
-  private change(gids: readonly number[], decide: (gid: number) => boolean): SetRow[] {
+  /** Decides each branch of a batch. @param decide returns false if it changes nothing */
+  private change(gids: readonly number[], decide: (gid: number) => boolean): BatchRow[] {
     return gids.flatMap((gid, index) => {
       if (!decide(gid)) return [];
       const { state, code } = this.fences.get(gid) ?? { state: 'cancelled', code: null };
@@ -265,7 +265,7 @@ export class ParticipantDatabase implements TransactionalTables<OpenWork> {
   }
 
   /** Repair: does the work of a branch that was aborted alone, if there is enough. */
-  private redo(gid: number): SetRow[] {
+  private redo(gid: number): BatchRow[] {
     if (this.fences.get(gid)?.state !== 'cancelled' || this.markers.get(gid)?.state !== 'aborted') return [];
     const code = this.refusalOf(gid);
     if (code !== undefined) return [{ place: 1, state: 'refused', code }];

@@ -1,9 +1,9 @@
-import type { SetRow } from '#transactions/participant/fence.js';
+import type { BatchRow } from '#transactions/participant/fence.js';
 import type { LockOwner } from './lock-table.js';
 
 /** A row of the fence. */
 export interface FenceRow {
-  readonly state: Exclude<SetRow['state'], 'waiting'>;
+  readonly state: Exclude<BatchRow['state'], 'waiting'>;
   readonly code: string | null;
   readonly sinceMs: number;
 }
@@ -16,4 +16,4 @@ export interface Prepared extends LockOwner {
 }
 
 /** Work in a transaction that is still open: the result of each branch. */
-export type OpenWork = Map<number, SetRow>;
+export type OpenWork = Map<number, BatchRow>;

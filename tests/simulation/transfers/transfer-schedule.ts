@@ -36,6 +36,6 @@ function countsOf({ accounts, log, laws, customers }: Bank): ScheduleCounts {
     undone: withRecord('undoing'),
     refused: customers.refused,
     broken: transfers.filter((transfer) => laws.isHalfDone(transfer)).length,
-    sets: 0,
+    batches: 0,
   };
 }

@@ -67,7 +67,7 @@ const params = z.strictObject({
 });
 
 const atOnce = estimate.connections;
-/** Many visitors fill the sets of a fast shop, but would wait beyond the deadline in a slow one. The better loop counts. */
+/** Many visitors fill the batches of a fast shop, but would wait beyond the deadline in a slow one. The better loop counts. */
 const orderingAtOnce = [24, 96];
 const customers = 24;
 /** A new process compiles its code during this time. */

@@ -28,7 +28,7 @@ export function describeEvent(what: What): Description {
         symbol: '●',
         text:
           [what.service, what.action, what.state].filter((part) => part !== undefined).join(': ') +
-          (what.setSize === undefined ? '' : `, set of ${what.setSize}`),
+          (what.setSize === undefined ? '' : `, batch of ${what.setSize}`),
         style: 'good',
       };
     case 'began':

@@ -44,7 +44,7 @@ describe('a space-time diagram', () => {
     ]);
     expect(drawn.split('\n').slice(1, 3)).toEqual([
       expect.stringMatching(/├─ prepare ─+▶│/),
-      expect.stringMatching(/● prepared, set of 12/),
+      expect.stringMatching(/● prepared, batch of 12/),
     ]);
   });
 

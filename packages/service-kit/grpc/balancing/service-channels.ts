@@ -57,7 +57,7 @@ export class ServiceChannels<Channel extends ServedChannel> {
 
   /**
    * The stream for a message; undefined if none is open. All messages of one turn of the event loop get the same one, so
-   * that the instance executes them as one set.
+   * that the instance executes them as one batch.
    *
    * @param key subject of the message, for `consistent-hash`, which chooses for each message
    */

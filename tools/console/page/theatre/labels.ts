@@ -9,7 +9,7 @@ export interface LabelWords {
   /** A message, an outcome, or the state of a branch. */
   readonly code: (text: string) => string;
   /** Follows the state of a branch that one statement changed together with others. */
-  readonly set: (branches: number) => string;
+  readonly batch: (branches: number) => string;
   readonly log: (record: string) => string;
   readonly began: Readonly<Record<'local' | 'best-effort', string>>;
   readonly timeout: (from: string) => string;
@@ -38,7 +38,7 @@ const englishFaults: Readonly<Record<FaultAction, string>> = {
 
 export const englishLabels: LabelWords = {
   code: (text) => text,
-  set: (branches) => `, set of ${branches}`,
+  batch: (branches) => `, batch of ${branches}`,
   log: (record) => `log ${record}`,
   began: { local: 'one local transaction', 'best-effort': 'one local transaction after the other' },
   timeout: (from) => `no response from ${from}`,
@@ -67,7 +67,7 @@ const chineseFaults: Readonly<Record<FaultAction, string>> = {
 
 export const chineseLabels: LabelWords = {
   code: inChinese,
-  set: (branches) => `，同批 ${branches} 个`,
+  batch: (branches) => `，同批 ${branches} 个`,
   log: (record) => `日志 ${record}`,
   began: { local: '一个本地事务', 'best-effort': '本地事务逐个执行' },
   timeout: (from) => `${from} 无响应`,
@@ -106,7 +106,7 @@ function labelOf(what: What, words: LabelWords): string {
       return (
         (what.service === undefined ? '' : `${what.service}: `) +
         words.code(what.state) +
-        (what.setSize === undefined ? '' : words.set(what.setSize))
+        (what.setSize === undefined ? '' : words.batch(what.setSize))
       );
     case 'began':
       return words.began[what.protocol];

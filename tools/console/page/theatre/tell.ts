@@ -110,7 +110,7 @@ function tellEvent({ process, what }: ProtocolEvent, before: Before, words: Sent
     case 'did':
       return [
         tellState(process, what, words),
-        ...(what.setSize === undefined ? [] : [words.inSet(what.setSize)]),
+        ...(what.setSize === undefined ? [] : [words.inBatch(what.setSize)]),
       ];
     case 'began':
       return [words.began[what.protocol]];

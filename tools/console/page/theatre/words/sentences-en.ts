@@ -58,7 +58,7 @@ export const english: Sentences = {
     cancelled: (process) => `Nothing of this order remains at ${process}.`,
   },
   refusedState: (process, code) => `${process} cannot do its part: ${code}.`,
-  inSet: (branches) => `The same statement changes ${branches} orders.`,
+  inBatch: (branches) => `The same statement changes ${branches} orders.`,
   inside: (service, state) => `The transaction contains the change of ${service}: ${state}.`,
   began: {
     local: 'One local transaction contains the whole order.',

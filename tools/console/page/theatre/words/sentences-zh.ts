@@ -57,7 +57,7 @@ export const chinese: Sentences = {
     cancelled: (process) => `${process} 中不再有此订单的任何修改。`,
   },
   refusedState: (process, code) => `${process} 无法完成它的部分：${code}。`,
-  inSet: (branches) => `同一条语句处理 ${branches} 个订单。`,
+  inBatch: (branches) => `同一条语句处理 ${branches} 个订单。`,
   inside: (service, state) => `此事务包含 ${service} 的修改：${inChinese(state)}。`,
   began: {
     local: '一个本地事务包含整个订单。',

@@ -32,7 +32,7 @@ export interface Sentences {
   readonly localAbort: string;
   readonly states: Readonly<Record<string, ((process: string) => string) | undefined>>;
   readonly refusedState: (process: string, code: string) => string;
-  readonly inSet: (branches: number) => string;
+  readonly inBatch: (branches: number) => string;
   readonly inside: (service: string, state: string) => string;
   readonly began: Readonly<Record<'local' | 'best-effort', string>>;
   readonly noResponse: (from: string, message: string) => string;

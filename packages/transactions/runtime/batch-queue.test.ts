@@ -1,50 +1,50 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from '@jest/globals';
-import { inHalves, SetQueue, type SetQueueOptions } from './set-queue.js';
+import { inHalves, BatchQueue, type BatchQueueOptions } from './batch-queue.js';
 
-interface Set {
+interface Batch {
   readonly items: readonly string[];
   readonly end: () => void;
   readonly fail: (error: Error) => void;
 }
 
-/** Records the sets, which the test ends. */
-function newQueueForTest(options: Partial<SetQueueOptions> = {}): {
-  queue: SetQueue<string, string>;
-  sets: Set[];
-  started: (count: number) => Promise<Set[]>;
+/** Records the batches, which the test ends. */
+function newQueueForTest(options: Partial<BatchQueueOptions> = {}): {
+  queue: BatchQueue<string, string>;
+  batches: Batch[];
+  started: (count: number) => Promise<Batch[]>;
 } {
-  const sets: Set[] = [];
+  const batches: Batch[] = [];
   const work = (items: readonly string[]): Promise<readonly string[]> =>
     new Promise((resolve, reject) => {
       const end = (): void => resolve(items.map((item) => item.toUpperCase()));
-      sets.push({ items, end, fail: reject });
+      batches.push({ items, end, fail: reject });
     });
-  const queue = new SetQueue(work, { maxItems: 4, maxConcurrent: 2, divide: () => undefined, ...options });
-  const started = async (count: number): Promise<Set[]> => {
-    while (sets.length < count) await nextTurn();
-    return sets;
+  const queue = new BatchQueue(work, { maxItems: 4, maxConcurrent: 2, divide: () => undefined, ...options });
+  const started = async (count: number): Promise<Batch[]> => {
+    while (batches.length < count) await nextTurn();
+    return batches;
   };
-  return { queue, sets, started };
+  return { queue, batches, started };
 }
 
-const itemsOf = (sets: readonly Set[]): string[] => sets.map(({ items }) => items.join(''));
+const itemsOf = (batches: readonly Batch[]): string[] => batches.map(({ items }) => items.join(''));
 
-describe('a queue of sets', () => {
-  it('runs items that arrive together as one set, and later ones as the next', async () => {
+describe('a queue of batches', () => {
+  it('runs items that arrive together as one batch, and later ones as the next', async () => {
     const { queue, started } = newQueueForTest({ maxConcurrent: 1 });
     const first = ['a', 'b'].map((item) => queue.add(item));
     const [one] = await started(1);
     const next = ['c', 'd', 'e'].map((item) => queue.add(item));
     one?.end();
     expect(await Promise.all(first)).toEqual(['A', 'B']);
-    const sets = await started(2);
-    sets[1]?.end();
+    const batches = await started(2);
+    batches[1]?.end();
     expect(await Promise.all(next)).toEqual(['C', 'D', 'E']);
-    expect(itemsOf(sets)).toEqual(['ab', 'cde']);
+    expect(itemsOf(batches)).toEqual(['ab', 'cde']);
   });
 
-  it('limits the items of a set', async () => {
+  it('limits the items of a batch', async () => {
     const { queue, started } = newQueueForTest();
     for (const item of 'abcdef') void queue.add(item);
     const [first] = await started(1);
@@ -52,19 +52,19 @@ describe('a queue of sets', () => {
     expect(itemsOf(await started(2))).toEqual(['abcd', 'ef']);
   });
 
-  it('starts the next set beside one that takes long, up to the maximum', async () => {
-    const { queue, sets, started } = newQueueForTest();
+  it('starts the next batch beside one that takes long, up to the maximum', async () => {
+    const { queue, batches, started } = newQueueForTest();
     const results = [queue.add('a')];
     await started(1);
     results.push(queue.add('b'));
     await started(2);
     results.push(queue.add('c'));
-    sets[1]?.end();
+    batches[1]?.end();
     expect(await results[1]).toBe('B');
     expect(itemsOf(await started(3))).toEqual(['a', 'b', 'c']);
   });
 
-  it('runs a failed set in halves, so that one item does not reject the others', async () => {
+  it('runs a failed batch in halves, so that one item does not reject the others', async () => {
     const alone: string[] = [];
     const work = (items: readonly string[]): Promise<readonly string[]> => {
       if (items.length === 1) alone.push(...items);
@@ -76,7 +76,7 @@ describe('a queue of sets', () => {
       return inHalves(size);
     };
     const options = { maxItems: 8, maxConcurrent: 1, divide };
-    const queue = new SetQueue(work, options);
+    const queue = new BatchQueue(work, options);
     const results = await Promise.allSettled([...'abcxefgh'].map((item) => queue.add(item)));
     expect(results.map(({ status }) => status === 'fulfilled')).toEqual([
       ...[true, true, true, false],
@@ -85,11 +85,11 @@ describe('a queue of sets', () => {
     expect({ alone, divided }).toEqual({ alone: ['c', 'x'], divided: 3 });
   });
 
-  it('rejects all items if a failed set is not divided', async () => {
+  it('rejects all items if a failed batch is not divided', async () => {
     const { queue, started } = newQueueForTest();
     const results = Promise.allSettled([queue.add('a'), queue.add('b')]);
-    const [set] = await started(1);
-    set?.fail(new Error('the connection is lost'));
+    const [batch] = await started(1);
+    batch?.fail(new Error('the connection is lost'));
     expect((await results).map(({ status }) => status)).toEqual(['rejected', 'rejected']);
     expect(itemsOf(await started(1))).toEqual(['ab']);
   });

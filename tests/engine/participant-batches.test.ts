@@ -46,11 +46,11 @@ const cutWaiting: Statement<{ cut: boolean }> = {
          WHERE datname = current_database() AND wait_event_type = 'Lock'`,
 };
 
-describe('a set of branches', () => {
+describe('a batch of branches', () => {
   let postgres: PostgresForTest;
   let database: Database;
   let participant: Participant;
-  /** Size of the set in which a branch was changed. */
+  /** Size of the batch in which a branch was changed. */
   const sizes = new Map<string, number>();
 
   beforeAll(async () => {
@@ -94,7 +94,7 @@ describe('a set of branches', () => {
     expect((await stockOf(database, scarce)).available).toBe(0);
   });
 
-  it('does not reject an order for items that a rejected order of its set wanted', async () => {
+  it('does not reject an order for items that a rejected order of its batch wanted', async () => {
     const [one, other] = [await newProduct(database, 1), await newProduct(database, 0)];
     const items = [one, other].map((sku) => ({ sku, quantity: 1, priceMinor: 100 }));
     expect(await askAll('apply', [reserve(...items), order(one, 1)])).toEqual(['out-of-stock', 'done']);
@@ -158,7 +158,7 @@ describe('a set of branches', () => {
     for (const sku of skus) expect(await stockOf(database, sku)).toEqual({ available: 4, sold: 1 });
   });
 
-  it('cancels and confirms the branches of one set independently', async () => {
+  it('cancels and confirms the branches of one batch independently', async () => {
     const [sku, account] = [await newProduct(database, 10), await newAccount(database, 1_000)];
     for (const action of [order(sku, 2), debit(account, 200)]) {
       const gids = [randomUUID(), randomUUID(), randomUUID()];

@@ -6,9 +6,9 @@ import { CollectorForTest } from '#service-kit/spans/collector-for-test.js';
 import { startSdkTracer, traceIdOf } from '#service-kit/spans/sdk-tracer.js';
 import { traceStatements } from '#service-kit/spans/statement-spans.js';
 import { setTracer } from '#service-kit/spans/tracer.js';
-import { SetQueue } from './set-queue.js';
+import { BatchQueue } from './batch-queue.js';
 
-test('the statement of a set is in the traces of its items, and in no other', async () => {
+test('the statement of a batch is in the traces of its items, and in no other', async () => {
   const collector = new CollectorForTest();
   await collector.start();
   const tracer = startSdkTracer(
@@ -24,7 +24,7 @@ test('the statement of a set is in the traces of its items, and in no other', as
     metrics.sql.startTimer({ statement: ids.join('+') })({ outcome: 'success' });
     return Promise.resolve(ids);
   };
-  const queue = new SetQueue(work, { maxItems: 2, maxConcurrent: 1, divide: () => undefined });
+  const queue = new BatchQueue(work, { maxItems: 2, maxConcurrent: 1, divide: () => undefined });
   await Promise.all(
     ['a', 'b', 'c'].map((id) => runInScope({ correlationId: id, span: request(id) }, () => queue.add(id))),
   );

@@ -3,8 +3,8 @@ import type { BranchDatabase } from './branch-database.js';
 import type { BranchHandler, BranchKey } from './branch-handler.js';
 import type { PreparedTransactions } from './prepared-transactions.js';
 
-interface PreparedSet {
-  /** The name on the server, which is an alias for a set of more than 8 branches. */
+interface PreparedBatch {
+  /** The name on the server, which is an alias for a batch of more than 8 branches. */
   readonly id: string;
   readonly branches: readonly BranchKey[];
 }
@@ -14,15 +14,15 @@ interface StoredDecision extends BranchKey {
   readonly abort: string | null;
 }
 
-/** The prepared sets of this database, as a table with `id`, the full `name`, and the time `prepared`. */
-export const preparedSets = (schema: string): string => `(
+/** The prepared batches of this database, as a table with `id`, the full `name`, and the time `prepared`. */
+export const preparedBatches = (schema: string): string => `(
   SELECT gid AS id, coalesce(name, gid) AS name, prepared
   FROM pg_prepared_xacts LEFT JOIN ${schema}.set_aliases ON alias = gid
   WHERE database = current_database() AND gid LIKE 'set:%'
-) AS sets`;
+) AS batches`;
 
 /** After `set:`, each branch has 23 digits of base64url: one for its index, and 22 for a zero nibble and its gid. */
-export function branchesOfSet(name: string): BranchKey[] {
+export function branchesOfBatch(name: string): BranchKey[] {
   if (!/^set:([\w-]{23})+$/.test(name)) return [];
   return (name.match(/[\w-]{23}/g) ?? []).map((digits) => {
     const hex = Buffer.from(`A${digits}`, 'base64url').toString('hex');
@@ -32,13 +32,13 @@ export function branchesOfSet(name: string): BranchKey[] {
 }
 
 /**
- * Recovers the prepared sets of data format 2, in which several branches of 2PC share one prepared transaction. This
+ * Recovers the prepared batches of data format 2, in which several branches of 2PC share one prepared transaction. This
  * release creates none, but finds them after an upgrade with transactions in flight.
  *
- * PostgreSQL ends a prepared transaction only as a whole, and a rollback would break the yes votes in it. So a set with
+ * PostgreSQL ends a prepared transaction only as a whole, and a rollback would break the yes votes in it. So a batch with
  * mixed decisions commits, and its aborted branches are compensated.
  */
-export class LegacySets {
+export class LegacyBatches {
   private readonly list: Statement<{ id: string; name: string }>;
   private readonly store: Statement<never>;
   private readonly read: Statement<StoredDecision>;
@@ -49,7 +49,7 @@ export class LegacySets {
     private readonly prepared: PreparedTransactions,
   ) {
     const { schema } = handler;
-    this.list = { name: `${schema}-list-sets`, text: `SELECT id, name FROM ${preparedSets(schema)}` };
+    this.list = { name: `${schema}-list-sets`, text: `SELECT id, name FROM ${preparedBatches(schema)}` };
     this.store = {
       name: `${schema}-store-decisions`,
       text: `
@@ -65,42 +65,42 @@ export class LegacySets {
     };
   }
 
-  /** The prepared set that contains the branch. */
-  async find({ gid, branch }: BranchKey): Promise<PreparedSet | undefined> {
+  /** The prepared batch that contains the branch. */
+  async find({ gid, branch }: BranchKey): Promise<PreparedBatch | undefined> {
     return (await this.database.run(this.list, []))
-      .map(({ id, name }) => ({ id, branches: branchesOfSet(name) }))
+      .map(({ id, name }) => ({ id, branches: branchesOfBatch(name) }))
       .find(({ branches }) => branches.some((one) => one.gid === gid && one.branch === branch));
   }
 
   /**
-   * Ends the set of a branch, if it has one. The caller then finds the result in the fence.
+   * Ends the batch of a branch, if it has one. The caller then finds the result in the fence.
    *
    * @param abort cause of the abort, and null for a commit
-   * @throws Error while other branches of the set are undecided. The coordinator repeats its decision.
+   * @throws Error while other branches of the batch are undecided. The coordinator repeats its decision.
    */
   async decide(key: BranchKey, abort: string | null): Promise<void> {
-    const set = await this.find(key);
-    if (set === undefined) return;
+    const batch = await this.find(key);
+    if (batch === undefined) return;
     const { database, handler, prepared } = this;
     if (handler.isFinal === true) {
       // Such a branch can be confirmed at any time. A stored row takes the place of its prepared yes.
-      await database.run(this.store, [...columnsOf(set.branches), null]);
-      await prepared.rollback(set.id);
+      await database.run(this.store, [...columnsOf(batch.branches), null]);
+      await prepared.rollback(batch.id);
       return;
     }
     await database.run(this.store, [...columnsOf([key]), abort]);
-    const decisions = await database.run(this.read, columnsOf(set.branches));
-    if (decisions.length < set.branches.length)
+    const decisions = await database.run(this.read, columnsOf(batch.branches));
+    if (decisions.length < batch.branches.length)
       throw new Error(
-        'A prepared set of an earlier release waits for the decisions about its other branches',
+        'A prepared batch of an earlier release waits for the decisions about its other branches',
       );
     const aborted = decisions.flatMap(({ abort: code, ...one }) => (code === null ? [] : [{ ...one, code }]));
-    await (aborted.length === decisions.length ? prepared.rollback(set.id) : prepared.commit(set.id));
+    await (aborted.length === decisions.length ? prepared.rollback(batch.id) : prepared.commit(batch.id));
     if (aborted.length > 0) await handler.cancel(database, aborted);
   }
 
   /**
-   * Completes a branch whose set has ended against its decision: it confirms a final branch that was rolled back, or
+   * Completes a branch whose batch has ended against its decision: it confirms a final branch that was rolled back, or
    * compensates an aborted one that was committed. False if the branch is neither.
    */
   async complete(key: BranchKey, abort: string | null): Promise<boolean> {
@@ -117,3 +117,6 @@ export class LegacySets {
 function columnsOf(branches: readonly BranchKey[]): unknown[] {
   return [branches.map(({ gid }) => gid), branches.map(({ branch }) => branch)];
 }
+
+// The former names, which added services may import.
+export { LegacyBatches as LegacySets, branchesOfBatch as branchesOfSet, preparedBatches as preparedSets };

@@ -2,17 +2,17 @@ import type { Span } from '#service-kit/logging/span.js';
 import { currentSpan, runForSpans } from '#service-kit/spans/tracer.js';
 import { systemClock, type Clock } from './clock.js';
 
-/** A set that takes longer no longer delays the next one. */
+/** A batch that takes longer no longer delays the next one. */
 const patienceMs = 20;
 
-export interface SetQueueOptions {
-  /** Maximum number of items in a set, so that a large set does not delay its first item for long. */
+export interface BatchQueueOptions {
+  /** Maximum number of items in a batch, so that a large batch does not delay its first item for long. */
   readonly maxItems: number;
-  /** Maximum number of sets in flight. */
+  /** Maximum number of batches in flight. */
   readonly maxConcurrent: number;
   /**
-   * Called after an error by which the whole set had no effect. Returns the groups, as places in the set, that run
-   * again as sets of their own. Undefined rejects all items.
+   * Called after an error by which the whole batch had no effect. Returns the groups, as places in the batch, that run
+   * again as batches of their own. Undefined rejects all items.
    */
   readonly divide: (error: unknown, size: number) => readonly (readonly number[])[] | undefined;
   /** Default: the system's. */
@@ -27,21 +27,21 @@ interface Waiting<Item, Result> {
 }
 
 /**
- * Runs items as sets, for example as one statement. Items that arrive while a set runs form the next one. So the
- * size of the sets follows the load, and a single item does not wait.
+ * Runs items as batches, for example as one statement. Items that arrive while a batch runs form the next one. So the
+ * size of the batches follows the load, and a single item does not wait.
  */
-export class SetQueue<Item, Result> {
+export class BatchQueue<Item, Result> {
   private waiting: Waiting<Item, Result>[] = [];
   private inFlight = 0;
   private isStartPlanned = false;
-  /** The latest set, unless it has ended or takes long. */
+  /** The latest batch, unless it has ended or takes long. */
   private current: symbol | undefined;
   private readonly clock: Clock;
 
   /** @param work returns the results in the order of the items */
   constructor(
     private readonly work: (items: readonly Item[]) => Promise<readonly Result[]>,
-    private readonly options: SetQueueOptions,
+    private readonly options: BatchQueueOptions,
   ) {
     this.clock = options.clock ?? systemClock;
   }
@@ -71,9 +71,9 @@ export class SetQueue<Item, Result> {
 
   private async start(): Promise<void> {
     const { maxItems } = this.options;
-    const set = this.waiting.slice(0, maxItems);
+    const batch = this.waiting.slice(0, maxItems);
     this.waiting = this.waiting.slice(maxItems);
-    const own = Symbol('set');
+    const own = Symbol('batch');
     this.current = own;
     this.inFlight += 1;
     const release = (): void => {
@@ -81,26 +81,26 @@ export class SetQueue<Item, Result> {
       this.planStart();
     };
     const stopWaiting = this.clock.after(patienceMs, release);
-    await this.run(set);
+    await this.run(batch);
     stopWaiting();
     this.inFlight -= 1;
     release();
   }
 
-  private async run(set: readonly Waiting<Item, Result>[]): Promise<void> {
+  private async run(batch: readonly Waiting<Item, Result>[]): Promise<void> {
     try {
-      const results = await runForSpans(set, () => this.work(set.map(({ item }) => item)));
-      if (results.length !== set.length) throw new Error('A set has one result for each item');
-      set.forEach(({ resolve }, index) => resolve(results[index] as Result));
+      const results = await runForSpans(batch, () => this.work(batch.map(({ item }) => item)));
+      if (results.length !== batch.length) throw new Error('A batch has one result for each item');
+      batch.forEach(({ resolve }, index) => resolve(results[index] as Result));
     } catch (error) {
-      const groups = set.length === 1 ? undefined : this.options.divide(error, set.length);
-      if (groups === undefined) for (const { reject } of set) reject(error);
-      else await Promise.all(groups.map((places) => this.run(places.flatMap((place) => set[place] ?? []))));
+      const groups = batch.length === 1 ? undefined : this.options.divide(error, batch.length);
+      if (groups === undefined) for (const { reject } of batch) reject(error);
+      else await Promise.all(groups.map((places) => this.run(places.flatMap((place) => batch[place] ?? []))));
     }
   }
 }
 
-/** Divides a set until the item that makes it fail is alone. */
+/** Divides a batch until the item that makes it fail is alone. */
 export function inHalves(size: number): number[][] {
   const places = Array.from({ length: size }, (_, place) => place);
   const half = Math.ceil(size / 2);
@@ -110,3 +110,6 @@ export function inHalves(size: number): number[][] {
 export function allAlone(size: number): number[][] {
   return Array.from({ length: size }, (_, place) => [place]);
 }
+
+// The former names, which added services may import.
+export { BatchQueue as SetQueue, type BatchQueueOptions as SetQueueOptions };

@@ -87,6 +87,11 @@ orders:
   deadlineMs: 2000
   # Maximum of orders in flight at the coordinator. Further orders get 429 with Retry-After.
   maxInFlight: 4096
+  # Concurrent orders and transfers share SQL statements, messages and writes of the coordinator's log, and under load they
+  # wait briefly for each other. With false, each has its own, also in added services; use it to measure what batching buys.
+  # What remains shared is the same as at stage 9: PostgreSQL's group commit, queries for the WAL position, waits for a
+  # synchronous replica, cache invalidations, and network packets. Stages without a coordinator never batch.
+  batching: true
   # Time after which the log records and fences of an ended transaction are deleted: 10s or more (units s, m, h, d), or
   # forever. The orders themselves stay.
   retention: 7d

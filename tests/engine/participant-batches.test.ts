@@ -1,9 +1,10 @@
 import { randomUUID } from 'node:crypto';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import type { Database, Statement } from '#database/postgres/database.js';
 import type { Branch } from '#transactions/branches/branch.js';
 import type { Participant } from '#transactions/participant/participant.js';
 import type { Phase } from '#protocols/commit/messages.js';
+import { batching } from '#service-kit/config/batching.js';
 import { Trace } from '#service-kit/trace/trace.js';
 import {
   balanceOf,
@@ -63,6 +64,7 @@ describe('a batch of branches', () => {
     // The first message stores the coordinator's term.
     await askAll('cancel', [debit(randomUUID(), 1)]);
   });
+  afterEach(() => void (batching.isEnabled = true));
   afterAll(() => postgres.remove());
 
   /** Sends messages for all branches at once. */
@@ -72,6 +74,27 @@ describe('a batch of branches', () => {
     gids: string[] = actions.map(() => randomUUID()),
   ) => Promise.all(actions.map((action, i) => ask(participant, { phase, action, gid: gids[i] ?? '' })));
   const order = (sku: string, quantity: number): Branch => reserve({ sku, quantity, priceMinor: 100 });
+
+  it.each([
+    [true, 12],
+    [false, 1],
+  ])('with batching %s, has the size %i in each phase of saga and TCC', async (isEnabled, size) => {
+    batching.isEnabled = isEnabled;
+    const sku = await newProduct(database, 24);
+    const actions = Array.from({ length: 12 }, () => order(sku, 1));
+    for (const phases of [
+      ['apply', 'cancel'],
+      ['try', 'confirm'],
+    ] as const) {
+      const gids = actions.map(() => randomUUID());
+      for (const phase of phases) {
+        sizes.clear();
+        expect(await askAll(phase, actions, gids)).toEqual(actions.map(() => 'done'));
+        expect(gids.map((gid) => sizes.get(gid))).toEqual(actions.map(() => size));
+      }
+    }
+    expect((await stockOf(database, sku)).available).toBe(12);
+  });
 
   it.each(['apply', 'try'] as const)('competes for one row in the order of arrival (%s)', async (phase) => {
     const [scarce, account] = [await newProduct(database, 5), await newAccount(database, 500)];

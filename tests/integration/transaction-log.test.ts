@@ -1,8 +1,9 @@
 import { randomUUID } from 'node:crypto';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import type { Metrics } from '#service-kit/metrics/metrics.js';
 import type { Database, Statement } from '#database/postgres/database.js';
 import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
+import { batching } from '#service-kit/config/batching.js';
 import { GroupCommitLog, readLogOnDisk } from '#services/coordinator/adapters/transaction-log.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import {
@@ -27,6 +28,7 @@ describe('the coordinator’s log', () => {
     metrics = newMetricsForTest();
     database = await postgres.open('coordinator', ['coordinator'], metrics);
   });
+  afterEach(() => void (batching.isEnabled = true));
   afterAll(() => postgres.remove());
 
   const newLog = (term = 0, fenced = (): void => undefined): GroupCommitLog =>
@@ -40,7 +42,7 @@ describe('the coordinator’s log', () => {
   const recordsOf = async ({ gid }: Transaction): Promise<string[]> => {
     const statement: Statement<{ kind: string }> = {
       name: 'test-records',
-      text: 'SELECT kind FROM coordinator.log WHERE gid = $1 ORDER BY ctid',
+      text: 'SELECT kind FROM coordinator.log WHERE gid = $1 ORDER BY seq',
     };
     const rows = await database.run(statement, [gid]);
     return rows.map(({ kind }) => kind);
@@ -102,6 +104,18 @@ describe('the coordinator’s log', () => {
     expect(after.records - before.records).toBe(200);
     expect(after.writes - before.writes).toBeLessThan(10);
     expect(await Promise.all(transactions.map(recordsOf))).toEqual(transactions.map(() => ['begin']));
+  });
+
+  it('writes each record alone and in order without batching', async () => {
+    batching.isEnabled = false;
+    const [log, transactions] = [newLog(), Array.from({ length: 10 }, newTransaction)];
+    const before = await written();
+    for (const one of transactions) void log.append(one, { kind: 'begin' }, false);
+    await Promise.all(transactions.map((one) => log.append(one, { kind: 'commit' }, true)));
+    expect(await written()).toEqual({ records: before.records + 20, writes: before.writes + 20 });
+    expect(await Promise.all(transactions.map(recordsOf))).toEqual(
+      transactions.map(() => ['begin', 'commit']),
+    );
   });
 
   it('accepts the same record twice', async () => {

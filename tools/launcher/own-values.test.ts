@@ -100,12 +100,13 @@ describe('own values', () => {
 
   test('are reported where they have no effect', async () => {
     const { notices } = await choose(
-      { set: ['postgres.synchronous=flush,image.tag=x,log.level=warn'] },
+      { set: ['postgres.synchronous=flush,image.tag=x,log.level=warn,orders.batching=false'] },
       { stage: 1 },
     );
     expect(notices).toEqual([
       'No effect, because postgres.replicas is 0: postgres.synchronous',
       'No effect, because this shop does not run in Kubernetes: image.tag',
+      expect.stringMatching(/^No effect, because .*coordinator.*: orders.batching$/),
     ]);
   });
 

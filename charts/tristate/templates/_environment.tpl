@@ -90,6 +90,9 @@ Environment of a process, in the order of tools/launcher/services.ts; a test com
   (list "TRISTATE_OVERLOAD_ORDERS_IN_FLIGHT" ($values.overload.ordersInFlight | int | toString))
   (list "TRISTATE_OVERLOAD_READS_IN_FLIGHT" ($values.overload.readsInFlight | int | toString))
 ) -}}
+{{- if not $values.orders.batching -}}
+{{- $plain = append $plain (list "TRISTATE_ORDER_BATCHING" "off") -}}
+{{- end -}}
 {{- with include "tristate.redisUrl" .root -}}
 {{- $plain = append $plain (list "TRISTATE_REDIS_URL" .) -}}
 {{- end -}}

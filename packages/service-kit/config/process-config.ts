@@ -92,7 +92,7 @@ export abstract class ProcessConfig {
   abstract readonly canaries?: PlannedCanaries;
   /** Addresses of the other services' processes, for the transport. */
   abstract readonly peers: ReadonlyMap<ServiceName, readonly string[]>;
-  abstract readonly order: { readonly deadlineMs: number };
+  abstract readonly order: { readonly deadlineMs: number; readonly batching?: boolean };
   /** `maxOpen`: transactions that the coordinator has in flight at once. */
   abstract readonly transactions: { readonly defaultProtocol: ProtocolName; readonly maxOpen: number };
   /** Time for which the working records of an ended transaction are kept. Absent or Infinity: for ever. */
@@ -256,6 +256,7 @@ const environmentSchema = z.object({
   TRISTATE_RELEASE: z.string().default(''),
   TRISTATE_ORDER_PROTOCOL: z.enum(protocolNames).default('saga'),
   TRISTATE_ORDER_DEADLINE_MS: z.coerce.number().int().min(50).max(60_000).default(2000),
+  TRISTATE_ORDER_BATCHING: onOff.default(true),
   TRISTATE_ORDER_RETENTION: retention.prefault('7d'),
   TRISTATE_INVARIANTS_INTERVAL_SECONDS: z.coerce.number().int().min(0).max(3_600).default(15),
   TRISTATE_ORDER_MAX_IN_FLIGHT: z.coerce.number().int().min(1).max(100_000).default(4096),
@@ -343,7 +344,7 @@ export function readProcessConfig(
     canaryPercent: env.TRISTATE_CANARY_PERCENT,
     canaries: env.TRISTATE_CANARIES,
     peers: env.TRISTATE_PEERS,
-    order: { deadlineMs: env.TRISTATE_ORDER_DEADLINE_MS },
+    order: { deadlineMs: env.TRISTATE_ORDER_DEADLINE_MS, batching: env.TRISTATE_ORDER_BATCHING },
     transactions: { defaultProtocol: env.TRISTATE_ORDER_PROTOCOL, maxOpen: env.TRISTATE_ORDER_MAX_IN_FLIGHT },
     retentionMs: env.TRISTATE_ORDER_RETENTION,
     invariantsIntervalMs: env.TRISTATE_INVARIANTS_INTERVAL_SECONDS * 1_000,

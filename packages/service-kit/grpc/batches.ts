@@ -1,5 +1,6 @@
 import type { OpenedStream } from '../calls/service-clients.js';
 import type { ServedStream } from '../calls/service-server.js';
+import { batching } from '../config/batching.js';
 
 /** Several messages that travel as one, since a message of its own costs more than its content. */
 export interface Batch<Message> {
@@ -8,7 +9,7 @@ export interface Batch<Message> {
 
 type Deliver<Message> = (message: Message) => void;
 
-/** Collects the messages of one turn of the event loop. */
+/** Collects the messages of one turn of the event loop. Without batching, it sends each message at once. */
 function newSender<Message>(send: (batch: Batch<Message>) => unknown): {
   write: (message: Message) => boolean;
   flush: () => void;
@@ -20,7 +21,8 @@ function newSender<Message>(send: (batch: Batch<Message>) => unknown): {
     if (batch.messages.length > 0) send(batch);
   };
   const write = (message: Message): boolean => {
-    if (messages.push(message) === 1) setImmediate(flush);
+    if (!batching.isEnabled) send({ messages: [message] });
+    else if (messages.push(message) === 1) setImmediate(flush);
     return true;
   };
   return { write, flush };

@@ -1,6 +1,8 @@
 import { EventEmitter } from 'node:events';
-import { expect, it } from '@jest/globals';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { afterEach, expect, it } from '@jest/globals';
 import type { ServedStream } from '../calls/service-server.js';
+import { batching } from '../config/batching.js';
 import type { Batch } from './batches.js';
 import { StreamEndpoint } from './stream-endpoint.js';
 
@@ -17,6 +19,21 @@ class Stream extends EventEmitter {
     this.emit('written');
   };
 }
+
+afterEach(() => void (batching.isEnabled = true));
+
+it.each([
+  [true, [3]],
+  [false, [1, 1, 1]],
+])('with batching %s, sends three responses in batches of %j', async (isEnabled, sizes) => {
+  batching.isEnabled = isEnabled;
+  const server = { processName: 'coordinator-1', logger: { error: () => undefined } };
+  const stream = new Stream();
+  new StreamEndpoint<Message, Message>((message) => Promise.resolve(message), server).accept(stream as never);
+  stream.emit('data', { messages: ['a', 'b', 'c'].map((correlationId) => ({ correlationId })) });
+  while (stream.written.length < sizes.length) await nextTurn();
+  expect(stream.written.map((batch) => (batch as Batch<Message>).messages.length)).toEqual(sizes);
+});
 
 it('sends no response to a message that fails, and responds to the next one', async () => {
   const logged: unknown[] = [];

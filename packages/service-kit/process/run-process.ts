@@ -3,6 +3,7 @@ import { setFlagsFromString } from 'node:v8';
 import 'reflect-metadata';
 import type { DynamicModule, Provider, Type } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import { batching } from '../config/batching.js';
 import { readProcessConfig, type ProcessConfig } from '../config/process-config.js';
 import type { ServiceName } from '#contract/service-names.js';
 import { limitConnectTime } from '../connections/limit-connect-time.js';
@@ -62,6 +63,7 @@ export async function runProcess(service: ServiceDefinition): Promise<void> {
     process.exitCode = 1;
     return;
   }
+  batching.isEnabled = config.order.batching ?? true;
   // Most code of a start runs once, and is not worth optimizing.
   setFlagsFromString('--no-opt');
   const parts = createProcessParts(config);

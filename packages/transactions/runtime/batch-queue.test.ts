@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { describe, expect, it } from '@jest/globals';
+import { afterEach, describe, expect, it } from '@jest/globals';
+import { batching } from '#service-kit/config/batching.js';
 import { inHalves, BatchQueue, type BatchQueueOptions } from './batch-queue.js';
 
 interface Batch {
@@ -31,6 +32,18 @@ function newQueueForTest(options: Partial<BatchQueueOptions> = {}): {
 const itemsOf = (batches: readonly Batch[]): string[] => batches.map(({ items }) => items.join(''));
 
 describe('a queue of batches', () => {
+  afterEach(() => void (batching.isEnabled = true));
+
+  it('runs each item alone without batching, up to the maximum at the same time', async () => {
+    batching.isEnabled = false;
+    const { queue, batches, started } = newQueueForTest();
+    const results = ['a', 'b', 'c'].map((item) => queue.add(item));
+    expect(itemsOf(batches)).toEqual(['a', 'b']);
+    batches[1]?.end();
+    expect(await results[1]).toBe('B');
+    expect(itemsOf(await started(3))).toEqual(['a', 'b', 'c']);
+  });
+
   it('runs items that arrive together as one batch, and later ones as the next', async () => {
     const { queue, started } = newQueueForTest({ maxConcurrent: 1 });
     const first = ['a', 'b'].map((item) => queue.add(item));

@@ -1,4 +1,6 @@
+import { batching } from '#service-kit/config/batching.js';
 import type { Span } from '#service-kit/logging/span.js';
+import { Semaphore } from '#service-kit/overload/semaphore.js';
 import { currentSpan, runForSpans } from '#service-kit/spans/tracer.js';
 import { systemClock, type Clock } from './clock.js';
 
@@ -29,6 +31,8 @@ interface Waiting<Item, Result> {
 /**
  * Runs items as batches, for example as one statement. Items that arrive while a batch runs form the next one. So the
  * size of the batches follows the load, and a single item does not wait.
+ *
+ * Without batching, each item is a batch of its own, and up to `maxConcurrent` items run at the same time.
  */
 export class BatchQueue<Item, Result> {
   private waiting: Waiting<Item, Result>[] = [];
@@ -37,6 +41,7 @@ export class BatchQueue<Item, Result> {
   /** The latest batch, unless it has ended or takes long. */
   private current: symbol | undefined;
   private readonly clock: Clock;
+  private readonly unbatched: Semaphore;
 
   /** @param work returns the results in the order of the items */
   constructor(
@@ -44,11 +49,14 @@ export class BatchQueue<Item, Result> {
     private readonly options: BatchQueueOptions,
   ) {
     this.clock = options.clock ?? systemClock;
+    this.unbatched = new Semaphore(options.maxConcurrent);
   }
 
   add(item: Item): Promise<Result> {
     return new Promise((resolve, reject) => {
-      this.waiting.push({ item, span: currentSpan(), resolve, reject });
+      const waiting = { item, span: currentSpan(), resolve, reject };
+      if (!batching.isEnabled) return void this.unbatched.use(() => this.run([waiting]));
+      this.waiting.push(waiting);
       this.planStart();
     });
   }

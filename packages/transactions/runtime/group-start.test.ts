@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { batching } from '#service-kit/config/batching.js';
 import { systemClock } from './clock.js';
 import { GroupStart } from './group-start.js';
 
@@ -27,7 +28,10 @@ describe('work that starts in groups', () => {
     ends = new Map();
     group = new GroupStart(systemClock);
   });
-  afterEach(() => void jest.useRealTimers());
+  afterEach(() => {
+    jest.useRealTimers();
+    batching.isEnabled = true;
+  });
 
   it('never delays a single caller', async () => {
     await begin('a');
@@ -42,6 +46,13 @@ describe('work that starts in groups', () => {
     expect(started).toBe('abc');
     await begin('d');
     expect(started).toBe('abc');
+  });
+
+  it('delays no caller without batching', async () => {
+    batching.isEnabled = false;
+    await begin('abcd');
+    await begin('ef');
+    expect(started).toBe('abcdef');
   });
 
   it('waits for as much work as is in flight', async () => {

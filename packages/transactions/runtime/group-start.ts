@@ -1,3 +1,4 @@
+import { batching } from '#service-kit/config/batching.js';
 import type { Clock } from './clock.js';
 
 /** Time after a start from which work no longer waits for that in flight, which may hang. */
@@ -19,7 +20,7 @@ interface Group {
 /**
  * Starts work in groups, so that its next steps arrive together and fit into the same batches. The next group starts once
  * the queue is as long as the work in flight. If recent starts had more callers, it lingers a moment for them. A light
- * load never waits.
+ * load never waits, and nothing waits without batching.
  */
 export class GroupStart {
   private groups: readonly Group[] = [];
@@ -33,6 +34,7 @@ export class GroupStart {
   constructor(private readonly clock: Clock) {}
 
   async run<Result>(work: () => Result | Promise<Result>): Promise<Result> {
+    if (!batching.isEnabled) return work();
     const group = await new Promise<Group>((start) => {
       this.waiting.push(start);
       this.planCheck();

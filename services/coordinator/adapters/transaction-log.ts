@@ -1,3 +1,4 @@
+import { batching } from '#service-kit/config/batching.js';
 import { unauditedInitiator } from '#transactions/branches/branch.js';
 import { fromLogged, toLogged, type LoggedBranch } from '#transactions/branches/formats.js';
 import { allGids } from '#transactions/retention/gid-range.js';
@@ -159,6 +160,9 @@ const maxRetryMs = 2_000;
  * The coordinator's log in PostgreSQL, with group commit: records that arrive during a write are batched into the next
  * write, so many transactions share one flush. A failed write is retried without limit, because every decision must be
  * logged. Once the term has ended, nothing is written, and the promises of `append` never resolve.
+ *
+ * Without batching, each record has a write of its own. The writes still run one after the other, because recovery relies
+ * on the order of the records.
  */
 export class GroupCommitLog implements CoordinatorLog {
   private waiting: Waiting[] = [];
@@ -191,7 +195,7 @@ export class GroupCommitLog implements CoordinatorLog {
     this.allWritten = new Promise((written) => {
       if (this.isFenced) return;
       this.waiting.push({ gid, kind, body, written });
-      if (forced) this.writeSoon();
+      if (forced || !batching.isEnabled) this.writeSoon();
       else this.cancelLazy ??= this.clock.after(this.lazyMs, () => this.writeSoon());
     });
     return this.allWritten;
@@ -277,8 +281,7 @@ export class GroupCommitLog implements CoordinatorLog {
     while (this.isDue) {
       this.cancelLazy?.();
       this.cancelLazy = undefined;
-      const group = this.waiting.slice(0, maxBatchSize);
-      this.waiting = this.waiting.slice(maxBatchSize);
+      const group = this.waiting.splice(0, batching.isEnabled ? maxBatchSize : 1);
       this.isDue = this.waiting.length > 0;
       this.lazyMs = Math.min(lazyMs.max, group.length * lazyMs.perRecord);
       this.watchForStall();

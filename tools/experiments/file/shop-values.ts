@@ -17,7 +17,7 @@ import type { Path, Source } from './source.js';
 const allowed = [
   /^services\.[a-z-]+\.(replicas|databasePoolSize)$/,
   /^(transport|log\.level|store\.replicas|catalogue\.products)$/,
-  /^orders\.(protocol|deadlineMs|maxInFlight|retention)$/,
+  /^orders\.(protocol|deadlineMs|maxInFlight|batching|retention)$/,
   /^frontDoor\.(enabled|workers|upstreamKeepAlive)$/,
   /^(balancing|consistency|overload|heartbeat|node)\.\w+$/,
   /^postgres\.(layout|split|orderShards|replicas|synchronous|failover|patience|maxReplicaLagMs|networkFaults)$/,

@@ -28,6 +28,7 @@ export interface Values {
     readonly protocol: ProtocolName;
     readonly deadlineMs: number;
     readonly maxInFlight: number;
+    readonly batching?: boolean;
     readonly retention?: string;
   };
   readonly catalogue: { readonly products: number };

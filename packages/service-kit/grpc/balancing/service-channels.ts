@@ -1,4 +1,5 @@
 import { Chooser } from '#protocols/balancing/chooser.js';
+import { batching } from '../../config/batching.js';
 import type { Metrics } from '../../metrics/metrics.js';
 import type { CallOutcome } from '../../traffic/traffic.js';
 import type { Callees } from '../../balancing/callees.js';
@@ -57,7 +58,7 @@ export class ServiceChannels<Channel extends ServedChannel> {
 
   /**
    * The stream for a message; undefined if none is open. All messages of one turn of the event loop get the same one, so
-   * that the instance executes them as one batch.
+   * that the instance executes them as one batch. Without batching, the strategy chooses for each message.
    *
    * @param key subject of the message, for `consistent-hash`, which chooses for each message
    */
@@ -79,7 +80,7 @@ export class ServiceChannels<Channel extends ServedChannel> {
       this.chooser.choose({ ...choice, isUsable: (one) => this.wanted.has(one) && this.isOpen(one) }) ??
       // An instance that counts as dead may be alive if its stream is open. It is the last resort.
       this.chooser.choose({ ...choice, isUsable: (one) => this.isOpen(one) });
-    if (this.chooser.strategy !== 'consistent-hash') {
+    if (batching.isEnabled && this.chooser.strategy !== 'consistent-hash') {
       this.chosenThisTurn = address;
       setImmediate(() => (this.chosenThisTurn = undefined));
     }

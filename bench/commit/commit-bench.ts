@@ -27,17 +27,28 @@ interface PlannedCase {
   readonly rounds: CommitRound[];
 }
 
-/** Measures every protocol on one shop, with orders for products at random and all for the same one. */
+/**
+ * Measures every protocol, with orders for products at random and all for the same one. A second shop repeats the first
+ * skew without batching.
+ */
 export async function benchCommits(
   options: CommitBenchOptions,
   progress: Progress,
 ): Promise<CommitBenchResult> {
-  const pgbench = requirePgbench();
+  const machine = describeMachine({ pgbench: requirePgbench() });
+  const cases = await measureShop(true, options, progress);
+  const unbatchedCases = await measureShop(false, { ...options, skew: options.skew.slice(0, 1) }, progress);
+  return { machine, seconds: options.seconds, warmUpSeconds: options.warmUp, cases, unbatchedCases };
+}
+
+function measureShop(
+  batching: boolean,
+  options: CommitBenchOptions,
+  progress: Progress,
+): Promise<CommitFigures[]> {
   const { clients, rounds, seconds, warmUp, only, skew: skews } = options;
-  const machine = describeMachine({ pgbench });
-  let cases: CommitFigures[] = [];
-  await withShop({ stage: coordinatedStage, progress }, async (shop) => {
-    const measure = await OrderMeasure.prepare(shop, pgbench);
+  return withShop({ stage: coordinatedStage, progress, values: { orders: { batching } } }, async (shop) => {
+    const measure = await OrderMeasure.prepare(shop, requirePgbench());
     try {
       for (const name of only) {
         await progress.step(`${name}: warm-up`, () => measure.placeOrders(name, warmUpClients, warmUp));
@@ -51,14 +62,13 @@ export async function benchCommits(
           one.rounds.push(await progress.step(title, () => commitRound(measure, one, seconds)));
         }
       }
-      cases = planned.map((one) =>
+      return planned.map((one) =>
         summarizeCommits(one.name, one.skew, coordinatedStage, one.clients, one.rounds),
       );
     } finally {
       measure.close();
     }
   });
-  return { machine, seconds, warmUpSeconds: warmUp, cases };
 }
 
 async function commitRound(

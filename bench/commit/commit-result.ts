@@ -35,6 +35,8 @@ export interface CommitBenchResult {
   readonly seconds: number;
   readonly warmUpSeconds: number;
   readonly cases: readonly CommitFigures[];
+  /** With `orders.batching=false`. Absent in older result files. */
+  readonly unbatchedCases?: readonly CommitFigures[];
 }
 
 export function summarizeCommits(

@@ -37,15 +37,25 @@ export interface DbosBenchResult {
   readonly processes: number;
   readonly poolSize: number;
   readonly cases: readonly DbosCase[];
+  /** With `orders.batching=false`. Absent in older result files. */
+  readonly unbatchedCases?: readonly DbosCase[];
 }
 
-/** Runs DBOS on the PostgreSQL cluster of a shop, and gives both the same load in turn. */
+/** Compares DBOS with the saga twice. DBOS does not batch, so the second shop runs without batching too. */
 export async function benchDbos(options: DbosBenchOptions, progress: Progress): Promise<DbosBenchResult> {
-  const { seconds, warmUp, processes, poolSize, clients } = options;
+  const { seconds, warmUp, processes, poolSize } = options;
   const version = await progress.step('install DBOS', installDbos);
   const found = describeMachine({});
   const machine = { ...found, versions: { ...found.versions, DBOS: version } };
-  const cases = await withShop({ stage: coordinatedStage, progress }, async (shop) => {
+  const cases = await measureShop(true, options, progress);
+  const unbatchedCases = await measureShop(false, options, progress);
+  return { machine, seconds, warmUpSeconds: warmUp, processes, poolSize, cases, unbatchedCases };
+}
+
+/** Runs DBOS on the PostgreSQL cluster of a shop, and gives both the same load in turn. */
+function measureShop(batching: boolean, options: DbosBenchOptions, progress: Progress): Promise<DbosCase[]> {
+  const { processes, poolSize, clients } = options;
+  return withShop({ stage: coordinatedStage, progress, values: { orders: { batching } } }, async (shop) => {
     const saga = await OrderMeasure.prepare(shop, requirePgbench(), Math.max(...clients));
     const dbos = new DbosShop(await BenchShop.findPort(), saga.database);
     try {
@@ -60,7 +70,6 @@ export async function benchDbos(options: DbosBenchOptions, progress: Progress): 
       saga.close();
     }
   });
-  return { machine, seconds, warmUpSeconds: warmUp, processes, poolSize, cases };
 }
 
 async function measureInTurn(sides: Sides, options: RoundOptions, progress: Progress): Promise<DbosCase[]> {

@@ -9,8 +9,17 @@ import {
   type Table,
 } from './section.js';
 
-const caseColumns: Columns<CommitFigures> = {
-  case: (one) => `${one.case}${one.skew === 'hot' ? ', one product' : ''}`,
+type Row = CommitFigures & { readonly isUnbatched?: true };
+
+function rowsOf({ cases, unbatchedCases = [] }: CommitBenchResult): Row[] {
+  return [...cases, ...unbatchedCases.map((one): Row => ({ ...one, isUnbatched: true }))];
+}
+
+const nameOf = (one: Row): string =>
+  `${one.case}${one.skew === 'hot' ? ', one product' : ''}${one.isUnbatched ? ', no batching' : ''}`;
+
+const caseColumns: Columns<Row> = {
+  case: nameOf,
   clients: ({ clients }) => clients,
 };
 
@@ -22,7 +31,7 @@ const costColumns: Columns<CommitFigures> = {
 };
 
 export function commitReport(result: CommitBenchResult): Report {
-  const { cases } = result;
+  const cases = rowsOf(result);
   const bestLimit = ({ case: name, skew }: CommitFigures): number =>
     Math.max(
       ...cases.filter((one) => one.case === name && one.skew === skew).map((one) => one.limitPerSecond),
@@ -40,9 +49,7 @@ export function commitReport(result: CommitBenchResult): Report {
       'of the best limit': (one) => (one.ordersPerSecond / bestLimit(one)).toFixed(2),
       ...costColumns,
     }),
-    ...cases.map((one) =>
-      warnOfAnswers(`${one.case}, ${one.skew}, ${one.clients} clients`, 201, one.otherAnswers),
-    ),
+    ...cases.map((one) => warnOfAnswers(`${nameOf(one)}, ${one.clients} clients`, 201, one.otherAnswers)),
   ];
 }
 
@@ -56,11 +63,11 @@ export function commitTable(result: CommitBenchResult): Table {
   };
   return {
     method:
-      'Orders for random products, and all for one product. Rate and latency are relative to the saga with random ' +
+      'Orders for random products, and all for one product. Rate and latency are relative to the batched saga with random ' +
       'products and as many clients. The last three columns count for each order, with the minimum of the published ' +
       'protocol for a single order in brackets. Concurrent orders share writes and flushes. ' +
       describeRounds(cases[0]?.rounds.length ?? 0, result),
-    ...gridOf(cases, {
+    ...gridOf(rowsOf(result), {
       ...caseColumns,
       'rate ÷ saga': (one) => dividedBySaga(one, 'ordersPerSecond'),
       'p50 ÷ saga': (one) => dividedBySaga(one, 'p50Ms'),

@@ -42,7 +42,7 @@ describe('the configuration of a process', () => {
       http: { host: '127.0.0.1', port: 3000 },
       grpc: { host: '127.0.0.1', port: 5000 },
       redis: { url: 'redis://127.0.0.1:6379' },
-      order: { deadlineMs: 2000 },
+      order: { deadlineMs: 2000, batching: true },
       transactions: { defaultProtocol: '2pc', maxOpen: 4096 },
       topology: { stage: 10, processes: [] },
       logLevel: 'info',

@@ -7,7 +7,7 @@ import { requestFaults } from '../disturbances/request-faults.js';
 /** Performs an operator's action on this process. It ends or pauses only after the response. */
 export function actOnSelf(action: SelfAction, response: ServerResponse, logger: Logger): SelfReply {
   logger.warn(action, 'an operator acts on this process');
-  if (action.act === 'slow' || action.act === 'fail') return { ...action, id: requestFaults.add(act) };
+  if (action.act === 'slow' || action.act === 'fail') return { ...action, id: requestFaults.add(action) };
   if (action.act === 'heal') return { ...action, requests: requestFaults.end(action.id) };
   response.once('close', () => {
     if (action.act === 'pause') ownProcess.pause(action.forMs);

@@ -106,7 +106,7 @@ export const evolveRunSchema = z.object({
   failedRequests: z.record(z.string(), z.int()).optional(),
   /** Orders at the end: those of this run that a timeout has rejected, and all that are PENDING. */
   orders: z.object({ aborted: z.int(), pending: z.int() }).optional(),
-  /** Whether trial orders have reached every database at the end of the run. */
+  /** Whether smoke-test orders have reached every database at the end of the run. */
   canWrite: z.boolean().optional(),
   /** The state of the servers at the end of the run. The run fails if it differs from the recorded state of `stage`. */
   servers: serversSchema.optional(),

@@ -10,7 +10,7 @@ import { errorCountSql } from '#database/evolve/logical-replication.js';
 import { findMissingRows } from '#database/evolve/missing-rows.js';
 import { migrationFolders, readNewShop } from '#database/evolve/new-shop.js';
 import { findChangedColumns, findOwnObjects } from '#database/evolve/schema-objects.js';
-import { removeTrialOrders, trialAccounts } from '#database/evolve/trial-orders.js';
+import { removeSmokeTestOrders, smokeTestAccounts } from '#database/evolve/smoke-test-orders.js';
 import { passFence } from '#database/evolve/write-fence.js';
 import { carryData } from '#services/monolith/carry-data.module.js';
 import { monolithService } from '#services/monolith/monolith.module.js';
@@ -105,14 +105,14 @@ it.each([
   expect(found).toEqual(expected);
 });
 
-it('does not count a trial order as data, and removes it once it has ended', async () => {
+it('does not count a smoke-test order as data, and removes it once it has ended', async () => {
   const unused = { ...(await readNewShop(sql, 'last')), seededOwners: [] };
-  const id = await addOrder('last', trialAccounts[0], 'PENDING');
+  const id = await addOrder('last', smokeTestAccounts[0], 'PENDING');
   await sql.query('last', `INSERT INTO inventory.movements VALUES ($1, 0, 'taken', 'RARE-3', 1)`, [id]);
   expect(await findCustomerData(sql, ['last'], unused)).toEqual([]);
-  expect(await removeTrialOrders(sql, stage10, undefined)).toBe(1);
+  expect(await removeSmokeTestOrders(sql, stage10, undefined)).toBe(1);
   await sql.query('last', `UPDATE orders.orders SET status = 'REJECTED'`);
-  expect(await removeTrialOrders(sql, stage10, undefined)).toBe(0);
+  expect(await removeSmokeTestOrders(sql, stage10, undefined)).toBe(0);
   expect(
     await sql.query('last', 'SELECT id FROM orders.orders UNION SELECT gid FROM inventory.movements'),
   ).toEqual([]);
@@ -120,13 +120,13 @@ it('does not count a trial order as data, and removes it once it has ended', asy
 
 it('leaves the rejected order of an account whose id was typed by hand', async () => {
   const id = await addOrder('last', '00000000-0000-4000-8000-000000000001', 'REJECTED');
-  await removeTrialOrders(sql, stage10, undefined);
+  await removeSmokeTestOrders(sql, stage10, undefined);
   expect(await sql.query('last', 'DELETE FROM orders.orders RETURNING id')).toEqual([{ id }]);
 });
 
-it('has a trial account in every shard', () => {
+it('has a smoke-test account in every shard', () => {
   for (let shards = 1; shards <= 8; shards += 1)
-    expect(new Set(trialAccounts.map((account) => shardOfAccount(account, shards))).size).toBe(shards);
+    expect(new Set(smokeTestAccounts.map((account) => shardOfAccount(account, shards))).size).toBe(shards);
 });
 
 it.each(['sync_error_count', 'sync_table_error_count'])(

@@ -7,7 +7,7 @@ import { findCustomerData } from '#database/evolve/customer-data.js';
 import { readNewShop, type NewShop } from '#database/evolve/new-shop.js';
 import { findOwnObjects } from '#database/evolve/schema-objects.js';
 import { dropShopSchemas } from '#database/evolve/shop-schemas.js';
-import { trialAccounts } from '#database/evolve/trial-orders.js';
+import { smokeTestAccounts } from '#database/evolve/smoke-test-orders.js';
 import { newPostgresForTest } from '../integration/postgres-for-test.js';
 
 jest.setTimeout(60_000);
@@ -66,9 +66,9 @@ it.each([
     `INSERT INTO orders.added_branches VALUES (gen_random_uuid(), '{}')`,
     [],
   ],
-  ['a logged trial order whose database is gone', 'log', logged(trialAccounts[3]), []],
+  ['a logged smoke-test order whose database is gone', 'log', logged(smokeTestAccounts[3]), []],
   ['a logged order', 'log', logged(randomUUID()), ['log in log']],
-  ["an added service's row of a trial order", 'log', shipped(trialAccounts[0]), []],
+  ["an added service's row of a smoke-test order", 'log', shipped(smokeTestAccounts[0]), []],
   ["an added service's row of an order", 'log', shipped(randomUUID()), ['shipments in log']],
   [
     "a user's table with the name of a bookkeeping table",

@@ -98,9 +98,9 @@ it('splits the database while customers order, refuses a second command, and out
   expect(
     evolving.customers.firstAttempts.failures.filter((one) => !/^(202|503 overloaded|504)/.test(one)),
   ).toEqual([]);
-  const trialOrders = `SELECT FROM orders.orders WHERE account_id::text LIKE '00000000-%'`;
+  const smokeTestOrders = `SELECT FROM orders.orders WHERE account_id::text LIKE '00000000-%'`;
   for (const shard of ['shop_order_1', 'shop_order_2'])
-    expect(await evolving.sql(shard, trialOrders)).toEqual([]);
+    expect(await evolving.sql(shard, smokeTestOrders)).toEqual([]);
   expect(await evolving.writableSides()).toEqual(['shop_account']);
   expect(await evolving.leftOvers()).toEqual([]);
   expect(await evolving.shop.status()).toMatchObject({ stage: 8 });

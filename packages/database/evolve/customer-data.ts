@@ -1,7 +1,7 @@
 import type { Connections } from './connections.js';
 import { catalogueChecksum, type NewShop } from './new-shop.js';
 import { listObjects, type SchemaObject } from './schema-objects.js';
-import { findTrialOrders, trialAccounts } from './trial-orders.js';
+import { findSmokeTestOrders, smokeTestAccounts } from './smoke-test-orders.js';
 
 /**
  * Matches the tables whose rows do not count as customer data: the processes fill them without any customer, or use
@@ -47,14 +47,14 @@ export async function findCustomerData(
 
 /**
  * Returns the tables that contain rows beyond the seed data of a new shop. Rows that refer to the smoke-test orders of
- * `evolve` or to their accounts (see trial-orders.ts) are ignored.
+ * `evolve` or to their accounts (see smoke-test-orders.ts) are ignored.
  */
 export async function findUsedTables(
   connections: Connections,
   databases: readonly string[],
   unused: UnusedShop,
 ): Promise<UsedTable[]> {
-  const trialIds = [...(await findTrialOrders(connections, databases)), ...trialAccounts];
+  const smokeTestIds = [...(await findSmokeTestOrders(connections, databases)), ...smokeTestAccounts];
   const found: UsedTable[] = [];
   for (const database of databases) {
     const objects = await listObjects(connections, database);
@@ -62,7 +62,7 @@ export async function findUsedTables(
       const isOfShop = unused.objects.some((one) => one.name === name);
       if (kind !== 'table' || ((isOfShop || isMigrated) && bookkeeping.test(name))) continue;
       const idColumns = objects.filter(({ parent, type }) => parent === name && type === 'uuid');
-      const query = signOfUse(name, unused) ?? rowBesideTrials(name, idColumns, trialIds);
+      const query = signOfUse(name, unused) ?? rowBesideSmokeTests(name, idColumns, smokeTestIds);
       if ((await connections.query(database, ...query)).length === 0) continue;
       const description = `${descriptions[name] ?? name.slice(schema.length + 1)} in ${database}`;
       found.push({ database, isOfShop, description });
@@ -75,7 +75,7 @@ export async function findUsedTables(
  * Returns a query that looks for a row unrelated to the smoke-test orders: a row in which none of `columns` contains
  * any of `ids`.
  */
-function rowBesideTrials(table: string, columns: readonly SchemaObject[], ids: readonly string[]): Query {
+function rowBesideSmokeTests(table: string, columns: readonly SchemaObject[], ids: readonly string[]): Query {
   const values = `ARRAY[${columns.map(({ name }) => name).join(', ')}]::uuid[]`;
   return [`SELECT FROM ${table} WHERE NOT ${values} && $1::uuid[] LIMIT 1`, [ids]];
 }

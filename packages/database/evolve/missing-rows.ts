@@ -1,5 +1,5 @@
 import type { Connections } from './connections.js';
-import { findTrialOrders } from './trial-orders.js';
+import { findSmokeTestOrders } from './smoke-test-orders.js';
 
 /** The tables from which the shop never deletes, with the column that names a row's account, product or transaction. */
 const lastingTables = [
@@ -23,7 +23,7 @@ export async function findMissingRows(
   databases: readonly string[],
   others: readonly string[],
 ): Promise<string[]> {
-  const trialOrders = await findTrialOrders(connections, databases);
+  const smokeTestOrders = await findSmokeTestOrders(connections, databases);
   const withTable = async (all: readonly string[], table: string): Promise<string[]> => {
     const has = await Promise.all(all.map((database) => connections.hasTable(database, table)));
     return all.filter((_, index) => has[index]);
@@ -34,7 +34,7 @@ export async function findMissingRows(
     for (const database of await withTable(databases, lasting.table)) {
       let count = 0;
       for await (const keys of missingKeys(connections, lasting, database, holders))
-        count += keys.filter((key) => !trialOrders.includes(key)).length;
+        count += keys.filter((key) => !smokeTestOrders.includes(key)).length;
       if (count > 0)
         found.push(`${count} ${count === 1 ? 'row' : 'rows'} of ${lasting.table} in ${database}`);
     }

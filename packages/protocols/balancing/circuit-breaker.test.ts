@@ -19,7 +19,7 @@ describe('a circuit breaker', () => {
     expect([breaker.state(0), breaker.allows(0)]).toEqual(['open', false]);
   });
 
-  test('allows a single trial request after 500 ms', () => {
+  test('allows a single probe request after 500 ms', () => {
     failAtOnce(failuresToOpen, 0);
     expect(breaker.allows(499)).toBe(false);
     expect(breaker.allows(500)).toBe(true);
@@ -29,7 +29,7 @@ describe('a circuit breaker', () => {
     expect(breaker.state(502)).toBe('closed');
   });
 
-  test('doubles its wait after each failed trial request, up to 8 s', () => {
+  test('doubles its wait after each failed probe request, up to 8 s', () => {
     failAtOnce(failuresToOpen, 0);
     const waits: number[] = [];
     for (let tries = 0, nowMs = 0; tries < 6; tries += 1) {
@@ -45,7 +45,7 @@ describe('a circuit breaker', () => {
     expect(waits).toEqual([500, 1_000, 2_000, 4_000, 8_000, 8_000]);
   });
 
-  test('allows another trial request if the outcome of the previous one is never reported', () => {
+  test('allows another probe request if the outcome of the previous one is never reported', () => {
     failAtOnce(failuresToOpen, 0);
     breaker.begun(500);
     expect(breaker.allows(60_000)).toBe(true);

@@ -14,7 +14,7 @@ import {
   succeeds,
 } from './evolve-folder.js';
 
-it('leaves no trial orders with an added branch, after an error and after a killed launcher', async () => {
+it('leaves no smoke-test orders with an added branch, after an error and after a killed launcher', async () => {
   const customer = await sellingShop(9, oneReplica);
   const before = await databaseNames();
   const evolve = (fault = '') =>

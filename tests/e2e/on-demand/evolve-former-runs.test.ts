@@ -61,7 +61,7 @@ it.each([
   await expectWhole(customer);
 });
 
-it('evolves a folder in which 0.4.0 takes its own trial orders for the data of customers', async () => {
+it('evolves a folder in which 0.4.0 takes its own smoke-test orders for the data of customers', async () => {
   const { former, customer } = await formerShop('0342a919', 9);
   const command = 'evolve --to 10 --values examples/shipping/values.yaml';
   expect(await former(`${command} --fault evolve.start.after=error`)).toEqual(fails('has failed this phase'));

@@ -62,7 +62,7 @@ it('restores the settings of a single server, and says when the shop cannot writ
   const customer = await sellingShop(4, '--set postgres.synchronous=flush');
   const settings = `SELECT name, setting FROM pg_file_settings WHERE sourcefile LIKE '%.auto.conf'`;
   expect(await folder.tristate('evolve --to 5 --fault evolve.pause.after=error')).toEqual(
-    fails('✓ trial orders'),
+    fails('✓ smoke-test orders'),
   );
   expect(await folder.sql('postgres', settings)).toEqual([]);
   await expectWhole(customer);

@@ -171,8 +171,8 @@ function describeFigures(run: EvolveRun): Row[] {
       canWrite === undefined
         ? undefined
         : canWrite
-          ? '✓ trial orders were written, and removed again'
-          : '✗ trial orders have failed',
+          ? '✓ smoke-test orders were written, and removed again'
+          : '✗ smoke-test orders have failed',
     ],
   ];
   return rows.filter((row): row is Row => typeof row[1] === 'string');

@@ -5,7 +5,7 @@ import { describeOtherData, recordOpenedData, upOptionsOf } from './opened-data.
 import { restoreState } from './restore-state.js';
 import { ShopDatabases } from './shop-databases.js';
 import type { SettingsByCluster } from './stage-state.js';
-import { TrialCustomer } from './trial-customer.js';
+import { SmokeTest } from './smoke-test.js';
 
 /**
  * Called once the services of a shop have started. Cleans up after an interrupted run, and records in `evolve.json`
@@ -22,7 +22,7 @@ export async function finishStart(
   const { state, external, runOptions } = shop.site;
   const { values } = shop.current;
   if (readEvolveRecord(state).run !== undefined)
-    await new TrialCustomer(shop, new ShopDatabases(shop), shop.current).removeOrders();
+    await new SmokeTest(shop, new ShopDatabases(shop), shop.current).removeOrders();
   await restoreState(shop, clusters, requested);
   if (external?.hasDatabase === true) return [];
   recordOpenedData(state, values, upOptionsOf(values, runOptions));

@@ -6,7 +6,7 @@ import { LiveCopy } from './live-copy.js';
 import type { StepMethod } from './run-step.js';
 import { abandonedAfterMs, type StepWork } from './step-work.js';
 import { gateTimeoutMs } from './succession.js';
-import { TrialCustomer } from './trial-customer.js';
+import { SmokeTest } from './smoke-test.js';
 import { Late, untilAborted, type Report } from './waits.js';
 
 /**
@@ -56,7 +56,7 @@ export class LiveStep implements StepMethod {
   async start(report: Report): Promise<void> {
     const { shop, databases, processes, step } = this.work;
     await processes.startNext(report);
-    await new TrialCustomer(shop, databases, step.next).rehearse();
+    await new SmokeTest(shop, databases, step.next).warmUp();
   }
 
   async copy(report: Report): Promise<void> {

@@ -16,7 +16,7 @@ import { describeOtherData, upCommand, upOptionsOf } from './opened-data.js';
 import { differencesFromState, readServers } from './running-servers.js';
 import { ShopDatabases } from './shop-databases.js';
 import { valuesInForce, type StageState } from './stage-state.js';
-import { TrialCustomer } from './trial-customer.js';
+import { SmokeTest } from './smoke-test.js';
 
 const invariantsWaitMs = 15_000;
 /** How long the final checks wait for a restarted primary to accept writes again. */
@@ -116,9 +116,7 @@ async function findWriteFailure(
   const isDecided = async (): Promise<boolean> => {
     reason = undefined;
     try {
-      await databases.during(watch.silence, () =>
-        new TrialCustomer(shop, databases, shop.current).proveWrites(),
-      );
+      await databases.during(watch.silence, () => new SmokeTest(shop, databases, shop.current).proveWrites());
       return true;
     } catch (error) {
       reason = error instanceof Error ? error.message : String(error);

@@ -18,7 +18,7 @@ import { resumeOrder } from './resume-order.js';
 import { ShopDatabases } from './shop-databases.js';
 import type { SettingsByCluster } from './stage-state.js';
 import { Succession } from './succession.js';
-import { TrialCustomer } from './trial-customer.js';
+import { SmokeTest } from './smoke-test.js';
 import { Late, untilAborted } from './waits.js';
 
 /** A PENDING order older than this counts as abandoned, because the request that placed it has timed out by then. */
@@ -67,7 +67,7 @@ export class StepWork {
     const { state } = shop.site;
     const needed = step.next.plan.databases;
     shop.frontDoor.keepConnections(false);
-    await new TrialCustomer(shop, databases, shop.current).removeOrders();
+    await new SmokeTest(shop, databases, shop.current).removeOrders();
     step.view.kept = await replaceDatabases(databases, step);
     const targets = targetsOf(step.moves);
     const recorded = {

@@ -1,57 +1,57 @@
 /**
- * A trial order is a real order of an account that does not exist. It reserves stock, is refused by the account
+ * A smoke-test order is a real order of an account that does not exist. It reserves stock, is refused by the account
  * service, and is undone, so it changes no sum. `evolve` places such orders to warm new processes, and to prove that the
  * shop can write.
  */
 import type { Connections } from './connections.js';
 import type { Placement } from './moves.js';
 
-const trialPrefix = '8fd96160-7337-4c3b-96d1-';
+const smokeTestPrefix = '8fd96160-7337-4c3b-96d1-';
 
 /**
  * No account has one of these ids: the shop issues only UUIDv7, and the random prefix keeps them apart from the ids that
  * people type into their own test data. Together they reach every shard, whatever their number.
  */
-export const trialAccounts: readonly string[] = Array.from(
+export const smokeTestAccounts: readonly string[] = Array.from(
   { length: 32 },
-  (_, index) => `${trialPrefix}${String(index).padStart(12, '0')}`,
+  (_, index) => `${smokeTestPrefix}${String(index).padStart(12, '0')}`,
 );
 
 /**
- * Returns the ids of the trial (smoke-test) orders that an interrupted run may have left in these databases. It also
+ * Returns the ids of the smoke-test orders that an interrupted run may have left in these databases. It also
  * searches the coordinator's log, which can still mention an order after an undo has dropped the order's database.
  */
-export async function findTrialOrders(
+export async function findSmokeTestOrders(
   connections: Connections,
   databases: readonly string[],
 ): Promise<string[]> {
   const logged = `SELECT gid AS id FROM coordinator.log WHERE kind = 'begin' AND strpos(body::text, $1) > 0`;
   const found: { id: string }[] = [];
   for (const database of databases) {
-    found.push(...(await readTrialOrders(connections, database)));
+    found.push(...(await readSmokeTestOrders(connections, database)));
     if (await connections.hasTable(database, 'coordinator.log'))
-      found.push(...(await connections.query<{ id: string }>(database, logged, [trialPrefix])));
+      found.push(...(await connections.query<{ id: string }>(database, logged, [smokeTestPrefix])));
   }
   return found.map(({ id }) => id);
 }
 
-export async function readTrialOrders(
+export async function readSmokeTestOrders(
   connections: Connections,
   database: string,
 ): Promise<{ id: string; status: string }[]> {
   const hasOrders = `SELECT FROM pg_attribute WHERE attrelid = to_regclass('orders.orders') AND attname = 'account_id'`;
   if ((await connections.query(database, hasOrders)).length === 0) return [];
   return connections.query(database, 'SELECT id, status FROM orders.orders WHERE account_id = ANY ($1)', [
-    trialAccounts,
+    smokeTestAccounts,
   ]);
 }
 
 /**
- * Deletes the trial orders that have ended. Their fences stay until the retention deletes them, and refuse a late message.
+ * Deletes the smoke-test orders that have ended. Their fences stay until the retention deletes them, and refuse a late message.
  * @param coordinator database of the coordinator's log, if the stage has one
- * @returns the number of trial orders that have not ended
+ * @returns the number of smoke-test orders that have not ended
  */
-export async function removeTrialOrders(
+export async function removeSmokeTestOrders(
   connections: Connections,
   { inventory, orders }: Placement,
   coordinator: string | undefined,
@@ -59,7 +59,7 @@ export async function removeTrialOrders(
   const hasLog = coordinator !== undefined && (await connections.hasTable(coordinator, 'coordinator.log'));
   let left = 0;
   for (const shard of orders) {
-    const found = await readTrialOrders(connections, shard);
+    const found = await readSmokeTestOrders(connections, shard);
     const rejected = found.filter(({ status }) => status === 'REJECTED').map(({ id }) => id);
     const ids = hasLog ? await removeEndedFromLog(connections, coordinator, rejected) : rejected;
     left += found.length - ids.length;

@@ -6,7 +6,11 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Failure } from '#client/failure.js';
 import { describeAnswer, FrontDoorClient } from '#client/front-door-client.js';
 import { waitFor } from '#client/wait-for.js';
-import { readTrialOrders, removeTrialOrders, trialAccounts } from '#database/evolve/trial-orders.js';
+import {
+  readSmokeTestOrders,
+  removeSmokeTestOrders,
+  smokeTestAccounts,
+} from '#database/evolve/smoke-test-orders.js';
 import type { Sign } from '#service-kit/auth/tokens.js';
 import { placementOf, type PlannedStage } from '../plan.js';
 import type { ShopParts } from '../shop-parts.js';
@@ -30,7 +34,7 @@ const expectedCodes = ['insufficient-funds', 'unknown-account', 'out-of-stock', 
  * Tests a stage by placing orders for accounts that do not exist. Such an order runs through the services and writes to
  * their databases, but is rejected and compensated. Its rows are then deleted.
  */
-export class TrialCustomer {
+export class SmokeTest {
   constructor(
     private readonly shop: ShopParts,
     private readonly databases: ShopDatabases,
@@ -43,20 +47,20 @@ export class TrialCustomer {
    */
   proveWrites(): Promise<void> {
     const isSharded = placementOf(this.stage.values).orders.length > 1;
-    return this.order([this.shop.site.port], isSharded ? trialAccounts : trialAccounts.slice(0, 1));
+    return this.order([this.shop.site.port], isSharded ? smokeTestAccounts : smokeTestAccounts.slice(0, 1));
   }
 
   /**
    * Places orders directly at each instance that handles orders. This warms up the JIT compiler, so that the requests
    * that are held during the switch do not run cold code.
    */
-  rehearse(): Promise<void> {
+  warmUp(): Promise<void> {
     const instances = this.stage.plan.services.filter(
       ({ service }) => service === 'monolith' || service === 'order',
     );
     return this.order(
       instances.map(({ httpPort }) => httpPort),
-      trialAccounts,
+      smokeTestAccounts,
     );
   }
 
@@ -69,10 +73,10 @@ export class TrialCustomer {
     const { replicas, database } = stage.values.services.coordinator;
     await this.databases.use(async (connections) => {
       for (const shard of placement.orders)
-        for (const { id, status } of await readTrialOrders(connections, shard))
+        for (const { id, status } of await readSmokeTestOrders(connections, shard))
           if (status === 'PENDING') await resumeOrder(shop, stage, id);
       const remove = (): Promise<number> =>
-        removeTrialOrders(connections, placement, replicas > 0 ? database : undefined);
+        removeSmokeTestOrders(connections, placement, replicas > 0 ? database : undefined);
       await waitFor(async () => (await remove()) === 0, { timeoutMs: endTimeoutMs });
     });
   }
@@ -114,7 +118,7 @@ export class TrialCustomer {
       if (answer.kind === 'answer' && answer.status === 409) key = randomUUID();
       if (performance.now() > endMs)
         throw new Failure(
-          `A trial order had no outcome after ${orderTimeoutMs / 1_000} s: ${describeAnswer(answer)}.`,
+          `A smoke-test order had no outcome after ${orderTimeoutMs / 1_000} s: ${describeAnswer(answer)}.`,
         );
     }
   }

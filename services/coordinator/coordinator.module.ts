@@ -121,7 +121,7 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
         runInScope({ correlationId: gid, span: tracer?.transactions.parentFor(gid) }, write),
       // If all databases share a cluster, the participants notice a failover themselves, and need no request to wait.
       stalled: this.policy.sharesEpochs ? undefined : () => channels?.askToWait(),
-      fenced: () => this.leadership.depose(term, 'the log contains a later term'),
+      termEnded: () => this.leadership.depose(term, 'the log contains a later term'),
       metrics,
       logger,
     });

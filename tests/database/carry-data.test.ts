@@ -11,7 +11,7 @@ import { findMissingRows } from '#database/evolve/missing-rows.js';
 import { migrationFolders, readNewShop } from '#database/evolve/new-shop.js';
 import { findChangedColumns, findOwnObjects } from '#database/evolve/schema-objects.js';
 import { removeSmokeTestOrders, smokeTestAccounts } from '#database/evolve/smoke-test-orders.js';
-import { passFence } from '#database/evolve/write-fence.js';
+import { bypassWriteBlock } from '#database/evolve/write-block.js';
 import { carryData } from '#services/monolith/carry-data.module.js';
 import { monolithService } from '#services/monolith/monolith.module.js';
 import { newOrderId, shardOfAccount } from '#services/order/domain/order-shards.js';
@@ -228,7 +228,7 @@ it('finds a changed value and a missing row', async () => {
   await requireEqual(sql, plan);
   await sql.query(
     'shop',
-    `${passFence}; UPDATE account.accounts SET balance_minor = 1 WHERE id = '${accounts[0]}'`,
+    `${bypassWriteBlock}; UPDATE account.accounts SET balance_minor = 1 WHERE id = '${accounts[0]}'`,
   );
   await sql.query('shop', `DELETE FROM inventory.products WHERE sku = 'SOLD-OUT'`);
   await expect(requireEqual(sql, plan)).rejects.toThrow(

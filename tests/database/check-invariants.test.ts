@@ -11,7 +11,7 @@ import { OrderAudit } from '#services/order/adapters/audit.js';
 import { checkInvariants } from '#services/control-plane/domain/check-invariants.js';
 import { assessDamage } from '#experiments/trial/damage.js';
 import { checkIfAvailable } from '#services/control-plane/domain/invariant-monitor.js';
-import { fenceTargets, liftFences } from '#database/evolve/write-fence.js';
+import { blockTargetWrites, removeWriteBlocks } from '#database/evolve/write-block.js';
 import { pastOrdersSql } from '../../bench/verify/past-orders.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import {
@@ -268,8 +268,8 @@ describe('the conservation laws', () => {
     });
 
     it('are unknown while evolve copies into the database', async () => {
-      const connections = { inEach: (_, sqlOf) => database.command('fence', sqlOf('shop')) };
-      await fenceTargets(connections, {
+      const connections = { inEach: (_, sqlOf) => database.command('write-block', sqlOf('shop')) };
+      await blockTargetWrites(connections, {
         targets: ['shop'],
         tables: new Map([['shop', [{ name: 'account.entries' }]]]),
       });
@@ -278,9 +278,9 @@ describe('the conservation laws', () => {
           code: 'upstream-unavailable',
         });
       } finally {
-        await liftFences(connections, ['shop']);
+        await removeWriteBlocks(connections, ['shop']);
       }
-      // `fenceTargets` has emptied the table of debits, so the copy would have looked damaged.
+      // `blockTargetWrites` has emptied the table of debits, so the copy would have looked damaged.
       expect(await checkIfAvailable(newBooks(), undefined)).toMatchObject({ ok: false });
     });
   });

@@ -158,7 +158,7 @@ export class CoordinatedShopForTest {
       openTerm({
         ...parts,
         number: term,
-        log: new GroupCommitLog({ ...parts, sql, term, fenced: nothing }),
+        log: new GroupCommitLog({ ...parts, sql, term, termEnded: nothing }),
         connect: (inbox) =>
           new ParticipantChannels({
             ...parts,

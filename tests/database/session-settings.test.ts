@@ -74,7 +74,7 @@ it('a transaction has no time limit, in the versions of PostgreSQL that have one
   expect((await show(config, 'transaction_timeout'))?.setting).toBe(hasSetting ? '0' : undefined);
 });
 
-it('a session follows the fence of its server', async () => {
+it('a session follows the read-only setting of its server', async () => {
   expect(await show(await postgres.create('usual'), 'default_transaction_read_only')).toEqual({
     setting: 'off',
     source: 'default',

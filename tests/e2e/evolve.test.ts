@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { setTimeout as wait } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
-import { passFence } from '#database/evolve/write-fence.js';
+import { bypassWriteBlock } from '#database/evolve/write-block.js';
 import { correctBooks, useEvolvingShop } from './evolving-shop.js';
 import { waitUntil } from './wait-until.js';
 
@@ -108,10 +108,10 @@ it('splits the database while customers order, refuses a second command, and out
 
 it('keeps an old database that has a row of its own', async () => {
   const stray = `INSERT INTO account.accounts VALUES (gen_random_uuid(), 'stray', '', 1, 1)`;
-  await evolving.sql('shop', `${passFence}; ${stray}`);
+  await evolving.sql('shop', `${bypassWriteBlock}; ${stray}`);
   const { error } = await evolving.evolve('--delete-old', '--discard-own-objects');
   expect(error).toContain('no other database has these rows: 1 row of account.accounts in shop');
-  await evolving.sql('shop', `${passFence}; DELETE FROM account.accounts WHERE owner = 'stray'`);
+  await evolving.sql('shop', `${bypassWriteBlock}; DELETE FROM account.accounts WHERE owner = 'stray'`);
 });
 
 it("deletes the old database when asked, and the user's objects only when asked for that too", async () => {

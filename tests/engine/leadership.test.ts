@@ -117,8 +117,8 @@ describe('the leadership of the coordinators', () => {
   };
   const active = ({ leadership }: Candidate): Promise<number> =>
     waitUntil('a coordinator is active', deadlineMs, () => Promise.resolve(leadership.activeTerm));
-  const newLog = (sql: Sql, term: number, fenced = (): void => undefined): GroupCommitLog =>
-    new GroupCommitLog({ sql, term, fenced, metrics: newMetricsForTest(), logger: silent });
+  const newLog = (sql: Sql, term: number, termEnded = (): void => undefined): GroupCommitLog =>
+    new GroupCommitLog({ sql, term, termEnded, metrics: newMetricsForTest(), logger: silent });
   const newTransaction = (): Transaction => ({
     gid: randomUUID(),
     protocol: '2pc',
@@ -219,8 +219,8 @@ describe('the leadership of the coordinators', () => {
     const [one, other] = [newCandidate('one'), newCandidate('other')];
     await one.leadership.start();
     const term = await active(one);
-    let isFenced = false;
-    const log = newLog(database, term, () => (isFenced = true));
+    let hasTermEnded = false;
+    const log = newLog(database, term, () => (hasTermEnded = true));
     const [before, after] = [newTransaction(), newTransaction()];
     await log.append(before, { kind: 'begin' }, true);
     await other.leadership.start();
@@ -229,7 +229,9 @@ describe('the leadership of the coordinators', () => {
 
     let isWritten = false;
     void log.append(after, { kind: 'commit' }, true).then(() => (isWritten = true));
-    await waitUntil('the log is fenced', deadlineMs, () => Promise.resolve(isFenced || undefined));
+    await waitUntil('the log reports the end of its term', deadlineMs, () =>
+      Promise.resolve(hasTermEnded || undefined),
+    );
     const gids = (await newLog(database, next).readOpen()).map(({ transaction }) => transaction.gid);
     expect(gids).toContain(before.gid);
     const [{ found } = { found: -1 }] = await database.run<{ found: number }>(

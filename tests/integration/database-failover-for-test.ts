@@ -54,8 +54,8 @@ export class FailoverForTest {
   }
 
   /** Resolves when no new session can write there. */
-  async fences(name: string): Promise<void> {
-    await waitUntil(`${name} is fenced`, deadlineMs, () =>
+  async makesReadOnly(name: string): Promise<void> {
+    await waitUntil(`${name} is read-only`, deadlineMs, () =>
       this.running?.controller.observation(name)?.readOnly === true ? true : undefined,
     );
   }

@@ -58,7 +58,7 @@ describe('the database failover', () => {
       ({ members }) => members[0]?.role === 'old-primary',
     );
     expect(seen.primary).not.toBe('postgres-1');
-    await failover.fences('postgres-1');
+    await failover.makesReadOnly('postgres-1');
     await expect(askService(cluster, 'postgres-1', 'CREATE TABLE written (id int)')).rejects.toThrow(
       'read-only',
     );

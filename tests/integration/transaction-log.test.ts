@@ -31,8 +31,8 @@ describe('the coordinator’s log', () => {
   afterEach(() => void (batching.isEnabled = true));
   afterAll(() => postgres.remove());
 
-  const newLog = (term = 0, fenced = (): void => undefined): GroupCommitLog =>
-    new GroupCommitLog({ sql: database, term, fenced, metrics, logger: silent });
+  const newLog = (term = 0, termEnded = (): void => undefined): GroupCommitLog =>
+    new GroupCommitLog({ sql: database, term, termEnded, metrics, logger: silent });
   const newTransaction = (): Transaction => ({
     gid: randomUUID(),
     protocol: '2pc',

@@ -7,7 +7,7 @@ const DELETIONS: readonly { pattern: RegExp; allowedIn: readonly string[] }[] = 
   {
     // The `evolve_` schemas are exempt: `evolve` creates them for its own use, and they contain no user data.
     pattern: /\bDROP\s+SCHEMA\b(?! IF EXISTS evolve_)/gi,
-    allowedIn: ['packages/database/evolve/shop-schemas.ts', 'packages/database/evolve/write-fence.ts'],
+    allowedIn: ['packages/database/evolve/shop-schemas.ts', 'packages/database/evolve/write-block.ts'],
   },
   {
     pattern: /\brm(?:dir)?(?:Sync)?\([^;]*?\brecursive\b|\brm -\w*[rR]/g,

@@ -1,10 +1,10 @@
 import { contextNames } from '../config.js';
 import type { Connections } from './connections.js';
 import { describeObject, listObjects, type SchemaObject } from './schema-objects.js';
-import { liftFences } from './write-fence.js';
+import { removeWriteBlocks } from './write-block.js';
 
 /**
- * Drops the shop's schemas and their write fence, but keeps the database. The next migration creates the schemas again.
+ * Drops the shop's schemas and their write block, but keeps the database. The next migration creates the schemas again.
  * The caller must have checked that the schemas contain only copied rows or the seed data of a new shop.
  *
  * `DROP SCHEMA … CASCADE` can also drop a user's view or foreign key in any other schema. So this function compares the
@@ -19,7 +19,7 @@ export async function dropShopSchemas(
 ): Promise<string[]> {
   await connections.query(database, 'BEGIN');
   const before = await listObjects(connections, database);
-  await liftFences(connections, [database]);
+  await removeWriteBlocks(connections, [database]);
   await connections.query(database, `DROP SCHEMA IF EXISTS ${contextNames.join(', ')} CASCADE`);
   const expected = new Set([...(await listObjects(connections, database)), ...ofNewShop].map(describeObject));
   const lost = before.filter((one) => !expected.has(describeObject(one)));

@@ -1,7 +1,7 @@
 /** Copies with plain SQL while the sources accept no writes. It needs only the owners of the databases. */
 import type { Connections } from './connections.js';
 import { analyzeTargets, columnList, type CopyPlan, type Flow } from './copy-plan.js';
-import { passFence } from './write-fence.js';
+import { bypassWriteBlock } from './write-block.js';
 
 const maxBatchRows = 2_000;
 
@@ -12,7 +12,7 @@ export async function copyRows(
   onRows: (copied: number) => void,
 ): Promise<void> {
   let copied = 0;
-  await holder.inEach(plan.targets, () => passFence);
+  await holder.inEach(plan.targets, () => bypassWriteBlock);
   for (const flow of plan.flows) for await (const rows of copyFlow(holder, flow)) onRows((copied += rows));
   await analyzeTargets(holder, plan);
 }

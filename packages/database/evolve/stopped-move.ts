@@ -1,4 +1,4 @@
-/** The move of the chart's Job. It has no record outside of the databases: the last fence of a source is its switch. */
+/** The move of the chart's Job. It has no record outside of the databases: blocking the last source is its switch. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { requireEqual } from './compare.js';
 import { withConnections, type Connect, type Connections } from './connections.js';
@@ -11,7 +11,13 @@ import { findOpenTransactions, isBlocked } from './open-transactions.js';
 import { findOwnObjects } from './schema-objects.js';
 import { dropShopSchemas } from './shop-schemas.js';
 import { copyRows } from './stopped-copy.js';
-import { blockWrites, fencedAs, fenceSources, fenceTargets, liftFences } from './write-fence.js';
+import {
+  lockSources,
+  writeBlockedAs,
+  blockSourceWrites,
+  blockTargetWrites,
+  removeWriteBlocks,
+} from './write-block.js';
 
 /** Writes of the running stage queue behind a waiting lock, so each attempt is short. */
 const blockTimeoutMs = 3_000;
@@ -36,7 +42,7 @@ export function moveStopped(connect: Connect, moves: readonly Move[], stage: num
     const plan = await planCopy(connections, moves);
     const newShop = await readNewShop(connections, plan.targets[0] ?? '');
     const ownObjects = await findOwnObjects(connections, plan.sources, newShop.objects);
-    const unfinished = await fencedAs(connections, 'target', plan.targets);
+    const unfinished = await writeBlockedAs(connections, 'target', plan.targets);
     const isSwitched = await hasSwitched(connections, plan);
     if (isSwitched) await requireRowsInTargets(connections, plan);
     if (isSwitched && unfinished.length === 0) return { outcome: 'already-done', rowsMoved: 0, ownObjects };
@@ -47,19 +53,19 @@ export function moveStopped(connect: Connect, moves: readonly Move[], stage: num
         throw new Error(
           `Stage ${stage} has data of its own (${found.join(', ')}), so nothing was copied. Drop or rename these databases, or change the stage without carrying the data.`,
         );
-      await liftFences(connections, plan.sources);
+      await removeWriteBlocks(connections, plan.sources);
       await copyAndSwitch(connect, plan, stage).catch(async (error: Error) => {
         const kept = await withConnections(connect, (undoing) => undo(undoing, plan, newShop));
         throw kept.length === 0 ? error : new Error([error.message, ...kept].join(' '), { cause: error });
       });
     }
-    await liftFences(connections, plan.targets);
+    await removeWriteBlocks(connections, plan.targets);
     return { outcome: 'copied', rowsMoved: await countRows(connections, plan), ownObjects };
   });
 }
 
 async function hasSwitched(connections: Connections, { sources }: CopyPlan): Promise<boolean> {
-  return (await fencedAs(connections, 'source', sources)).length === sources.length;
+  return (await writeBlockedAs(connections, 'source', sources)).length === sources.length;
 }
 
 async function requireRowsInTargets(connections: Connections, { sources, targets }: CopyPlan): Promise<void> {
@@ -75,11 +81,11 @@ function copyAndSwitch(connect: Connect, plan: CopyPlan, stage: number): Promise
   return withConnections(connect, async (holder) => {
     await blockWritesPatiently(connect, holder, plan);
     await holder.inEach(plan.targets, () => 'BEGIN');
-    await fenceTargets(holder, plan);
+    await blockTargetWrites(holder, plan);
     await copyRows(holder, plan, () => undefined);
     await requireEqual(holder, plan);
     await holder.inEach(plan.targets, () => 'COMMIT');
-    await fenceSources(holder, plan, stage);
+    await blockSourceWrites(holder, plan, stage);
   });
 }
 
@@ -87,7 +93,7 @@ function copyAndSwitch(connect: Connect, plan: CopyPlan, stage: number): Promise
 async function blockWritesPatiently(connect: Connect, holder: Connections, plan: CopyPlan): Promise<void> {
   let blockers: string[] = [];
   for (let attempt = 1; attempt <= maxBlockAttempts; attempt += 1) {
-    const blocking = blockWrites(holder, plan, blockTimeoutMs).then(() => true);
+    const blocking = lockSources(holder, plan, blockTimeoutMs).then(() => true);
     try {
       while (!(await Promise.race([blocking, delay(blockerPollMs, false, { ref: false })])))
         blockers = await withConnections(connect, (watching) => describeBlockers(watching, plan.sources));
@@ -109,14 +115,14 @@ async function describeBlockers(connections: Connections, sources: readonly stri
 
 /**
  * A target that has committed its copy loses its schemas, which the next migration creates again. If a user's object
- * depends on these schemas, the target keeps them, and stays fenced until the next attempt to move.
+ * depends on these schemas, the target keeps them, and stays write-blocked until the next attempt to move.
  * @returns a sentence for each target that keeps its schemas, with the reason
  */
 async function undo(connections: Connections, plan: CopyPlan, { objects }: NewShop): Promise<string[]> {
   if (await hasSwitched(connections, plan)) return [];
-  await liftFences(connections, plan.sources);
+  await removeWriteBlocks(connections, plan.sources);
   const kept: string[] = [];
-  for (const target of await fencedAs(connections, 'target', plan.targets))
+  for (const target of await writeBlockedAs(connections, 'target', plan.targets))
     kept.push(...(await dropShopSchemas(connections, target, objects)));
   return kept;
 }

@@ -319,8 +319,8 @@ export class ServerPool {
 
   private translate(cause: unknown, leaseDeadline: LeaseDeadline): Error {
     if (cause instanceof Problem) return cause;
-    // The server is a replica, or a fenced primary. It was the primary when the request chose it. The hint is
-    // that of a write fence of `evolve`.
+    // The server is a replica, or a demoted primary. It was the primary when the request chose it. The hint is
+    // that of a write block of `evolve`.
     if (hasSqlState(cause, sqlState.readOnlyTransaction))
       return new Problem('no-primary', (cause as pg.DatabaseError).hint, { cause });
     // The server has started without its data. The readiness check of the process creates the tables again.

@@ -89,7 +89,7 @@ export const corrections: Readonly<Record<string, Correction>> = {
   },
 
   // Override a read-only default only if it comes from a role or a database. If the whole server is read-only, the
-  // database failover or an operator has fenced it, and the session must not write.
+  // database failover or an operator has made it read-only, and the session must not write.
   default_transaction_read_only: ({ source }) => (roleOrDatabase.has(source) ? 'off' : undefined),
 
   // Keep the user's schemas in the path, because an added service may use table names without a schema. Remove

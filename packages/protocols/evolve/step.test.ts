@@ -44,7 +44,7 @@ describe.each(evolveMethods)('a step by the method %s', (method) => {
   });
 
   it.each(places)(
-    'repeats nothing that creates, and switches only in a fenced pause, after a timeout at %s',
+    'repeats nothing that creates, and switches only in a pause with locked sources, after a timeout at %s',
     (place) => {
       const { status, done, tried } = play(
         phases,
@@ -70,7 +70,7 @@ describe.each(evolveMethods)('a step by the method %s', (method) => {
 describe('a live step', () => {
   const phases = phasesOf('live', true);
 
-  it('ends a late pause, and sets the fence only in a new one', () => {
+  it('ends a late pause, and locks the sources only in a new one', () => {
     const { done } = play(phases, (name, attempts) => name === 'fence' && attempts === 0 && 'late');
     expect(done.slice(4, -2)).toEqual(['pause', 'release', 'back-off', 'pause', 'fence', 'switch']);
   });

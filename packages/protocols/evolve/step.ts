@@ -15,7 +15,7 @@ const attemptsPerTimeout = 10;
 
 /**
  * Where a live step continues after a timeout before the switch. The phases that create something cannot be repeated.
- * A fence holds only within the pause in which it was set. A late switch may have made some of the sources read-only.
+ * The locks of `fence` last only as long as their pause. A late switch may have made some of the sources read-only.
  */
 const afterTimeout: Readonly<Record<EvolvePhase, EvolvePhase | 'undo'>> = {
   prepare: 'undo',

@@ -42,7 +42,7 @@ export interface Seen {
   readonly epoch: number;
   /** Primary of that epoch. */
   readonly epochPrimary?: string;
-  /** New sessions are read-only, because the member was fenced. */
+  /** New sessions are read-only, because the failover has demoted the member. */
   readonly readOnly: boolean;
   /**
    * True if the member's open sessions respond, but the member has accepted no new connection for seconds. Its
@@ -96,7 +96,7 @@ export type Action =
     }
   | { readonly type: 'follow'; readonly member: string; readonly primary: string }
   /** New sessions are read-only, and existing sessions end. */
-  | { readonly type: 'fence'; readonly member: string };
+  | { readonly type: 'make-read-only'; readonly member: string };
 
 export const timings = {
   /** Duration of the lease of the primary, from the clock reading before the renewal. */

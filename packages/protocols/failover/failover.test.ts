@@ -127,7 +127,7 @@ describe('a failover', () => {
       expect(watched.failover.lease.leftMs(watched.nowMs)).toBe(leaseMs);
     });
 
-    test('happens by command without a fence, once a replica has its whole log', () => {
+    test('happens by command without making the old primary read-only, once a replica has its whole log', () => {
       watched.start({ mode: 'cold' });
       watched.says('a', { ...refusing, lsn: 200n });
       watched.failover.order(undefined, watched.nowMs);
@@ -211,11 +211,11 @@ describe('a failover', () => {
     expect(watched.remember(watched.pass(10_000))).toMatchObject({ epoch: 3, primary: 'c' });
   });
 
-  test('fences a former primary that restarts', () => {
+  test('makes a former primary read-only when it restarts', () => {
     watched.start({ epoch: 2, primary: 'b' });
     watched.says('b', { ...primary, epoch: 2 });
     watched.says('c', { follows: 'b' });
-    expect(watched.pass(0)).toMatchObject({ actions: [{ type: 'fence', member: 'a' }] });
+    expect(watched.pass(0)).toMatchObject({ actions: [{ type: 'make-read-only', member: 'a' }] });
     watched.says('a', { readOnly: true });
     expect(watched.pass(0)).toMatchObject({ actions: [] });
   });
@@ -256,12 +256,12 @@ describe('a failover', () => {
     expect(watched.remember(watched.pass(1_000))).toMatchObject({ epoch: 2, primary: 'b' });
   });
 
-  test('by command fences the primary, and then promotes the requested replica with its complete log', () => {
+  test('by command makes the primary read-only, and then promotes the requested replica with its complete log', () => {
     watched.pass(1_000);
     watched.says('a', { lsn: 150n });
     watched.failover.order('c', watched.nowMs);
     const decision = watched.pass(leaseMs + marginMs);
-    expect(decision).toMatchObject({ actions: [{ type: 'fence', member: 'a' }], renew: false });
+    expect(decision).toMatchObject({ actions: [{ type: 'make-read-only', member: 'a' }], renew: false });
     watched.says('a', { readOnly: true });
     watched.pass(500);
     watched.says('c', { lsn: 150n });

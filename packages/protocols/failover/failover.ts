@@ -112,10 +112,10 @@ export class Failover<M extends Memory> {
     if (decision.kind === 'remember') return decision;
     const stray = decision.renew ? this.findStray(nowMs) : undefined;
     if (stray !== undefined) return stray;
-    const fences = this.fresh(nowMs)
+    const demotions = this.fresh(nowMs)
       .filter(({ name, recovering, readOnly }) => !recovering && !readOnly && name !== this.current.primary)
-      .map(({ name }): Action => ({ type: 'fence', member: name }));
-    return { ...decision, actions: [...fences, ...decision.actions] };
+      .map(({ name }): Action => ({ type: 'make-read-only', member: name }));
+    return { ...decision, actions: [...demotions, ...decision.actions] };
   }
 
   /**
@@ -225,10 +225,10 @@ export class Failover<M extends Memory> {
     const { command, current } = this;
     const old = this.freshOf(current.primary, nowMs);
     if (command !== undefined && old?.recovering === false && command.place === undefined) {
-      // A server with a stopped postmaster cannot be made read-only, so do not wait for the fence. This is safe once
+      // A server with a stopped postmaster cannot be made read-only, so do not wait for that. This is safe once
       // the lease has expired, because no process then acknowledges a write on that server.
       const isQuiet = old.refusesConnections === true && old.askedAtMs >= this.lease.overAtMs;
-      if (!old.readOnly && !isQuiet) return act([{ type: 'fence', member: old.name }], false);
+      if (!old.readOnly && !isQuiet) return act([{ type: 'make-read-only', member: old.name }], false);
       this.command = { ...command, place: old.lsn };
     }
     const { members, seen } = this;

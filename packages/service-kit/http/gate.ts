@@ -37,7 +37,7 @@ export class Gate {
     clearTimeout(this.expiry);
     for (const decide of this.waiting.splice(0)) decide();
     if (change.state !== 'closed') return true;
-    // The launcher may crash. The write fence in the database does not depend on this gate.
+    // The launcher may crash. The write block in the database does not depend on this gate.
     this.expiry = setTimeout(() => void this.change({ state: 'open' }), change.forMs).unref();
     while (this.current === change && this.inFlight() > 0) await delay(drainPollMs);
     return this.current === change;

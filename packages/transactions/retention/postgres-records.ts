@@ -29,7 +29,7 @@ const findPreparedBatch: Statement<unknown> = {
   text: `SELECT FROM pg_prepared_xacts WHERE database = current_database() AND gid LIKE 'set:%' LIMIT 1`,
 };
 
-/** Has a row while `evolve` copies data into this database. The comment on the schema is set in write-fence.ts. */
+/** Has a row while `evolve` copies data into this database. The comment on the schema is set in write-block.ts. */
 const findCopyInProgress: Statement<unknown> = {
   name: 'retention-copy-in-progress',
   text: `SELECT FROM pg_namespace WHERE nspname = 'evolve_fence' AND obj_description(oid, 'pg_namespace') = 'target'`,

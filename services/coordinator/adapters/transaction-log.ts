@@ -126,7 +126,7 @@ interface LogParts {
   /** Called every `stalledAfterMs` while a write has not succeeded. */
   readonly stalled?: (() => void) | undefined;
   /** Called when the term has ended, and no more records can be written. */
-  readonly fenced: () => void;
+  readonly termEnded: () => void;
   readonly metrics: { readonly logRecords: Count; readonly logWrites: Count };
   readonly logger: Log;
   /** Default: the system clock. */
@@ -175,7 +175,7 @@ export class GroupCommitLog implements CoordinatorLog {
   private cancelLazy: (() => void) | undefined;
   /** Resolves when all records so far are on disk. */
   private allWritten = Promise.resolve();
-  private isFenced = false;
+  private hasTermEnded = false;
   /** The pending calls of `flushed`. Racing each call against one promise for the term's end would leak memory. */
   private readonly flushing = new Set<() => void>();
 
@@ -193,7 +193,7 @@ export class GroupCommitLog implements CoordinatorLog {
 
   private write(gid: string, kind: string, body: string | null, forced: boolean): Promise<void> {
     this.allWritten = new Promise((written) => {
-      if (this.isFenced) return;
+      if (this.hasTermEnded) return;
       this.waiting.push({ gid, kind, body, written });
       if (forced || !batching.isEnabled) this.writeSoon();
       else this.cancelLazy ??= this.clock.after(this.lazyMs, () => this.writeSoon());
@@ -204,7 +204,7 @@ export class GroupCommitLog implements CoordinatorLog {
   /** Resolves when all records appended so far are on disk, or when the term has ended. */
   async flushed(): Promise<void> {
     if (this.waiting.length > 0) this.writeSoon();
-    if (this.isFenced) return;
+    if (this.hasTermEnded) return;
     await new Promise<void>((resolve) => {
       this.flushing.add(resolve);
       void this.allWritten.then(() => {
@@ -303,10 +303,10 @@ export class GroupCommitLog implements CoordinatorLog {
   }
 
   private end(): void {
-    this.isFenced = true;
+    this.hasTermEnded = true;
     this.waiting = [];
     for (const resolve of this.flushing) resolve();
-    this.parts.fenced();
+    this.parts.termEnded();
   }
 
   /** Writes one batch, and retries until the write succeeds. Returns false if the term has ended. */

@@ -46,8 +46,8 @@ export class MemberCommands {
         return synchronize(link, action.names, action.applies);
       case 'follow':
         return this.follow(link, action.primary);
-      case 'fence':
-        return fence(link);
+      case 'make-read-only':
+        return makeReadOnly(link);
       default:
         assertNever(action);
     }
@@ -125,7 +125,7 @@ async function synchronize(link: MemberLink, names: readonly string[], applies: 
 }
 
 /** Replicas may still fetch the rest of the log. */
-async function fence(link: MemberLink): Promise<void> {
+async function makeReadOnly(link: MemberLink): Promise<void> {
   await alter(link, ['default_transaction_read_only = on']);
   await link.ask(
     `SELECT pg_terminate_backend(pid) FROM pg_stat_activity

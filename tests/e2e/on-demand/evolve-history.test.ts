@@ -118,7 +118,7 @@ it('recovers with the values of the run, and counts the outage', async () => {
   await expectWhole(customer);
 });
 
-it('restarts by itself after a crash between the fence and the record, and counts the failed requests', async () => {
+it('restarts by itself after a crash between the write block and the record, and counts the failed requests', async () => {
   const customer = await sellingShop(7);
   expect(await folder.tristate('evolve --to 8 --fault evolve.switch.fenced=kill-launcher')).toEqual(
     succeeds('restart of the shop'),

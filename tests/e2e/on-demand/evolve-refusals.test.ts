@@ -6,7 +6,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { shellWord } from '#bootstrap/shell-word.mjs';
-import { passFence } from '#database/evolve/write-fence.js';
+import { bypassWriteBlock } from '#database/evolve/write-block.js';
 import { readEvolveRecord, updateEvolveRecord } from '#launcher/evolve/evolve-record.js';
 import { writeRunRecord } from '#launcher/run-record.js';
 import { findShopUser } from '#launcher/shop-lock.js';
@@ -62,7 +62,7 @@ it('leads out of the refusals that concern the databases', async () => {
     await followRefusal('evolve --delete-old --discard-own-objects', '(psql, user postgres) in shop');
   });
   const stray = `INSERT INTO account.accounts VALUES (gen_random_uuid(), 'stray', '', 1, 1)`;
-  await folder.sql('shop', `${passFence}; ${stray}`);
+  await folder.sql('shop', `${bypassWriteBlock}; ${stray}`);
   await followRefusal('evolve --delete-old', 'no other database has these rows');
   expect(await folder.tristate('evolve --delete-old')).toEqual(succeeds('There are no old databases.'));
   expect(await folder.sql('shop_aside_1', `SELECT FROM account.accounts WHERE owner = 'stray'`)).toHaveLength(

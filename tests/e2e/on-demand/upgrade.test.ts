@@ -101,7 +101,7 @@ describe('the transfers of 350614b3', () => {
 });
 
 describe('a folder that 7acfcf37 has evolved to stage 8', () => {
-  it('keeps its fence and its orders, and goes on to stage 10', async () => {
+  it('keeps its write block and its orders, and goes on to stage 10', async () => {
     const former = join(buildRelease('7acfcf37', builds), 'bootstrap/cli.mjs');
     const evolving = new EvolvingShop();
     await evolving.start(7, former);

@@ -166,7 +166,7 @@ export class SimulatedFailover {
       case 'follow':
         server.follows = action.primary;
         return;
-      case 'fence':
+      case 'make-read-only':
         server.readOnly = true;
     }
   }

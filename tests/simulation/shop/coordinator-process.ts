@@ -129,7 +129,7 @@ export class CoordinatorProcess {
       term,
       isOver: () => cluster?.epoch !== epoch,
       stalled: cluster && (() => this.openChannels?.askToWait()),
-      fenced: () => leadership.depose(term, 'the log contains a later term'),
+      termEnded: () => leadership.depose(term, 'the log contains a later term'),
       metrics: { logRecords: noMetric, logWrites: noMetric },
       logger,
       clock: life,

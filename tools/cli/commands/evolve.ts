@@ -184,7 +184,7 @@ async function retryWhileBusy<Reply extends EvolveReply | DeleteOldReply>(
 }
 
 /**
- * From the fence of the sources to the reload of nginx, the old side is read-only, and the new one gets no requests. Only
+ * From the write block on the sources to the reload of nginx, the old side is read-only, and the new one gets no requests. Only
  * a launcher can end that state, so the command does not leave the restart to the user.
  */
 async function wasKilledAtSwitch({ steps }: EvolveRun, state: StateFolder): Promise<boolean> {

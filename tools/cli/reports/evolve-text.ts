@@ -14,7 +14,7 @@ import { summarizeLaws, whole } from './describe-verdict.js';
 const methodTexts: Record<EvolveMethod, string> = {
   live: 'the shop stays open',
   'stop-and-copy': 'the shop closes meanwhile',
-  unfenced: 'without a fence, so orders are lost',
+  unfenced: 'without a write block, so orders are lost',
 };
 
 const firstStageWithNginx = 4;

@@ -2,7 +2,7 @@
 import { waitFor } from '#client/wait-for.js';
 import { findMissingRows } from '#database/evolve/missing-rows.js';
 import { describeObject, listObjects } from '#database/evolve/schema-objects.js';
-import { fencedAs } from '#database/evolve/write-fence.js';
+import { writeBlockedAs } from '#database/evolve/write-block.js';
 import { clusterDatabase } from '#database/postgres/replication-names.js';
 import { serverOf, type GuardedDatabases } from './guarded-databases.js';
 
@@ -67,8 +67,8 @@ export async function inspectDatabases(
   const existing = await databases.existing(names);
   const used = await databases.findUsedTables(existing);
   const [copies, sources] = await databases.use(async (connections) => [
-    await fencedAs(connections, 'target', existing),
-    await fencedAs(connections, 'source', existing),
+    await writeBlockedAs(connections, 'target', existing),
+    await writeBlockedAs(connections, 'source', existing),
   ]);
   const moved = acceptsMoved ? sources : [];
   const inspected: InspectedDatabase[] = [];
@@ -83,8 +83,8 @@ export async function inspectDatabases(
       ownObjects: await databases.findOwnObjects([name]),
     });
   }
-  // The shop's tables in a fenced target contain only copied rows, because the fence rejects all other writes to them.
-  // So these rows are not unique data. The fence does not cover other tables, which `otherRows` reports.
+  // The shop's tables in a target contain only copied rows, because its write block rejects all other writes to them.
+  // So these rows are not unique data. The write block does not cover other tables, which `otherRows` reports.
   const written = used.filter((one) => one.isOfShop && ![...copies, ...moved].includes(one.database));
   const uniqueData = [...written.map((one) => one.description), ...(await findUnmoved(databases, moved))];
   return { uniqueData, databases: inspected };
@@ -93,15 +93,17 @@ export async function inspectDatabases(
 /**
  * True if the database has the three marks that every release of Tristate leaves: a password file, an owner role with
  * the database's name, and revoked rights of PUBLIC. A database that was restored from a dump lacks the third mark, so
- * a write fence installed by `evolve` is accepted instead.
+ * a write block installed by `evolve` is accepted instead.
  */
 async function isCreatedByTristate(
   databases: GuardedDatabases,
   name: string,
-  isFenced: boolean,
+  isWriteBlocked: boolean,
 ): Promise<boolean> {
   const text = `SELECT FROM pg_database WHERE datname = $1 AND pg_get_userbyid(datdba) = $1 AND (datacl IS NOT NULL OR $2)`;
-  return databases.known.includes(name) && (await databases.query(name, text, [name, isFenced])).length > 0;
+  return (
+    databases.known.includes(name) && (await databases.query(name, text, [name, isWriteBlocked])).length > 0
+  );
 }
 
 async function findSessions(databases: GuardedDatabases, name: string): Promise<string[]> {
@@ -118,16 +120,16 @@ async function findSessions(databases: GuardedDatabases, name: string): Promise<
   return rows.map(({ found }) => found);
 }
 
-/** Describes the rows of the read-only source databases that are missing from all writable (unfenced) databases. */
+/** Describes the rows of the read-only source databases that are missing from all writable databases. */
 async function findUnmoved(databases: GuardedDatabases, sources: readonly string[]): Promise<string[]> {
   if (sources.length === 0) return [];
   const all = await databases.existing(databases.stored);
   return databases.use(async (connections) => {
-    const fenced = [
-      ...(await fencedAs(connections, 'source', all)),
-      ...(await fencedAs(connections, 'target', all)),
+    const blocked = [
+      ...(await writeBlockedAs(connections, 'source', all)),
+      ...(await writeBlockedAs(connections, 'target', all)),
     ];
-    const open = all.filter((name) => !fenced.includes(name));
+    const open = all.filter((name) => !blocked.includes(name));
     return findMissingRows(connections, sources, open);
   });
 }

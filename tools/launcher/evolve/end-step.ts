@@ -9,7 +9,12 @@ import { lockTimeoutMs } from '#database/evolve/connections.js';
 import { planCopy } from '#database/evolve/copy-plan.js';
 import { dropPublications, dropSubscriptions } from '#database/evolve/logical-replication.js';
 import { sourcesOf, targetsOf } from '#database/evolve/moves.js';
-import { blockWrites, fencedAs, fenceSources, liftFences } from '#database/evolve/write-fence.js';
+import {
+  lockSources,
+  writeBlockedAs,
+  blockSourceWrites,
+  removeWriteBlocks,
+} from '#database/evolve/write-block.js';
 import { readClusterRecord, recordPathOf } from '#database/postgres/cluster-record.js';
 import { recovery } from '#protocols/evolve/step.js';
 import { deleteGuarded } from '../deletion/guard.js';
@@ -56,13 +61,13 @@ async function complete(databases: ShopDatabases, { moves, to }: RecordedStep): 
   const targets = await databases.existing(targetsOf(moves));
   await databases.use(async (connections) => {
     await dropSubscriptions(connections, targets);
-    await liftFences(connections, targets);
+    await removeWriteBlocks(connections, targets);
     await dropPublications(connections, sources);
-    if ((await fencedAs(connections, 'source', sources)).length === sources.length) return;
+    if ((await writeBlockedAs(connections, 'source', sources)).length === sources.length) return;
     // A source is still writable, which only the method `unfenced` allows after the switch. Make it read-only now.
     const plan = await planCopy(connections, moves);
-    await blockWrites(connections, plan, lockTimeoutMs);
-    await fenceSources(connections, plan, to);
+    await lockSources(connections, plan, lockTimeoutMs);
+    await blockSourceWrites(connections, plan, to);
   });
 }
 
@@ -73,7 +78,7 @@ async function undo(shop: ShopParts, databases: ShopDatabases, step: RecordedSte
   // example if it was restored from a backup.
   const { uniqueData } = await inspectDatabases(databases, targets);
   await databases.use(async (connections) => {
-    if (uniqueData.length === 0) await liftFences(connections, sources);
+    if (uniqueData.length === 0) await removeWriteBlocks(connections, sources);
     await dropSubscriptions(connections, targets);
     await dropPublications(connections, sources);
   });

@@ -282,7 +282,7 @@ export class Evolver {
         clusterSettings,
         upOptions: upOptionsOf(valuesInForce(after), runOptions),
         view,
-        onFenced: () => this.reach('evolve.switch.fenced'),
+        onSourcesBlocked: () => this.reach('evolve.switch.fenced'),
       });
       const { status, error } = await runStep({
         method: new methods[planned.method](work),

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
 import { requireEqual } from '#database/evolve/compare.js';
-import { blockWrites, lockTargets, openTargets } from '#database/evolve/write-fence.js';
+import { lockSources, lockTargets, openTargets } from '#database/evolve/write-block.js';
 import { LiveCopy } from './live-copy.js';
 import type { StepMethod } from './run-step.js';
 import { abandonedAfterMs, type StepWork } from './step-work.js';
@@ -75,7 +75,7 @@ export class LiveStep implements StepMethod {
       await this.approachPause(report);
       await snapshots.inEach(all, () => 'BEGIN ISOLATION LEVEL REPEATABLE READ');
       await this.closeGates();
-      await this.blockAndCatchUp();
+      await this.lockAndCatchUp();
       await snapshots.inEach(all, () => 'SELECT');
       await this.release();
       await requireEqual(snapshots, plan);
@@ -97,14 +97,14 @@ export class LiveStep implements StepMethod {
   /** Locks the source tables against writes, waits until the targets have caught up, and makes the final checks. */
   async fence(): Promise<void> {
     const { holder, plan } = this.work;
-    await this.blockAndCatchUp();
+    await this.lockAndCatchUp();
     await this.inTime('the comparison', requireEqual(this.liveCopy.connections, plan, maxRecomparedRows));
     await this.inTime('a reader of the copy', lockTargets(holder, plan, this.leftMs));
     await this.work.requireSettledOrders();
   }
 
   switch(): Promise<void> {
-    return this.work.fenceAndRecordSwitch();
+    return this.work.blockSourcesAndRecordSwitch();
   }
 
   async open(): Promise<void> {
@@ -167,9 +167,9 @@ export class LiveStep implements StepMethod {
       throw new Late('A pause was too short for the requests in flight to end.');
   }
 
-  private async blockAndCatchUp(): Promise<void> {
+  private async lockAndCatchUp(): Promise<void> {
     const { holder, plan } = this.work;
-    await this.inTime('the transactions in flight', blockWrites(holder, plan, this.leftMs));
+    await this.inTime('the transactions in flight', lockSources(holder, plan, this.leftMs));
     await this.inTime(
       'the copy',
       this.liveCopy.catchUp(plan, { deadlineMs: performance.now() + this.leftMs }),

@@ -4,7 +4,7 @@
  */
 import { Failure } from '#client/failure.js';
 import type { DeleteOldRequest } from '#contract/evolve.js';
-import { fencedAs } from '#database/evolve/write-fence.js';
+import { writeBlockedAs } from '#database/evolve/write-block.js';
 import { deleteGuarded, type DeletionOutcome } from '../deletion/guard.js';
 import type { Inspection } from '../deletion/inspect-databases.js';
 import type { ShopParts } from '../shop-parts.js';
@@ -32,8 +32,8 @@ export async function findOldDatabases(shop: ShopParts): Promise<string[]> {
   const databases = new ShopDatabases(shop);
   const runs = (name: string): boolean => databases.isRunning(databases.clusterOf(name));
   const reachable = await databases.existing(databases.stored.filter(runs));
-  const fenced = await databases.use((connections) => fencedAs(connections, 'source', reachable));
-  return [...fenced, ...readEvolveRecord(shop.site.state).readOnly.filter((name) => !runs(name))];
+  const blocked = await databases.use((connections) => writeBlockedAs(connections, 'source', reachable));
+  return [...blocked, ...readEvolveRecord(shop.site.state).readOnly.filter((name) => !runs(name))];
 }
 
 /**

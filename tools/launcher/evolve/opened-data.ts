@@ -1,5 +1,5 @@
 /** Builds the messages that tell the user which stage has which data, and the commands that start those stages. */
-import { fencedAs } from '#database/evolve/write-fence.js';
+import { writeBlockedAs } from '#database/evolve/write-block.js';
 import { placementOf } from '../plan.js';
 import { existingRoles } from '../postgres/roles.js';
 import { chartFolder } from '../repository.js';
@@ -154,7 +154,7 @@ export async function describeOtherData(shop: ShopParts): Promise<string[]> {
 }
 
 export async function isReadOnly(databases: ShopDatabases, names: readonly string[]): Promise<boolean> {
-  return (await databases.use((connections) => fencedAs(connections, 'source', names))).length > 0;
+  return (await databases.use((connections) => writeBlockedAs(connections, 'source', names))).length > 0;
 }
 
 /**

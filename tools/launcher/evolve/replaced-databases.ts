@@ -5,7 +5,7 @@
 import { Failure } from '#client/failure.js';
 import { serverName, sharedCluster } from '#contract/database/cluster-names.js';
 import { targetsOf } from '#database/evolve/moves.js';
-import { fencedAs } from '#database/evolve/write-fence.js';
+import { writeBlockedAs } from '#database/evolve/write-block.js';
 import { deleteGuarded } from '../deletion/guard.js';
 import { inspectCluster, inspectDatabases, type Inspection } from '../deletion/inspect-databases.js';
 import { isOrderDatabase } from '../existing-data.js';
@@ -52,12 +52,12 @@ export function replaceDatabases(databases: ShopDatabases, step: PlannedStep): P
     const left = await databases.existing(
       names.filter((name) => databases.isRunning(databases.clusterOf(name))),
     );
-    const fenced = await databases.use((connections) => fencedAs(connections, 'target', left));
-    if (fenced.length > 0)
+    const blocked = await databases.use((connections) => writeBlockedAs(connections, 'target', left));
+    if (blocked.length > 0)
       await refuse(
         databases,
         step,
-        `an unfinished copy in ${fenced.join(', ')}. ${kept.join(' ').slice(0, -1)}`,
+        `an unfinished copy in ${blocked.join(', ')}. ${kept.join(' ').slice(0, -1)}`,
       );
     if (findMisplacedClusters(databases, step).length > 0)
       await refuse(databases, step, `a cluster of another layout. ${kept.join(' ').slice(0, -1)}`);

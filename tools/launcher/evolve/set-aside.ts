@@ -9,7 +9,7 @@ import pg from 'pg';
 import { Failure } from '#client/failure.js';
 import { serverName } from '#contract/database/cluster-names.js';
 import { contextNames } from '#database/config.js';
-import { liftFences } from '#database/evolve/write-fence.js';
+import { removeWriteBlocks } from '#database/evolve/write-block.js';
 import { clusterDatabase } from '#database/postgres/replication-names.js';
 import { moveAside } from '../postgres/server-folder.js';
 import { stateArgument, type StateFolder } from '../state-folder.js';
@@ -80,7 +80,7 @@ function renameSchemas(databases: ShopDatabases, database: string): Promise<stri
     const taken = await connections.query<{ name: string }>(database, text);
     const renamed: string[] = [];
     await connections.query(database, 'BEGIN');
-    await liftFences(connections, [database]);
+    await removeWriteBlocks(connections, [database]);
     for (const schema of contextNames.filter((one) => taken.some(({ name }) => name === one))) {
       const aside = findFreeName(schema, taken);
       await connections.query(database, `ALTER SCHEMA ${schema} RENAME TO ${aside}`);

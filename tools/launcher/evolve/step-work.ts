@@ -3,7 +3,7 @@ import { Connections } from '#database/evolve/connections.js';
 import { countRows, planCopy, type CopyPlan } from '#database/evolve/copy-plan.js';
 import { countSettled, findHalfDone, resumeAll } from '#database/evolve/half-done-orders.js';
 import { sourcesOf, targetsOf } from '#database/evolve/moves.js';
-import { fenceSources, fenceTargets, liftFences } from '#database/evolve/write-fence.js';
+import { blockSourceWrites, blockTargetWrites, removeWriteBlocks } from '#database/evolve/write-block.js';
 import { readClusterRecord, recordPathOf } from '#database/postgres/cluster-record.js';
 import { placementOf, type PlannedStage } from '../plan.js';
 import type { ShopParts } from '../shop-parts.js';
@@ -33,7 +33,7 @@ export interface StepOptions extends PlannedStep {
   /** The progress that the user sees. The step adds its measurements, such as the number of moved rows. */
   readonly view: EvolveStepView;
   /** The failpoint in the middle of the switch: the sources are read-only, but the switch is not recorded yet. */
-  readonly onFenced: () => Promise<void>;
+  readonly onSourcesBlocked: () => Promise<void>;
 }
 
 /** The operations that all three methods of `evolve` share. docs/design/evolve.md explains the phases. */
@@ -92,7 +92,7 @@ export class StepWork {
   async closeTargets(): Promise<void> {
     await this.databases.use(async (connections) => {
       this.plan = await planCopy(connections, this.step.moves);
-      await fenceTargets(connections, this.plan);
+      await blockTargetWrites(connections, this.plan);
     });
   }
 
@@ -117,13 +117,13 @@ export class StepWork {
    * Makes the sources read-only, and then records the switch. If the switch were recorded first, a crash in between
    * would leave the old processes writing orders to the sources, and those orders would be lost.
    */
-  async fenceAndRecordSwitch(): Promise<void> {
+  async blockSourcesAndRecordSwitch(): Promise<void> {
     const { state } = this.shop.site;
     const step = readEvolveRecord(state).run?.step;
     if (step === undefined || step.isSwitched) return;
     updateRecordedRun(state, { step: { ...step, isSwitching: true } });
-    await fenceSources(this.holder, this.plan, step.to);
-    await this.step.onFenced();
+    await blockSourceWrites(this.holder, this.plan, step.to);
+    await this.step.onSourcesBlocked();
     this.recordSwitch();
   }
 
@@ -149,7 +149,7 @@ export class StepWork {
   async openNextSide(): Promise<void> {
     const { shop, step } = this;
     await this.holder.close();
-    await this.databases.use((connections) => liftFences(connections, targetsOf(step.moves)));
+    await this.databases.use((connections) => removeWriteBlocks(connections, targetsOf(step.moves)));
     if (step.to.frontDoor.enabled) await shop.frontDoor.serve(step.next);
   }
 
@@ -175,7 +175,7 @@ export class StepWork {
     const { shop, databases, processes } = this;
     await this.holder.close();
     // Make the sources writable first, so that customers can order again. A failed switch may have left some read-only.
-    await databases.use((connections) => liftFences(connections, this.plan.sources));
+    await databases.use((connections) => removeWriteBlocks(connections, this.plan.sources));
     await processes.removeNext();
     const kept = await endRecordedStep(shop, databases);
     if (kept.length > 0) this.step.view.kept = kept;

@@ -1,7 +1,7 @@
 import { requireEqual } from '#database/evolve/compare.js';
 import { lockTimeoutMs } from '#database/evolve/connections.js';
 import { copyRows } from '#database/evolve/stopped-copy.js';
-import { blockWrites } from '#database/evolve/write-fence.js';
+import { lockSources } from '#database/evolve/write-block.js';
 import type { StepMethod } from './run-step.js';
 import { abandonedAfterMs, type StepWork } from './step-work.js';
 import { gateTimeoutMs } from './succession.js';
@@ -39,7 +39,7 @@ export class StopAndCopyStep implements StepMethod {
   async copy(report: Report): Promise<void> {
     await this.work.closeTargets();
     const { holder, plan } = this.work;
-    await blockWrites(holder, plan, lockTimeoutMs);
+    await lockSources(holder, plan, lockTimeoutMs);
     await copyRows(holder, plan, (rows) => report(`${rows.toLocaleString('en-US')} rows`));
   }
 
@@ -54,7 +54,7 @@ export class StopAndCopyStep implements StepMethod {
   }
 
   switch(): Promise<void> {
-    return this.work.fenceAndRecordSwitch();
+    return this.work.blockSourcesAndRecordSwitch();
   }
 
   async open(): Promise<void> {

@@ -75,8 +75,8 @@ Price: another copy that can be stale. So far we have only added things. No orde
 /grow/8
 Pressure: a sale has hardly grown since stage 2, because one primary takes every write. And one migration locks accounts, products and orders.
 
-Step: split it, under load. This is the risky one. Press "Grow to stage 8". Copy while selling, compare, hold the requests, fence the old database, switch.
-Without the fence, a late order lands in the old database and is lost. Look: your order has moved, and is still there.
+Step: split it, under load. This is the risky one. Press "Grow to stage 8". Copy while selling, compare, hold the requests, block writes to the old database, switch.
+Without the write block, a late order lands in the old database and is lost. Look: your order has moved, and is still there.
 
 Gain: each database can be changed alone, and get its own servers. The recording has those, so the sale grows.
 

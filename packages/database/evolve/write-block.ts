@@ -1,16 +1,17 @@
 /**
- * A write fence is a trigger on each moving table that rejects every change, whichever role makes it. Logical
- * replication does not fire triggers, so it passes the fence of a target.
+ * A write block is a trigger on each moving table that rejects every change, whichever role makes it. Logical
+ * replication does not fire triggers, so it bypasses the write block of a target.
  */
 import pg from 'pg';
 import { sqlState } from '../postgres/sql-state.js';
 import type { Connections } from './connections.js';
 import { tableList, type CopyPlan } from './copy-plan.js';
 
+/** Users' databases contain this name and the name of the setting below, so neither may change. */
 const schema = 'evolve_fence';
 
-/** A session with this setting passes the fence. */
-export const passFence = `SET tristate.passes_fence = 'on'`;
+/** A session with this setting bypasses the write block. */
+export const bypassWriteBlock = `SET tristate.passes_fence = 'on'`;
 
 type Side = 'source' | 'target';
 
@@ -18,7 +19,7 @@ type Side = 'source' | 'target';
  * Waits for the writes in flight, and blocks later ones. The locks belong to open transactions: if their connections
  * end, for example with a crash of this process, the sources accept writes again.
  */
-export function blockWrites(holder: Connections, plan: CopyPlan, timeoutMs: number): Promise<void> {
+export function lockSources(holder: Connections, plan: CopyPlan, timeoutMs: number): Promise<void> {
   return holder.inEach(plan.sources, (source) => lockSql(plan, source, 'SHARE ROW EXCLUSIVE', timeoutMs));
 }
 
@@ -27,51 +28,51 @@ export function lockTargets(holder: Connections, plan: CopyPlan, timeoutMs: numb
   return holder.inEach(plan.targets, (target) => lockSql(plan, target, 'ACCESS EXCLUSIVE', timeoutMs));
 }
 
-/** Lifts the fences, and commits the transactions of `lockTargets`. */
+/** Removes the write blocks, and commits the transactions of `lockTargets`. */
 export async function openTargets(holder: Connections, targets: readonly string[]): Promise<void> {
-  await liftFences(holder, targets);
+  await removeWriteBlocks(holder, targets);
   await holder.inEach(targets, () => 'COMMIT');
 }
 
-/** Makes the sources read-only for good, and commits the transactions of `blockWrites`. */
-export async function fenceSources(holder: Connections, plan: CopyPlan, stage: number): Promise<void> {
+/** Makes the sources read-only for good, and commits the transactions of `lockSources`. */
+export async function blockSourceWrites(holder: Connections, plan: CopyPlan, stage: number): Promise<void> {
   const hint = `This data is read-only: it has moved to the databases of stage ${stage}. Nothing was written.`;
-  await holder.inEach(plan.sources, (source) => `${fenceSql(plan, source, 'source', hint)}; COMMIT`);
+  await holder.inEach(plan.sources, (source) => `${writeBlockSql(plan, source, 'source', hint)}; COMMIT`);
 }
 
 /** Deletes the rows that the migrations have added to the targets, and closes these for all but the copy. */
-export function fenceTargets(connections: Connections, plan: CopyPlan): Promise<void> {
+export function blockTargetWrites(connections: Connections, plan: CopyPlan): Promise<void> {
   const hint = 'This database still receives a copy. Nothing was written: retry.';
   return connections.inEach(
     plan.targets,
-    (target) => `TRUNCATE ${tableList(plan, target)}; ${fenceSql(plan, target, 'target', hint)}`,
+    (target) => `TRUNCATE ${tableList(plan, target)}; ${writeBlockSql(plan, target, 'target', hint)}`,
   );
 }
 
-export function liftFences(connections: Connections, databases: readonly string[]): Promise<void> {
+export function removeWriteBlocks(connections: Connections, databases: readonly string[]): Promise<void> {
   return connections.inEach(databases, () => `DROP SCHEMA IF EXISTS ${schema} CASCADE`);
 }
 
-/** The side as which a database was fenced; undefined if it accepts writes. */
-async function readFence(connections: Connections, database: string): Promise<Side | undefined> {
+/** Returns the side whose write block a database has, or undefined if it accepts writes. */
+async function readWriteBlock(connections: Connections, database: string): Promise<Side | undefined> {
   const text = `SELECT obj_description(oid, 'pg_namespace') AS side FROM pg_namespace WHERE nspname = $1`;
   return (await connections.query<{ side: Side }>(database, text, [schema]))[0]?.side;
 }
 
-/** Those of the databases that are fenced as this side. */
-export async function fencedAs(
+/** Returns the databases that have the write block of this side. */
+export async function writeBlockedAs(
   connections: Connections,
   side: Side,
   databases: readonly string[],
 ): Promise<string[]> {
-  const sides = await Promise.all(databases.map((database) => readFence(connections, database)));
+  const sides = await Promise.all(databases.map((database) => readWriteBlock(connections, database)));
   return databases.filter((_, index) => sides[index] === side);
 }
 
-function fenceSql({ tables }: CopyPlan, database: string, side: Side, hint: string): string {
+function writeBlockSql({ tables }: CopyPlan, database: string, side: Side, hint: string): string {
   // An ordinary trigger does not fire in sessions with `session_replication_role = replica`. The copy relies on this to
-  // write to a fenced target. On a source, the trigger must always fire, because a database can have that setting as
-  // its default, and all its sessions would then bypass the fence.
+  // write to a blocked target. On a source, the trigger must always fire, because a database can have that setting as
+  // its default, and all its sessions would then bypass the write block.
   const firing = side === 'source' ? 'ENABLE ALWAYS' : 'ENABLE';
   const triggers = (tables.get(database) ?? []).map(
     ({ name }) => `

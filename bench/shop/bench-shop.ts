@@ -141,9 +141,9 @@ export class BenchShop {
     const { ok, laws } = verdictSchema.parse(JSON.parse(text));
     if (ok) return;
     const broken = laws
-      .filter((law) => !law.ok)
-      .map((law) => `${law.name}: ${law.expected}, not ${law.actual}`);
-    throw new Failure(`After this run a law is broken:\n  ${broken.join('\n  ')}`);
+      .filter((invariant) => !invariant.ok)
+      .map((invariant) => `${invariant.name}: ${invariant.expected}, not ${invariant.actual}`);
+    throw new Failure(`After this run an invariant is broken:\n  ${broken.join('\n  ')}`);
   }
 }
 

@@ -76,7 +76,7 @@ export function describeKills(shop: () => TestShop, victims: readonly string[]):
     expect((await writes?.check())?.violations ?? []).toEqual([]);
     expect(await customer.audit()).toEqual(correctBooks);
     expect(customer.confirmed.length).toBeGreaterThan(0);
-    expect((await shop().verify()).laws.filter((law) => !law.ok)).toEqual([]);
+    expect((await shop().verify()).laws.filter((invariant) => !invariant.ok)).toEqual([]);
     if (victim === 'the primary') await synchronize('none');
   });
 

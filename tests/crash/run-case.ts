@@ -8,7 +8,7 @@ import { waitUntil } from '../e2e/wait-until.js';
 import { faultAt, type CrashAction, type CrashCase } from './cases.js';
 import { ProvokedTakeover } from './takeover.js';
 
-type Law = Verdict['laws'][number];
+type InvariantResult = Verdict['laws'][number];
 
 /** A shop that is up. */
 export interface RunningShop {
@@ -71,16 +71,16 @@ export async function runCase(shop: RunningShop, crashCase: CrashCase): Promise<
     return [];
   });
   const settledMs = performance.now() - healedAtMs;
-  let broken = await brokenLaws(control);
+  let broken = await brokenInvariants(control);
   let repaired = 0;
   if (broken.length > 0 && crashCase.protocol === '3pc') {
     repaired = await repairDiverged(
       control,
       orders.flatMap(({ id }) => id ?? []),
     );
-    if (repaired > 0) broken = await brokenLaws(control);
+    if (repaired > 0) broken = await brokenInvariants(control);
   }
-  violations.push(...broken.map(describeLaw));
+  violations.push(...broken.map(describeInvariant));
   if (violations.length === 0 && repaired === 0)
     violations.push(...listDifferences(await customer.audit({ onlyReads: true })));
   const count = (status: string): number => orders.filter((order) => order.status === status).length;
@@ -155,7 +155,7 @@ async function listUnreached({ settings }: ControlClient): Promise<string[]> {
 }
 
 /** The check needs all databases, which may still recover from the fault. */
-export async function brokenLaws(control: ControlClient): Promise<Law[]> {
+export async function brokenInvariants(control: ControlClient): Promise<InvariantResult[]> {
   let last = '';
   const { laws } = await waitUntil(
     'the invariants can be checked',
@@ -181,6 +181,6 @@ async function repairDiverged(control: ControlClient, gids: readonly string[]): 
   return repaired;
 }
 
-function describeLaw({ name, expected, actual }: Law): string {
+function describeInvariant({ name, expected, actual }: InvariantResult): string {
   return `${name}: expected ${expected}, found ${actual}`;
 }

@@ -4,7 +4,7 @@ import type { OrderBody } from '../customer/deal.js';
 import { TestCustomer } from '../customer/test-customer.js';
 import { ShopClient } from '../e2e/shop-client.js';
 import { insist, trading, useSeparateShop } from './clusters/separate-shop.js';
-import { brokenLaws } from './run-case.js';
+import { brokenInvariants } from './run-case.js';
 
 describe('a shop with a cluster for each database, and synchronous replicas', () => {
   const separate = useSeparateShop(10, 'postgres.synchronous=flush');
@@ -26,7 +26,7 @@ describe('a shop with a cluster for each database, and synchronous replicas', ()
     await customer.during(() =>
       separate().killPrimaries(['account', 'coordinator'], { whileDown: readOthers }),
     );
-    expect(await brokenLaws(control)).toEqual([]);
+    expect(await brokenInvariants(control)).toEqual([]);
     expect(await customer.audit()).toEqual(correctBooks);
   });
 });

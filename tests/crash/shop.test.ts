@@ -7,7 +7,7 @@ import { waitUntil } from '../e2e/wait-until.js';
 import { describeFailover } from './failover.js';
 import { describeFailpoints } from './failpoints.js';
 import { describeKills } from './kill-each.js';
-import { brokenLaws } from './run-case.js';
+import { brokenInvariants } from './run-case.js';
 import { describeTransferFaults } from './transfers.js';
 
 /** One shop of stage 10 for all that it must survive. Each group ends with a whole shop, so that a failure names its group. */
@@ -48,5 +48,5 @@ async function expectWhole(shop: TestShop): Promise<void> {
     return processes.every(({ state }) => state === 'ready') ? true : undefined;
   });
   await control.faults.clearAll();
-  expect(await brokenLaws(control)).toEqual([]);
+  expect(await brokenInvariants(control)).toEqual([]);
 }

@@ -65,7 +65,7 @@ export function describeSilence(shop: () => TestShop, products: () => readonly P
       0,
     );
     expect(await customer.balanceMinor()).toBe(100_000_000 - spent);
-    expect((await shop().verify()).laws.filter((law) => !law.ok)).toEqual([]);
+    expect((await shop().verify()).laws.filter((invariant) => !invariant.ok)).toEqual([]);
   };
 }
 

@@ -45,7 +45,7 @@ const tables = [
 ];
 
 /** Consistent data passes, and manipulated data violates each invariant. */
-describe('the conservation laws', () => {
+describe('the invariants', () => {
   let postgres: PostgresForTest;
   let database: Database;
   let gid: string;
@@ -77,9 +77,9 @@ describe('the conservation laws', () => {
     order: new OrderAudit(database),
   });
 
-  const brokenLaws = async (): Promise<string[]> => {
+  const brokenInvariants = async (): Promise<string[]> => {
     const { ok, laws } = await checkInvariants(newBooks(), 0);
-    const broken = laws.filter((law) => !law.ok).map(({ name }) => name);
+    const broken = laws.filter((invariant) => !invariant.ok).map(({ name }) => name);
     expect(ok).toBe(broken.length === 0);
     return broken;
   };
@@ -92,13 +92,13 @@ describe('the conservation laws', () => {
   const movements = 'inventory: what is sold is what the movements say';
 
   it('hold for a shop whose orders went right', async () => {
-    expect(await brokenLaws()).toEqual([]);
+    expect(await brokenInvariants()).toEqual([]);
   });
 
   it('count every damaged order of several pages, in replies of a limited size', async () => {
     for (const sql of Object.values(pastOrdersSql({ from: 1, to: 11_000, startMs: 1e12, apartMs: 5_000 })))
       await database.command('past', sql);
-    expect(await brokenLaws()).toEqual([]);
+    expect(await brokenInvariants()).toEqual([]);
     const account = new AccountAudit(database);
     const replies = jest.spyOn(account, 'readPage');
     const books = { account, inventory: new InventoryAudit(database), order: new OrderAudit(database) };
@@ -116,7 +116,7 @@ describe('the conservation laws', () => {
     expect(Number(sum?.expected) - Number(sum?.actual)).toBe(550_000);
     expect(debits?.actual).toMatch(/^5500 exceptions: .* and 5495 more$/);
     expect(takings?.actual).toMatch(/^5503 exceptions/);
-    expect([sum, debits, takings].map((law) => [law.orders, law.gids.length])).toEqual([
+    expect([sum, debits, takings].map((invariant) => [invariant.orders, invariant.gids.length])).toEqual([
       [5_500, 1_000],
       [5_500, 1_000],
       [5_503, 1_000],
@@ -145,7 +145,7 @@ describe('the conservation laws', () => {
     await doctor(
       'UPDATE account.accounts SET balance_minor = balance_minor - 1 WHERE opening_balance_minor = 10000',
     );
-    expect(await brokenLaws()).toEqual([money, entries]);
+    expect(await brokenInvariants()).toEqual([money, entries]);
   });
 
   it('see an order that was debited twice', async () => {
@@ -157,7 +157,7 @@ describe('the conservation laws', () => {
        SELECT gid, 9, kind, account_id, amount_minor FROM account.entries WHERE gid = $1`,
       [gid],
     );
-    expect(await brokenLaws()).toEqual([money, oneDebit]);
+    expect(await brokenInvariants()).toEqual([money, oneDebit]);
   });
 
   it('see a debit without an order', async () => {
@@ -169,7 +169,7 @@ describe('the conservation laws', () => {
        SELECT $1, 1, 'debit', account_id, 100 FROM account.entries LIMIT 1`,
       [randomUUID()],
     );
-    expect(await brokenLaws()).toEqual([money, oneDebit]);
+    expect(await brokenInvariants()).toEqual([money, oneDebit]);
   });
 
   it('see an order that was confirmed without a debit', async () => {
@@ -177,17 +177,17 @@ describe('the conservation laws', () => {
     await doctor(
       'UPDATE account.accounts SET balance_minor = balance_minor + 2480 WHERE opening_balance_minor = 10000',
     );
-    expect(await brokenLaws()).toEqual([money, oneDebit]);
+    expect(await brokenInvariants()).toEqual([money, oneDebit]);
   });
 
   it('see a rejected order that kept the money and the stock', async () => {
     await doctor(`UPDATE orders.orders SET status = 'REJECTED', code = 'out-of-stock' WHERE id = $1`, [gid]);
-    expect(await brokenLaws()).toEqual([money, oneDebit, items]);
+    expect(await brokenInvariants()).toEqual([money, oneDebit, items]);
   });
 
   it('miss a movement of stock', async () => {
     await doctor('DELETE FROM inventory.movements WHERE gid = $1', [gid]);
-    expect(await brokenLaws()).toEqual([items, movements]);
+    expect(await brokenInvariants()).toEqual([items, movements]);
   });
 
   it('see another quantity taken than was ordered', async () => {
@@ -197,12 +197,12 @@ describe('the conservation laws', () => {
        WHERE sku IN (SELECT sku FROM inventory.movements WHERE gid = $1)`,
       [gid],
     );
-    expect(await brokenLaws()).toEqual([items]);
+    expect(await brokenInvariants()).toEqual([items]);
   });
 
   it('miss stock', async () => {
     await doctor('UPDATE inventory.products SET available = available - 1 WHERE sold = 2');
-    expect(await brokenLaws()).toEqual([stock]);
+    expect(await brokenInvariants()).toEqual([stock]);
   });
 
   it('see an order that stays PENDING', async () => {
@@ -210,14 +210,14 @@ describe('the conservation laws', () => {
       INSERT INTO orders.orders (id, account_id, idempotency_key, request_hash, protocol, status, items, created_at)
       VALUES (gen_random_uuid(), gen_random_uuid(), 'lost', '', 'saga', 'PENDING', '[]', now() - $1 * interval '1 s')`;
     await doctor(old.replace('lost', 'young'), [20]);
-    expect(await brokenLaws()).toEqual([]);
+    expect(await brokenInvariants()).toEqual([]);
     await doctor(old, [31]);
-    expect(await brokenLaws()).toEqual(['order: no order is PENDING for more than 30 s']);
+    expect(await brokenInvariants()).toEqual(['order: no order is PENDING for more than 30 s']);
   });
 
   it('do not take a new order for an old one when the clock of its service is behind', async () => {
     await newPendingOrder(database, randomUUID(), new Date(Date.now() - 60_000));
-    expect(await brokenLaws()).toEqual([]);
+    expect(await brokenInvariants()).toEqual([]);
   });
 
   it('see a transaction that is left prepared', async () => {
@@ -225,18 +225,18 @@ describe('the conservation laws', () => {
     const participant = newParticipantForTest(database);
     expect(await ask(participant, { ...message, phase: 'prepare' })).toBe('done');
     try {
-      await waitUntil('the law fails', deadlineMs, async () =>
-        (await brokenLaws()).length > 0 ? true : undefined,
+      await waitUntil('the invariant fails', deadlineMs, async () =>
+        (await brokenInvariants()).length > 0 ? true : undefined,
       );
       // The transaction may have reached its age during that check, after some services had answered.
-      const broken = await brokenLaws();
+      const broken = await brokenInvariants();
       // All services have the same database here.
-      const law = 'no transaction is left prepared for more than 5 s';
-      expect(broken).toEqual([`account: ${law}`, `inventory: ${law}`, `order: ${law}`]);
+      const invariant = 'no transaction is left prepared for more than 5 s';
+      expect(broken).toEqual([`account: ${invariant}`, `inventory: ${invariant}`, `order: ${invariant}`]);
     } finally {
       await ask(participant, { ...message, phase: 'abort' });
     }
-    expect(await brokenLaws()).toEqual([]);
+    expect(await brokenInvariants()).toEqual([]);
   });
 
   it('do not mind what is held for an order, and see it when it was forgotten', async () => {
@@ -246,16 +246,16 @@ describe('the conservation laws', () => {
     const reserved = { gid: randomUUID(), action: reserve(item) };
     for (const branch of [held, reserved])
       expect(await ask(participant, { ...branch, phase: 'try' })).toBe('done');
-    expect(await brokenLaws()).toEqual([]);
+    expect(await brokenInvariants()).toEqual([]);
     await doctor(`UPDATE account.holds SET at = at - interval '11 s'`);
     await doctor(`UPDATE inventory.reservations SET at = at - interval '11 s'`);
-    expect(await brokenLaws()).toEqual([
+    expect(await brokenInvariants()).toEqual([
       'account: no hold is left undecided for more than 10 s',
       'inventory: no reservation is left undecided for more than 10 s',
     ]);
     await doctor('DELETE FROM account.holds');
     await doctor('DELETE FROM inventory.reservations');
-    expect(await brokenLaws()).toEqual([
+    expect(await brokenInvariants()).toEqual([
       'account: what is held of each account is what its holds say',
       'inventory: what is reserved is what the reservations say',
     ]);
@@ -325,8 +325,8 @@ describe('the conservation laws', () => {
       account,
       JSON.stringify([{ sku, quantity: 1, priceMinor: 100 }]),
     ]);
-    expect(await brokenLaws()).toEqual([money, oneDebit, items]);
+    expect(await brokenInvariants()).toEqual([money, oneDebit, items]);
     expect(await ask(participant, { ...branch, phase: 'redo' })).toBe('done');
-    expect(await brokenLaws()).toEqual([]);
+    expect(await brokenInvariants()).toEqual([]);
   });
 });

@@ -61,7 +61,7 @@ beforeEach(async () => {
 const query = (text: string, sql: Sql = shop.account) => sql.run({ name: `test-${randomUUID()}`, text }, []);
 const inTime = () => Date.now() + 30_000;
 const balances = async () => [await balanceOf(shop.account, ann), await balanceOf(shop.account, ben)];
-const brokenLaws = async () => (await checkInvariants(books, 0)).laws.filter(({ ok }) => !ok);
+const brokenInvariants = async () => (await checkInvariants(books, 0)).laws.filter(({ ok }) => !ok);
 
 function newTransfer(protocol: CommitProtocolName, changed: Partial<NewTransfer> = {}): NewTransfer {
   const parties = { fromAccountId: ann, toAccountId: ben, amountMinor: 30 };
@@ -99,9 +99,9 @@ describe('credited money', () => {
       const held = services.gates.hold(point);
       const sent = start(newTransfer(protocol));
       const { release } = await held;
-      expect([await balanceOf(shop.account, ben), await brokenLaws()]).toEqual([0, []]);
+      expect([await balanceOf(shop.account, ben), await brokenInvariants()]).toEqual([0, []]);
       release();
-      expect([(await sent).status, await balances(), await brokenLaws()]).toEqual([
+      expect([(await sent).status, await balances(), await brokenInvariants()]).toEqual([
         'CONFIRMED',
         [70, 30],
         [],
@@ -156,7 +156,7 @@ describe('a transfer', () => {
     release();
     await first;
     expect(await send()).toMatchObject({ transfer: { status: 'CONFIRMED' } });
-    expect([await balances(), await brokenLaws()]).toEqual([[40, 60], []]);
+    expect([await balances(), await brokenInvariants()]).toEqual([[40, 60], []]);
   });
 
   it('without a protocol keeps its deposit if only the reply to it is lost', async () => {
@@ -180,7 +180,7 @@ describe('a transfer', () => {
     await start(newTransfer('saga'));
     for (const action of ['deposit', 'withdraw']) await tell(transfer, action, 'undo');
     expect(await transfers.byId(transfer.id)).toMatchObject({ status: 'REJECTED', code: 'undone-by-repair' });
-    expect([await balances(), await brokenLaws()]).toEqual([[100, 0], []]);
+    expect([await balances(), await brokenInvariants()]).toEqual([[100, 0], []]);
   });
 });
 
@@ -201,18 +201,20 @@ describe('verify', () => {
   ])('names a transfer with %s', async (_, damage) => {
     const { id } = await start(newTransfer('saga'));
     await query(damage);
-    expect(await brokenLaws()).toMatchObject([{ name: moved, actual: expect.stringContaining(id) }]);
+    expect(await brokenInvariants()).toMatchObject([{ name: moved, actual: expect.stringContaining(id) }]);
   });
 
   it('finds the money that a transfer without a protocol has lost', async () => {
     await start(newTransfer('none', { toAccountId: await newAccount(shop.account, maxAmountMinor) }));
-    expect((await brokenLaws()).map(({ name }) => name)).toEqual([...sums, moved]);
+    expect((await brokenInvariants()).map(({ name }) => name)).toEqual([...sums, moved]);
   });
 
   it('finds a transfer that stays PENDING', async () => {
     await store(newTransfer('saga'));
     await query(`UPDATE account.transfers SET created_at = now() - interval '31 seconds'`);
-    expect(await brokenLaws()).toMatchObject([{ name: expect.stringContaining('no transfer is PENDING') }]);
+    expect(await brokenInvariants()).toMatchObject([
+      { name: expect.stringContaining('no transfer is PENDING') },
+    ]);
   });
 });
 
@@ -240,7 +242,11 @@ describe('the retention', () => {
     expect(await tell(ended, 'withdraw', 'apply')).toContain('unknown-transaction');
     expect((await execution.resume(pending, inTime())).status).toBe('CONFIRMED');
     await expire();
-    expect([await recordsOf(pending), await balances(), await brokenLaws()]).toEqual([[0, 0], [40, 60], []]);
+    expect([await recordsOf(pending), await balances(), await brokenInvariants()]).toEqual([
+      [0, 0],
+      [40, 60],
+      [],
+    ]);
   });
 
   it('deletes the records of many transfers in pages', async () => {

@@ -166,7 +166,7 @@ export function describeOperations(shop: () => Shop): void {
     const answer = await admin().get('/control/invariants?waitMs=15000');
     expect(answer.status).toBe(200);
     const { ok, laws } = invariantsSchema.parse(answer.body);
-    expect(laws.filter((law) => !law.ok)).toEqual([]);
+    expect(laws.filter((invariant) => !invariant.ok)).toEqual([]);
     expect(ok).toBe(true);
   });
 }

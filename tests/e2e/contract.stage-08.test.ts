@@ -145,7 +145,7 @@ describe('stage 8, a database for each context and shards of orders', () => {
     await Promise.all(shards.map((shard) => ask(shard, makeOlder, [customer.accountId])));
     const broken = await waitUntil('verify names the order', DEADLINE_MS, async () => {
       const { ok, laws } = await shop().verify('--wait', '1');
-      return ok ? undefined : laws.filter((law) => !law.ok).map(({ name }) => name);
+      return ok ? undefined : laws.filter((invariant) => !invariant.ok).map(({ name }) => name);
     });
     expect(broken).toEqual(['order: no order is PENDING for more than 30 s']);
     expect(await available()).toBe(before - 1);
@@ -153,6 +153,6 @@ describe('stage 8, a database for each context and shards of orders', () => {
     const again = await placeOrder(customer, order, key);
     expect([again.status, again.body]).toEqual([201, expect.objectContaining({ status: 'CONFIRMED' })]);
     expect(await available()).toBe(before - 1);
-    expect((await shop().verify()).laws.filter((law) => !law.ok)).toEqual([]);
+    expect((await shop().verify()).laws.filter((invariant) => !invariant.ok)).toEqual([]);
   });
 });

@@ -36,7 +36,7 @@ describe('stage 10, services', () => {
 
     const { ok, laws } = await shop().verify('--wait', '1');
     expect(ok).toBe(false);
-    expect(laws.filter((law) => !law.ok).map((law) => law.name)).toEqual([
+    expect(laws.filter((invariant) => !invariant.ok).map((invariant) => invariant.name)).toEqual([
       expect.stringMatching(/stock|item|sku/i),
     ]);
   });

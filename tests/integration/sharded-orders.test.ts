@@ -173,6 +173,6 @@ describe('an order over the databases of several contexts', () => {
       );
     const { ok, laws } = await verify();
     expect(ok).toBe(false);
-    expect(laws.filter((law) => !law.ok && law.actual.includes(order.id))).toHaveLength(2);
+    expect(laws.filter((invariant) => !invariant.ok && invariant.actual.includes(order.id))).toHaveLength(2);
   });
 });

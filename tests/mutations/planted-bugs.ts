@@ -1,6 +1,6 @@
 import { commitProtocols, type CommitProtocolName } from '#protocols/commit/catalogue.js';
 import type { CommitProtocol } from '#protocols/commit/messages.js';
-import type { Law } from '../simulation/laws/violation.js';
+import type { Invariant } from '../simulation/invariants/violation.js';
 import * as cores from './broken-cores.js';
 import * as participants from './broken-participants.js';
 import * as surroundings from './broken-surroundings.js';
@@ -16,23 +16,23 @@ export interface Mutation {
   /** True if only a shop with a cluster for each database has the bug. */
   readonly needsClusters?: true;
   /** The schedules must find the bug with one of these violations. */
-  readonly breaks: readonly Law[];
+  readonly breaks: readonly Invariant[];
 }
 
 const core = (of: CommitProtocolName, broken: CommitProtocol<unknown>): Plant =>
   replace<CommitProtocol<unknown>>(commitProtocols, of, () => broken);
 const { saga, tcc, '2pc': twoPhase, '3pc': threePhase, none } = commitProtocols;
 
-const record: Law = 'a message is sent after its record';
-const conserved: Law = 'money and stock are conserved';
-const stays: Law = 'what has ended stays ended';
-const together: Law = 'all branches or none';
-const votes: Law = 'a decision needs every vote';
-const told: Law = 'an outcome stays';
-const ends: Law = 'every order ends';
-const settles: Law = 'nothing stays locked or reserved';
-const order: Law = 'steps run and are undone in order';
-const one: Law = 'one decision';
+const record: Invariant = 'a message is sent after its record';
+const conserved: Invariant = 'money and stock are conserved';
+const stays: Invariant = 'what has ended stays ended';
+const together: Invariant = 'all branches or none';
+const votes: Invariant = 'a decision needs every vote';
+const told: Invariant = 'an outcome stays';
+const ends: Invariant = 'every order ends';
+const settles: Invariant = 'nothing stays locked or reserved';
+const order: Invariant = 'steps run and are undone in order';
+const one: Invariant = 'one decision';
 
 export const mutations: readonly Mutation[] = [
   {

@@ -5,7 +5,7 @@ import { Coverage } from './kernel/coverage.js';
 import type { FaultPlan } from './kernel/fault-plan.js';
 import { Random } from './kernel/random.js';
 import { World } from './kernel/world.js';
-import { Violation, type Law } from './laws/violation.js';
+import { Violation, type Invariant } from './invariants/violation.js';
 import { healingMs, operateRepairs, type Play, type ScheduleCounts } from './play.js';
 import { drawOutages, drawShop } from './shop/draw-shop.js';
 import { Shop } from './shop/shop.js';
@@ -29,7 +29,7 @@ export interface ScheduleOptions {
 }
 
 export interface ScheduleResult extends ScheduleCounts {
-  readonly violation: { readonly law: Law; readonly message: string } | undefined;
+  readonly violation: { readonly invariant: Invariant; readonly message: string } | undefined;
   readonly history: readonly string[];
 }
 
@@ -78,8 +78,8 @@ export function runSchedule(
     play.run();
   } catch (error) {
     // A failed assertion in a protocol is also a violation.
-    const law = error instanceof Violation ? error.law : 'the protocol goes on';
-    violation = { law, message: error instanceof Error ? error.message : String(error) };
+    const invariant = error instanceof Violation ? error.invariant : 'the protocol goes on';
+    violation = { invariant, message: error instanceof Error ? error.message : String(error) };
     world.logLine(violation.message);
   }
   return { ...play.count(), violation, history: world.history };
@@ -99,11 +99,11 @@ function playOrders(
     requireEnd(shop);
     repairAll(world, shop, faults);
     requireEnd(shop);
-    shop.laws.checkAllRows();
+    shop.invariants.checkAllRows();
     shop.checkPromises();
   };
   const count = (): ScheduleCounts => {
-    const { committed, aborted, diverged } = shop.laws;
+    const { committed, aborted, diverged } = shop.invariants;
     const broken = protocol === 'none' ? brokenOrders(shop) : 0;
     const batches = shop.databases.reduce((sum, { sharedStatements }) => sum + sharedStatements, 0);
     const undone = [...diverged].filter((gid) => shop.log.has(gid, 'undoing')).length;
@@ -122,7 +122,7 @@ function playOrders(
 }
 
 function requireEnd(shop: Shop): void {
-  const { pending } = shop.laws;
+  const { pending } = shop.invariants;
   if (pending.size > 0)
     throw new Violation(
       'every order ends',
@@ -135,7 +135,7 @@ function requireEnd(shop: Shop): void {
 
 /** Diverged transactions are in the log, and are repaired by command until all branches agree. */
 function repairAll(world: World, shop: Shop, faults: FaultPlan): void {
-  const { diverged } = shop.laws;
+  const { diverged } = shop.invariants;
   for (const gid of diverged) {
     if (!hasOneOutcome(shop, gid) && !shop.log.has(gid, 'diverged'))
       throw new Violation('a divergence is known', `${describe(shop, gid)}, and the log does not say so`);
@@ -149,17 +149,17 @@ function repairAll(world: World, shop: Shop, faults: FaultPlan): void {
 }
 
 function hasOneOutcome(shop: Shop, gid: number): boolean {
-  const states = shop.laws.statesOf(gid);
+  const states = shop.invariants.statesOf(gid);
   return states.every((state) => state === 'applied') || !states.includes('applied');
 }
 
 function describe(shop: Shop, gid: number): string {
-  return `${gid} has ${shop.laws.statesOf(gid).join(', ')}`;
+  return `${gid} has ${shop.invariants.statesOf(gid).join(', ')}`;
 }
 
 function brokenOrders(shop: Shop): number {
   return shop.transactions.filter(({ gid }) => {
-    const states = shop.laws.statesOf(gid);
+    const states = shop.invariants.statesOf(gid);
     return states.includes('applied') && states.some((state) => state !== 'applied');
   }).length;
 }

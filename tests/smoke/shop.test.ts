@@ -47,7 +47,7 @@ describe('a shop of stage 10', () => {
 
   it('passes verify', async () => {
     const { ok, laws } = await shop().verify('--wait', '60');
-    expect(laws.filter((law) => !law.ok)).toEqual([]);
+    expect(laws.filter((invariant) => !invariant.ok)).toEqual([]);
     expect(ok).toBe(true);
   });
 });

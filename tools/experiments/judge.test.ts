@@ -88,8 +88,8 @@ test.each([
   ['{ figure: lost-orders, max: 0 }', 'money', 'fails'],
   ['{ invariants: hold }', 'order: no order is PENDING for more than 30 s (found: 2)', 'undecided'],
   ['{ invariants: hold }', 'money', 'fails'],
-])('on a starved machine, %s with the broken invariant "%s" is: %s', (expectation, law, verdict) => {
-  const invariants = { ok: false, count: 1, broken: [law] };
+])('on a starved machine, %s with the broken invariant "%s" is: %s', (expectation, invariant, verdict) => {
+  const invariants = { ok: false, count: 1, broken: [invariant] };
   const trial = newTrialForTest({ 'lost-orders': 1, 'half-done-orders': 2 }, { ...starved, invariants });
   expect(newReportForTest(`question: q\nexpect: [${expectation}]`, { default: [trial] }).verdict).toBe(
     verdict,

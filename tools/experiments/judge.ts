@@ -151,7 +151,11 @@ const deadlineInvariant = / for more than [\d.]+ s\b/;
 function checkInvariantsOfRound(shouldHold: boolean, trial: TrialReport): ExperimentVerdict {
   const { invariants, doubts, idleEstimates } = trial;
   if (invariants === null) return 'undecided';
-  if (!invariants.ok && !hadTime(trial) && invariants.broken.every((law) => deadlineInvariant.test(law)))
+  if (
+    !invariants.ok &&
+    !hadTime(trial) &&
+    invariants.broken.every((invariant) => deadlineInvariant.test(invariant))
+  )
     return 'undecided';
   if (invariants.ok === shouldHold) return isTested(trial) ? 'holds' : 'undecided';
   // Damage is a fact in any trial, but a slow machine can keep an expected damage from happening.

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import type {
   Book,
-  Law,
+  Law as InvariantResult,
   ListEntriesReply,
   ReadIntentReply,
   ReadPageReply,
@@ -81,7 +81,7 @@ const forgottenPrepared: Statement<{ forgotten: number }> = {
  *
  * @param databases of the service
  */
-export async function preparedLaw(...databases: readonly Sql[]): Promise<SummarizeReply['laws'][number]> {
+export async function checkPrepared(...databases: readonly Sql[]): Promise<InvariantResult> {
   const found = await Promise.all(databases.map((sql) => sql.run(forgottenPrepared, [])));
   const forgotten = found.flat().reduce((sum, row) => sum + row.forgotten, 0);
   return {
@@ -101,7 +101,7 @@ export async function checkInvariant(
   sql: Sql,
   { name, violations, namesTransactions }: Invariant,
   statementName: string,
-): Promise<Law> {
+): Promise<InvariantResult> {
   const statement: Statement<{ example: string; count: number }> = {
     name: statementName,
     text: `SELECT id::text AS example, count(*) OVER () AS count FROM (${violations}) AS found (id) LIMIT ${maxListedViolations}`,
@@ -136,7 +136,7 @@ export function nameLiteral(name: string | undefined): string {
 }
 
 /** Every hold or reservation must be confirmed or cancelled. */
-export function undecidedLaw(of: string, forgotten: number): SummarizeReply['laws'][number] {
+export function checkUndecided(of: string, forgotten: number): InvariantResult {
   return {
     name: `no ${of} is left undecided for more than ${undecidedAfterSeconds} s`,
     ok: forgotten === 0,
@@ -147,3 +147,6 @@ export function undecidedLaw(of: string, forgotten: number): SummarizeReply['law
 
 /** Longer than a takeover (2 s), a participant's inquiry (3 s) and the decision after it. */
 export const undecidedAfterSeconds = 10;
+
+/** The names of these functions up to version 0.4.0, which a user-added service may still import. */
+export { checkPrepared as preparedLaw, checkUndecided as undecidedLaw };

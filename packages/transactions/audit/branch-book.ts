@@ -12,9 +12,9 @@ import {
   checkInvariant,
   nameLiteral,
   statementName,
-  preparedLaw,
+  checkPrepared,
   undecidedAfterSeconds,
-  undecidedLaw,
+  checkUndecided,
   type BookQuery,
   type Invariant,
   type OwnBooks,
@@ -45,7 +45,7 @@ export class BranchBook implements OwnBooks {
 
   async summarize(): Promise<SummarizeReply> {
     const [undecided] = await this.sql.run(this.undecided, []);
-    const laws = [undecidedLaw('tried branch', undecided?.count ?? 0), await preparedLaw(this.sql)];
+    const laws = [checkUndecided('tried branch', undecided?.count ?? 0), await checkPrepared(this.sql)];
     for (const [index, invariant] of this.invariants.entries())
       laws.push(await checkInvariant(this.sql, invariant, `${this.schema}-invariant-${index + 1}`));
     return { laws, buckets: [], pendingGids: [], totals: [] };

@@ -10,9 +10,9 @@ import {
 } from '#generated/tristate/audit/v1/audit.js';
 import {
   checkInvariant,
-  preparedLaw,
+  checkPrepared,
   undecidedAfterSeconds,
-  undecidedLaw,
+  checkUndecided,
   type AuditSource,
   type BookQuery,
 } from '#transactions/audit/audit.js';
@@ -83,7 +83,7 @@ const totals: Statement<{ opening: number; balances: number; taken: number }> = 
 };
 
 const holds: Statement<{ accounts: number; wrong: number; forgotten: number }> = {
-  name: 'account-holds-law',
+  name: 'account-holds-invariant',
   text: `
     WITH hold AS (
       SELECT account_id, amount_minor, at FROM account.holds
@@ -112,27 +112,27 @@ export class AccountAudit implements AuditSource {
       this.database.run(totals, []),
       this.database.run(holds, []),
       request?.withoutBuckets === true ? [] : readBuckets(this.database, moneyBook),
-      preparedLaw(this.database),
+      checkPrepared(this.database),
       ...transferInvariants.map((one, index) =>
         checkInvariant(this.database, one, `transfer-invariant-${index + 1}`),
       ),
     ]);
     const { opening = 0, balances = 0, taken = 0 } = sums ?? {};
-    const law = {
+    const invariant = {
       name: 'balances and entries add up to the opening balances',
       ok: balances + taken === opening,
       expected: String(opening),
       actual: String(balances + taken),
     };
     const { accounts = 0, wrong = 0, forgotten = 0 } = held ?? {};
-    const holdsLaw = {
+    const holdsInvariant = {
       name: 'what is held of each account is what its holds say',
       ok: wrong === 0,
       expected: `${accounts} accounts`,
       actual: wrong === 0 ? `${accounts} accounts` : `not for ${wrong} of them`,
     };
     return {
-      laws: [law, holdsLaw, undecidedLaw('hold', forgotten), prepared, ...ofTransfers],
+      laws: [invariant, holdsInvariant, checkUndecided('hold', forgotten), prepared, ...ofTransfers],
       buckets,
       pendingGids: [],
       totals: [

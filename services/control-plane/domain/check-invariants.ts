@@ -6,7 +6,7 @@ import { BookComparison } from './book-comparison.js';
 import { allGids } from '#transactions/retention/gid-range.js';
 import { betweenReadingsMs, findViolations, type Violations } from './find-violations.js';
 
-export interface Law {
+export interface InvariantResult {
   readonly name: string;
   readonly ok: boolean;
   readonly expected: string;
@@ -19,7 +19,7 @@ export interface Law {
 
 export interface Verdict {
   readonly ok: boolean;
-  readonly laws: readonly Law[];
+  readonly laws: readonly InvariantResult[];
 }
 
 export interface Books {
@@ -147,25 +147,25 @@ async function judge(
     ...added,
   ];
   const totals: Total[] = [];
-  const ofServices: Law[] = [];
+  const ofServices: InvariantResult[] = [];
   // One after the other: each reads a whole table within a deadline, and they share a database server.
   for (const { service, source } of sources) {
     const summary = await source.summarize({ withoutBuckets: true });
     if (source === account) totals.push(...summary.totals);
     ofServices.push(
-      ...summary.laws.map(({ gids, ...law }) => ({
-        ...law,
-        name: `${service}: ${law.name}`,
+      ...summary.laws.map(({ gids, ...invariant }) => ({
+        ...invariant,
+        name: `${service}: ${invariant.name}`,
         ...(gids !== undefined && { gids: gids.split(' ') }),
       })),
     );
   }
-  const laws = [moneyLaw(totals, checked[0]), ...checked.map(crossLaw), ...ofServices];
+  const laws = [checkMoney(totals, checked[0]), ...checked.map(toInvariantResult), ...ofServices];
   return { ok: laws.every(({ ok }) => ok), laws };
 }
 
 /** Σ balances + Σ confirmed orders = Σ opening balances. Debits of an order in flight count as confirmed. */
-function moneyLaw(totals: readonly Total[], debits: Checked | undefined): Law {
+function checkMoney(totals: readonly Total[], debits: Checked | undefined): InvariantResult {
   const unpaidMinor = debits?.violations.unpaidMinor ?? 0;
   const total = (wanted: string): number => totals.find(({ name }) => name === wanted)?.value ?? 0;
   const expected = total('opening');
@@ -180,13 +180,16 @@ function moneyLaw(totals: readonly Total[], debits: Checked | undefined): Law {
 }
 
 /** Returns the fields of a result that list and count the transactions on which two services disagree. */
-function violatorsOf({ noun, violations: { count, examples } }: Checked): Pick<Law, 'gids' | 'orders'> {
+function violatorsOf({
+  noun,
+  violations: { count, examples },
+}: Checked): Pick<InvariantResult, 'gids' | 'orders'> {
   return { gids: examples.map(({ gid }) => gid), ...(noun === 'order' && { orders: count }) };
 }
 
 const maxDescribed = 5;
 
-function crossLaw(checked: Checked): Law {
+function toInvariantResult(checked: Checked): InvariantResult {
   const { name, noun } = checked;
   const { count, examples } = checked.violations;
   const named = examples.slice(0, maxDescribed).map(({ gid, ordered, taken }) => {

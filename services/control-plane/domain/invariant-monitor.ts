@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { allGids } from '#transactions/retention/gid-range.js';
 import type { WorkingRecords } from '#transactions/retention/working-records.js';
 import type { Log } from '#transactions/runtime/observers.js';
-import { checkInvariants, type Books, type Law, type Verdict } from './check-invariants.js';
+import { checkInvariants, type Books, type InvariantResult, type Verdict } from './check-invariants.js';
 
 export interface MonitorReport {
   readonly durationMs: number;
@@ -64,7 +64,7 @@ export class InvariantMonitor {
       return undefined;
     });
     // A failed check restarts the confirmation time, because transactions cannot finish during an outage.
-    this.firstSeenMs = new Map(verdict?.laws.map((law) => [law.name, this.track(law)]));
+    this.firstSeenMs = new Map(verdict?.laws.map((invariant) => [invariant.name, this.track(invariant)]));
     const durationMs = nowMs() - startedAtMs;
     publish({ durationMs, violated: verdict && this.violated });
     return Math.max(intervalMs, pauseFactor * durationMs);
@@ -75,7 +75,7 @@ export class InvariantMonitor {
    * while no violation is confirmed. Violations are tracked per transaction, so that successive checks that each find
    * different transactions in flight confirm nothing.
    */
-  private track({ name, ok, expected, actual, gids = [name] }: Law): ReadonlyMap<string, number> {
+  private track({ name, ok, expected, actual, gids = [name] }: InvariantResult): ReadonlyMap<string, number> {
     if (ok) {
       this.violated.set(name, false);
       return new Map();

@@ -8,9 +8,9 @@ import {
   type SummarizeRequest,
 } from '#generated/tristate/audit/v1/audit.js';
 import {
-  preparedLaw,
+  checkPrepared,
   undecidedAfterSeconds,
-  undecidedLaw,
+  checkUndecided,
   type AuditSource,
   type BookQuery,
 } from '#transactions/audit/audit.js';
@@ -58,7 +58,7 @@ const skusWhere = (condition: string): string => `
 
 /** The sums are materialized. Otherwise PostgreSQL may read all movements once for each product. */
 const wrongSkus: Statement<SkuRow> = {
-  name: 'inventory-laws',
+  name: 'inventory-invariants',
   text: `
     WITH moved AS MATERIALIZED (
       SELECT sku, sum(CASE kind WHEN 'taken' THEN quantity ELSE -quantity END) AS quantity
@@ -88,10 +88,10 @@ export class InventoryAudit implements AuditSource {
     const [[row], buckets, prepared] = await Promise.all([
       this.database.run(wrongSkus, []),
       request?.withoutBuckets === true ? [] : readBuckets(this.database, stockBook),
-      preparedLaw(this.database),
+      checkPrepared(this.database),
     ]);
     const all = `${row?.checked ?? 0} skus`;
-    const law = (name: string, wrong: string | null | undefined): SummarizeReply['laws'][number] => ({
+    const invariant = (name: string, wrong: string | null | undefined): SummarizeReply['laws'][number] => ({
       name,
       ok: (wrong ?? null) === null,
       expected: all,
@@ -99,10 +99,10 @@ export class InventoryAudit implements AuditSource {
     });
     return {
       laws: [
-        law('available, reserved and sold add up to the initial stock', row?.wrong),
-        law('what is sold is what the movements say', row?.sold),
-        law('what is reserved is what the reservations say', row?.reserved),
-        undecidedLaw('reservation', row?.forgotten ?? 0),
+        invariant('available, reserved and sold add up to the initial stock', row?.wrong),
+        invariant('what is sold is what the movements say', row?.sold),
+        invariant('what is reserved is what the reservations say', row?.reserved),
+        checkUndecided('reservation', row?.forgotten ?? 0),
         prepared,
       ],
       buckets,

@@ -12,7 +12,7 @@ import {
   nameLiteral,
   statementName,
   pendingContent,
-  preparedLaw,
+  checkPrepared,
   type AuditSource,
   type BookQuery,
 } from '#transactions/audit/audit.js';
@@ -100,10 +100,10 @@ export class OrderAudit implements AuditSource {
       request?.withoutBuckets === true ? [] : this.ofAll((shard) => readBuckets(shard, moneyBook)),
       request?.withoutBuckets === true ? [] : this.ofAll((shard) => readBuckets(shard, stockBook)),
       this.ofAll((shard) => shard.run(confirmed, [])),
-      preparedLaw(...this.shards),
+      checkPrepared(...this.shards),
     ]);
     const lost = open.filter((order) => order.lost).map(({ id }) => id);
-    const law = {
+    const invariant = {
       name: 'no order is PENDING for more than 30 s',
       ok: lost.length === 0,
       expected: '0',
@@ -111,7 +111,7 @@ export class OrderAudit implements AuditSource {
       ...(lost.length > 0 && { orders: lost.length }),
     };
     return {
-      laws: [law, prepared],
+      laws: [invariant, prepared],
       buckets: mergeBuckets([...money, ...stock]),
       pendingGids: open.map(({ id }) => id),
       totals: [{ name: 'confirmed', value: sums.reduce((sum, { total }) => sum + total, 0) }],

@@ -7,7 +7,7 @@ import { useShop } from '../../e2e/shop.js';
 import { Customer, plentifulProducts, ShopClient } from '../../e2e/shop-client.js';
 import { waitUntil } from '../../e2e/wait-until.js';
 import { NoEffectPromises } from '../no-effect-promises.js';
-import { brokenLaws } from '../run-case.js';
+import { brokenInvariants } from '../run-case.js';
 
 jest.setTimeout(300_000);
 
@@ -84,6 +84,6 @@ describe('an answer that promises no effect is true, if the primary is killed', 
     const { routes, violations } = await writes.check();
     expect(violations).toEqual([]);
     expect(routes).toEqual(['account', 'order', 'product', 'transfer']);
-    expect(await brokenLaws(control)).toEqual([]);
+    expect(await brokenInvariants(control)).toEqual([]);
   });
 });

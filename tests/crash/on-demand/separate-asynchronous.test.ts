@@ -6,7 +6,7 @@ import { tristate } from '../../e2e/shop.js';
 import { Customer, plentifulProducts, ShopClient } from '../../e2e/shop-client.js';
 import { waitUntil } from '../../e2e/wait-until.js';
 import { insist, trading, useSeparateShop } from '../clusters/separate-shop.js';
-import { brokenLaws } from '../run-case.js';
+import { brokenInvariants } from '../run-case.js';
 
 describe('with a cluster for each database and asynchronous replicas', () => {
   const separate = useSeparateShop(10);
@@ -50,7 +50,7 @@ describe('with a cluster for each database and asynchronous replicas', () => {
     expect(violatingGids(await shop.verify('--wait', '0'))).toEqual(lost.toSorted());
     const results = new Map((await repairAll()).map(({ gid, result }) => [gid, result]));
     expect(lost.map((gid) => results.get(gid))).toEqual([...Array<string>(8).fill('committed'), 'undone']);
-    expect(await brokenLaws(control)).toEqual([]);
+    expect(await brokenInvariants(control)).toEqual([]);
     const { body } = await anew(customer).get(`/api/accounts/${customer.accountId}`);
     expect(body).toMatchObject({ balanceMinor: opening - 8 * priceMinor });
     expect(await control.repair(lost[0] ?? '')).toMatchObject({ result: 'nothing-to-repair' });
@@ -76,7 +76,7 @@ describe('with a cluster for each database and asynchronous replicas', () => {
       const repairs = await repairAll();
       expect(repairs.filter(({ result }) => result !== 'committed' && result !== 'undone')).toEqual([]);
       expect(names === 'coordinator' || before.length > 0).toBe(true);
-      expect(await brokenLaws(control)).toEqual([]);
+      expect(await brokenInvariants(control)).toEqual([]);
       expect((await customer.audit({ onlyReads: true })).wrongSums).toEqual([]);
     },
   );

@@ -4,7 +4,7 @@ import { correctBooks } from '../../customer/audit.js';
 import { atomicProtocols } from '../../customer/plan.js';
 import { TestCustomer } from '../../customer/test-customer.js';
 import { trading, useSeparateShop } from '../clusters/separate-shop.js';
-import { brokenLaws } from '../run-case.js';
+import { brokenInvariants } from '../run-case.js';
 
 const clusters = ['account', 'inventory', 'orders', 'coordinator'];
 const pairs = clusters.flatMap((one, index) =>
@@ -21,7 +21,7 @@ describe('with a cluster for each database and synchronous replicas', () => {
     await separate().untilWhole();
     const customer = await TestCustomer.open(shop.url, trading);
     await customer.during(kill);
-    return { broken: await brokenLaws(control), ...(await customer.audit()) };
+    return { broken: await brokenInvariants(control), ...(await customer.audit()) };
   }
   const intact = { broken: [], ...correctBooks };
 

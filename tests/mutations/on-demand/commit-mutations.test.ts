@@ -1,7 +1,7 @@
 import { describe, expect, it, jest } from '@jest/globals';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import { inOwnTurn } from '../../simulation/kernel/promise-callbacks.js';
-import type { Law } from '../../simulation/laws/violation.js';
+import type { Invariant } from '../../simulation/invariants/violation.js';
 import { runSchedule } from '../../simulation/schedule.js';
 import { mutations } from '../planted-bugs.js';
 
@@ -11,10 +11,14 @@ jest.setTimeout(120_000);
 const maxSchedules = 20_000;
 const usualSeed = 1987;
 
-function firstViolation(protocol: CommitProtocolName, firstSeed: number, without: string[]): Law | undefined {
+function firstViolation(
+  protocol: CommitProtocolName,
+  firstSeed: number,
+  without: string[],
+): Invariant | undefined {
   for (let seed = firstSeed; seed < firstSeed + maxSchedules; seed++) {
     const { violation } = runSchedule({ protocol, seed, without });
-    if (violation !== undefined) return violation.law;
+    if (violation !== undefined) return violation.invariant;
   }
   return undefined;
 }

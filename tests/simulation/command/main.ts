@@ -65,7 +65,7 @@ async function runReduced({ protocols, transfers, seed, without, json }: Simulat
     const name: ScheduleName = { protocol, seed, without, ...(transfers && { transfers }) };
     const { violation, history } = await inOwnTurn(() => runSchedule(name, { isTold: true }));
     if (json) console.log(JSON.stringify({ ...name, violation: violation ?? null, history }));
-    else console.log([...history, violation?.message ?? 'No law is broken.'].join('\n'));
+    else console.log([...history, violation?.message ?? 'No invariant is broken.'].join('\n'));
     if (violation !== undefined) process.exitCode = 1;
   }
 }

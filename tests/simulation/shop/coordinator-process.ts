@@ -21,7 +21,7 @@ import { newLog, newTrace, noMetric } from './observation.js';
 import { indexOfGid } from './orders-to-place.js';
 import { SimulatedFailpoints } from './simulated-failpoints.js';
 
-/** The laws that a coordinator has to keep. */
+/** The invariants that a coordinator has to keep. */
 export interface CoordinatorWatch {
   outcomeTold(gid: number, outcome: Outcome): void;
 }

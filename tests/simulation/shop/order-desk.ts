@@ -12,8 +12,8 @@ import { ResumeOrders } from '#services/order/domain/resume-orders.js';
 import { ProcessLife } from '../kernel/process-life.js';
 import type { SimulatedProcess } from '../kernel/simulated-process.js';
 import type { World } from '../kernel/world.js';
-import type { Laws } from '../laws/laws.js';
-import { WatchedRequest, type NoEffectPromises } from '../laws/no-effect-promises.js';
+import type { Invariants } from '../invariants/invariants.js';
+import { WatchedRequest, type NoEffectPromises } from '../invariants/no-effect-promises.js';
 import { newCoordinatorClient } from './coordinator-calls.js';
 import type { CoordinatorProcess } from './coordinator-process.js';
 import type { Desk, Response } from './customers.js';
@@ -27,7 +27,7 @@ interface DeskParts {
   readonly world: World;
   readonly database: OrderDatabase;
   readonly coordinators: readonly CoordinatorProcess[];
-  readonly laws: Laws;
+  readonly invariants: Invariants;
   readonly promises: NoEffectPromises;
   readonly newId: () => string;
 }
@@ -69,7 +69,7 @@ export class OrderDesk implements Desk {
     const { id, status } = placed.order;
     if (status === 'PENDING') return { result: 'pending' };
     const outcome = status === 'CONFIRMED' ? 'committed' : 'aborted';
-    return { result: 'final', told: () => this.parts.laws.customerTold(indexOfGid(id), key, outcome) };
+    return { result: 'final', told: () => this.parts.invariants.customerTold(indexOfGid(id), key, outcome) };
   }
 
   private start(): void {

@@ -1,10 +1,10 @@
-import type { Laws } from '../laws/laws.js';
+import type { Invariants } from '../invariants/invariants.js';
 import { OrderDatabase } from './order-database.js';
 import type { ParticipantDatabase } from './participant-database.js';
 import { refill, type Snapshot } from './simulated-cluster.js';
 
 /** The tables of a participant, and its prepared transactions with their locks. */
-export function snapshotOf(database: ParticipantDatabase, laws: Laws): Snapshot {
+export function snapshotOf(database: ParticipantDatabase, invariants: Invariants): Snapshot {
   const [value, held, tried] = [[...database.value], [...database.held], [...database.tried]];
   const [fences, markers] = [[...database.fences], [...database.markers]];
   const prepared = [...database.prepared].map(([gid, one]) => [gid, { ...one }] as const);
@@ -23,7 +23,7 @@ export function snapshotOf(database: ParticipantDatabase, laws: Laws): Snapshot 
       refill(database.prepared, prepared);
       refill(rows, orders);
       database.locks.restart(database.prepared.values());
-      laws.logEndLost(database, lostOrders);
+      invariants.logEndLost(database, lostOrders);
     },
   };
 }

@@ -6,8 +6,8 @@ import {
 import { toPhase } from '#transactions/participant/branch-message.js';
 import type { Random } from '../kernel/random.js';
 import type { World } from '../kernel/world.js';
-import { Laws } from '../laws/laws.js';
-import { NoEffectPromises } from '../laws/no-effect-promises.js';
+import { Invariants } from '../invariants/invariants.js';
+import { NoEffectPromises } from '../invariants/no-effect-promises.js';
 import type { BranchChannels } from './branch-channels.js';
 import { CoordinatorDatabase } from './coordinator-database.js';
 import { CoordinatorProcess } from './coordinator-process.js';
@@ -29,7 +29,7 @@ import { isCutOff, sendToCoordinators, sendToParticipant } from './shop-network.
 export class Shop {
   /** By gid. The id of a request whose key was taken leaves a gap. */
   readonly transactions: Transaction[] = [];
-  readonly laws: Laws;
+  readonly invariants: Invariants;
   readonly log: CoordinatorDatabase;
   readonly coordinators: CoordinatorProcess[] = [];
   readonly databases: ParticipantDatabase[];
@@ -46,22 +46,28 @@ export class Shop {
     private readonly plan: ShopPlan,
   ) {
     const rows = plan.opening.map((opening) => opening.length);
-    this.laws = new Laws(
+    this.invariants = new Invariants(
       this.transactions,
       rows,
       () => world.disturbances,
       (violation) => world.fail(violation),
     );
-    this.log = new CoordinatorDatabase(world, (write, term) => this.laws.recordWritten(write, term));
+    this.log = new CoordinatorDatabase(world, (write, term) => this.invariants.recordWritten(write, term));
     world.add(this.log.server);
     for (let number = 1; number <= plan.coordinators; number++)
       this.coordinators.push(this.newCoordinator(number));
-    const orders = new OrderDatabase(world, orderBranch, [], this.transactions, this.laws);
+    const orders = new OrderDatabase(world, orderBranch, [], this.transactions, this.invariants);
     orders.whenAdded = (gid, key) => this.added(gid, Number(key));
     this.databases = branchNames.map((_, branch) =>
       branch === orderBranch
         ? orders
-        : new ParticipantDatabase(world, branch, plan.opening[branch] ?? [], this.transactions, this.laws),
+        : new ParticipantDatabase(
+            world,
+            branch,
+            plan.opening[branch] ?? [],
+            this.transactions,
+            this.invariants,
+          ),
     );
     this.clusters = plan.outages === undefined ? [] : this.newClusters();
     this.participants = this.databases.map((database) => this.newParticipants(database));
@@ -69,13 +75,13 @@ export class Shop {
       world,
       database: orders,
       coordinators: this.coordinators,
-      laws: this.laws,
+      invariants: this.invariants,
       promises: this.promises,
       newId: () => gidOf(this.nextGid++),
     };
     const desks = (this.participants[orderBranch] ?? []).map(({ process }) => new OrderDesk(process, parts));
     this.customers = new Customers(world, random, desks);
-    this.laws.observe(this.databases, this.log);
+    this.invariants.observe(this.databases, this.log);
   }
 
   /** Starts all processes and customers. */
@@ -88,7 +94,7 @@ export class Shop {
 
   /** True if no request is in flight, and nothing is open, locked or reserved. */
   get isQuiet(): boolean {
-    return this.laws.pending.size === 0 && this.unsettled() === undefined;
+    return this.invariants.pending.size === 0 && this.unsettled() === undefined;
   }
 
   /** Reasons why the shop still has work, except pending orders. */
@@ -109,8 +115,9 @@ export class Shop {
 
   checkPromises(): void {
     this.promises.check(
-      (gid) => this.transactions[indexOfGid(gid)] !== undefined && !this.laws.lostOrders.has(indexOfGid(gid)),
-      (gid) => this.laws.statesOf(indexOfGid(gid)).includes('applied'),
+      (gid) =>
+        this.transactions[indexOfGid(gid)] !== undefined && !this.invariants.lostOrders.has(indexOfGid(gid)),
+      (gid) => this.invariants.statesOf(indexOfGid(gid)).includes('applied'),
     );
   }
 
@@ -130,16 +137,16 @@ export class Shop {
   private added(gid: number, key: number): void {
     const { protocol = 'none', portions = [], isWithdrawn } = this.plan.wishes[key] ?? {};
     this.transactions[gid] = { gid, key, protocol, portions };
-    this.laws.orderPlaced(gid);
+    this.invariants.orderPlaced(gid);
     this.world.logLine(`key ${key} is recorded as order ${gid}`);
     if (isWithdrawn === true) this.databases[orderBranch]?.execute('order-reject', [gidOf(gid), 'cancelled']);
   }
 
   private newClusters(): SimulatedCluster[] {
-    const { world, log, databases, laws } = this;
+    const { world, log, databases, invariants } = this;
     for (const database of databases)
       database.cluster = new SimulatedCluster(world, branchNames[database.branch] ?? '', () =>
-        snapshotOf(database, laws),
+        snapshotOf(database, invariants),
       );
     log.cluster = new SimulatedCluster(world, 'coordinator', () => log.takeSnapshot());
     return [...databases, log].flatMap(({ cluster }) => cluster ?? []);
@@ -153,13 +160,13 @@ export class Shop {
       this.log,
       `coordinator-${number}`,
       send,
-      this.laws,
+      this.invariants,
       this.plan.maxOpen,
     );
   }
 
   private newParticipants(database: ParticipantDatabase): ParticipantProcess[] {
-    const service = serviceOf(database, this.laws);
+    const service = serviceOf(database, this.invariants);
     const send = (from: ParticipantProcess, reply: BranchReply): void =>
       sendToCoordinators(this.world, from, this.coordinators, reply);
     return Array.from(
@@ -174,7 +181,7 @@ export class Shop {
       return;
     }
     const phase = toPhase(request.phase);
-    if (phase !== undefined) this.laws.messageSent(indexOfGid(request.gid), phase, request.term);
+    if (phase !== undefined) this.invariants.messageSent(indexOfGid(request.gid), phase, request.term);
     if (isCutOff(this.world, this.plan, request)) return;
     sendToParticipant(this.random, from, this.participants[request.branch] ?? [], request);
   }

@@ -13,7 +13,7 @@ import { ParticipantProcess } from '../shop/participant-process.js';
 import { isCutOff, sendToCoordinators, sendToParticipant } from '../shop/shop-network.js';
 import { AccountDatabase } from './account-database.js';
 import { accountService, TransferDesk } from './transfer-desk.js';
-import { TransferLaws } from './transfer-laws.js';
+import { TransferInvariants } from './transfer-invariants.js';
 
 /** They send to each other. */
 const senders = 3;
@@ -25,7 +25,7 @@ const nothing = (): void => undefined;
 export class Bank {
   readonly log: CoordinatorDatabase;
   readonly accounts: AccountDatabase;
-  readonly laws: TransferLaws;
+  readonly invariants: TransferInvariants;
   readonly customers: Customers;
   private readonly coordinators: CoordinatorProcess[];
   private readonly instances: ParticipantProcess[];
@@ -41,8 +41,10 @@ export class Bank {
     ).set(fullAccount, maxAmountMinor - 3);
     this.log = new CoordinatorDatabase(world, nothing);
     world.add(this.log.server);
-    this.accounts = new AccountDatabase(world, opening, () => this.laws.checkRows());
-    this.laws = new TransferLaws(this.accounts, this.log, opening, (violation) => world.fail(violation));
+    this.accounts = new AccountDatabase(world, opening, () => this.invariants.checkRows());
+    this.invariants = new TransferInvariants(this.accounts, this.log, opening, (violation) =>
+      world.fail(violation),
+    );
     const send = (from: BranchChannels, request: BranchRequest): void => {
       if (!isCutOff(world, plan, request)) sendToParticipant(random, from, this.instances, request);
     };
@@ -71,7 +73,7 @@ export class Bank {
       world,
       database: this.accounts,
       coordinators,
-      promises: this.laws.promises,
+      promises: this.invariants.promises,
       newId: () => gidOf(nextGid++),
     };
     const desks = this.instances.map(({ process }) => this.deskOf(new TransferDesk(process, parts)));
@@ -114,7 +116,7 @@ export class Bank {
             return answer(sent.result === 'overloaded' ? sent : { result: 'key-reused' });
           const { transfer } = sent;
           if (transfer.status === 'PENDING') answer({ result: 'pending' });
-          else answer({ result: 'final', told: () => this.laws.senderTold(transfer) });
+          else answer({ result: 'final', told: () => this.invariants.senderTold(transfer) });
         }),
     };
   }

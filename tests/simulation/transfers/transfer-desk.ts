@@ -10,7 +10,7 @@ import { ResumeLoop } from '#transactions/client/resume-loop.js';
 import { ProcessLife } from '../kernel/process-life.js';
 import type { SimulatedProcess } from '../kernel/simulated-process.js';
 import type { World } from '../kernel/world.js';
-import { WatchedRequest, type NoEffectPromises } from '../laws/no-effect-promises.js';
+import { WatchedRequest, type NoEffectPromises } from '../invariants/no-effect-promises.js';
 import { newCoordinatorClient } from '../shop/coordinator-calls.js';
 import type { CoordinatorProcess } from '../shop/coordinator-process.js';
 import { newLog } from '../shop/observation.js';

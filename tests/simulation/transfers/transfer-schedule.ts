@@ -1,6 +1,6 @@
 import type { FaultPlan } from '../kernel/fault-plan.js';
 import type { World } from '../kernel/world.js';
-import { Violation } from '../laws/violation.js';
+import { Violation } from '../invariants/violation.js';
 import { healingMs, operateRepairs, type Play, type ScheduleCounts } from '../play.js';
 import { indexOfGid } from '../shop/orders-to-place.js';
 import { withStatus } from './account-database.js';
@@ -19,12 +19,12 @@ export function playTransfers(world: World, bank: Bank, faults: FaultPlan, fault
     if (unsettled !== undefined)
       throw new Violation('nothing stays locked or reserved', `${unsettled} ${healingMs} ms after healing`);
     if (bank.divergences().length > 0) operateRepairs(world, bank, faults, isQuiet);
-    bank.laws.checkEnd();
+    bank.invariants.checkEnd();
   };
   return { run, count: () => countsOf(bank) };
 }
 
-function countsOf({ accounts, log, laws, customers }: Bank): ScheduleCounts {
+function countsOf({ accounts, log, invariants, customers }: Bank): ScheduleCounts {
   const transfers = accounts.all('transfer');
   const withRecord = (kind: 'diverged' | 'undoing'): number =>
     transfers.filter(({ id }) => log.has(indexOfGid(id), kind) && log.has(indexOfGid(id), 'repaired')).length;
@@ -35,7 +35,7 @@ function countsOf({ accounts, log, laws, customers }: Bank): ScheduleCounts {
     diverged: withRecord('diverged'),
     undone: withRecord('undoing'),
     refused: customers.refused,
-    broken: transfers.filter((transfer) => laws.isHalfDone(transfer)).length,
     batches: 0,
+    broken: transfers.filter((transfer) => invariants.isHalfDone(transfer)).length,
   };
 }

@@ -5,7 +5,7 @@ import { Failure } from '#client/failure.js';
 import { findShop } from '../find-shop.js';
 import { addShopOptions, duration, printJson, type ShopOptions } from '../options.js';
 import { adviseRepair } from '../reports/advise-repair.js';
-import { describeLaws } from '../reports/describe-verdict.js';
+import { listInvariants } from '../reports/describe-verdict.js';
 
 const firstStageWithCoordinator = 10;
 
@@ -34,7 +34,7 @@ async function verify(options: VerifyOptions): Promise<void> {
   if (options.json) printJson(report);
   else {
     const advice = report.ok ? [] : adviseRepair(report, await hasCoordinator(control));
-    process.stdout.write(`${[...describeLaws(report), ...advice].join('\n')}\n`);
+    process.stdout.write(`${[...listInvariants(report), ...advice].join('\n')}\n`);
   }
   process.exitCode = report.ok ? 0 : 1;
 }

@@ -9,7 +9,9 @@ export function adviseRepair(verdict: Pick<Verdict, 'laws'>, hasCoordinator = tr
   const gids = violatingGids(verdict);
   if (gids.length === 0) return [];
   const isLong = gids.length > maxCommands;
-  const largestCount = Math.max(...verdict.laws.map((law) => (law.gids && law.orders) ?? 0));
+  const largestCount = Math.max(
+    ...verdict.laws.map((invariant) => (invariant.gids && invariant.orders) ?? 0),
+  );
   const amount =
     largestCount > gids.length
       ? `at least ${largestCount} transactions. These are ${gids.length} of them`

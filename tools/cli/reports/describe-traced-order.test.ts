@@ -26,7 +26,7 @@ it('draws an order under faults, and names the faults that had no effect', () =>
         attempts: 1,
       },
       transaction: { gid: 'g', events: [...events], log: [], missing: [] },
-      verdict: { ok: true, laws: [{ name: 'law', ok: true, expected: '0', actual: '0' }] },
+      verdict: { ok: true, laws: [{ name: 'invariant', ok: true, expected: '0', actual: '0' }] },
     },
     [
       written('coordinator.decision.after-log=crash'),

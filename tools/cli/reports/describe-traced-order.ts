@@ -7,7 +7,7 @@ import {
   describeHolds,
   describeMissing,
   describeOrder,
-  summarizeLaws,
+  summarizeInvariants,
 } from './describe-verdict.js';
 
 /** The diagram, the outcome, the time in doubt, and the invariants. */
@@ -29,7 +29,7 @@ export function describeTracedOrder(
     ...idle.map(({ point }) => `the fault at ${point} never acted: this ${noun} did not reach it`),
     ...describeDivergence(order.id, events),
     ...describeMissing(transaction?.missing ?? []),
-    ...summarizeLaws(verdict),
+    ...summarizeInvariants(verdict),
   ];
   return `${lines.join('\n')}\n`;
 }

@@ -5,18 +5,22 @@ import type { PlacedOrder } from '#client/customer-session.js';
 import type { Hold } from '#protocols/trace/measure.js';
 
 /** A line for each invariant, and a summary. */
-export function describeLaws({ ok, laws }: Verdict): string[] {
-  const lines = laws.map((law) =>
-    law.ok ? `✓ ${law.name}  ${shown(law.actual)}` : `✗ ${law.name}  ${describeViolation(law)}`,
+export function listInvariants({ ok, laws }: Verdict): string[] {
+  const lines = laws.map((invariant) =>
+    invariant.ok
+      ? `✓ ${invariant.name}  ${shown(invariant.actual)}`
+      : `✗ ${invariant.name}  ${describeViolation(invariant)}`,
   );
   const broken = laws.filter(({ ok: holds }) => !holds).length;
   return [...lines, '', ok ? 'All invariants hold.' : `${broken} of ${laws.length} invariants are violated.`];
 }
 
 /** One line if all invariants hold, else a line for each violated one. */
-export function summarizeLaws({ ok, laws }: Verdict): string[] {
+export function summarizeInvariants({ ok, laws }: Verdict): string[] {
   if (ok) return [`✓ all ${laws.length} invariants hold`];
-  return laws.filter((law) => !law.ok).map((law) => `✗ ${law.name}: ${describeViolation(law)}`);
+  return laws
+    .filter((invariant) => !invariant.ok)
+    .map((invariant) => `✗ ${invariant.name}: ${describeViolation(invariant)}`);
 }
 
 /** The conclusion about money and stock after a lab. */
@@ -24,7 +28,7 @@ export function describeInvariants({ laws }: Pick<Verdict, 'laws'>): string {
   if (laws.length === 0) return 'The invariants could not be checked: the shop does not respond.';
   const violated = laws.filter(({ ok }) => !ok);
   if (violated.length === 0) return `All ${laws.length} invariants hold.`;
-  const details = violated.map((law) => `  ${law.name}: ${describeViolation(law)}`);
+  const details = violated.map((invariant) => `  ${invariant.name}: ${describeViolation(invariant)}`);
   return [`${violated.length} of ${laws.length} invariants are violated:`, ...details].join('\n');
 }
 

@@ -9,7 +9,7 @@ import {
   type EvolveStepView,
 } from '#contract/evolve.js';
 import type { EvolveMethod } from '#protocols/evolve/phases.js';
-import { summarizeLaws, whole } from './describe-verdict.js';
+import { summarizeInvariants, whole } from './describe-verdict.js';
 
 const methodTexts: Record<EvolveMethod, string> = {
   live: 'the shop stays open',
@@ -64,17 +64,21 @@ export function describePlan(run: EvolveRun): string[] {
 /** @param at the option --state */
 export function describeEnd(run: EvolveRun, at: string): string[] {
   const { steps, stage, readOnlyDatabases: readOnly, invariants, error, upCommand, otherData = [] } = run;
-  const laws = invariants === undefined ? [] : summarizeLaws(invariants);
+  const invariantLines = invariants === undefined ? [] : summarizeInvariants(invariants);
   const hasActed = steps.length > 0 || run.canWrite !== undefined;
   const servers = run.servers === undefined ? [] : describeServers(run.servers);
   if (!hasActed && error === undefined)
     return [
       `The shop is at stage ${stage} already.`,
       ...servers.map(describeRow),
-      ...laws,
+      ...invariantLines,
       ...paragraph(otherData),
     ];
-  const rows = [...describeFigures(run), ...servers, ...laws.map((line): Row => ['invariants', line])];
+  const rows = [
+    ...describeFigures(run),
+    ...servers,
+    ...invariantLines.map((line): Row => ['invariants', line]),
+  ];
   return [
     ...describeOutcome(run, at),
     '',

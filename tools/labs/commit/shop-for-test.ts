@@ -53,7 +53,7 @@ export class ShopForTest {
       case 'GET /control/transactions/g':
         return { gid: 'g', protocol: '2pc', outcome: 'committed', events: this.events, log: [], missing: [] };
       case 'GET /control/invariants':
-        return { ok: true, laws: [{ name: 'law', ok: true, expected: '0', actual: '0' }] };
+        return { ok: true, laws: [{ name: 'invariant', ok: true, expected: '0', actual: '0' }] };
       default:
         return {};
     }

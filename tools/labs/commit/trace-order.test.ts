@@ -58,7 +58,7 @@ describe('an order under faults', () => {
 
     expect(performed.order).toMatchObject({ outcome: 'CONFIRMED', id: 'g' });
     expect(performed.transaction?.events).toEqual(shop.events);
-    expect(performed.verdict).toMatchObject({ ok: true, laws: [{ name: 'law' }] });
+    expect(performed.verdict).toMatchObject({ ok: true, laws: [{ name: 'invariant' }] });
   });
 
   it('clears its faults also when something fails', async () => {

@@ -29,7 +29,7 @@ export interface TracedOrder {
 const traceTtlMs = 120_000;
 const onceTtlMs = 60_000;
 const maxSettlingMs = 20_000;
-const lawsWaitMs = 15_000;
+const invariantsWaitMs = 15_000;
 const progressEveryMs = 2_000;
 
 export interface OrderFaults {
@@ -62,11 +62,11 @@ export async function traceOrder(
       meanwhile?.(correlationId),
     ]);
     if (placed.id === undefined)
-      return { order: placed, transaction: undefined, verdict: await control.invariants(lawsWaitMs) };
+      return { order: placed, transaction: undefined, verdict: await control.invariants(invariantsWaitMs) };
     const pauseMs = Math.max(0, ...faults.map(({ durationMs }) => durationMs ?? 0)) || undefined;
     const settling = { maxWaitMs: maxSettlingMs, pauseMs, emit };
     const transaction = await settledTransaction(control, placed.id, settling);
-    return { order: placed, transaction, verdict: await control.invariants(lawsWaitMs) };
+    return { order: placed, transaction, verdict: await control.invariants(invariantsWaitMs) };
   } finally {
     await clearFaults();
   }

@@ -3,9 +3,9 @@ import { ApiError, call } from './api.js';
 import { inChinese } from '#pictures/chinese-invariants.js';
 import { language } from './language.js';
 
-type Laws = Invariants['laws'];
+type InvariantResults = Invariants['laws'];
 /** The code of the problem if the shop did not check them. */
-export type CheckedInvariants = Laws | string;
+export type CheckedInvariants = InvariantResults | string;
 
 /** Checks that money and stock add up. */
 export async function checkInvariants(): Promise<CheckedInvariants> {
@@ -18,6 +18,6 @@ export async function checkInvariants(): Promise<CheckedInvariants> {
 }
 
 /** Names of the broken invariants. */
-export function brokenOf(laws: Laws): string[] {
-  return laws.flatMap(({ ok, name }) => (ok ? [] : [language.value === 'zh' ? inChinese(name) : name]));
+export function brokenOf(results: InvariantResults): string[] {
+  return results.flatMap(({ ok, name }) => (ok ? [] : [language.value === 'zh' ? inChinese(name) : name]));
 }

@@ -157,5 +157,5 @@ function describe(found: Check['found']): string {
   if (found === undefined) return '';
   if (typeof found === 'string') return describeProblem(found);
   const [broken] = brokenOf(found);
-  return broken === undefined ? t.lawsHold(found.length) : t.lawBroken(broken);
+  return broken === undefined ? t.invariantsHold(found.length) : t.invariantBroken(broken);
 }

@@ -41,8 +41,8 @@ export const texts = translations(
     outcomes: 'Outcomes of this page',
     check: 'Check money and stock',
     checking: 'Checking …',
-    lawsHold: (number: number) => `All ${number} invariants hold: money and stock add up`,
-    lawBroken: (name: string) => `Broken invariant: ${name}`,
+    invariantsHold: (number: number) => `All ${number} invariants hold: money and stock add up`,
+    invariantBroken: (name: string) => `Broken invariant: ${name}`,
   },
   {
     heading: '每一次远程调用都有三种结果',
@@ -81,8 +81,8 @@ export const texts = translations(
     outcomes: '本页的结果',
     check: '核对钱和库存',
     checking: '正在核对……',
-    lawsHold: (number: number) => `全部 ${number} 条不变量成立：钱和库存相符`,
-    lawBroken: (name: string) => `不变量被破坏：${name}`,
+    invariantsHold: (number: number) => `全部 ${number} 条不变量成立：钱和库存相符`,
+    invariantBroken: (name: string) => `不变量被破坏：${name}`,
   },
 );
 

@@ -74,21 +74,21 @@ function describeWait(wait: Unrest): string {
 /** Checked once for each settled order: money and stock add up, or a fault has broken them. */
 export function Verdict({ gid }: { readonly gid: string }) {
   const t = texts();
-  const laws = useSignal<CheckedInvariants | undefined>(undefined);
+  const checked = useSignal<CheckedInvariants | undefined>(undefined);
   useEffect(() => {
     let isShown = true;
-    laws.value = undefined;
-    void checkInvariants().then((found) => isShown && (laws.value = found));
+    checked.value = undefined;
+    void checkInvariants().then((found) => isShown && (checked.value = found));
     return () => (isShown = false);
   }, [gid]);
-  const { value } = laws;
+  const { value } = checked;
   if (value === undefined) return <span class="verdict muted">{t.checking}</span>;
   if (typeof value === 'string') return <span class="verdict muted">{describeProblem(value)}</span>;
   const [broken] = brokenOf(value);
-  if (broken === undefined) return <span class="verdict">✓ {t.lawsHold(value.length)}</span>;
+  if (broken === undefined) return <span class="verdict">✓ {t.invariantsHold(value.length)}</span>;
   return (
     <strong class="verdict" role="alert">
-      ✗ {t.lawBroken(broken)}
+      ✗ {t.invariantBroken(broken)}
     </strong>
   );
 }

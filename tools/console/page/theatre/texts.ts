@@ -68,8 +68,8 @@ export const texts = translations(
     otherConsole: 'Only for orders of this console. The products of others are not recorded.',
     endComparison: 'End the comparison',
     checking: 'checking invariants …',
-    lawsHold: (number: number) => `all ${number} invariants hold`,
-    lawBroken: (name: string) => `broken invariant: ${name}`,
+    invariantsHold: (number: number) => `all ${number} invariants hold`,
+    invariantBroken: (name: string) => `broken invariant: ${name}`,
   },
   {
     diagram: (protocol: string) => `一个订单的消息：${protocol}`,
@@ -107,7 +107,7 @@ export const texts = translations(
     otherConsole: '仅限此控制台的订单：其他订单没有商品记录。',
     endComparison: '结束对比',
     checking: '正在检查不变量……',
-    lawsHold: (number: number) => `全部 ${number} 条不变量成立`,
-    lawBroken: (name: string) => `不变量被破坏：${name}`,
+    invariantsHold: (number: number) => `全部 ${number} 条不变量成立`,
+    invariantBroken: (name: string) => `不变量被破坏：${name}`,
   },
 );

@@ -59,7 +59,7 @@ function Verdict({ found }: { readonly found: CheckedInvariants }): JSX.Element 
   return (
     <>
       <OutcomeMark outcome={broken === undefined ? 'success' : 'failure'} />{' '}
-      {broken === undefined ? t.lawsHold(found.length) : t.lawBroken(broken)}
+      {broken === undefined ? t.invariantsHold(found.length) : t.invariantBroken(broken)}
     </>
   );
 }

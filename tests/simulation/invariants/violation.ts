@@ -1,5 +1,5 @@
 /** Invariants that are checked after every change, and on all data at the end. */
-export type Law =
+export type Invariant =
   | 'money and stock are conserved'
   | 'a branch has one effect'
   | 'what has ended stays ended'
@@ -25,9 +25,9 @@ export type Law =
 /** Thrown when an invariant is violated. */
 export class Violation extends Error {
   constructor(
-    readonly law: Law,
+    readonly invariant: Invariant,
     what: string,
   ) {
-    super(`${law}: ${what}`);
+    super(`${invariant}: ${what}`);
   }
 }

@@ -1,13 +1,13 @@
 import { maxAmountMinor } from '#contract/account/schemas.js';
 import type { Transfer } from '#services/account/transfers/domain/transfers.js';
-import { NoEffectPromises } from '../laws/no-effect-promises.js';
-import { Violation, type Law } from '../laws/violation.js';
+import { NoEffectPromises } from '../invariants/no-effect-promises.js';
+import { Violation, type Invariant } from '../invariants/violation.js';
 import type { CoordinatorDatabase } from '../shop/coordinator-database.js';
 import { indexOfGid } from '../shop/orders-to-place.js';
 import { withStatus, type AccountDatabase, type StoredTransfer } from './account-database.js';
 
 /** Checks the invariants of transfers against the committed rows. Without a protocol, only some of them hold. */
-export class TransferLaws {
+export class TransferInvariants {
   readonly promises = new NoEffectPromises();
   private readonly told = new Map<string, Transfer['status']>();
   private readonly credited = new Set<string>();
@@ -53,10 +53,10 @@ export class TransferLaws {
       const gid = indexOfGid(transfer.id);
       const { status } = withStatus(transfer);
       if (this.isHalfDone(transfer) && !this.isSpentBeforeRepair(transfer)) {
-        const law = this.log.has(gid, 'diverged')
+        const invariant = this.log.has(gid, 'diverged')
           ? 'a repair ends with one outcome'
           : 'a divergence is known';
-        throw new Violation(law, `${gid} is ${status} with ${this.doneOf(transfer.id).join()}`);
+        throw new Violation(invariant, `${gid} is ${status} with ${this.doneOf(transfer.id).join()}`);
       }
       if ((this.told.get(transfer.id) ?? status) !== status && !this.log.has(gid, 'diverged'))
         throw new Violation('an outcome stays', `${gid} is ${status}, unlike in its response`);
@@ -101,7 +101,7 @@ export class TransferLaws {
       .flatMap(({ gid, isTried, action }) => (gid === id && !isTried ? action : []));
   }
 
-  private violate(law: Law, what: string): void {
-    this.fail(new Violation(law, what));
+  private violate(invariant: Invariant, what: string): void {
+    this.fail(new Violation(invariant, what));
   }
 }

@@ -4,7 +4,7 @@ import { branchCount, orderBranch, type Transaction } from '../shop/orders-to-pl
 import type { ParticipantDatabase } from '../shop/participant-database.js';
 import type { CoordinatorDatabase, LogWrite } from '../shop/coordinator-database.js';
 import { recordBefore } from './record-before.js';
-import { Violation, type Law } from './violation.js';
+import { Violation, type Invariant } from './violation.js';
 
 const accountBranch = 1;
 
@@ -17,7 +17,7 @@ const firstPhases: ReadonlySet<Phase> = new Set(['apply', 'try', 'prepare', 'can
  * Checks the invariants of the shop during the run. Each durable change is checked only against the data that
  * it touches. This finds as much as a complete check after every event, since all other data is unchanged.
  */
-export class Laws implements Watch {
+export class Invariants implements Watch {
   /** Orders that are neither CONFIRMED nor REJECTED, and that the shop has to finish. */
   readonly pending = new Set<number>();
   /** 3PC: transactions whose branches have different outcomes. */
@@ -206,8 +206,8 @@ export class Laws implements Watch {
   }
 
   /** Records the violation. Shipping code could catch an exception. */
-  private broken(law: Law, what: string): void {
-    this.fail(new Violation(law, what));
+  private broken(invariant: Invariant, what: string): void {
+    this.fail(new Violation(invariant, what));
   }
 
   /** Without a protocol, and after a divergence, the branches may differ. */

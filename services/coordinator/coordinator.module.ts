@@ -66,7 +66,7 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
       processName: config.name,
       patience: config.patience,
       firstTerm: () => firstTermOf(this.database.members.epoch),
-      office: this.coordinator,
+      callbacks: this.coordinator,
       failpoints,
       metrics,
       logger,

@@ -98,7 +98,7 @@ describe('the leadership of the coordinators', () => {
       sql,
       processName,
       firstTerm: () => firstTermOf(epoch),
-      office: {
+      callbacks: {
         enter: (term) => {
           entered = term;
           return Promise.resolve();

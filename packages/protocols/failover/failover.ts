@@ -67,9 +67,9 @@ export class Failover<M extends Memory> {
 
   heard(seen: Seen): void {
     const before = this.seen.get(seen.name);
-    const goesOn = before !== undefined && seen.askedAtMs - before.askedAtMs <= timings.freshMs;
+    const isObservedWithoutGap = before !== undefined && seen.askedAtMs - before.askedAtMs <= timings.freshMs;
     if (seen.recovering) this.primarySinceMs.delete(seen.name);
-    else if (!goesOn || !this.primarySinceMs.has(seen.name))
+    else if (!isObservedWithoutGap || !this.primarySinceMs.has(seen.name))
       this.primarySinceMs.set(seen.name, seen.askedAtMs);
     this.seen.set(seen.name, seen);
   }

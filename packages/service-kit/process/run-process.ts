@@ -67,11 +67,11 @@ export async function runProcess(service: ServiceDefinition): Promise<void> {
   // Most code of a start runs once, and is not worth optimizing.
   setFlagsFromString('--no-opt');
   const parts = createProcessParts(config);
-  const goesOn = endOnSignal(parts.logger);
+  const removeSignalHandlers = endOnSignal(parts.logger);
   try {
     await startTracing(config, parts.metrics, parts.logger);
     const running = await start(service, parts);
-    goesOn();
+    removeSignalHandlers();
     setFlagsFromString('--opt');
     stopOnSignal(running, parts);
     returnMemorySoon();

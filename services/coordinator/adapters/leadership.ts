@@ -9,7 +9,7 @@ import { acknowledgesNothing, anyRow, type Sql, type Statement } from '#database
  * The delay before a failed query is retried. It is short, because after a database failover all transactions wait for
  * it.
  */
-const againMs = 50;
+const retryDelayMs = 50;
 
 /** A standby takes over if the active coordinator has not renewed its lease for this long. */
 export const leaseMs = 1_200;
@@ -25,7 +25,7 @@ interface LeaseRow {
   readonly looksFresh: boolean;
 }
 
-const look: Statement<LeaseRow> = {
+const readLease: Statement<LeaseRow> = {
   name: 'leadership-look',
   text: `
     SELECT holder, renewed_at::text AS renewal,
@@ -86,7 +86,7 @@ const giveUp: Statement<never> = {
 };
 
 /** Callbacks at the start and end of a term. */
-export interface Office {
+export interface TermCallbacks {
   /** Called after this process has won the term. No coordinator of an earlier term can write to the log any more. */
   enter(term: number): Promise<void>;
   /** Called when the term ends. Another coordinator may be active already, so all transactions must be abandoned. */
@@ -100,7 +100,7 @@ interface LeadershipParts {
   readonly processName: string;
   /** Returns the first term of the database's current epoch. Each database failover starts a higher range of terms. */
   readonly firstTerm: () => number;
-  readonly office: Office;
+  readonly callbacks: TermCallbacks;
   readonly failpoints: Failpoints;
   readonly metrics: {
     readonly coordinatorActive: Level;
@@ -114,7 +114,7 @@ interface LeadershipParts {
   readonly clock?: Clock;
 }
 
-const nobody = { gid: '', correlationId: '' };
+const noTransaction = { gid: '', correlationId: '' };
 
 /**
  * Elects the active coordinator with a lease in the database (Gray and Cheriton, "Leases", SOSP 1989). A standby takes
@@ -190,7 +190,7 @@ export class Leadership {
     this.leave();
     await this.round;
     if (term === undefined) return;
-    await this.parts.office.settle();
+    await this.parts.callbacks.settle();
     await this.parts.sql.run(giveUp, [term]);
     this.parts.logger.info({ term }, 'released the lease of the active coordinator');
   }
@@ -214,7 +214,7 @@ export class Leadership {
   }
 
   private pauseMs(): number {
-    if (this.isFailing) return againMs;
+    if (this.isFailing) return retryDelayMs;
     const leftMs = (this.watched?.overAtMs ?? -Infinity) - this.clock.nowMs();
     return leftMs > 0 ? Math.min(renewMs, Math.ceil(leftMs) + 1) : renewMs;
   }
@@ -269,15 +269,15 @@ export class Leadership {
 
   private async tryTakeOver(): Promise<void> {
     if (this.reportedTerm !== undefined) await this.catchUpWith(this.reportedTerm);
-    const { sql, processName, firstTerm, failpoints, office, metrics, logger } = this.parts;
-    const [lease] = await sql.run(look, [this.leaseMs]);
+    const { sql, processName, firstTerm, failpoints, callbacks, metrics, logger } = this.parts;
+    const [lease] = await sql.run(readLease, [this.leaseMs]);
     if (lease === undefined || !this.isVacant(lease)) return;
     const sentAtMs = this.clock.nowMs();
     try {
-      await failpoints.hit('coordinator.takeover.before-log', nobody);
+      await failpoints.hit('coordinator.takeover.before-log', noTransaction);
       const [won] = await sql.run(takeOver, [lease.renewal, processName, firstTerm()]);
       if (won === undefined) return;
-      await failpoints.hit('coordinator.takeover.after-log', nobody);
+      await failpoints.hit('coordinator.takeover.after-log', noTransaction);
       if (this.stopped) {
         await sql.run(giveUp, [won.term]);
         return;
@@ -292,12 +292,12 @@ export class Leadership {
     this.showActive(sentAtMs);
     logger.info({ term: this.term }, 'now the active coordinator');
     // Do not await the recovery, because the lease must be renewed while the recovery runs.
-    this.entering = this.enter(office, this.term);
+    this.entering = this.enter(callbacks, this.term);
   }
 
-  private async enter(office: Office, term: number): Promise<void> {
+  private async enter(callbacks: TermCallbacks, term: number): Promise<void> {
     try {
-      await office.enter(term);
+      await callbacks.enter(term);
     } catch (error) {
       this.parts.logger.error({ err: error }, 'cannot recover the open transactions');
       this.depose(term, 'cannot read the transaction log');
@@ -309,6 +309,6 @@ export class Leadership {
     this.term = undefined;
     this.cancelExpiry();
     this.report(undefined);
-    this.parts.office.leave();
+    this.parts.callbacks.leave();
   }
 }

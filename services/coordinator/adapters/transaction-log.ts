@@ -311,7 +311,7 @@ export class GroupCommitLog implements CoordinatorLog {
 
   /** Writes one batch, and retries until the write succeeds. Returns false if the term has ended. */
   private async writeGroup(group: readonly Waiting[]): Promise<boolean> {
-    const { sql, term, isOver, metrics, logger, forRequest = atOnce } = this.parts;
+    const { sql, term, isOver, metrics, logger, forRequest = withoutContext } = this.parts;
     const values = [
       group.map(({ gid }) => gid),
       group.map(({ kind }) => kind),
@@ -343,7 +343,7 @@ function keptOutcome(gid: string, rows: readonly LogRow[]): LoggedOutcome {
     : { outcome: 'aborted', code: aborted.body?.code ?? '' };
 }
 
-function atOnce<Result>(_id: string, write: () => Promise<Result>): Promise<Result> {
+function withoutContext<Result>(_id: string, write: () => Promise<Result>): Promise<Result> {
   return write();
 }
 

@@ -57,7 +57,7 @@ interface InDoubtParts {
 export class InDoubt {
   private readonly deciding = new Map<string, Promise<Decision | undefined>>();
   private readonly decided = new RecentTransactions<Decision>(maxRemembered);
-  private isOpenTakenUp = false;
+  private hasRecovered = false;
 
   constructor(private readonly parts: InDoubtParts) {}
 
@@ -66,7 +66,7 @@ export class InDoubt {
    * because from then on an undecided transaction that is not open is presumed to be aborted.
    */
   begin(): void {
-    this.isOpenTakenUp = true;
+    this.hasRecovered = true;
   }
 
   /** True if a decision for this transaction is cached, or is being read from or written to the log. */
@@ -106,7 +106,7 @@ export class InDoubt {
     const { gid, branch } = inquiry;
     // Do not answer for a transaction that is open or may still be recovered, because its protocol will send the
     // decision. A presumed abort could contradict a commit that the other branches receive.
-    if (!this.isOpenTakenUp || this.parts.isOpen(gid)) return;
+    if (!this.hasRecovered || this.parts.isOpen(gid)) return;
     try {
       const decision = await this.decide(inquiry);
       if (decision === undefined) return;

@@ -48,8 +48,8 @@ export const knownBugs: readonly KnownBug[] = [
   {
     bug: 'coordinator: a branch in doubt is aborted before the log is read',
     file: 'services/coordinator/domain/in-doubt.ts',
-    search: 'private isOpenTakenUp = false;',
-    replacement: 'private isOpenTakenUp = true;',
+    search: 'private hasRecovered = false;',
+    replacement: 'private hasRecovered = true;',
     suite: 'services/coordinator/domain/in-doubt.test',
   },
   {

@@ -104,7 +104,7 @@ export class CoordinatorProcess {
       sql,
       processName: this.process.name,
       firstTerm: () => firstTermOf(this.database.cluster?.epoch ?? 1),
-      office: coordinator,
+      callbacks: coordinator,
       failpoints,
       metrics: { coordinatorActive: noMetric, coordinatorTerm: noMetric, traffic: { term: undefined } },
       logger,

@@ -6,12 +6,12 @@ export class RepeatedRead<Value> {
 
   constructor(
     private readonly read: () => Promise<Value>,
-    private readonly everyMs: number,
+    private readonly intervalMs: number,
   ) {}
 
   /** Reads if it is time, or at once. Resolves after the read in progress. */
   async refresh(when: 'at-once' | 'if-due' = 'if-due'): Promise<void> {
-    const isDue = when === 'at-once' || performance.now() - this.readAtMs >= this.everyMs;
+    const isDue = when === 'at-once' || performance.now() - this.readAtMs >= this.intervalMs;
     if (isDue && this.reading === undefined) this.reading = this.readAgain();
     await this.reading;
   }

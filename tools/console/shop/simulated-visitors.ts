@@ -8,7 +8,7 @@ import type { SalesTally } from './sales-tally.js';
 
 /** 12 requests a second: an audience can still follow single dots. */
 const requestsPerSecond = 12;
-const everyMs = 1_000 / requestsPerSecond;
+const intervalMs = 1_000 / requestsPerSecond;
 const mix = ['read', 'read', 'search', 'read', 'read', 'order'] as const;
 const sku = 'MUG-BLU-1';
 /** A page renews the traffic every second. */
@@ -36,7 +36,7 @@ export class SimulatedVisitors {
   /** Starts the requests, or continues them for some seconds. */
   renew(): void {
     this.endsAtMs = performance.now() + leaseMs;
-    this.timer ??= setInterval(() => this.tick(), everyMs);
+    this.timer ??= setInterval(() => this.tick(), intervalMs);
   }
 
   stop(): void {

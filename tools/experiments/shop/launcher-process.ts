@@ -4,7 +4,7 @@ import { LocalShop } from '#launcher/local-shop.js';
 import type { Mapping } from '#launcher/values/mapping.js';
 import { findPorts, removeShop } from './shop-folders.js';
 
-export interface ShopOrder {
+export interface StartRequest {
   readonly stage: number;
   readonly values: Mapping;
   readonly stateFolder: string;
@@ -28,7 +28,7 @@ const ending = new Promise<void>((resolve) => {
   for (const event of ['disconnect', 'SIGINT', 'SIGTERM', 'SIGHUP']) process.on(event, () => resolve());
 });
 
-async function serve({ stage, values, stateFolder, ports, ...faults }: ShopOrder): Promise<void> {
+async function serve({ stage, values, stateFolder, ports, ...faults }: StartRequest): Promise<void> {
   let shop: LocalShop | undefined;
   try {
     shop = new LocalShop({
@@ -57,4 +57,4 @@ async function serve({ stage, values, stateFolder, ports, ...faults }: ShopOrder
   await removeShop(stateFolder);
 }
 
-process.once('message', (order: ShopOrder) => void serve(order).finally(() => process.exit()));
+process.once('message', (request: StartRequest) => void serve(request).finally(() => process.exit()));

@@ -19,7 +19,7 @@ import type { Experiment, Variant } from '../file/experiment.js';
 import { hasProxies } from './check-evolve.js';
 import { checkOffers } from './check-offer.js';
 import type { ExperimentShop, ShopOffer, ShopProvider } from './experiment-shop.js';
-import type { LauncherMessage, ShopOrder } from './launcher-process.js';
+import type { LauncherMessage, StartRequest } from './launcher-process.js';
 import { newShopFolder, removeAbandonedShops, removeShop } from './shop-folders.js';
 
 /** Each needs about 50 MB. */
@@ -92,9 +92,9 @@ export class OwnShops implements ShopProvider {
     await this.discard();
     await removeAbandonedShops();
     const ports = publicPorts(choose(stage, values).values, 0).length;
-    const order = { stage, values, ports, ...faults, stateFolder: newShopFolder() };
+    const request = { stage, values, ports, ...faults, stateFolder: newShopFolder() };
     const { opened } = await this.cleanup.change(() => {
-      this.running = { key, ...startShop(order, this.cleanup, (detail) => report('start', detail)) };
+      this.running = { key, ...startShop(request, this.cleanup, (detail) => report('start', detail)) };
       return Promise.resolve(this.running);
     });
     return opened;
@@ -153,7 +153,7 @@ function neededEnvironment(stage: number, variant: Variant): Record<string, stri
 }
 
 function startShop(
-  order: ShopOrder,
+  request: StartRequest,
   cleanup: Cleanup,
   report: (detail: string) => void,
 ): Omit<RunningShop, 'key'> {
@@ -167,7 +167,7 @@ function startShop(
   });
   const exited = once(launcher, 'exit');
   const ready = new Promise<readonly string[]>((resolve, reject) => {
-    const fail = (text: string): void => reject(new Failure(`Stage ${order.stage} did not start. ${text}`));
+    const fail = (text: string): void => reject(new Failure(`Stage ${request.stage} did not start. ${text}`));
     launcher.on('message', (message: LauncherMessage) => {
       if (message.kind === 'progress') report(message.text);
       else if (message.kind === 'ready') resolve(message.otherUrls);
@@ -175,8 +175,8 @@ function startShop(
     });
     exited.then(() => fail('Its launcher has ended.'), reject);
   });
-  launcher.send(order);
-  const { stage, stateFolder } = order;
+  launcher.send(request);
+  const { stage, stateFolder } = request;
   return {
     opened: ready.then(async (otherUrls) => {
       const host = await openLocalHost(stateFolder, cleanup);

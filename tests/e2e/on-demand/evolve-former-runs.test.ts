@@ -1,4 +1,4 @@
-/** Earlier releases leave real folders with an interrupted or failed `evolve`, and this release finishes the run. */
+/** Earlier releases leave real folders after a finished, interrupted or failed `evolve`, and this release takes over. */
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -70,4 +70,25 @@ it('evolves a folder in which 0.4.0 takes its own smoke-test orders for the data
   expect(await folder.tristate(command)).toEqual(succeeds('to stage 10'));
   expect(await folder.sql('orders', 'TABLE orders.added_branches')).toEqual([]);
   await expectWhole(customer);
+});
+
+it('opens a folder that 0.4.0 has evolved from stage 7 to 10 with a cluster for each database', async () => {
+  const { former, customer } = await formerShop('0342a919', 7);
+  const run = await former('evolve --to 10 --set postgres.layout=separate');
+  expect(run).toEqual(succeeds('from stage 7 to stage 10'));
+  await customer.place(8);
+  expect(await former('down')).toEqual(succeeds());
+
+  // The command that 0.4.0 has printed now starts this release.
+  const upCommand = /open this data with: (.*)/.exec(run.text)![1];
+  expect(await folder.paste(upCommand)).toEqual(succeeds());
+  expect([folder.stage, folder.primaries.length]).toEqual([10, 4]);
+  await expectWhole(customer);
+  expect(await folder.leftOvers()).toEqual([]);
+  // These databases can be deleted only if the write blocks of 0.4.0 are recognized, in clusters that are stopped.
+  expect(await folder.tristate('evolve --delete-old')).toEqual(
+    succeeds('Deleted shop, shop_account, shop_inventory, shop_order_1, shop_order_2.'),
+  );
+  await expectWhole(customer);
+  expect(await folder.tristate('verify')).toEqual(succeeds('All invariants hold'));
 });

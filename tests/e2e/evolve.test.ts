@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { setTimeout as wait } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
+import { smokeTestAccounts } from '#database/evolve/smoke-test-orders.js';
 import { bypassWriteBlock } from '#database/evolve/write-block.js';
 import { correctBooks, useEvolvingShop } from './evolving-shop.js';
 import { waitUntil } from './wait-until.js';
@@ -98,7 +99,7 @@ it('splits the database while customers order, refuses a second command, and out
   expect(
     evolving.customers.firstAttempts.failures.filter((one) => !/^(202|503 overloaded|504)/.test(one)),
   ).toEqual([]);
-  const smokeTestOrders = `SELECT FROM orders.orders WHERE account_id::text LIKE '00000000-%'`;
+  const smokeTestOrders = `SELECT FROM orders.orders WHERE account_id = ANY ('{${smokeTestAccounts.join()}}')`;
   for (const shard of ['shop_order_1', 'shop_order_2'])
     expect(await evolving.sql(shard, smokeTestOrders)).toEqual([]);
   expect(await evolving.writableSides()).toEqual(['shop_account']);

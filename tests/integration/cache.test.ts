@@ -89,6 +89,7 @@ describe('a cache', () => {
 
   it('serves no value from before a failover, not even as a stale one', async () => {
     await priceOf('MUG');
+    expect(await shop.cache.peek('MUG')).toMatchObject({ value: { priceMinor: 990 } });
     source.failOver();
     expect(await shop.cache.peek('MUG')).toBeUndefined();
   });

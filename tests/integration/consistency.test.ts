@@ -80,7 +80,14 @@ describe('a consistency level', () => {
       from: expect.stringMatching(replica),
       session: undefined,
     });
+    // The replicas are paused, so their reported lag must rise above zero, and keep rising.
+    const lagAbove = (minMs: number) =>
+      waitUntil(`a reported lag above ${minMs} ms`, catchUpMs, async () => {
+        const { lagMs = 0 } = await service.get('shared', { consistency: 'eventual', account });
+        return lagMs > minMs ? lagMs : undefined;
+      });
     expect(stale.lagMs).toBeGreaterThanOrEqual(0);
+    await lagAbove((await lagAbove(0)) + 200);
     const fresh = await service.get('shared', { consistency: 'strong', account });
     expect(fresh).toMatchObject({ value, from: 'postgres-1', lagMs: 0 });
   });

@@ -167,9 +167,14 @@ describe('the search', () => {
   it('finds no product of a rolled back transaction', async () => {
     const client = await begin();
     await insert(client, 'UNDONE-1');
-    expect(await newSkus()).toEqual(expect.not.arrayContaining(['UNDONE-1']));
+    const found = async () => (await newSkus()).filter((sku) => sku.startsWith('UNDONE-'));
+    await products.add(product('UNDONE-NEIGHBOUR'));
+    expect(await found()).toEqual(['UNDONE-NEIGHBOUR']);
     await client.query('ROLLBACK');
-    expect(await newSkus()).toEqual(expect.not.arrayContaining(['UNDONE-1']));
+    expect(await found()).toEqual(['UNDONE-NEIGHBOUR']);
+    // The same search finds the same row once it is committed.
+    await insert(client, 'UNDONE-1');
+    expect(await found()).toContain('UNDONE-1');
   });
 
   it('does not reload products with changed stock, and still shows the current stock', async () => {

@@ -88,14 +88,14 @@ describe('a cluster on failing disks', () => {
       const other = cluster.members.find((member) => member !== leader) ?? leader;
       expect(await other.add('before')).toBe('applied');
       diskOf(leader).freeze();
-      const frozenAtMs = performance.now();
       try {
         // The leader notices it at its next write. The outcome of this one is open.
         await other.add('during');
         await waitUntil('a write', recoveryMs, async () =>
           (await other.add('after', 1_000)) === 'applied' ? true : undefined,
         );
-        expect(performance.now() - frozenAtMs).toBeLessThan(5_000);
+        // Fails unless another member leads while the disk hangs. disk-queue.test.ts checks how soon, in virtual time.
+        await cluster.leader(leader);
       } finally {
         diskOf(leader).unfreeze();
       }

@@ -1,12 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { readTextFile } from './text-file.js';
+import { newTempFolder } from '../../tests/run/temp-folder.js';
 
 describe('a text file', () => {
-  const folder = mkdtempSync(path.join(tmpdir(), 'text-file-'));
-  afterAll(() => rmSync(folder, { recursive: true }));
+  const folder = newTempFolder();
   const save = (content: string | Buffer): string => {
     writeFileSync(path.join(folder, 'file'), content);
     return path.join(folder, 'file');

@@ -1,16 +1,12 @@
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 
 import { pressureFolder } from './limits.js';
 import { PressureFiles } from './pressure-files.js';
+import { newTempFolder } from '../../tests/run/temp-folder.js';
 
-let prefix = '';
-beforeAll(() => {
-  prefix = mkdtempSync(join(tmpdir(), 'tristate-pressure-'));
-});
-afterAll(() => rmSync(prefix, { recursive: true, force: true }));
+const prefix = newTempFolder();
 
 const present = (): string[] => readdirSync(join(prefix, pressureFolder)).sort();
 

@@ -1,8 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { keyFilesOf } from '#contract/key-files.js';
 import { serviceNames, type ServiceName } from '#contract/service-names.js';
 import { hashOfKey } from '#service-kit/auth/callers.js';
@@ -10,11 +9,11 @@ import { Tokens } from '#service-kit/auth/tokens.js';
 import { readSecrets, type Secrets } from '#service-kit/config/read-secrets.js';
 import { workloadsOf } from './pods.js';
 import { ChartCopy, objectsOf, template, type Outcome } from './render.js';
+import { newTempFolder } from '../run/temp-folder.js';
 
 type SecretData = Readonly<Record<string, string>>;
 
-const folder = mkdtempSync(path.join(tmpdir(), 'tristate-keys-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = newTempFolder();
 
 const dataOf = ({ output }: Outcome): SecretData =>
   objectsOf(output).find(({ metadata }) => metadata.name === 'tristate-keys')?.data ?? {};

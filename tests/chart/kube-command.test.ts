@@ -1,12 +1,12 @@
 import { execFile } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { objectsOf, render } from './render.js';
 import { root } from './tools.js';
+import { newTempFolder } from '../run/temp-folder.js';
 
 jest.setTimeout(60_000);
 
@@ -19,11 +19,10 @@ interface Ended {
 
 /** The command line with a recorded cluster: the objects of the chart, and a stand-in of kubectl and the shop. */
 describe('tristate --kube', () => {
-  let folder: string;
+  const folder = newTempFolder();
   let shop: Server;
 
   beforeAll(async () => {
-    folder = mkdtempSync(path.join(tmpdir(), 'tristate-kube-'));
     const kubectl = path.join(root, 'tests/chart/kubectl-for-test.mjs');
     const script = `#!/bin/sh\nexec '${process.execPath}' '${kubectl}' "$@"\n`;
     writeFileSync(path.join(folder, 'kubectl'), script, { mode: 0o755 });
@@ -54,7 +53,6 @@ describe('tristate --kube', () => {
   afterAll(() => {
     shop.closeAllConnections();
     shop.close();
-    rmSync(folder, { recursive: true });
   });
 
   const run = (...args: string[]): Promise<Ended> =>

@@ -1,10 +1,9 @@
 // Load from the pods of a Job: the chart's template and the real programs of the pods, with a stand-in of kubectl.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
@@ -12,6 +11,7 @@ import { findFreePorts } from '#launcher/ports.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { objectsOf, render } from './render.js';
 import { root } from './tools.js';
+import { newTempFolder } from '../run/temp-folder.js';
 
 jest.setTimeout(120_000);
 
@@ -25,7 +25,7 @@ const shop = createServer((request, response) => {
 
 beforeEach(async () => {
   addresses = new Set();
-  folder = mkdtempSync(path.join(tmpdir(), 'tristate-job-'));
+  folder = newTempFolder();
   const kubectl = path.join(root, 'tests/chart/job-kubectl-for-test.mjs');
   const script = `#!/bin/sh\nexec '${process.execPath}' '${kubectl}' "$@"\n`;
   writeFileSync(path.join(folder, 'kubectl'), script, { mode: 0o755 });
@@ -36,7 +36,6 @@ beforeEach(async () => {
 afterEach(() => {
   shop.closeAllConnections();
   shop.close();
-  rmSync(folder, { recursive: true });
 });
 
 const read = (name: string) => readFileSync(path.join(folder, name), 'utf8');

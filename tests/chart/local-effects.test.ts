@@ -1,7 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { frontDoorOf } from '#launcher/local-front-door.js';
 import { planShop, portsNeeded } from '#launcher/plan.js';
 import { settingsOf } from '#launcher/postgres/start-database.js';
@@ -15,9 +12,9 @@ import { mainTypeOf } from '#launcher/values/schema.js';
 import { noticesWithoutEffect } from '#launcher/values/without-effect.js';
 import { chartFolder } from './tools.js';
 import { leaves, type Leaf } from './values-table.js';
+import { newTempFolder } from '../run/temp-folder.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'tristate-effects-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = newTempFolder();
 const state = openStateFolder(folder);
 
 /** Values that the launcher uses outside of the plans below: for messages, the console, Redis, the proxy and the liveness probe. */

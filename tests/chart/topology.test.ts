@@ -1,7 +1,6 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { serverName } from '#contract/database/cluster-names.js';
 import type { Declarations } from '#contract/declarations.js';
 import { planShop, portsNeeded, type ShopPlan } from '#launcher/plan.js';
@@ -16,6 +15,7 @@ import { parse } from 'yaml';
 import { workloadsOf } from './pods.js';
 import { objectsOf, render, type KubernetesObject } from './render.js';
 import { chartFolder, root } from './tools.js';
+import { newTempFolder } from '../run/temp-folder.js';
 
 /** Process in a common format for machine, pods and containers. */
 interface Process {
@@ -69,8 +69,7 @@ function readStage(stage: number, overlay: string | undefined, changes: Mapping 
 }
 
 /** The launcher creates the files of the passwords in it. */
-const state = openStateFolder(mkdtempSync(path.join(tmpdir(), 'tristate-topology-')));
-afterAll(() => rmSync(state.path, { recursive: true }));
+const state = openStateFolder(newTempFolder());
 
 const theDefault = readStage(defaultStage, undefined);
 const { objects, values, plan } = theDefault;

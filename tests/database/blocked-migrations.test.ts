@@ -1,6 +1,5 @@
 /** Tests a migration of an added service that is blocked by the locks of other sessions. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import pg from 'pg';
@@ -8,6 +7,7 @@ import { pino } from 'pino';
 import { migrate, projectRoot } from '#database/postgres/migrations.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { newPostgresForTest, silent } from '../integration/postgres-for-test.js';
+import { newTempFolder } from '../run/temp-folder.js';
 
 jest.setTimeout(120_000);
 
@@ -25,7 +25,7 @@ const blockedBy = (text) =>
 
 beforeEach(async () => {
   config = await postgres.create('shipping');
-  folder = mkdtempSync(path.join(tmpdir(), 'tristate-migrations-'));
+  folder = newTempFolder();
   logged = [];
   add('0001_table', 'CREATE TABLE shipments AS SELECT 1 AS id');
   await start();
@@ -33,7 +33,6 @@ beforeEach(async () => {
   await holder.connect();
 });
 afterEach(async () => {
-  rmSync(folder, { recursive: true });
   await holder.end();
 });
 

@@ -1,5 +1,3 @@
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
 import { correctBooks } from '../customer/audit.js';
@@ -10,7 +8,6 @@ import { lastRelease } from '../releases/read-surface.js';
 import { TestShop, tristate } from './shop.js';
 
 const deadlineMs = 600_000;
-const builds = mkdtempSync(join(tmpdir(), 'tristate-releases-'));
 let shop: TestShop | undefined;
 let customer: TestCustomer | undefined;
 
@@ -19,7 +16,6 @@ afterAll(async () => {
     await customer?.stop();
   } finally {
     await shop?.remove();
-    rmSync(builds, { recursive: true });
   }
 }, deadlineMs);
 
@@ -28,9 +24,7 @@ afterAll(async () => {
 it(
   `opens the data of ${lastRelease} after kill -9, with every account, order and transfer`,
   async () => {
-    // PostgreSQL may run as another user, who must be able to execute a program in this folder.
-    chmodSync(builds, 0o755);
-    const former = join(buildRelease(lastRelease, builds), 'bootstrap/cli.mjs');
+    const former = join(buildRelease(lastRelease), 'bootstrap/cli.mjs');
     shop = await TestShop.create(10);
     expect(await tristate(shop.upArguments, former)).toMatchObject({ exitCode: 0 });
     customer = await TestCustomer.open(shop.url, { ...allDeals, soldOut: 'SOLD-OUT' });

@@ -1,21 +1,20 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
+import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { findFreePorts } from '#launcher/ports.js';
 import { openStateFolder } from '#launcher/state-folder.js';
 import { planTcpProxy } from '#launcher/tcp-proxy/plan-tcp-proxy.js';
 import { TcpProxyClient } from '#launcher/tcp-proxy/tcp-proxy-client.js';
 import { ServerForTest } from './server-for-test.js';
+import { newTempFolder } from '../run/temp-folder.js';
 
 jest.setTimeout(60_000);
 const ttlMs = 50_000;
 
 /** The process that the launcher starts with `up --network-faults`, and a server that returns each byte. */
 describe('the process tcp-proxy', () => {
-  const folder = mkdtempSync(path.join(tmpdir(), 'tristate-tcp-proxy-'));
+  const folder = newTempFolder();
   const sockets: Socket[] = [];
   let echo: Server;
   let server: ServerForTest;
@@ -40,7 +39,6 @@ describe('the process tcp-proxy', () => {
     for (const socket of sockets) socket.destroy();
     await server.kill();
     echo.close();
-    rmSync(folder, { recursive: true, force: true });
   });
 
   test('requires the admin token', async () => {

@@ -1,29 +1,19 @@
 import { spawnSync } from 'node:child_process';
-import {
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  readdirSync,
-  rmSync,
-  statSync,
-  utimesSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, readdirSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import { listFiles, readVersion } from '#bootstrap/folders.mjs';
 import { repositoryRoot } from '#launcher/repository.js';
+import { newTempFolder } from '../run/temp-folder.js';
 
 let folder: string;
 let cacheFile: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'tristate-code-cache-'));
+  folder = newTempFolder();
   cacheFile = join(folder, 'cache/program.bin');
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 function node(args: string[], cache = join(folder, 'cache')): { stdout: string; stderr: string } {
   return spawnSync(process.execPath, args, { encoding: 'utf8', env: { TRISTATE_CODE_CACHE: cache } });

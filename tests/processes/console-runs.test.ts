@@ -1,5 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
@@ -14,6 +13,7 @@ import { recordLoadRun } from '#console/runs/load-run-for-test.js';
 import { RunKinds } from '#console/runs/run-kinds.js';
 import { endOf } from '#console/runs/run.js';
 import { Runs } from '#console/runs/runs.js';
+import { newTempFolder } from '../run/temp-folder.js';
 
 /** Each run starts the command line. */
 jest.setTimeout(120_000);
@@ -21,12 +21,11 @@ jest.setTimeout(120_000);
 let folder = '';
 let opened: Runs[] = [];
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'tristate-runs-'));
+  folder = newTempFolder();
 });
 afterEach(() => {
   for (const runs of opened) runs.close();
   opened = [];
-  rmSync(folder, { recursive: true, force: true });
 });
 
 /** As in a console that has just started. No shop runs, which the heartbeat lab does not need. */

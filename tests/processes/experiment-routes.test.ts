@@ -1,22 +1,20 @@
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { maxExperimentBytes } from '#contract/console/experiment-runs.js';
 import { newConsoleForTest, type ConsoleForTest } from '#console/console-for-test.js';
+import { newTempFolder } from '../run/temp-folder.js';
 
 /** A check starts the command line. */
 jest.setTimeout(120_000);
 
 let console: ConsoleForTest;
-let runsFolder = '';
+const runsFolder = newTempFolder();
 beforeAll(async () => {
-  runsFolder = mkdtempSync(join(tmpdir(), 'tristate-runs-'));
   console = await newConsoleForTest(undefined, { runsFolder, stateFolder: join(runsFolder, 'no-shop') });
 });
 afterAll(async () => {
   await console.close();
-  rmSync(runsFolder, { recursive: true, force: true });
 });
 
 async function post(route: string, body: object) {

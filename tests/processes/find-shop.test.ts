@@ -1,22 +1,21 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 
 import { findShop } from '#cli/find-shop.js';
 import { newProgram } from '#cli/main.js';
+import { newTempFolder } from '../run/temp-folder.js';
 
 const adminToken = 'the-admin-token';
 
-let folder: string;
+const folder = newTempFolder();
 let server: Server;
 let url: string;
 
 /** Checks the token as the shop does. */
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'find-shop-'));
   server = createServer(({ url: path, headers }, response) => {
     if (path === '/healthz') response.writeHead(200);
     else if (path !== '/control/settings') response.writeHead(404);
@@ -30,7 +29,6 @@ beforeAll(async () => {
 afterAll(async () => {
   server.closeAllConnections();
   await new Promise((resolve) => server.close(resolve));
-  rmSync(folder, { recursive: true });
 });
 
 function fileWith(content: string | Buffer): string {

@@ -1,7 +1,6 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, describe, expect, jest } from '@jest/globals';
@@ -15,6 +14,7 @@ import { signal } from '#launcher/process-table.js';
 import { repositoryRoot } from '#launcher/repository.js';
 import { openStateFolder } from '#launcher/state-folder.js';
 import { itIf } from '../run/it-if.js';
+import { newTempFolder } from '../run/temp-folder.js';
 
 jest.setTimeout(60_000);
 const onLinux = process.platform === 'linux';
@@ -25,7 +25,7 @@ let folder: string;
 let launcher: ChildProcess;
 
 async function start(method: string) {
-  folder = mkdtempSync(join(tmpdir(), 'tristate-machines-'));
+  folder = newTempFolder();
   launcher = fork(join(repositoryRoot, 'tests/processes/machines-launcher.mjs'), [folder, method]);
   const [{ port, cgroup }] = await once(launcher, 'message');
   return { client: new LauncherClient(port, 'token'), cgroup };
@@ -41,7 +41,6 @@ const until = async (check: () => boolean | Promise<boolean>) =>
 afterEach(() => {
   launcher.kill('SIGKILL');
   for (const one of processes()) signal(one, 'SIGKILL');
-  rmSync(folder, { recursive: true, force: true });
 });
 
 describe.each([

@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { getPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, afterEach, describe, expect, test } from '@jest/globals';
@@ -7,8 +7,9 @@ import { waitFor } from '#client/wait-for.js';
 import { listProcesses } from '#launcher/process-table.js';
 import type { RunningProcess } from '#launcher/run-record.js';
 import { restartDelayMs, ProcessSupervisor, type ProcessPlan } from '#launcher/process-supervisor.js';
+import { newTempFolder } from '../run/temp-folder.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'tristate-supervisor-'));
+const folder = newTempFolder();
 const sleeper = 'setInterval(() => undefined, 1000)';
 
 function newPlanForTest(script: string): ProcessPlan {
@@ -35,7 +36,6 @@ describe('ProcessSupervisor', () => {
   });
   afterEach(() => {
     supervisor.killAll();
-    rmSync(folder, { recursive: true, force: true });
   });
 
   test('restarts a killed process, reports it, and stops the process on request', async () => {
@@ -51,12 +51,11 @@ describe('ProcessSupervisor', () => {
 });
 
 describe('a process in the background', () => {
-  const logs = mkdtempSync(join(tmpdir(), 'tristate-supervisor-'));
+  const logs = newTempFolder();
   const supervisor = new ProcessSupervisor(logs, { onChange: () => undefined, onLine: () => undefined });
   afterAll(() => {
     if (started !== 0) process.kill(started, 'SIGKILL');
     supervisor.killAll();
-    rmSync(logs, { recursive: true, force: true });
   });
 
   // PostgreSQL also starts a child with its own session for each connection.
@@ -103,7 +102,7 @@ describe('restartDelayMs', () => {
 
 describe('a failed start', () => {
   test('names the server that has ended, and not the service that needed it', async () => {
-    const logs = mkdtempSync(join(tmpdir(), 'tristate-supervisor-'));
+    const logs = newTempFolder();
     let hasEnded = false;
     const supervisor = new ProcessSupervisor(logs, {
       onChange: () => undefined,
@@ -131,7 +130,6 @@ describe('a failed start', () => {
       ]);
     } finally {
       supervisor.killAll();
-      rmSync(logs, { recursive: true });
     }
   });
 });

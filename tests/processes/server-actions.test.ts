@@ -1,6 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 
@@ -10,6 +9,7 @@ import { ProcessSupervisor } from '#launcher/process-supervisor.js';
 import { isAlive, listProcesses, processTree } from '#launcher/process-table.js';
 import { serveActions, type ServedActions } from '#launcher/serve-actions.js';
 import { ServerActions } from '#launcher/server-actions.js';
+import { newTempFolder } from '../run/temp-folder.js';
 
 jest.setTimeout(60_000);
 const forMs = 50_000;
@@ -21,7 +21,7 @@ let launcher: LauncherClient;
 
 /** The server has a child process, as nginx has a worker. */
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'tristate-actions-'));
+  folder = newTempFolder();
   supervisor = new ProcessSupervisor(folder, { onChange: () => undefined, onLine: () => undefined });
   await supervisor.start([
     {
@@ -44,7 +44,6 @@ beforeEach(async () => {
 afterEach(async () => {
   supervisor.killAll();
   await served.close();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 const tree = () => processTree(supervisor.running()[0]?.pid ?? -1, listProcesses());

@@ -1,7 +1,5 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 
@@ -11,15 +9,15 @@ import { findProcess } from '#launcher/process-table.js';
 import { ownProcessId } from '#launcher/run-record.js';
 import { openStateFolder, writeJson, type StateFolder } from '#launcher/state-folder.js';
 import { endShopUser, lockShop } from '#launcher/shop-lock.js';
+import { newTempFolder } from '../run/temp-folder.js';
 
 let folder = '';
 let lab: ChildProcess | undefined;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'tristate-lock-'));
+  folder = newTempFolder();
 });
 afterEach(() => {
   lab?.kill('SIGKILL');
-  rmSync(folder, { recursive: true, force: true });
 });
 
 /**

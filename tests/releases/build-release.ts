@@ -1,5 +1,15 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { listPostgres } from '#bootstrap/find-postgres.mjs';
@@ -7,10 +17,19 @@ import { repositoryRoot } from '#launcher/repository.js';
 import { lastRelease } from './read-surface.js';
 
 /**
+ * All suites of a run share the builds, which is safe because the suites of tests/e2e run one at a time. The run's
+ * folder is deleted at its end. Set TRISTATE_RELEASES to a folder of your own to keep the builds for the next run.
+ */
+export const buildsFolder = process.env['TRISTATE_RELEASES'] ?? join(tmpdir(), 'releases');
+
+/**
  * Builds an earlier release from the git history, unless `parent` has the build already.
  * @returns the folder of the release
  */
-export function buildRelease(commit: string, parent: string): string {
+export function buildRelease(commit: string, parent = buildsFolder): string {
+  mkdirSync(parent, { recursive: true });
+  // PostgreSQL may run as another user, who must be able to execute a program in this folder.
+  chmodSync(parent, 0o755);
   const folder = join(parent, commit);
   if (existsSync(join(folder, 'dist/.stamp'))) return folder;
   requireCommit(commit);

@@ -1,7 +1,6 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { currentProcess, formerNameNotice, formerNames } from '#contract/former-names.js';
 import { chartFolder } from '#launcher/repository.js';
 import { chooseValues } from '#launcher/topology.js';
@@ -11,6 +10,7 @@ import { readProcessConfig } from '#service-kit/config/process-config.js';
 import { Metrics } from '#service-kit/metrics/metrics.js';
 import { tristate } from '../e2e/shop.js';
 import { expectGenerated } from '../run/expect-generated.js';
+import { newTempFolder } from '../run/temp-folder.js';
 
 describe('the table of former names', () => {
   it('is in the chart', () => {
@@ -44,8 +44,7 @@ describe('the table of former names', () => {
 });
 
 describe('a former name', () => {
-  const secrets = mkdtempSync(join(tmpdir(), 'tristate-former-'));
-  afterAll(() => rmSync(secrets, { recursive: true }));
+  const secrets = newTempFolder();
 
   it('of a variable, a service or a key of a Secret configures a process', () => {
     for (const name of ['token-key', 'admin-token', 'supervisor.service-key', 'supervisor.password'])

@@ -1,24 +1,23 @@
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import { ensureChartTools } from '#bootstrap/chart-tools.mjs';
 import { newProgress } from '#bootstrap/progress.mjs';
 import type { Check } from '#cli/doctor/check.js';
 import { findFreePorts } from '#launcher/ports.js';
 import { openStateFolder } from '#launcher/state-folder.js';
 import { findHelm, root } from '../chart/tools.js';
+import { newTempFolder } from '../run/temp-folder.js';
 
 let folder = '';
 let port = 0;
 beforeEach(async () => {
-  folder = mkdtempSync(path.join(tmpdir(), 'tristate-doctor-'));
+  folder = newTempFolder();
   [port = 0] = await findFreePorts(1);
 });
-afterEach(() => rmSync(folder, { recursive: true }));
 
 function write(file: string, text: string): void {
   mkdirSync(path.dirname(path.join(folder, file)), { recursive: true });

@@ -1,8 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { NginxBalancer } from '#labs/balancing/nginx-balancer.js';
 import { findServer, isInstalled } from '#launcher/find-server.js';
 import { errorLogArguments } from '#launcher/nginx.js';
@@ -10,10 +9,10 @@ import { findFreePorts } from '#launcher/ports.js';
 import { answersOk } from '#launcher/readiness.js';
 import { frontDoorStrategies } from '#protocols/balancing/strategy.js';
 import { renderFrontDoor } from '#nginx/front-door.js';
+import { newTempFolder } from '../run/temp-folder.js';
 
 const nginx = findServer('nginx');
-const folder = mkdtempSync(path.join(tmpdir(), 'tristate-nginx-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = newTempFolder();
 
 const newServers = async (count: number): Promise<{ address: string; weight: number }[]> =>
   (await findFreePorts(count)).map((port) => ({ address: `127.0.0.1:${port}`, weight: 100 }));

@@ -1,12 +1,12 @@
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, realpathSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { beforeAll, expect, it } from '@jest/globals';
 import { readVersion, root } from '#bootstrap/folders.mjs';
+import { newTempFolder } from '../run/temp-folder.js';
 
 // The name needs quotes in a shell, and escapes in JSON.
-const home = realpathSync(mkdtempSync(join(tmpdir(), `tristate o'brien "$& `)));
+const home = realpathSync(newTempFolder(`tristate o'brien "$& `));
 const installed = join(home, 'package');
 const program = join(installed, 'bootstrap/tristate.mjs');
 
@@ -24,7 +24,6 @@ beforeAll(() => {
   link('/bin/sh', 'unrelated/tristate');
   mkdirSync(join(home, 'project/source'));
 });
-afterAll(() => rmSync(home, { recursive: true }));
 
 function run(command, args, { folder = '.', path = [] }) {
   const PATH = [...path, 'node'].map((one) => join(home, one)).join(':');

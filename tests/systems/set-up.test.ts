@@ -1,10 +1,10 @@
 // The set-up on systems that the tests do not run on. Scripts imitate their apt, sudo and browser.
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import { root } from '../chart/tools.js';
+import { newTempFolder } from '../run/temp-folder.js';
 
 let system = '';
 const inSystem = (file: string): string => path.join(system, file);
@@ -26,14 +26,13 @@ const evaluate = (code: string): SpawnSyncReturns<string> =>
   run(process.execPath, '--input-type=module', '--eval', code);
 
 beforeEach(() => {
-  system = mkdtempSync(path.join(tmpdir(), 'tristate-system-'));
+  system = newTempFolder();
   mkdirSync(inSystem('usr/sbin'), { recursive: true });
   // It fails unless the policy forbids the start of servers.
   addProgram('bin/apt-get', '"$DPKG_ROOT/usr/sbin/policy-rc.d"; [ $? = 101 ]');
   addProgram('bin/update-rc.d');
   addProgram('usr/share/postgresql-common/pgdg/apt.postgresql.org.sh', 'read -r enter');
 });
-afterEach(() => rmSync(system, { recursive: true }));
 
 describe('the installation with apt', () => {
   const install = (offered: string, name = 'postgresql'): SpawnSyncReturns<string> => {

@@ -1,15 +1,13 @@
 // The command line on machines that differ from this one. A module that Node loads first imitates the difference.
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it, jest } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import { repositoryRoot } from '#launcher/repository.js';
+import { newTempFolder } from '../run/temp-folder.js';
 
 jest.setTimeout(60_000);
 
-const folder = mkdtempSync(join(tmpdir(), 'tristate-surroundings-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = newTempFolder();
 
 function tristate(imitation: string, line: string) {
   const args = [`--import=data:text/javascript,${encodeURIComponent(imitation)}`, 'bootstrap/cli.mjs'];

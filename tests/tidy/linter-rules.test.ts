@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { root } from '#bootstrap/folders.mjs';
+import { newTempFolder } from '../run/temp-folder.js';
 
 const core = 'packages/protocols/commit';
 const lines = (count: number): string => 'run();\n'.repeat(count);
@@ -48,7 +48,7 @@ const examples = [
 describe("the linter's configuration", () => {
   let diagnostics: { filename: string; code: string }[];
   beforeAll(() => {
-    const folder = mkdtempSync(join(tmpdir(), 'tristate-lint-'));
+    const folder = newTempFolder();
     const withoutTypes = readFileSync(join(root, '.oxlintrc.json'), 'utf8').replace(/"options": .*/, '');
     writeFileSync(join(folder, '.oxlintrc.json'), withoutTypes);
     copyFileSync(join(root, '.oxlintrc.exempt.json'), join(folder, '.oxlintrc.exempt.json'));

@@ -1,13 +1,12 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { prepareOutputFiles } from './output-files.js';
+import { newTempFolder } from '../../tests/run/temp-folder.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'output-files-'));
+const folder = newTempFolder();
 const earlier = join(folder, 'earlier.csv');
 writeFileSync(earlier, 'figures');
-afterAll(() => rmSync(folder, { recursive: true }));
 
 test('missing folders are created before the run, and no file changes', () => {
   prepareOutputFiles({ html: join(folder, 'new/reports/load.html'), csv: earlier, log: undefined });

@@ -1,12 +1,11 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { prepareDataFolders } from './data-folder.js';
 import { dataFolderOf, openStateFolder } from './state-folder.js';
+import { newTempFolder } from '../../tests/run/temp-folder.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'tristate-data-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = newTempFolder();
 
 test('data of another version of PostgreSQL is refused, with the version that can read it', () => {
   const state = openStateFolder(folder);

@@ -1,22 +1,20 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { LocalShop, type LocalShopOptions } from './local-shop.js';
 import { portsNeeded } from './plan.js';
 import { findFreePorts } from './ports.js';
 import { shopValues } from './shop-values.js';
+import { newTempFolder } from '../../tests/run/temp-folder.js';
 
 describe('the port of a console that does not listen yet', () => {
   let folder: string;
   afterEach(() => {
     jest.restoreAllMocks();
-    rmSync(folder, { recursive: true });
   });
 
   /** The first step fails, so no server starts. */
   function start(stage: number, port: number, consolePort: number): Promise<unknown> {
-    folder = mkdtempSync(join(tmpdir(), 'tristate-ports-'));
+    folder = newTempFolder();
     const progress: LocalShopOptions['progress'] = {
       step: () => Promise.reject(new Error('the ports were accepted')),
       line: () => undefined,

@@ -1,11 +1,11 @@
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { OwnRun } from './own-run.js';
 import { requireRun } from './require-run.js';
 import { findLostStateFolder, readRunRecord, removeRunRecord } from './run-record.js';
 import { openStateFolder, type StateFolder } from './state-folder.js';
+import { newTempFolder } from '../../tests/run/temp-folder.js';
 
 describe('a run whose state folder', () => {
   let folder: string;
@@ -14,7 +14,7 @@ describe('a run whose state folder', () => {
   let lines: string[];
 
   beforeEach(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'tristate-own-run-'));
+    folder = newTempFolder();
     state = openStateFolder(join(folder, 'state'));
     run = new OwnRun(state, { stage: 1, url: 'http://localhost:1' });
     lines = [];
@@ -23,7 +23,6 @@ describe('a run whose state folder', () => {
   afterEach(() => {
     run.release();
     removeRunRecord(state);
-    rmSync(folder, { recursive: true });
   });
 
   it('is moved says so once, starts no process, and continues when the folder is back', () => {

@@ -1,16 +1,15 @@
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 
 import { checkDatabases, setAsideResizedStore } from './existing-data.js';
 import { chartFolder } from './repository.js';
 import { chooseValues, readValues, type ChosenValues, type ValuesChoice } from './topology.js';
 import { readOwnValues, type ValuesOptions } from './values/own-values.js';
 import { readSchema } from './values/schema.js';
+import { newTempFolder } from '../../tests/run/temp-folder.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'tristate-values-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = newTempFolder();
 const schema = readSchema(chartFolder);
 
 let files = 0;

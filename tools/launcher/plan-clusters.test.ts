@@ -1,7 +1,6 @@
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 
 import { refuseOtherLayout } from './existing-data.js';
 import { planShop, portsNeeded } from './plan.js';
@@ -11,6 +10,7 @@ import { openStateFolder } from './state-folder.js';
 import { chooseValues } from './topology.js';
 import { planMachines } from './values/plan-machines.js';
 import { readSchema } from './values/schema.js';
+import { newTempFolder } from '../../tests/run/temp-folder.js';
 
 const schema = readSchema(chartFolder);
 const separate = { postgres: { layout: 'separate' } };
@@ -25,9 +25,8 @@ function planOf(stage: number, own = separate, primaryOf?) {
 
 let folder: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'tristate-clusters-'));
+  folder = newTempFolder();
 });
-afterEach(() => rmSync(folder, { recursive: true }));
 
 describe('the layout separate', () => {
   test.each([

@@ -1,20 +1,19 @@
 import { createHash } from 'node:crypto';
-import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync, readFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, rmSync, statSync, writeFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 
 import { claimRun, findLiveRun, ownProcessId, removeRunRecord, type RunRecord } from './run-record.js';
 import { deleteStateFolder, findStateFolder, openStateFolder } from './state-folder.js';
+import { newTempFolder } from '../../tests/run/temp-folder.js';
 
 const modeOf = (path: string): number => statSync(path).mode & 0o777;
 
 describe('state folder', () => {
   let folder = '';
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'tristate state '));
+    folder = newTempFolder('tristate state ');
   });
-  afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
   test('keeps its id and its secrets, which only the owner can read', () => {
     const first = openStateFolder(folder);

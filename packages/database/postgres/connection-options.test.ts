@@ -1,12 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { connectionOptions } from './connection-options.js';
+import { newTempFolder } from '../../../tests/run/temp-folder.js';
 
 describe('the options of a connection', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'tristate-connection-'));
-  afterAll(() => rmSync(folder, { recursive: true }));
+  const folder = newTempFolder();
   const file = join(folder, 'secret');
 
   it('contain host, port, role, database and password, also with special characters', () => {

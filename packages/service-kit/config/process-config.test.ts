@@ -1,18 +1,14 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import { readProcessConfig } from './process-config.js';
+import { newTempFolder } from '../../../tests/run/temp-folder.js';
 
 describe('the configuration of a process', () => {
-  let folder: string;
+  const folder = newTempFolder();
   let complete: Record<string, string>;
   const secrets = ['token-key', 'service-key', 'admin-token'];
 
-  beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), 'tristate-config-'));
-  });
-  afterAll(() => rmSync(folder, { recursive: true }));
   beforeEach(() => {
     for (const name of secrets) writeFileSync(join(folder, name), `${name}-${'x'.repeat(64)}\n`);
     writeFileSync(join(folder, 'password'), 'p@ss/word\n');

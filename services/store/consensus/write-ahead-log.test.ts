@@ -1,24 +1,15 @@
-import {
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  truncateSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import { CorruptFile } from './log-frames.js';
 import { WriteAheadLog, type RecoveredLog } from './write-ahead-log.js';
+import { newTempFolder } from '../../../tests/run/temp-folder.js';
 
 describe('the log on disk', () => {
   let folder = '';
   beforeEach(() => {
-    folder = mkdtempSync(path.join(tmpdir(), 'tristate-log-'));
+    folder = newTempFolder();
   });
-  afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
   async function write(from: number, count: number, term = 1): Promise<void> {
     const { log } = await WriteAheadLog.open(folder);

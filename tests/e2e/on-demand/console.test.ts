@@ -1,6 +1,3 @@
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { ControlClient } from '#client/control-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
@@ -12,6 +9,7 @@ import { startConsole, type RunningConsole } from '../../console/running-console
 import { WatchedPage } from '../../console/watched-page.js';
 import { useShop } from '../shop.js';
 import { waitUntil } from '../wait-until.js';
+import { newTempFolder } from '../../run/temp-folder.js';
 
 const healDeadlineMs = 90_000;
 const continueDeadlineMs = 15_000;
@@ -19,7 +17,7 @@ const continueDeadlineMs = 15_000;
 /** Failures of the console itself, and of everything that its picture comes from. */
 describe('a console that ends', () => {
   const shop = useShop(10);
-  const runsFolder = mkdtempSync(path.join(tmpdir(), 'tristate-runs-'));
+  const runsFolder = newTempFolder();
   let port = 0;
   let console: RunningConsole;
   beforeEach(async () => {

@@ -1,8 +1,6 @@
 /** Earlier releases leave real folders after a finished, interrupted or failed `evolve`, and this release takes over. */
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, it } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { readEvolveRecord } from '#launcher/evolve/evolve-record.js';
 import { expectWhole } from '../../crash/used-folder.js';
 import { TestCustomer } from '../../customer/test-customer.js';
@@ -17,17 +15,9 @@ import {
   untilLauncherEnds,
 } from './evolve-folder.js';
 
-/** A folder in which the builds of the releases stay for the next run. */
-const kept = process.env['TRISTATE_RELEASES'];
-const builds = kept ?? mkdtempSync(join(tmpdir(), 'tristate-releases-'));
-chmodSync(builds, 0o755);
-afterAll(() => {
-  if (kept === undefined) rmSync(builds, { recursive: true });
-});
-
 /** Starts a shop of the release, and places orders. `former` runs a command of that release. */
 async function formerShop(commit: string, stage: number) {
-  const program = join(buildRelease(commit, builds), 'bootstrap/cli.mjs');
+  const program = join(buildRelease(commit), 'bootstrap/cli.mjs');
   const former = (words: string, onText?: (text: string) => void) =>
     folder.paste(`"${process.execPath}" "${program}" ${words} --state ${folder.shop.stateFolder}`, onText);
   const options = `--port ${folder.shop.port} --no-console --detach --set postgres.patience=3 ${oneReplica}`;

@@ -1,5 +1,3 @@
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { buildRelease } from '../../releases/build-release.js';
@@ -10,17 +8,13 @@ import { waitUntil } from '../wait-until.js';
 jest.setTimeout(600_000);
 
 const evolving = new EvolvingShop();
-const kept = process.env['TRISTATE_RELEASES'];
-const builds = kept ?? mkdtempSync(join(tmpdir(), 'tristate-releases-'));
 
 beforeAll(async () => {
-  chmodSync(builds, 0o755);
-  await evolving.start(1, join(buildRelease('350614b3', builds), 'bootstrap/cli.mjs'));
+  await evolving.start(1, join(buildRelease('350614b3'), 'bootstrap/cli.mjs'));
   await waitUntil('some orders', 60_000, () => evolving.customers.confirmed.length > 3 || undefined);
 }, 600_000);
 afterAll(async () => {
   await evolving.remove();
-  if (kept === undefined) rmSync(builds, { recursive: true });
 }, 120_000);
 
 it('opens the folder of an earlier release, and closes the shop for the steps without a balancer', async () => {

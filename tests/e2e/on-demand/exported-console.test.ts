@@ -1,6 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
@@ -9,8 +8,9 @@ import { startBrowser } from '../../console/browser.js';
 import { GivenTalk } from '../../console/given-talk.js';
 import { WatchedPage } from '../../console/watched-page.js';
 import { cliPath } from '../shop.js';
+import { newTempFolder } from '../../run/temp-folder.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'tristate-export-'));
+const folder = newTempFolder();
 const file = join(folder, 'a new folder', 'console.html');
 const url = pathToFileURL(file).href;
 let browser: Browser;
@@ -21,7 +21,6 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await browser.close();
-  rmSync(folder, { recursive: true });
 });
 
 it('is one file of at most 3 MB', () => {

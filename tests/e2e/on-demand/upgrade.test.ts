@@ -1,5 +1,4 @@
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
@@ -19,7 +18,7 @@ import { sendTransfer } from '../send-transfer.js';
 import { TestShop, tristate } from '../shop.js';
 import { Customer, listProducts, ShopClient, type Product } from '../shop-client.js';
 import { waitUntil } from '../wait-until.js';
-import { buildRelease, copyRelease, useCurrentProgram } from '../../releases/build-release.js';
+import { buildRelease, buildsFolder, copyRelease, useCurrentProgram } from '../../releases/build-release.js';
 import { readLiveSurface } from '../../releases/read-live-surface.js';
 import { readSurface, recordedSurface, releases } from '../../releases/read-surface.js';
 
@@ -27,19 +26,10 @@ jest.setTimeout(900_000);
 const deadlineMs = 120_000;
 const protocols = ['2pc', '3pc', 'tcc', 'saga'];
 
-/** A folder in which the builds of the releases stay for the next run. */
-const kept = process.env['TRISTATE_RELEASES'];
-const builds = kept ?? mkdtempSync(join(tmpdir(), 'tristate-releases-'));
-// PostgreSQL's user runs a program through a link in this folder.
-beforeAll(() => chmodSync(builds, 0o755));
-afterAll(() => {
-  if (kept === undefined) rmSync(builds, { recursive: true });
-});
-
 describe.each(releases)('the release %s', (commit) => {
   let folder: string;
   beforeAll(() => {
-    folder = buildRelease(commit, builds);
+    folder = buildRelease(commit);
   });
 
   it('has the recorded surface', async () => {
@@ -78,7 +68,7 @@ describe.each(releases)('the release %s', (commit) => {
 
 describe('the transfers of 350614b3', () => {
   it('keep their results and keys under each protocol', () =>
-    withFormerShop(buildRelease('350614b3', builds), async (shop) => {
+    withFormerShop(buildRelease('350614b3'), async (shop) => {
       const [ann, ben] = [await Customer.open(shop.url, 100), await Customer.open(shop.url, 0)];
       const sendAll = async () => {
         const results = [];
@@ -102,7 +92,7 @@ describe('the transfers of 350614b3', () => {
 
 describe('a folder that 7acfcf37 has evolved to stage 8', () => {
   it('keeps its write block and its orders, and goes on to stage 10', async () => {
-    const former = join(buildRelease('7acfcf37', builds), 'bootstrap/cli.mjs');
+    const former = join(buildRelease('7acfcf37'), 'bootstrap/cli.mjs');
     const evolving = new EvolvingShop();
     await evolving.start(7, former);
     try {
@@ -124,8 +114,8 @@ describe('a folder that 7acfcf37 has evolved to stage 8', () => {
 describe.each(releases.slice(1))('a rolling upgrade from %s', (commit) => {
   /** Each coordinator works with callers and participants of both releases. */
   const first = ['inventory-1', 'account-1', 'order-1', 'coordinator-1', 'coordinator-2'];
-  const folder = join(builds, `rolling-${process.pid}`);
-  beforeAll(() => copyRelease(buildRelease(commit, builds), folder));
+  const folder = join(buildsFolder, `rolling-${process.pid}`);
+  beforeAll(() => copyRelease(buildRelease(commit), folder));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   it('loses no order under load', () =>

@@ -1,10 +1,9 @@
 import { spawn, spawnSync, type ChildProcessByStdio } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
-import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
+import { afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { JmxConnection } from '#jrmp/jmx.js';
 import { stubOf } from '#jrmp/remote-reference.js';
 import { RmiClient } from '#jrmp/rmi-client.js';
@@ -15,6 +14,7 @@ import { bindSharedObjects, declarations } from '#labs/rmi/shared-objects.js';
 import { findServer } from '#launcher/find-server.js';
 import { findFreePorts } from '#launcher/ports.js';
 import { waitUntil } from '../../e2e/wait-until.js';
+import { newTempFolder } from '../../run/temp-folder.js';
 
 const programs = {
   HelloRmiDemo: `public interface HelloRmiDemo extends java.rmi.Remote {
@@ -59,11 +59,10 @@ const programs = {
 };
 
 describe('programs written in Java', () => {
-  let folder: string;
+  const folder = newTempFolder();
   const closing: (() => unknown)[] = [];
 
   beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), 'tristate-java-'));
     const files = Object.entries(programs).map(([name, text]) => {
       const file = join(folder, `${name}.java`);
       writeFileSync(file, text);
@@ -78,8 +77,6 @@ describe('programs written in Java', () => {
   afterEach(async () => {
     for (const close of closing.splice(0).reverse()) await close();
   });
-
-  afterAll(() => rmSync(folder, { recursive: true }));
 
   function java(...args: string[]): ChildProcessByStdio<null, Readable, null> {
     const child = spawn('java', ['-Djava.rmi.server.hostname=127.0.0.1', '-cp', folder, ...args], {

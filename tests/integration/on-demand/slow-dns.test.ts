@@ -1,9 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect } from '@jest/globals';
 import { itIf } from '../../run/it-if.js';
+import { newTempFolder } from '../../run/temp-folder.js';
 
 /** A resolver in which dead.test answers only once a file exists, and all other names lead to loopback. */
 const resolver = `
@@ -39,16 +38,12 @@ itIf(process.platform === 'linux').each([
   ['sockets', `once(connect(port, 'dead.test'), 'connect')`],
   ['gRPC', `dns.promises.lookup('dead.test', { all: true })`],
 ])('a living server is reached while the look-ups of %s for a dead one hang', (_, attempt) => {
-  const cwd = mkdtempSync(path.join(tmpdir(), 'tristate-dns-'));
-  try {
-    execFileSync('cc', ['-shared', '-fPIC', '-x', 'c', '-o', 'resolver.so', '-', '-ldl'], {
-      cwd,
-      input: resolver,
-    });
-    const env = { LD_PRELOAD: path.join(cwd, 'resolver.so') };
-    const options = { cwd, env, input: program(attempt), timeout: 30_000, encoding: 'utf8' } as const;
-    expect(execFileSync(process.execPath, ['--input-type=module'], options)).toBe('20\n');
-  } finally {
-    rmSync(cwd, { recursive: true });
-  }
+  const cwd = newTempFolder();
+  execFileSync('cc', ['-shared', '-fPIC', '-x', 'c', '-o', 'resolver.so', '-', '-ldl'], {
+    cwd,
+    input: resolver,
+  });
+  const env = { LD_PRELOAD: path.join(cwd, 'resolver.so') };
+  const options = { cwd, env, input: program(attempt), timeout: 30_000, encoding: 'utf8' } as const;
+  expect(execFileSync(process.execPath, ['--input-type=module'], options)).toBe('20\n');
 });

@@ -1,20 +1,19 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { beforeEach, expect, jest, test } from '@jest/globals';
 import { repositoryRoot } from '#launcher/repository.js';
+import { newTempFolder } from '../../run/temp-folder.js';
 
 jest.setTimeout(60_000);
 
 const rate = 50;
 let folder: string;
-beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'tristate-load-'))));
-afterEach(() => rmSync(folder, { recursive: true }));
+beforeEach(() => void (folder = newTempFolder()));
 
 /** Runs a long load, and presses Ctrl-C at its 60th request. As on a terminal, the signal reaches the workers too. */
 async function interruptLoad(warmUp: string) {

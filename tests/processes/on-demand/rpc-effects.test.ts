@@ -1,5 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { InventoryService } from '#generated/tristate/inventory/v1/inventory.js';
@@ -7,6 +6,7 @@ import { ForkedProcess } from '#hosts/forked-process.js';
 import type { Outcome } from '#rpc/outcome.js';
 import type { RecordingPlan } from '#rpc/recording-server-for-test.js';
 import { RpcClient } from '#rpc/rpc-client.js';
+import { newTempFolder } from '../../run/temp-folder.js';
 
 const maxRunning = 8;
 /** Some calls wait for others, and some exceed the queue. */
@@ -24,13 +24,12 @@ let server: ForkedProcess | undefined;
 let port = 0;
 
 beforeEach(() => {
-  folder = mkdtempSync(path.join(tmpdir(), 'tristate-effects-'));
+  folder = newTempFolder();
   writeFileSync(path.join(folder, 'effects'), '');
 });
 
 afterEach(() => {
   server?.kill('SIGKILL');
-  rmSync(folder, { recursive: true, force: true });
 });
 
 /** Starts the server again at the same port. */

@@ -1,16 +1,15 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect } from '@jest/globals';
+import { expect } from '@jest/globals';
 import { findFaketime } from '#bootstrap/find-faketime.mjs';
 import { newProgress } from '#bootstrap/progress.mjs';
 import { prepareFaketime, tryOnNode } from '#launcher/clocks/faketime.js';
 import { itIf } from '../../run/it-if.js';
+import { newTempFolder } from '../../run/temp-folder.js';
 
 const onLinux = process.platform === 'linux';
-const folder = mkdtempSync(join(tmpdir(), 'tristate-faketime-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = newTempFolder();
 
 itIf(onLinux)('gives Node the library for threads, and PostgreSQL the library without a lock', async () => {
   const { service, postgres } = await prepareFaketime(newProgress());

@@ -1,10 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { newConsoleForTest, type ConsoleForTest } from '../console-for-test.js';
 import { LauncherForTest } from '../launcher/launcher-for-test.js';
 import { recordLoadRun } from '../runs/load-run-for-test.js';
+import { newTempFolder } from '../../../tests/run/temp-folder.js';
 
 let console: ConsoleForTest;
 afterEach(() => console.close());
@@ -61,15 +59,11 @@ describe('a change of the stage', () => {
 
   it('waits for the end of a load test', async () => {
     const launcher = new LauncherForTest();
-    const runsFolder = mkdtempSync(join(tmpdir(), 'tristate-runs-'));
-    try {
-      recordLoadRun(runsFolder);
-      console = await newConsoleForTest(launcher, { runsFolder, stateFolder: runsFolder });
-      expect(await post({ stage: 5 })).toMatchObject({ status: 409, body: { code: 'run-in-progress' } });
-      expect(launcher.received).toEqual([]);
-    } finally {
-      rmSync(runsFolder, { recursive: true });
-    }
+    const runsFolder = newTempFolder();
+    recordLoadRun(runsFolder);
+    console = await newConsoleForTest(launcher, { runsFolder, stateFolder: runsFolder });
+    expect(await post({ stage: 5 })).toMatchObject({ status: 409, body: { code: 'run-in-progress' } });
+    expect(launcher.received).toEqual([]);
   });
 
   it('needs an existing stage', async () => {

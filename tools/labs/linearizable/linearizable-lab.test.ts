@@ -1,12 +1,11 @@
-import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import type { LabHost } from '#hosts/lab-host.js';
 import { linearizableLab, type LinearizableResult } from './linearizable-lab.js';
+import { newTempFolder } from '../../../tests/run/temp-folder.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'tristate-history-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = newTempFolder();
 
 function judge(content: string | Buffer, sizeBytes?: number): Promise<LinearizableResult> {
   const history = join(folder, 'history');

@@ -1,14 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { readHistory } from './read-history.js';
+import { newTempFolder } from '../../../tests/run/temp-folder.js';
 
-let folder = '';
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'tristate-history-'));
-});
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = newTempFolder();
 
 function read(...lines: readonly string[]): ReturnType<typeof readHistory> {
   const file = join(folder, 'history.jsonl');

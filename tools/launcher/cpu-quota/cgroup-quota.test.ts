@@ -1,8 +1,8 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { CgroupQuota, findOwnCgroup } from './cgroup-quota.js';
+import { newTempFolder } from '../../../tests/run/temp-folder.js';
 
 const unified = '35 24 0:30 / /sys/fs/cgroup rw,nosuid shared:9 - cgroup2 cgroup2 rw,nsdelegate';
 const cpuset = '40 32 0:35 / /sys/fs/cgroup/cpuset rw - cgroup cgroup rw,cpuset';
@@ -20,8 +20,7 @@ test.each([
   expect(own && [own.version, own.folder]).toEqual(expected);
 });
 
-const mount = mkdtempSync(join(tmpdir(), 'tristate-cgroup-'));
-afterAll(() => rmSync(mount, { recursive: true }));
+const mount = newTempFolder();
 
 test('version 2 uses the nearest ancestor that passes the CPU controller on, and changes no other group', () => {
   const user = join(mount, 'user@1000.service');

@@ -1,16 +1,15 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { beforeEach, expect, it } from '@jest/globals';
 import { deleteData } from '../data-folder.js';
 import { openStateFolder, recordDataFolder } from '../state-folder.js';
 import { deleteGuarded } from './guard.js';
+import { newTempFolder } from '../../../tests/run/temp-folder.js';
 
 let root: string;
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'tristate-guard-'));
+  root = newTempFolder();
 });
-afterEach(() => rmSync(root, { recursive: true }));
 
 /** The control file of a server begins with the 8 bytes that identify its cluster. */
 function serverFolder(name: string, control: string): string {

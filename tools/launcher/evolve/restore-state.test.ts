@@ -1,7 +1,6 @@
-import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import { recordPathOf, writeClusterRecord } from '#database/postgres/cluster-record.js';
 import { chartFolder, repositoryRoot } from '../repository.js';
 import { shopValues } from '../shop-values.js';
@@ -13,6 +12,7 @@ import { checkBeforeRestart, planRun } from './plan-run.js';
 import { recoverOptions, restartOptions, settingsToRestore } from './restore-state.js';
 import { differencesFromState } from './running-servers.js';
 import { readStageState, valuesInForce } from './stage-state.js';
+import { newTempFolder } from '../../../tests/run/temp-folder.js';
 
 const schema = readSchema(chartFolder);
 const tickets = join(repositoryRoot, 'examples/tickets/values.yaml');
@@ -21,10 +21,9 @@ const given = (set: string[], values: string[] = []) => readOwnValues({ set, val
 
 let state: StateFolder;
 beforeEach(() => {
-  state = openStateFolder(mkdtempSync(join(tmpdir(), 'tristate-values-')));
+  state = openStateFolder(newTempFolder());
   mkdirSync(dataFolderOf(state));
 });
-afterEach(() => rmSync(state.path, { recursive: true }));
 
 function storeCluster(name: string, mode, synchronous): void {
   const steady = { epoch: 1, primary: 'postgres-1', phase: 'steady' as const, cloneOrders: {}, history: [] };

@@ -8,10 +8,11 @@ interface Checksum {
 }
 
 /**
- * Compares number and checksum of the rows of each flow.
+ * Checks that sources and targets have the same rows, by comparing the row count and a checksum for each flow.
  *
- * @param maxRows compares only this many rows of each flow, those with the highest keys. These are the newest orders.
- * @throws Error that names the tables that differ
+ * @param maxRows limits the comparison to this many rows of each flow, starting at the highest key. Ids grow with time,
+ * so these are the newest rows.
+ * @throws Error that lists the tables that differ
  */
 export async function requireEqual(
   connections: Connections,
@@ -25,7 +26,8 @@ export async function requireEqual(
           ? checksumSql(flow, index, side === 'source' ? flow.inSource : flow.inTarget, maxRows)
           : [],
       );
-      // The planner cannot estimate the condition of a shard, and might sort the whole table.
+      // Force an index scan. The planner cannot estimate how many rows match a shard's filter, and might sort the whole
+      // table.
       await connections.query(database, 'SET enable_sort = off');
       return connections.query<Checksum>(database, parts.join(' UNION ALL '));
     });

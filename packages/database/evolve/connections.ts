@@ -5,9 +5,9 @@ import { requiredSettings } from '../postgres/session-settings.js';
 /** Opens a connection to a database, on the primary of its cluster. */
 export type Connect = (database: string) => Promise<pg.Client>;
 
-/** Longest wait of a statement for a lock, or for the end of another transaction. */
+/** How long a statement may wait for a lock, or for another transaction to end. */
 export const lockTimeoutMs = 10_000;
-/** A paused server does not confirm the end of a session. */
+/** How long `close` waits. A frozen server never confirms that a session has ended. */
 const closeTimeoutMs = 1_000;
 
 /**
@@ -23,7 +23,7 @@ const sessionSettings = {
   lock_timeout: lockTimeoutMs,
 };
 
-/** Older versions of PostgreSQL lack some of the settings. */
+/** Applies the settings in $1, and skips the settings that this version of PostgreSQL does not know. */
 const applySettings = `
   SELECT set_config(key, value, false) FROM json_each_text($1) WHERE current_setting(key, true) IS NOT NULL`;
 
@@ -33,7 +33,9 @@ export class Connections {
 
   constructor(private readonly connect: Connect) {}
 
-  /** Without `values`, the text may have several statements, and their rows are not returned. */
+  /**
+   * Runs a query. If `values` is omitted, `text` may contain several statements, but their rows are then not returned.
+   */
   async query<Row extends pg.QueryResultRow>(
     database: string,
     text: string,
@@ -44,7 +46,7 @@ export class Connections {
     return (await (await client).query<Row>(text, values)).rows;
   }
 
-  /** Runs the text in all these databases at once. */
+  /** Runs SQL in all these databases concurrently. */
   async inEach(databases: readonly string[], text: (database: string) => string): Promise<void> {
     await Promise.all(databases.map((database) => this.query(database, text(database))));
   }
@@ -53,7 +55,7 @@ export class Connections {
     return (await this.query(database, 'SELECT WHERE to_regclass($1) IS NOT NULL', [table])).length > 0;
   }
 
-  /** Statements that still run fail. The next query opens a new connection. */
+  /** Closes all connections, which fails the statements that are still running. The next query reconnects. */
   async close(): Promise<void> {
     const clients = [...this.clients.values()];
     this.clients.clear();

@@ -2,14 +2,16 @@ import pg from 'pg';
 import type { Connections } from './connections.js';
 import { sourcesOf, targetsOf, type Move } from './moves.js';
 
-/** All names are quoted for SQL. */
+/** A table to copy. All names in it are already quoted for SQL. */
 export interface Table {
-  /** With its schema. */
+  /** The table's name, qualified with its schema. */
   readonly name: string;
   /** The columns that are copied. */
   readonly columns: readonly { readonly name: string; readonly type: string }[];
   readonly key: readonly string[];
-  /** Column with the id of an order, which names the row's shard. Without one, each shard has all rows. */
+  /**
+   * The column with the order id that determines a row's shard. If it is undefined, every shard has a copy of all rows.
+   */
   readonly shardKey: string | undefined;
 }
 
@@ -18,7 +20,7 @@ export interface Flow {
   readonly table: Table;
   readonly source: string;
   readonly target: string;
-  /** Conditions that select these rows on each side. */
+  /** The SQL conditions that select these rows in the source and in the target. */
   readonly inSource: string;
   readonly inTarget: string;
 }
@@ -27,7 +29,7 @@ export interface CopyPlan {
   readonly sources: readonly string[];
   readonly targets: readonly string[];
   readonly flows: readonly Flow[];
-  /** The moving tables of each source and target. */
+  /** The tables to copy, by the name of their source or target database. */
   readonly tables: ReadonlyMap<string, readonly Table[]>;
 }
 
@@ -40,8 +42,10 @@ interface TableRow {
 }
 
 /**
- * The migrations describe their own database, and participant_term its coordinator. The target computes generated
- * columns. It also fills columns of type xid8, by which the search finds the rows that are new there.
+ * Lists the tables and columns of a schema that must be copied. The migration history and `participant_term` are left
+ * out, because they describe one particular database and its coordinator. Generated columns are left out because the
+ * target computes them. So are columns of type xid8: the search index finds new rows by their transaction id, which
+ * must therefore be an id of the target.
  */
 const catalogue = `
   SELECT format('%I.%I', nspname, relname) AS name,
@@ -59,12 +63,12 @@ const catalogue = `
   WHERE nspname = $1 AND relkind = 'r' AND relname NOT LIKE '%migrations' AND relname <> 'participant_term'
   ORDER BY relname`;
 
-/** The retention writes the same list to all shards. */
+/** The tables that have a UUID key but are not sharded. The retention job writes the same rows to every shard. */
 const unsharded = new Set(['orders.retained']);
 
 /**
- * Reads the tables from the catalogue of the targets, which have those of a new shop. Further tables and columns of a
- * source stay behind.
+ * Plans which rows go from which source to which target. The tables are read from the targets' system catalog, which
+ * matches a new shop. Tables and columns that a user has added to a source are therefore not copied.
  *
  * @throws Error if a database lacks a column, or a table cannot be copied
  */
@@ -89,7 +93,7 @@ export async function planCopy(connections: Connections, moves: readonly Move[])
   return { sources: sourcesOf(moves), targets: targetsOf(moves), flows, tables };
 }
 
-/** For example `account.accounts.owner (text)`. */
+/** Describes each column of these tables, for example `account.accounts.owner (text)`. */
 function columnsOf(tables: readonly Pick<Table, 'name' | 'columns'>[]): string[] {
   return tables.flatMap((table) => table.columns.map(({ name, type }) => `${table.name}.${name} (${type})`));
 }
@@ -102,7 +106,7 @@ export function columnList({ columns }: Table): string {
   return columns.map(({ name }) => name).join(', ');
 }
 
-/** Rows in the sources. Those that each shard has count once. */
+/** Counts the rows to copy. A row of which every shard has a copy is counted once. */
 export async function countRows(connections: Connections, { flows }: CopyPlan): Promise<number> {
   const counted = new Map(flows.map((flow) => [`${flow.source} ${flow.table.name}`, flow]));
   let sum = 0;
@@ -116,7 +120,7 @@ export async function countRows(connections: Connections, { flows }: CopyPlan): 
   return sum;
 }
 
-/** Without statistics, the first queries on a large table would be planned as for an empty one. */
+/** Runs ANALYZE on the large target tables. Without statistics, the first queries would be planned for empty tables. */
 export async function analyzeTargets(connections: Connections, plan: CopyPlan): Promise<void> {
   for (const target of plan.targets) {
     const names = (plan.tables.get(target) ?? []).map(({ name }) => pg.escapeLiteral(name));

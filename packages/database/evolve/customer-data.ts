@@ -35,7 +35,7 @@ export interface UsedTable {
   readonly description: string;
 }
 
-/** The data in these databases that a shop without customers does not have, for example `orders in shop_order_1`. */
+/** Describes the data that customers have added to these databases, for example `orders in shop_order_1`. */
 export async function findCustomerData(
   connections: Connections,
   databases: readonly string[],
@@ -90,7 +90,7 @@ function signOfUse(table: string, { seededOwners, catalogue }: UnusedShop): Quer
       `SELECT FROM ${table} WHERE owner <> ALL ($1) OR balance_minor <> opening_balance_minor LIMIT 1`,
       [seededOwners],
     ];
-  // A start that was interrupted during its migrations has left no products.
+  // The checksum '0' means an empty table. A start that was interrupted during its migrations leaves the table empty.
   if (table === 'inventory.products')
     return [`SELECT FROM (${catalogueChecksum}) AS found WHERE checksum NOT IN ($1, '0')`, [catalogue]];
   return undefined;

@@ -5,10 +5,13 @@ export interface SettledOrders {
   readonly cancelled: number;
 }
 
-/** Orders that are resumed at the same time. */
+/** The maximum number of orders that are resumed concurrently. */
 const maxConcurrent = 8;
 
-/** Ids of the PENDING orders, which no coordinator knows. */
+/**
+ * Returns the ids of the PENDING orders that are at least `minAgeMs` old. Before stage 10, no coordinator finishes
+ * them.
+ */
 export async function findHalfDone(
   connections: Connections,
   shards: readonly string[],
@@ -23,7 +26,10 @@ export async function findHalfDone(
   return found.flat().map(({ id }) => id);
 }
 
-/** Resumes each order, as a retry by its customer would. It then is confirmed, or rejected and undone. */
+/**
+ * Resumes each order, as a retry by its customer would. The order is then either confirmed, or rejected and
+ * compensated.
+ */
 export async function resumeAll(
   ids: readonly string[],
   resume: (id: string) => Promise<unknown>,
@@ -45,10 +51,13 @@ export async function countSettled(
   return { finished: count('CONFIRMED'), cancelled: count('REJECTED') };
 }
 
-/** Codes of a rejection that says nothing about the order: a service was too slow, or has restarted. */
+/** The codes of orders that were rejected for a technical reason, such as a slow or restarted service. */
 const abortCodes = ['participant-unavailable', 'coordinator-restarted', 'aborted-alone', 'cancelled'];
 
-/** Counts the aborted orders of a period, and the PENDING ones from before its end. The id of an order begins with its time. */
+/**
+ * Counts the orders that were aborted in a period, and the orders placed before its end that are still PENDING. Order
+ * ids are UUIDv7, which start with a timestamp, so a period is a range of ids.
+ */
 export async function countTroubledOrders(
   connections: Connections,
   shards: readonly string[],

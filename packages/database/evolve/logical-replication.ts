@@ -1,26 +1,34 @@
-/** Copies by logical replication between databases of one server, or of several. All of it needs a superuser. */
+/** Copies tables by logical replication, within one server or across servers. All functions here need a superuser. */
 import pg from 'pg';
 import { conninfoOptions } from '../postgres/session-settings.js';
 import type { Connections } from './connections.js';
 import { columnList, type CopyPlan } from './copy-plan.js';
 
-/** Publication, slot and subscription of a pair of databases have this prefix and a number. */
+/** The publication, slot and subscription for a source and a target are named with this prefix and a number. */
 const prefix = 'evolve_';
 
-/** Each source publishes a counter. When a target has its latest value, it has all earlier commits too. */
+/**
+ * A table with one counter for each source, which is replicated with the data. Commits are replicated in order, so a
+ * target that has the counter's latest value also has all earlier commits.
+ */
 const marks = 'evolve_copy.marks';
 
-/** A subscription is silent while it waits for the copy of a large table. Its sender must not give it up. */
+/**
+ * Turns off the WAL sender's timeout, because a subscription sends no feedback while it waits for a large table's copy.
+ */
 const senderOptions = conninfoOptions({ wal_sender_timeout: 0 });
 
-/** A subscription retries after each error. More errors than this show a lasting one, such as a duplicate key. */
+/**
+ * A subscription retries after every error. More errors than this indicate a permanent problem, such as a duplicate
+ * key.
+ */
 const maxErrors = 20;
 
 /** Sums the errors of a row `stats` of pg_stat_subscription_stats. The names of these columns differ between versions. */
 export const errorCountSql = `
   (SELECT sum(value::bigint) FROM jsonb_each_text(to_jsonb(stats)) WHERE key LIKE '%error_count')`;
 
-/** A source with one of its targets. */
+/** Returns each pair of a source and a target between which rows are copied. */
 function pairsOf({ flows }: CopyPlan): { source: string; target: string }[] {
   return [
     ...new Map(flows.map(({ source, target }) => [`${source} ${target}`, { source, target }])).values(),
@@ -33,7 +41,8 @@ export interface Subscription {
 }
 
 /**
- * @param conninfoOf how the server of a target connects to a source
+ * Creates a publication, a replication slot and a subscription for each pair of a source and a target.
+ * @param conninfoOf returns the connection string with which a target's server connects to a source
  * @returns the subscriptions, which copy nothing until they are enabled
  */
 export async function prepareReplication(
@@ -52,11 +61,12 @@ export async function prepareReplication(
       .filter((flow) => flow.source === source && flow.target === target)
       .map(({ table, inSource }) => `${table.name} (${columnList(table)}) WHERE (${inSource})`);
     await connections.query(source, `CREATE PUBLICATION ${name} FOR TABLE ${marks}, ${tables.join(', ')}`);
-    // Within one server, a subscription that creates its slot would wait for its own transaction.
+    // Create the slot separately. If source and target are on the same server, a CREATE SUBSCRIPTION that creates its
+    // slot hangs, because the slot waits for that statement's own transaction.
     await connections.query(source, `SELECT pg_create_logical_replication_slot($1, 'pgoutput')`, [name]);
   }
   for (const { source, target, name } of pairs) {
-    // The statement contains a password.
+    // Keep the next statement out of the server's log if it fails, because it contains a password.
     await connections.query(target, 'SET log_min_error_statement = panic');
     await connections.query(
       target,
@@ -76,19 +86,20 @@ export async function enableSubscription(
 
 export interface CopyProgress {
   readonly tables: number;
-  /** Tables that are copied, and follow their source. */
+  /** The number of tables whose initial copy is complete, and which now receive the source's changes. */
   readonly readyTables: number;
-  /** Rows of the tables that are being copied now. */
+  /** The number of rows copied so far in the tables whose initial copy is in progress. */
   readonly rowsInProgress: number;
-  /** Enabled subscriptions that have tables left to copy. */
+  /** The number of enabled subscriptions that still have tables to copy. */
   readonly copyingSubscriptions: number;
-  /** Positions in the sources' logs up to which the targets have applied the commits. */
+  /** The WAL positions in the sources up to which the targets have applied all commits. */
   readonly applied: string;
 }
 
 /**
- * @param waiting subscriptions that are not enabled yet
- * @throws Error if another subscription has stopped
+ * Reads the progress of the copy from the targets.
+ * @param waiting the subscriptions that have deliberately not been enabled yet
+ * @throws Error if any other subscription is disabled, or keeps failing
  */
 export async function readCopyProgress(
   connections: Connections,
@@ -124,8 +135,8 @@ export async function readCopyProgress(
 }
 
 /**
- * Commits a mark in each source, which also flushes the log of its server.
- * @returns the check whether all targets have applied everything before it
+ * Increments the counter in `marks` in each source. That commit also flushes the WAL of the source's server.
+ * @returns a function that tells whether all targets have applied every commit up to the increment
  */
 export async function setMark(connections: Connections, plan: CopyPlan): Promise<() => Promise<boolean>> {
   const written = new Map<string, number | undefined>();
@@ -145,7 +156,7 @@ export async function setMark(connections: Connections, plan: CopyPlan): Promise
   };
 }
 
-/** Idempotent, and needs no connection of the subscription to its source. */
+/** Drops the subscriptions of `evolve`, even if they cannot reach their sources. Idempotent. */
 export async function dropSubscriptions(connections: Connections, targets: readonly string[]): Promise<void> {
   const own = `
     SELECT subname FROM pg_subscription JOIN pg_database ON pg_database.oid = subdbid
@@ -160,7 +171,10 @@ export async function dropSubscriptions(connections: Connections, targets: reado
   }
 }
 
-/** Idempotent. Also drops the slots with which PostgreSQL has begun to copy single tables. */
+/**
+ * Drops the publications and replication slots of `evolve`, including the slots that PostgreSQL has created for the
+ * initial copy of single tables. Idempotent.
+ */
 export async function dropPublications(connections: Connections, sources: readonly string[]): Promise<void> {
   const slots = `
     FROM pg_replication_slots

@@ -1,7 +1,10 @@
 import type { Connections } from './connections.js';
 import { findSmokeTestOrders } from './smoke-test-orders.js';
 
-/** The tables from which the shop never deletes, with the column that names a row's account, product or transaction. */
+/**
+ * The tables from which the shop never deletes rows. `key` is the column that identifies the account, product or
+ * transaction to which a row belongs.
+ */
 const lastingTables = [
   { table: 'account.accounts', key: 'id', type: 'uuid' },
   { table: 'account.entries', key: 'gid', type: 'uuid' },
@@ -15,8 +18,8 @@ type LastingTable = (typeof lastingTables)[number];
 const maxBatchKeys = 10_000;
 
 /**
- * Looks up each account, product, order, transfer and payment of some databases in others.
- * @returns those that none of the others has, for example `3 rows of orders.orders in shop`
+ * Checks that every account, product, order, transfer and payment in `databases` also exists in one of `others`.
+ * @returns descriptions of the missing rows, for example `3 rows of orders.orders in shop`
  */
 export async function findMissingRows(
   connections: Connections,

@@ -3,14 +3,17 @@ import { contextNames, type ContextName } from '../config.js';
 /** The databases of each context at one stage. Several databases are shards, in order. */
 export type Placement = Readonly<Record<ContextName, readonly string[]>>;
 
-/** The data of a context changes its databases. */
+/** The move of one context's data (accounts, inventory or orders) from its old databases to its new databases. */
 export interface Move {
   readonly context: ContextName;
   readonly from: readonly string[];
   readonly to: readonly string[];
 }
 
-/** @throws Error if a target is in use before the move */
+/**
+ * Returns a move for each context whose databases differ between two stages.
+ * @throws Error if the earlier stage already uses one of the targets
+ */
 export function movesBetween(from: Placement, to: Placement): Move[] {
   const moves = contextNames
     .map((context) => ({ context, from: from[context], to: to[context] }))

@@ -1,4 +1,4 @@
-/** What the databases of a new shop contain. Whatever a database has beyond that, somebody has added. */
+/** Computes the schema and seed data of a new shop. Anything else in a database was added by a user or by customers. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { extraSkuPrefix } from '#contract/inventory/products.js';
@@ -22,7 +22,7 @@ export interface NewShop {
   readonly defaults: ReadonlyMap<string, string>;
 }
 
-/** Sales do not change this sum, and neither do the generated products of a larger catalogue. */
+/** A checksum of the products that ignores sales, and the products that are generated for a larger catalogue. */
 export const catalogueChecksum = `
   SELECT coalesce(sum(hashtextextended((sku, name, price_minor, initial, available + reserved + sold)::text, 0)), 0)::text AS checksum
   FROM inventory.products WHERE sku !~ '^${extraSkuPrefix}[0-9]{5}$' OR available + reserved + sold <> initial`;
@@ -32,8 +32,9 @@ const defaultsSql = `
   FROM pg_attrdef JOIN pg_attribute ON attrelid = adrelid AND attnum = adnum`;
 
 /**
- * Runs the migrations in a transaction that is rolled back, so no list of tables has to be kept up to date.
- * @param database one whose schemas no service uses
+ * Finds out what a new shop contains by running the migrations in a transaction that is rolled back. This way, no
+ * separate list of tables has to be kept up to date.
+ * @param database a database whose schemas no service uses, because the transaction locks them
  */
 export async function readNewShop(connections: Connections, database: string): Promise<NewShop> {
   await connections.query(database, 'BEGIN');

@@ -1,13 +1,13 @@
-/** Names the transactions for which a copy or a lock has to wait, each with the statement that ends it. */
+/** Finds the transactions that block a copy or a lock, and the statements with which a user can end them. */
 import { hasSqlState, sqlState } from '../postgres/sql-state.js';
 import type { Connections } from './connections.js';
 
 export interface OpenTransaction {
-  /** The same for as long as the transaction lasts. */
+  /** An id that stays the same for as long as the transaction is open. */
   readonly id: string;
-  /** A new replication slot waits for every such transaction of its server, in whichever database. */
+  /** True if the transaction has written. Creating a replication slot waits for all such transactions on the server. */
   readonly hasWritten: boolean;
-  /** Whether a session of `evolve` or of its replication waits for it now. */
+  /** True if a session of `evolve` or of its replication is waiting for this transaction right now. */
   readonly isBlocking: boolean;
   readonly description: string;
   readonly database: string;
@@ -18,7 +18,10 @@ export interface OpenTransaction {
   readonly rollbackSql: string;
 }
 
-/** `pg_blocking_pids` gives 0 for a prepared transaction. A role sees no details of the sessions of other roles. */
+/**
+ * Lists the sessions and prepared transactions that have written or are blocking. `pg_blocking_pids` reports a prepared
+ * transaction as pid 0. Without superuser rights, the details of other roles' sessions are hidden.
+ */
 const openSql = `
   WITH blocking AS (
     SELECT unnest(pg_blocking_pids(pid)) AS pid FROM pg_stat_activity
@@ -39,12 +42,15 @@ const openSql = `
     database, true, gid ~ '^(set:|[0-9a-f-]{36}/)', format('ROLLBACK PREPARED %L', gid)
   FROM pg_prepared_xacts`;
 
-/** @param database any database of the server */
+/** Returns the open transactions of the whole server on which `database` is. */
 export function findOpenTransactions(connections: Connections, database: string): Promise<OpenTransaction[]> {
   return connections.query<OpenTransaction>(database, openSql);
 }
 
-/** Whether a statement has given up its wait for a lock. The processes of the shop lock their tables in any order. */
+/**
+ * True if a statement has failed with a lock timeout or a deadlock. Deadlocks are expected, because the shop's
+ * processes may lock the tables in a different order than `evolve`.
+ */
 export function isBlocked(error: unknown): boolean {
   return hasSqlState(error, sqlState.lockNotAvailable) || hasSqlState(error, sqlState.deadlockDetected);
 }

@@ -1,7 +1,7 @@
 /**
  * A smoke-test order is a real order of an account that does not exist. It reserves stock, is refused by the account
- * service, and is undone, so it changes no sum. `evolve` places such orders to warm new processes, and to prove that the
- * shop can write.
+ * service, and is compensated, so it changes neither money nor stock. `evolve` places such orders to warm up new
+ * processes, and to check that the shop can write.
  */
 import type { Connections } from './connections.js';
 import type { Placement } from './moves.js';
@@ -9,8 +9,9 @@ import type { Placement } from './moves.js';
 const smokeTestPrefix = '8fd96160-7337-4c3b-96d1-';
 
 /**
- * No account has one of these ids: the shop issues only UUIDv7, and the random prefix keeps them apart from the ids that
- * people type into their own test data. Together they reach every shard, whatever their number.
+ * The account ids of the smoke-test orders. No real account has such an id: the shop issues only UUIDv7, and the random
+ * prefix avoids collisions with ids that people type into their own test data. The ids cover every shard, for any
+ * number of shards.
  */
 export const smokeTestAccounts: readonly string[] = Array.from(
   { length: 32 },
@@ -47,7 +48,8 @@ export async function readSmokeTestOrders(
 }
 
 /**
- * Deletes the smoke-test orders that have ended. Their fences stay until the retention deletes them, and refuse a late message.
+ * Deletes the smoke-test orders that have ended. The fences of their branches are left to the retention job, so that a
+ * late message is still rejected.
  * @param coordinator database of the coordinator's log, if the stage has one
  * @returns the number of smoke-test orders that have not ended
  */
@@ -67,13 +69,13 @@ export async function removeSmokeTestOrders(
     for (const database of inventory)
       await connections.query(database, 'DELETE FROM inventory.movements WHERE gid = ANY ($1)', [ids]);
     await connections.query(shard, 'DELETE FROM orders.added_branches WHERE order_id = ANY ($1)', [ids]);
-    // The order goes last, so that an interrupted removal finds the rest again.
+    // Delete the order itself last, so that after an interruption its other rows can still be found.
     await connections.query(shard, 'DELETE FROM orders.orders WHERE id = ANY ($1)', [ids]);
   }
   return left;
 }
 
-/** @returns those of the transactions that the log no longer has */
+/** Deletes the log records of the ended transactions among `gids`. Returns the gids that are no longer in the log. */
 async function removeEndedFromLog(
   connections: Connections,
   database: string,

@@ -1,11 +1,17 @@
-/** Copies with plain SQL while the sources accept no writes. It needs only the owners of the databases. */
+/**
+ * Copies tables with plain SQL while the sources accept no writes. It works as the databases' owners, without a
+ * superuser.
+ */
 import type { Connections } from './connections.js';
 import { analyzeTargets, columnList, type CopyPlan, type Flow } from './copy-plan.js';
 import { bypassWriteBlock } from './write-block.js';
 
 const maxBatchRows = 2_000;
 
-/** @param holder has blocked the writes of the sources */
+/**
+ * Copies all rows of the plan.
+ * @param holder the connections that have locked the source tables with `lockSources`
+ */
 export async function copyRows(
   holder: Connections,
   plan: CopyPlan,
@@ -17,7 +23,7 @@ export async function copyRows(
   await analyzeTargets(holder, plan);
 }
 
-/** Values travel as text, which PostgreSQL reads back without loss. */
+/** Copies one flow in batches, and yields each batch's size. Values are sent as text, which loses no precision. */
 async function* copyFlow(
   connections: Connections,
   { table, source, target, inSource }: Flow,

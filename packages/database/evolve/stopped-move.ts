@@ -1,4 +1,7 @@
-/** The move of the chart's Job. It has no record outside of the databases: blocking the last source is its switch. */
+/**
+ * Moves the data to a later stage in Kubernetes, where the chart runs this code in a Job. The Job keeps no record
+ * outside of the databases: the move counts as switched once every source has a write block.
+ */
 import { setTimeout as delay } from 'node:timers/promises';
 import { requireEqual } from './compare.js';
 import { withConnections, type Connect, type Connections } from './connections.js';
@@ -19,7 +22,9 @@ import {
   removeWriteBlocks,
 } from './write-block.js';
 
-/** Writes of the running stage queue behind a waiting lock, so each attempt is short. */
+/**
+ * How long one attempt waits for the table locks. It is short, because the shop's writes queue behind the waiting lock.
+ */
 const blockTimeoutMs = 3_000;
 const maxBlockAttempts = 10;
 const blockerPollMs = 500;
@@ -28,12 +33,13 @@ const writeTimeoutMs = 15_000;
 export interface StoppedMove {
   readonly outcome: 'copied' | 'already-done';
   readonly rowsMoved: number;
-  /** Tables, columns and other objects that a user has added to the sources. They stay there. */
+  /** The tables, columns and other objects that a user has added to the sources. They are not copied. */
   readonly ownObjects: readonly string[];
 }
 
 /**
- * Moves the data into migrated targets. After an interruption, a second call starts afresh or completes the move.
+ * Moves the data into targets whose migrations have run. After an interruption, calling it again either restarts or
+ * completes the move.
  *
  * @throws Error if a target has customers' data, or if the copy fails. Both sides then accept writes again.
  */
@@ -89,7 +95,7 @@ function copyAndSwitch(connect: Connect, plan: CopyPlan, stage: number): Promise
   });
 }
 
-/** Repeats an attempt that has lost a deadlock against an order, or has waited too long. */
+/** Locks the source tables, and retries after a lock timeout or a deadlock with an order. */
 async function blockWritesPatiently(connect: Connect, holder: Connections, plan: CopyPlan): Promise<void> {
   let blockers: string[] = [];
   for (let attempt = 1; attempt <= maxBlockAttempts; attempt += 1) {
@@ -114,8 +120,9 @@ async function describeBlockers(connections: Connections, sources: readonly stri
 }
 
 /**
- * A target that has committed its copy loses its schemas, which the next migration creates again. If a user's object
- * depends on these schemas, the target keeps them, and stays write-blocked until the next attempt to move.
+ * Undoes a move that has not switched. If a target has committed its copy, its schemas are dropped, and the next
+ * migration creates them again. If a user's object depends on these schemas, the target keeps them, and stays
+ * write-blocked until the next attempt to move.
  * @returns a sentence for each target that keeps its schemas, with the reason
  */
 async function undo(connections: Connections, plan: CopyPlan, { objects }: NewShop): Promise<string[]> {
@@ -128,8 +135,8 @@ async function undo(connections: Connections, plan: CopyPlan, { objects }: NewSh
 }
 
 /**
- * Commits a change of a row in each database, as a service would.
- * @returns the databases that have rejected it, each with the reason
+ * Checks that each database accepts writes, by committing an update as a service would.
+ * @returns the databases that have rejected the update, each with the reason
  */
 export async function findUnwritable(
   connect: Connect,
@@ -141,7 +148,7 @@ export async function findUnwritable(
     for (const database of move[side])
       await withConnections(connect, async (connections) => {
         const write = connections.query(database, `UPDATE ${move.context}.retention SET only_row = true`);
-        // No setting limits the wait of a commit for a synchronous replica.
+        // Time out on the client, because PostgreSQL has no timeout for a commit that waits for a synchronous replica.
         const isDone = await Promise.race([write, delay(writeTimeoutMs, false, { ref: false })]);
         if (isDone === false) throw new Error(`no commit within ${writeTimeoutMs / 1_000} s`);
       }).catch((error: Error) => failures.push(`${database} (${error.message})`));

@@ -1,6 +1,6 @@
 /**
- * A write block is a trigger on each moving table that rejects every change, whichever role makes it. Logical
- * replication does not fire triggers, so it bypasses the write block of a target.
+ * A write block is a trigger that rejects every change to a table whose data is being moved, whichever role makes the
+ * change. Logical replication does not fire ordinary triggers, so the copy can still write to a blocked target.
  */
 import pg from 'pg';
 import { sqlState } from '../postgres/sql-state.js';
@@ -16,14 +16,17 @@ export const bypassWriteBlock = `SET tristate.passes_fence = 'on'`;
 type Side = 'source' | 'target';
 
 /**
- * Waits for the writes in flight, and blocks later ones. The locks belong to open transactions: if their connections
- * end, for example with a crash of this process, the sources accept writes again.
+ * Locks the source tables, which waits for the writes in flight and holds up later writes. The locks belong to open
+ * transactions. If `holder` disconnects, for example because this process crashes, the sources accept writes again.
  */
 export function lockSources(holder: Connections, plan: CopyPlan, timeoutMs: number): Promise<void> {
   return holder.inEach(plan.sources, (source) => lockSql(plan, source, 'SHARE ROW EXCLUSIVE', timeoutMs));
 }
 
-/** Takes the locks for `openTargets` while the switch can still be given up. A long read would delay them. */
+/**
+ * Takes the locks that `openTargets` needs. A long read could delay them, so they are taken before the switch, while
+ * the pause can still be abandoned.
+ */
 export function lockTargets(holder: Connections, plan: CopyPlan, timeoutMs: number): Promise<void> {
   return holder.inEach(plan.targets, (target) => lockSql(plan, target, 'ACCESS EXCLUSIVE', timeoutMs));
 }
@@ -34,13 +37,13 @@ export async function openTargets(holder: Connections, targets: readonly string[
   await holder.inEach(targets, () => 'COMMIT');
 }
 
-/** Makes the sources read-only for good, and commits the transactions of `lockSources`. */
+/** Makes the sources permanently read-only, and commits the transactions of `lockSources`. */
 export async function blockSourceWrites(holder: Connections, plan: CopyPlan, stage: number): Promise<void> {
   const hint = `This data is read-only: it has moved to the databases of stage ${stage}. Nothing was written.`;
   await holder.inEach(plan.sources, (source) => `${writeBlockSql(plan, source, 'source', hint)}; COMMIT`);
 }
 
-/** Deletes the rows that the migrations have added to the targets, and closes these for all but the copy. */
+/** Deletes the seed data from the targets, and blocks all writes to them except for the copy's writes. */
 export function blockTargetWrites(connections: Connections, plan: CopyPlan): Promise<void> {
   const hint = 'This database still receives a copy. Nothing was written: retry.';
   return connections.inEach(

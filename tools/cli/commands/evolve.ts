@@ -184,8 +184,9 @@ async function retryWhileBusy<Reply extends EvolveReply | DeleteOldReply>(
 }
 
 /**
- * From the write block on the sources to the reload of nginx, the old side is read-only, and the new one gets no requests. Only
- * a launcher can end that state, so the command does not leave the restart to the user.
+ * True if the launcher was killed after the switch had begun, and before nginx was reloaded. The old databases are then
+ * read-only, and the new processes get no requests. Only a launcher can fix that, so the command restarts the shop
+ * itself.
  */
 async function wasKilledAtSwitch({ steps }: EvolveRun, state: StateFolder): Promise<boolean> {
   const step = readEvolveRecord(state).run?.step;

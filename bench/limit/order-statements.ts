@@ -89,7 +89,7 @@ async function writeLog(
   const log = new GroupCommitLog({
     sql,
     term: 0,
-    fenced: () => undefined,
+    termEnded: () => undefined,
     metrics,
     logger: { error: () => undefined } as unknown as Logger,
   });

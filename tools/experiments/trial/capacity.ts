@@ -23,7 +23,11 @@ export async function searchCapacity(
   { host, state, loadInCluster }: ExperimentShop,
   { load: { pods } }: Variant,
   plan: LoadPlan,
-  { report, warmUpMs }: Pick<SetUpOptions, 'report'> & Pick<CapacityOptions, 'warmUpMs'>,
+  {
+    report,
+    warmUpMs,
+    afterWarmUp,
+  }: Pick<SetUpOptions, 'report'> & Pick<CapacityOptions, 'warmUpMs' | 'afterWarmUp'>,
 ): Promise<CapacitySearch> {
   const loop = { ...plan.loop, connections: Math.max(minConnections, plan.loop.connections) };
   const details = await findCapacity(
@@ -35,6 +39,7 @@ export async function searchCapacity(
       state,
       members: host.control.members,
       warmUpMs,
+      afterWarmUp,
       send: pods === undefined ? undefined : loadInCluster?.(pods),
       report: (text) => report('load', `finding the capacity, ${text}`),
     },

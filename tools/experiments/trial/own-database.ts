@@ -46,6 +46,21 @@ async function databasesOn(state: StateFolder, servers: readonly string[]): Prom
   return (await Promise.all(lists)).flat();
 }
 
+/**
+ * Vacuums and analyzes all databases of a shop, and switches autovacuum off for the rest of that shop's life. Otherwise
+ * autovacuum would clean up after a warm-up during the measurement, and its new statistics would discard all cached plans.
+ */
+export async function vacuumInAdvance({ host, state }: ExperimentShop): Promise<void> {
+  const primaries = await findPrimaries(host);
+  if (state === undefined || primaries === undefined) throw new Failure('The shop has no primary to vacuum.');
+  const vacuum = async (client: Client): Promise<void> => {
+    for (const text of ['ALTER SYSTEM SET autovacuum = off', 'SELECT pg_reload_conf()', 'VACUUM (ANALYZE)'])
+      await client.query(text);
+  };
+  for (const { port, name } of await databasesOn(state, primaries))
+    await asSuperuser(state, port, vacuum, name);
+}
+
 /** The idempotency keys of the confirmed orders of these customers, in all shards. Undefined without a primary. */
 export async function listChargedKeys(
   { host, state }: ExperimentShop,

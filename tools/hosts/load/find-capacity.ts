@@ -36,6 +36,8 @@ export interface CapacityOptions {
   readonly warmUpMs?: number | undefined;
   /** Extends the warm-up of a new shop with CPU quotas until V8 has optimized its code, so that further searches agree. */
   readonly warmsUpFully?: boolean | undefined;
+  /** Runs between the warm-up and the first measurement. */
+  readonly afterWarmUp?: (() => Promise<void>) | undefined;
   /** Adds probes far below the capacity, for a plot of latency against rate. */
   readonly withCurve?: boolean;
   readonly report: (text: string) => void;
@@ -78,6 +80,8 @@ const probeTimes = { warmUpMs: 500, durationMs: 3_000 } as const;
 const curve = { shares: [0.3, 0.6], warmUpMs: 0, durationMs: 2_000 } as const;
 /** A longer timeout would let an overloaded probe leave a queue to the next one. */
 const minTimeoutMs = 2_000;
+const recoveryTimes = { warmUpMs: 0, durationMs: 1_000 } as const;
+const maxRecoveryMs = 10_000;
 const calmWait = { timeoutMs: 15_000, intervalMs: 250 } as const;
 
 /** Each client needs a connection, and hundreds of them would wait beyond the timeout in a slow shop. */
@@ -160,15 +164,24 @@ export async function findCapacity(
   };
   const run = (changes: Partial<LoadPlan> & LoadTimes): Promise<{ load: LoadResult; done: CpuUse }> =>
     besideLoad(host, { ...plan, ...changes }, watchCpu, { send });
+  // After an overload, a server with a small quota must reopen its connections and plan its statements again. That work can
+  // keep the server overloaded, so that all later probes fail far below the capacity. A short load without quotas ends it.
+  const recover = async (): Promise<void> => {
+    if ((state && findLiveRun(state)?.machines) === undefined) return;
+    await withoutQuotas(state, maxRecoveryMs, () => run({ ...recoveryTimes, ...closedLoopOf(plan) }));
+  };
   const probe = async (rate: number, times: LoadTimes): Promise<MeasuredProbe> => {
     report(`${rate} requests/s`);
     await awaitCalm(members);
     const loop = { ...plan.loop, kind: 'open', shape: { kind: 'constant', rate } } as const;
     const { load, done: cpu } = await run({ loop, ...times, workers: workersFor?.(rate) ?? plan.workers });
-    return { ...judgeProbe(rate, load, maxP99Ms), cpu };
+    const judged = judgeProbe(rate, load, maxP99Ms);
+    if (judged.verdict === 'failing') await recover();
+    return { ...judged, cpu };
   };
   report('warm-up');
   await warmUp(host, plan, options);
+  if (options.afterWarmUp !== undefined) await options.afterWarmUp().then(recover);
   const { connections: _connections, ...estimateTimes } = estimate;
   const { load } = await run({ ...estimateTimes, ...closedLoopOf(plan) });
   // `rates.answered` leaves out the requests in flight at the end, which are many of those of a slow shop.

@@ -34,11 +34,24 @@ export interface CapacityRow extends Pick<Evolution, 'recordedAt' | 'machine'> {
     readonly coresPerMachine: number;
     readonly maxP99Ms: number;
   };
+  /** The release that was measured. Absent in recordings of earlier releases. */
+  readonly version?: string;
+  /** One cell for each stage. From stage 8 on each database has its own cluster, and stage 10 batches its orders. */
   readonly cells: readonly CapacityCell[];
+  /** Further shops, which separate the causes of a step. Absent in recordings of earlier releases. */
+  readonly variants?: readonly CapacityCell[];
 }
+
+/**
+ * `shared-cluster`: stage 8 with all databases in one PostgreSQL cluster. `no-batching`: stage 10 with
+ * `orders.batching=false`. `large-machine`: the control, which is stage 2 on one machine with many cores.
+ */
+export type LadderVariant = 'shared-cluster' | 'no-batching' | 'large-machine';
 
 export interface CapacityCell {
   readonly stage: number;
+  /** Present only in the `variants` of a row. */
+  readonly variant?: LadderVariant;
   /** The sum of the quotas of all machines. */
   readonly cores: number;
   /** Instances of all services that serve customers. */

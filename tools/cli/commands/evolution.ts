@@ -1,13 +1,15 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { isCheckout } from '#bootstrap/folders.mjs';
 import { Failure } from '#client/failure.js';
 import { newProgress } from '#bootstrap/progress.mjs';
 import type { Evolution } from '#contract/console/evolution.js';
+import { readConditions } from '#experiments/evolution/conditions.js';
+import { Journal } from '#experiments/evolution/journal.js';
 import { pressureNames, type PressureName } from '#experiments/evolution/pressures.js';
 import { runEvolution } from '#experiments/evolution/run-evolution.js';
-import { mergeCapacity } from '#experiments/evolution/stage-capacity.js';
+import { maxShopsPerStep } from '#experiments/evolution/stage-capacity.js';
 import { splitList, toHalfWidth } from '#input/half-width.js';
 import { findName } from '#input/names.js';
 import { planStage } from '#launcher/plan-stage.js';
@@ -28,12 +30,14 @@ interface EvolutionOptions {
   readonly seconds: number;
   readonly shops: number;
   readonly html?: string;
+  readonly journal?: string;
   readonly record?: true;
   readonly recorded?: true;
   readonly json?: true;
 }
 
 const recording = join(repositoryRoot, 'tools/console/page/recorded/evolution.json');
+const recordingJournal = join(repositoryRoot, 'evolution-journal.jsonl');
 
 export function addEvolution(program: Command): void {
   program
@@ -47,11 +51,20 @@ export function addEvolution(program: Command): void {
       duration(4, 120, 's'),
       12,
     )
-    .option('--shops <number>', 'new shops of each stage whose capacity is measured', wholeNumber(2, 9), 3)
+    .option(
+      '--shops <number>',
+      'rounds of the capacity ladder, each with a new shop for every step',
+      wholeNumber(1, maxShopsPerStep),
+      3,
+    )
+    .option('--journal <file>', 'file that keeps each finished measurement, so that a run can resume')
     .option('--html <file>', 'file for a page with the pictures, texts and figures of all stages')
     .option('--record', 'keep the result for the console, which shows it after the next build')
     .addOption(
-      new Option('--recorded', 'run nothing, and show the figures that are kept').conflicts('record'),
+      new Option('--recorded', 'run nothing, and show the figures that are kept').conflicts([
+        'record',
+        'journal',
+      ]),
     )
     .addOption(noUrlOption())
     .addOption(jsonOption())
@@ -61,11 +74,15 @@ export function addEvolution(program: Command): void {
 
 const help = `
 Pressures: ${choices.join(', ')}.
-instance-dies always runs, except with capacity alone. --record then replaces only the capacity of the chosen stages.
-The capacity needs Linux or WSL 2; on other systems the default leaves it out.
+instance-dies always runs, except with capacity alone.
+The capacity needs Linux or WSL 2; on other systems the default leaves it out. Stages 8 and 10 have two steps each, and
+stage 2 also runs on one large machine, as a control.
 
-Each stage starts with new data, in a folder of its own. Its capacity takes five to ten minutes, and all other pressures two
-more. The load and the shop need CPU time: stop other programs first. --recorded shows the figures of an earlier run at once.
+--record uses the journal evolution-journal.jsonl. Repeat the command to resume it, or raise --shops to add rounds. The
+recorded capacities are replaced after each round, and the recorded pressures at the end, by those in the journal.
+
+Each shop starts with new data, in a folder of its own. A step takes about two minutes in each round, and the pressures three
+for each stage. The load and the shop need CPU time: stop other programs first. --recorded shows an earlier run at once.
 `;
 
 function parseStages(text: string): number[] {
@@ -91,9 +108,11 @@ async function evolution(options: EvolutionOptions): Promise<void> {
     throw new Failure(
       '--record changes the sources of the console, so it needs a checkout. Use --html or --json.',
     );
-  prepareOutputFiles({ html });
-  const result = recorded ? readRecording() : await run(options);
-  if (record) writeFileSync(recording, formatEvolution(toRecording(result)));
+  const journal = options.journal ?? (record && recordingJournal);
+  prepareOutputFiles({ html, journal });
+  const result = recorded ? readRecording() : await run(options, journal);
+  // A run of the capacity alone has no pressures, and has recorded its rounds already.
+  if (record && result.stages.length > 0) updateRecording(result);
   report(result, options);
   process.exitCode = result.stages.every(({ invariants }) => invariants.ok) ? 0 : 1;
 }
@@ -123,30 +142,34 @@ function choosePressures({ pressures }: EvolutionOptions, tell: (text: string) =
   return pressures ?? pressureNames;
 }
 
-function run(options: EvolutionOptions): Promise<Evolution> {
-  const { stages, seconds, json } = options;
+function run(options: EvolutionOptions, journalFile: string | undefined): Promise<Evolution> {
+  const { stages, seconds, json, record } = options;
   const progress = newProgress({ stream: json ? process.stderr : process.stdout });
   const pressures = choosePressures(options, (text) => progress.line(text));
+  const journal = new Journal(readConditions(seconds), journalFile);
+  if (journal.size > 0)
+    progress.line(
+      `Resuming from ${journalFile}, which has ${journal.size} of the measurements. Any that other programs disturbed is repeated.`,
+    );
   return runEvolution({
     stages,
     pressures: pressures.filter((name) => name !== 'capacity'),
     capacityShops: pressures.includes('capacity') ? options.shops : 0,
     seconds,
+    journal,
     step: (title, work) => progress.step(title, work),
+    onRound: (ladder) => record && updateRecording(ladder),
     onInterrupt: (partial) => reportInterrupted(partial, options),
   });
 }
 
-/** The capacity has its own shops and its own date, so it can be recorded apart from the other pressures. */
-function toRecording(result: Evolution): Evolution {
-  const kept = readRecording();
-  const capacity = result.capacity ? mergeCapacity(kept.capacity, result.capacity) : kept.capacity;
-  const sale = result.sale ? mergeCapacity(kept.sale, result.sale) : kept.sale;
-  return {
-    ...(result.stages.length > 0 ? result : kept),
-    ...(capacity && { capacity }),
-    ...(sale && { sale }),
-  };
+/**
+ * Replaces the capacity ladder, the pressures, or both. Each part has its own shops and its own date, and is replaced as
+ * a whole, so no table mixes two runs. The rename keeps the former recording intact if this process is killed.
+ */
+function updateRecording(parts: Partial<Evolution>): void {
+  writeFileSync(`${recording}.next`, formatEvolution({ ...readRecording(), ...parts }));
+  renameSync(`${recording}.next`, recording);
 }
 
 function readRecording(): Evolution {

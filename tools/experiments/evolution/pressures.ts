@@ -10,6 +10,7 @@ export const experimentOf = {
   'database-hangs': 'stage-05-database-hangs',
   'database-locked': 'stage-08-database-locked',
   'crash-in-order': 'stage-10-crash-in-order',
+  rush: 'stage-07-rush',
 } as const;
 export type PressureName = keyof typeof experimentOf;
 export const pressureNames = Object.keys(experimentOf) as PressureName[];
@@ -60,6 +61,14 @@ export const gainRows: readonly RowDefinition[] = [
     run: 'searches',
     figure: 0,
     limits: { good: 80, bad: 150 },
+  },
+  {
+    id: 'rush',
+    pressure: 'A rush on one product',
+    measure: "failures, in the ladder's shops",
+    run: 'rush',
+    figure: 0,
+    limits: { good: 5, bad: 20 },
   },
   {
     id: 'hot-products',

@@ -1,16 +1,25 @@
+import { Failure } from '#client/failure.js';
 import type { Evolution, MatrixRow, MatrixRun, StageFigures } from '#contract/console/evolution.js';
 import type { TrialPhase } from '#contract/console/experiment.js';
 import { withCleanup } from '#hosts/cleanup.js';
 import { requireResponses } from '#hosts/observe/require-responses.js';
+import { chartFolder } from '#launcher/repository.js';
+import { stageNumbers } from '#launcher/topology.js';
 import { invariant } from '#protocols/assert.js';
 import type { Variant } from '../file/experiment.js';
 import { definitionOf } from '../figures/catalogue.js';
 import { keyOf, type Figure, type TimeWindow } from '../figures/figure.js';
 import { openShipped } from '../file/find-file.js';
 import { readExperiment } from '../file/read-experiment.js';
-import { describeRecording, settleMs } from '../run-experiment.js';
+import { withCapacity } from '../file/read-variants.js';
+import type { Source } from '../file/source.js';
+import { describeRecording, orderOfTrials, settleMs } from '../run-experiment.js';
 import { OwnShops } from '../shop/own-shops.js';
+import { measureCapacity } from '../trial/capacity.js';
 import { runTrialIn, type Trial } from '../trial/run-trial.js';
+import type { SetUpOptions } from '../trial/set-up.js';
+import { isStarved, type Journal } from './journal.js';
+import { keyOfShop, listLadderSteps, readLadderVariant } from './ladder-steps.js';
 import {
   experimentOf,
   gainRows,
@@ -20,94 +29,94 @@ import {
   type PressureName,
   type RowDefinition,
 } from './pressures.js';
-import { measureStageCapacity, toCapacityRow, type StageCapacity } from './stage-capacity.js';
+import { measureShop, summarizeLadder, type Ladder, type Workbench } from './stage-capacity.js';
 import { figuresOf } from './stage-figures.js';
 
 export interface EvolutionOptions {
   readonly stages: readonly number[];
   /** `instance-dies` runs with any of them. */
   readonly pressures: readonly PressureName[];
-  /** Shops of each stage whose capacity is measured; may be 0. */
+  /** The rounds of the capacity ladder, each with one new shop for every step; may be 0. */
   readonly capacityShops: number;
   /** Duration of the load during which an instance dies. */
   readonly seconds: number;
-  /** Shows the progress of a stage. */
+  /** Stores each finished measurement. Measurements that the journal already has are skipped. */
+  readonly journal: Journal;
+  /** Shows the progress of a shop or a stage. */
   readonly step: <T>(title: string, work: (report: (text: string) => void) => Promise<T>) => Promise<T>;
-  /** Receives the stages that were complete at Ctrl-C. */
+  /** Receives the capacity ladder after each complete round. */
+  readonly onRound: (ladder: Ladder) => void;
+  /** Receives the measurements that were complete at Ctrl-C. */
   readonly onInterrupt: (partial: Evolution) => void;
 }
 
 /** The load, the timeline and the figures of a shipped experiment, for any stage. */
 interface Pressure {
   readonly name: PressureName;
+  readonly source: Source;
   readonly variant: Variant;
   readonly figures: readonly Figure[];
 }
 
-interface StageResult {
-  readonly figures: StageFigures;
-  readonly runs: readonly MatrixRun[];
+/** The journal's entry for one pressure at one stage. Only `instance-dies` has `figures`. */
+interface PressureResult {
+  readonly run: MatrixRun;
+  readonly figures?: StageFigures;
 }
 
-/** Puts one stage after another under the same pressures, on this machine. */
-export function runEvolution({
-  stages,
-  pressures: names,
-  capacityShops,
-  seconds,
-  step,
-  onInterrupt,
-}: EvolutionOptions): Promise<Evolution> {
+const keyOfRun = ({ name }: Pressure, stage: number): string => `${name} at stage ${stage}`;
+
+/** Measures the capacity ladder in rounds, and then puts one stage after another under the same pressures. */
+export function runEvolution(options: EvolutionOptions): Promise<Evolution> {
+  const { stages, pressures: names, capacityShops, seconds, journal, step, onRound, onInterrupt } = options;
   const first = withDuration(readPressure('instance-dies'), seconds * 1_000);
   const others = pressureNames.filter((name) => name !== first.name && names.includes(name));
   const pressures = names.length === 0 ? [] : [first, ...others.map(readPressure)];
+  const summarize = (): Evolution => {
+    const results = stageNumbers(chartFolder)
+      .map((stage) => pressures.map((pressure) => journal.find<PressureResult>(keyOfRun(pressure, stage))))
+      .flatMap((ofStage) => (ofStage.every((result) => result !== undefined) ? ofStage : []));
+    const runs = results.map(({ run }) => run);
+    const { rate: requestsPerSecond, scenario } = first.variant.load;
+    return {
+      ...describeRecording(),
+      recordedAt: journal.updatedAt,
+      // The weights of this experiment add up to 100.
+      load: { requestsPerSecond, percent: { ...scenario, order: scenario.order ?? 0 }, seconds },
+      ...(capacityShops > 0 && summarizeLadder(journal)),
+      stages: results.flatMap(({ figures }) => figures ?? []),
+      matrix: [...gainRows, ...priceRows].flatMap((row) => toRow(row, pressures, runs)),
+      runs,
+    };
+  };
   return withCleanup(async (cleanup) => {
     const shops = new OwnShops(cleanup);
-    const results: StageResult[] = [];
-    const capacities: StageCapacity[] = [];
-    const summarize = (): Evolution => {
-      const runs = results.flatMap((result) => result.runs);
-      const { rate: requestsPerSecond, scenario } = first.variant.load;
-      return {
-        ...describeRecording(),
-        // The weights of this experiment add up to 100.
-        load: {
-          requestsPerSecond,
-          percent: { ...scenario, order: scenario.order ?? 0 },
-          seconds,
-        },
-        ...(capacities.length > 0 && {
-          capacity: toCapacityRow(capacities.map(({ capacity }) => capacity)),
-          sale: toCapacityRow(
-            capacities.map(({ sale }) => sale),
-            'sale',
-          ),
-        }),
-        stages: results.map(({ figures }) => figures),
-        matrix: [...gainRows, ...priceRows].flatMap((row) => toRow(row, pressures, runs)),
-        runs,
-      };
-    };
     cleanup.onInterrupt(() => onInterrupt(summarize()));
-    for (const stage of stages)
-      await step(`stage ${stage}`, async (report) => {
-        if (capacityShops > 0)
-          capacities.push(await measureStageCapacity(stage, capacityShops, shops, report));
-        if (pressures.length > 0) results.push(await measureStage(stage, pressures, shops, report));
-      });
+    const ladder = listLadderSteps().filter(({ stage }) => stages.includes(stage));
+    for (const [index, { variant: next, round }] of orderOfTrials(ladder, capacityShops).entries()) {
+      const key = keyOfShop(next, round);
+      if (!journal.isDone(key)) await step(key, (tell) => measureShop(next, key, { shops, journal, tell }));
+      if ((index + 1) % ladder.length === 0) onRound(summarizeLadder(journal));
+    }
+    for (const stage of stages) {
+      const missing = pressures.filter((pressure) => !journal.isDone(keyOfRun(pressure, stage)));
+      if (missing.length > 0)
+        await step(`stage ${stage}`, (tell) => measureStage(stage, missing, { shops, journal, tell }));
+    }
     return summarize();
   });
 }
 
 function readPressure(name: PressureName): Pressure {
-  const { variants, figures } = readExperiment(openShipped(experimentOf[name]));
+  const { source, variants, figures } = readExperiment(openShipped(experimentOf[name]));
   const [variant] = variants;
   invariant(variant !== undefined, 'each experiment has a variant');
-  return { name, variant, figures };
+  return { name, source, variant, figures };
 }
 
 /** Stretches all times of a pressure, so that its load has this duration. */
-function withDuration({ name, variant, figures }: Pressure, duration: number): Pressure {
+function withDuration(pressure: Pressure, duration: number): Pressure {
+  const { variant, figures } = pressure;
   const scale = (ms: number): number => Math.round((ms * duration) / variant.load.duration);
   const scaleWindow = ({ fromMs, toMs }: TimeWindow): TimeWindow => ({
     fromMs: scale(fromMs),
@@ -118,33 +127,54 @@ function withDuration({ name, variant, figures }: Pressure, duration: number): P
     return { ...step, atMs: scale(step.atMs), forMs, action: { ...step.action, forMs } };
   });
   return {
-    name,
+    ...pressure,
     variant: { ...variant, load: { ...variant.load, duration }, steps },
     figures: figures.map((figure) => ({ ...figure, during: figure.during && scaleWindow(figure.during) })),
   };
 }
 
-async function measureStage(
-  stage: number,
-  pressures: readonly Pressure[],
-  shops: OwnShops,
-  tell: (text: string) => void,
-): Promise<StageResult> {
-  const trials: Trial[] = [];
-  const runs: MatrixRun[] = [];
-  for (const { name, figures, ...pressure } of pressures) {
+async function measureStage(stage: number, pressures: readonly Pressure[], bench: Workbench): Promise<void> {
+  const { shops, journal, tell } = bench;
+  for (const pressure of pressures) {
+    const { name, figures } = pressure;
     const report = (phase: TrialPhase, detail: string): void => tell(`${name}, ${phase} ${detail}`.trimEnd());
-    const variant = { ...pressure.variant, stage };
+    const variant = await variantAt(stage, pressure, bench, report);
     const trial = await runTrialIn(shops, variant, { figures, settleMs: settleMs.usual, report });
     const { order: _order, course, ...kept } = trial.report;
-    trials.push(trial);
-    runs.push({ experiment: experimentOf[name], stage, ...kept, course: { ...course, servedBy: {} } });
+    const result: PressureResult = {
+      run: { experiment: experimentOf[name], stage, ...kept, course: { ...course, servedBy: {} } },
+      ...(name === 'instance-dies' && { figures: toStageFigures(stage, trial) }),
+    };
+    journal.add(keyOfRun(pressure, stage), result, kept.doubts);
     // Half-done orders would break the invariants of the following runs.
     if (kept.invariants?.ok !== true || (kept.figures['half-done-orders'] ?? 0) > 0) await shops.discard();
   }
   await shops.discard();
-  invariant(trials[0] !== undefined, 'an instance dies at every stage');
-  return { figures: toStageFigures(stage, trials[0]), runs };
+}
+
+/**
+ * Returns the variant that applies a pressure to a stage. A pressure whose rate is a share of the capacity runs on the
+ * machines of the ladder. That capacity is measured once, in the file's first variant, so all stages get the same rate.
+ */
+async function variantAt(
+  stage: number,
+  { name, source, variant }: Pressure,
+  { shops, journal }: Workbench,
+  report: SetUpOptions['report'],
+): Promise<Variant> {
+  if (variant.load.ofCapacity === undefined) return { ...variant, stage };
+  const key = `capacity for ${name}`;
+  if (journal.find(key) === undefined) {
+    const { capacity, doubts } = await measureCapacity(shops, variant, report);
+    // A second measurement would give the remaining stages another rate, so a disturbed one is not stored.
+    if (isStarved(doubts))
+      throw new Failure(
+        `Other programs disturbed the search for the rate of ${name}. Stop them, and try again.`,
+      );
+    journal.add(key, capacity.rate);
+  }
+  const { values } = readLadderVariant('capacity', stage);
+  return withCapacity(source, { ...variant, stage, values }, journal.find<number>(key) ?? 0);
 }
 
 function toStageFigures(

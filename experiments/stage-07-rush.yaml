@@ -1,0 +1,28 @@
+# yaml-language-server: $schema=experiment.schema.json
+question: Do customers notice the cache during a rush on one product?
+answer: >-
+  Without the cache, {failure-rate in stage 6} of the requests failed, and the p99 latency was {p99 in stage 6}.
+  With the cache, {failure-rate in stage 7} failed, and the p99 was {p99 in stage 7}.
+about: >-
+  Everyone reads the same product, faster than stage 6 can answer, on the small machines of `stage-capacity`. Each read is one
+  prepared statement by primary key, so no better SQL would help. The instances are the limit, because a query costs them as much as the rest of a request. With the cache, an instance shares one lookup among all
+  reads of a tenth of a second. More instances and replicas would also help, but cost more machines than one Redis.
+zh:
+  question: 一件商品被疯抢时，顾客能感觉到缓存吗？
+  answer: 没有缓存时，{failure-rate in stage 6} 的请求失败，p99 延迟为 {p99 in stage 6}；有缓存时，{failure-rate in stage 7} 的请求失败，p99 为 {p99 in stage 7}。
+  about: 所有人都在读同一件商品，速率超过阶段 6 的容量，机器与 `stage-capacity` 相同。每次读取只是一条按主键查询的预编译语句，所以优化 SQL 无济于事。瓶颈是实例：一次查询消耗的 CPU 与请求的其余部分相当。有了缓存，一个实例在十分之一秒内的所有读取共用一次查找。增加实例和副本也有效，但比一台 Redis 需要更多机器。
+shop:
+  values:
+    machines: { cpu: 0.1, overrides: { nginx: 0.4 } }
+    catalogue: { products: 2000 }
+    services: { monolith: { replicas: 5 }, search: { replicas: 3 } }
+# The share refers to the capacity of stage 6, which is measured first.
+load: { rate: 150%, duration: 6s, warm-up: 3s, timeout: 1s, clients: 30, scenario: hot-sku }
+variants:
+  stage 6: { shop: { stage: 6 } }
+  stage 7: { shop: { stage: 7 } }
+rounds: 2
+figures: [failure-rate, p99]
+expect:
+  - { figure: failure-rate, variant: stage 6, min: 10% }
+  - { figure: failure-rate, variant: stage 7, max: 5% }

@@ -1,0 +1,67 @@
+import { availableParallelism } from 'node:os';
+import type { LadderVariant } from '#contract/console/evolution.js';
+import { planStage } from '#launcher/plan-stage.js';
+import { shopValues } from '#launcher/shop-values.js';
+import { overlay, type Mapping } from '#launcher/values/mapping.js';
+import { planMachines } from '#launcher/values/plan-machines.js';
+import { invariant } from '#protocols/assert.js';
+import type { Variant } from '../file/experiment.js';
+import { openShipped } from '../file/find-file.js';
+import { readExperiment } from '../file/read-experiment.js';
+
+/** The first experiment has the shop of each stage. The second experiment only gives its load. */
+export const experimentOf = { capacity: 'stage-capacity', sale: 'stage-sale' } as const;
+export type Workload = keyof typeof experimentOf;
+
+/** One configuration of the shop whose capacity the ladder measures. */
+export interface LadderStep {
+  readonly stage: number;
+  readonly variant?: LadderVariant;
+  readonly shop: Variant;
+}
+
+/** The control leaves this much of the computer to the load tester. */
+const loadTesterCores = 0.5;
+
+const readVariants = (workload: Workload): readonly Variant[] =>
+  readExperiment(openShipped(experimentOf[workload])).variants;
+
+/** Returns the variant of a stage from the workload's experiment, or its first variant if no stage is given. */
+export function readLadderVariant(workload: Workload, stage?: number): Variant {
+  const variant = readVariants(workload).find((one) => stage === undefined || one.stage === stage);
+  invariant(variant !== undefined, 'the experiment has a variant for each stage');
+  return variant;
+}
+
+/** Returns the ten stages, the two variants that split a step into its causes, and the control. */
+export function listLadderSteps(computerCores = availableParallelism()): LadderStep[] {
+  const vary = (stage: number, variant: LadderVariant, changes: Mapping): LadderStep => {
+    const shop = readLadderVariant('capacity', stage);
+    return { stage, variant, shop: { ...shop, values: overlay(shop.values, changes) } };
+  };
+  const cpu = Math.min(coresOfStage(10), computerCores - loadTesterCores);
+  const variants = [
+    vary(8, 'shared-cluster', { postgres: { layout: 'shared' } }),
+    vary(10, 'no-batching', { orders: { batching: false } }),
+  ];
+  return [
+    ...readVariants('capacity').flatMap((shop) => [
+      ...variants.filter(({ stage }) => stage === shop.stage),
+      { stage: shop.stage ?? 0, shop },
+    ]),
+    vary(2, 'large-machine', { machines: { cpu }, postgres: { placement: 'beside' } }),
+  ];
+}
+
+/** Returns the sum of the CPU quotas of all machines that the ladder gives a stage. */
+function coresOfStage(stage: number): number {
+  const own = { values: readLadderVariant('capacity', stage).values, sources: [], notices: [] };
+  const { values } = shopValues({ stage, own });
+  const machines = planMachines(values, planStage(values).nodes);
+  return Math.round(100 * machines.reduce((sum, { cores }) => sum + cores, 0)) / 100;
+}
+
+/** Returns the name of a shop in the journal and in the progress, such as `stage 10, no-batching, shop 2`. */
+export function keyOfShop({ stage, variant }: LadderStep, round: number): string {
+  return `stage ${stage}${variant === undefined ? '' : `, ${variant}`}, shop ${round}`;
+}

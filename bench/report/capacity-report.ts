@@ -1,16 +1,17 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { whole } from '#cli/reports/figures.js';
-import { describeStep, describeWorkload, titleOfRow } from '#cli/reports/stage-capacity-text.js';
+import { describeWorkload, titleOfRow } from '#cli/reports/stage-capacity-text.js';
 import type { Evolution } from '#contract/console/evolution.js';
 import { repositoryRoot } from '#launcher/repository.js';
-import { capacityRowsOf } from '#pictures/capacity.js';
+import { capacityRowsOf, stepsOf } from '#pictures/capacity.js';
 import { formatFigure } from '#pictures/figure-text.js';
+import { describeStep, nameStep } from '#pictures/ladder.js';
 import { gridOf, type Section } from './section.js';
 
 const recording = join(repositoryRoot, 'tools/console/page/recorded/evolution.json');
 
-/** The leading rows of the matrix, from the recording that the console shows. */
+/** The capacity ladder, from the recording that the console shows. */
 export function capacitySection(): Section {
   const section = {
     title: 'Capacity of the stages',
@@ -20,15 +21,17 @@ export function capacitySection(): Section {
   const { capacity } = evolution;
   if (capacity === undefined) return section;
   const { recordedAt, machine } = capacity;
-  const cells = capacityRowsOf(evolution).flatMap((row) => row.cells.map((cell) => ({ row, cell })));
+  const cells = capacityRowsOf(evolution).flatMap((row) => stepsOf(row).map((cell) => ({ row, cell })));
   return {
     ...section,
     measured: {
       method: `${describeWorkload(capacity).join(' ')} [stages.md](stages.md#capacity) explains the workload.`,
       ...gridOf(cells, {
         workload: ({ row }) => titleOfRow(row),
-        stage: ({ cell }) => cell.stage,
+        stage: ({ cell }) => [cell.stage, cell.variant ?? []].flat().join(', '),
+        shop: ({ row, cell }) => nameStep(row, cell),
         instances: ({ cell }) => cell.instances,
+        clusters: ({ cell }) => cell.clusters,
         cores: ({ cell }) => cell.cores.toFixed(1),
         'requests/s': ({ cell }) => whole(cell.rate.median),
         'each shop': ({ cell }) => cell.rates.map(whole).join(', '),

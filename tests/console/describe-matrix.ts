@@ -3,6 +3,7 @@ import path from 'node:path';
 import { afterEach, expect } from '@jest/globals';
 import type { Evolution } from '#contract/console/evolution.js';
 import { repositoryRoot } from '#launcher/repository.js';
+import { stepsOf } from '#pictures/capacity.js';
 import { formatFigure } from '#pictures/figure-text.js';
 import { itIf } from '../run/it-if.js';
 import type { ConsoleUnderTest } from './describe-console.js';
@@ -19,13 +20,13 @@ export function describeMatrix(console: () => ConsoleUnderTest, { theme, languag
   let watched: WatchedPage;
   const open = async (query: string) => {
     watched = await console().openPage(`/stages?theme=${theme}&lang=${language}${query}`);
-    await watched.page.locator('[data-cell]').first().waitFor();
+    await watched.page.locator('[data-cell], [data-capacity]').first().waitFor();
     return watched.page;
   };
   afterEach(() => watched.close());
 
   itIfRecorded('shows every recorded figure on one projector screen, and loads no run', async () => {
-    const page = await open('&present');
+    const page = await open('&present&rows=memory');
     const shown = await page.locator('[data-cell]').allInnerTexts();
     const recorded = recording.matrix.flatMap(({ cells, unit }) =>
       cells.map(({ value }) => formatFigure(value, unit)),
@@ -47,12 +48,31 @@ export function describeMatrix(console: () => ConsoleUnderTest, { theme, languag
       ).toEqual([]);
   });
 
-  itIfRecorded('leads with the capacity of each stage, which opens with its busiest machines', async () => {
-    const page = await open('');
-    const cells = [...recording.capacity!.cells, ...recording.sale!.cells];
-    expect(await page.locator('.matrix tbody:first-of-type [data-capacity] > span').allInnerTexts()).toEqual(
-      cells.map(({ rate }) => formatFigure(rate.median, 'per-second')),
+  itIfRecorded('shows every step of the ladder with its cores on one projector screen', async () => {
+    const page = await open('&present');
+    expect(await page.locator('.ladder tbody td:nth-child(4):visible').allInnerTexts()).toEqual(
+      stepsOf(recording.capacity!).map(({ cores }) => cores.toFixed(1)),
     );
+    expect(await watched.look()).toMatchObject({
+      hiddenWidth: 0,
+      hiddenHeight: 0,
+      overlaps: [],
+      smallTexts: [],
+    });
+  });
+
+  itIfRecorded('reveals the rows up to the one that the address names', async () => {
+    const page = await open(`&present&rows=${recording.matrix[1]!.id}`);
+    expect(await page.locator('[data-cell]:visible').count()).toBe(2 * recording.stages.length);
+  });
+
+  itIfRecorded('leads with the capacity of each step, which opens with its busiest machines', async () => {
+    const page = await open('');
+    const { cells } = recording.capacity!;
+    for (const id of ['capacity', 'sale'] as const)
+      expect(await page.locator(`[data-capacity^=${id}]`).allInnerTexts()).toEqual(
+        stepsOf(recording[id]!).map(({ rate }) => formatFigure(rate.median, 'per-second')),
+      );
     await page.locator('[data-capacity="capacity-2"]').click();
     const busiest = page.getByRole('dialog').locator('.machines-plot .busiest text').first();
     expect(await busiest.textContent()).toBe(cells[1]!.machines[0]!.name);

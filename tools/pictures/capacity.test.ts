@@ -1,14 +1,20 @@
 import { expect, test } from '@jest/globals';
 import { formatCapacity, stepTo } from './capacity.js';
 
-const cellOf = (stage, [min, median, max], doubts = []) => ({ stage, rate: { min, median, max }, doubts });
+const cellOf = (stage, [min, median, max], doubts = []) => ({
+  stage,
+  rates: [min, median, max],
+  rate: { min, median, max },
+  doubts,
+});
 const before = cellOf(1, [90, 100, 102]);
 
 test.each([
   [[150, 160, 170], 'gain', '+60 %'],
-  [[101, 130, 140], 'same', '+30 %'],
+  [[101, 130, 140], 'unclear', '+30 %'],
   [[112, 112, 112], 'same', '+12 %'],
-  [[60, 70, 95], 'same', '−30 %'],
+  [[85, 85, 85], 'same', '−15 %'],
+  [[60, 70, 95], 'unclear', '−30 %'],
   [[60, 70, 85], 'loss', '−30 %'],
 ])('after 90 to 102 requests a second, %j is: %s', (rates, kind, percent) => {
   const cell = cellOf(2, rates);
@@ -16,10 +22,10 @@ test.each([
 });
 
 test.each([
-  [[60, 70, 95], [96, 98, 99], 'same'],
+  [[60, 70, 95], [96, 98, 99], 'unclear'],
   [[60, 70, 95], [140, 150, 160], 'gain'],
   [[60, 70, 85], [96, 98, 99], 'gain'],
-  [[101, 130, 140], [95, 98, 99], 'same'],
+  [[101, 130, 140], [95, 98, 99], 'unclear'],
 ])('after 90 to 102 requests a second and then %j, %j is: %s', (second, third, kind) => {
   const cells = [before, cellOf(2, second), cellOf(3, third)];
   expect(stepTo({ cells }, cells[2]).kind).toBe(kind);
@@ -27,7 +33,7 @@ test.each([
 
 test.each([
   [{ min: 125, max: 170 }, 'gain'],
-  [{ min: 115, max: 170 }, 'same'],
+  [{ min: 115, max: 170 }, 'unclear'],
 ])('after a search that supports 90 to 120, a shop with 140 and the range %j is: %s', (range, kind) => {
   const cells = [
     { ...before, range: { min: 90, max: 120 } },
@@ -47,4 +53,13 @@ test.each([
 test('a step needs the stage before, and two figures without a doubt', () => {
   const cells = [before, cellOf(2, [200, 200, 200], ['starved']), cellOf(4, [300, 300, 300])];
   expect(cells.map((cell) => stepTo({ cells }, cell))).toEqual([undefined, undefined, undefined]);
+});
+
+test.each([
+  [140, 'unclear'],
+  [160, 'gain'],
+  [60, 'loss'],
+])('with one shop for each step, %i after 100 requests a second is: %s', (rate, kind) => {
+  const cells = [100, rate].map((one, index) => ({ ...cellOf(index + 1, [one, one, one]), rates: [one] }));
+  expect(stepTo({ cells }, cells[1]).kind).toBe(kind);
 });

@@ -1,11 +1,12 @@
 import type { CapacityCell, CapacityRow, Evolution } from '#contract/console/evolution.js';
 import type { CapacityReport } from '#contract/console/experiment.js';
 import { formatFigure } from './figure-text.js';
-import { drawRow } from './matrix.js';
 import { shape, type Shape } from './shape.js';
 
-/** A search repeats within this factor, so a smaller difference may be chance even if it has appeared in every shop. */
-const minFactor = 1.15;
+/** Two capacities that differ by at most this share count as the same, because a search repeats only this closely. */
+const sameShare = 0.15;
+/** Equal shops have differed by half. So if a step has only one shop, a change below this factor may be chance. */
+const minFactorOfOneShop = 1.5;
 
 /** More would not fit on a projector. */
 const maxDrawnMachines = 4;
@@ -31,63 +32,55 @@ export function spreadOf({ rate, range = rate }: CapacityCell): CapacityCell['ra
   return { median: rate.median, min: Math.min(rate.min, range.min), max: Math.max(rate.max, range.max) };
 }
 
+/** Returns all cells of a row in the order of the ladder: each variant before the cell of its stage, and the control last. */
+export function stepsOf({ cells, variants = [] }: CapacityRow): CapacityCell[] {
+  const placeOf = ({ stage, variant }: CapacityCell): number => (variant === 'large-machine' ? 99 : stage);
+  return [...variants, ...cells].sort((one, other) => placeOf(one) - placeOf(other));
+}
+
+/** The name of a step in links and in the notes of a talk: its variant, or else the number of its stage. */
+export const keyOf = ({ stage, variant }: CapacityCell): string => variant ?? String(stage);
+
+export const findStep = (row: CapacityRow | undefined, key: string): CapacityCell | undefined =>
+  row && stepsOf(row).find((cell) => keyOf(cell) === key);
+
 export interface CapacityStep {
   readonly before: CapacityCell;
-  /** `gain` and `loss` are beyond the spread: the ranges of the two stages do not overlap. */
-  readonly kind: 'gain' | 'same' | 'loss';
+  /** `same` is within 15 %. A larger difference is a `gain` or a `loss` if it has repeated, and otherwise `unclear`. */
+  readonly kind: 'gain' | 'same' | 'loss' | 'unclear';
   /** The change of the median: `+62 %`. */
   readonly percent: string;
 }
 
-/** The change since the previous stage. Undefined if that stage is missing, or if either figure is doubtful. */
+/** The change since the previous step. Undefined if that step is missing, or if either figure is doubtful. */
 export function stepTo(row: CapacityRow, own: CapacityCell): CapacityStep | undefined {
   const { stage, rate, doubts } = own;
-  const before = row.cells.find((cell) => cell.stage === stage - 1);
-  if (before === undefined || before.rate.median === 0 || doubts.length + before.doubts.length > 0)
-    return undefined;
-  const factor = rate.median / before.rate.median;
-  const percent = `${factor < 1 ? '−' : '+'}${Math.round(Math.abs(factor - 1) * 100)} %`;
-  // Two stages that count as the same must both be beaten. Otherwise the return from a chance dip would be a gain.
+  const steps = stepsOf(row);
+  const before = steps[steps.indexOf(own) - 1];
+  if (before === undefined || before.stage < stage - 1 || before.rate.median === 0) return undefined;
+  if (doubts.length + before.doubts.length > 0) return undefined;
+  const change = rate.median / before.rate.median - 1;
+  const roundedPercent = Math.round(Math.abs(change) * 100);
+  const percent = `${change < 0 ? '−' : '+'}${roundedPercent} %`;
+  if (roundedPercent <= sameShare * 100) return { before, kind: 'same', percent };
+  // After a step without a clear change, the step before it must be beaten too.
+  // Otherwise the return from a chance dip would be a gain.
   const previous = stepTo(row, before);
-  const references = previous?.kind === 'same' ? [before, previous.before] : [before];
+  const references =
+    previous?.kind === 'same' || previous?.kind === 'unclear' ? [before, previous.before] : [before];
   const factors = references.map((cell) => rate.median / cell.rate.median);
+  const minFactor = own.rates.length > 1 && before.rates.length > 1 ? 1 + sameShare : minFactorOfOneShop;
   if (spreadOf(own).min > spreadOf(before).max && Math.min(...factors) > minFactor)
     return { before, kind: 'gain', percent };
   const isLoss = spreadOf(own).max < spreadOf(before).min && Math.max(...factors) < 1 / minFactor;
-  return { before, kind: isLoss ? 'loss' : 'same', percent };
-}
-
-/** The bar of a stage beside that of the stage before, each with its range, on the scale of the whole row. */
-export function drawStep({ cells }: CapacityRow, cell: CapacityCell): Shape {
-  const height = 40;
-  const max = Math.max(1, ...cells.map((one) => spreadOf(one).max));
-  const yOf = (rate: number): number => Math.round(10 * height * (1 - rate / max)) / 10;
-  const barOf = (rate: CapacityCell['rate'], x: number, name: string): Shape =>
-    shape('g', { class: name }, [
-      shape('rect', { x, y: yOf(rate.median), width: 26, height: height - yOf(rate.median) }),
-      shape('path', { d: `M${x + 13} ${yOf(rate.min)}V${yOf(rate.max)}` }),
-    ]);
-  const before = cells.find(({ stage }) => stage === cell.stage - 1);
-  return shape(
-    'svg',
-    { viewBox: `0 0 80 ${height}`, preserveAspectRatio: 'none', class: 'step-plot', 'aria-hidden': 'true' },
-    [
-      ...(before === undefined ? [] : [barOf(spreadOf(before), 12, 'before')]),
-      barOf(spreadOf(cell), 42, 'own'),
-    ],
-  );
-}
-
-/** The capacity of all stages, in which that of `stage` stands out. */
-export function drawCapacities({ cells }: CapacityRow, stage: number, title: string): Shape {
-  const bars = cells.map((cell) => ({ stage: cell.stage, value: cell.rate.median, rating: 'good' as const }));
-  return drawRow({ cells: bars, unit: 'per-second' }, stage, title);
+  return { before, kind: isLoss ? 'loss' : 'unclear', percent };
 }
 
 /** How busy the busiest machines were, just above the capacity. */
 export function drawMachines(cell: CapacityCell, title: string): Shape {
   const machines = cell.machines.slice(0, maxDrawnMachines);
-  const [left, width, line] = [110, 470, 19];
+  // The longest name, shop-inventory-postgres-1, must fit left of the bars.
+  const [left, width, line] = [200, 380, 19];
   const rows = machines.map(({ name, busyPercent }, index) => {
     const y = index * line;
     return shape('g', { class: index === 0 ? 'busiest' : '' }, [

@@ -1,8 +1,11 @@
 import { escapeHtml } from './escape-html.js';
 
-/** An element of an SVG picture. The console makes elements of it, and reports make text. */
+type SvgTag = 'svg' | 'g' | 'rect' | 'path' | 'circle' | 'text' | 'title';
+type TableTag = 'table' | 'thead' | 'tbody' | 'tr' | 'th' | 'td' | 'b' | 'a' | 'button';
+
+/** An element of an SVG picture or of a table. The console makes elements of it, and reports make text. */
 export interface Shape {
-  readonly tag: 'svg' | 'g' | 'rect' | 'path' | 'circle' | 'text' | 'title';
+  readonly tag: SvgTag | TableTag;
   readonly attributes: Readonly<Record<string, string | number>>;
   readonly children: ReadonlyArray<Shape | string>;
 }

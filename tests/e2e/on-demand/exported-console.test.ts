@@ -112,7 +112,7 @@ const talks = {
     ['[data-outcome=success]'],
     ['[data-outcome=failure]'],
     ['[data-outcome=timeout] button', '[data-outcome=success] + [data-outcome=timeout]'],
-    ...Array.from({ length: 5 }, () => []),
+    ...Array.from({ length: 8 }, () => []),
     ['[data-node=inventory-1][data-state=down]'],
     ['[data-count=success]:text-is("3")'],
     [],
@@ -123,7 +123,7 @@ const talks = {
     ['[data-outcome=success]'],
     [],
     ...Array.from({ length: 9 }, () => ['.scene.recorded']),
-    [],
+    ...Array.from({ length: 5 }, () => []),
     ['.finale-verdict svg'],
   ],
 };

@@ -64,8 +64,11 @@ describe('the talk about growth, followed literally', () => {
   });
 
   it('ends with the matrix, and with all invariants', async () => {
-    await talk.next();
-    await shown('td.cured');
+    for (const table of ['[data-rows=capacity]', '.ladder', 'td.focus', '.unrevealed', 'td.cured']) {
+      await talk.next();
+      await shown(table);
+      await expectFlawlessStep();
+    }
     await talk.next();
     await talk.press();
     await shown('.finale-verdict svg');

@@ -123,15 +123,30 @@ function describeStages() {
   it('shows more instances behind a load balancer', () =>
     expectStage('nginx 1', ['monolith 2', 'monolith 3'], ['order 1']));
 
+  it.each([
+    ['browsing', '[data-rows=capacity]', false],
+    ['a sale', '.matrix-frame:not([data-rows])', true],
+  ])('shows the capacity for %s', async (_workload, frame, showsSale) => {
+    await talk.next();
+    await shown(`${frame} .ladder`);
+    expect(await talk.screen.locator('[data-capacity=sale-10]').isVisible()).toBe(showsSale);
+  });
+
   it('shows that stage 4 withstands the death of an instance, and not the pressures that follow', async () => {
     await talk.next();
     await shown('td.focus');
     expect(await cells('.focus.good')).toEqual(['instance-dies-4', 'crash-in-order-4', 'stale-reads-4']);
   });
 
+  it('reveals the rows of search and cache', async () => {
+    await talk.next();
+    await talk.screen.locator('[data-cell=hot-products-7]').waitFor();
+    expect(await talk.screen.locator('[data-cell=crash-in-order-8]').isVisible()).toBe(false);
+  });
+
   it('shows what each later step cures, and what replicas and split databases break', async () => {
     await talk.next();
-    await shown('.matrix:not(:has(.focus))');
+    await shown('.matrix:not(:has(.focus, .unrevealed))');
     const curing = (await cells('.cured')).map((cell) => Number(cell.split('-').at(-1)));
     expect(new Set(curing)).toEqual(new Set([4, 5, 6, 7, 8, 9, 10]));
     expect(await cells('.broken')).toEqual(expect.arrayContaining(['crash-in-order-8', 'stale-reads-5']));

@@ -63,11 +63,17 @@ test('each cell of the matrix opens its run, and says what its stage has changed
 
 test('page and text lead with the capacity, and say where a step adds none or the computer was the limit', () => {
   const cellOf = (stage, median, limiter) => ({
-    ...{ stage, limiter, rates: [median], rate: { min: median - 5, median, max: median + 5 } },
+    ...{
+      stage,
+      limiter,
+      rates: [median - 5, median + 5],
+      rate: { min: median - 5, median, max: median + 5 },
+    },
     ...{
       bottleneck: limiter,
       machines: [],
       cores: stage / 10,
+      instances: 1,
       clusters: 1,
       isStandIn: stage === 3,
       doubts: [],
@@ -84,11 +90,11 @@ test('page and text lead with the capacity, and say where a step adds none or th
   const capacity = { ...evolution, experiment: 'x', workload, cells };
   const alone = { ...evolution, stages: [], matrix: [], runs: [], capacity };
   const text = describeEvolution(alone);
-  expect(text).toMatch(/^2 +0.2 +150\/s +145–155 +\+50 % +█+ +database$/m);
+  expect(text).toMatch(/^2 +DB apart +1 +1 +0.2 +150\/s +145–155 +\+50 % +█+ +database$/m);
   expect(text).toMatch(/^3 .* same +█+ +this computer, not the stage$/m);
   expect(text).toContain('stand-in');
   const page = renderEvolution(alone, listStages(chartFolder).map(planStage));
-  expect(page).toContain('<span>155/s</span><small>same</small>');
+  expect(page).toContain('<a href="#capacity-at-3">155/s</a></td><td class="same">same</td>');
   expect(page).toContain('<div class="run" id="capacity-at-3">');
   expect(page).not.toContain('An instance dies</h2>');
 });

@@ -9,8 +9,7 @@ import { describeLoad, describeMachine, formatGap } from './evolution-text.js';
 import { evolutionStyle } from './evolution-style.js';
 import { whole } from './figures.js';
 import { renderMatrix, renderRuns } from './matrix-html.js';
-import { renderCapacityRun } from './stage-capacity-html.js';
-import { describeWorkload } from './stage-capacity-text.js';
+import { renderLadder } from './stage-capacity-html.js';
 import { renderReportPage } from '#pictures/report-page.js';
 
 const outcomes = ['success', 'failure', 'timeout'] as const;
@@ -18,9 +17,10 @@ const outcomes = ['success', 'failure', 'timeout'] as const;
 /** All stages on one page: without scripts, fonts or requests to the network, and with a style for printing. */
 export function renderEvolution(evolution: Evolution, plans: readonly StagePlan[]): string {
   const title = 'One shop, ten architectures';
-  const { capacity, stages } = evolution;
-  const notes = [...(capacity ? describeWorkload(capacity) : []), describeMachine(evolution)];
-  const instanceDies = [
+  const titles = plans.map(({ number, name }) => ({ number, title: titleOf(name) }));
+  const pressures = [
+    renderMatrix(evolution, titles),
+    `<p class="muted note">${escapeHtml(describeMachine(evolution))}</p>`,
     '<h2>An instance dies</h2>',
     `<p>${escapeHtml(describeLoad(evolution))}</p>`,
     renderTable(evolution, plans),
@@ -29,15 +29,10 @@ export function renderEvolution(evolution: Evolution, plans: readonly StagePlan[
     marks,
     `<header><h1>${title}</h1>`,
     '<p>How many customers does each stage carry, and which pressures does it withstand? Select a cell to see its measured run.</p></header>',
-    renderMatrix(
-      evolution,
-      plans.map(({ number, name }) => ({ number, title: titleOf(name) })),
-    ),
-    `<p class="muted note">${escapeHtml(notes.join(' '))}</p>`,
-    ...(stages.length > 0 ? instanceDies : []),
+    ...renderLadder(capacityRowsOf(evolution)),
+    ...(evolution.stages.length > 0 ? pressures : []),
     ...plans.map((plan) => renderStage(plan, plans, evolution)),
     ...renderRuns(evolution),
-    ...capacityRowsOf(evolution).flatMap((row) => row.cells.map((cell) => renderCapacityRun(row, cell))),
   ]);
 }
 

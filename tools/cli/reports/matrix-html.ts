@@ -5,17 +5,15 @@ import { formatFigure } from '#pictures/figure-text.js';
 import { cellStyleOf, changeAt, drawRow } from '#pictures/matrix.js';
 import { toSvgText } from '#pictures/shape.js';
 import { renderPlot } from '#pictures/report-page.js';
-import { renderCapacityRows } from './stage-capacity-html.js';
 
 const anchorOf = (experiment: string, stage: number): string => `${experiment}-at-${stage}`;
 
 /** Pressures by stages. Each cell links to its run. */
 export function renderMatrix(
-  { stages: measured, matrix, capacity, sale }: Evolution,
+  { stages, matrix }: Evolution,
   titles: readonly { readonly number: number; readonly title: string }[],
 ): string {
-  const stages = (measured.length > 0 ? measured : (capacity?.cells ?? [])).map(({ stage }) => stage);
-  const head = stages.map((stage) => {
+  const head = stages.map(({ stage }) => {
     const title = titles.find(({ number }) => number === stage)?.title ?? '';
     return `<th scope="col"><b>${stage}</b> ${escapeHtml(title)}</th>`;
   });
@@ -29,10 +27,6 @@ export function renderMatrix(
     '<span class="rating cured">cured here</span> <span class="rating broken">broken here</span></p>',
     '<div class="wide"><table class="matrix">',
     `<thead><tr><th scope="col">Stage</th>${head.join('')}</tr></thead>`,
-    renderCapacityRows(
-      [capacity, sale].filter((row) => row !== undefined),
-      stages,
-    ),
     group('Pressure · lower is better', true),
     group('Price', false),
     '</table></div>',

@@ -1,62 +1,37 @@
 import type { CapacityCell, CapacityRow } from '#contract/console/evolution.js';
-import { drawCapacities, drawMachines, drawStep, idOf, spreadOf, stepTo } from '#pictures/capacity.js';
+import { drawMachines, idOf, keyOf, spreadOf, stepsOf } from '#pictures/capacity.js';
 import { escapeHtml } from '#pictures/escape-html.js';
-import { formatFigure, formatSpread } from '#pictures/figure-text.js';
-import { toSvgText } from '#pictures/shape.js';
-import { describeStep, describeWorkload, titleOfRow } from './stage-capacity-text.js';
+import { formatSpread } from '#pictures/figure-text.js';
+import { drawLadder, ladderWords, nameStep } from '#pictures/ladder.js';
+import { shape, toSvgText } from '#pictures/shape.js';
+import { whole } from './figures.js';
+import { describeWorkload, titleOfRow } from './stage-capacity-text.js';
 
-/** The leading rows of the matrix. */
-export function renderCapacityRows(rows: readonly CapacityRow[], stages: readonly number[]): string {
-  const rowOf = (row: CapacityRow, title: string, render: (cell: CapacityCell) => string): string => {
-    const cells = stages.map((stage) => {
-      const cell = row.cells.find((one) => one.stage === stage);
-      return cell === undefined ? `<td data-stage="${stage}">–</td>` : render(cell);
-    });
-    return `<tr><th scope="row">${title}</th>${cells.join('')}</tr>`;
-  };
-  const lines = rows.flatMap((row) => [
-    rowOf(
-      row,
-      `${titleOfRow(row)} <small>capacity, beside the stage before; higher is better</small>`,
-      (cell) =>
-        `<td data-stage="${cell.stage}" class="rate ${stepTo(row, cell)?.kind ?? ''}"><a href="#${idOf(row)}-at-${cell.stage}">` +
-        `${toSvgText(drawStep(row, cell))}<span>${formatFigure(cell.rate.median, 'per-second')}</span>` +
-        `<small>${describeStep(row, cell) || '&nbsp;'}</small></a></td>`,
-    ),
-    rowOf(row, 'Bottleneck', ({ stage, limiter }) => `<td data-stage="${stage}">${escapeHtml(limiter)}</td>`),
-  ]);
-  const [first] = rows;
-  if (first === undefined) return '';
-  const cores = rowOf(
-    first,
-    'Cores',
-    (cell) => `<td data-stage="${cell.stage}">${cell.cores.toFixed(1)}</td>`,
-  );
-  const clusters = rowOf(
-    first,
-    'PostgreSQL clusters',
-    (cell) => `<td data-stage="${cell.stage}">${cell.clusters}</td>`,
-  );
-  return `<tbody class="capacity">${[...lines, cores, clusters].join('\n')}</tbody>`;
+const anchorOf = (row: CapacityRow, cell: CapacityCell): string => `${idOf(row)}-at-${keyOf(cell)}`;
+
+/** Returns the table of the capacity ladder, its method, and the details that its figures link to. */
+export function renderLadder(rows: readonly CapacityRow[]): string[] {
+  if (rows[0] === undefined) return [];
+  const table = drawLadder(rows, (row, cell) => shape('a', { href: `#${anchorOf(row, cell)}` }), ladderWords);
+  return [
+    `<div class="wide" id="ladder">${toSvgText(table)}</div>`,
+    `<p class="muted note">${escapeHtml(describeWorkload(rows[0]).join(' '))}</p>`,
+    ...rows.flatMap((row) => stepsOf(row).map((cell) => renderCapacityRun(row, cell))),
+  ];
 }
 
 /** Hidden until its cell links to it. */
-export function renderCapacityRun(row: CapacityRow, cell: CapacityCell): string {
-  const { stage, bottleneck, doubts } = cell;
-  const before = stepTo(row, cell)?.before;
-  const compared = before
-    ? ` Stage ${before.stage} had ${formatSpread(spreadOf(before), 'per-second')}.`
-    : '';
+function renderCapacityRun(row: CapacityRow, cell: CapacityCell): string {
+  const { stage, bottleneck, doubts, rates } = cell;
   const machinesTitle = 'The busiest machines, just above the capacity';
   return [
-    `<div class="run" id="${idOf(row)}-at-${stage}"><article><a class="close" href="#matrix">Close</a>`,
-    `<h3>Stage ${stage}: ${titleOfRow(row)}</h3>`,
-    `<p><b>${formatSpread(spreadOf(cell), 'per-second')}</b> with ${cell.cores} cores.${compared}</p>`,
+    `<div class="run" id="${anchorOf(row, cell)}"><article><a class="close" href="#ladder">Close</a>`,
+    `<h3>Stage ${stage}, ${nameStep(row, cell)}: ${titleOfRow(row)}</h3>`,
+    `<p><b>${formatSpread(spreadOf(cell), 'per-second')}</b>. Each shop: ${rates.map(whole).join(' · ')}.</p>`,
     `<p>Bottleneck: ${escapeHtml(bottleneck)}.</p>`,
     ...doubts.map((text) => `<p class="doubt">${escapeHtml(text)}</p>`),
-    `<p class="legend">At each stage: capacity</p>${toSvgText(drawCapacities(row, stage, 'Capacity at each stage'))}`,
     `<p class="legend">${machinesTitle}</p>${toSvgText(drawMachines(cell, machinesTitle))}`,
-    `<p class="muted">${escapeHtml(describeWorkload(row).join(' '))} The workload is that of <code>npx tristate run ${row.experiment}</code></p>`,
+    `<p class="muted">The workload is that of <code>npx tristate run ${row.experiment}</code></p>`,
     '</article></div>',
   ].join('\n');
 }

@@ -1,33 +1,38 @@
-import type { CapacityCell, CapacityRow } from '#contract/console/evolution.js';
-import { idOf, spreadOf, stepTo } from '#pictures/capacity.js';
+import type { CapacityRow } from '#contract/console/evolution.js';
+import { idOf, spreadOf, stepsOf } from '#pictures/capacity.js';
 import { formatFigure, formatRange } from '#pictures/figure-text.js';
+import { countShops, describeStep, ladderWords, nameStep } from '#pictures/ladder.js';
 import { alignColumns } from '../text-table.js';
 import { whole } from './figures.js';
 
-const barColumns = 20;
+const barColumns = 10;
 
-export const titleOfRow = (row: CapacityRow): string => (idOf(row) === 'sale' ? 'Sale' : 'Browsing');
+export const titleOfRow = (row: CapacityRow): string => ladderWords.rows[idOf(row)];
 
-/** `+62 %`, `same`, or `?` for a doubtful figure. */
-export function describeStep(row: CapacityRow, cell: CapacityCell): string {
-  if (cell.doubts.length > 0) return '?';
-  const step = stepTo(row, cell);
-  return step?.kind === 'same' ? 'same' : (step?.percent ?? '');
-}
-
-/** A line for each stage. */
+/** A line for each step. */
 export function describeCapacities(row: CapacityRow): string {
-  const { cells } = row;
+  const cells = stepsOf(row);
   const max = Math.max(1, ...cells.map(({ rate }) => rate.median));
   const figures = alignColumns(
     [
-      ['stage', 'cores', idOf(row) === 'sale' ? 'orders' : 'requests', 'range', 'step'],
+      [
+        'stage',
+        'instances',
+        'clusters',
+        'cores',
+        idOf(row) === 'sale' ? 'orders' : 'requests',
+        'range',
+        'step',
+      ],
       ...cells.map((cell) => [
-        String(cell.stage),
+        `${String(cell.stage).padEnd(2)} ${nameStep(row, cell)}`,
+        String(cell.instances),
+        String(cell.clusters),
         cell.cores.toFixed(1),
         formatFigure(cell.rate.median, 'per-second'),
         formatRange(spreadOf(cell), 'count') || '±0',
-        describeStep(row, cell),
+        // The range has a column of its own.
+        describeStep(row, cell).replace(/^unclear.*/, 'unclear'),
       ]),
     ],
     'right',
@@ -48,19 +53,16 @@ export function describeCapacities(row: CapacityRow): string {
   ].join('\n');
 }
 
-export function describeWorkload({ workload, cells, machine, recordedAt }: CapacityRow): string[] {
+export function describeWorkload(row: CapacityRow): string[] {
+  const { workload, cells, machine, recordedAt } = row;
   const { coresPerMachine, products, maxP99Ms } = workload;
   const quota = cells.some(({ isStandIn }) => isStandIn)
     ? "enforced by signals, a stand-in for the kernel's quota"
     : "by the kernel's quota";
-  const separate = cells.filter(({ clusters }) => clusters > 1).map(({ stage }) => stage);
   return [
     `Capacity is the highest rate with a p99 of at most ${maxP99Ms} ms. Browsing reads ${whole(products)} products, and a sale only orders.`,
     `Each machine behind nginx has ${coresPerMachine} core, ${quota}.`,
-    ...(separate.length === 0
-      ? []
-      : [`Each database has a PostgreSQL cluster of its own at stage ${separate.join(', ')}.`]),
-    `Median of ${cells[0]?.rates.length} shops on ${machine.cores} cores, ${recordedAt.slice(0, 10)}. ` +
-      '"Same" means that a difference is within 15 %, that the ranges overlap, or that it only reverses such a difference.',
+    `Shops for each step: ${countShops(row)}; median; measured on ${machine.cores} cores, ${recordedAt.slice(0, 10)}.`,
+    'Each step is compared with the line above. "Same" is within 15 %, and a larger difference that did not repeat is "unclear".',
   ];
 }

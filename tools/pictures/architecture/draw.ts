@@ -29,6 +29,8 @@ export interface PictureTexts {
   readonly title: string;
   readonly visitors: string;
   readonly machine: string;
+  /** Replacements for the English titles of boxes, such as `replica`. */
+  readonly boxTitles?: Readonly<Record<string, string>>;
 }
 
 export interface PictureOptions {
@@ -52,7 +54,7 @@ export function drawArchitecture(plan: StagePlan, options: PictureOptions): Shap
     ...architecture.links.flatMap((link) =>
       drawLink(link, placement, former !== undefined && !former.links.has(keyOf(link))),
     ),
-    ...placement.parts.map((placed) => drawPart(placed, former)),
+    ...placement.parts.map((placed) => drawPart(placed, former, texts)),
   ]);
 }
 
@@ -96,7 +98,13 @@ function boxesOf({ parts }: Placement, names: readonly string[]): Box[] {
   return parts.filter(({ service }) => names.includes(service)).map(({ box }) => box);
 }
 
-function drawPart({ part, box, service }: PlacedPart, former: Former | undefined): Shape {
+function drawPart(
+  { part, box, service }: PlacedPart,
+  former: Former | undefined,
+  texts: PictureTexts,
+): Shape {
+  // A title can begin with a count, as in `3 × store`.
+  const title = part.title.replace(/[a-z][a-z ]*$/, (name) => texts.boxTitles?.[name] ?? name);
   const { x, y, width, height } = box;
   const before = former?.parts.get(part.id);
   const isNew = former !== undefined && before === undefined;
@@ -109,7 +117,7 @@ function drawPart({ part, box, service }: PlacedPart, former: Former | undefined
   });
   return shape('g', { class: isNew ? 'part new' : 'part', 'data-part': part.id }, [
     shape('rect', { x, y, width, height, rx: service === visitors ? titleHeight / 2 : 6 }),
-    ...(part.title === '' ? [] : [shape('text', { x: middle, y: y + 18.5, class: 'name' }, [part.title])]),
+    ...(title === '' ? [] : [shape('text', { x: middle, y: y + 18.5, class: 'name' }, [title])]),
     ...lines,
   ]);
 }

@@ -1,6 +1,7 @@
 import { useEffect } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import { newShopCommand } from '../stages/grow/texts.js';
+import { loadRecording } from '../stages/recording.js';
 import { setParameters } from '../shell/address.js';
 import { translations } from '../shell/language.js';
 import { evolveRun, shop } from '../shell/live.js';
@@ -72,6 +73,8 @@ export function Screen() {
   // A reload continues here.
   const name = builtInName.value;
   useEffect(() => setParameters({ talk: name, step: String(index + 1) }), [name, index]);
+  // Without the recording, the notes leave out their figures.
+  useEffect(() => void loadRecording().catch(() => undefined), []);
   // The counter keeps running, whatever the projector shows.
   useTraffic(name === 'growth' && index > 0 && isOperator.value);
   const open = (): void => {

@@ -3,7 +3,10 @@ import { parameter } from '../shell/address.js';
 import { healAll } from '../shell/api.js';
 import { activeRun, shop } from '../shell/live.js';
 import { isOperator } from '../shell/session.js';
+import { texts as capacityTexts } from '../stages/capacity-texts.js';
+import { recording } from '../stages/recording.js';
 import { fifteenMinutes } from './fifteen-minutes.js';
+import { fillNotes } from './fill-notes.js';
 import { parseTalk, type Talk } from './parse-talk.js';
 import { onTurn, showOnProjector } from './projector.js';
 import { tenMinutes } from './ten-minutes.js';
@@ -30,7 +33,8 @@ export const builtInName = computed(() =>
 );
 
 export function builtInTalk(name: TalkName): Talk {
-  return parseTalk(builtInTexts[name]()) ?? { title: '', steps: [] };
+  const text = fillNotes(builtInTexts[name](), recording.value ?? {}, capacityTexts());
+  return parseTalk(text) ?? { title: '', steps: [] };
 }
 
 export const talk = computed((): Talk => own.value ?? builtInTalk(chosen.value ?? 'outcomes'));

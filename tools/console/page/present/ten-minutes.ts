@@ -1,4 +1,5 @@
 import { translations } from '../shell/language.js';
+import { measuredSteps } from './measured-steps.js';
 
 /**
  * The talk that every console has: ten minutes, from the first order to a crashed coordinator. The address of each step
@@ -29,17 +30,7 @@ But the call of the customer is remote, and can still time out.
 A shop that must stay open needs more instances, and a load balancer in front of them. Now an instance can die, and hardly anyone notices.
 So why not stop at stage 4?
 
-/stages/all?focus=4
-The two top rows are the capacity for browsing and for a sale. Each further row is a pressure, each column a stage, and each cell a measured run. Read down the column of stage 4.
-It withstands the death of an instance. But one database still does all the work, and one program has all the code.
-If your shop never meets the pressures below that one, do stop here.
-
-/stages/all
-Follow the strong blue cells down the stairs: each later step cures a pressure. Below each capacity stands the machine that limits it.
-Browsing gains at stages 2, 3, 5 and 6, where a step relieves that machine. A sale is limited by one primary until stage 8 gives each database its own.
-It loses at stage 9, where each order makes remote calls, and gains at stage 10, which sends many orders in one message.
-Strong orange is what a step breaks. Replicas bring stale reads, and split databases bring half-done orders.
-The last rows are the price in time and memory. So take a step when you meet its pressure, and not before.
+${measuredSteps.en}
 
 /stages/10
 At the end three services own their data. An order changes three databases, so a coordinator finishes those that a crash leaves half done.
@@ -67,6 +58,8 @@ One mode rejects orders, the other one loses confirmed orders.
 /
 ! heal
 Press "Check money and stock". After all these faults, every invariant holds.
+
+If asked how, after the lab lost confirmed orders: all databases share one log, so each lost order vanished whole, with its payment and its stock. The invariants compare the shop's own books; only the customer's receipt shows the loss.
 `,
   `# 十分钟讲清第三种结果
 
@@ -89,17 +82,7 @@ Press "Check money and stock". After all these faults, every invariant holds.
 /stages/4
 商店要持续营业，就需要更多实例，前面还需要负载均衡。现在一个实例宕机，几乎没有人察觉。那么，为什么不停在阶段 4？
 
-/stages/all?focus=4
-最上面两行是浏览和促销时的容量，其余每一行是一种压力，每一列是一个阶段，每一格是一次实测。请沿着阶段 4 这一列往下看。
-它经得住一个实例宕机，但所有工作仍由一个数据库承担，所有代码仍在一个程序里。
-如果你的商店永远遇不到这一行以下的压力，那就停在这里。
-
-/stages/all
-沿着醒目的蓝色格子逐级往下看：之后的每一步都解决一种压力。每个容量下面是限制它的那台机器。
-浏览容量在阶段 2、3、5、6 提升，因为这几步缓解了那台机器的压力。促销受限于唯一的主库，直到阶段 8 给每个数据库配上自己的主库。
-阶段 9 的每个订单都要远程调用，所以促销容量下降；阶段 10 把许多订单合并成一条消息，容量又上升。
-醒目的橙色是这一步带来的新问题：副本带来过期读，拆分数据库带来半完成的订单。
-最后几行是时间和内存上的代价。所以，遇到某种压力时再走那一步，不要提前。
+${measuredSteps.zh}
 
 /stages/10
 最后，三个服务各自拥有数据。一个订单要修改三个数据库，所以由协调者来完成因崩溃而停在半途的订单。
@@ -124,5 +107,7 @@ CAP：一致还是可用？点击“运行”。副本被隔离，主库被强�
 /
 ! heal
 点击“核对钱和库存”。经历所有这些故障之后，每条不变量都成立。
+
+如果有人问，刚才丢了已确认的订单，为什么还成立：所有数据库共用一份日志，丢失的订单连同扣款和库存一起整个消失。不变量只核对商店自己的账目，只有顾客手里的回执能证明丢失。
 `,
 );

@@ -1,4 +1,5 @@
 import type { CapacityRow } from '#contract/console/evolution.js';
+import { ladderWords } from '#pictures/ladder.js';
 import { count, translations } from '../shell/language.js';
 
 type Workload = CapacityRow['workload'];
@@ -18,41 +19,61 @@ const chineseLimiters: Readonly<Record<string, string>> = {
   waiting: '等待',
 };
 
+const counted = (amount: number, noun: string): string => `${amount} ${noun}${amount === 1 ? '' : 's'}`;
+
 export const texts = translations(
   {
-    rows: { capacity: 'Browsing', sale: 'Sale' },
-    measure: { capacity: 'requests, higher is better', sale: 'orders, higher is better' },
-    cores: 'Cores',
-    coresMeasure: 'of all machines',
-    clusters: (clusters: number) => `${clusters} DB clusters`,
-    bottleneck: 'Bottleneck',
-    same: 'same',
-    limiter: (name: string) => name,
-    carries: (cores: number, limiter: string) => `${cores} cores · bottleneck: ${limiter}`,
+    ...ladderWords,
+    heading: 'How much each step carries',
+    method: (shops: string) =>
+      `Shops for each step: ${shops} · change from the line above · same: within 15 % · unclear: larger, but not repeated`,
+    measuredWith: (instances: number) => `Measured with ${counted(instances, 'instance')}`,
+    size: (clusters: number, cores: number) =>
+      `${counted(clusters, 'DB cluster')}, ${counted(cores, 'core')}`,
+    limitedBy: (limiter: string) => `bottleneck: ${limiter}`,
+    eachShop: 'Each shop:',
     computer: 'The computer of the recording was the limit: the stage could serve more.',
     machines: 'The busiest machines, just above the capacity',
     workload: ({ coresPerMachine, products, maxP99Ms }: Workload) =>
       `Capacity is the highest rate with a p99 of at most ${maxP99Ms} ms, as the median of separate shops with ${count(products)} products. ` +
-      `Each machine behind nginx has ${coresPerMachine} core. ` +
-      'From stage 8 on, each database has a PostgreSQL cluster of its own.',
+      `Each machine behind nginx has ${coresPerMachine} core.`,
     standIn: "Signals stood in for the kernel's quota.",
     experiment: 'Open the experiment with this workload',
   },
   {
+    stages: [
+      '单进程',
+      '独立库',
+      '集群',
+      '负载均衡',
+      '读写分离',
+      '搜索',
+      '缓存',
+      '分库',
+      '应用拆分',
+      '微服务',
+    ],
+    additions: { '8': '+ 独立集群', 'no-batching': '无批处理', '10': '+ 批处理' },
+    control: '对照：一台大机器',
+    columns: ['步骤', '实例', '库集群', '核数'],
     rows: { capacity: '浏览', sale: '促销' },
-    measure: { capacity: '请求数，越高越好', sale: '订单数，越高越好' },
-    cores: '核数',
-    coresMeasure: '所有机器合计',
-    clusters: (clusters: number) => `${clusters} 个库集群`,
+    change: '变化',
     bottleneck: '瓶颈',
     same: '持平',
+    unclear: '不确定',
     limiter: (name: string) => chineseLimiters[name] ?? name,
-    carries: (cores: number, limiter: string) => `${cores} 个核 · 瓶颈：${limiter}`,
+    heading: '每一步能承载多少',
+    method: (shops: string) =>
+      `每步测量 ${shops} 家商店 · 变化相对于上一行 · 持平：相差不超过 15 % · 不确定：相差更大，但未能重现`,
+    measuredWith: (instances: number) => `实测配置：${instances} 个实例`,
+    size: (clusters: number, cores: number) => `${clusters} 个库集群，${cores} 核`,
+    limitedBy: (limiter: string) => `瓶颈：${limiter}`,
+    eachShop: '各商店：',
     computer: '瓶颈是录制所用的电脑：这个阶段还能服务更多。',
     machines: '略高于容量时最繁忙的机器',
     workload: ({ coresPerMachine, products, maxP99Ms }: Workload) =>
       `容量是 p99 不超过 ${maxP99Ms} ms 的最高速率，取多家商店的中位数，每家有 ${count(products)} 件商品。` +
-      `nginx 之后的每台机器有 ${coresPerMachine} 个核。从阶段 8 起，每个数据库有自己的 PostgreSQL 集群。`,
+      `nginx 之后的每台机器有 ${coresPerMachine} 个核。`,
     standIn: '内核配额由信号代替。',
     experiment: '打开使用相同负载的实验',
   },

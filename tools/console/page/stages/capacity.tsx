@@ -1,117 +1,100 @@
-import { Fragment, type JSX } from 'preact';
+import type { JSX } from 'preact';
 import type { CapacityCell, CapacityRow } from '#contract/console/evolution.js';
-import { drawCapacities, drawMachines, drawStep, idOf, spreadOf, stepTo } from '#pictures/capacity.js';
-import { formatFigure, formatRange } from '#pictures/figure-text.js';
+import { drawMachines, findStep, idOf, keyOf, stepsOf } from '#pictures/capacity.js';
+import { formatFigure } from '#pictures/figure-text.js';
+import { describeStep, drawLadder, nameStep } from '#pictures/ladder.js';
+import { shape } from '#pictures/shape.js';
 import { Dialog } from '../parts/dialog.js';
 import { Picture } from '../parts/picture.js';
-import { setParameters } from '../shell/address.js';
+import { parameter, setParameters } from '../shell/address.js';
 import { Link } from '../shell/link.js';
 import { texts } from './capacity-texts.js';
 import { texts as matrixTexts } from './matrix-texts.js';
 
-interface CellProps {
-  readonly row: CapacityRow;
-  readonly cell: CapacityCell;
-}
-
 interface RowsProps {
   readonly rows: readonly CapacityRow[];
-  readonly stages: readonly number[];
-  readonly focus: number;
 }
 
-export function describeStep({ row, cell }: CellProps): string {
-  if (cell.doubts.length > 0) return '?';
-  const step = stepTo(row, cell);
-  return step?.kind === 'same' ? texts().same : (step?.percent ?? '');
-}
+const cellIdOf = (row: CapacityRow, cell: CapacityCell): string => `${idOf(row)}-${keyOf(cell)}`;
+const rateOf = ({ rate }: CapacityCell): string => formatFigure(rate.median, 'per-second');
 
-/** The leading rows of the matrix. */
-export function CapacityRows({ rows, stages, focus }: RowsProps): JSX.Element {
-  const t = texts();
-  const cellsOf = (row: CapacityRow | undefined, show: (cell: CapacityCell) => JSX.Element): JSX.Element[] =>
-    stages.map((stage) => {
-      const cell = row?.cells.find((one) => one.stage === stage);
-      return <Fragment key={stage}>{cell ? show(cell) : <td data-stage={stage}>–</td>}</Fragment>;
-    });
+/** The capacity of each step. `?cell=sale-8` opens the details of a figure, and `?rows=capacity` shows only browsing. */
+export function Ladder({ rows }: RowsProps): JSX.Element {
+  const table = drawLadder(
+    rows,
+    (row, cell) => shape('button', { type: 'button', 'data-capacity': cellIdOf(row, cell) }),
+    texts(),
+  );
+  // A shape has no event handlers, so the frame receives the clicks on the buttons of the table.
+  const open = ({ target }: MouseEvent): void => {
+    const cell = (target as HTMLElement).dataset['capacity'];
+    if (cell !== undefined) setParameters({ cell });
+  };
   return (
-    <tbody class="capacity">
-      {rows.map((row) => (
-        <Fragment key={idOf(row)}>
-          <tr>
-            <th scope="row">
-              {t.rows[idOf(row)]} <small>{t.measure[idOf(row)]}</small>
-            </th>
-            {cellsOf(row, (cell) => (
-              <RateCell row={row} cell={cell} hasFocus={cell.stage === focus} />
-            ))}
-          </tr>
-          <tr class="limiters">
-            <th scope="row">{t.bottleneck}</th>
-            {cellsOf(row, ({ stage, limiter }) => (
-              <td data-stage={stage}>{t.limiter(limiter)}</td>
-            ))}
-          </tr>
-        </Fragment>
+    <div class="matrix-frame" data-rows={parameter('rows')} onClick={open}>
+      <Picture shape={table} />
+      {rows.map((row) => {
+        const cell = stepsOf(row).find((one) => cellIdOf(row, one) === parameter('cell'));
+        return cell && <CapacityRun key={idOf(row)} row={row} cell={cell} />;
+      })}
+    </div>
+  );
+}
+
+/** The capacities of a stage, with the shops in which they were measured. These shops differ from the stage's picture. */
+export function Measured({ rows, stage }: RowsProps & { readonly stage: number }): JSX.Element | null {
+  const t = texts();
+  const steps = (rows[0] ? stepsOf(rows[0]) : []).filter(
+    (step) => step.stage === stage && step.variant !== 'large-machine',
+  );
+  if (steps[0] === undefined) return null;
+  return (
+    <div class="measured">
+      <p class="muted">{t.measuredWith(steps[0].instances)}</p>
+      {steps.map((step) => (
+        <p key={keyOf(step)}>
+          <span class="muted">
+            {t.size(step.clusters, step.cores)} {stage === 10 && t.additions[keyOf(step)]}
+          </span>
+          {rows.map((row) => {
+            const cell = findStep(row, keyOf(step));
+            return (
+              cell && (
+                <span key={idOf(row)}>
+                  <b>
+                    {t.rows[idOf(row)]} {rateOf(cell)}
+                  </b>{' '}
+                  {describeStep(row, cell, t)}{' '}
+                  {steps.length === 1 && <span class="muted">{t.limitedBy(t.limiter(cell.limiter))}</span>}
+                </span>
+              )
+            );
+          })}
+        </p>
       ))}
-      <tr class="cores">
-        <th scope="row">
-          {t.cores} <small>{t.coresMeasure}</small>
-        </th>
-        {cellsOf(rows[0], ({ stage, cores, clusters }) => (
-          <td data-stage={stage}>
-            {cores.toFixed(1)}
-            {clusters > 1 && <small>{t.clusters(clusters)}</small>}
-          </td>
-        ))}
-      </tr>
-    </tbody>
+    </div>
   );
 }
 
-function RateCell({ row, cell, hasFocus }: CellProps & { readonly hasFocus: boolean }): JSX.Element {
-  const classes = ['rate', stepTo(row, cell)?.kind, hasFocus && 'focus'];
-  const id = `${idOf(row)}-${cell.stage}`;
-  return (
-    <td data-stage={cell.stage} class={classes.filter(Boolean).join(' ')}>
-      <button type="button" data-capacity={id} onClick={() => setParameters({ cell: id })}>
-        <Picture shape={drawStep(row, cell)} />
-        <span>{formatFigure(cell.rate.median, 'per-second')}</span>
-        <small>{describeStep({ row, cell }) || '\u00a0'}</small>
-      </button>
-    </td>
-  );
-}
-
-/** The capacity of a stage under one workload, in one line. */
-export function CapacityLine({ row, cell }: CellProps): JSX.Element {
-  const t = texts();
-  const [title, step] = [t.rows[idOf(row)], describeStep({ row, cell })];
-  return (
-    <p>
-      <b class={stepTo(row, cell)?.kind === 'gain' ? 'rating cured' : 'rating good'}>
-        {step === '' ? title : `${title}: ${step}`}
-      </b>{' '}
-      {formatFigure(cell.rate.median, 'per-second')} · {t.carries(cell.cores, t.limiter(cell.limiter))}
-    </p>
-  );
-}
-
-/** The capacity of a stage beside those of the others, and the machines that limit it. */
-export function CapacityRun({ row, cell, close }: CellProps & { readonly close: () => void }): JSX.Element {
+/** The rate of each shop of a step, and the machines that limit it. */
+function CapacityRun({ row, cell }: { readonly row: CapacityRow; readonly cell: CapacityCell }): JSX.Element {
   const [t, common] = [texts(), matrixTexts()];
-  const { stage, rate, limiter, isStandIn, doubts } = cell;
+  const { stage, rates, limiter, isStandIn, doubts } = cell;
+  const title = common.runOf(stage, `${nameStep(row, cell, t)} · ${t.rows[idOf(row)]}`);
   return (
-    <Dialog title={common.runOf(stage, t.rows[idOf(row)])} close={close}>
+    <Dialog title={title} close={() => setParameters({ cell: undefined })}>
       <div class="cell-run">
         <p>
-          <b>{formatFigure(rate.median, 'per-second')}</b>
-          <span class="muted">{formatRange(spreadOf(cell), 'per-second')}</span> ·{' '}
-          {t.carries(cell.cores, t.limiter(limiter))}
+          <b>{rateOf(cell)}</b>
+          <span class="muted">
+            {t.eachShop} {rates.join(' · ')}
+          </span>
+        </p>
+        <p>
+          {t.measuredWith(cell.instances)} · {t.size(cell.clusters, cell.cores)}
         </p>
         {limiter === 'computer' && <p>{t.computer}</p>}
         {doubts.length > 0 && <p>{common.doubtful}</p>}
-        <Picture shape={drawCapacities(row, stage, common.atEachStage(t.rows[idOf(row)]))} />
         <p class="muted">{t.machines}</p>
         <Picture shape={drawMachines(cell, t.machines)} />
         <p class="muted requests">

@@ -26,7 +26,7 @@ export function Change({ plan, marksNew = true }: { readonly plan: StagePlan; re
       direction: direction.value,
       before: earlier,
       minHeight: direction.value === 'across' ? heightOfAll(plans.value) : 0,
-      texts: { title: t.pictureOf(drawn.number), visitors: t.visitors, machine: t.machine },
+      texts: { ...t, title: t.pictureOf(drawn.number) },
     });
   return (
     <div class={before === undefined ? 'change single' : 'change'} ref={figures}>

@@ -1,7 +1,11 @@
 import type { JSX } from 'preact';
+import { capacityRowsOf } from '#pictures/capacity.js';
+import { countShops } from '#pictures/ladder.js';
 import { Command } from '../parts/command.js';
 import { parameter } from '../shell/address.js';
 import { language } from '../shell/language.js';
+import { Link } from '../shell/link.js';
+import { Ladder } from './capacity.js';
 import { texts as capacityTexts } from './capacity-texts.js';
 import { plans } from './chosen-stage.js';
 import { Matrix } from './matrix.js';
@@ -10,11 +14,45 @@ import type { Recording } from './recording.js';
 
 const mbPerGb = 1_024;
 
-/** The matrix of all stages, with its legend and its origin. */
-export function Comparison({ recording }: { readonly recording: Recording }): JSX.Element {
-  const t = texts();
-  const { machine, recordedAt, stages, matrix, capacity } = recording;
+interface Props {
+  readonly recording: Recording;
+}
+
+/** The capacity ladder and the matrix of pressures. A projector has room for only one of the two tables. */
+export function Comparison({ recording }: Props): JSX.Element {
+  const { matrix, capacity } = recording;
+  if (capacity === undefined) return <Pressures recording={recording} />;
+  const isPresenting = parameter('present') !== undefined;
+  const namesPressure = matrix.some(({ id }) => (parameter('rows') ?? parameter('cell'))?.startsWith(id));
+  if (isPresenting && (namesPressure || parameter('focus'))) return <Pressures recording={recording} />;
+  const t = capacityTexts();
+  return (
+    <>
+      <section class="stage-comparison">
+        <header>
+          <h1>{t.heading}</h1>
+          {isPresenting && <Link to={`/stages/all?rows=${matrix.at(-1)?.id}`}>{texts().pressures} →</Link>}
+        </header>
+        <Ladder rows={capacityRowsOf(recording)} />
+        <p class="muted">{t.method(countShops(capacity))}</p>
+        <p class="muted hint">
+          {t.workload(capacity.workload)} {describeOrigin(capacity)}
+        </p>
+      </section>
+      {!isPresenting && <Pressures recording={recording} />}
+    </>
+  );
+}
+
+function describeOrigin({ recordedAt, machine }: Pick<Recording, 'recordedAt' | 'machine'>): string {
   const date = new Intl.DateTimeFormat(language.value, { dateStyle: 'long' }).format(new Date(recordedAt));
+  return texts().recorded(date, machine.cores, Math.round(machine.memoryMb / mbPerGb));
+}
+
+/** The matrix of all stages, with its legend and its origin. */
+function Pressures({ recording }: Props): JSX.Element {
+  const t = texts();
+  const { version, stages, matrix } = recording;
   const missing = plans.value.flatMap(({ number }) =>
     stages.some(({ stage }) => stage === number) ? [] : number,
   );
@@ -31,12 +69,10 @@ export function Comparison({ recording }: { readonly recording: Recording }): JS
       </header>
       <Matrix recording={recording} focus={Number(parameter('focus'))} />
       <p class="muted">
-        <span class="hint">{capacity && capacityTexts().workload(capacity.workload)}</span>{' '}
-        <span class={hasDoubts ? undefined : 'hint'}>{hasDoubts ? t.doubtful : t.opens}</span>
+        {t.method(version)} {hasDoubts && `· ${t.doubtful}`}
       </p>
-      <p class="muted origin">
-        {t.recorded(date, machine.cores, Math.round(machine.memoryMb / mbPerGb))}{' '}
-        {missing.length === 0 ? t.again : t.missing(missing.join(', '))}{' '}
+      <p class="muted hint">
+        {t.opens} {describeOrigin(recording)} {missing.length === 0 ? t.again : t.missing(missing.join(', '))}{' '}
         <Command text="npx tristate evolution --record" /> {t.asFile}{' '}
         <Command text="npx tristate evolution --recorded --html stages.html" />
       </p>

@@ -1,11 +1,10 @@
 import type { JSX } from 'preact';
 import type { MatrixRow } from '#contract/console/evolution.js';
-import { capacityRowsOf, idOf } from '#pictures/capacity.js';
 import { formatFigure } from '#pictures/figure-text.js';
 import { cellStyleOf, changeAt } from '#pictures/matrix.js';
 import { parameter, setParameters } from '../shell/address.js';
 import { Link } from '../shell/link.js';
-import { CapacityRows, CapacityRun } from './capacity.js';
+import { texts as capacityTexts } from './capacity-texts.js';
 import { CellRun } from './cell-run.js';
 import { texts, textsOf } from './matrix-texts.js';
 import type { Recording } from './recording.js';
@@ -16,16 +15,21 @@ interface MatrixProps {
   readonly focus: number;
 }
 
-/** Pressures by stages. `?cell=searches-6` opens the run of a cell. */
+/** Pressures by stages. `?cell=searches-6` opens the run of a cell, and `?rows=searches` hides the rows after that one. */
 export function Matrix({ recording, focus }: MatrixProps): JSX.Element {
   const { stages, matrix } = recording;
-  const capacities = capacityRowsOf(recording);
   const t = texts();
   const [, id, stage] = /^(.+)-(\d+)$/.exec(parameter('cell') ?? '') ?? [];
   const opened = matrix.find((row) => row.id === id);
   const index = opened?.cells.findIndex((cell) => cell.stage === Number(stage)) ?? -1;
-  const rows = (isGain: boolean): JSX.Element[] =>
-    matrix.filter((row) => row.isGain === isGain).map((row) => <Row key={row.id} row={row} focus={focus} />);
+  const lastShown = matrix.findIndex((row) => row.id === parameter('rows'));
+  const rows = (isGain: boolean): (JSX.Element | false)[] =>
+    matrix.map(
+      (row, place) =>
+        row.isGain === isGain && (
+          <Row key={row.id} row={row} focus={focus} isHidden={lastShown >= 0 && place > lastShown} />
+        ),
+    );
   const group = (title: string, isGain: boolean): JSX.Element | false =>
     matrix.some((row) => row.isGain === isGain) && (
       <tbody class={isGain ? 'gains' : 'prices'}>
@@ -37,8 +41,6 @@ export function Matrix({ recording, focus }: MatrixProps): JSX.Element {
         {rows(isGain)}
       </tbody>
     );
-  const capacity = capacities.find((row) => idOf(row) === id);
-  const openedCapacity = capacity?.cells.find((cell) => cell.stage === Number(stage));
   const close = (): void => setParameters({ cell: undefined });
   return (
     <div class="matrix-frame">
@@ -49,28 +51,31 @@ export function Matrix({ recording, focus }: MatrixProps): JSX.Element {
             {stages.map(({ stage: number }) => (
               <th key={number} scope="col" class={number === focus ? 'focus' : undefined}>
                 <Link to={`/stages/${number}`}>
-                  <b>{number}</b> {t.stages[number - 1]}
+                  <b>{number}</b> {capacityTexts().stages[number - 1]}
                 </Link>
               </th>
             ))}
           </tr>
         </thead>
-        {capacities.length > 0 && (
-          <CapacityRows rows={capacities} stages={stages.map((one) => one.stage)} focus={focus} />
-        )}
         {group(t.pressure, true)}
         {group(t.price, false)}
       </table>
       {opened !== undefined && index >= 0 && <CellRun key={id} row={opened} index={index} close={close} />}
-      {capacity && openedCapacity && <CapacityRun row={capacity} cell={openedCapacity} close={close} />}
     </div>
   );
 }
 
-function Row({ row, focus }: { readonly row: MatrixRow; readonly focus: number }): JSX.Element {
+interface RowProps {
+  readonly row: MatrixRow;
+  readonly focus: number;
+  /** A hidden row keeps its space, so the table does not move when a talk reveals the row. */
+  readonly isHidden: boolean;
+}
+
+function Row({ row, focus, isHidden }: RowProps): JSX.Element {
   const { pressure, measure } = textsOf(row);
   return (
-    <tr>
+    <tr class={isHidden ? 'unrevealed' : undefined}>
       <th scope="row">
         {pressure} <small>{measure}</small>
       </th>

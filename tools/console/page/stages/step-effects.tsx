@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import type { CapacityRow, MatrixRow } from '#contract/console/evolution.js';
 import { changeAt } from '#pictures/matrix.js';
-import { CapacityLine } from './capacity.js';
+import { Measured } from './capacity.js';
 import { texts, textsOf } from './matrix-texts.js';
 
 const changes = ['cured', 'eased', 'broken'] as const;
@@ -18,10 +18,7 @@ export function StepEffects({ rows, capacities, stage }: EffectsProps): JSX.Elem
   const indexIn = ({ cells }: MatrixRow): number => cells.findIndex((cell) => cell.stage === stage);
   return (
     <div class="effects">
-      {capacities.map((row) => {
-        const cell = row.cells.find((one) => one.stage === stage);
-        return cell && <CapacityLine key={row.experiment} row={row} cell={cell} />;
-      })}
+      <Measured rows={capacities} stage={stage} />
       {changes.map((change) => {
         const changed = rows.filter((row) => changeAt(row, indexIn(row)) === change);
         if (changed.length === 0) return null;

@@ -21,7 +21,7 @@ export function StoryTexts({ plan }: { readonly plan: StagePlan }) {
           <dd>
             {story[name]}{' '}
             {name === 'newProblem' && next !== undefined && (
-              <Link to={`/stages/${next}`}>{t.next(next)}</Link>
+              <Link to={`/stages/${next}`}>{plan.number === 1 ? t.partlyNext : t.next(next)}</Link>
             )}
           </dd>
         </div>

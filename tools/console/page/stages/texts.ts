@@ -1,5 +1,8 @@
 import { translations } from '../shell/language.js';
 
+/** The titles of the boxes in a picture are English already. */
+const untranslated: Readonly<Record<string, string>> = {};
+
 export const texts = translations(
   {
     timeline: 'Stages of the architecture',
@@ -9,11 +12,13 @@ export const texts = translations(
     gain: 'Gain',
     newProblem: 'New problem',
     next: (stage: number) => `solved at stage ${stage}`,
+    partlyNext: 'stage 2 ends only the competition',
     before: (stage: number) => `Before: stage ${stage}`,
     now: (stage: number) => `Stage ${stage}`,
     pictureOf: (stage: number) => `Processes and servers of stage ${stage}`,
     visitors: 'visitors',
     machine: 'machine',
+    boxTitles: untranslated,
     unavailable: 'The stages cannot be loaded. The console does not respond.',
     run: (stage: number) => `Run stage ${stage} here`,
     runs: 'This stage runs now.',
@@ -34,11 +39,19 @@ export const texts = translations(
     gain: '收益',
     newProblem: '新问题',
     next: (stage: number) => `由阶段 ${stage} 解决`,
+    partlyNext: '阶段 2 只解决争用',
     before: (stage: number) => `之前：阶段 ${stage}`,
     now: (stage: number) => `阶段 ${stage}`,
     pictureOf: (stage: number) => `阶段 ${stage} 的进程和服务器`,
     visitors: '访客',
     machine: '机器',
+    boxTitles: {
+      replica: '副本',
+      failover: '故障转移',
+      'control plane': '控制平面',
+      coordinator: '协调者',
+      store: '存储',
+    },
     unavailable: '无法加载各个阶段：控制台没有响应。',
     run: (stage: number) => `在此运行阶段 ${stage}`,
     runs: '该阶段正在运行。',

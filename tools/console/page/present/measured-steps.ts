@@ -5,7 +5,7 @@
 export const measuredSteps = {
   en: `/stages/all?rows=capacity
 Each line is a measured shop on equal, small machines. Browsing gains where a step relieves the bottleneck of the line above.
-The price is machines: from {capacity 1} on {cores 1} core to {capacity 10} on {cores 10} cores.
+The price is machines: {cores 1} core at stage 1, and {cores 10} cores at stage 10.
 
 If asked why Redis, and not a fourth search instance: while search is the bottleneck, add the search instance. Redis answers another pressure, which comes in a moment.
 
@@ -43,7 +43,7 @@ The last rows are the price in time and memory. So take a step when you meet its
 If asked where the shards go at stage 10: they are merged, because our coordinator supports only one database for orders. That is a limit of this shop, not of the pattern.`,
   zh: `/stages/all?rows=capacity
 每一行是一家实测的商店，都使用同样大小的小机器。哪一步缓解了上一行的瓶颈，浏览容量就在哪一步提升。
-代价是机器：从 {cores 1} 核的 {capacity 1} 到 {cores 10} 核的 {capacity 10}。
+代价是机器：阶段 1 是 {cores 1} 核，阶段 10 是 {cores 10} 核。
 
 如果有人问为什么加 Redis，而不是第四个搜索实例：只要瓶颈是搜索，就该加搜索实例。Redis 应对的是另一种压力，稍后就会看到。
 

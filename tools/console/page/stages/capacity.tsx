@@ -56,7 +56,8 @@ export function Measured({ rows, stage }: RowsProps & { readonly stage: number }
           <span class="muted">
             {t.size(step.clusters, step.cores)} {stage === 10 && t.additions[keyOf(step)]}
           </span>
-          {rows.map((row) => {
+          {/* Batching changes only the sale, which is the last row. */}
+          {rows.slice(step.variant === 'no-batching' ? -1 : 0).map((row) => {
             const cell = findStep(row, keyOf(step));
             return (
               cell && (

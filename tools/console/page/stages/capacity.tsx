@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import type { CapacityCell, CapacityRow } from '#contract/console/evolution.js';
-import { drawMachines, findStep, idOf, keyOf, stepsOf } from '#pictures/capacity.js';
+import { drawMachines, idOf, keyOf, stepsOf } from '#pictures/capacity.js';
 import { formatFigure } from '#pictures/figure-text.js';
 import { describeStep, drawLadder, nameStep } from '#pictures/ladder.js';
 import { shape } from '#pictures/shape.js';
@@ -44,33 +44,32 @@ export function Ladder({ rows }: RowsProps): JSX.Element {
 /** The capacities of a stage, with the shops in which they were measured. These shops differ from the stage's picture. */
 export function Measured({ rows, stage }: RowsProps & { readonly stage: number }): JSX.Element | null {
   const t = texts();
-  const steps = (rows[0] ? stepsOf(rows[0]) : []).filter(
-    (step) => step.stage === stage && step.variant !== 'large-machine',
-  );
+  const stepsAt = (row: CapacityRow): CapacityCell[] =>
+    stepsOf(row).filter((step) => step.stage === stage && step.variant !== 'large-machine');
+  const steps = rows.slice(0, 1).flatMap(stepsAt);
   if (steps[0] === undefined) return null;
+  const figureOf = (row: CapacityRow, cell: CapacityCell): JSX.Element => (
+    <span key={cellIdOf(row, cell)}>
+      <b>
+        {t.rows[idOf(row)]} {stage === 10 && idOf(row) === 'sale' && t.additions[keyOf(cell)]} {rateOf(cell)}
+      </b>{' '}
+      <span>{describeStep(row, cell, t)}</span>{' '}
+      {steps.length === 1 && <span class="muted">{t.limitedBy(t.limiter(cell.limiter))}</span>}
+    </span>
+  );
+  // Each layout gets a paragraph. Batching changes only the sale, so browsing is not repeated without batching.
+  const layouts = steps.filter(({ variant }) => variant !== 'no-batching');
   return (
     <div class="measured">
       <p class="muted">{t.measuredWith(steps[0].instances)}</p>
-      {steps.map((step) => (
-        <p key={keyOf(step)}>
-          <span class="muted">
-            {t.size(step.clusters, step.cores)} {stage === 10 && t.additions[keyOf(step)]}
-          </span>
-          {/* Batching changes only the sale, which is the last row. */}
-          {rows.slice(step.variant === 'no-batching' ? -1 : 0).map((row) => {
-            const cell = findStep(row, keyOf(step));
-            return (
-              cell && (
-                <span key={idOf(row)}>
-                  <b>
-                    {t.rows[idOf(row)]} {rateOf(cell)}
-                  </b>{' '}
-                  {describeStep(row, cell, t)}{' '}
-                  {steps.length === 1 && <span class="muted">{t.limitedBy(t.limiter(cell.limiter))}</span>}
-                </span>
-              )
-            );
-          })}
+      {layouts.map(({ clusters, cores }) => (
+        <p key={clusters}>
+          <span class="muted">{t.size(clusters, cores)}</span>
+          {rows.map((row) =>
+            stepsAt(row)
+              .filter((cell) => cell.clusters === clusters && cellIdOf(row, cell) !== 'capacity-no-batching')
+              .map((cell) => figureOf(row, cell)),
+          )}
         </p>
       ))}
     </div>

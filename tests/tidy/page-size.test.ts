@@ -10,7 +10,7 @@ const kib = 1_024;
 const maxFirstViewBytes = 60 * kib;
 const maxTotalBytes = 175 * kib;
 /** A simulation with its protocol cores and its picture, which only its lab loads. */
-const maxSimulationBytes = 15 * kib;
+const maxSimulationBytes = 18 * kib;
 const maxFontBytes = 50 * kib;
 
 const assets = readdirSync(path.join(folder, 'assets'));

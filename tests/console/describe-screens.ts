@@ -22,6 +22,7 @@ const screens = [
   '/labs',
   '/labs/cap',
   '/labs/commit',
+  '/labs/raft',
   '/load',
   '/talk',
 ];

@@ -82,6 +82,26 @@ describe('a link to a screen of the exported console', () => {
     expect(links.filter((link) => !/^#\/(?!experiments|load)/.test(link ?? ''))).toEqual([]);
   });
 
+  it.each(['raft', 'paxos', 'commit'])(
+    'opens the simulator %s with its controls in view, and plays it by key',
+    async (lab) => {
+      const { page } = watched;
+      await page.setViewportSize({ width: 1280, height: 720 });
+      await page.goto(`${url}#/labs/${lab}`);
+      await page.reload();
+      const { y, height } = (await page.getByRole('button', { name: 'Play' }).boundingBox())!;
+      expect(y + height).toBeLessThan(720);
+      await page.keyboard.press('Space');
+      await page.locator('.sentence small:text-matches("^[1-9]")').waitFor();
+      await page.keyboard.press('Space');
+      await page.getByRole('button', { name: 'Play' }).waitFor();
+      expect(await page.evaluate('scrollY')).toBe(0);
+      const paused = await page.locator('.sentence').innerText();
+      await page.keyboard.press('ArrowRight');
+      await page.locator('.sentence', { hasNotText: paused.split('\n').at(-1) }).waitFor();
+    },
+  );
+
   it('keeps the choice of a simulator through a reload, and goes back', async () => {
     const { page } = watched;
     await page.goto(`${url}#/labs`);

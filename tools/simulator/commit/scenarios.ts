@@ -56,23 +56,32 @@ export interface CommitRun {
   readonly members: ReadonlyMap<string, Member<CommitMessage>>;
 }
 
-/** One order under a fault. @param actions of a visitor, besides the fault */
-export function runCommit(
+/** Returns the group of one order at time 0. @param actions of a visitor, besides the scenario's fault */
+export function newCommitGroup(
   protocol: SimulatedProtocol,
   scenario: CommitScenario,
-  { actions = [], untilMs = commitUntilMs }: { actions?: readonly Action[]; untilMs?: number } = {},
-): CommitRun {
-  const group = new Group<CommitMessage>({
+  actions: readonly Action[],
+): Group<CommitMessage> {
+  return new Group<CommitMessage>({
     members,
     seed: 1,
     actions: [...parseActions(faults[scenario](protocol)), ...actions],
     delayMs: [delayMs, delayMs],
     nameOf: nameOfCommitMessage,
   });
-  return { group, members: runGroup(group, (name) => newMember(protocol, name), untilMs) };
 }
 
-function newMember(protocol: SimulatedProtocol, name: string): Member<CommitMessage> {
+/** Runs one order under a fault. */
+export function runCommit(
+  protocol: SimulatedProtocol,
+  scenario: CommitScenario,
+  { actions = [], untilMs = commitUntilMs }: { actions?: readonly Action[]; untilMs?: number } = {},
+): CommitRun {
+  const group = newCommitGroup(protocol, scenario, actions);
+  return { group, members: runGroup(group, (name) => newCommitMember(protocol, name), untilMs) };
+}
+
+export function newCommitMember(protocol: SimulatedProtocol, name: string): Member<CommitMessage> {
   if (name === 'customer') return new Customer();
   if (name === 'coordinator') return new Coordinator(protocol, branches);
   const branch = branches.indexOf(name as (typeof branches)[number]);

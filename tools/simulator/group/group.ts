@@ -38,6 +38,27 @@ export interface Due<Message> {
   readonly event: MemberEvent<Message>;
 }
 
+/** An event that a member has handled, with the effects that its core returned. */
+export interface Turn<Message> extends Due<Message> {
+  readonly effects: ReadonlyArray<MemberEffect<Message>>;
+}
+
+/** A message that an action dropped in flight (`drop`), or that could not be delivered (`lose`). */
+interface Loss<Message> {
+  readonly verb: 'drop' | 'lose';
+  readonly message: GroupMessage<Message>;
+}
+
+/** A change that no member handles: a crash, a change of the network, or the loss of a message. */
+export type Incident<Message> = Exclude<Action, { readonly verb: 'drop' }> | Loss<Message>;
+
+export interface Timer {
+  /** Increases with each timer that the group sets, so that a replaced timer does not fire. */
+  readonly round: number;
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
 export interface MemberState {
   isRunning: boolean;
   isCut: boolean;
@@ -45,7 +66,7 @@ export interface MemberState {
   records: object[];
   /** Number of starts: a timer of an earlier life does not fire. */
   life: number;
-  readonly timers: Map<string, number>;
+  readonly timers: Map<string, Timer>;
 }
 
 type Task<Message> =
@@ -71,10 +92,12 @@ export class Group<Message> {
   readonly events: ProtocolEvent[] = [];
   readonly states = new Map<string, MemberState>();
   nowMs = 0;
+  /** Called after each incident. */
+  onIncident: ((incident: Incident<Message>) => void) | undefined;
   private readonly agenda = new Agenda<Task<Message>>();
   private readonly random: () => number;
-  /** Pairs of members without a connection. */
-  private readonly unlinked = new Set<string>();
+  /** Pairs of members without a connection, as two names with a space between them. */
+  readonly unlinked = new Set<string>();
   /** For the events of each message. */
   private readonly sentAtUs = new Map<number, number>();
   private timerRounds = 0;
@@ -121,8 +144,8 @@ export class Group<Message> {
           break;
         case 'schedule': {
           const round = ++this.timerRounds;
-          state.timers.set(effect.timer, round);
           const atMs = this.nowMs + this.between(effect.minMs, effect.maxMs);
+          state.timers.set(effect.timer, { round, fromMs: this.nowMs, untilMs: atMs });
           this.agenda.add(atMs, { kind: 'timer', member, life: state.life, timer: effect.timer, round });
           break;
         }
@@ -150,7 +173,7 @@ export class Group<Message> {
     if (planned.kind === 'arrival') return this.deliver(planned.message);
     const { member, life, timer: name, round } = planned;
     const state = this.stateOf(member);
-    if (!state.isRunning || state.life !== life || state.timers.get(name) !== round) return undefined;
+    if (!state.isRunning || state.life !== life || state.timers.get(name)?.round !== round) return undefined;
     state.timers.delete(name);
     return { atMs: this.nowMs, member, event: { kind: 'timer', name } };
   }
@@ -158,7 +181,7 @@ export class Group<Message> {
   private act(action: Action): Due<Message> | undefined {
     if (action.verb === 'drop') {
       const message = this.messages[action.message - 1];
-      if (message !== undefined && message.arrivesAtMs > this.nowMs) message.lostAtMs ??= this.nowMs;
+      if (message !== undefined && message.arrivesAtMs > this.nowMs) this.lose(message, 'drop');
       return undefined;
     }
     const { member } = action;
@@ -166,24 +189,33 @@ export class Group<Message> {
     if (state === undefined) return undefined;
     switch (action.verb) {
       case 'stop':
+        if (!state.isRunning) return undefined;
         this.stop(member);
-        return undefined;
+        break;
       case 'start':
         return state.isRunning ? undefined : this.startMember(member);
       case 'cut':
       case 'join':
         state.isCut = action.verb === 'cut';
-        return undefined;
+        break;
       case 'unlink':
         this.unlinked.add(pairOf(member, action.other));
-        return undefined;
+        break;
       case 'link':
         this.unlinked.delete(pairOf(member, action.other));
-        return undefined;
+        break;
       case 'request':
         if (!state.isRunning) return undefined;
         return { atMs: this.nowMs, member, event: { kind: 'request', value: action.value } };
     }
+    this.onIncident?.(action);
+    return undefined;
+  }
+
+  private lose(message: GroupMessage<Message>, verb: Loss<Message>['verb']): void {
+    if (message.lostAtMs !== undefined) return;
+    message.lostAtMs = this.nowMs;
+    this.onIncident?.({ verb, message });
   }
 
   private startMember(member: string): Due<Message> {
@@ -217,7 +249,7 @@ export class Group<Message> {
       this.stateOf(from).isCut ||
       this.unlinked.has(pairOf(from, to))
     )
-      message.lostAtMs ??= this.nowMs;
+      this.lose(message, 'lose');
     if (message.lostAtMs !== undefined) return undefined;
     const name = this.options.nameOf(message.message);
     this.record(to, { kind: 'received', message: name, from, sentAtUs: this.sentAtUs.get(id) ?? 0 });

@@ -1,6 +1,6 @@
 import type { Member as GroupMember, MemberEffect, MemberEvent } from '#protocols/consensus/member.js';
 import type { Effect, Entry, Event, Message, Timer } from '#protocols/consensus/raft/messages.js';
-import { Raft, type Disk, type Role } from '#protocols/consensus/raft/raft.js';
+import { Raft, type Disk } from '#protocols/consensus/raft/raft.js';
 import type { ConsensusStep } from '#protocols/trace/protocol-event.js';
 
 export type RaftMessage = Message<string>;
@@ -46,16 +46,10 @@ export class RaftMember implements GroupMember<RaftMessage> {
     private readonly plan: RaftPlan,
   ) {}
 
-  /** For pictures. */
-  describe(): { role: Role; term: number; committed: number; log: ReadonlyArray<Entry<string>> } {
-    const { raft } = this;
-    if (raft === undefined) return { role: 'follower', term: 0, committed: 0, log: [] };
-    const log: Array<Entry<string>> = [];
-    for (let index = raft.startIndex + 1; index <= raft.lastIndex; index++) {
-      const entry = raft.entryAt(index);
-      if (entry !== undefined) log.push(entry);
-    }
-    return { role: raft.role, term: raft.term, committed: raft.committedIndex, log };
+  /** The Raft core, which the console reads to draw the server. It exists once the server has started. */
+  get core(): Raft<string> {
+    if (this.raft === undefined) throw new Error(`${this.name} has not started`);
+    return this.raft;
   }
 
   step(event: MemberEvent<RaftMessage>): Effects {

@@ -1,10 +1,9 @@
+import { useMemo } from 'preact/hooks';
 import { protocolNames } from '#pictures/consensus/commit-texts.js';
 import { observeCommit, simulatedProtocols, type CommitScenario } from '#simulator/commit/scenarios.js';
 import { Bars } from '../../parts/bars.js';
 import { OutcomeMark } from '../../parts/outcome-mark.js';
 import { duration, translations } from '../../shell/language.js';
-import type { Choice } from './simulation.js';
-import { heldKindOf } from './run-choice.js';
 
 const texts = translations(
   {
@@ -24,9 +23,12 @@ const texts = translations(
 );
 
 /** Every protocol runs to its end, which takes a few milliseconds. */
-export function CommitComparison({ choice: { scenario } }: { readonly choice: Choice }) {
+export function CommitComparison({ scenario }: { readonly scenario: string }) {
   const t = texts();
-  const outcomes = simulatedProtocols.map((protocol) => observeCommit(protocol, scenario as CommitScenario));
+  const outcomes = useMemo(
+    () => simulatedProtocols.map((protocol) => observeCommit(protocol, scenario as CommitScenario)),
+    [scenario],
+  );
   const max = Math.max(...outcomes.map(({ knownAfterMs }) => knownAfterMs));
   return (
     <section class="comparison">
@@ -40,7 +42,7 @@ export function CommitComparison({ choice: { scenario } }: { readonly choice: Ch
               {isRejected ? t.aborted : t.committed}
             </>
           );
-          const isReserved = heldKindOf(protocol) === 'reserved';
+          const isReserved = protocol === 'tcc';
           return (
             <section key={protocol} class="act">
               <h3>{protocolNames[protocol]}</h3>

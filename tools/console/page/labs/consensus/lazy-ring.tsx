@@ -1,15 +1,16 @@
 import type { FunctionComponent } from 'preact';
 import { lazy } from '../../parts/lazy.js';
 import type { PictureProps } from '../lab-view.js';
-import type { Simulation } from './simulation.js';
+import type { Simulation, View } from './simulation.js';
 
 /** A lab loads only the cores of its own protocols. */
-const newPicture = (
-  loadSimulation: () => Promise<{ readonly simulation: Simulation }>,
+const newPicture = <Message, Shown extends View>(
+  loadSimulation: () => Promise<{ readonly simulation: Simulation<Message, Shown> }>,
 ): FunctionComponent<PictureProps> =>
   lazy(async () => {
     const [{ simulation }, { Ring }] = await Promise.all([loadSimulation(), import('./ring.js')]);
-    return ({ events }) => <Ring simulation={simulation} events={events} />;
+    // The player passes a simulation only the messages and views that the same simulation has produced.
+    return ({ events }) => <Ring simulation={simulation as unknown as Simulation} events={events} />;
   });
 
 export const PaxosPicture = newPicture(() => import('./paxos-simulation.js'));

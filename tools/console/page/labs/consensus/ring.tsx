@@ -1,13 +1,14 @@
 import { useSignal, type Signal } from '@preact/signals';
-import { useEffect, useRef } from 'preact/hooks';
+import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { parseActions, writeAction, type Action } from '#simulator/group/action.js';
-import { OutcomeMark } from '../../parts/outcome-mark.js';
+import { isForPage } from '../../present/keys.js';
 import { parameter, setParameters } from '../../shell/address.js';
-import { duration, language, translations } from '../../shell/language.js';
+import { language, translations } from '../../shell/language.js';
 import { run } from '../../shell/live.js';
 import type { PictureProps } from '../lab-view.js';
-import type { Choice, Simulation, Moment } from './simulation.js';
-import { memberName } from './member-name.js';
+import { Processes } from './processes.js';
+import { momentOf, record, sentenceOf } from './record.js';
+import { wordsIn, type Choice, type Frame, type Recording, type Simulation } from './simulation.js';
 
 export interface RingProps extends PictureProps {
   readonly simulation: Simulation;
@@ -18,106 +19,143 @@ const texts = translations(
     time: 'Simulated time',
     play: 'Play',
     pause: 'Pause',
-    hint: 'Click on a message to drop it, and on a process to stop or start it. Later changes are then forgotten.',
+    back: 'Previous step',
+    next: 'Next step',
+    hint: 'The space bar plays, and ← → go step by step. Click a process to stop or start it, or a message to drop it.',
     undo: 'Undo my changes',
-    stop: (name: string) => `Stop ${name}`,
-    start: (name: string) => `Start ${name}`,
-    drop: (name: string, from: string, to: string) => `Drop ${name} from ${from} to ${to}`,
-    down: 'down',
-    cut: 'cut off',
-    group: 'Processes and messages',
-    locked: (time: string) => `locked ${time}`,
-    reserved: (time: string) => `reserved ${time}`,
-    steps: {
-      ...{ ready: 'waits for an order', asks: 'asks the services', decided: 'has decided', ended: 'is done' },
-      ...{ waits: 'waits', unknown: 'does not know', untouched: 'not asked yet' },
-    } as Readonly<Record<string, string>>,
+    command: 'Send a command',
   },
   {
     time: '模拟时间',
     play: '播放',
     pause: '暂停',
-    hint: '点击消息可丢弃它，点击进程可停止或启动它。之后的更改随即失效。',
+    back: '上一步',
+    next: '下一步',
+    hint: '按空格键播放，按 ← → 逐步查看。点击进程可停止或启动它，点击消息可丢弃它。',
     undo: '撤销我的更改',
-    stop: (name) => `停止 ${name}`,
-    start: (name) => `启动 ${name}`,
-    drop: (name, from, to) => `丢弃从 ${from} 到 ${to} 的 ${name}`,
-    down: '已停机',
-    cut: '已断开',
-    group: '进程与消息',
-    locked: (time) => `已锁定 ${time}`,
-    reserved: (time) => `已预留 ${time}`,
-    steps: {
-      ...{ ready: '等待订单', asks: '询问各服务', decided: '已决定', ended: '已完成' },
-      ...{ waits: '等待', unknown: '不知道结果', untouched: '尚未收到请求' },
-      ...{ prepared: '已准备', 'pre-committed': '已预提交', tried: '已预留', applied: '已执行' },
-      ...{ committed: '已提交', confirmed: '已确认', aborted: '已中止', cancelled: '已取消' },
-      ...{ leader: '领导者', follower: '跟随者', candidate: '候选者', 'pre-candidate': '预候选者' },
-      ...{ promised: '已承诺', accepted: '已接受', chosen: '已选定', learned: '已学到', read: '已读取' },
-    },
+    command: '发送命令',
   },
 );
 
-/** Real time of a frame. */
-const realFrameMs = 50;
-/** Time passes faster while no message is in flight. */
-const idlePace = 4;
-/** Moment of the first picture, when a message is in flight. */
-const firstFrame = 15;
+const tickMs = 33;
+/** Frames of simulated time that pass in a tick. Time passes faster while no labelled message is in flight. */
+const [busyPace, idlePace] = [0.4, 1.2];
+/** The player waits this long at each step, so that the visitor can read the sentence. */
+const readingMs = 2_200;
+/** The parameters of the address that change a run. */
+const runParameters = 'act do seed compacted dieAt acceptors learners scheme leader'.split(' ');
+
+const goTo = (atMs: number): void => setParameters({ at: String(Number(atMs.toFixed(3))) });
 
 /**
- * The processes of a group in a ring, with their messages. The cores run in this page. The address has the scenario, the
- * time and the visitor's actions, so that a link shows the same moment.
+ * The player of a simulation, whose protocol cores run in this page. The address has the scenario, the time and the
+ * visitor's actions, so that a link shows the same moment.
  */
 export function Ring({ simulation, events }: RingProps) {
   const t = texts();
   const choice = useChoice(simulation, events);
-  const { act, actions } = choice;
-  const untilMs = simulation.durationOf(choice);
-  const atMs = Math.min(untilMs, Number(parameter('at') ?? firstFrame * simulation.frameMs) || 0);
-  const moment = simulation.runUntil(choice, atMs);
-  /** An action in the past starts a new branch of time. */
+  const { scenario, act, actions } = choice;
+  const recording = useMemo(() => record(simulation, choice), [scenario, ...runParameters.map(parameter)]);
+  const { steps, untilMs } = recording;
+  const atMs = Math.max(0, Math.min(untilMs, Number(parameter('at')) || 0));
+  const moment = momentOf(recording, atMs);
+  const count = steps.filter((one) => one.atMs <= atMs).length;
+  const { situation, lesson } = simulation.textOf(scenario, language.value);
+  const showsLesson = atMs === untilMs && actions.length === 0;
+  const step = showsLesson ? undefined : steps[count - 1];
+  const isIdle = moment.messages.every(({ message }) => simulation.isBackground?.(message));
+  /** The visitor's later actions are forgotten. The action is a little later, to follow all events of this instant. */
   const add = (action: Action): void => {
-    const earlier = actions.filter((one) => one.atMs <= atMs);
-    setParameters({ do: [...earlier, action].map(writeAction).join(';') });
+    const next = { ...action, atMs: Number((atMs + 0.02).toFixed(3)) };
+    const all = [...actions.filter((one) => one.atMs <= atMs), next];
+    setParameters({ do: all.map(writeAction).join(';'), at: String(next.atMs) });
   };
-  const { situation, lesson } = simulation.textOf(choice.scenario, language.value);
-  const { Lanes, Comparison } = simulation;
+  // Without a leader, the command goes to another server, which refuses it.
+  const running = [...moment.members].filter(([, { isRunning }]) => isRunning);
+  const [leader = 'none'] = running.find(([, { mark }]) => mark === 'leader') ?? running[0] ?? [];
+  const { Comparison } = simulation;
   return (
-    <div class="group-simulation">
+    <div class="group-simulation" onClick={releaseFocus}>
       <div class="group-controls">
         {simulation.actsOf(choice, language.value).map((title, index) => (
           <button
             key={title}
             type="button"
             aria-pressed={index === act}
-            onClick={() => setParameters({ act: String(index), do: undefined })}
+            onClick={() => setParameters({ act: String(index), do: undefined, at: undefined })}
           >
             {title}
           </button>
         ))}
-      </div>
-      <p>{situation}</p>
-      <Processes moment={moment} atMs={atMs} add={add} />
-      <div class="group-time">
-        <Time {...{ atMs, untilMs, frameMs: simulation.frameMs, isIdle: moment.messages.length === 0 }} />
-        {Lanes !== undefined && <Lanes choice={choice} />}
-      </div>
-      {actions.length > 0 && (
-        <div class="group-controls">
+        <p class="muted">{situation}</p>
+        {simulation.takesCommands && (
+          <button
+            type="button"
+            onClick={() => add({ atMs, verb: 'request', member: leader, value: `y=${actions.length + 1}` })}
+          >
+            {t.command}
+          </button>
+        )}
+        {actions.length > 0 && (
           <button type="button" onClick={() => setParameters({ do: undefined })}>
             {t.undo}
           </button>
-        </div>
-      )}
-      {atMs >= untilMs && actions.length === 0 ? (
-        <p class="lesson">{lesson}</p>
-      ) : (
-        <p class="muted">{t.hint}</p>
-      )}
-      {Comparison !== undefined && <Comparison choice={choice} />}
+        )}
+      </div>
+      <div class="group-controls">
+        <Player
+          recording={recording}
+          atMs={atMs}
+          stepMs={simulation.frameMs * (isIdle ? idlePace : busyPace)}
+        />
+      </div>
+      <p class="sentence" aria-live="polite">
+        <small>{showsLesson ? '✓' : `${count} / ${steps.length}`}</small>
+        {showsLesson ? lesson : step === undefined ? t.hint : sentenceOf(simulation, step, language.value)}
+      </p>
+      <Processes {...{ simulation, moment, atMs, add }} active={step?.who ?? []} />
+      <Panel {...{ simulation, recording, atMs }} frame={moment} />
+      {Comparison && <Comparison scenario={scenario} />}
     </div>
   );
+}
+
+/** A button that keeps the focus after a mouse click would be pressed again by the space bar. */
+function releaseFocus({ detail }: MouseEvent): void {
+  if (detail > 0) (document.activeElement as HTMLElement).blur();
+}
+
+interface PanelProps extends Omit<PlayerProps, 'stepMs'> {
+  readonly simulation: Simulation;
+  readonly frame: Frame;
+}
+
+/** Shows one row for each process beside the picture. */
+function Panel({ simulation: { Lanes, summaryOf, legend }, recording, frame, atMs }: PanelProps) {
+  const summary = summaryOf?.(recording.events.slice(0, frame.eventCount), [...frame.members.keys()]);
+  return (
+    <div class="group-panel">
+      {summary && <b>{wordsIn(summary, language.value)}</b>}
+      {Lanes ? <Lanes recording={recording} atMs={atMs} /> : <Logs members={frame.members} />}
+      <p class="muted">{wordsIn(legend, language.value)}</p>
+    </div>
+  );
+}
+
+function Logs({ members }: Pick<Frame, 'members'>) {
+  return [...members].map(([name, { log }]) => (
+    <div key={name}>
+      {name}
+      <code class="log">
+        {log.map(({ text, number, isCommitted }, index) => (
+          <i key={index} class={isCommitted ? 'locked' : ''}>
+            <sup>{number}</sup>
+            {text}
+          </i>
+        ))}
+      </code>
+    </div>
+  ));
 }
 
 /** The address has priority over the latest run. */
@@ -136,175 +174,103 @@ function useChoice({ scenarios }: Simulation, events: RingProps['events']): Choi
   return { scenario, act: Number(parameter('act') ?? 0), actions: readActions(parameter('do')), parameter };
 }
 
-interface TimeProps {
+interface PlayerProps {
+  readonly recording: Recording;
   readonly atMs: number;
-  readonly untilMs: number;
-  readonly frameMs: number;
-  /** No message is in flight. */
-  readonly isIdle: boolean;
+  /** The simulated time that passes in one tick. */
+  readonly stepMs: number;
 }
 
-function Time({ atMs, untilMs, frameMs, isIdle }: TimeProps) {
+/** The buttons, the keys and the slider that move the time in the address. */
+function Player({ recording: { steps, untilMs }, atMs, stepMs }: PlayerProps) {
   const t = texts();
-  const isPlaying = usePlayer(atMs, untilMs, isIdle ? idlePace * frameMs : frameMs);
-  const button = useRef<HTMLButtonElement>(null);
-  const latestRun = run.value?.id;
-  const knownRun = useRef(latestRun);
-  // A run shows its simulation at once, also where the player is below the fold.
-  useEffect(() => {
-    if (latestRun === knownRun.current) return;
-    knownRun.current = latestRun;
-    setParameters({ at: '0' });
-    isPlaying.value = true;
-    button.current?.scrollIntoView({ block: 'nearest' });
-  }, [latestRun]);
+  const nextMs = steps.find((step) => step.atMs > atMs)?.atMs ?? untilMs;
+  const isAtStep = steps.some((step) => step.atMs === atMs);
+  const isPlaying = usePlaying(atMs, Math.min(nextMs, atMs + stepMs), isAtStep);
+  const stopAt = (ms: number): void => {
+    isPlaying.value = false;
+    goTo(ms);
+  };
+  const moves: Readonly<Record<string, (() => void) | undefined>> = {
+    ArrowLeft: () => stopAt(steps.findLast((step) => step.atMs < atMs)?.atMs ?? 0),
+    ArrowRight: () => stopAt(nextMs),
+    ' ': () => {
+      isPlaying.value = !isPlaying.value;
+      if (isPlaying.value) goTo(atMs === untilMs ? 0 : Math.min(nextMs, atMs + stepMs));
+    },
+  };
+  useKeys(moves);
   return (
     <>
-      <button type="button" ref={button} onClick={() => (isPlaying.value = !isPlaying.value)}>
+      <button type="button" class="primary" onClick={moves[' ']}>
         {isPlaying.value ? t.pause : t.play}
+      </button>
+      <button type="button" aria-label={t.back} onClick={moves['ArrowLeft']}>
+        ←
+      </button>
+      <button type="button" aria-label={t.next} onClick={moves['ArrowRight']}>
+        →
       </button>
       <input
         type="range"
         aria-label={t.time}
-        min={0}
-        max={untilMs}
-        step={frameMs}
+        max={Math.ceil(untilMs)}
         value={atMs}
-        onInput={(event) => setParameters({ at: event.currentTarget.value })}
+        onInput={(event) => stopAt(event.currentTarget.valueAsNumber)}
       />
-      <b>{atMs} ms</b>
+      <output aria-live="off">{Math.round(atMs)} ms</output>
     </>
   );
 }
 
-/** Moves the time in the address on while it is playing. */
-function usePlayer(atMs: number, untilMs: number, stepMs: number): Signal<boolean> {
+/** Returns whether the player runs. While it runs, each tick moves the time from `atMs` to `nextMs`. */
+function usePlaying(atMs: number, nextMs: number, isAtStep: boolean): Signal<boolean> {
   const isPlaying = useSignal(false);
   useEffect(() => {
+    if (nextMs === atMs) isPlaying.value = false;
     if (!isPlaying.value) return undefined;
-    const next = Math.min(untilMs, atMs + stepMs);
-    const timer = setTimeout(() => setParameters({ at: String(next) }), realFrameMs);
-    if (next === atMs) isPlaying.value = false;
+    const timer = setTimeout(() => goTo(nextMs), isAtStep ? readingMs : tickMs);
     return () => clearTimeout(timer);
-  }, [isPlaying.value, atMs]);
+  }, [isPlaying.value, atMs, nextMs]);
+  const latestRun = run.value?.id;
+  const knownRun = useRef(latestRun);
+  // A run of the lab plays its simulation from the beginning.
+  useEffect(() => {
+    if (latestRun === knownRun.current) return;
+    knownRun.current = latestRun;
+    goTo(0);
+    isPlaying.value = true;
+  }, [latestRun]);
   return isPlaying;
 }
 
-/** An address that somebody has changed by hand shows the scenario alone. */
+function useKeys(moves: Readonly<Record<string, (() => void) | undefined>>): void {
+  const latest = useRef(moves);
+  latest.current = moves;
+  useEffect(() => {
+    const listen = (event: KeyboardEvent): void => {
+      const move = latest.current[event.key];
+      const target = event.target as Element;
+      // The space bar presses a focused button or checkbox. It plays from a list, which keeps the focus after a choice.
+      const isSpace = event.key === ' ';
+      const isForPlayer = isForPage(event)
+        ? !(isSpace && target.matches('button, [type=checkbox]'))
+        : isSpace && target.matches('.lab select');
+      // Two runs side by side have two players, and only the first player takes the key.
+      if (move === undefined || !isForPlayer || event.defaultPrevented) return;
+      event.preventDefault();
+      move();
+    };
+    addEventListener('keydown', listen);
+    return () => removeEventListener('keydown', listen);
+  }, []);
+}
+
+/** An address that was changed by hand shows the scenario alone. Orders such as `/add` are for scenarios only. */
 function readActions(text = ''): Action[] {
   try {
-    return parseActions(text);
+    return text.includes('/') ? [] : parseActions(text);
   } catch {
     return [];
   }
-}
-
-interface ProcessesProps {
-  readonly moment: Moment;
-  readonly atMs: number;
-  readonly add: (action: Action) => void;
-}
-
-function Processes({ moment: { members, messages, hub }, atMs, add }: ProcessesProps) {
-  const t = texts();
-  const places = new Map(
-    members.map(({ name }, index) => [
-      name,
-      hub === undefined ? placeOf(index, members.length) : levelOf(index, members.length),
-    ]),
-  );
-  return (
-    <div class={hub === undefined ? 'ring' : 'ring levels'} role="group" aria-label={t.group}>
-      {hub !== undefined && <Links hub={places.get(hub)} places={[...places.values()]} />}
-      {members.map(({ name, state: { isRunning, isCut }, doing, number, log, held, outcome }) => (
-        <button
-          key={name}
-          type="button"
-          class={`member ${isRunning ? (isCut ? 'silent' : '') : 'down'} ${held?.kind ?? ''}`}
-          style={styleOf(places.get(name))}
-          title={isRunning ? t.stop(name) : t.start(name)}
-          onClick={() => add({ atMs, verb: isRunning ? 'stop' : 'start', member: name })}
-        >
-          <b>
-            {memberName(name)} {outcome !== undefined && <OutcomeMark outcome={outcome} />}
-          </b>
-          <span>{isRunning ? (isCut ? t.cut : `${t.steps[doing] ?? doing} ${number || ''}`) : t.down}</span>
-          {held !== undefined && <span class="held">{t[held.kind](duration(held.ms))}</span>}
-          {(log.length > 0 || hub === undefined) && (
-            <code class="log">
-              {log.map(({ text, isCommitted }, index) => (
-                <i key={index} class={isCommitted ? 'committed' : ''}>
-                  {text}
-                </i>
-              ))}
-            </code>
-          )}
-        </button>
-      ))}
-      {messages.map(({ name, message: { id, from, to, sentAtMs, arrivesAtMs } }) => (
-        <button
-          key={id}
-          type="button"
-          class="in-flight"
-          style={styleOf(
-            between(places.get(from), places.get(to), (atMs - sentAtMs) / (arrivesAtMs - sentAtMs)),
-          )}
-          title={t.drop(name, from, to)}
-          aria-label={t.drop(name, from, to)}
-          onClick={() => add({ atMs, verb: 'drop', message: id })}
-        >
-          <code>{name}</code>
-        </button>
-      ))}
-    </div>
-  );
-}
-
-interface Place {
-  readonly x: number;
-  readonly y: number;
-}
-
-/** Shares of the width and the height, from the top in the direction of a clock. */
-function placeOf(index: number, count: number): Place {
-  const angle = (2 * Math.PI * index) / count - Math.PI / 2;
-  return { x: 0.5 + 0.5 * Math.cos(angle), y: 0.5 + 0.5 * Math.sin(angle) };
-}
-
-/** The first member above the second one, and all others below it. */
-function levelOf(index: number, count: number): Place {
-  return index < 2 ? { x: 0.5, y: index / 2 } : { x: (index - 2) / Math.max(1, count - 3), y: 1 };
-}
-
-/** The connections of the member that talks to all others. */
-function Links({
-  hub = centre,
-  places,
-}: {
-  readonly hub: Place | undefined;
-  readonly places: readonly Place[];
-}) {
-  return (
-    <svg viewBox="0 0 1 1" preserveAspectRatio="none" aria-hidden="true">
-      {places.map(({ x, y }, index) => (
-        <path key={index} d={`M${hub.x} ${hub.y}L${x} ${y}`} />
-      ))}
-    </svg>
-  );
-}
-
-const centre: Place = { x: 0.5, y: 0.5 };
-
-function between(from: Place = centre, to: Place = centre, share: number): Place {
-  // A message leaves at the edge of its sender, and disappears at the edge of its receiver.
-  const part = 0.16 + 0.68 * share;
-  return { x: from.x + (to.x - from.x) * part, y: from.y + (to.y - from.y) * part };
-}
-
-/** Processes at the edge are completely visible. */
-function styleOf({ x, y }: Place = centre): { left: string; top: string } {
-  return {
-    left: `calc(var(--half-width) + (100% - 2 * var(--half-width)) * ${x})`,
-    top: `calc(var(--half-height) + (100% - 2 * var(--half-height)) * ${y})`,
-  };
 }

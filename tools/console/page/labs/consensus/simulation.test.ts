@@ -1,14 +1,17 @@
 import { expect, test } from '@jest/globals';
 import { parseActions } from '#simulator/group/action.js';
 import { commitGroup as commit } from './commit-group.js';
-import type { Choice, Simulation } from './simulation.js';
 import { simulation as paxos } from './paxos-simulation.js';
 import { simulation as raft } from './raft-simulation.js';
+import { momentOf, record, sentenceOf } from './record.js';
+import type { Choice, Simulation } from './simulation.js';
 
 const choose = (scenario: string, actions = '', act = 0): Choice => ({
   ...{ scenario, act, actions: parseActions(actions) },
   parameter: () => undefined,
 });
+const momentAt = (simulation: Simulation, choice: Choice, atMs: number) =>
+  momentOf(record(simulation, choice), atMs);
 
 test.each<[string, Simulation]>([
   ['Paxos', paxos],
@@ -17,30 +20,68 @@ test.each<[string, Simulation]>([
 ])('every scenario of %s runs to its end', (_name, simulation) => {
   for (const scenario of simulation.scenarios)
     for (const act of [0, ...simulation.actsOf(choose(scenario), 'en').keys()]) {
-      const choice = choose(scenario, '', act);
-      const { members } = simulation.runUntil(choice, simulation.durationOf(choice));
-      expect(members.some(({ log }) => log.length > 0)).toBe(scenario !== 'duel' || act === 1);
+      const members = [...momentAt(simulation, choose(scenario, '', act), Infinity).members.values()];
+      const hasResult = members.some(({ log, outcome }) => log.length > 0 || outcome !== undefined);
+      expect(hasResult).toBe(scenario !== 'duel' || act === 1);
     }
 });
 
 test('a dropped message and a stopped process change the simulation', () => {
-  const stateOf = (actions: string): readonly string[] =>
-    paxos.runUntil(choose('promise', actions), 24).messages.map(({ name }) => name);
-  expect(stateOf('').length).toBeGreaterThan(0);
-  expect(stateOf('1 drop 1; 1 drop 2')).toHaveLength(0);
-  const { members } = raft.runUntil(choose('first-election', '50 stop server-2'), 60);
-  expect(members.map(({ state }) => state.isRunning)).toEqual([true, false, true]);
+  const inFlight = (actions: string) => momentAt(paxos, choose('promise', actions), 24).messages;
+  expect(inFlight('').length).toBeGreaterThan(0);
+  expect(inFlight('1 drop 1; 1 drop 2')).toHaveLength(0);
+  const { members } = momentAt(raft, choose('first-election', '50 stop server-2'), 60);
+  expect([...members.values()].map(({ isRunning }) => isRunning)).toEqual([true, false, true]);
 });
 
 test('a service holds its locks until the coordinator is back, and the customer does not know the outcome', () => {
-  const { members } = commit.runUntil(choose('participants-block'), 4_000);
+  const { members } = momentAt(commit, choose('participants-block'), 4_000);
   expect(
-    members.map(({ name, doing, held }) => [name, doing, held && `${held.kind} ${Math.round(held.ms)}`]),
+    [...members].map(([name, { state, mark, heldFromMs }]) => [
+      name,
+      state[0],
+      heldFromMs && `${mark} ${Math.round(4_000 - heldFromMs)}`,
+    ]),
   ).toEqual([
-    ['customer', 'unknown', undefined],
-    ['coordinator', 'asks', undefined],
-    ['inventory', 'prepared', 'locked 3800'],
-    ['account', 'prepared', 'locked 3600'],
-    ['order', 'prepared', 'locked 3400'],
+    ['customer', 'does not know', undefined],
+    ['coordinator', 'asks the services', undefined],
+    ['inventory', 'voted yes', 'locked 3800'],
+    ['account', 'voted yes', 'locked 3600'],
+    ['order', 'voted yes', 'locked 3400'],
+  ]);
+});
+
+test('the Raft server whose election timer ends first asks for votes at that time, and a leader has no timer', () => {
+  const recording = record(raft, choose('first-election'));
+  const [[name, { timer }]] = [...momentOf(recording, 0).members].sort(
+    ([, one], [, other]) => one.timer.untilMs - other.timer.untilMs,
+  );
+  expect(recording.steps[0]).toMatchObject({
+    kind: 'timeout',
+    who: [name],
+    atMs: expect.closeTo(timer.untilMs),
+  });
+  for (const member of momentOf(recording, Infinity).members.values())
+    expect(member.timer === undefined).toBe(member.mark === 'leader');
+});
+
+test('a visitor who stops the leader at the end of a scenario sees the next election', () => {
+  const { steps } = record(raft, choose('replication', '260 stop server-1'));
+  expect(steps.filter(({ kind }) => kind === 'elected').map(({ number }) => number)).toEqual([1, 2]);
+});
+
+test.each([
+  [['server-2'], 'server-2 votes for', 'server-2 投票给'],
+  [['server-2', 'server-3'], 'server-2 and server-3 vote for', 'server-2、server-3 投票给'],
+  [
+    ['server-2', 'server-3', 'server-4', 'server-5'],
+    'server-2, 3, 4 and 5 vote for',
+    'server-2、3、4、5 投票给',
+  ],
+])('a sentence agrees with its subjects %j', (who, en, zh) => {
+  const step = { kind: 'votes', who, other: 'server-1', number: 1, atMs: 0 };
+  expect([sentenceOf(raft, step, 'en'), sentenceOf(raft, step, 'zh')]).toEqual([
+    expect.stringContaining(en),
+    expect.stringContaining(zh),
   ]);
 });

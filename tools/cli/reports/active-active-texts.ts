@@ -5,6 +5,7 @@ import type {
 } from '#labs/active-active/active-active-lab.js';
 import type { MergeAct } from '#labs/active-active/merge-act.js';
 import type { MergeRule } from '#labs/active-active/merge-rules.js';
+import { counted } from '#pictures/counted.js';
 import { alignColumns } from '../text-table.js';
 import { whole } from './figures.js';
 import type { LabTexts } from './lab-texts.js';
@@ -65,9 +66,13 @@ function describeLosses({
   rejected,
 }: Pick<MergeAct, 'forgotten' | 'soldTwice' | 'rejected'>): string {
   const parts = [
-    ...(forgotten > 0 ? [`${whole(forgotten)} confirmed sales are missing in the stock`] : []),
-    ...(soldTwice > 0 ? [`${whole(soldTwice)} pieces were sold twice`] : []),
-    ...(rejected > 0 ? [`${whole(rejected)} orders were rejected although pieces were left`] : []),
+    ...(forgotten > 0
+      ? [`${counted(forgotten, 'confirmed sale is', 'confirmed sales are')} missing in the stock`]
+      : []),
+    ...(soldTwice > 0 ? [`${counted(soldTwice, 'piece was', 'pieces were')} sold twice`] : []),
+    ...(rejected > 0
+      ? [`${counted(rejected, 'order was', 'orders were')} rejected although pieces were left`]
+      : []),
   ];
   return parts.length === 0 ? 'Nothing was lost.' : `${parts.join(', and ')}.`;
 }

@@ -10,6 +10,7 @@ import { tieShare } from '#labs/balancing/order-agreement.js';
 import { renderHtmlTable, renderPage, renderParagraph } from '#load/report/html-page.js';
 import { percentileCurve } from '#load/report/load-html.js';
 import { Histogram, type HistogramCounts } from '#protocols/histogram.js';
+import { counted } from '#pictures/counted.js';
 import { renderTable } from '../text-table.js';
 import type { LabTexts } from './lab-texts.js';
 
@@ -154,7 +155,7 @@ function describeAgreement({ contradictions, rows }: CompareResult): string {
 function describeMissed({ missedSchedules }: CompareResult): string[] {
   if (missedSchedules === 0) return [];
   return [
-    `! In ${missedSchedules} runs the load tester missed its schedule: the back ends stalled, or the machine was busy.`,
+    `! In ${counted(missedSchedules, 'run')} the load tester missed its schedule: the back ends stalled, or the machine was busy.`,
   ];
 }
 

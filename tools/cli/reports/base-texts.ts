@@ -1,5 +1,6 @@
 import type { BaseEvent, baseLab, BaseResult } from '#labs/base/base-lab.js';
 import type { Ending, KindSummary, Summary } from '#labs/base/tally.js';
+import { counted } from '#pictures/counted.js';
 import { alignColumns } from '../text-table.js';
 import { describeInvariants } from './describe-verdict.js';
 import { whole } from './figures.js';
@@ -14,7 +15,8 @@ export const baseTexts: LabTexts<(typeof baseLab)['params'], BaseEvent, BaseResu
     pages: 'product pages for each order',
   },
   steps: {
-    'open-accounts': ({ customers }) => `${customers} customers open an account`,
+    'open-accounts': ({ customers }) =>
+      `${counted(customers, 'customer opens', 'customers open')} an account`,
     'warm-up': ({ seconds }) => `warming up for ${seconds} s, then searching for the capacity`,
     'measure-capacity': ({ perSecond, seconds }) =>
       `${whole(perSecond)} requests per second, which is the capacity, ${seconds} s`,

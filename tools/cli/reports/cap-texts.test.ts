@@ -51,7 +51,5 @@ test('a loss violates the guarantee of CP, and none of AP', () => {
     '✓ CP stays consistent: 480 orders were rejected in 5 s without a replica, and no accepted order was lost.',
     '✓ AP stays available: 512 orders were accepted in 5 s without a replica, and 509 of them were lost, although each had been answered with 201.',
   ]);
-  expect(judge({ ...cp, lostBefore: 1 })).toEqual([
-    '✗ CP is not consistent: 1 acknowledged orders were lost.',
-  ]);
+  expect(judge({ ...cp, lostBefore: 1 })).toEqual(['✗ CP is not consistent: 1 acknowledged order was lost.']);
 });

@@ -1,4 +1,5 @@
 import { judgeAct, type CapAct, type capLab, type CapEvent, type CapResult } from '#labs/cap/cap-lab.js';
+import { counted } from '#pictures/counted.js';
 import { alignColumns } from '../text-table.js';
 import { renderCounts, whole } from './figures.js';
 import type { LabTexts } from './lab-texts.js';
@@ -26,13 +27,14 @@ export const capTexts: LabTexts<(typeof capLab)['params'], CapEvent, CapResult> 
   json: ({ acts }) => ({ acts: acts.map((act) => ({ ...act, verdict: describeVerdict(act) })) }),
   verdicts: {
     consistent: ({ refused, seconds }) =>
-      `CP stays consistent: ${whole(refused)} orders were rejected in ${seconds} s without a replica, and no accepted order was lost.`,
-    inconsistent: ({ lost }) => `CP is not consistent: ${whole(lost)} acknowledged orders were lost.`,
+      `CP stays consistent: ${counted(refused, 'order was', 'orders were')} rejected in ${seconds} s without a replica, and no accepted order was lost.`,
+    inconsistent: ({ lost }) =>
+      `CP is not consistent: ${counted(lost, 'acknowledged order was', 'acknowledged orders were')} lost.`,
     available: ({ accepted, lost, seconds }) =>
-      `AP stays available: ${whole(accepted)} orders were accepted in ${seconds} s without a replica, and ` +
+      `AP stays available: ${counted(accepted, 'order was', 'orders were')} accepted in ${seconds} s without a replica, and ` +
       (lost === 0
         ? 'none of them was lost in this run.'
-        : `${whole(lost)} of them were lost, although each had been answered with 201.`),
+        : `${counted(lost, 'of them was lost, although it', 'of them were lost, although each')} had been answered with 201.`),
   },
 };
 

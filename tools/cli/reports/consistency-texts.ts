@@ -2,6 +2,7 @@ import type { consistencyLab, ConsistencyEvent } from '#labs/consistency/consist
 import type { ConsistencyReport, ReadsReport } from '#labs/consistency/consistency-report.js';
 import { anomalies, type Anomaly } from '#protocols/consistency/guarantees.js';
 import type { Finding, StaleAge } from '#protocols/consistency/history-checker.js';
+import { counted } from '#pictures/counted.js';
 import { alignColumns } from '../text-table.js';
 import { whole } from './figures.js';
 import type { LabTexts } from './lab-texts.js';
@@ -28,9 +29,9 @@ export const consistencyTexts: LabTexts<
   result: renderReport,
   verdicts: {
     kept: ({ level }) => `No read violated the guarantee of ${level}.`,
-    broken: ({ level, violations }) => `${whole(violations)} reads violated the guarantee of ${level}.`,
+    broken: ({ level, violations }) => `${counted(violations, 'read')} violated the guarantee of ${level}.`,
     'nothing-promised': ({ violations }) =>
-      `eventual guarantees no order: ${whole(violations)} reads would violate the guarantees of a session.`,
+      `eventual guarantees no order: ${counted(violations, 'read')} would violate the guarantees of a session.`,
   },
 };
 
@@ -53,7 +54,7 @@ function renderReport(report: ConsistencyReport): string {
     ...(eventual === null ? [] : ([['eventual, same run', eventual]] as [string, ReadsReport][])),
   ];
   return [
-    `${name}: ${whole(reads)} reads and ${whole(writes)} writes in ${(durationMs / 1000).toFixed(1)} s${behind}`,
+    `${name}: ${counted(reads, 'read')} and ${counted(writes, 'write')} in ${(durationMs / 1000).toFixed(1)} s${behind}`,
     '',
     ...alignColumns(
       [

@@ -40,7 +40,7 @@ export const failoverTexts: LabTexts<(typeof failoverLab)['params'], FailoverEve
 };
 
 function renderLosses({ acknowledged, lost }: { acknowledged: number; lost: number }): string {
-  return `${whole(lost)} of ${whole(acknowledged)} acknowledged orders were lost`;
+  return `${whole(lost)} of ${whole(acknowledged)} acknowledged orders ${lost === 1 ? 'was' : 'were'} lost`;
 }
 
 function renderRound(act: FailoverRound): string {

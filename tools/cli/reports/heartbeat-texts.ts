@@ -1,5 +1,6 @@
 import type { Acts, EndAct } from '#labs/heartbeat/heartbeat-experiment.js';
 import type { HeartbeatEvent, heartbeatLab, HeartbeatResult } from '#labs/heartbeat/heartbeat-lab.js';
+import { counted } from '#pictures/counted.js';
 import { alignColumns } from '../text-table.js';
 import { whole } from './figures.js';
 import type { LabTexts } from './lab-texts.js';
@@ -39,8 +40,8 @@ function renderActs({ acts, lossShare, rounds, seed }: HeartbeatResult): string 
       `evicted in ${pauses} pauses of ${pauseMs} ms`,
       ...acts.map((act) => `${act.pauses[row]?.falseEvictions ?? 0}`),
     ]),
-    endRow(`detected ${rounds} kills after`, ({ kills }) => kills),
-    endRow(`detected ${rounds} silent machines after`, ({ cuts }) => cuts),
+    endRow(`detected ${counted(rounds, 'kill')} after`, ({ kills }) => kills),
+    endRow(`detected ${counted(rounds, 'silent machine')} after`, ({ cuts }) => cuts),
     [
       'evicted before the kill or the silence',
       ...acts.map(({ kills, cuts }) => `${kills.falseEvictions + cuts.falseEvictions}`),

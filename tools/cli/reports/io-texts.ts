@@ -2,6 +2,7 @@ import type { EchoCount } from '#labs/io/echo-client.js';
 import type { IoEvent, ioLab, IoResult } from '#labs/io/io-lab.js';
 import { modelNames, otherFiles, type Limit, type ModelName, type Refusal } from '#labs/io/io-models.js';
 import type { LimitedModel, Measurement } from '#labs/io/measure-model.js';
+import { counted } from '#pictures/counted.js';
 import { alignColumns } from '../text-table.js';
 import { tenth, whole } from './figures.js';
 import type { LabTexts } from './lab-texts.js';
@@ -27,16 +28,16 @@ export const ioTexts: LabTexts<(typeof ioLab)['params'], IoEvent, IoResult> = {
   help: `Models:\n${modelNames.map((name) => `  ${name.padEnd(13)}${models[name]}`).join('\n')}`,
   steps: {
     'start-server': ({ model }) => `starting the server: ${model}`,
-    measure: ({ model, connections }) => `measuring ${model} with ${countOf(connections)}`,
+    measure: ({ model, connections }) => `measuring ${model} with ${counted(connections, 'connection')}`,
   },
   result: renderResult,
   verdicts: {
     echoes: describeEchoes,
     crash: ({ refusal }) => describeRefusal(refusal),
     cpu: ({ connections, min, max }) =>
-      `With ${countOf(connections)}, an echo takes ${tenth(min.value)} µs of CPU with ${min.model}, and ${tenth(max.value)} µs with ${max.model}.`,
+      `With ${counted(connections, 'connection')}, an echo takes ${tenth(min.value)} µs of CPU with ${min.model}, and ${tenth(max.value)} µs with ${max.model}.`,
     idle: ({ connections, min, max }) =>
-      `With ${countOf(connections)} and no message, ${max.model} uses ${percent(max.value)} of a core, and ${min.model} ${percent(min.value)}.`,
+      `With ${counted(connections, 'connection')} and no message, ${max.model} uses ${percent(max.value)} of a core, and ${min.model} ${percent(min.value)}.`,
   },
 };
 
@@ -44,10 +45,6 @@ export function describeEchoes({ echoes, wrong, missing }: Omit<EchoCount, 'ms'>
   return wrong + missing === 0
     ? `All ${whole(echoes)} replies had the bytes that were sent.`
     : `Of ${whole(echoes + wrong + missing)} messages, ${whole(wrong)} got a reply with other bytes, and ${whole(missing)} got none.`;
-}
-
-function countOf(connections: number): string {
-  return `${whole(connections)} ${connections === 1 ? 'connection' : 'connections'}`;
 }
 
 function percent(share: number): string {
@@ -82,12 +79,12 @@ function renderResult({ measurements, limited, refused, cores, loadAverage }: Io
     '',
     ...limited.map(describeLimited),
     ...refused.map(({ model, refusal }) => `- ${model}: ${describeRefusal(refusal)}`),
-    `${cores} cores, load average ${tenth(loadAverage)}. Other load disturbs the figures.`,
+    `${counted(cores, 'core')}, load average ${tenth(loadAverage)}. Other load disturbs the figures.`,
   ].join('\n');
 }
 
 function describeLimited({ model, connections, limit }: LimitedModel): string {
-  return `- ${model} with ${countOf(connections)}: ${describeLimit(limit, connections)}`;
+  return `- ${model} with ${counted(connections, 'connection')}: ${describeLimit(limit, connections)}`;
 }
 
 function describeLimit(limit: Limit, connections: number): string {

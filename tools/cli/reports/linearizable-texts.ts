@@ -5,6 +5,7 @@ import type {
   LinearizableResult,
 } from '#labs/linearizable/linearizable-lab.js';
 import { maxHistoryMib, type HistoryNote } from '#labs/linearizable/read-history.js';
+import { counted } from '#pictures/counted.js';
 import { whole } from './figures.js';
 import type { LabTexts } from './lab-texts.js';
 
@@ -32,13 +33,13 @@ field "time". The file may have up to ${maxHistoryMib} MiB.
 Exit code: 0 linearizable, 1 not linearizable, 2 unknown`,
   steps: {
     'read-history': ({ history }) => `reading ${history}`,
-    search: ({ operations }) => `searching an order of ${whole(operations)} operations`,
+    search: ({ operations }) => `searching an order of ${counted(operations, 'operation')}`,
   },
   result: ({ keys, operations, steps, notes }) =>
     notes.map((note) => `${noteTexts[note]}\n`).join('') +
     (operations === 0
       ? ''
-      : `${whole(operations)} operations${keys === 1 ? '' : ` on ${whole(keys)} keys`}, ${whole(steps)} steps of the search`),
+      : `${counted(operations, 'operation')}${keys === 1 ? '' : ` on ${whole(keys)} keys`}, ${counted(steps, 'step')} of the search`),
   verdicts: {
     linearizable: () => 'linearizable: the operations have an order that explains every result.',
     'not-linearizable': describeContradiction,

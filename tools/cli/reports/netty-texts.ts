@@ -1,5 +1,6 @@
 import type { LoopModel } from '#labs/netty/loop-models.js';
 import type { MeasuredThreads, NettyEvent, nettyLab, NettyResult } from '#labs/netty/netty-lab.js';
+import { counted } from '#pictures/counted.js';
 import { alignColumns } from '../text-table.js';
 import { tenth, whole } from './figures.js';
 import { describeEchoes, describeRefusal } from './io-texts.js';
@@ -56,6 +57,6 @@ function renderResult({ measured, refused, workUs, cores }: NettyResult): string
       'right',
     ),
     ...refused.map(({ model, refusal }) => `- ${model}: ${describeRefusal(refusal)}`),
-    `${cores} cores: more threads than cores bring no more messages.`,
+    `${counted(cores, 'core')}: more threads than cores bring no more messages.`,
   ].join('\n');
 }

@@ -2,6 +2,7 @@ import type { ActSummary, PaxosRun, PaxosEvent, paxosLab, PaxosResult } from '#l
 import { paxosActTitle, paxosTexts as texts } from '#pictures/consensus/paxos-texts.js';
 import { drawDiagram } from '#protocols/trace/diagram/diagram.js';
 import { paxosScenarios } from '#simulator/paxos/scenarios.js';
+import { counted } from '#pictures/counted.js';
 import { hasColour } from '../status-line.js';
 import { alignColumns } from '../text-table.js';
 import { whole } from './figures.js';
@@ -37,7 +38,7 @@ export const paxosTexts: LabTexts<(typeof paxosLab)['params'], PaxosEvent, Paxos
 
 function renderRun({ act, members, events, omitted }: PaxosRun): string {
   const title = paxosActTitle(act, 'en');
-  const more = omitted === 0 ? '' : `… and ${whole(omitted)} more events\n`;
+  const more = omitted === 0 ? '' : `… and ${counted(omitted, 'more event')}\n`;
   const diagram = drawDiagram(events, { lanes: members, legend, colour: hasColour() });
   return `\n${title === undefined ? '' : `${title}\n\n`}${diagram}${more}`.trimEnd();
 }
@@ -94,5 +95,5 @@ function renderLesson({ scenario, ok, acts }: Extract<PaxosEvent, { readonly cod
 }
 
 function describeDifference(act: ActSummary): string {
-  return `${paxosActTitle(act.act, 'en') ?? act.act}: ${act.expected} chosen values were expected, and the acceptors chose ${describeChosen(act)}.`;
+  return `${paxosActTitle(act.act, 'en') ?? act.act}: ${counted(act.expected, 'chosen value was', 'chosen values were')} expected, and the acceptors chose ${describeChosen(act)}.`;
 }

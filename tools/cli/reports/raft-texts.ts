@@ -2,6 +2,7 @@ import type { RaftRun, RaftEvent, raftLab } from '#labs/raft/raft-lab.js';
 import { raftTexts as texts } from '#pictures/consensus/raft-texts.js';
 import { drawDiagram } from '#protocols/trace/diagram/diagram.js';
 import { raftScenarios } from '#simulator/raft/scenarios.js';
+import { counted } from '#pictures/counted.js';
 import { hasColour } from '../status-line.js';
 import { alignColumns } from '../text-table.js';
 import { whole } from './figures.js';
@@ -34,7 +35,7 @@ export const raftTexts: LabTexts<(typeof raftLab)['params'], RaftEvent, RaftRun>
     lesson: ({ scenario, ok, conflicts }) => {
       if (ok) return indent(texts.en[scenario].lesson).trimStart();
       return conflicts > 0
-        ? `The servers have committed different entries in ${conflicts} places of the log.`
+        ? `The servers have committed different entries in ${counted(conflicts, 'place')} of the log.`
         : 'The run differs from the description of the scenario.';
     },
   },

@@ -1,4 +1,5 @@
 import type { EndedClient, RmiEvent, rmiLab, RmiResult } from '#labs/rmi/rmi-lab.js';
+import { counted } from '#pictures/counted.js';
 import { alignColumns } from '../text-table.js';
 import { whole } from './figures.js';
 import type { LabTexts } from './lab-texts.js';
@@ -11,10 +12,10 @@ export const rmiTexts: LabTexts<(typeof rmiLab)['params'], RmiEvent, RmiResult> 
   },
   help: 'The commands above also work with programs written in Java. The lab needs no Java.',
   steps: {
-    connect: ({ clients }) => `connecting ${clients} clients`,
+    connect: ({ clients }) => `connecting ${counted(clients, 'client')}`,
     renew: ({ leaseMs }) => `holding the references longer than a lease of ${whole(leaseMs / 1_000)} s`,
-    release: ({ clients }) => `ending ${whole(clients)} clients regularly`,
-    kill: ({ clients }) => `killing ${clients} clients`,
+    release: ({ clients }) => `ending ${counted(clients, 'client')} regularly`,
+    kill: ({ clients }) => `killing ${counted(clients, 'client')}`,
   },
   result: ({ clients, callUs }) =>
     [

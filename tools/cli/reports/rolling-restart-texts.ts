@@ -1,4 +1,5 @@
 import type { Restart } from '#labs/rolling-restart/restart-member.js';
+import { counted } from '#pictures/counted.js';
 import type {
   RollingEvent,
   rollingRestartLab,
@@ -27,7 +28,7 @@ export const rollingRestartTexts: LabTexts<
     'The next one follows when the shop is calm (no instance is overloaded or in its slow start), or after 20 s.\n' +
     'Exit code 1: a request failed, an invariant is violated, or a process did not restart.',
   steps: {
-    'open-accounts': ({ clients }) => `${clients} customers open an account`,
+    'open-accounts': ({ clients }) => `${counted(clients, 'customer opens', 'customers open')} an account`,
     'raise-rate': ({ rate, seconds }) =>
       `raising the rate to ${whole(rate)} requests per second, ${seconds} s`,
     'start-load': () => 'starting the load',

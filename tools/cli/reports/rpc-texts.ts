@@ -9,6 +9,7 @@ import {
 } from '#labs/rpc/layers.js';
 import type { RpcEvent, rpcLab, RpcResult } from '#labs/rpc/rpc-lab.js';
 import type { StepTimes, TransportName } from '#labs/rpc/steps.js';
+import { counted } from '#pictures/counted.js';
 import { renderTable } from '../text-table.js';
 import { tenth, whole } from './figures.js';
 import type { LabTexts } from './lab-texts.js';
@@ -69,7 +70,7 @@ export const rpcTexts: LabTexts<(typeof rpcLab)['params'], RpcEvent, RpcResult> 
     effects: ({ ok, falseFailures, falseSuccesses }) =>
       ok
         ? 'No call that was reported as not begun has an effect, and no success lacks one.'
-        : `${falseFailures} calls that were reported as not begun have an effect, and ${falseSuccesses} successes lack one.`,
+        : `${counted(falseFailures, 'call that was reported as not begun has', 'calls that were reported as not begun have')} an effect, and ${counted(falseSuccesses, 'success lacks', 'successes lack')} one.`,
     steps: ({ totalsUs }) =>
       `A call takes ${whole(totalsUs.rpc)} µs over the RPC, ${whole(totalsUs.http)} µs over HTTP and ${whole(totalsUs.grpc)} µs over gRPC.`,
   },
@@ -78,7 +79,12 @@ export const rpcTexts: LabTexts<(typeof rpcLab)['params'], RpcEvent, RpcResult> 
 function renderReplies(replies: readonly Replies[]): string {
   const callers = replies[0]?.callers ?? 0;
   return renderTable(
-    [`${callers} callers share a connection`, 'own reply', 'wrong reply', 'no reply'],
+    [
+      `${counted(callers, 'caller shares', 'callers share')} a connection`,
+      'own reply',
+      'wrong reply',
+      'no reply',
+    ],
     replies.map(({ layer, correct, wrong, unanswered }) => [
       layers[layer],
       ...[correct, wrong, unanswered].map(whole),
@@ -89,7 +95,7 @@ function renderReplies(replies: readonly Replies[]): string {
 function renderOutcomes(outcomes: readonly Outcomes[]): string {
   return renderTable(
     [
-      `${overloadCallers} callers, ${1_000 / workMs} calls/s possible`,
+      `${counted(overloadCallers, 'caller')}, ${1_000 / workMs} calls/s possible`,
       ...['success', 'not begun', 'unknown', 'useless work', 'half wait'],
     ],
     outcomes.map(({ layer, success, notBegun, unknown, wasted, p50Ms }) => [

@@ -1,5 +1,6 @@
 import type { StoreLabEvent, StoreLabResult, storeLab } from '#labs/store/store-lab.js';
 import type { StoreRound } from '#labs/store/store-round.js';
+import { counted } from '#pictures/counted.js';
 import { whole } from './figures.js';
 import type { LabTexts } from './lab-texts.js';
 
@@ -31,12 +32,13 @@ export const storeLabTexts: LabTexts<(typeof storeLab)['params'], StoreLabEvent,
   verdicts: {
     'nothing-lost': ({ acknowledged }) => `None of ${whole(acknowledged)} acknowledged writes was lost.`,
     lost: ({ acknowledged, lost }) =>
-      `${whole(lost)} of ${whole(acknowledged)} acknowledged writes were lost.`,
+      `${whole(lost)} of ${whole(acknowledged)} acknowledged writes ${lost === 1 ? 'was' : 'were'} lost.`,
     linearizable: ({ reads }) =>
       `None of ${whole(reads)} reads was stale: one order of all operations explains each response.`,
-    stale: ({ stale }) => `${whole(stale)} registers have a read that no order of the operations explains.`,
+    stale: ({ stale }) =>
+      `${counted(stale, 'register has', 'registers have')} a read that no order of the operations explains.`,
     unknown: ({ undecided }) =>
-      `The histories of ${whole(undecided)} registers are too long for a verdict. Use fewer clients.`,
+      `${counted(undecided, 'register has', 'registers have')} a history that is too long for a verdict. Use fewer clients.`,
   },
 };
 

@@ -1,4 +1,5 @@
 import type { ActiveActiveEvent, activeActiveLab } from '#labs/active-active/active-active-lab.js';
+import { counted } from '#pictures/counted.js';
 import { labTexts, whole } from '../lab-texts.js';
 
 export const activeActiveTexts = labTexts<(typeof activeActiveLab)['params'], ActiveActiveEvent>(
@@ -21,7 +22,7 @@ export const activeActiveTexts = labTexts<(typeof activeActiveLab)['params'], Ac
     },
     verdicts: {
       rule: ({ rule, forgotten, soldTwice, rejected }) =>
-        `${rule}: ${whole(forgotten)} sales forgotten, ${whole(soldTwice)} sold twice, ${whole(rejected)} rejected while pieces were left.`,
+        `${rule}: ${counted(forgotten, 'sale')} forgotten, ${whole(soldTwice)} sold twice, ${whole(rejected)} rejected while pieces were left.`,
     },
   },
   {

@@ -1,5 +1,6 @@
 import type { BalancingEvent } from '#labs/balancing/balancing-lab.js';
 import type { CompareRow } from '#labs/balancing/compare-result.js';
+import { counted } from '#pictures/counted.js';
 import { Bars } from '../../parts/bars.js';
 import { TimeColumns } from '../../parts/time-columns.js';
 import { duration, translations } from '../../shell/language.js';
@@ -11,8 +12,8 @@ const texts = translations(
   {
     shares: 'Share of each back end',
     p99: 'Slowest 1 %',
-    errors: (count: number) => (count === 0 ? 'no errors' : `${whole(count)} errors`),
-    measured: (count: number) => `${count} measurements done. The results follow at the end.`,
+    errors: (count: number) => (count === 0 ? 'no errors' : counted(count, 'error')),
+    measured: (count: number) => `${counted(count, 'measurement')} done. The results follow at the end.`,
     empty: 'Each strategy appears here with its shares and latencies.',
   },
   {

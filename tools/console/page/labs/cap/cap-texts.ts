@@ -1,4 +1,5 @@
 import type { CapEvent, capLab } from '#labs/cap/cap-lab.js';
+import { counted } from '#pictures/counted.js';
 import { labTexts, whole } from '../lab-texts.js';
 
 export const capTexts = labTexts<(typeof capLab)['params'], CapEvent>(
@@ -19,12 +20,13 @@ export const capTexts = labTexts<(typeof capLab)['params'], CapEvent>(
     },
     verdicts: {
       consistent: ({ refused }) =>
-        `Consistent: ${whole(refused)} orders were rejected, and no confirmed order is lost.`,
-      inconsistent: ({ lost }) => `Not consistent: ${whole(lost)} confirmed orders are lost.`,
+        `Consistent: ${counted(refused, 'order was', 'orders were')} rejected, and no confirmed order is lost.`,
+      inconsistent: ({ lost }) =>
+        `Not consistent: ${counted(lost, 'confirmed order is', 'confirmed orders are')} lost.`,
       available: ({ accepted, lost }) =>
         lost === 0
-          ? `Available: ${whole(accepted)} orders were confirmed, and none was lost this time.`
-          : `Available: ${whole(accepted)} orders were confirmed. ${whole(accepted - lost)} of them are kept, and ${whole(lost)} are lost.`,
+          ? `Available: ${counted(accepted, 'order was', 'orders were')} confirmed, and none was lost this time.`
+          : `Available: ${counted(accepted, 'order was', 'orders were')} confirmed. ${counted(accepted - lost, 'of them is', 'of them are')} kept, and ${counted(lost, 'is', 'are')} lost.`,
     },
   },
   {

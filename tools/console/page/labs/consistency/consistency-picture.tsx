@@ -1,5 +1,6 @@
 import type { ConsistencyEvent } from '#labs/consistency/consistency-lab.js';
 import type { ConsistencyReport, ReadsReport } from '#labs/consistency/consistency-report.js';
+import { counted } from '#pictures/counted.js';
 import { Bars } from '../../parts/bars.js';
 import { TimeChart } from '../../parts/time-chart.js';
 import type { Column } from '../../parts/time-columns.js';
@@ -22,7 +23,7 @@ const texts = translations(
     } satisfies Record<Anomaly, string> as Readonly<Record<Anomaly, string>>,
     excluded: 'excluded',
     same: 'eventual, at the same time',
-    reads: (count: string) => `${count} reads`,
+    reads: (count: number) => counted(count, 'read'),
     age: 'Age of stale data, p99',
     latency: 'Latency, p99',
     chart: 'Reads for each second; the dark part was stale',
@@ -39,7 +40,7 @@ const texts = translations(
     },
     excluded: '不允许',
     same: '同时进行的最终一致读取',
-    reads: (count: string) => `${count} 次读取`,
+    reads: (count) => `${whole(count)} 次读取`,
     age: '旧数据的落后时间，p99',
     latency: '延迟，p99',
     chart: '每秒的读取次数；深色部分读到旧数据',
@@ -89,7 +90,7 @@ function Reads({ title, reads, ruledOut }: ReadsProps) {
   return (
     <section class="act">
       <h2>
-        {title} <small>{t.reads(whole(reads.reads))}</small>
+        {title} <small>{t.reads(reads.reads)}</small>
       </h2>
       <Bars
         max={reads.reads}

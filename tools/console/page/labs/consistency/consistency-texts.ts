@@ -1,4 +1,5 @@
 import type { ConsistencyEvent, consistencyLab } from '#labs/consistency/consistency-lab.js';
+import { counted } from '#pictures/counted.js';
 import { labTexts, whole } from '../lab-texts.js';
 
 const levels = {
@@ -43,9 +44,9 @@ export const consistencyTexts = labTexts<(typeof consistencyLab)['params'], Cons
     verdicts: {
       kept: ({ level }) => `No read broke the promise of “${levels[level]}”.`,
       broken: ({ level, violations }) =>
-        `${whole(violations)} reads broke the promise of “${levels[level]}”.`,
+        `${counted(violations, 'read')} broke the promise of “${levels[level]}”.`,
       'nothing-promised': ({ violations }) =>
-        `“eventual” promises no order: ${whole(violations)} reads went back in time, or missed an own write.`,
+        `“eventual” promises no order: ${counted(violations, 'read')} went back in time, or missed an own write.`,
     },
   },
   {

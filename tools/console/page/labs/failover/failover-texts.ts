@@ -23,9 +23,9 @@ export const failoverTexts = labTexts<(typeof failoverLab)['params'], FailoverEv
     verdicts: {
       'nothing-lost': ({ acknowledged }) => `None of ${whole(acknowledged)} confirmed orders is lost.`,
       lost: ({ acknowledged, lost }) =>
-        `${whole(lost)} of ${whole(acknowledged)} confirmed orders are lost, although writes wait for a replica.`,
+        `Lost: ${whole(lost)} of ${whole(acknowledged)} confirmed orders, although writes wait for a replica.`,
       'lost-asynchronously': ({ acknowledged, lost }) =>
-        `${whole(lost)} of ${whole(acknowledged)} confirmed orders are lost: no replica had them yet.`,
+        `Lost: ${whole(lost)} of ${whole(acknowledged)} confirmed orders, which no replica had yet.`,
     },
   },
   {

@@ -12,7 +12,8 @@ import { heartbeatTexts } from './heartbeat-texts.js';
 
 const texts = translations(
   {
-    wrong: (evicted: number, pauses: number) => `${evicted} of ${pauses} such pauses end in a wrong eviction`,
+    wrong: (evicted: number, pauses: number) =>
+      `${evicted} of ${pauses} such pauses ${evicted === 1 ? 'ends' : 'end'} in a wrong eviction`,
     noticed: (time: string) => `a silent machine is detected after ${time}`,
     counting: 'Repeating …',
     lesson:

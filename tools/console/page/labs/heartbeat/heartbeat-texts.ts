@@ -1,4 +1,5 @@
 import type { HeartbeatEvent, heartbeatLab } from '#labs/heartbeat/heartbeat-lab.js';
+import { counted } from '#pictures/counted.js';
 import { labTexts, whole } from '../lab-texts.js';
 
 const detectors = { periodic: 'periodic', 'phi-accrual': 'φ accrual' } as const;
@@ -21,7 +22,7 @@ export const heartbeatTexts = labTexts<(typeof heartbeatLab)['params'], Heartbea
     steps: { 'judge-trace': ({ detector = 'periodic' }) => `Judge with ${detectors[detector]}` },
     verdicts: {
       detector: ({ detector, pauses, falseEvictions, detectedMs }) =>
-        `${detectors[detector]}: ${whole(falseEvictions)} wrong evictions in ${whole(pauses)} pauses, and ${whole(detectedMs)} ms to detect a silent machine.`,
+        `${detectors[detector]}: ${counted(falseEvictions, 'wrong eviction')} in ${counted(pauses, 'pause')}, and ${whole(detectedMs)} ms to detect a silent machine.`,
     },
   },
   {

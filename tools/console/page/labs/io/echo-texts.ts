@@ -1,11 +1,12 @@
 import type { EchoCount } from '#labs/io/echo-client.js';
+import { counted } from '#pictures/counted.js';
 import { whole } from '../lab-texts.js';
 
 type Echoes = Omit<EchoCount, 'ms'>;
 
 export function describeEchoes({ echoes, wrong, missing }: Echoes): string {
   if (wrong + missing === 0) return `All ${whole(echoes)} replies had the bytes that were sent.`;
-  return `${whole(wrong)} replies had other bytes, and ${whole(missing)} messages had no reply.`;
+  return `${counted(wrong, 'reply', 'replies')} had other bytes, and ${counted(missing, 'message')} had no reply.`;
 }
 
 export function describeEchoesInChinese({ echoes, wrong, missing }: Echoes): string {

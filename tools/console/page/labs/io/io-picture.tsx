@@ -1,5 +1,6 @@
 import type { IoEvent } from '#labs/io/io-lab.js';
 import type { ModelName } from '#labs/io/io-models.js';
+import { counted } from '#pictures/counted.js';
 import { Bars } from '../../parts/bars.js';
 import { translations } from '../../shell/language.js';
 import { whole } from '../lab-texts.js';
@@ -22,7 +23,7 @@ const texts = translations(
       io_uring: 'The system reads and writes. One call returns finished operations.',
       node: 'An event loop, on Linux with epoll.',
     } satisfies Record<ModelName, string>,
-    connections: (count: number) => `${whole(count)} ${count === 1 ? 'connection' : 'connections'}`,
+    connections: (count: number) => counted(count, 'connection'),
     cpu: 'CPU for an echo',
     memory: 'Memory',
     switches: 'Context switches for an echo',

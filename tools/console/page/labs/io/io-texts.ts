@@ -1,5 +1,6 @@
 import type { IoEvent, ioLab } from '#labs/io/io-lab.js';
 import type { ModelName } from '#labs/io/io-models.js';
+import { counted } from '#pictures/counted.js';
 import { labTexts, whole } from '../lab-texts.js';
 import { describeEchoes, describeEchoesInChinese } from './echo-texts.js';
 
@@ -32,16 +33,16 @@ export const ioTexts = labTexts<(typeof ioLab)['params'], IoEvent>(
     choices: { models },
     steps: {
       'start-server': ({ model }) => (model === undefined ? 'Start a server' : `Start ${models[model]}`),
-      measure: ({ model, connections }) =>
-        model === undefined ? 'Measure' : `${models[model]}, ${whole(connections)} connections`,
+      measure: ({ model, connections = 0 }) =>
+        model === undefined ? 'Measure' : `${models[model]}, ${counted(connections, 'connection')}`,
     },
     verdicts: {
       echoes: describeEchoes,
       crash: ({ model }) => `The server of ${models[model]} crashed.`,
       cpu: ({ connections, min, max }) =>
-        `CPU for an echo at ${whole(connections)} connections: ${min.value.toFixed(1)} µs with ${models[min.model]}, ${max.value.toFixed(1)} µs with ${models[max.model]}.`,
+        `CPU for an echo at ${counted(connections, 'connection')}: ${min.value.toFixed(1)} µs with ${models[min.model]}, ${max.value.toFixed(1)} µs with ${models[max.model]}.`,
       idle: ({ connections, min, max }) =>
-        `${whole(connections)} silent connections take ${percent(max.value)} of a core with ${models[max.model]}, and ${percent(min.value)} with ${models[min.model]}.`,
+        `${counted(connections, 'silent connection takes', 'silent connections take')} ${percent(max.value)} of a core with ${models[max.model]}, and ${percent(min.value)} with ${models[min.model]}.`,
     },
   },
   {
@@ -52,7 +53,7 @@ export const ioTexts = labTexts<(typeof ioLab)['params'], IoEvent>(
     choices: { models: chineseModels },
     steps: {
       'start-server': ({ model }) => (model === undefined ? '启动服务器' : `启动${chineseModels[model]}`),
-      measure: ({ model, connections }) =>
+      measure: ({ model, connections = 0 }) =>
         model === undefined ? '测量' : `${chineseModels[model]}，${whole(connections)} 个连接`,
     },
     verdicts: {

@@ -1,4 +1,5 @@
 import type { LinearizableEvent, linearizableLab } from '#labs/linearizable/linearizable-lab.js';
+import { counted } from '#pictures/counted.js';
 import { labTexts, whole } from '../lab-texts.js';
 
 export const linearizableTexts = labTexts<(typeof linearizableLab)['params'], LinearizableEvent>(
@@ -10,7 +11,8 @@ export const linearizableTexts = labTexts<(typeof linearizableLab)['params'], Li
     params: { history: 'File of the history' },
     steps: {
       'read-history': () => 'Read the history',
-      search: ({ operations }) => `Search an order of ${whole(operations)} operations`,
+      search: ({ operations }) =>
+        `Search an order of ${operations === undefined ? 'the operations' : counted(operations, 'operation')}`,
     },
     verdicts: {
       linearizable: () => 'Linearizable: one order explains every result.',

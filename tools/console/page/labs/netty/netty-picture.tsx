@@ -1,6 +1,7 @@
 import type { ObservedLoop } from '#labs/netty/block-loop.js';
 import type { LoopModel } from '#labs/netty/loop-models.js';
 import type { NettyEvent } from '#labs/netty/netty-lab.js';
+import { counted } from '#pictures/counted.js';
 import { Bars } from '../../parts/bars.js';
 import { duration, translations } from '../../shell/language.js';
 import { describeReason } from '../io/reason-texts.js';
@@ -18,7 +19,7 @@ const texts = translations(
       groups: 'The boss accepts connections. Two loops each read, work and write for half of them.',
     } satisfies Record<LoopModel, string>,
     rate: 'Messages per second',
-    loop: (connections: number) => `Event loop with ${whole(connections)} connections`,
+    loop: (connections: number) => `Event loop with ${counted(connections, 'connection')}`,
     lane: 'Replies over time',
     legend: (work: string) =>
       `Each line is a reply to a short message. In the shaded time, one message occupies a thread for ${work}.`,

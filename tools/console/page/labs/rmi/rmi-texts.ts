@@ -1,4 +1,5 @@
 import type { RmiEvent, rmiLab } from '#labs/rmi/rmi-lab.js';
+import { counted } from '#pictures/counted.js';
 import { duration } from '../../shell/language.js';
 import { labTexts } from '../lab-texts.js';
 
@@ -10,7 +11,8 @@ export const rmiTexts = labTexts<(typeof rmiLab)['params'], RmiEvent>(
       "Clients of Java's RMI lease their references. Half of them end normally, the others are killed.",
     params: { clients: 'Clients', lease: 'Lease' },
     steps: {
-      connect: ({ clients }) => (clients === undefined ? 'Connect clients' : `Connect ${clients} clients`),
+      connect: ({ clients }) =>
+        clients === undefined ? 'Connect clients' : `Connect ${counted(clients, 'client')}`,
       renew: () => 'Clients renew their leases',
       release: ({ clients }) => (clients === undefined ? 'End normally' : `${clients} end normally`),
       kill: ({ clients }) => (clients === undefined ? 'Kill the others' : `Kill ${clients}`),

@@ -1,5 +1,6 @@
 import type { Outcomes, Replies } from '#labs/rpc/layers.js';
 import type { RpcEvent } from '#labs/rpc/rpc-lab.js';
+import { counted } from '#pictures/counted.js';
 import { columnsFor, MarkField, type MarkKind, ordersPerMark } from '../../parts/mark-field.js';
 import { duration, translations } from '../../shell/language.js';
 import { whole } from '../lab-texts.js';
@@ -10,7 +11,7 @@ import { layerNames } from './rpc-texts.js';
 const texts = translations(
   {
     empty: 'Each protocol appears here with the outcomes of its calls.',
-    shared: (callers: number) => `${callers} ${callers === 1 ? 'caller' : 'callers'} on one connection`,
+    shared: (callers: number) => `${counted(callers, 'caller')} on one connection`,
     overloaded: '64 callers, and a server for 200 calls/s',
     replies: { success: 'own reply', lost: 'reply of another call', timeout: 'no reply' },
     outcomes: { success: 'success', failure: 'not begun', timeout: 'unknown' },

@@ -1,6 +1,7 @@
 import type { OverloadLayer, ReplyLayer } from '#labs/rpc/layers.js';
 import type { RpcEvent, rpcLab } from '#labs/rpc/rpc-lab.js';
 import type { TransportName } from '#labs/rpc/steps.js';
+import { counted } from '#pictures/counted.js';
 import { translations } from '../../shell/language.js';
 import { labTexts, whole } from '../lab-texts.js';
 
@@ -60,7 +61,7 @@ export const rpcTexts = labTexts<(typeof rpcLab)['params'], RpcEvent>(
       effects: ({ ok, falseFailures, falseSuccesses }) =>
         ok
           ? 'No call that was reported as not begun has an effect, and no success lacks one.'
-          : `${whole(falseFailures)} calls reported as not begun have an effect, and ${whole(falseSuccesses)} successes lack one.`,
+          : `${counted(falseFailures, 'call reported as not begun has', 'calls reported as not begun have')} an effect, and ${counted(falseSuccesses, 'success lacks', 'successes lack')} one.`,
       steps: ({ totalsUs: { rpc, http, grpc } }) =>
         `A call takes ${whole(rpc)} µs over the RPC, ${whole(http)} µs over HTTP and ${whole(grpc)} µs over gRPC.`,
     },

@@ -20,8 +20,7 @@ export const storeTexts = labTexts<(typeof storeLab)['params'], StoreLabEvent>(
     },
     verdicts: {
       'nothing-lost': ({ acknowledged }) => `None of ${whole(acknowledged)} acknowledged writes is lost.`,
-      lost: ({ acknowledged, lost }) =>
-        `${whole(lost)} of ${whole(acknowledged)} acknowledged writes are lost.`,
+      lost: ({ acknowledged, lost }) => `Lost: ${whole(lost)} of ${whole(acknowledged)} acknowledged writes.`,
       linearizable: ({ reads }) => `None of ${whole(reads)} reads was stale.`,
       stale: () => 'A read was stale: no order of the operations explains it.',
       unknown: () => 'The histories are too long for a verdict.',

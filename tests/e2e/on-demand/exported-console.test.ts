@@ -6,6 +6,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/glob
 import type { Browser } from 'playwright-core';
 import { startBrowser } from '../../console/browser.js';
 import { GivenTalk } from '../../console/given-talk.js';
+import { expectReadableEverywhere } from '../../console/describe-screens.js';
 import { WatchedPage } from '../../console/watched-page.js';
 import { cliPath } from '../shop.js';
 import { newTempFolder } from '../../run/temp-folder.js';
@@ -101,6 +102,18 @@ describe('a link to a screen of the exported console', () => {
       await page.locator('.sentence', { hasNotText: paused.split('\n').at(-1) }).waitFor();
     },
   );
+
+  it.each([
+    ['raft', 'en'],
+    ['raft', 'zh'],
+    ['paxos', 'en'],
+    ['commit', 'zh'],
+  ] as const)('shows the simulator %s readably in every size, in %s', async (lab, language) => {
+    await watched.page.goto(`${url}#/labs/${lab}?lang=${language}`);
+    await watched.page.reload();
+    await watched.page.locator('.ring').waitFor();
+    await expectReadableEverywhere(watched, language);
+  });
 
   it('keeps the choice of a simulator through a reload, and goes back', async () => {
     const { page } = watched;

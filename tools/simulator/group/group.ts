@@ -186,7 +186,7 @@ export class Group<Message> {
     }
     const { member } = action;
     const state = this.states.get(member);
-    if (state === undefined) return undefined;
+    if (state === undefined || ('other' in action && !this.states.has(action.other))) return undefined;
     switch (action.verb) {
       case 'stop':
         if (!state.isRunning) return undefined;

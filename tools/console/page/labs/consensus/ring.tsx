@@ -251,11 +251,11 @@ function useKeys(moves: Readonly<Record<string, (() => void) | undefined>>): voi
     const listen = (event: KeyboardEvent): void => {
       const move = latest.current[event.key];
       const target = event.target as Element;
-      // The space bar presses a focused button or checkbox. It plays from a list, which keeps the focus after a choice.
-      const isSpace = event.key === ' ';
-      const isForPlayer = isForPage(event)
-        ? !(isSpace && target.matches('button, [type=checkbox]'))
-        : isSpace && target.matches('.lab select');
+      // The space bar presses a focused button or checkbox. A list keeps the focus after a choice, so the player takes
+      // its keys from there too. The up and down arrows still move through the list.
+      const pressesButton = event.key === ' ' && target.matches('button, [type=checkbox]');
+      const isForPlayer =
+        (isForPage(event) && !pressesButton) || (target.matches('.lab select') && !event.altKey);
       // Two runs side by side have two players, and only the first player takes the key.
       if (move === undefined || !isForPlayer || event.defaultPrevented) return;
       event.preventDefault();

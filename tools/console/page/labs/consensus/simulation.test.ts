@@ -34,6 +34,11 @@ test('a dropped message and a stopped process change the simulation', () => {
   expect([...members.values()].map(({ isRunning }) => isRunning)).toEqual([true, false, true]);
 });
 
+test('actions on unknown processes and messages change nothing', () => {
+  const stepsOf = (actions: string) => record(raft, choose('leader-dies', actions)).steps;
+  expect(stepsOf('5 unlink server-1 nobody; 6 stop nobody; 7 drop 9999')).toEqual(stepsOf(''));
+});
+
 test('a service holds its locks until the coordinator is back, and the customer does not know the outcome', () => {
   const { members } = momentAt(commit, choose('participants-block'), 4_000);
   expect(

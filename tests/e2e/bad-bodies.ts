@@ -122,6 +122,7 @@ export const badOrders: BadBody[] = [
     body: `{"items":[${item(1)}],"constructor":{"prototype":{"quantity":1}}}`,
     ...notJson,
   },
+  { name: 'a field named prototype', body: `{"items":[${item(1)}],"prototype":1}`, ...invalid('prototype') },
   { name: 'a list', body: '[]', ...invalid('') },
   { name: 'null', body: 'null', ...invalid('') },
   { name: 'text', body: '"order"', ...invalid('') },

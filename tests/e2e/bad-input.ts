@@ -69,11 +69,11 @@ export function describeBadInput(shop: () => TestShop): void {
   });
 
   describe('the Idempotency-Key', () => {
-    const withKey = (headers: Record<string, string | string[]>): Promise<Answer> =>
+    const withKey = (headers: Record<string, string | string[]>, body = GOOD_ORDER): Promise<Answer> =>
       rawCall(shop().url, {
         method: 'POST',
         path: '/api/orders',
-        body: GOOD_ORDER,
+        body,
         headers: { authorization: `Bearer ${customer.token}`, ...JSON_BODY, ...headers },
       });
 
@@ -88,6 +88,13 @@ export function describeBadInput(shop: () => TestShop): void {
       expectProblem(answer, 400, code);
       expect(answer.text).toMatch(/idempotency-key/i);
       expect(await snapshot()).toEqual(before);
+    });
+
+    it('is checked after the token and the body, and before the protocol', async () => {
+      expectProblem(await withKey({ authorization: 'Bearer nonsense' }, '{}'), 401, 'unauthenticated');
+      expectProblem(await withKey({}, '{}'), 400, 'validation-failed');
+      const unknownProtocol = JSON.stringify({ ...JSON.parse(GOOD_ORDER), protocol: 'telepathy' });
+      expectProblem(await withKey({}, unknownProtocol), 400, 'idempotency-key-missing');
     });
 
     it('empty is rejected', async () => {

@@ -11,7 +11,7 @@ declare module 'fastify' {
   }
 }
 
-/** The user who sent the request. The route needs the guard `requireUser`. */
+/** The user who sent the request. The route needs `UserGuard`. */
 export const CurrentUser = createParamDecorator((_: unknown, context: ExecutionContext): Principal => {
   const { principal } = context.switchToHttp().getRequest<FastifyRequest>();
   if (principal === undefined) throw new Problem('unauthenticated');
@@ -26,11 +26,6 @@ export function authenticate(request: FastifyRequest, tokens: Tokens): Principal
   const principal = tokens.verify(token);
   if ('rejected' in principal) throw new Problem('unauthenticated', `The token is ${principal.rejected}`);
   return principal;
-}
-
-/** The account of the token, which the request's session has usually checked already. Throws as `authenticate` does. */
-export function requireAccount(request: FastifyRequest, tokens: Tokens): string {
-  return request.requestReads?.account ?? authenticate(request, tokens).accountId;
 }
 
 /** Requires the admin token. Throws 401 without a token, and 403 with any other one. */

@@ -1,5 +1,4 @@
 import { StandardSchemaValidationPipe } from '@nestjs/common';
-import type { z } from 'zod';
 import { fieldErrorsOf, type Issue } from '#contract/errors/field-errors.js';
 import { Problem } from '#contract/errors/problem.js';
 
@@ -7,16 +6,15 @@ import { Problem } from '#contract/errors/problem.js';
  * Validates parameters that a controller declares with `{ schema }`. An error is a 400 that lists the fields.
  */
 export function validationPipe(): StandardSchemaValidationPipe {
-  return new StandardSchemaValidationPipe({
-    exceptionFactory: (issues) => validationProblem(issues),
-  });
+  return new SchemaPipe({ exceptionFactory: (issues) => validationProblem(issues) });
 }
 
-/** The same check without Nest's pipe, whose promises cost the most frequent requests more than the check itself. */
-export function validate<Value>(schema: z.ZodType<Value>, input: unknown): Value {
-  const parsed = schema.safeParse(input);
-  if (!parsed.success) throw validationProblem(parsed.error.issues);
-  return parsed.data;
+class SchemaPipe extends StandardSchemaValidationPipe {
+  /**
+   * Leaves the input unchanged. Nest would silently delete the fields `constructor` and `prototype`, so a strict schema
+   * could not report them as unknown. The JSON parser has already rejected bodies that could change a prototype.
+   */
+  protected override stripProtoKeys(): void {}
 }
 
 export function validationProblem(issues: readonly Issue[]): Problem {

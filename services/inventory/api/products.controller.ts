@@ -1,11 +1,10 @@
-import { Controller, Get, Optional, Query, Req, Res } from '@nestjs/common';
-import type { FastifyReply, FastifyRequest } from 'fastify';
+import { Controller, Get, Optional, Param, Query, Res } from '@nestjs/common';
+import type { FastifyReply } from 'fastify';
 import type { z } from 'zod';
 import { Cache } from '#cache/cache.js';
 import { productQuerySchema, type productPageSchema } from '#contract/inventory/products.js';
 import { ConsistentReader } from '#database/consistency/consistent-reader.js';
 import { Problem } from '#contract/errors/problem.js';
-import { validate } from '#service-kit/http/validation.js';
 import { Admission } from '#service-kit/overload/admission.js';
 import type { Product } from '../domain/products.js';
 import { readProduct, readStaleProduct } from '../domain/read-product.js';
@@ -31,13 +30,11 @@ export class ProductsController {
     return { items: [...items], page: query.page, pageSize: query.pageSize, total };
   }
 
-  /** Validates by itself: Nest's pipes would add a tenth to the CPU time of this most frequent request. */
   @Get(':sku')
   async show(
-    @Req() { params }: FastifyRequest<{ Params: { sku: string } }>,
-    @Res() reply: FastifyReply,
-  ): Promise<void> {
-    const sku = validate(skuSchema, params.sku);
+    @Param('sku', { schema: skuSchema }) sku: string,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<Product> {
     if (this.admission.shouldServeStale) {
       const stale = await readStaleProduct(this.cache, this.reader, sku);
       if (stale !== undefined) return this.degrade(stale, reply);
@@ -45,14 +42,12 @@ export class ProductsController {
     }
     const product = await readProduct(this.products, this.cache, this.reader, sku);
     if (product === undefined) throw new Problem('not-found', `The product ${sku} does not exist`);
-    void reply.send(product);
+    return product;
   }
 
-  private degrade({ value, ageMs }: { value: Product; ageMs: number }, reply: FastifyReply): void {
+  private degrade({ value, ageMs }: { value: Product; ageMs: number }, reply: FastifyReply): Product {
     this.admission.degraded();
-    void reply
-      .header('X-Degraded', 'stale')
-      .header('Age', String(Math.floor(ageMs / msPerSecond)))
-      .send(value);
+    void reply.header('X-Degraded', 'stale').header('Age', String(Math.floor(ageMs / msPerSecond)));
+    return value;
   }
 }

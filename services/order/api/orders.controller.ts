@@ -1,13 +1,12 @@
-import { Controller, Get, Param, Post, Query, Req, Res, UseGuards } from '@nestjs/common';
+import { Body, Controller, Get, Param, Post, Query, Req, Res, UseGuards } from '@nestjs/common';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { z } from 'zod';
-import { Tokens, type Principal } from '#service-kit/auth/tokens.js';
+import type { Principal } from '#service-kit/auth/tokens.js';
 import { ProcessConfig } from '#service-kit/config/process-config.js';
 import { Problem } from '#contract/errors/problem.js';
 import { paging } from '#contract/openapi/paging.js';
-import { CurrentUser, requireAccount } from '#service-kit/http/principal.js';
+import { CurrentUser } from '#service-kit/http/principal.js';
 import { UserGuard } from '#service-kit/http/user-guard.js';
-import { validate } from '#service-kit/http/validation.js';
 import { Admission } from '#service-kit/overload/admission.js';
 import { idempotencyKeyOf, parseProtocol, threeStates } from '#transactions/client/three-states.js';
 import { Orders, type Order } from '../domain/orders.js';
@@ -18,26 +17,27 @@ const pageQuerySchema = z.strictObject(paging);
 type OrderView = z.infer<typeof orderSchema>;
 
 @Controller('api/orders')
+@UseGuards(UserGuard)
 export class OrdersController {
   constructor(
     private readonly placeOrder: PlaceOrder,
     private readonly orders: Orders,
     private readonly config: ProcessConfig,
     private readonly admission: Admission,
-    private readonly tokens: Tokens,
   ) {}
 
-  /**
-   * The three states: 201 confirmed, 409 or 422 rejected, 202 unknown. Authenticates and validates by itself: Nest's
-   * guards and pipes would add a tenth to this service's CPU time for an order. Copy the routes below instead.
-   */
+  /** Responds with one of the three states: 201 confirmed, 409 or 422 rejected, 202 unknown. */
   @Post()
-  async place(@Req() http: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    const accountId = requireAccount(http, this.tokens);
-    const body = validate(newOrderSchema, http.body);
+  async place(
+    @Body({ schema: newOrderSchema }) body: z.infer<typeof newOrderSchema>,
+    @CurrentUser() user: Principal,
+    @Req() http: FastifyRequest,
+    @Res() reply: FastifyReply,
+  ): Promise<void> {
     const deadlineAtMs = Date.now() + this.config.order.deadlineMs;
     const request = {
-      accountId,
+      accountId: user.accountId,
+      // This route reports an invalid body before a missing key. `@IdempotencyKey()` would report the key first.
       idempotencyKey: idempotencyKeyOf(http),
       protocol: parseProtocol(body.protocol, this.config.transactions.defaultProtocol),
       isDefaultProtocol: body.protocol === undefined,
@@ -52,7 +52,6 @@ export class OrdersController {
   }
 
   @Get()
-  @UseGuards(UserGuard)
   async list(
     @Query({ schema: pageQuerySchema }) { page, pageSize }: z.infer<typeof pageQuerySchema>,
     @CurrentUser() user: Principal,
@@ -62,7 +61,6 @@ export class OrdersController {
   }
 
   @Get(':id')
-  @UseGuards(UserGuard)
   async show(
     @Param('id', { schema: orderIdSchema }) id: string,
     @CurrentUser() user: Principal,

@@ -17,7 +17,6 @@ import { createProcessParts, processPartsModule, type ProcessParts } from './pro
 import { Schemas, schemasByDatabase, type SchemaMigrations } from './schemas.js';
 import { startTracing } from '../spans/start-tracing.js';
 import { tracer } from '../spans/tracer.js';
-import { returnMemorySoon } from './return-memory.js';
 
 /** The service-specific parts of a process. */
 export interface ServiceDefinition {
@@ -74,7 +73,6 @@ export async function runProcess(service: ServiceDefinition): Promise<void> {
     removeSignalHandlers();
     setFlagsFromString('--opt');
     stopOnSignal(running, parts);
-    returnMemorySoon();
     parts.logger.info({ http: config.http, grpc: config.grpc, rpc: config.rpc }, 'ready');
   } catch (error) {
     parts.logger.fatal({ err: error }, 'the process could not start');

@@ -1,7 +1,6 @@
 import { isIPv4 } from 'node:net';
 import { styleText } from 'node:util';
 import { setFlagsFromString } from 'node:v8';
-import { returnMemorySoon } from '#service-kit/process/return-memory.js';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { stringify } from 'yaml';
 
@@ -164,7 +163,6 @@ async function up(given: UpOptions): Promise<void> {
   });
   await runUntilStopped(launcher, progress, (started) => {
     progress.line(`✓ ready after ${progress.elapsed()}`);
-    returnMemorySoon();
     if (options.json) {
       const content = describeStart(started, launcher.state);
       printJson(content);

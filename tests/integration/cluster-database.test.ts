@@ -114,6 +114,15 @@ describe('the database of a process', () => {
     expect([rows.length, isAtLeast(before, writtenLater)]).toEqual([2, true]);
   });
 
+  test('reports the position beside an empty result, and recovers from a failed read', async () => {
+    const written = await database.position();
+    const one = await replica('postgres-2');
+    expect(await one.reaches(written, deadlineMs)).toBe(true);
+    await expect(one.runPositioned({ name: 'test-fail', text: 'SELECT 1 / 0' }, [])).rejects.toThrow('zero');
+    const { rows, after } = await one.runPositioned({ name: '', text: 'SELECT 1 WHERE false' }, []);
+    expect([rows, isAtLeast(after, written)]).toEqual([[], true]);
+  });
+
   test('reads another database on the same replica, up to the same position', async () => {
     await neighbour.run(insert, ['next door']);
     const written = await database.position();

@@ -106,7 +106,8 @@ export class Sessions {
       const { written, seen } = requestReads.positionsIn(log.id);
       for (const position of [written, seen]) {
         const place = log.wal.locationOf(position);
-        if (place === 'lost' || (typeof place === 'bigint' && place > 0n && (await isBeyond(log, place))))
+        if (place === 'ahead') continue;
+        if (place === 'lost' || (!isKnownToBeReached(log, place) && (await isBeyond(log, place))))
           throw sessionLost();
       }
     }
@@ -177,12 +178,17 @@ export class Sessions {
   }
 }
 
+/** True if this process already knows that the log has reached `lsn` in its current epoch. */
+function isKnownToBeReached({ wal, reached, database }: Log, lsn: bigint): boolean {
+  const covers = (position: Position): boolean => position.epoch === wal.epoch && position.lsn >= lsn;
+  return (
+    lsn === 0n || covers(reached) || database.members.replicas().some(({ replayed }) => covers(replayed))
+  );
+}
+
 /** Whether the log has never reached this position in its current epoch; false if the primary does not respond. */
 async function isBeyond(log: Log, lsn: bigint): Promise<boolean> {
   const { epoch } = log.wal;
-  const isReached = (position: Position): boolean => position.epoch === epoch && position.lsn >= lsn;
-  if (isReached(log.reached) || log.database.members.replicas().some(({ replayed }) => isReached(replayed)))
-    return false;
   try {
     log.reached = await log.database.position();
   } catch {

@@ -4,6 +4,7 @@ import type { Logger } from 'pino';
 import type { DatabaseMetrics } from '../database-metrics.js';
 import { newPool } from './connect.js';
 import { connectionOptions } from './connection-options.js';
+import { queryPair } from './query-pair.js';
 import type { ServerKind } from './session-settings.js';
 import { SilentConnections, socketOf } from './silent-connections.js';
 import { hasSqlState, isConnectionFailure, sqlState, type Session, type Statement } from './sql.js';
@@ -117,13 +118,17 @@ export class ServerPool {
   ): Promise<Row[]> {
     const { name, text } = statement;
     const config = { name, text, values: [...values] };
-    const { rows } = await this.counted(() => this.measured(name, leaseDeadline, config));
+    const { rows } = await this.counted(() =>
+      this.measured(name, leaseDeadline, () => this.query(config, leaseDeadline)),
+    );
     return rows as Row[];
   }
 
   /** Runs a command without parameters. `name` is its label in the metrics. Returns the command tag. */
   async command(name: string, text: string, leaseDeadline: LeaseDeadline): Promise<string> {
-    const { command } = await this.counted(() => this.measured(name, leaseDeadline, { text }));
+    const { command } = await this.counted(() =>
+      this.measured(name, leaseDeadline, () => this.query({ text }, leaseDeadline)),
+    );
     return command;
   }
 
@@ -154,7 +159,7 @@ export class ServerPool {
    *
    * @param canReuse whether the connection's latest result of `around` may replace the first run
    */
-  async between<Row, Around>(
+  between<Row, Around>(
     around: Statement<Around>,
     statement: Statement<Row>,
     values: readonly unknown[],
@@ -163,15 +168,20 @@ export class ServerPool {
     return this.counted(() =>
       this.reserve(async (session, client) => {
         const last = this.lastAfter.get(client) as Around[] | undefined;
+        const config = { name: statement.name, text: statement.text, values: [...values] };
+        const observe = this.metrics.sql.startTimer({ statement: around.name });
         const socket = socketOf(client);
         socket.cork();
         const results = Promise.all([
+          // The first use of a connection always runs `around`, and so prepares it for `queryPair`.
           last !== undefined && canReuse(last) ? last : session.run(around, []),
-          session.run(statement, values),
-          session.run(around, []),
+          this.measured(config.name, noLeaseDeadline, () =>
+            queryPair<Row, Around>(client, config, around.name),
+          ),
         ]);
         socket.uncork();
-        const [before, rows, after] = await results;
+        const [before, [{ rows }, { rows: after }]] = await results;
+        observe({ outcome: 'success' });
         this.lastAfter.set(client, after);
         return { before, rows, after };
       }, noLeaseDeadline),
@@ -215,12 +225,8 @@ export class ServerPool {
     return {
       run: async <Row>(statement: Statement<Row>, values: readonly unknown[]) => {
         const { name, text } = statement;
-        const { rows } = await this.measured(
-          name,
-          leaseDeadline,
-          { name, text, values: [...values] },
-          client,
-        );
+        const config = { name, text, values: [...values] };
+        const { rows } = await this.measured(name, leaseDeadline, () => client.query(config), client);
         return rows as Row[];
       },
       command: async (text) => {
@@ -248,15 +254,15 @@ export class ServerPool {
     }
   }
 
-  private async measured(
+  private async measured<Result>(
     name: string,
     leaseDeadline: LeaseDeadline,
-    config: pg.QueryConfig,
+    send: () => Promise<Result>,
     lent?: pg.PoolClient,
-  ): Promise<pg.QueryResult> {
+  ): Promise<Result> {
     const observe = this.metrics.sql.startTimer({ statement: name });
     try {
-      const result = await (lent === undefined ? this.query(config, leaseDeadline) : lent.query(config));
+      const result = await send();
       if (lent !== undefined) this.checkAnswer(lent, leaseDeadline);
       observe({ outcome: 'success' });
       return result;

@@ -1,0 +1,41 @@
+import pg from 'pg';
+
+type Results<First, Second> = [{ readonly rows: First[] }, { readonly rows: Second[] }];
+
+/**
+ * Runs the query `first`, and then the prepared statement `secondName`, which has no parameters. The connection must
+ * have prepared that statement before.
+ *
+ * Both statements share one Sync message of PostgreSQL's protocol, so the server sends both results in one packet. Two
+ * pipelined queries would get a packet each, and cost this process much more CPU time. The second statement still
+ * starts after the first has ended, with a new snapshot.
+ */
+export function queryPair<First, Second>(
+  client: pg.ClientBase,
+  first: Required<Pick<pg.QueryConfig, 'name' | 'text' | 'values'>>,
+  secondName: string,
+): Promise<Results<First, Second>> {
+  return new Promise((resolve, reject) => {
+    const query = new PairQuery(first, (error, results) =>
+      error ? reject(error) : resolve(results as unknown as Results<First, Second>),
+    );
+    query.secondName = secondName;
+    client.query(query);
+  });
+}
+
+/** pg returns an array of results if a query gets more than one. */
+class PairQuery extends pg.Query {
+  /** Without this mode, pg would send an unnamed statement without parameters as plain text, and skip `_getRows`. */
+  readonly queryMode = 'extended';
+  secondName = '';
+
+  /** Overrides the method with which pg sends Execute and Sync, after it has bound the first statement. */
+  _getRows(connection: pg.Connection): void {
+    connection.execute({}, true);
+    connection.bind({ statement: this.secondName }, true);
+    connection.describe({ type: 'P' }, true);
+    connection.execute({}, true);
+    connection.sync();
+  }
+}

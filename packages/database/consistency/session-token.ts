@@ -1,4 +1,4 @@
-import { createHmac, timingSafeEqual } from 'node:crypto';
+import { createHmac, createSecretKey, timingSafeEqual, type KeyObject } from 'node:crypto';
 import { parse as parseUuid, stringify as formatUuid } from 'uuid';
 import type { Position } from '../postgres/position.js';
 import { onlyCluster, SessionPositions, type ClusterPositions } from './session-positions.js';
@@ -33,17 +33,19 @@ const tokenPattern = /^([12])\.([A-Za-z0-9_-]{72,2600})$/;
  * length is valid in both, so the HMAC need not cover the version.
  */
 export class SessionTokens {
-  private readonly key: Buffer;
+  private readonly key: KeyObject;
 
   /** @param tokenKey signs bearer tokens too, so a separate key is derived from it */
   constructor(tokenKey: string) {
-    this.key = createHmac('sha256', tokenKey).update('tristate session token, version 1').digest();
+    const derived = createHmac('sha256', tokenKey).update('tristate session token, version 1').digest();
+    this.key = createSecretKey(derived);
   }
 
   issue({ account, positions, wroteAtMs }: Session): string {
     const isPlain = positions.stage === 0 && positions.of(onlyCluster).gaps === 0;
     const bytes = isPlain ? 2 * positionBytes : 2 + positions.entries.size * entryBytes;
-    const payload = Buffer.alloc(accountBytes + bytes + timeBytes);
+    // `allocUnsafe` takes the bytes from Node's pool, which is faster than the new allocation of `alloc`.
+    const payload = Buffer.allocUnsafe(accountBytes + bytes + timeBytes).fill(0);
     if (account !== undefined) payload.set(parseUuid(account), 0);
     if (isPlain) writePair(payload, accountBytes, positions.of(onlyCluster));
     else writeEntries(payload.subarray(accountBytes), positions);
@@ -71,7 +73,8 @@ export class SessionTokens {
   }
 
   private sign(payload: Buffer): Buffer {
-    return createHmac('sha256', this.key).update(payload).digest();
+    // `digest()` would allocate a buffer outside of Node's pool, which takes half as long as the HMAC itself.
+    return Buffer.from(createHmac('sha256', this.key).update(payload).digest('binary'), 'binary');
   }
 }
 

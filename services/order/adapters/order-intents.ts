@@ -1,31 +1,49 @@
+import { Problem } from '#contract/errors/problem.js';
 import { policyOf } from '#database/layout-policy.js';
+import type { Sql } from '#database/postgres/sql.js';
 import { isRefusal, type Outcome } from '#protocols/commit/messages.js';
 import type { TransactionRequest } from '#transactions/client/coordinator-client.js';
 import type { Intents } from '#transactions/initiator/initiator.js';
 import type { BranchDatabase } from '#transactions/participant/branch-database.js';
 import type { BranchKey } from '#transactions/participant/branch-handler.js';
+import { BatchQueue, inHalves } from '#transactions/runtime/batch-queue.js';
 import type { Clock } from '#transactions/runtime/clock.js';
 import { branchesOf } from '../domain/branches.js';
 import type { PricedOrder } from '../domain/order-execution.js';
 import { isCoordinated, type Order } from '../domain/orders.js';
 import { confirmOrder, lostOrderCode } from './confirm-order.js';
-import { OrderInserts, type Inserted } from './order-inserts.js';
+import { insertOrders } from './orders.js';
 
-export type NotStored = Exclude<Inserted, 'added'>;
+/** `late`: the deadline has passed, and the order was not stored. */
+export type NotStored = 'duplicate' | 'late';
+
+interface Waiting {
+  readonly order: PricedOrder;
+  readonly deadlineAtMs: number;
+}
+
+/** Connections that remain for other statements. */
+const otherConnections = 2;
 
 /** Orders as intents. For speed, they are inserted in batches, and their own branch records the outcome. */
 export class OrderIntents implements Intents<PricedOrder, Order, NotStored> {
-  private readonly inserts: OrderInserts;
+  private readonly inserts: BatchQueue<Waiting, 'added' | NotStored>;
 
   constructor(
     private readonly database: BranchDatabase,
     clock: Clock,
   ) {
-    this.inserts = new OrderInserts(database, clock);
+    this.inserts = new BatchQueue((waiting) => insertInTime(database, waiting, clock.nowMs()), {
+      clock,
+      maxItems: 256,
+      maxConcurrent: Math.max(1, database.poolSize - otherConnections),
+      // A Problem means that the database is unavailable.
+      divide: (error, size) => (error instanceof Problem ? undefined : inHalves(size)),
+    });
   }
 
   async add(order: PricedOrder, deadlineAtMs: number): Promise<Order | NotStored> {
-    const inserted = await this.inserts.add(order, deadlineAtMs);
+    const inserted = await this.inserts.add({ order, deadlineAtMs });
     return inserted === 'added' ? order : inserted;
   }
 
@@ -54,4 +72,15 @@ export class OrderIntents implements Intents<PricedOrder, Order, NotStored> {
     }
     return { ...order, status: 'REJECTED', code };
   }
+}
+
+async function insertInTime(
+  database: Sql,
+  waiting: readonly Waiting[],
+  nowMs: number,
+): Promise<readonly ('added' | NotStored)[]> {
+  const inTime = waiting.filter(({ deadlineAtMs }) => nowMs < deadlineAtMs).map(({ order }) => order);
+  const results = inTime.length === 0 ? [] : await insertOrders(database, inTime);
+  const resultOf = new Map(inTime.map((order, index) => [order, results[index]]));
+  return waiting.map(({ order }) => resultOf.get(order) ?? 'late');
 }

@@ -7,6 +7,7 @@ export interface DatabaseMetrics {
   readonly traffic: {
     countCall(server: string, outcome: 'success' | 'failure' | 'timeout'): void;
     noteServer(server: string, state: 'responding' | 'down' | 'silent'): void;
+    noteLease(server: string, state: 'valid' | 'expired' | undefined): void;
   };
   readonly sql: Histogram<'statement' | 'outcome'>;
   readonly reads: Counter<'level' | 'from'>;

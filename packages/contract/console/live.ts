@@ -1,6 +1,7 @@
+import type { SynchronousMode } from '../choices.js';
 import type { MachineLoad, QuotaMethod } from '../machines.js';
 import type { Outcome } from './attempt-outcome.js';
-import type { Counts, NodeState } from './pulse.js';
+import type { Counts, LeaseState, NodeState } from './pulse.js';
 import type { RunState } from './runs.js';
 
 export type NodeKind = 'service' | 'nginx' | 'redis' | 'postgres' | 'store';
@@ -29,6 +30,10 @@ export interface ShopNode {
   /** Its machine during the last second. Absent without a CPU quota. */
   readonly machine?: MachineLoad & { readonly method: QuotaMethod };
   readonly role?: NodeRole;
+  /** The lease of a primary or former primary. It is `valid` while at least one process would write to this server. */
+  readonly lease?: LeaseState;
+  /** Synchronous mode of a PostgreSQL server's cluster. Absent while no database failover responds. */
+  readonly synchronous?: SynchronousMode;
   /** Term of an active coordinator. */
   readonly term?: number;
   /** Time by which a replica is behind the primary. */
@@ -75,7 +80,7 @@ export interface ActiveFault {
   readonly cannotHeal?: true;
   /** A partition: the processes that are separated from all others. */
   readonly group?: readonly string[];
-  /** A cut of single links: their far ends. */
+  /** A cut or a delay of single links: their far ends. */
   readonly from?: readonly string[];
 }
 

@@ -16,6 +16,10 @@ const countsSchema = z.tuple([countSchema, countSchema, countSchema]);
 export const nodeStates = ['responding', 'down', 'silent'] as const;
 export type NodeState = (typeof nodeStates)[number];
 
+/** State of a primary's lease. A process sends writes to a primary only while the lease is `valid`. */
+export const leaseStates = ['valid', 'expired'] as const;
+export type LeaseState = (typeof leaseStates)[number];
+
 /**
  * Response of `GET /pulse`, which every process of the shop serves. All counters begin at the start of the
  * process, so that a lost response loses no data.
@@ -45,6 +49,8 @@ export const pulseSchema = z.object({
   calls: z.record(z.string(), countsSchema),
   /** Redis, and the members of the PostgreSQL cluster and of the store, if this process observes them. */
   servers: z.record(z.string(), z.enum(nodeStates)),
+  /** How this process judges the lease of each server that claims to be a primary. Absent if there is no such server. */
+  leases: z.record(z.string(), z.enum(leaseStates)).optional(),
   /** Reads from the cache: hits and misses. */
   cacheReads: z.tuple([countSchema, countSchema]).optional(),
   /** Term of an active coordinator. */

@@ -14,7 +14,7 @@ import { ServerProbe, type EpochStarts } from './server-probe.js';
 import { clusterDatabase } from './replication-names.js';
 import type { ServerPool } from './server-pool.js';
 import { ServerPools } from './server-pools.js';
-import { judge, lagMsOf, type Judgement, type ServerStatus } from './server-status.js';
+import { judge, lagMsOf, leaseStateOf, type Judgement, type ServerStatus } from './server-status.js';
 import { endOfEpoch } from './timelines.js';
 import { waitForStart } from './wait-for-start.js';
 
@@ -247,6 +247,8 @@ export class ClusterMonitor implements PrimarySource, Members {
       this.leavePrimary(before, mayReturn);
     if (epoch !== this.epoch) this.enterEpoch(epoch);
     this.holder = primary;
+    for (const { member, status } of this.servers)
+      this.metrics.traffic.noteLease(member.name, leaseStateOf(status, primary));
     if (primary === undefined) return;
     this.lastPrimary = primary.status;
     this.metrics.databaseEpoch.set(clusterLabel(this.config), epoch);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { judge, lagMsOf, maxLagMs, type Lease, type ServerStatus } from './server-status.js';
+import { judge, lagMsOf, leaseStateOf, maxLagMs, type Lease, type ServerStatus } from './server-status.js';
 
 type Seen = Partial<Omit<ServerStatus, 'lease'>> & { lease?: Partial<Lease> | undefined };
 
@@ -120,5 +120,25 @@ describe('the lag of a replica', () => {
     const later = lagMsOf(seen('two', { sentAtMs: 60_000, lease }), primary);
     expect(later).toBe(lagMsOf(seen('two', { sentAtMs: 90_000, lease }), primary));
     expect(lagMsOf(seen('two', { lease }), undefined)).toBe(0);
+  });
+});
+
+describe('the lease that the console shows', () => {
+  const statesOf = (...statuses: ServerStatus[]) =>
+    statuses.map((status) => leaseStateOf(status, judge(statuses, 0, 1_200).primary));
+  const promoted = (leftMs: number) =>
+    seen('two', { inRecovery: false, lease: { epoch: 2, primaryName: 'two', leftMs } });
+
+  it('is valid for the primary, and absent for a replica', () => {
+    expect(statesOf(seen('one'), seen('two'))).toEqual(['valid', undefined]);
+  });
+
+  it('is expired after its time, and after the promotion of another server', () => {
+    expect(statesOf(seen('one', { lease: { leftMs: 200 } }))).toEqual(['expired']);
+    expect(statesOf(seen('one'), promoted(3_000))).toEqual(['expired', 'valid']);
+  });
+
+  it('is not expired while a new primary waits for its first renewals', () => {
+    expect(statesOf(promoted(-Infinity))).toEqual([undefined]);
   });
 });

@@ -71,6 +71,19 @@ export function judge(statuses: Iterable<ServerStatus>, knownEpoch: number, nowM
 }
 
 /**
+ * Returns the state of a server's lease for the console, or undefined if the server does not claim to be a primary. A
+ * lease whose renewals this process has not yet seen, as just after a promotion, is neither valid nor expired.
+ */
+export function leaseStateOf(
+  status: ServerStatus | undefined,
+  primary: Judgement['primary'],
+): 'valid' | 'expired' | undefined {
+  if (status?.inRecovery !== false || status.lease?.primaryName !== status.member) return undefined;
+  if (status === primary?.status) return 'valid';
+  return Number.isFinite(status.lease.leftMs) ? 'expired' : undefined;
+}
+
+/**
  * Upper bound of a replica's lag, without any wall clock. If the replica has replayed a position that the primary has
  * reported, it has all commits before that probe. The bound grows while either server is silent.
  *

@@ -1,4 +1,9 @@
-import { observerCorrelationId, type NodeState, type Pulse } from '#contract/console/pulse.js';
+import {
+  observerCorrelationId,
+  type LeaseState,
+  type NodeState,
+  type Pulse,
+} from '#contract/console/pulse.js';
 import { currentScope } from '../logging/correlation.js';
 
 export type CallOutcome = 'success' | 'failure' | 'timeout';
@@ -25,6 +30,7 @@ export class Traffic {
   private requestsMs = 0;
   private readonly calls = new Map<string, Tally>();
   private readonly servers = new Map<string, NodeState>();
+  private readonly leases = new Map<string, LeaseState>();
   private cacheReads: [hits: number, misses: number] | undefined;
   /** Term of this process while it is the active coordinator. */
   term: number | undefined;
@@ -73,6 +79,12 @@ export class Traffic {
     this.servers.set(name, state);
   }
 
+  /** @param state undefined if the server does not claim to be a primary */
+  noteLease(server: string, state: LeaseState | undefined): void {
+    if (state === undefined) this.leases.delete(server);
+    else this.leases.set(server, state);
+  }
+
   countCacheRead(isHit: boolean): void {
     this.cacheReads ??= [0, 0];
     this.cacheReads[isHit ? 0 : 1] += 1;
@@ -91,6 +103,7 @@ export class Traffic {
       requestsMs: Math.round(this.requestsMs),
       calls: Object.fromEntries(this.calls),
       servers: Object.fromEntries(this.servers),
+      ...(this.leases.size > 0 && { leases: Object.fromEntries(this.leases) }),
       ...(this.cacheReads !== undefined && { cacheReads: this.cacheReads }),
       ...(this.term !== undefined && { term: this.term }),
       ...(this.storeLeader !== undefined && { storeLeader: this.storeLeader }),

@@ -122,3 +122,34 @@ describe('a frame', () => {
     expect(node).toMatchObject({ latencyMs: 40, cpuPercent: 50 });
   });
 });
+
+describe('a primary that the database failover cannot reach', () => {
+  const server: PlannedNode = { name: 'postgres-1', service: 'postgres', kind: 'postgres', databases: [] };
+  const cluster = { synchronous: 'flush', members: [{ name: 'postgres-1', role: 'unreachable' }], lags: [] };
+  const judging = (lease: 'valid' | 'expired') => observe('monolith-1', { leases: { 'postgres-1': lease } });
+  const nodeOf = (...processes: Observation[]) =>
+    buildFrame(
+      view(processes, {
+        plannedServers: [server],
+        servers: new Map([['postgres-1', { state: 'responding', silentMs: 0 }]]),
+        clusters: [cluster] as unknown as ShopView['clusters'],
+      }),
+    ).nodes.at(-1);
+
+  test('is a primary while one process finds its lease valid', () => {
+    expect(nodeOf(judging('expired'), judging('valid'))).toMatchObject({
+      role: 'primary',
+      lease: 'valid',
+      synchronous: 'flush',
+    });
+  });
+
+  test('has an expired lease if only a silent process has last found it valid', () => {
+    const node = nodeOf(judging('expired'), { ...judging('valid'), state: 'silent' });
+    expect([node?.lease, node?.role]).toEqual(['expired', undefined]);
+  });
+
+  test('has no lease state without a report of a process', () => {
+    expect(nodeOf(observe('monolith-1', {}))).not.toHaveProperty('lease');
+  });
+});

@@ -6,7 +6,7 @@ import {
   type NodeRole,
   type ShopNode,
 } from '#contract/console/live.js';
-import type { Counts, Pulse } from '#contract/console/pulse.js';
+import { leaseStates, type Counts, type Pulse } from '#contract/console/pulse.js';
 import type { PlannedNode } from '#contract/console/stage-plans.js';
 import type { Topology } from '#contract/control/schemas.js';
 import type { MachineLoads } from '#contract/machines.js';
@@ -136,8 +136,11 @@ function termOf({ term }: Pulse): Pick<ShopNode, 'role' | 'term'> {
 function describeServer({ name, service, kind }: PlannedNode, view: ShopView): ShopNode[] {
   const server = view.servers.get(name);
   if (server === undefined) return [];
-  const member = view.clusters.flatMap(({ members }) => members).find((one) => one.name === name);
-  const role = kind === 'store' ? storeRole(name, view) : member?.role;
+  const cluster = view.clusters.find(({ members }) => members.some((one) => one.name === name));
+  const member = cluster?.members.find((one) => one.name === name);
+  const lease = leaseOf(name, view);
+  // In a split brain, processes write to a server that the database failover cannot reach, or has replaced.
+  const role = kind === 'store' ? storeRole(name, view) : lease === 'valid' ? 'primary' : member?.role;
   return [
     {
       name,
@@ -145,10 +148,18 @@ function describeServer({ name, service, kind }: PlannedNode, view: ShopView): S
       kind,
       ...server,
       ...(role !== undefined && role !== 'unreachable' && { role: role satisfies NodeRole }),
+      ...(lease !== undefined && { lease }),
+      ...(cluster !== undefined && { synchronous: cluster.synchronous }),
       ...(typeof member?.lagMs === 'number' && { lagMs: member.lagMs }),
       ...(kind === 'redis' && view.hitPercent !== undefined && { hitPercent: view.hitPercent }),
     },
   ];
+}
+
+/** Each process judges a lease by itself. The server gets writes as long as one process finds the lease valid. */
+function leaseOf(name: string, { processes }: ShopView): ShopNode['lease'] {
+  const states = processes.map(({ state, now }) => state === 'responding' && now?.pulse.leases?.[name]);
+  return leaseStates.find((one) => states.includes(one));
 }
 
 /** @returns undefined without a leader */

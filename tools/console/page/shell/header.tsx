@@ -28,7 +28,7 @@ const texts = translations(
       '': '商店',
       topology: '拓扑',
       orders: '剧场',
-      stages: '演进',
+      stages: '阶段',
       experiments: '实验',
       labs: '专题',
       load: '压测',

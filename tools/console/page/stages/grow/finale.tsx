@@ -16,8 +16,8 @@ const texts = translations(
   },
   {
     heading: '一家商店，十种架构',
-    orders: '个已确认订单，从阶段 1 算起',
-    failures: '个请求失败，从阶段 4 算起',
+    orders: '阶段 1 以来确认的订单',
+    failures: '阶段 4 以来失败的请求',
     question: '这一路上有没有丢钱或丢库存？',
   },
 );

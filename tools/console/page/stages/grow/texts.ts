@@ -79,7 +79,7 @@ export const texts = translations(
     live: (stage: number | undefined) => (stage === undefined ? '实时' : `实时：阶段 ${stage}`),
     requests: '最近 90 秒的请求，按结果统计',
     noOrder: '下第一个订单',
-    firstOrder: (id: string, stage: number) => `第一个订单 ${id}，下于阶段 ${stage}：`,
+    firstOrder: (id: string, stage: number) => `第一个订单 ${id}，在阶段 ${stage} 下单：`,
     states: {
       confirmed: (stage: number) => `在阶段 ${stage} 仍然存在`,
       lost: (stage: number) => `在阶段 ${stage} 找不到`,

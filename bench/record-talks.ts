@@ -5,84 +5,148 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs, promisify } from 'node:util';
+import { newProgress } from '#bootstrap/progress.mjs';
 import { outcomeOf, type Outcome } from '#contract/console/attempt-outcome.js';
 import {
+  betweenStepsMs,
   keptDownProcess,
   talkOrders,
+  type Moment,
   type ShopRecording,
   type TalkOrder,
 } from '#contract/console/exported.js';
+import type { ShopNode } from '#contract/console/live.js';
 import type { Attempt } from '#contract/console/shop.js';
 import type { RunState } from '#contract/console/runs.js';
 import type { EvolveRun } from '#contract/evolve.js';
 import { withCleanup } from '#hosts/cleanup.js';
+import { Launcher, type LauncherOptions } from '#launcher/launcher.js';
 import { findFreePorts } from '#launcher/ports.js';
 import { repositoryRoot } from '#launcher/repository.js';
 import { ConsoleSession } from './shop/console-session.js';
 
-const usage = `Usage: npm run record-talks [-- --port NUMBER]
+const usage = `Usage: npm run record-talks [-- --only growth|split-brain] [--port NUMBER]
 
-Grows a new shop from stage 1 to stage 10 under the console's simulated visitors, and plays the talks' steps in it.
-The talks show these runs when a live one fails, and in an exported console. Takes about four minutes; stop other programs first.
+Records real shops under the console's simulated visitors. Stop other programs first.
+
+  growth       grows a new shop from stage 1 to stage 10, and plays the talks' steps in it; about four minutes
+  split-brain  partitions two shops of stage 5, with the unsafe and the safe lease; about two minutes
+
+The talks show these runs when a live one fails, and an exported console shows all of them.
 `;
+const cli = join(repositoryRoot, 'bootstrap/cli.mjs');
 const folder = join(repositoryRoot, 'tools/console/page/recorded');
 const pollIntervalMs = 1_000;
 /** The visitors have placed orders by then, so that the first steps have data to keep. */
 const warmUpMs = 10_000;
-/** The console has read the first order at the new stage by then, and the events of an order are complete. */
-const betweenStepsMs = 3_000;
 /** Topology plays the frames in a loop, so a few seconds are enough. */
 const recordedMs = { healthy: 4_000, keptDown: 10_000 };
+/** An audience needs a few seconds for the caption of each phase of the split brain. */
+const phaseMs = 5_000;
+const maxPhaseMs = 30_000;
 
 export async function main(args: string[]): Promise<void> {
-  const { values } = parseArgs({ args, options: { port: { type: 'string' }, help: { type: 'boolean' } } });
-  if (values.help === true) return void process.stdout.write(usage);
-  const port = values.port ?? String(await findFreePorts(1));
-  await withCleanup(async (cleanup) => {
-    const state = mkdtempSync(join(tmpdir(), 'tristate-talks-'));
-    const tristate = async (...words: string[]): Promise<string> => {
-      const command = [join(repositoryRoot, 'bootstrap/cli.mjs'), ...words, '--state', state];
-      return (await promisify(execFile)(process.execPath, command)).stdout;
-    };
-    cleanup.defer(async () => {
-      await tristate('down');
-      rmSync(state, { recursive: true, force: true });
-    });
-    const started = JSON.parse(
-      await tristate('up', '--detach', '--json', '--stage', '1', '--port', port),
-    ) as {
-      console: string;
-      adminTokenFile: string;
-    };
-    const session = await ConsoleSession.open(
-      started.console,
-      readFileSync(started.adminTokenFile, 'utf8').trim(),
-    );
+  const options = { port: { type: 'string' }, only: { type: 'string' }, help: { type: 'boolean' } } as const;
+  const { only, port = String(await findFreePorts(1)), help } = parseArgs({ args, options }).values;
+  if (help === true) return void process.stdout.write(usage);
+  if (only !== undefined && only !== 'growth' && only !== 'split-brain') {
+    process.exitCode = 2;
+    return void process.stderr.write(`--only must be growth or split-brain, not ${only}.\n`);
+  }
+  if (only !== 'split-brain') await withShop({ stage: 1, port: Number(port) }, recordGrowth);
+  if (only === 'growth') return;
+  // With this patience the lease lasts 7.5 s, so that an audience sees the partition before the promotion.
+  const own = { values: { postgres: { patience: 3 } }, sources: [], notices: [] };
+  const shop = { stage: 5, port: Number(port), own, networkFaults: true, clockFaults: true };
+  const unsafe = { ...shop, environment: { TRISTATE_DATABASE_LEASE: 'wall-clock' } };
+  const runs = {
+    'split-brain': await withShop(unsafe, ({ session }) => recordPartition(session, 'valid')),
+    cure: await withShop(shop, ({ session }) => recordPartition(session, 'expired')),
+  };
+  save('split-brain', { recordedAt: new Date().toISOString(), runs });
+}
+
+interface RecordedShop {
+  readonly session: ConsoleSession;
+  readonly stateFolder: string;
+  readonly stopVisitors: () => void;
+}
+
+/** Runs a new shop with simulated visitors. Its launcher runs in this process, because `up` offers no unsafe lease. */
+function withShop<Result>(
+  options: Omit<LauncherOptions, 'stateFolder' | 'progress' | 'console'>,
+  record: (shop: RecordedShop) => Promise<Result>,
+): Promise<Result> {
+  return withCleanup(async (cleanup) => {
+    const stateFolder = mkdtempSync(join(tmpdir(), 'tristate-talks-'));
+    cleanup.defer(() => rmSync(stateFolder, { recursive: true, force: true }));
+    const console = { port: undefined, listen: '127.0.0.1' };
+    const launcher = new Launcher({ ...options, stateFolder, progress: newProgress(), console });
+    cleanup.defer(() => launcher.stop());
+    const { consoleAddress = '' } = await launcher.start();
+    const adminToken = readFileSync(launcher.state.adminTokenPath, 'utf8').trim();
+    const session = await ConsoleSession.open(consoleAddress, adminToken);
     cleanup.defer(() => session.close());
     const renew = (): void => void session.call('POST', '/api/shop/traffic').catch(() => undefined);
-    const traffic = setInterval(renew, pollIntervalMs).unref();
-    await recordOrder(session, talkOrders.confirmed);
-    await delay(warmUpMs);
-    const sales = [session.sales];
-    const steps: EvolveRun['steps'][number][] = [];
-    for (let stage = 2; stage <= 10; stage += 1) {
-      steps.push(
-        ...(JSON.parse(await tristate('evolve', '--to', String(stage), '--json')) as EvolveRun).steps,
-      );
-      await delay(betweenStepsMs);
-      sales.push(session.sales);
-    }
-    const recordedAt = new Date().toISOString();
-    save('evolve', { recordedAt, steps });
-    const frames = await recordFrames(session);
-    clearInterval(traffic);
-    const products = await session.call<ShopRecording['products']>('GET', '/api/shop/products');
-    const orders: Record<string, unknown> = {};
-    for (const [name, order] of Object.entries(talkOrders)) orders[name] = await recordOrder(session, order);
-    save('cap', await runLab(session, 'cap'));
-    const invariants = await session.call('GET', '/api/shop/invariants');
-    save('shop', { recordedAt, products, orders, invariants, frames, sales });
+    const traffic = setInterval(renew, pollIntervalMs);
+    const stopVisitors = (): void => clearInterval(traffic);
+    cleanup.defer(stopVisitors);
+    return record({ session, stateFolder, stopVisitors });
   });
+}
+
+async function recordGrowth({ session, stateFolder, stopVisitors }: RecordedShop): Promise<void> {
+  await recordOrder(session, talkOrders.confirmed);
+  await delay(warmUpMs);
+  const sales = [session.sales];
+  const steps: EvolveRun['steps'][number][] = [];
+  for (let stage = 2; stage <= 10; stage += 1) {
+    const words = ['evolve', '--to', String(stage), '--json', '--state', stateFolder];
+    const { stdout } = await promisify(execFile)(process.execPath, [cli, ...words]);
+    steps.push(...(JSON.parse(stdout) as EvolveRun).steps);
+    await delay(betweenStepsMs);
+    sales.push(session.sales);
+  }
+  const recordedAt = new Date().toISOString();
+  save('evolve', { recordedAt, steps });
+  const frames = await recordFrames(session);
+  stopVisitors();
+  const products = await session.call<ShopRecording['products']>('GET', '/api/shop/products');
+  const orders: Record<string, unknown> = {};
+  for (const [name, order] of Object.entries(talkOrders)) orders[name] = await recordOrder(session, order);
+  save('cap', await runLab(session, 'cap'));
+  const invariants = await session.call('GET', '/api/shop/invariants');
+  save('shop', { recordedAt, products, orders, invariants, frames, sales });
+}
+
+/**
+ * Injects the faults of the experiment `split-brain`, and heals them.
+ *
+ * @param oldLease the state in which the old primary's lease must be when a replica has been promoted
+ */
+async function recordPartition(session: ConsoleSession, oldLease: ShopNode['lease']): Promise<Moment[]> {
+  /** Waits until the latest frame meets the condition, and then for the length of a phase. */
+  const show = async (what: string, isMet: (...servers: ShopNode[]) => boolean): Promise<void> => {
+    for (let waitedMs = 0; waitedMs < maxPhaseMs; waitedMs += pollIntervalMs) {
+      const servers = session.moments.at(-1)?.frame.nodes.filter(({ kind }) => kind === 'postgres') ?? [];
+      if (servers.length > 0 && isMet(...servers)) return delay(phaseMs);
+      await delay(pollIntervalMs);
+    }
+    throw new Error(`The console did not show ${what}. Stop other programs, and record again.`);
+  };
+  await show('a primary', (old) => old.lease === 'valid');
+  const first = session.moments.length;
+  await delay(phaseMs);
+  const [path, forMs] = ['/api/processes/postgres-1', 2 * maxPhaseMs];
+  await session.call('POST', path, { act: 'partition', with: ['monolith-1'], forMs });
+  await session.call('POST', path, { act: 'clock', byMs: -30_000, forMs });
+  await show(
+    `a new primary while the old lease is ${oldLease}`,
+    (old, ...others) => old.lease === oldLease && others.some(({ lease }) => lease === 'valid'),
+  );
+  await session.call('POST', '/api/heal');
+  await show('the former primary as a replica', (old) => old.role === 'replica');
+  return session.moments.slice(first);
 }
 
 /** Places an order as the page does: the fault is for the first attempt, and a timeout is retried with the same key. */

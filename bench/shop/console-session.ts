@@ -1,13 +1,16 @@
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Frame, LiveEvent, Sales } from '#contract/console/live.js';
+import type { Moment } from '#contract/console/exported.js';
+import type { ActiveFault, LiveEvent, Sales } from '#contract/console/live.js';
 
 /** An operator of the console without a browser: its calls, and its event stream. */
 export class ConsoleSession {
   /** The latest tally of the visitors. */
   sales: Sales | undefined;
-  private frames: Frame[] = [];
+  /** All frames since the session was opened. */
+  readonly moments: Moment[] = [];
+  private faults: readonly ActiveFault[] = [];
   private token = '';
   private readonly stream = new AbortController();
 
@@ -27,10 +30,10 @@ export class ConsoleSession {
     return JSON.parse(text || 'null') as Result;
   }
 
-  async collectFrames(durationMs: number): Promise<Frame[]> {
-    this.frames = [];
+  async collectFrames(durationMs: number): Promise<Array<Moment['frame']>> {
+    const first = this.moments.length;
     await delay(durationMs);
-    return [...this.frames];
+    return this.moments.slice(first).map(({ frame }) => frame);
   }
 
   close(): void {
@@ -47,7 +50,8 @@ export class ConsoleSession {
       if (!line.startsWith('data: ')) return;
       const event = JSON.parse(line.slice('data: '.length)) as LiveEvent;
       if (event.kind === 'sales') this.sales = event.sales;
-      if (event.kind === 'frame') this.frames.push(event.frame);
+      if (event.kind === 'faults') this.faults = event.faults;
+      if (event.kind === 'frame') this.moments.push({ frame: event.frame, faults: this.faults });
     });
   }
 

@@ -1,6 +1,6 @@
 import type { Product } from '../inventory/products.js';
 import type { Evolution } from './evolution.js';
-import type { Frame, Sales } from './live.js';
+import type { ActiveFault, Frame, Sales } from './live.js';
 import type { RunKind } from './run-kinds.js';
 import type { Attempt, Invariants } from './shop.js';
 import type { StagePlan } from './stage-plans.js';
@@ -36,6 +36,9 @@ export type TalkOrderName = keyof typeof talkOrders;
 /** The process that the talk keeps down. */
 export const keptDownProcess = 'inventory-1';
 
+/** The recording waits this long after each step, so that the console has read the first order at the new stage. */
+export const betweenStepsMs = 3_000;
+
 /** The responses of a real shop to the steps of both talks. Written by `npm run record-talks`. */
 export interface ShopRecording {
   /** ISO 8601. */
@@ -50,4 +53,18 @@ export interface ShopRecording {
   readonly frames: { readonly healthy: readonly Frame[]; readonly keptDown: readonly Frame[] };
   /** What the visitors had seen when the shop reached each stage, beginning with stage 1. */
   readonly sales: readonly Sales[];
+}
+
+/** One frame of Topology, with the faults that were active then. */
+export interface Moment {
+  readonly frame: Frame;
+  readonly faults: readonly ActiveFault[];
+}
+
+/** The same partition and the same clock fault in two shops of stage 5. Written by `npm run record-talks`. */
+export interface SplitBrainRecording {
+  /** ISO 8601. */
+  readonly recordedAt: string;
+  /** In `split-brain`, the lease ends by the primary's wall clock. `cure` has the default, a monotonic lease. */
+  readonly runs: Readonly<Record<'split-brain' | 'cure', readonly Moment[]>>;
 }

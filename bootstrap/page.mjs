@@ -23,6 +23,20 @@ const commonOptions = {
   logLevel: 'silent',
 };
 
+/** Makes the served page smaller by two changes to the imports of its sources. */
+const smallerPage = {
+  name: 'smaller-page',
+  setup: ({ onLoad }) =>
+    onLoad({ filter: /console[\\/]page[\\/].*\.tsx?$/ }, ({ path }) => {
+      // esbuild's `define` replaces only undeclared names. With a constant, it drops the code of the exported page.
+      const text = readFileSync(path, 'utf8').replace(/^import \{ isExported \} from .*$/m, '');
+      // esbuild makes one chunk for each set of importers. If every screen imports the whole shell, which is loaded
+      // anyway, the shell is one chunk instead of a dozen that compress badly.
+      const shell = `import ${JSON.stringify(join(root, source, 'shell/app.tsx'))};`;
+      return { contents: path.endsWith('-screen.tsx') ? shell + text : text, loader: 'default' };
+    }),
+};
+
 /**
  * Bundles the browser code of the console into dist/console/. Each file has a hash in its name, so that browsers can keep it
  * forever, and is compressed once.
@@ -38,6 +52,8 @@ export async function bundlePage() {
     chunkNames: '[name]-[hash]',
     assetNames: '[name]-[hash]',
     splitting: true,
+    define: { isExported: 'false' },
+    plugins: [smallerPage],
     // A served page never loads the parts of an exported one.
     external: ['*/exported/parts.js', '*/exported/recorded-console.js'],
     loader: { '.woff2': 'file', '.svg': 'copy' },
@@ -61,11 +77,12 @@ function smallestGzip(contents) {
 /** The same page with all its files inside it. `tristate console --export` fills in `%DATA%`. */
 async function bundleAsOneFile() {
   const loader = { '.woff2': 'dataurl', '.svg': 'copy' };
-  const { outputFiles } = await build({ ...commonOptions, outdir: target, loader });
+  const entryPoints = { ...commonOptions.entryPoints, own: `${source}/exported/exported.css` };
+  const { outputFiles } = await build({ ...commonOptions, entryPoints, outdir: target, loader });
   const textOf = (name) => outputFiles.find(({ path }) => basename(path) === name).text;
   const parts = {
     SCRIPT: textOf('page.js'),
-    STYLE: textOf('style.css'),
+    STYLE: textOf('style.css') + textOf('own.css'),
     ICON: `data:image/svg+xml,${encodeURIComponent(textOf('icon.svg'))}`,
   };
   const page = readFileSync(join(root, source, 'exported.html'), 'utf8');

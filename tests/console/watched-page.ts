@@ -5,6 +5,7 @@ import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 /** Scripts that look at the page. They are added by the browser, so that the page's own security policy stays. */
 const scripts = [
   path.join(import.meta.dirname, 'in-page', 'look-at-page.js'),
+  path.join(import.meta.dirname, 'in-page', 'look-at-topology.js'),
   path.join(import.meta.dirname, 'in-page', 'record-outcomes.js'),
   path.join(import.meta.dirname, 'in-page', 'measure-page.js'),
   createRequire(import.meta.url).resolve('axe-core/axe.min.js'),
@@ -66,6 +67,20 @@ export class WatchedPage {
 
   look(): Promise<Look> {
     return this.page.evaluate<Look>('lookAtPage()');
+  }
+
+  /** Returns all that is off the screen, covered, too small or wrongly connected in the picture of Topology. */
+  async flawsOfTopology(): Promise<string[]> {
+    const { hiddenWidth, hiddenHeight, overlaps, smallTexts } = await this.look();
+    const isPresented = (await this.page.locator('html[data-present]').count()) > 0;
+    return [
+      ...(hiddenWidth > 0 || hiddenHeight > 0
+        ? [`${hiddenWidth} × ${hiddenHeight} px are off the screen`]
+        : []),
+      ...overlaps,
+      ...(isPresented ? smallTexts : []),
+      ...(await this.page.evaluate<string[]>('findFlawsOfTopology()')),
+    ];
   }
 
   /** Violations of the rules of accessibility, with the elements. */

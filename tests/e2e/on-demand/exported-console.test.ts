@@ -64,6 +64,7 @@ describe('a link to a screen of the exported console', () => {
   it.each([
     ['/', '.product', 'Recorded'],
     ['/topology', '[data-node=inventory-1]', 'Recorded'],
+    ['/experiments', '.product', 'Not in this file'],
     ['/orders', '.recorded-orders', 'Recorded'],
     ['/stages/all?cell=searches-6', '.cell-run .requests', 'Recorded'],
     ['/stages/8', '.architecture', 'Recorded'],
@@ -127,6 +128,16 @@ describe('a link to a screen of the exported console', () => {
     await page.locator('.lab-list').waitFor();
   });
 
+  it('keeps counting orders during a recorded step of the growth', async () => {
+    const { page } = watched;
+    await page.goto(`${url}#/grow/10`);
+    const counter = '.grow[data-state=running] [data-count=confirmed]';
+    await page.getByRole('button', { name: 'Grow to stage 10' }).click();
+    const first = await page.locator(counter).innerText();
+    const later = await page.locator(`${counter}:not(:text-is("${first}"))`).innerText();
+    expect(Number(later)).toBeGreaterThan(Number(first));
+  });
+
   it('opens a recorded order, and saves its diagram', async () => {
     const { page } = watched;
     await page.goto(`${url}#/orders`);
@@ -137,6 +148,37 @@ describe('a link to a screen of the exported console', () => {
     ]);
     expect(download.suggestedFilename()).toMatch(/\.svg$/);
   });
+});
+
+it('explains itself in a browser without scripts', async () => {
+  const page = await browser.newPage({ javaScriptEnabled: false });
+  await page.goto(url);
+  expect(await page.locator('main').innerText()).toContain('This file needs JavaScript');
+  await page.close();
+});
+
+it.each([
+  ['split-brain', 'twoPrimaries', 'primary · clock -30s'],
+  ['cure', 'onePrimary', 'no lease, refuses writes'],
+])('plays the recording "%s" on a projector', async (name, phase, oldPrimary) => {
+  const watched = await WatchedPage.open(browser, 'about:blank');
+  const { page } = watched;
+  try {
+    await page.clock.install();
+    await page.goto(`${url}#/topology?present&recording=${name}`);
+    await page.locator('[data-node]').first().waitFor();
+    // The test advances the recording frame by frame, so that a slow machine cannot miss the phase.
+    await page.clock.pauseAt(Date.now() + 60_000);
+    const caption = page.locator(`[data-phase=${phase}]`);
+    for (let frame = 0; frame < 200 && !(await caption.isVisible()); frame += 1)
+      await page.clock.fastForward(500);
+    expect(await page.locator('[data-node=postgres-1] span').innerText()).toBe(oldPrimary);
+    expect(await caption.isVisible()).toBe(true);
+    expect(await page.evaluate('findFlawsOfTopology()')).toEqual([]);
+    expect(watched.problems).toEqual([]);
+  } finally {
+    await watched.close();
+  }
 });
 
 /** For each step of a talk: what the screen shows after each button that its notes name. */

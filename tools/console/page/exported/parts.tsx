@@ -1,10 +1,18 @@
 /** The parts of the screens that only an exported page has. */
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { talkOrders, type TalkOrder, type TalkOrderName } from '#contract/console/exported.js';
+import {
+  betweenStepsMs,
+  talkOrders,
+  type TalkOrder,
+  type TalkOrderName,
+} from '#contract/console/exported.js';
+import type { EvolveStepView } from '#contract/evolve.js';
+import { useElapsedMs } from '../parts/recording.js';
 import cap from '../recorded/cap.json' with { type: 'json' };
 import evolve from '../recorded/evolve.json' with { type: 'json' };
 import { parameter, path, setParameters } from '../shell/address.js';
+import { isOffered } from '../shell/exported.js';
 import { language, money, translations } from '../shell/language.js';
 import { screenName } from '../shell/screens.js';
 import { writeBasket } from '../shop/basket-text.js';
@@ -12,7 +20,11 @@ import { items, totalMinor } from '../shop/basket.js';
 import { placeOrder } from '../shop/orders.js';
 import { texts as shopTexts } from '../shop/texts.js';
 import { SalesPanel } from '../stages/grow/sales.js';
-import { exportedData, findRecordedOrder, shopRecording } from './recorded-console.js';
+import { durationOf } from '../stages/grow/scene.js';
+import { chosenRun, exportedData, findRecordedOrder, shopRecording, splitBrain } from './recorded-console.js';
+import { replaySales } from './replay-sales.js';
+
+export { RecordingCaption, RecordingChoice } from './topology-parts.js';
 
 const texts = translations(
   {
@@ -23,6 +35,8 @@ const texts = translations(
     recording: (date: string) => `This screen replays what a real shop did on ${date}.`,
     orders: 'These are the messages of orders in a real shop.',
     noShop: 'No shop runs behind this file. Each screen says where its data comes from.',
+    missing: 'Not in this file',
+    needsShop: 'Experiments and Load need a running shop (npx tristate up), so the file shows the Shop.',
     order: 'Recorded order',
     orderNames: {
       confirmed: 'two mugs',
@@ -39,6 +53,8 @@ const texts = translations(
     recording: (date: string) => `此页面回放一家真实商店在 ${date} 的运行过程。`,
     orders: '这些是真实商店中订单的消息。',
     noShop: '此文件背后没有运行中的商店。每个页面都会说明数据的来源。',
+    missing: '不在此文件中',
+    needsShop: '实验和压测需要运行中的商店（npx tristate up），所以这里显示的是商店页面。',
     order: '录制的订单',
     orderNames: {
       confirmed: '两个马克杯',
@@ -68,10 +84,12 @@ function describeSource(): [source: string, explanation: string] {
     t.recorded,
     t.recording(format.format(new Date(at))),
   ];
+  if (!isOffered(path.value)) return [t.missing, t.needsShop];
   if (screen === 'talk' || (screen === 'labs' && !subject)) return [t.mixed, t.noShop];
   if (screen === 'labs') return subject === 'cap' ? recorded(cap.startedAtMs) : [t.simulated, t.simulation];
   if (screen === 'orders') return [t.recorded, t.orders];
   if (screen === 'stages') return recorded(exportedData.evolution.recordedAt);
+  if (screen === 'topology' && chosenRun() !== undefined) return recorded(splitBrain.recordedAt);
   return recorded(screen === 'grow' ? evolve.recordedAt : shopRecording.recordedAt);
 }
 
@@ -119,6 +137,17 @@ function choose(name: TalkOrderName): void {
   setParameters({ basket, protocol, fault: cause, retry: cause === 'lost-response' ? 'manual' : undefined });
 }
 
-export function RecordedSales({ stage }: { readonly stage: number }): JSX.Element {
-  return <SalesPanel sales={shopRecording.sales[stage - 1]} stage={stage} />;
+interface RecordedSalesProps {
+  readonly stage: number;
+  /** The step whose recording is playing, or has played. */
+  readonly step: EvolveStepView | undefined;
+}
+
+export function RecordedSales({ stage, step }: RecordedSalesProps): JSX.Element {
+  const seconds = step === undefined ? 0 : Math.ceil((durationOf(step) + betweenStepsMs) / 1_000);
+  const atSeconds = Math.floor(useElapsedMs(step !== undefined, seconds * 1_000) / 1_000);
+  const [before, after] = step === undefined ? [] : shopRecording.sales.slice(step.from - 1);
+  const sales =
+    before && after ? replaySales(before, after, seconds, atSeconds) : shopRecording.sales[stage - 1];
+  return <SalesPanel sales={sales} stage={stage} />;
 }

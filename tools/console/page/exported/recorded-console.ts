@@ -1,25 +1,30 @@
 /** Stands in for the console's server in an exported page: it answers the same calls from recordings. */
+import { batch } from '@preact/signals';
 import {
   talkOrders,
   type ExportedData,
+  type Moment,
   type ShopRecording,
+  type SplitBrainRecording,
   type TalkOrder,
   type TalkOrderName,
 } from '#contract/console/exported.js';
-import type { Frame } from '#contract/console/live.js';
 import type { Attempt, PlaceOrder } from '#contract/console/shop.js';
 import recorded from '../recorded/shop.json' with { type: 'json' };
-import { path } from '../shell/address.js';
+import recordedSplitBrain from '../recorded/split-brain.json' with { type: 'json' };
+import { parameter, path } from '../shell/address.js';
 import { exportedElement } from '../shell/exported.js';
-import { frame } from '../shell/live.js';
+import { faults, frame } from '../shell/live.js';
+import { forgetTraffic } from '../topology/traffic.js';
 
 export const shopRecording = recorded as unknown as ShopRecording;
+export const splitBrain = recordedSplitBrain as unknown as SplitBrainRecording;
 export const exportedData = JSON.parse(exportedElement?.textContent ?? '{}') as ExportedData;
 
 const frameIntervalMs = 500;
 
-/** The frames that follow. When they are used up, the undisturbed shop plays again. */
-let nextFrames: Frame[] = [];
+/** The moments that follow. When they are used up, the chosen recording plays again. */
+let nextMoments: Moment[] = [];
 /** The recorded attempts that each order has left, by its key. */
 const attemptsLeft = new Map<string, Attempt[]>();
 
@@ -28,7 +33,7 @@ export async function answer(method: string, address: string, body: unknown): Pr
   if (method === 'GET') return read(address);
   if (address === '/api/shop/orders') return replayAttempt(body as PlaceOrder);
   if (!address.startsWith('/api/processes/')) return undefined;
-  nextFrames = [...shopRecording.frames.keptDown];
+  nextMoments = momentsOf('keptDown');
   return {};
 }
 
@@ -66,12 +71,30 @@ async function replayAttempt(order: PlaceOrder): Promise<Attempt | undefined> {
   return attempt;
 }
 
+const momentsOf = (name: keyof ShopRecording['frames']): Moment[] =>
+  shopRecording.frames[name].map((one) => ({ frame: one, faults: [] }));
+
+/** Returns the run of the split brain that the address selects, or undefined for the shop of stage 10. */
+export function chosenRun(): keyof SplitBrainRecording['runs'] | undefined {
+  return (['split-brain', 'cure'] as const).find((name) => name === parameter('recording'));
+}
+
 /** Replaces the event stream. Only Topology shows the frames. */
 export function playFrames(): void {
+  let playing = chosenRun();
   setInterval(() => {
+    if (path.value !== '/topology') faults.value = [];
     if (document.hidden || path.value !== '/topology') return;
-    if (nextFrames.length === 0) nextFrames = [...shopRecording.frames.healthy];
-    const next = nextFrames.shift();
-    frame.value = next && { ...next, atMs: Date.now() };
+    const chosen = chosenRun();
+    if (chosen !== playing || nextMoments.length === 0) {
+      if (chosen !== undefined || playing !== undefined) forgetTraffic();
+      nextMoments = chosen === undefined ? momentsOf('healthy') : [...splitBrain.runs[chosen]];
+      playing = chosen;
+    }
+    const next = nextMoments.shift();
+    batch(() => {
+      faults.value = next?.faults ?? [];
+      frame.value = next && { ...next.frame, atMs: Date.now() };
+    });
   }, frameIntervalMs);
 }

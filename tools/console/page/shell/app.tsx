@@ -30,11 +30,13 @@ export function App() {
     if (parameter('present') === undefined) delete dataset['present'];
     else dataset['present'] = '';
   });
-  const Screen = screens[screenName(path.value)];
+  const name = screenName(path.value);
+  const Screen = screens[name];
   return (
     <>
       <Header />
-      <FaultBar />
+      {/* Topology has a place for the faults within its picture. */}
+      {name !== 'topology' && <FaultBar />}
       {isExported ? <SourceNote /> : <Notices />}
       <KeyHelp />
       {isBlack.value && parameter('present') !== undefined && (

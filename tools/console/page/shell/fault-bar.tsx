@@ -1,11 +1,11 @@
 import { healAll } from './api.js';
-import { duration, translations } from './language.js';
+import { translations } from './language.js';
 import { faults } from './live.js';
 import { isOperator } from './session.js';
 
 const texts = translations(
-  { title: 'Injected faults', heal: 'Heal all', left: (time: string) => `${time} left` },
-  { title: '注入的故障', heal: '全部恢复', left: (time: string) => `剩余 ${time}` },
+  { title: 'Injected faults', heal: 'Heal all', left: (seconds: number) => `(${seconds}\u00a0s\u00a0left)` },
+  { title: '注入的故障', heal: '全部恢复', left: (seconds: number) => `（剩余 ${seconds}\u00a0s）` },
 );
 
 /** Lists the active faults. Absent without a fault. */
@@ -19,9 +19,9 @@ export function FaultBar() {
       <ul>
         {faults.value.map(({ id, what, where, from, leftMs }) => (
           <li key={id}>
-            <code>{from === undefined ? what : 'cut'}</code> {where}
+            <code>{what.replace(/ from .*/, '')}</code> {where}
             {from !== undefined && ` ↔ ${from.join(', ')}`}{' '}
-            {leftMs !== undefined && <span class="muted">{t.left(duration(leftMs))}</span>}
+            {leftMs !== undefined && <span class="muted">{t.left(Math.ceil(leftMs / 1_000))}</span>}
           </li>
         ))}
       </ul>

@@ -1,10 +1,13 @@
 import { visitors, type Frame } from '#contract/console/live.js';
 
-/** A line of the picture. `call` carries the work of requests, and `watch` only monitors and controls. */
+/**
+ * A line of the picture. `call` carries the work of requests, and `watch` only monitors and controls. A link of the kind
+ * `broken` is drawn only between instances that a fault has separated.
+ */
 export interface ServiceLink {
   readonly from: string;
   readonly to: string;
-  readonly kind: 'call' | 'watch';
+  readonly kind: 'call' | 'watch' | 'broken';
 }
 
 /** Connections to servers that no declaration of a service has. */
@@ -14,7 +17,7 @@ const servers: Readonly<Record<string, readonly string[]>> = {
   search: ['postgres'],
   coordinator: ['postgres'],
 };
-const watched: Readonly<Record<string, readonly string[]>> = {
+export const watched: Readonly<Record<string, readonly string[]>> = {
   'control-plane': ['nginx', 'store'],
   'database-failover': ['postgres', 'store'],
 };
@@ -22,14 +25,24 @@ const watched: Readonly<Record<string, readonly string[]>> = {
 /** Whether a group of servers is one of several PostgreSQL clusters, such as `account-postgres`. */
 export const isNamedCluster = (service: string): boolean => service.endsWith('-postgres');
 
-/** @param known the links that the services have declared, and all others that have carried a call */
-export function linksOf(services: readonly string[], known: Frame['links']): ServiceLink[] {
+/**
+ * @param known the links that the services have declared, and all others that have carried a call
+ * @param cut the links that an operator has cut, which may have no line otherwise
+ */
+export function linksOf(
+  services: readonly string[],
+  known: Frame['links'],
+  cut: Frame['links'] = [],
+): ServiceLink[] {
   const running = new Set([visitors, ...services]);
   const from = (name: string, kind: ServiceLink['kind'], others: readonly string[] = []): ServiceLink[] =>
     others.map((to) => ({ from: name, to, kind }));
   // The order service calls account only in stages without a coordinator.
   const isUsed = (link: ServiceLink): boolean =>
-    !(link.from === 'order' && link.to === 'account' && running.has('coordinator'));
+    link.kind === 'broken' ||
+    (link.from !== link.to &&
+      !(link.from === 'order' && link.to === 'account' && running.has('coordinator')));
+  const replicated = [...running].filter((name) => /^store$|postgres$/.test(name));
   return [
     ...from(visitors, 'call', ['nginx']),
     ...from(running.has('nginx') ? 'nginx' : visitors, 'call', ['monolith']),
@@ -39,5 +52,7 @@ export function linksOf(services: readonly string[], known: Frame['links']): Ser
     ]),
     ...from('database-failover', 'watch', [...running].filter(isNamedCluster)),
     ...known.flatMap(([name, to]) => from(name, 'call', [to])),
+    ...cut.flatMap(([name, to]) => from(name, 'broken', [to])),
+    ...replicated.flatMap((name) => from(name, 'broken', [name])),
   ].filter((link) => running.has(link.from) && running.has(link.to) && isUsed(link));
 }

@@ -1,9 +1,10 @@
 import { visitors } from '#contract/console/live.js';
 import type { ServiceLink } from './architecture.js';
 import { curveThrough, pointAt, type Curve, type Point } from './curve.js';
-import { groupNodes, middleOf, rightOf } from './groups.js';
+import { groupNodes, middleOf, rightOf, splitGroup, type Group } from './groups.js';
 import type { Box, PlacedNode, Placement } from './place-nodes.js';
-import { routeLinks, type Route } from './route-links.js';
+import { routeLinks, type GroupLink, type Route } from './route-links.js';
+import type { IsBroken } from './sides.js';
 
 /** All lines between the instances of two services. They share their middle part, and look like one ribbon. */
 export interface Ribbon {
@@ -13,30 +14,36 @@ export interface Ribbon {
   readonly trunk: string;
   /** The line that is drawn. */
   readonly path: string;
-  /** Place for the number of calls, away from other numbers. Undefined if there is no room between the processes. */
+  /** Place for the number of calls, or for the cross of a broken link. Undefined if there is no room between the processes. */
   readonly label: Point | undefined;
   /** The ways of the calls, by the names of both instances, in the order of `services`. */
   readonly curves: ReadonlyMap<string, Curve>;
 }
 
 /** Sizes in rem. */
-const cornerRadius = 0.55;
-const labelSize = { width: 3.4, height: 1.1 };
+const cornerRadius = 0.3;
+const labelWidths = { call: 3.4, broken: 1.2 };
+const labelHeight = 1.35;
 /** Places for a label along its line, the best one first. */
 const labelShares = [0.5, 0.4, 0.6, 0.3, 0.7, 0.22, 0.78];
 
 /** These choose an instance for each request. Their lines end at the instances, and all others at the frames. */
 const doors: ReadonlySet<string> = new Set([visitors, 'nginx']);
 
-/** One ribbon for each pair of linked services, whichever of them calls. */
+/** One ribbon for each pair of linked services, whichever of them calls. A partition or a cut splits a ribbon into several. */
 export function connectNodes(
   { nodes, height }: Pick<Placement, 'nodes' | 'height'>,
   links: readonly ServiceLink[],
   rem: number,
+  isBroken: IsBroken = () => false,
 ): Ribbon[] {
   const taken = nodes.map(({ box }) => box);
   const radius = cornerRadius * rem;
-  return routeLinks(groupNodes(nodes, rem), links, { height, rem }).map((route) => {
+  const groups = groupNodes(nodes, rem);
+  const parts = groups.flatMap((group) =>
+    splitGroup(group, ({ name }) => nodes.map((other) => isBroken(name, other.name)).join()),
+  );
+  return routeLinks(linkParts(parts, links, isBroken), { groups, height, rem }).map((route, index, all) => {
     const { from, to, kind, trunk, corners } = route;
     const curves = new Map(
       from.nodes.flatMap((start) =>
@@ -46,11 +53,29 @@ export function connectNodes(
       ),
     );
     const lines = isChoice(route) ? [...curves.values()] : [curveThrough(corners, radius)];
-    const label = kind === 'call' ? findLabelPlace(lines[0], taken, rem) : undefined;
-    if (label !== undefined) taken.push(labelBox(label, rem));
+    // One cross is enough for broken links that join on their way to the same end.
+    const isJoined =
+      kind === 'broken' && all.findIndex((one) => one.trunk === trunk && one.to === to) < index;
+    const label =
+      kind === 'watch' || isJoined
+        ? undefined
+        : placeLabel(lines[0], labelWidths[kind] * rem, labelHeight * rem, taken);
     const path = lines.map((line) => line.path).join('');
     return { services: [from.service, to.service], kind, trunk, path, label, curves };
   });
+}
+
+/** @param parts in the order of the picture. The instances of one part all have the same broken links. */
+function linkParts(parts: readonly Group[], links: readonly ServiceLink[], isBroken: IsBroken): GroupLink[] {
+  return parts.flatMap((from, index) =>
+    parts.slice(index + 1).flatMap((to): GroupLink[] => {
+      const pair = [from.service, to.service].sort().join();
+      const link = links.find((one) => [one.from, one.to].sort().join() === pair);
+      if (link === undefined) return [];
+      if (isBroken(from.nodes[0].name, to.nodes[0].name)) return [{ from, to, kind: 'broken' }];
+      return link.kind === 'broken' ? [] : [{ from, to, kind: link.kind }];
+    }),
+  );
 }
 
 /** The line from one instance to another, and whether a call runs against its direction. */
@@ -82,16 +107,18 @@ function wayOf(start: PlacedNode, end: PlacedNode, route: Route): readonly Point
   return [departure, { x: first.x, y: startY }, ...corners, { x: last.x, y: endY }, arrival];
 }
 
-function findLabelPlace(curve: Curve | undefined, taken: readonly Box[], rem: number): Point | undefined {
-  if (curve === undefined) return undefined;
-  return labelShares
-    .map((share) => pointAt(curve, share))
-    .find((place) => !taken.some((box) => intersect(box, labelBox(place, rem))));
-}
-
-function labelBox({ x, y }: Point, rem: number): Box {
-  const [width, height] = [labelSize.width * rem, labelSize.height * rem];
-  return { x: x - width / 2, y: y - height / 2, width, height };
+/** Returns a free place on the curve, and adds the label's box to `taken`. */
+function placeLabel(
+  curve: Curve | undefined,
+  width: number,
+  height: number,
+  taken: Box[],
+): Point | undefined {
+  const boxAt = ({ x, y }: Point): Box => ({ x: x - width / 2, y: y - height / 2, width, height });
+  const places = curve === undefined ? [] : labelShares.map((share) => pointAt(curve, share));
+  const place = places.find((one) => !taken.some((box) => intersect(box, boxAt(one))));
+  if (place !== undefined) taken.push(boxAt(place));
+  return place;
 }
 
 function intersect(one: Box, other: Box): boolean {

@@ -11,24 +11,18 @@ export interface Curve {
   readonly distances: readonly number[];
 }
 
-type Cubic = readonly [start: Point, control: Point, otherControl: Point, end: Point];
-
-const pointsOfCubic = 4;
-
-/** Straight lines through all points, with round corners. */
+/** Straight lines through all points. Only the drawn path has round corners, since a dot is larger than the difference. */
 export function curveThrough(all: readonly Point[], radius = 0): Curve {
   const points = all.filter((point, index) => index === 0 || distance(point, all[index - 1] ?? point) > 0.01);
-  const cubics: Cubic[] = [];
-  let position = points[0] ?? { x: 0, y: 0 };
-  for (const [index, corner] of points.entries()) {
-    const [before, after] = [points[index - 1], points[index + 1] ?? corner];
-    if (before === undefined) continue;
+  let length = 0;
+  const distances = points.map((point, index) => (length += distance(point, points[index - 1] ?? point)));
+  const parts = points.map((corner, index) => {
+    const [before, after = corner] = [points[index - 1], points[index + 1]];
+    if (before === undefined) return `M${write(corner)}`;
     const cut = Math.min(radius, distance(before, corner) / 2, distance(corner, after) / 2);
-    const [start, end] = [towards(corner, before, cut), towards(corner, after, cut)];
-    cubics.push([position, position, start, start], [start, corner, corner, end]);
-    position = end;
-  }
-  return newCurve(cubics);
+    return `L${write(towards(corner, before, cut))}Q${write(corner)} ${write(towards(corner, after, cut))}`;
+  });
+  return { path: parts.join(''), points, distances };
 }
 
 const distance = (one: Point, other: Point): number => Math.hypot(one.x - other.x, one.y - other.y);
@@ -51,32 +45,6 @@ export function pointAt({ points, distances }: Curve, share: number): Point {
   const [from = 0, to = 0] = [distances[index - 1], distances[index]];
   const part = to === from ? 0 : (reached - from) / (to - from);
   return { x: before.x + (after.x - before.x) * part, y: before.y + (after.y - before.y) * part };
-}
-
-function newCurve(cubics: readonly Cubic[]): Curve {
-  const [first] = cubics;
-  const points = first === undefined ? [] : [first[0], ...cubics.flatMap(sample)];
-  let length = 0;
-  const distances = points.map((point, index) => {
-    const before = points[index - 1] ?? point;
-    length += distance(point, before);
-    return length;
-  });
-  const path = cubics.map(([, ...rest]) => `C${rest.map(write).join(' ')}`).join('');
-  return { path: first === undefined ? '' : `M${write(first[0])}${path}`, points, distances };
-}
-
-function sample([start, control, otherControl, end]: Cubic): Point[] {
-  return Array.from({ length: pointsOfCubic }, (_, index) => {
-    const t = (index + 1) / pointsOfCubic;
-    const u = 1 - t;
-    const mix = (read: (point: Point) => number): number =>
-      u ** 3 * read(start) +
-      3 * u ** 2 * t * read(control) +
-      3 * u * t ** 2 * read(otherControl) +
-      t ** 3 * read(end);
-    return { x: mix(({ x }) => x), y: mix(({ y }) => y) };
-  });
 }
 
 function write({ x, y }: Point): string {

@@ -4,29 +4,45 @@ import type { Box, PlacedNode } from './place-nodes.js';
 export interface Group {
   readonly service: string;
   readonly column: number;
-  readonly nodes: readonly PlacedNode[];
+  readonly nodes: [PlacedNode, ...PlacedNode[]];
   /** For a single instance, its box. */
   readonly frame: Box;
 }
 
 const framePaddingRem = 0.22;
 
+/** Returns the groups in the order of the picture: by column, and from top to bottom. */
 export function groupNodes(placed: readonly PlacedNode[], rem: number): Group[] {
-  return [...new Set(placed.map(({ service }) => service))].flatMap((service) => {
-    const nodes = placed.filter((node) => node.service === service);
-    const [first, last] = [nodes[0], nodes.at(-1)];
-    if (first === undefined || last === undefined) return [];
-    const padding = first === last ? 0 : framePaddingRem * rem;
-    const frame = {
-      x: first.box.x - padding,
-      y: first.box.y - padding,
-      width: first.box.width + 2 * padding,
-      height: bottomOf(last.box) - first.box.y + 2 * padding,
-    };
-    return [{ service, column: first.column, nodes, frame }];
+  return splitWhere(placed, ({ service }) => service).map((nodes) => {
+    const [{ service, column, titleHeight, box }] = nodes;
+    const padding = nodes.length > 1 ? framePaddingRem * rem : 0;
+    const [x, y] = [box.x - padding, box.y - padding - titleHeight];
+    const frame = { x, y, width: box.width + 2 * padding, height: bottomOfAll(nodes) + padding - y };
+    return { service, column, nodes, frame };
   });
 }
 
+/** Splits a group between instances whose `keyOf` differs, so that each part can get lines of its own. */
+export function splitGroup(group: Group, keyOf: (node: PlacedNode) => string): Group[] {
+  return splitWhere(group.nodes, keyOf).map((nodes) => {
+    if (nodes.length === group.nodes.length) return group;
+    const { y } = nodes[0].box;
+    return { ...group, nodes, frame: { ...group.frame, y, height: bottomOfAll(nodes) - y } };
+  });
+}
+
+/** Returns the runs of neighbours that have the same key. */
+function splitWhere(nodes: readonly PlacedNode[], keyOf: (node: PlacedNode) => string): Group['nodes'][] {
+  const runs: Group['nodes'][] = [];
+  for (const node of nodes) {
+    const last = runs.at(-1);
+    if (last !== undefined && keyOf(last[0]) === keyOf(node)) last.push(node);
+    else runs.push([node]);
+  }
+  return runs;
+}
+
+const bottomOfAll = (nodes: Group['nodes']): number => Math.max(...nodes.map(({ box }) => bottomOf(box)));
 export const middleOf = ({ y, height }: Box): number => y + height / 2;
 export const bottomOf = ({ y, height }: Box): number => y + height;
 export const rightOf = ({ x, width }: Box): number => x + width;

@@ -1,9 +1,9 @@
-import { visitors } from '#contract/console/live.js';
+import { clusterOfMember, shortClusterName } from '#contract/database/cluster-names.js';
 import { count } from '../shell/language.js';
 import { frame } from '../shell/live.js';
-import { BrokenLinks } from './broken-links.js';
-import type { Ribbon } from './connect-nodes.js';
-import { groupNodes } from './groups.js';
+import { findCurve, type Ribbon } from './connect-nodes.js';
+import { groupNodes, type Group } from './groups.js';
+import { styleOf } from './node-button.js';
 import type { Placement } from './place-nodes.js';
 import { isStill } from './still.js';
 import { texts } from './texts.js';
@@ -13,51 +13,61 @@ import { rateOf } from './traffic-counts.js';
 interface LinesProps {
   readonly placement: Placement;
   readonly ribbons: readonly Ribbon[];
-  readonly width: number;
   readonly rem: number;
 }
 
 /** The architecture: a frame around the instances of each service, and the lines between the services. */
-export function Lines({ placement, ribbons, width, rem }: LinesProps) {
-  const trunks = [...new Set(ribbons.map(({ trunk }) => trunk))].map((name) =>
+export function Lines({ placement, ribbons, rem }: LinesProps) {
+  // At a crossing, the line that is drawn first has the gap. The lines to the databases come last, and monitoring first.
+  const layerOf = ({ kind, services }: Ribbon): number =>
+    kind === 'watch' ? -1 : Number(services[1].endsWith('postgres'));
+  const layered = ribbons.toSorted((one, other) => layerOf(one) - layerOf(other));
+  const trunks = [...new Set(layered.map(({ trunk }) => trunk))].map((name) =>
     ribbons.filter(({ trunk }) => trunk === name),
   );
   return (
-    <svg width={width} height={placement.height} aria-hidden="true">
+    <>
       {groupNodes(placement.nodes, rem).map(
-        ({ service, nodes, frame: box }) =>
-          nodes.length > 1 && <rect key={service} {...box} rx={0.75 * rem} />,
+        (group) => group.nodes.length > 1 && <GroupFrame key={group.service} {...group} />,
       )}
-      {trunks.map((branches) => (
-        <g key={branches[0]?.trunk}>
-          {/* A gap in the lines below shows that they only cross. */}
-          <path class="gap" d={branches.map(({ path }) => path).join('')} />
-          {branches.map(({ services, kind, path }) => (
-            <path key={services.join()} class={kind} data-link={services.join(' ')} d={path} />
-          ))}
-        </g>
-      ))}
-      <BrokenLinks {...{ placement, rem }} />
-      {isStill.value &&
-        ribbons.map(
-          ({ services, label }) =>
-            label !== undefined && (
-              <text key={services.join()} x={label.x} y={label.y}>
-                <RibbonRate services={services} />
-              </text>
-            ),
-        )}
-    </svg>
+      <svg aria-hidden="true">
+        {trunks.map((branches) => (
+          <g key={branches[0]?.trunk}>
+            {/* A gap in the lines below shows that they only cross. */}
+            <path class="gap" d={branches.map(({ path }) => path).join('')} />
+            {branches.map(({ services, kind, path }) => (
+              <path key={path} class={kind} data-link={services.join(' ')} d={path} />
+            ))}
+          </g>
+        ))}
+        {ribbons.map((ribbon) => ribbon.label && <Label key={ribbon.path} {...ribbon} />)}
+      </svg>
+    </>
   );
 }
 
-/** Replaces the dots where motion is unwanted. */
-function RibbonRate({ services: [one, other] }: { readonly services: Ribbon['services'] }) {
-  const services = new Map(frame.value?.nodes.map(({ name, service }) => [name, service]));
-  services.set(visitors, visitors);
-  const rate = rateOf(traffic.value, ({ from, to }) => {
-    const pair = [services.get(from), services.get(to)];
-    return pair.includes(one) && pair.includes(other);
-  });
-  return <>{rate === 0 ? '' : texts().perSecond(count(Math.ceil(rate)))}</>;
+/** The title of a PostgreSQL cluster has its database and its synchronous mode. */
+function GroupFrame({ service, nodes: [{ name, titleHeight }], frame: box }: Group) {
+  const t = texts();
+  const database = shortClusterName(clusterOfMember(name));
+  const mode = frame.value?.nodes.find((node) => node.name === name)?.synchronous;
+  return (
+    <p class="group" data-group={service} style={styleOf(box)}>
+      {titleHeight > 0 && <b>{database === '' ? service : t.database(database)}</b>}
+      {mode && t.modes[mode]}
+    </p>
+  );
+}
+
+/** A broken link has a cross. On the other links, the rate of calls replaces the dots where motion is unwanted. */
+function Label(ribbon: Ribbon) {
+  if (ribbon.kind === 'broken')
+    return (
+      <text class="broken" {...ribbon.label}>
+        ×
+      </text>
+    );
+  if (!isStill.value) return null;
+  const rate = rateOf(traffic.value, ({ from, to }) => findCurve([ribbon], from, to) !== undefined);
+  return <text {...ribbon.label}>{rate > 0 && texts().perSecond(count(Math.ceil(rate)))}</text>;
 }

@@ -3,14 +3,14 @@ import type { Outcome } from '#contract/console/attempt-outcome.js';
 import type { NodeState } from '#contract/console/pulse.js';
 import { busyPercent, isMachineFull } from '#contract/machines.js';
 import { setParameters } from '../shell/address.js';
-import { faults, frame } from '../shell/live.js';
+import { faults } from '../shell/live.js';
 import { networkTexts } from './action-texts.js';
 import { chosenGroup, toggleMember } from './chosen-group.js';
-import type { Box } from './place-nodes.js';
-import { findSides } from './sides.js';
+import { shownStep } from './follow.js';
+import type { Box, PlacedNode } from './place-nodes.js';
 import { leadingRoleOf } from './takeovers.js';
 import { describeMachine, describeNode, texts } from './texts.js';
-import { selectedName, takeovers, traffic } from './traffic.js';
+import { selectedName, sides, takeovers, traffic } from './traffic.js';
 import { recentMean } from './traffic-counts.js';
 
 /** The states have the marks of the outcomes. */
@@ -23,49 +23,42 @@ export const markOfState = {
 interface NodeButtonProps {
   readonly node: ShopNode;
   /** Absent in a list. */
-  readonly box?: Box | undefined;
-  /** Whether the replayed order is in this process. */
-  readonly isActive: boolean;
+  readonly place?: PlacedNode | undefined;
 }
 
-export function NodeButton({ node, box, isActive }: NodeButtonProps) {
-  const { name, state } = node;
+export const styleOf = (box: Box | undefined): string =>
+  box === undefined ? '' : `left:${box.x}px;top:${box.y}px;width:${box.width}px;height:${box.height}px`;
+
+export function NodeButton({ node, place }: NodeButtonProps) {
+  const { name, service, state, lease } = node;
   const group = chosenGroup.value;
   const isSelected = selectedName.value === name;
-  const side = findSides(frame.value?.nodes ?? [], faults.value).get(name);
+  // The replayed order is in this process.
+  const isActive = [shownStep.value?.from, shownStep.value?.to].includes(name);
+  const side = sides.value.get(name);
   const latencyMs = recentMean(traffic.value, name, 'latencyMs');
   const cpuPercent = recentMean(traffic.value, name, 'cpuPercent');
-  const figures = {
-    ...(latencyMs !== undefined && { latencyMs }),
-    ...(cpuPercent !== undefined && { cpuPercent }),
-  };
   const role = leadingRoleOf(node);
   const isNew = role !== undefined && takeovers.value.some((one) => one.name === name);
   // Nothing else shows these faults, since the process responds.
   const fault = faults.value.find(
     ({ what, where }) => where === name && /^(slow|fail|delay|cut|clock)\b/.test(what),
   );
-  const text =
-    state === 'responding' && fault !== undefined && !node.ejected ? fault.what : describeNode(node, figures);
+  const text = isNew ? texts().newRoles[role] : describeNode(node, { latencyMs, cpuPercent }, fault?.what);
   // In `0.4.0+wrong`, the release name is `wrong`. A version without a plus sign has no release name.
   const { version = '', canaryPercent } = node;
   const releaseName = version.split('+')[1];
   const release =
     canaryPercent === undefined ? releaseName : `${releaseName ?? version} · ${canaryPercent} %`;
-  const style = box && {
-    left: `${box.x}px`,
-    top: `${box.y}px`,
-    width: `${box.width}px`,
-    height: `${box.height}px`,
-  };
   return (
     <button
       type="button"
-      class={`node ${markOfState[state]}${isActive ? ' active' : ''}`}
+      class={`node ${markOfState[state]}${isActive ? ' active' : ''}${place?.isRow ? ' row' : ''}`}
       aria-pressed={isSelected || group?.others.includes(name) === true}
       data-node={name}
       data-side={side}
       data-state={state}
+      data-lease={state === 'responding' ? lease : undefined}
       data-disturbed={(fault ?? node.ejected) && ''}
       data-full={node.machine && state === 'responding' && isMachineFull(node.machine) ? '' : undefined}
       title={node.machine && describeMachine(node.machine)}
@@ -75,21 +68,20 @@ export function NodeButton({ node, box, isActive }: NodeButtonProps) {
           ? setParameters({ select: isSelected ? undefined : name })
           : toggleMember(group, node)
       }
-      {...(style !== undefined && { style })}
+      style={styleOf(place?.box)}
     >
-      <b>{name}</b>
-      <span>{isNew ? texts().newRoles[role] : text}</span>
+      {place?.isRow && <i class="unseen">{service}</i>}
+      <b>{place?.isRow ? name.slice(service.length + 1) : name}</b>
+      <span>{text}</span>
       {release !== undefined && <i class="release">{release}</i>}
       {side !== undefined && (
         <i class="side" role="img" aria-label={networkTexts().side(side)} title={networkTexts().side(side)}>
           {side}
         </i>
       )}
-      {node.machine && state !== 'down' && <MachineGauge machine={node.machine} />}
+      {node.machine && state !== 'down' && (
+        <i class="machine-gauge" style={`--busy:${busyPercent(node.machine)}%`} />
+      )}
     </button>
   );
-}
-
-function MachineGauge({ machine }: { readonly machine: NonNullable<ShopNode['machine']> }) {
-  return <i class="machine-gauge" style={{ '--busy': `${busyPercent(machine)}%` }} />;
 }

@@ -64,7 +64,7 @@ describe.each(sizes)('the picture at $name', (size) => {
     for (const { box } of placement.nodes) {
       expect(box.x).toBeGreaterThanOrEqual(0);
       expect(box.y).toBeGreaterThanOrEqual(0);
-      expect(box.x + box.width).toBeLessThanOrEqual(size.width + 0.01);
+      expect((box.x + box.width) * placement.scale).toBeLessThanOrEqual(size.width + 0.01);
       expect(box.y + box.height).toBeLessThanOrEqual(placement.height + 0.01);
       // Two lines of text.
       expect(box.height).toBeGreaterThanOrEqual(2.3 * size.rem);

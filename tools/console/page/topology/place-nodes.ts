@@ -1,4 +1,5 @@
 import { visitors } from '#contract/console/live.js';
+import type { Size } from '../theatre/use-size.js';
 import { isNamedCluster } from './architecture.js';
 
 export interface Box {
@@ -13,20 +14,20 @@ export interface PlacedNode {
   readonly service: string;
   readonly column: number;
   readonly box: Box;
+  /** True if the box has a single line of text. The title of its group then has the name of the service. */
+  readonly isRow: boolean;
+  /** Height of the title above the first box of its group; 0 if the group has no title. */
+  readonly titleHeight: number;
 }
 
 export interface Placement {
   readonly nodes: readonly PlacedNode[];
-  readonly height: number;
-  /** Height that all nodes need at their smallest size. */
-  readonly minHeight: number;
-}
-
-interface Size {
   readonly width: number;
   readonly height: number;
-  /** Size of the page's text in pixels. */
-  readonly rem: number;
+  /** Below 1 if the shop is too large for the window. The page shrinks the whole picture by this factor. */
+  readonly scale: number;
+  /** Height that the picture needs at its smallest scale. A lower window scrolls. */
+  readonly minHeight: number;
 }
 
 type NamedNode = Pick<PlacedNode, 'name' | 'service'>;
@@ -44,68 +45,88 @@ const observers: Readonly<Record<string, number>> = { 'control-plane': 1, 'datab
 /** Also for services that a later version adds. */
 const publicColumn = 2;
 const databaseColumn = 4;
-/** The clusters stand in the order of their services, so that few lines cross. Those of added services follow. */
-const clusterOrder = ['coordinator', 'order', 'inventory', 'account'];
+/** Several clusters and their services stand in this order, so that few lines cross. Added services follow. */
+const clusterOrder = ['coordinator', 'order', 'account', 'inventory'];
 
 /** Sizes in rem. A presentation has large text, and thus less room for each box. */
-const minBoxWidth = { visitors: 4.8, process: 7.2 };
+const minBoxWidth = { visitors: 4.8, process: 7.2, canary: 11 };
+const rowWidth = { cluster: 11.7, other: 7.7 };
 const nameWidth = { letter: 0.44, padding: 1.2 };
 /** On a wide page, boxes grow to this multiple of their minimum. */
 const maxBoxGrowth = 1.4;
 const boxHeight = { min: 2.3, max: 2.95 };
+const titleHeight = 1.05;
+/** Width that the lines between all columns need together. */
+const minLinesWidth = 8;
 const maxColumnGap = 13;
 const groupGap = { min: 0.8, max: 2.2 };
-const instanceGap = 0.25;
+const instanceGap = { box: 0.25, row: 0.08 };
+const scales = { min: 0.7, max: 1 };
+
+/** The instances of one service, one below the other. */
+interface Stack {
+  readonly nodes: readonly NamedNode[];
+  readonly isRow: boolean;
+  readonly title: number;
+  readonly minWidth: number;
+}
 
 interface Column {
-  /** Groups of instances of one service. */
-  readonly centred: readonly (readonly NamedNode[])[];
-  readonly atBottom: readonly (readonly NamedNode[])[];
+  readonly centred: readonly Stack[];
+  readonly atBottom: readonly Stack[];
 }
 
 /** Places the processes and servers in columns by their role. Empty columns are left out. */
-export function placeNodes(nodes: readonly NamedNode[], { width, height, rem }: Size): Placement {
+export function placeNodes(nodes: readonly NamedNode[], size: Size): Placement {
+  const { rem } = size;
   const filled = arrange(nodes);
-  const minHeight = rem * Math.max(...filled.map((column) => heightOf(allOf(column), boxHeight.min)));
-  const room = Math.max(height, minHeight) / rem;
-  const tallest = Math.min(...filled.map((column) => boxHeightIn(allOf(column), room)));
-  const horizontal = divide(width / rem, filled);
+  const widths = filled.map((column) => Math.max(...allOf(column).map(({ minWidth }) => minWidth)));
+  const needed = rem * Math.max(...filled.map((column) => heightOf(allOf(column), boxHeight.min)));
+  const scale = clamp(
+    Math.min(size.height / needed, size.width / rem / (sum(widths) + minLinesWidth)),
+    scales,
+  );
+  const [width, height] = [size.width / scale, Math.max(size.height / scale, needed)];
+  const tallest = Math.min(...filled.map((column) => boxHeightIn(allOf(column), height / rem)));
+  const horizontal = divide(width / rem, widths, filled);
   const placed = filled.flatMap((column, index) => {
     const { x, width: boxWidth } = horizontal[index] ?? { x: 0, width: 0 };
-    return stackColumn(column, tallest, room).map(({ node, y }) => ({
-      name: node.name,
-      service: node.service,
-      column: index,
-      box: { x: x * rem, y: y * rem, width: boxWidth * rem, height: tallest * rem },
-    }));
+    return stackColumn(column, tallest, height / rem).flatMap(([stack, top]) => {
+      const { isRow, title } = stack;
+      const [own, gap] = rhythmOf(stack, tallest);
+      return stack.nodes.map(({ name, service }, row) => {
+        const y = top + title + row * (own + gap);
+        const box = { x: x * rem, y: y * rem, width: boxWidth * rem, height: own * rem };
+        return { name, service, column: index, box, isRow, titleHeight: title * rem };
+      });
+    });
   });
-  return { nodes: placed, height: room * rem, minHeight };
+  return { nodes: placed, width, height, scale, minHeight: needed * scales.min };
 }
 
 function arrange(nodes: readonly NamedNode[]): Column[] {
-  const groups = new Map<string, NamedNode[]>();
-  for (const node of nodes) groups.set(node.service, [...(groups.get(node.service) ?? []), node]);
-  const rankOf = (cluster: string): number =>
-    [...clusterOrder, ''].findIndex((name) => cluster.includes(name));
-  const clusters = [...groups.keys()]
-    .filter(isNamedCluster)
-    .toSorted((one, other) => rankOf(one) - rankOf(other));
+  const services = [...new Set(nodes.map(({ service }) => service))];
+  const rankOf = (service: string): number =>
+    [...clusterOrder, ''].findIndex((name) => service.includes(name));
+  const byRank = (one: string, other: string): number => rankOf(one) - rankOf(other);
+  const clusters = services.filter(isNamedCluster).toSorted(byRank);
   const known = [...columns.flat(), ...clusters, ...Object.keys(observers)];
-  const unknown = [...groups.keys()].filter((service) => !known.includes(service));
-  const find = (services: readonly string[]): NamedNode[][] =>
-    services.flatMap((service) => {
-      const group = groups.get(service);
-      return group === undefined ? [] : [group];
-    });
+  const unknown = services.filter((service) => !known.includes(service));
+  // Several clusters need so much room that all servers, and the database failover, get one line each.
+  const inRows = clusters.length > 0 ? [...clusters, 'store', 'database-failover'] : [];
+  const find = (wanted: readonly string[]): Stack[] =>
+    wanted
+      .filter((service) => services.includes(service))
+      .map((service) => newStack(service, nodes, inRows.includes(service)));
   // Several clusters fill their column. From the one before it, a single line branches to all of them.
   const observerColumns = {
     ...observers,
     ...(clusters.length > 0 && { 'database-failover': databaseColumn - 1 }),
   };
   return columns
-    .map((services, index) => ({
+    .map((own, index) => ({
       centred: find([
-        ...services,
+        ...(clusters.length > 0 ? own.toSorted(byRank) : own),
         ...(index === publicColumn ? unknown : []),
         ...(index === databaseColumn ? clusters : []),
       ]),
@@ -116,14 +137,23 @@ function arrange(nodes: readonly NamedNode[]): Column[] {
     .filter((column) => allOf(column).length > 0);
 }
 
-const allOf = ({ centred, atBottom }: Column): Column['centred'] => [...centred, ...atBottom];
+function newStack(service: string, all: readonly NamedNode[], prefersRows: boolean): Stack {
+  const nodes = all.filter((node) => node.service === service);
+  const isRow = prefersRows && nodes.length > 1;
+  const isCluster = service.endsWith('postgres') && nodes.length > 1;
+  // The servers of a cluster need the width for the message about an expired lease.
+  const minWidth = isCluster ? rowWidth.cluster : isRow ? rowWidth.other : Math.max(...nodes.map(minWidthOf));
+  return { nodes, isRow, minWidth, title: isRow || isCluster ? titleHeight : 0 };
+}
 
-/** Place and width of each column. The more services a column has, the more room their lines get behind it. */
-function divide(width: number, filled: readonly Column[]): Array<Pick<Box, 'x' | 'width'>> {
-  const needed = filled.map((column) => Math.max(...allOf(column).flat().map(minWidthOf)));
+const allOf = ({ centred, atBottom }: Column): Stack[] => [...centred, ...atBottom];
+
+/** Place and width of each column. The more services a column has, the more room their lines get beside it. */
+function divide(width: number, needed: number[], filled: readonly Column[]): Array<Pick<Box, 'x' | 'width'>> {
   const growth = clamp((0.64 * width) / sum(needed), { min: 1, max: maxBoxGrowth });
   const free = width - growth * sum(needed);
-  const weights = filled.slice(0, -1).map((column) => allOf(column).length ** 1.3 + 1);
+  const counts = filled.map((column) => allOf(column).length);
+  const weights = counts.slice(1).map((next, index) => (counts[index] ?? 0) ** 1.3 + next / 2);
   const gaps = weights.map((weight) => Math.min(maxColumnGap, (free * weight) / sum(weights)));
   let x = Math.max(0, (free - sum(gaps)) / 2);
   return needed.map((minWidth, index) => {
@@ -135,49 +165,45 @@ function divide(width: number, filled: readonly Column[]): Array<Pick<Box, 'x' |
 
 function minWidthOf({ name }: NamedNode): number {
   if (name === visitors) return minBoxWidth.visitors;
-  return Math.max(minBoxWidth.process, name.length * nameWidth.letter + nameWidth.padding);
+  const kind = name.includes('-canary-') ? 'canary' : 'process';
+  return Math.max(minBoxWidth[kind], name.length * nameWidth.letter + nameWidth.padding);
 }
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 
+/** Returns the height of one instance and the gap below it, if a box with two lines has the height `box`. */
+const rhythmOf = ({ isRow }: Stack, box: number): [height: number, gap: number] =>
+  isRow ? [box / 2, instanceGap.row] : [box, instanceGap.box];
+
 /** The largest boxes with which the groups of a column fit into its height. */
-function boxHeightIn(groups: Column['centred'], height: number): number {
-  const gaps = heightOf(groups, 0);
-  return clamp((height - gaps) / groups.flat().length, boxHeight);
+function boxHeightIn(stacks: readonly Stack[], height: number): number {
+  const fixed = heightOf(stacks, 0);
+  return clamp((height - fixed) / (heightOf(stacks, 1) - fixed), boxHeight);
 }
 
-function heightOf(groups: Column['centred'], box: number, gap = groupGap.min): number {
-  const boxes = groups.flat().length;
-  if (boxes === 0) return 0;
-  return boxes * box + (boxes - groups.length) * instanceGap + (groups.length - 1) * gap;
+function heightOf(stacks: readonly Stack[], box: number, gap = groupGap.min): number {
+  const heights = stacks.map((stack) => {
+    const [own, between] = rhythmOf(stack, box);
+    return stack.title + stack.nodes.length * (own + between) - between;
+  });
+  return sum(heights) + Math.max(0, stacks.length - 1) * gap;
 }
 
 function stackColumn(
   { centred, atBottom }: Column,
   box: number,
   height: number,
-): Array<{ readonly node: NamedNode; readonly y: number }> {
-  const below = atBottom.length === 0 ? 0 : heightOf(atBottom, box) + groupGap.min;
-  const free = height - below - heightOf(centred, box, 0);
-  const gap = clamp(free / (centred.length + 1), groupGap);
+): Array<[Stack, top: number]> {
+  const all = [...centred, ...atBottom];
+  const gap = clamp((height - heightOf(all, box, 0)) / (all.length - 0.5), groupGap);
+  const below = atBottom.length === 0 ? 0 : heightOf(atBottom, box) + gap;
   const own = heightOf(centred, box, gap);
-  const top = Math.max(0, Math.min((height - own) / 2, height - below - own));
+  const spread = (stacks: readonly Stack[], top: number): Array<[Stack, number]> =>
+    stacks.map((stack, index) => [stack, top + heightOf(stacks.slice(0, index), box, 0) + index * gap]);
   return [
-    ...stack(centred, { top, box, gap }),
-    ...stack(atBottom, { top: height - heightOf(atBottom, box), box, gap: groupGap.min }),
+    ...spread(centred, Math.max(0, Math.min((height - own) / 2, height - below - own))),
+    ...spread(atBottom, height - heightOf(atBottom, box, gap)),
   ];
-}
-
-function stack(
-  groups: Column['centred'],
-  { top, box, gap }: { readonly top: number; readonly box: number; readonly gap: number },
-): Array<{ readonly node: NamedNode; readonly y: number }> {
-  let y = top;
-  return groups.flatMap((group) => {
-    const placed = group.map((node, index) => ({ node, y: y + index * (box + instanceGap) }));
-    y += group.length * (box + instanceGap) - instanceGap + gap;
-    return placed;
-  });
 }
 
 function clamp(value: number, { min, max }: { readonly min: number; readonly max: number }): number {

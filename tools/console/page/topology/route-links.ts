@@ -3,10 +3,13 @@ import type { Point } from './curve.js';
 import { bottomOf, middleOf, rightOf, type Group } from './groups.js';
 
 /** A link from left to right, or within a column from top to bottom. */
-interface Link {
+export interface GroupLink {
   readonly from: Group;
   readonly to: Group;
   readonly kind: ServiceLink['kind'];
+}
+
+interface Link extends GroupLink {
   /** Links with the same name share their vertical lines, as the branches of one trunk. */
   readonly trunk: string;
 }
@@ -17,137 +20,175 @@ export interface Route extends Link {
 }
 
 interface Plan {
+  /** The frames that the lines must avoid. */
   readonly groups: readonly Group[];
   readonly links: readonly Link[];
   readonly height: number;
   readonly rem: number;
 }
 
+/** The heights at which a trunk enters the space behind a column from the left, and leaves it to the right. */
+type Pins = Record<'left' | 'right', number[]>;
+
 /** Sizes in rem. */
-const clearance = 0.18;
+const minLaneGap = 0.3;
 const portMargin = 0.45;
 const portDistance = 0.6;
+const widthBehindLastColumn = 1.5;
+/** Two lines that run on top of each other look like one line, which is much worse than a crossing. */
+const overlapCost = 10;
+/** Of all gaps between the two ends of a line, the gap nearest to its target wins. */
+const startWeight = 0.8;
 
-/** Leads one line of horizontal and vertical parts between each pair of services, around all others. */
-export function routeLinks(
-  groups: readonly Group[],
-  wanted: readonly ServiceLink[],
-  { height, rem }: Pick<Plan, 'height' | 'rem'>,
-): Route[] {
-  const links = orient(groups, wanted);
-  const straight = new Map(links.map((link) => [link, betweenNeighbours(link, groups)]));
-  const plan = { groups, links: links.filter((link) => straight.get(link) === undefined), height, rem };
-  return links.map((link) => ({ ...link, corners: straight.get(link) ?? cornersOf(link, plan) }));
-}
-
-function orient(groups: readonly Group[], wanted: readonly ServiceLink[]): Link[] {
-  const pairs = new Map<string, Omit<Link, 'trunk'>>();
-  for (const link of wanted) {
-    const [from, to] = groups
-      .filter(({ service }) => service === link.from || service === link.to)
-      .toSorted((one, other) => one.column - other.column || one.frame.y - other.frame.y);
-    if (from === undefined || to === undefined) continue;
-    const key = `${from.service} ${to.service}`;
-    if (!pairs.has(key)) pairs.set(key, { from, to, kind: link.kind });
-  }
-  const all = [...pairs.values()];
-  return all.map(({ from, to, kind }) => {
-    if (from.column === to.column) return { from, to, kind, trunk: `beside ${from.service}` };
-    const callers = all.filter(
-      (other) => other.to === to && other.kind === kind && other.from.column < to.column,
-    );
-    return {
-      from,
-      to,
-      kind,
-      trunk: callers.length > 1 ? `${kind} to ${to.service}` : `${kind} from ${from.service}`,
-    };
+/** Leads one line of horizontal and vertical parts between each pair of groups, around all others. */
+export function routeLinks(wanted: readonly GroupLink[], room: Omit<Plan, 'links'>): Route[] {
+  const links = wanted.map((link) => ({ ...link, trunk: nameTrunk(link, wanted) }));
+  const straight = new Map(links.map((link) => [link, betweenNeighbours(link, { ...room, links })]));
+  const plan = { ...room, links: links.filter((link) => straight.get(link) === undefined) };
+  const levels = new Map(plan.links.map((link) => [link, levelsOf(link, plan)]));
+  return links.map((link) => {
+    const { from, to } = link;
+    const heights = levels.get(link) ?? [];
+    const tracks = heights.slice(1).map((_, step) => trackOf(link, from.column + step, levels, plan));
+    const xs = [rightOf(from.frame), ...tracks, from.column === to.column ? rightOf(to.frame) : to.frame.x];
+    const corners = heights.flatMap((y, index) => xs.slice(index, index + 2).map((x) => ({ x, y })));
+    return { ...link, corners: straight.get(link) ?? corners };
   });
 }
 
-/** A service that watches the one above it needs no way around. */
-function betweenNeighbours({ from, to, kind }: Link, groups: readonly Group[]): Point[] | undefined {
-  const isBetween = ({ column, frame }: Group): boolean =>
-    column === from.column && frame.y > from.frame.y && frame.y < to.frame.y;
-  if (kind !== 'watch' || from.column !== to.column || groups.some(isBetween)) return undefined;
-  const x = from.frame.x + from.frame.width / 2;
-  return [bottomOf(from.frame), to.frame.y].map((y) => ({ x, y }));
+function nameTrunk({ from, to, kind }: GroupLink, all: readonly GroupLink[]): string {
+  if (from.column === to.column) return `${kind} beside ${from.nodes[0].name}`;
+  const callers = all.filter(
+    (other) => other.to === to && other.kind === kind && other.from.column < to.column,
+  );
+  return callers.length > 1 ? `${kind} to ${to.nodes[0].name}` : `${kind} from ${from.nodes[0].name}`;
 }
 
-function cornersOf(link: Link, plan: Plan): Point[] {
+/** A service that watches the one above it needs no way around. The line stays right of the list of faults. */
+function betweenNeighbours({ from, to, kind }: Link, { groups, rem }: Plan): Point[] | undefined {
+  const [top, bottom] = [bottomOf(from.frame), to.frame.y];
+  const isBlocked = groups.some(({ nodes }) =>
+    nodes.some(({ column, box }) => column === from.column && box.y > top && box.y < bottom),
+  );
+  if (kind !== 'watch' || from.column !== to.column || isBlocked) return undefined;
+  return [top, bottom].map((y) => ({ x: rightOf(from.frame) - rem, y }));
+}
+
+/** Returns the heights of a link's horizontal parts: at its start, in each column that it passes, and at its end. */
+function levelsOf(link: Link, plan: Plan): number[] {
   const { from, to } = link;
-  let y = portOf(from, link, plan);
-  const corners = [{ x: rightOf(from.frame), y }];
-  const turn = (column: number, nextY: number): void => {
-    const x = trackOf(link, column, plan);
-    corners.push({ x, y }, { x, y: nextY });
-    y = nextY;
-  };
-  if (from.column === to.column) {
-    turn(from.column, portOf(to, link, plan));
-    return [...corners, { x: rightOf(to.frame), y }];
-  }
-  for (let column = from.column + 1; column < to.column; column += 1)
-    turn(column - 1, laneOf(link, column, plan));
-  turn(to.column - 1, entryOf(link, y, plan));
-  return [...corners, { x: to.frame.x, y }];
+  const levels = [portOf(from, link, plan)];
+  for (let column = from.column + 1; column < to.column; column += 1) levels.push(laneOf(link, column, plan));
+  return [...levels, portOf(to, link, plan)];
 }
 
-/** Height at which a link enters the left edge of its end: without a further turn if it can, otherwise in the middle. */
-function entryOf(link: Link, y: number, plan: Plan): number {
-  const { frame, column } = link.to;
-  const branches = plan.links.filter(({ trunk }) => trunk === link.trunk);
-  const hasLane = branches.some(({ from }) => from.column < column - 1);
-  const straight = hasLane ? laneOf(link, column - 1, plan) : branches.length === 1 ? y : -Infinity;
-  const margin = portMargin * plan.rem;
-  return straight >= frame.y + margin && straight <= bottomOf(frame) - margin ? straight : middleOf(frame);
-}
-
-/** Height at which a link leaves the right edge of a group. Each trunk has its own, in the order of their other ends. */
-function portOf(group: Group, { trunk }: Link, { links, rem }: Plan): number {
+/**
+ * Height at which a link meets the edge of a group. Each trunk has its own port, in the order of the other ends. The ports
+ * stay at the title or near the middle, so that no line seems to belong to one instance.
+ */
+function portOf(group: Group, link: Link, { links, rem }: Plan): number {
+  const isOnLeft = ({ from }: Link): boolean => from.column < group.column;
+  const onEdge = links.filter(
+    (one) => [one.from, one.to].includes(group) && isOnLeft(one) === isOnLeft(link),
+  );
   // A line within the column is nearest to it, and crosses no other one if its port is the outermost.
   const otherEnd = ({ from, to }: Link): number =>
-    from.column === to.column ? (from === group ? Number.MAX_VALUE : -1) : middleOf(to.frame);
-  const trunks = trunksOf(
-    links
-      .filter(({ from, to }) => from === group || (to === group && from.column === to.column))
-      .toSorted((one, other) => otherEnd(one) - otherEnd(other)),
+    from.column === to.column
+      ? from === group
+        ? Number.MAX_VALUE
+        : -1
+      : middleOf((from === group ? to : from).frame);
+  const trunks = trunksOf(onEdge, otherEnd);
+  const distance = Math.min(portDistance * rem, group.frame.height / trunks.length);
+  const centred = middleOf(group.frame) - (distance * (trunks.length - 1)) / 2;
+  const atTitle = isOnLeft(link) && group.nodes[0].box.y - group.frame.y > rem;
+  return (atTitle ? group.frame.y + distance : centred) + distance * trunks.indexOf(link.trunk);
+}
+
+/** Height at which a trunk passes a column: in the gap with the shortest detour, apart from other trunks there. */
+function laneOf(own: Link, column: number, plan: Plan): number {
+  const { trunk } = own;
+  const { groups, links, height, rem } = plan;
+  const frames = framesIn(column, groups);
+  const gaps = [-portMargin * rem, ...frames.map(bottomOf)]
+    .map((top, index) => ({ top, bottom: frames[index]?.y ?? height }))
+    .filter(({ top, bottom }) => bottom - top > minLaneGap * rem);
+  const passing = links.filter(({ from, to }) => from.column < column && to.column > column);
+  const targetOf = (name: string): number =>
+    Math.min(...passing.flatMap((link) => (link.trunk === name ? portOf(link.to, link, plan) : [])));
+  const startOf = (name: string): number =>
+    middleOf((passing.find((link) => link.trunk === name) ?? own).from.frame);
+  const gapOf = (name: string): (typeof gaps)[number] | undefined =>
+    sortBy(gaps, (gap) => distanceOf(targetOf(name), gap) + distanceOf(startOf(name), gap) * startWeight)[0];
+  const sharing = trunksOf(passing, (link) => targetOf(link.trunk)).filter(
+    (name) => gapOf(name) === gapOf(trunk),
   );
-  // Near the middle, they do not seem to belong to one instance.
-  const distance = Math.min(portDistance * rem, group.frame.height / (trunks.length + 1));
-  return middleOf(group.frame) + distance * (trunks.indexOf(trunk) - (trunks.length - 1) / 2);
+  const { top = 0, bottom = height } = gapOf(trunk) ?? {};
+  const distance = Math.min(portMargin * rem, (bottom - top) / (sharing.length + 1));
+  let y = top;
+  for (const [index, name] of sharing.slice(0, sharing.indexOf(trunk) + 1).entries())
+    y = Math.max(y + distance, Math.min(targetOf(name), bottom - (sharing.length - index) * distance));
+  return y;
 }
 
-/** Place of a trunk in the space behind a column. Nearest are those that return to it, then those that go farthest. */
-function trackOf({ trunk }: Link, column: number, { groups, links, rem }: Plan): number {
-  const framesIn = (index: number): Array<Group['frame']> =>
-    groups.filter((group) => group.column === index).map(({ frame }) => frame);
-  const left = Math.max(...framesIn(column).map(rightOf));
-  const right = Math.min(...framesIn(column + 1).map(({ x }) => x));
-  const rank = ({ to }: Link): number => (to.column === column ? groups.length : to.column);
-  const trunks = trunksOf(
-    links
-      .filter(({ from, to }) => from.column === column || (from.column < column && to.column > column))
-      .toSorted((one, other) => rank(other) - rank(one) || other.to.frame.y - one.to.frame.y),
+/** Place of a trunk's vertical line in the space behind a column. The trunks are in an order with few crossings. */
+function trackOf(
+  { trunk }: Link,
+  column: number,
+  levels: Map<Link, number[]>,
+  { groups, rem }: Plan,
+): number {
+  const trunks = new Map<string, Pins>();
+  for (const [{ from, to, trunk: name }, heights] of levels) {
+    const [before, after] = from.column > column ? [] : heights.slice(column - from.column);
+    if (before === undefined || after === undefined) continue;
+    const pins = trunks.get(name) ?? { left: [], right: [] };
+    pins.left.push(before);
+    pins[from.column === to.column ? 'left' : 'right'].push(after);
+    // The line from nginx branches to each instance.
+    if (from.service === 'nginx') pins.right.push(...to.nodes.map(({ box }) => middleOf(box)));
+    trunks.set(name, pins);
+  }
+  const all = [...trunks.values()];
+  const order = sortBy(all, (pins) =>
+    all.reduce((total, other) => total + costOf(pins, other, rem) - costOf(other, pins, rem), 0),
   );
-  const width = Number.isFinite(right) ? right - left : rem;
-  return left + (width * (trunks.indexOf(trunk) + 1)) / (trunks.length + 1);
+  // Trunks at different heights share a track, which leaves more space between the tracks.
+  const tracks = new Map<Pins | undefined, number>();
+  for (const pins of order) {
+    const beside = order.filter(
+      (other) => topOf(other) < endOf(pins) + rem && topOf(pins) < endOf(other) + rem,
+    );
+    tracks.set(pins, Math.max(...beside.map((other) => tracks.get(other) ?? 0)) + 1);
+  }
+  const left = Math.max(...framesIn(column, groups).map(rightOf));
+  const right = Math.min(...framesIn(column + 1, groups).map(({ x }) => x));
+  const width = Number.isFinite(right) ? right - left : widthBehindLastColumn * rem;
+  return left + (width * (tracks.get(trunks.get(trunk)) ?? 0)) / (Math.max(...tracks.values()) + 1);
 }
 
-/** Height at which a trunk passes a column: in the gap that is nearest to its end. */
-function laneOf({ to }: Link, column: number, { groups, height, rem }: Plan): number {
-  const frames = groups
-    .filter((group) => group.column === column)
-    .map(({ frame }) => frame)
-    .toSorted((one, other) => one.y - other.y);
-  const wanted = middleOf(to.frame);
-  const lanes = [0, ...frames.map(bottomOf)].flatMap((top, index) => {
-    const bottom = frames[index]?.y ?? height;
-    if (bottom - top < 2 * clearance * rem) return [];
-    const margin = Math.min(portMargin * rem, (bottom - top) / 2);
-    return [Math.max(top + margin, Math.min(bottom - margin, wanted))];
-  });
-  return lanes.toSorted((one, other) => Math.abs(one - wanted) - Math.abs(other - wanted))[0] ?? wanted;
+/** Counts the crossings and overlaps that arise if the vertical line of `first` is left of that of `second`. */
+function costOf(first: Pins, second: Pins, rem: number): number {
+  const crossings = (heights: readonly number[], pins: Pins): number =>
+    new Set(heights.filter((y) => y > topOf(pins) && y < endOf(pins))).size;
+  const overlaps = first.right.some((y) =>
+    second.left.some((other) => Math.abs(y - other) < minLaneGap * rem),
+  );
+  return crossings(first.right, second) + crossings(second.left, first) + (overlaps ? overlapCost : 0);
 }
 
-const trunksOf = (links: readonly Link[]): string[] => [...new Set(links.map(({ trunk }) => trunk))];
+const topOf = ({ left, right }: Pins): number => Math.min(...left, ...right);
+const endOf = ({ left, right }: Pins): number => Math.max(...left, ...right);
+
+const distanceOf = (y: number, gap: Record<'top' | 'bottom', number>): number =>
+  Math.max(0, gap.top - y, y - gap.bottom);
+
+const framesIn = (column: number, groups: readonly Group[]): Array<Group['frame']> =>
+  groups.filter((group) => group.column === column).map(({ frame }) => frame);
+
+const trunksOf = (links: readonly Link[], rankOf: (link: Link) => number): string[] => [
+  ...new Set(sortBy(links, rankOf).map(({ trunk }) => trunk)),
+];
+
+const sortBy = <Item>(items: readonly Item[], rankOf: (item: Item) => number): Item[] =>
+  items.toSorted((one, other) => rankOf(one) - rankOf(other));

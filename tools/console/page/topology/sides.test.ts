@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { findSides } from './sides.js';
+import { findBrokenLinks, findSides } from './sides.js';
 
 const nodes = [
   { name: 'nginx', kind: 'nginx' as const },
@@ -21,4 +21,17 @@ test('a partition has two sides, and nginx is on neither', () => {
 
 test('overlapping partitions divide the sides further', () => {
   expect(sidesOf(['a', 'b'], ['b'])).toEqual({ a: 'B', b: 'C', c: 'A', d: 'A' });
+});
+
+test.each([
+  [{ what: 'partition', group: ['a', 'b'] }, 'a-c a-d b-c b-d'],
+  [{ what: 'cut from nginx, c', from: ['nginx', 'c'] }, 'nginx-a a-c'],
+  [{ what: 'cut' }, 'nginx-a a-b a-c a-d'],
+  [{ what: 'delay 200 ms from c', from: ['c'] }, ''],
+])('the fault %j breaks the links "%s"', (fault, expected) => {
+  const faults = [{ id: '', where: 'a', ...fault }];
+  const isBroken = findBrokenLinks(findSides(nodes, faults), faults);
+  const names = nodes.map(({ name }) => name);
+  const pairs = names.flatMap((one, index) => names.slice(index).map((other) => [one, other] as const));
+  expect(pairs.flatMap((pair) => (isBroken(...pair) ? pair.join('-') : [])).join(' ')).toBe(expected);
 });

@@ -1,4 +1,4 @@
-import type { ActiveFault, ShopNode } from '#contract/console/live.js';
+import { visitors, type ActiveFault, type ShopNode } from '#contract/console/live.js';
 
 /**
  * The side of each process during partitions, as a letter. Processes with the same letter reach each other. Side A has
@@ -13,4 +13,23 @@ export function findSides(
   const names = groups.length === 0 ? [] : nodes.flatMap(({ name, kind }) => (kind === 'nginx' ? [] : name));
   const keys = [...new Set(names.map(keyOf))].sort();
   return new Map(names.map((name) => [name, String.fromCodePoint(65 + keys.indexOf(keyOf(name)))]));
+}
+
+export const isCut = ({ what }: ActiveFault): boolean => /^cut\b/.test(what);
+
+/** Tells whether a partition or a cut has broken the link between two processes. */
+export type IsBroken = (one: string, other: string) => boolean;
+
+export function findBrokenLinks(
+  sides: ReadonlyMap<string, string>,
+  faults: readonly ActiveFault[],
+): IsBroken {
+  // A cut without `from` isolates its process from all other processes.
+  const cuts = (name: string, other: string): boolean =>
+    faults.some(
+      (fault) => isCut(fault) && fault.where === name && (fault.from?.includes(other) ?? other !== visitors),
+    );
+  return (one, other) =>
+    (sides.has(one) && sides.has(other) && sides.get(one) !== sides.get(other)) ||
+    (one !== other && (cuts(one, other) || cuts(other, one)));
 }

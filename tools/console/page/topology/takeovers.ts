@@ -19,9 +19,9 @@ export type Leaders = ReadonlyMap<string, Leader>;
 /** Long enough for a speaker to turn to the screen and explain it. */
 const shownMs = 30_000;
 
-export function leadingRoleOf({ role, state }: ShopNode): LeadingRole | undefined {
+export function leadingRoleOf({ role, state, lease }: ShopNode): LeadingRole | undefined {
   const isLeading = role === 'primary' || role === 'active' || role === 'leader';
-  return isLeading && state === 'responding' ? role : undefined;
+  return isLeading && state === 'responding' && lease !== 'expired' ? role : undefined;
 }
 
 export function followLeaders(known: Leaders, { nodes, atMs }: Pick<Frame, 'nodes' | 'atMs'>): Leaders {

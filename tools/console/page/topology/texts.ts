@@ -43,17 +43,19 @@ export const texts = translations(
       leader: (name: string, former: string) => `${name} is the new leader, in place of ${former}`,
     },
     lag: (time: string) => `replica, lag ${time}`,
+    leaseExpired: 'no lease, refuses writes',
+    database: (name: string) => `${name} DB`,
+    modes: { none: 'async', flush: 'sync: flush', remote_apply: 'sync: apply' },
+    sides: 'sides of the partition',
     traffic: 'Simulated visitors',
     trafficNeedsOperator: 'Simulated visitors need an operator session',
-    lines: { call: 'calls', watch: 'monitoring' },
+    lines: { call: 'calls', watch: 'monitoring', broken: 'broken link' },
     answered: 'answered',
     refused: 'refused',
     unanswered: 'no response',
     requests: 'Requests since this page was opened',
     scale: (calls: number) => (calls === 1 ? '1 dot = 1 call' : `1 dot = ${calls} calls`),
     choose: 'Choose a process to see its state, to kill it, or to slow it down.',
-    chooseRecorded: 'Choose a process to see its state.',
-    close: 'Close',
     controlPlane: (state: string) => `control plane: ${state}`,
     console: (state: string) => `console: ${state}`,
     responding: 'responding',
@@ -96,7 +98,7 @@ export const texts = translations(
       primary: '主库',
       replica: '副本',
       'old-primary': '原主库',
-      active: '活动',
+      active: '活跃',
       standby: '备用',
       leader: '领导者',
       follower: '跟随者',
@@ -108,17 +110,19 @@ export const texts = translations(
       leader: (name: string, former: string) => `${name} 取代 ${former}，成为新领导者`,
     },
     lag: (time: string) => `副本，落后 ${time}`,
+    leaseExpired: '租约过期，拒绝写入',
+    database: (name: string) => `${name} 库`,
+    modes: { none: '异步', flush: '同步：flush', remote_apply: '同步：apply' },
+    sides: '网络分区的各侧',
     traffic: '模拟访客',
     trafficNeedsOperator: '模拟访客需要操作员会话',
-    lines: { call: '调用', watch: '监控' },
+    lines: { call: '调用', watch: '监控', broken: '中断的链路' },
     answered: '已响应',
     refused: '已拒绝',
     unanswered: '无响应',
     requests: '打开本页以来的请求',
     scale: (calls: number) => `1 个点 = ${calls} 次调用`,
     choose: '选择一个进程，查看其状态，或将其强制终止、变慢。',
-    chooseRecorded: '选择一个进程，查看其状态。',
-    close: '关闭',
     controlPlane: (state: string) => `控制平面：${state}`,
     console: (state: string) => `控制台：${state}`,
     responding: '正常响应',
@@ -144,17 +148,21 @@ export const texts = translations(
  * The most important fact about a process in a few words.
  *
  * @param figures means of the latest frames, which change less than those of one frame
+ * @param fault an injected fault that does not stop the process from responding
  */
 export function describeNode(
   node: ShopNode,
-  { latencyMs, cpuPercent }: Pick<ShopNode, 'latencyMs' | 'cpuPercent'>,
+  { latencyMs, cpuPercent }: Record<'latencyMs' | 'cpuPercent', number | undefined>,
+  fault: string | undefined,
 ): string {
   const t = texts();
   const { state, silentMs, role, lagMs, hitPercent, machine } = node;
   if (state === 'down') return t.down(duration(silentMs));
   if (state === 'silent') return t.silent(duration(silentMs));
-  if (node.draining === true) return t.drained;
+  if (node.lease === 'expired') return t.leaseExpired;
   if (node.ejected) return t.ejected;
+  if (fault !== undefined) return role === undefined ? fault : `${t.roles[role]} · ${fault}`;
+  if (node.draining === true) return t.drained;
   // A full machine matters more than a latency, which it explains.
   if (machine && isMachineFull(machine) && role === undefined) return t.cpu(busyPercent(machine));
   if (role === 'replica' && lagMs !== undefined) return t.lag(duration(lagMs));

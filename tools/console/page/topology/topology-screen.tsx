@@ -1,22 +1,24 @@
-import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
-import { visitors, type Frame, type ShopNode } from '#contract/console/live.js';
-import { useSignal, type Signal } from '@preact/signals';
+import { useMemo, useRef } from 'preact/hooks';
+import { visitors, type Frame } from '#contract/console/live.js';
 import type { Counts } from '#contract/console/pulse.js';
 import { OutcomeMark } from '../parts/outcome-mark.js';
+import { RecordingCaption, RecordingChoice } from '../shell/exported-parts.js';
+import { FaultBar } from '../shell/fault-bar.js';
 import { count } from '../shell/language.js';
-import { frame, shop } from '../shell/live.js';
+import { faults, frame, shop } from '../shell/live.js';
 import { useSize, type Size } from '../theatre/use-size.js';
-import { linksOf } from './architecture.js';
+import { linksOf, watched } from './architecture.js';
 import { ChosenNode } from './chosen-node.js';
-import { connectNodes, type Ribbon } from './connect-nodes.js';
-import { shownStep } from './follow.js';
+import { connectNodes } from './connect-nodes.js';
 import { FollowButton, FollowedOrder, followedGid } from './follow-panel.js';
+import { bottomOf, rightOf } from './groups.js';
 import { Lines } from './lines.js';
-import { NodeButton } from './node-button.js';
-import { placeNodes, type Box } from './place-nodes.js';
+import { NodeButton, styleOf } from './node-button.js';
+import { placeNodes, type Box, type PlacedNode } from './place-nodes.js';
+import { findBrokenLinks, isCut } from './sides.js';
 import { isStill } from './still.js';
 import { texts } from './texts.js';
-import { callsOfDot, selectedName, takeovers, traffic } from './traffic.js';
+import { callsOfDot, selectedName, sides, takeovers, traffic } from './traffic.js';
 import { TrafficCanvas } from './traffic-canvas.js';
 import { isFromVisitors, rateOf } from './traffic-counts.js';
 import { TrafficSwitch } from './traffic-switch.js';
@@ -25,6 +27,8 @@ import { isExported } from '../shell/exported.js';
 
 /** Below this width in rem, the processes are a list. */
 const minPictureWidth = 42;
+/** Width in rem of the corners above and below the visitors, in a shop without nginx. */
+const minCornerWidth = 12;
 const maxAnnounced = 2;
 
 export function Screen() {
@@ -32,87 +36,86 @@ export function Screen() {
   const ref = useRef<HTMLDivElement>(null);
   const size = useSize(ref);
   const latest = frame.value;
-  const minHeight = useSignal('0');
   const isRunning = isExported || shop.value?.stage !== undefined;
   const hasShop = isRunning && latest !== undefined;
   const isList = size !== undefined && size.width < minPictureWidth * size.rem;
   return (
     <div class="topology">
       <h1 class="unseen">{t.heading}</h1>
-      <div class={isList ? 'processes list' : 'processes'} ref={ref} style={{ minHeight: minHeight.value }}>
+      <div class={isList ? 'processes list' : 'processes'} ref={ref}>
         {!hasShop && <p class="muted">{isRunning ? t.loading : t.noShop}</p>}
-        {hasShop && size !== undefined && !isList && (
-          <ShopPicture frame={latest} size={size} minHeight={minHeight} />
-        )}
-        {hasShop && isList && <ProcessList frame={latest} />}
+        {hasShop && size !== undefined && !isList && <ShopPicture frame={latest} size={size} />}
+        {hasShop && isList && <Corner />}
+        {hasShop && isList && <Nodes nodes={latest.nodes} />}
       </div>
+      {(!hasShop || isList) && <FaultBar />}
       {hasShop && <Below frame={latest} />}
       <TrafficTable />
     </div>
   );
 }
 
-interface ShopPictureProps {
-  readonly frame: Frame;
-  readonly size: Size;
-  /** The page scrolls if the window is too small. */
-  readonly minHeight: Signal<string>;
-}
-
 /** Processes in columns, with their calls between them. */
-function ShopPicture({ frame: { nodes, links }, size, minHeight }: ShopPictureProps) {
+function ShopPicture({ frame: { nodes, links }, size }: { readonly frame: Frame; readonly size: Size }) {
   const names = nodes.map(({ name, service }) => `${service} ${name}`).join();
-  const pairs = links.map((link) => link.join(' ')).join();
-  const { width, height, rem } = size;
+  const { rem } = size;
   // Only a change of the shop moves anything, and not each frame.
   const placement = useMemo(
     () => placeNodes([{ name: visitors, service: visitors }, ...nodes], size),
-    [names, width, height, rem],
+    [names, size],
   );
-  const ribbons = useMemo(
-    () =>
-      connectNodes(
-        placement,
-        linksOf(
-          nodes.map(({ service }) => service),
-          links,
-        ),
-        rem,
-      ),
-    [placement, pairs],
-  );
-  useLayoutEffect(() => {
-    minHeight.value = `${placement.minHeight}px`;
-    return () => (minHeight.value = '0');
-  }, [placement.minHeight]);
-  const boxOf = (name: string): Box | undefined => placement.nodes.find((node) => node.name === name)?.box;
+  const { width, height, scale, minHeight } = placement;
+  const placeOf = (name: string): PlacedNode | undefined =>
+    placement.nodes.find((node) => node.name === name);
+  const ribbons = useMemo(() => {
+    const serviceOf = (name: string): string => placeOf(name)?.service ?? '';
+    const cut = faults.value
+      .filter(isCut)
+      .flatMap(({ where, from = [] }) => from.map((other) => [serviceOf(where), serviceOf(other)] as const));
+    const services = nodes.map(({ service }) => service);
+    const isBroken = findBrokenLinks(sides.value, faults.value);
+    return connectNodes(placement, linksOf(services, links, cut), rem, isBroken);
+  }, [placement, links.join(), faults.value.map(({ id }) => id).join()]);
+  // No process and no line uses the corners above and below the visitors, except the line to the control plane.
+  const door = (placeOf('nginx') ?? placement.nodes[0])?.box ?? { x: 0, y: 0, width, height };
+  const above = { x: 0, y: 0, width: Math.max(rightOf(door), minCornerWidth * rem), height: door.y };
+  const floor = placeOf('control-plane')?.box.y ?? height;
+  const below = { x: 0, y: bottomOf(door), width: above.width - rem, height: floor - bottomOf(door) };
   return (
-    <div class="picture" style={{ height: `${placement.height}px` }}>
-      <Lines {...{ placement, ribbons, width, rem }} />
-      {!isStill.value && (
-        <TrafficCanvas ribbons={ribbons} width={width} height={placement.height} rem={rem} />
-      )}
-      <Corner />
-      <Legend ribbons={ribbons} hasMachines={nodes.some(({ machine }) => machine !== undefined)} />
-      <Visitors box={boxOf(visitors)} />
-      {nodes.map((node) => (
-        <NodeButton key={node.name} node={node} box={boxOf(node.name)} isActive={isInStep(node)} />
-      ))}
+    <div style={`height:${minHeight}px`}>
+      <div class="picture" style={`width:${width}px;height:${height}px;scale:${scale}`}>
+        <Lines {...{ placement, ribbons, rem }} />
+        {!isStill.value && <TrafficCanvas {...{ ribbons, width, height, rem }} />}
+        <Corner box={above} />
+        <div class="corner" style={styleOf(below)}>
+          <FaultBar />
+        </div>
+        <Nodes nodes={nodes} placeOf={placeOf} />
+      </div>
     </div>
   );
 }
 
-function isInStep({ name }: ShopNode): boolean {
-  const step = shownStep.value;
-  return step !== undefined && (step.from === name || step.to === name);
-}
-
-/** The free corner above the visitors has their switch, and announces takeovers. */
-function Corner() {
+/** The corner above the visitors has their switch, explains the sides of a partition, and announces takeovers. */
+function Corner({ box }: { readonly box?: Box | undefined }) {
   const t = texts();
+  const letters = [...new Set(sides.value.values())].sort();
   return (
-    <div class="corner">
-      {!isExported && <TrafficSwitch />}
+    <div class="corner" style={styleOf(box)}>
+      {isExported ? <RecordingChoice /> : <TrafficSwitch />}
+      <ul class="line-legend">
+        {letters.length > 0 && (
+          <li>
+            {letters.map((letter) => (
+              <i key={letter} class="side" data-side={letter}>
+                {letter}
+              </i>
+            ))}
+            {t.sides}
+          </li>
+        )}
+        {(letters.length > 0 || faults.value.some(isCut)) && <li class="broken">{t.lines.broken}</li>}
+      </ul>
       <div role="status">
         {takeovers.value.slice(0, maxAnnounced).map(({ name, role, former }) => (
           <p key={name} class="takeover">
@@ -124,50 +127,32 @@ function Corner() {
   );
 }
 
-function Legend({
-  ribbons,
-  hasMachines,
-}: {
-  readonly ribbons: readonly Ribbon[];
-  readonly hasMachines: boolean;
-}) {
-  const hasWatchers = ribbons.some(({ kind }) => kind !== 'call');
-  if (!hasWatchers && !hasMachines) return null;
+function Legend({ nodes }: Pick<Frame, 'nodes'>) {
+  const { lines, gauge } = texts();
   return (
-    <ul class="line-legend">
-      {hasMachines && <li class="gauge">{texts().gauge}</li>}
-      {Object.entries(hasWatchers ? texts().lines : {}).map(([kind, name]) => (
-        <li key={kind} class={kind}>
-          {name}
-        </li>
-      ))}
+    <ul class="line-legend node-actions">
+      <li class="call">{lines.call}</li>
+      {nodes.some(({ service }) => service in watched) && <li class="watch">{lines.watch}</li>}
+      {nodes.some(({ machine }) => machine) && <li class="gauge">{gauge}</li>}
     </ul>
   );
 }
 
-function Visitors({ box }: { readonly box?: Box | undefined }) {
-  const t = texts();
-  const style = box && {
-    left: `${box.x}px`,
-    top: `${box.y}px`,
-    width: `${box.width}px`,
-    height: `${box.height}px`,
-  };
-  return (
-    <p class="node visitors" {...(style !== undefined && { style })}>
-      <b>{t.visitors}</b>
-      <span>{t.perSecond(count(rateOf(traffic.value, isFromVisitors)))}</span>
-    </p>
-  );
+interface NodesProps extends Pick<Frame, 'nodes'> {
+  /** Absent in a list. */
+  readonly placeOf?: (name: string) => PlacedNode | undefined;
 }
 
-function ProcessList({ frame: { nodes } }: { readonly frame: Frame }) {
+function Nodes({ nodes, placeOf }: NodesProps) {
+  const t = texts();
   return (
     <>
-      <Corner />
-      <Visitors />
+      <p class="node visitors" style={styleOf(placeOf?.(visitors)?.box)}>
+        <b>{t.visitors}</b>
+        <span>{t.perSecond(count(rateOf(traffic.value, isFromVisitors)))}</span>
+      </p>
       {nodes.map((node) => (
-        <NodeButton key={node.name} node={node} isActive={isInStep(node)} />
+        <NodeButton key={node.name} node={node} place={placeOf?.(node.name)} />
       ))}
     </>
   );
@@ -185,7 +170,10 @@ function Below({ frame: { nodes } }: { readonly frame: Frame }) {
       ) : selected !== undefined ? (
         <ChosenNode key={selected.name} node={selected} />
       ) : (
-        <p class="observed muted">{isExported ? t.chooseRecorded : t.choose}</p>
+        <>
+          {isExported ? <RecordingCaption /> : <p class="observed muted">{t.choose}</p>}
+          <Legend nodes={nodes} />
+        </>
       )}
       <Totals />
       {gid === undefined && !isExported && <FollowButton />}

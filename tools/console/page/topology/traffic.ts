@@ -1,6 +1,7 @@
 import { computed, effect, signal } from '@preact/signals';
 import { parameter } from '../shell/address.js';
-import { frame, shop } from '../shell/live.js';
+import { faults, frame, shop } from '../shell/live.js';
+import { findSides } from './sides.js';
 import { followLeaders, recentTakeovers, type Leaders } from './takeovers.js';
 import { addFrame, noTraffic, type TrafficCounts } from './traffic-counts.js';
 
@@ -15,10 +16,17 @@ export const takeovers = computed(() => recentTakeovers(leaders.value, frame.val
 
 const stage = computed(() => shop.value?.stage);
 
-effect(() => {
-  void stage.value;
+export const sides = computed(() => findSides(frame.value?.nodes ?? [], faults.value));
+
+/** Forgets the calls and the leaders, because the next frames come from another shop. */
+export function forgetTraffic(): void {
   traffic.value = noTraffic;
   leaders.value = new Map();
+}
+
+effect(() => {
+  void stage.value;
+  forgetTraffic();
 });
 
 effect(() => {

@@ -76,7 +76,7 @@ function Way({ target }: { readonly target: StagePlan }): JSX.Element {
         ))}
       </dl>
       {isExported ? (
-        <RecordedSales stage={stage} />
+        <RecordedSales stage={stage} step={step} />
       ) : (
         <SalesPanel sales={sales.value} stage={shop.value?.stage} />
       )}

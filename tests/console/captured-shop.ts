@@ -1,0 +1,51 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Browser, BrowserContextOptions } from 'playwright-core';
+import type { Moment } from '#contract/console/exported.js';
+import { consoleCapabilities, type LiveEvent } from '#contract/console/live.js';
+import { repositoryRoot } from '#launcher/repository.js';
+import { adminTokenForTest } from '#console/console-for-test.js';
+import { WatchedPage } from './watched-page.js';
+
+/** Moments from the event stream of real shops, by a description of the shop. */
+export const capturedShops = JSON.parse(
+  readFileSync(join(repositoryRoot, 'tests/console/captured-shops.json'), 'utf8'),
+) as Record<string, readonly Moment[]>;
+
+/** Opens a page as an operator. It gets the captured moments in place of the console's event stream. */
+export async function openCaptured(
+  browser: Browser,
+  url: string,
+  moments: readonly Moment[],
+  options: BrowserContextOptions = {},
+): Promise<WatchedPage> {
+  const opened = await fetch(new URL('/api/session', url), {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ adminToken: adminTokenForTest }),
+  });
+  const events: LiveEvent[] = [
+    { kind: 'shop', shop: { stage: 10, url, where: 'local', can: consoleCapabilities } },
+    ...moments.flatMap(({ frame, faults }) => [
+      { kind: 'faults', faults } as const,
+      { kind: 'frame', frame } as const,
+    ]),
+  ];
+  const watched = await WatchedPage.open(browser, 'about:blank', options);
+  // The page counts frames only once Topology is loaded, so the later frames wait for the picture.
+  await watched.page.addInitScript(`
+    localStorage.setItem('tristate-session', ${JSON.stringify(await opened.text())});
+    const events = ${JSON.stringify(events)};
+    const pull = async (stream) => {
+      while (events.length < ${events.length - 2} && !document.querySelector('[data-node]'))
+        await new Promise(requestAnimationFrame);
+      if (events.length === 0) document.body.dataset.played = '';
+      else stream.enqueue(new TextEncoder().encode('data: ' + JSON.stringify(events.shift()) + '\\n\\n'));
+    };
+    const realFetch = fetch;
+    fetch = async (path, options) =>
+      path === '/api/live' ? new Response(new ReadableStream({ pull })) : realFetch(path, options);`);
+  await watched.page.goto(url);
+  await watched.page.locator('body[data-played]').waitFor();
+  return watched;
+}

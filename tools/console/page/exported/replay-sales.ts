@@ -1,0 +1,25 @@
+import type { Outcome } from '#contract/console/attempt-outcome.js';
+import type { Sales } from '#contract/console/live.js';
+
+/** The page has one bar for each second. */
+const maxSeconds = 90;
+
+/**
+ * Returns the sales at `atSeconds` after the start of a recorded step. The recording has the requests of each second, but
+ * the confirmed orders only at both ends. The counter therefore rises in proportion to the successful requests.
+ *
+ * @param seconds the time between the two recorded tallies
+ */
+export function replaySales(before: Sales, after: Sales, seconds: number, atSeconds: number): Sales {
+  if (atSeconds >= seconds) return after;
+  const all = after.seconds.slice(-seconds);
+  const played = all.slice(0, atSeconds);
+  const total = (some: Sales['seconds'], ...outcomes: Outcome[]): number =>
+    some.flatMap((second) => outcomes.map((outcome) => second[outcome])).reduce((sum, one) => sum + one, 0);
+  const share = total(played, 'success') / Math.max(1, total(all, 'success'));
+  const confirmedOrders =
+    after.confirmedOrders - Math.round((1 - share) * (after.confirmedOrders - before.confirmedOrders));
+  const failedRequests = after.failedRequests - total(all.slice(atSeconds), 'failure', 'timeout');
+  const bars = [...before.seconds, ...played].slice(-maxSeconds);
+  return { ...before, confirmedOrders, failedRequests, seconds: bars };
+}

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { lstatSync, readdirSync } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
+import { errorCode } from '#client/error-code.js';
 import { deleteData } from '#launcher/data-folder.js';
 import { endLeftOvers } from '#launcher/left-overs.js';
 import { findFreePorts, probePort } from '#launcher/ports.js';
@@ -34,7 +35,11 @@ export async function removeAbandonedShops(): Promise<void> {
     const entry = lstatSync(folder, { throwIfNoEntry: false });
     const state =
       entry?.isDirectory() === true && entry.uid === userInfo().uid ? findStateFolder(folder) : undefined;
-    if (state !== undefined && findLiveRun(state) === undefined) await removeShop(folder);
+    if (state === undefined || findLiveRun(state) !== undefined) continue;
+    // Right after an experiment was killed, its launcher may still be deleting the same folder.
+    await removeShop(folder).catch((error: unknown) => {
+      if (errorCode(error) !== 'ENOENT') throw error;
+    });
   }
 }
 

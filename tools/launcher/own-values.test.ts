@@ -103,9 +103,9 @@ describe('own values', () => {
       { stage: 1 },
     );
     expect(notices).toEqual([
+      'No effect, because services.coordinator.replicas is 0: orders.batching',
       'No effect, because postgres.replicas is 0: postgres.synchronous',
       'No effect, because this shop does not run in Kubernetes: image.tag',
-      expect.stringMatching(/^No effect, because .*coordinator.*: orders.batching$/),
     ]);
   });
 

@@ -144,6 +144,9 @@ export class ServerPool {
     leaseDeadline: LeaseDeadline,
   ): Promise<T> {
     const client = await this.acquire();
+    // The first statements of a session, such as BEGIN and its successor, go to the server in one packet.
+    socketOf(client).cork();
+    process.nextTick(() => socketOf(client).uncork());
     let failed = true;
     try {
       const result = await work(this.sessionOf(client, leaseDeadline), client);

@@ -6,6 +6,7 @@ import { committedAloneCode } from '#protocols/commit/three-phase-commit/partici
 import { Semaphore } from '#service-kit/overload/semaphore.js';
 import type { Clock } from '../runtime/clock.js';
 import { allAlone, inHalves, BatchQueue } from '../runtime/batch-queue.js';
+import { AnswerGroups } from './answer-groups.js';
 import type { BranchDatabase } from './branch-database.js';
 import {
   contradicted,
@@ -79,6 +80,8 @@ export class BranchExecutor {
   private readonly prepared: PreparedTransactions;
   private readonly work: Semaphore;
   private readonly votes: VoteTurns;
+  /** The phases have separate groups, so that a commit never waits for a prepare that is blocked. */
+  private readonly answers: Record<'prepare' | 'commit', AnswerGroups>;
   private readonly maxWorking: number;
   private readonly queues = new Map<BranchHandler, HandlerQueues>();
 
@@ -92,6 +95,7 @@ export class BranchExecutor {
     this.maxWorking = Math.max(1, database.poolSize - connectionsForDecisions);
     this.work = new Semaphore(this.maxWorking);
     this.votes = new VoteTurns(this.work, this.maxWorking, clock);
+    this.answers = { prepare: new AnswerGroups(clock), commit: new AnswerGroups(clock) };
     this.prepared = new PreparedTransactions(database, clock, (handler) => handlers.hasSibling(handler));
     this.threePhase = new ThreePhaseBranches(database, this.prepared);
   }
@@ -130,9 +134,11 @@ export class BranchExecutor {
       case 'cancel':
         return cancelled(await this.queuesOf(handler).cancel.add({ ...key, code }));
       case 'prepare':
-        return this.queuesOf(handler).twoPhase.prepare(workOf(task), task.attempt);
+        return this.answers.prepare.run(() =>
+          this.queuesOf(handler).twoPhase.prepare(workOf(task), task.attempt),
+        );
       case 'commit':
-        return this.queuesOf(handler).twoPhase.commit(key);
+        return this.answers.commit.run(() => this.queuesOf(handler).twoPhase.commit(key));
       case 'abort':
         return this.queuesOf(handler).twoPhase.abort(key, code);
       case 'can-commit':

@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { repositoryRoot } from '#launcher/repository.js';
 import { ladderWords } from '#pictures/ladder.js';
 import { fillNotes } from './fill-notes.js';
 import { measuredSteps } from './measured-steps.js';
@@ -31,6 +30,6 @@ it('claims nothing about a figure that the recording lacks', () => {
 it('quotes the same figures in both languages, and leaves no placeholder with the shipped recording', () => {
   const placeholdersOf = (notes) => notes.split('\n').map((line) => line.match(/\{.*?\}/g)?.sort());
   expect(placeholdersOf(measuredSteps.zh)).toEqual(placeholdersOf(measuredSteps.en));
-  const file = join(repositoryRoot, 'tools/console/page/recorded/evolution.json');
+  const file = join(import.meta.dirname, '../../../../../tools/console/page/recorded/evolution.json');
   expect(fillNotes(measuredSteps.en, JSON.parse(readFileSync(file, 'utf8')), ladderWords)).not.toContain('{');
 });

@@ -83,7 +83,7 @@
           .slice(index + 1)
           .flatMap((other) => (overlap(one, other) ? `${nameOf(one)} covers ${nameOf(other)}` : [])),
       ),
-      ...all('.node, .group, .group b, [data-lease] span')
+      ...all('.node, .group, .group b, .release, [data-lease] span')
         .filter((text) => !text.querySelector('.side') && isCutOff(text))
         .map((text) => `${nameOf(text)} is cut off`),
       ...all('.fault-bar, .observed')

@@ -44,11 +44,6 @@ export const problemSchema = z.object({
 export type Product = z.infer<typeof productSchema>;
 export type Order = z.infer<typeof orderSchema>;
 
-export interface Item {
-  sku: string;
-  quantity: number;
-}
-
 export type Answer = ShopResponse;
 
 interface CallOptions {

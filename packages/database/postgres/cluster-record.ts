@@ -46,7 +46,6 @@ const recordSchema = z.strictObject({
  * launcher writes the first record, and reads it to decide the role of each server.
  */
 export type ClusterRecord = z.infer<typeof recordSchema>;
-export type Promotion = z.infer<typeof promotionSchema>;
 
 /** The record of a named cluster lies beside that of the shared one: `cluster-account.json` beside `cluster.json`. */
 export function recordPathOf(sharedPath: string, cluster: string): string {

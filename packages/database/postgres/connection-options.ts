@@ -5,7 +5,6 @@ import type pg from 'pg';
 import type { DatabaseMember } from '../config.js';
 
 export const sslModes = ['disable', 'require', 'verify-ca', 'verify-full'] as const;
-export type SslMode = (typeof sslModes)[number];
 
 /** Parameters of a connection string, beside its host, port, role and database. */
 export const parameters = {

@@ -293,7 +293,6 @@ export type WrittenFile = z.output<typeof fileSchema>;
 export type WrittenParts = Pick<WrittenFile, keyof typeof parts>;
 export type WrittenStep = z.output<typeof step>;
 export type WrittenExpectation = z.output<typeof expectation>;
-export type FigureFields = z.output<typeof figure>;
 export type WrittenLoad = z.output<typeof load>;
 
 export const defaultLoad = {

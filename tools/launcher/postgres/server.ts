@@ -10,9 +10,6 @@ import { passwordFileName } from './roles.js';
 import { serverFolder } from './server-folder.js';
 import { removeSegment, segmentOf, type Segment } from './shared-memory.js';
 
-/** Name of the process, if there is no cluster. */
-export const aloneServer = 'postgres';
-
 export interface ServerSettings {
   readonly maxConnections: number;
   readonly maxPreparedTransactions: number;

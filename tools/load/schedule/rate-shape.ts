@@ -11,7 +11,6 @@ export type RateShape =
   | { readonly kind: 'wave'; readonly rate: number; readonly peak: number; readonly periodMs: number };
 
 export const rateShapeKinds = ['constant', 'ramp', 'steps', 'spike', 'wave'] as const;
-export type RateShapeKind = (typeof rateShapeKinds)[number];
 
 /** Segment with a linear rate. */
 export interface RateSegment {

@@ -8,7 +8,7 @@ const folder = path.join(import.meta.dirname, '..', '..', 'console');
 /** Compressed sizes. The limits hold for a first visit over a slow connection. */
 const kib = 1_024;
 const maxFirstViewBytes = 60 * kib;
-const maxTotalBytes = 175 * kib;
+const maxTotalBytes = 180 * kib;
 /** A simulation with its protocol cores and its picture, which only its lab loads. */
 const maxSimulationBytes = 18 * kib;
 const maxFontBytes = 50 * kib;

@@ -28,6 +28,11 @@ export function authenticate(request: FastifyRequest, tokens: Tokens): Principal
   return principal;
 }
 
+/** Returns the account id of the request's token, for added services that use no `UserGuard`. Throws as `authenticate` does. */
+export function requireAccount(request: FastifyRequest, tokens: Tokens): string {
+  return authenticate(request, tokens).accountId;
+}
+
 /** Requires the admin token. Throws 401 without a token, and 403 with any other one. */
 export function requireAdmin(request: FastifyRequest, adminTokenHash: string): void {
   const token = bearerToken(request.headers.authorization);

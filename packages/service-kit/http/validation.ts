@@ -1,4 +1,5 @@
 import { StandardSchemaValidationPipe } from '@nestjs/common';
+import type { z } from 'zod';
 import { fieldErrorsOf, type Issue } from '#contract/errors/field-errors.js';
 import { Problem } from '#contract/errors/problem.js';
 
@@ -7,6 +8,13 @@ import { Problem } from '#contract/errors/problem.js';
  */
 export function validationPipe(): StandardSchemaValidationPipe {
   return new SchemaPipe({ exceptionFactory: (issues) => validationProblem(issues) });
+}
+
+/** Validates as the pipe does, for added services that check their input in the handler. */
+export function validate<Value>(schema: z.ZodType<Value>, input: unknown): Value {
+  const parsed = schema.safeParse(input);
+  if (!parsed.success) throw validationProblem(parsed.error.issues);
+  return parsed.data;
 }
 
 class SchemaPipe extends StandardSchemaValidationPipe {

@@ -3,9 +3,12 @@ import type { CapacityReport } from '#contract/console/experiment.js';
 import { formatFigure } from './figure-text.js';
 import { shape, type Shape } from './shape.js';
 
-/** Two capacities that differ by at most this share count as the same, because a search repeats only this closely. */
+/** Two capacities that differ by at most this fraction count as equal, because repeated measurements vary this much. */
 const sameShare = 0.15;
-/** Equal shops have differed by half. So if a step has only one shop, a change below this factor may be chance. */
+/**
+ * Measurements of identically configured shops have differed by 50 %. So if either of two configurations was measured
+ * only once, a change below this factor may be noise.
+ */
 const minFactorOfOneShop = 1.5;
 
 /** More would not fit on a projector. */
@@ -32,13 +35,16 @@ export function spreadOf({ rate, range = rate }: CapacityCell): CapacityCell['ra
   return { median: rate.median, min: Math.min(rate.min, range.min), max: Math.max(rate.max, range.max) };
 }
 
-/** Returns all cells of a row in the order of the ladder: each variant before the cell of its stage, and the control last. */
+/**
+ * Returns the measured configurations (steps) of one workload in display order: by stage, with each variant before its
+ * regular stage, and the control measurement on one large machine last.
+ */
 export function stepsOf({ cells, variants = [] }: CapacityRow): CapacityCell[] {
   const placeOf = ({ stage, variant }: CapacityCell): number => (variant === 'large-machine' ? 99 : stage);
   return [...variants, ...cells].sort((one, other) => placeOf(one) - placeOf(other));
 }
 
-/** The name of a step in links and in the notes of a talk: its variant, or else the number of its stage. */
+/** Returns the id of a measured configuration in URLs and speaker notes: its variant's name, or else its stage number. */
 export const keyOf = ({ stage, variant }: CapacityCell): string => variant ?? String(stage);
 
 export const findStep = (row: CapacityRow | undefined, key: string): CapacityCell | undefined =>
@@ -46,13 +52,19 @@ export const findStep = (row: CapacityRow | undefined, key: string): CapacityCel
 
 export interface CapacityStep {
   readonly before: CapacityCell;
-  /** `same` is within 15 %. A larger difference is a `gain` or a `loss` if it has repeated, and otherwise `unclear`. */
+  /**
+   * `same`: the medians differ by at most 15 %. `gain` or `loss`: the difference is too large to be noise, and the
+   * measured ranges do not overlap. `unclear`: any other difference.
+   */
   readonly kind: 'gain' | 'same' | 'loss' | 'unclear';
   /** The change of the median: `+62 %`. */
   readonly percent: string;
 }
 
-/** The change since the previous step. Undefined if that step is missing, or if either figure is doubtful. */
+/**
+ * Returns the change in capacity from the previous configuration to `own`. Returns undefined if the previous stage was
+ * not measured, or if either measurement is marked as doubtful.
+ */
 export function stepTo(row: CapacityRow, own: CapacityCell): CapacityStep | undefined {
   const { stage, rate, doubts } = own;
   const steps = stepsOf(row);
@@ -63,8 +75,8 @@ export function stepTo(row: CapacityRow, own: CapacityCell): CapacityStep | unde
   const roundedPercent = Math.round(Math.abs(change) * 100);
   const percent = `${change < 0 ? '−' : '+'}${roundedPercent} %`;
   if (roundedPercent <= sameShare * 100) return { before, kind: 'same', percent };
-  // After a step without a clear change, the step before it must be beaten too.
-  // Otherwise the return from a chance dip would be a gain.
+  // If the previous configuration showed no clear change, compare with its predecessor as well. Otherwise, a return to
+  // normal after one randomly low measurement would count as a gain.
   const previous = stepTo(row, before);
   const references =
     previous?.kind === 'same' || previous?.kind === 'unclear' ? [before, previous.before] : [before];

@@ -3,9 +3,9 @@ import { findStep, idOf, keyOf, spreadOf, stepsOf, stepTo } from './capacity.js'
 import { formatFigure, formatRange } from './figure-text.js';
 import { shape, type Shape } from './shape.js';
 
-/** The wording of the capacity ladder. The console has a Chinese version. */
+/** The English texts of the "ladder", the table of each stage's measured capacity. The console has a Chinese version. */
 export const ladderWords = {
-  /** Each name fits into a column of the matrix. */
+  /** Short names of the stages. Each name must also fit into a column header of the table of load and fault scenarios. */
   stages: [
     'Single',
     'DB apart',
@@ -18,7 +18,10 @@ export const ladderWords = {
     'App split',
     'Services',
   ],
-  /** By the key of a step: what the step adds to its stage's name, or to the variant before it. */
+  /**
+   * Labels for stages that are measured in two configurations, by variant name or stage number. Each label says what
+   * distinguishes its configuration.
+   */
   additions: {
     '8': '+ own clusters',
     'no-batching': 'unbatched',
@@ -35,7 +38,10 @@ export const ladderWords = {
 };
 type Words = typeof ladderWords;
 
-/** Returns the name of a step. If the recording lacks the variant that splits a step, the name lists both changes. */
+/**
+ * Returns the row label of a measured configuration. Stages 8 and 10 normally have two rows, and the second row names
+ * only its addition, such as "+ batching". If the first row was not measured, the label has the stage name too.
+ */
 export function nameStep(row: CapacityRow, cell: CapacityCell, words = ladderWords): string {
   if (cell.variant === 'large-machine') return words.control;
   const steps = stepsOf(row);
@@ -43,7 +49,10 @@ export function nameStep(row: CapacityRow, cell: CapacityCell, words = ladderWor
   return `${continuesStage ? '' : words.stages[cell.stage - 1]} ${words.additions[keyOf(cell)] ?? ''}`.trim();
 }
 
-/** Returns `+62 %`, `same`, `unclear 15–41` with the range of the figure, or `?` for a doubtful figure. */
+/**
+ * Describes the change in capacity from the previous configuration: `+62 %`, `same`, `unclear 15–41` (with the measured
+ * range of requests per second), or `?` if the measurement is marked as doubtful.
+ */
 export function describeStep(row: CapacityRow, cell: CapacityCell, words = ladderWords): string {
   if (cell.doubts.length > 0) return '?';
   const step = stepTo(row, cell);
@@ -51,16 +60,19 @@ export function describeStep(row: CapacityRow, cell: CapacityCell, words = ladde
   return step?.kind === 'same' ? words.same : (step?.percent ?? '');
 }
 
-/** Returns the number of shops behind each figure, such as `3`, or `1–2` during an unfinished round. */
+/**
+ * Returns how often each configuration was measured, each time on a separate shop: for example `3`, or `1–2` if some
+ * configurations have been measured more often than others.
+ */
 export function countShops(row: CapacityRow): string {
   const counts = stepsOf(row).map(({ rates }) => rates.length);
   return [...new Set([Math.min(...counts), Math.max(...counts)])].join('–');
 }
 
-/** Returns the element that opens the details of a figure, without its content. */
+/** Returns an empty button or link that opens the details of a measurement. The table inserts the rate as its content. */
 type OpenerOf = (row: CapacityRow, cell: CapacityCell) => Shape;
 
-/** Draws a table with a line for each step: the shop that was measured, and its capacity under each workload. */
+/** Draws a table with a row for each measured stage or variant: its size, and its capacity under each workload. */
 export function drawLadder(rows: readonly CapacityRow[], openerOf: OpenerOf, words: Words): Shape {
   const titles = rows.flatMap((row) => [words.rows[idOf(row)], words.change, words.bottleneck]);
   const head = [...words.columns, ...titles].map((title) => shape('th', { scope: 'col' }, [title]));

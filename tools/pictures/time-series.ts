@@ -19,7 +19,7 @@ const xOf = ({ durationMs }: TimeSeries, atMs: number): number =>
   round(plot.left + (Math.min(atMs, durationMs) / durationMs) * (plot.right - plot.left));
 const yOf = (share: number): number => round(plot.bottom - share * (plot.bottom - plot.top));
 
-/** The most requests per second in any bin of these time series. Plots that share it can be compared. */
+/** Returns the highest request rate in any of these time series. Plots use it as a common y scale, to be comparable. */
 export function maxRateOf(compared: readonly TimeSeries[]): number {
   const rates = compared.flatMap(({ outcomes: { success, failure, timeout }, binMs }) =>
     success.map((count, bin) => ((count + (failure[bin] ?? 0) + (timeout[bin] ?? 0)) * 1_000) / binMs),
@@ -80,7 +80,10 @@ export function drawPrimaries(
   return frame(series, title, ticks, lanes);
 }
 
-/** Responses per second of each instance. @param instances of all compared time series, in the order of their colours */
+/**
+ * Draws the responses per second of each instance.
+ * @param instances the instance names of all compared time series. An instance's position selects its colour.
+ */
 export function drawInstances(
   series: TimeSeries,
   maxRate: number,

@@ -139,7 +139,8 @@ function describeServer({ name, service, kind }: PlannedNode, view: ShopView): S
   const cluster = view.clusters.find(({ members }) => members.some((one) => one.name === name));
   const member = cluster?.members.find((one) => one.name === name);
   const lease = leaseOf(name, view);
-  // In a split brain, processes write to a server that the database failover cannot reach, or has replaced.
+  // A server with a valid lease is shown as a primary, whatever the database failover service reports. In a split
+  // brain, processes still write to a server that the failover service cannot reach, or has already replaced.
   const role = kind === 'store' ? storeRole(name, view) : lease === 'valid' ? 'primary' : member?.role;
   return [
     {
@@ -156,7 +157,10 @@ function describeServer({ name, service, kind }: PlannedNode, view: ShopView): S
   ];
 }
 
-/** Each process judges a lease by itself. The server gets writes as long as one process finds the lease valid. */
+/**
+ * Returns the state of a database server's lease to act as primary. Each process checks that lease independently, and
+ * the server receives writes as long as any process considers the lease valid.
+ */
 function leaseOf(name: string, { processes }: ShopView): ShopNode['lease'] {
   const states = processes.map(({ state, now }) => state === 'responding' && now?.pulse.leases?.[name]);
   return leaseStates.find((one) => states.includes(one));

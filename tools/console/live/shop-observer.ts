@@ -106,7 +106,7 @@ export class ShopObserver {
       // The next page would show this old state as the present one.
       if (!isWatched && this.wasWatched) hub.forget('frame');
       this.wasWatched = isWatched;
-      // Labs and actions need the stage also without a page.
+      // Look for the shop even while no browser is connected, because labs and operator actions need to know its stage.
       const findShop = (): Promise<void> | undefined =>
         shop.topology === undefined ? this.readTopology() : undefined;
       await Promise.all([delay(frameEveryMs, undefined, { signal }), isWatched ? this.look() : findShop()]);

@@ -7,7 +7,7 @@ import { RunningShop } from '../shop/running-shop.js';
 import { OrderedPauses } from './ordered-pauses.js';
 import { ProcessActions } from './process-actions.js';
 
-/** Notes the actions that its processes receive. */
+/** A fake shop that records the actions sent to its processes. */
 class ShopForTest extends RunningShop {
   readonly received: string[] = [];
   isSilent = false;
@@ -23,7 +23,7 @@ const pause = { act: 'pause', forMs: 5_000 } as const;
 let shop: ShopForTest;
 let pauses: OrderedPauses;
 let actions: ProcessActions;
-/** No launcher accepts actions, as in containers. */
+/** By default the tests run without a launcher that could inject faults, like a shop that runs in containers. */
 beforeEach(() => {
   shop = new ShopForTest('http://127.0.0.1:1', '');
   pauses = new OrderedPauses();

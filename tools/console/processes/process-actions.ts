@@ -43,7 +43,10 @@ interface ActionParts {
   readonly adminToken: string;
 }
 
-/** Actions of an operator on single processes, and their end. */
+/**
+ * Carries out an operator's actions on individual processes, such as killing, pausing or draining them. `heal` ends the
+ * injected faults and the drains.
+ */
 export class ProcessActions {
   constructor(private readonly parts: ActionParts) {}
 

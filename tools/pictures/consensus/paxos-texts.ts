@@ -4,7 +4,7 @@ import type { PaxosScenario } from '#simulator/paxos/scenarios.js';
 export interface ScenarioText {
   /** The rules of this step, and the situation. */
   readonly situation: string;
-  /** The conclusion, which holds if the group behaves as expected. */
+  /** The conclusion to draw from the scenario. It is true only if the simulated processes behave as expected. */
   readonly lesson: string;
 }
 

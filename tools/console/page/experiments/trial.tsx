@@ -6,7 +6,7 @@ import { reportWords } from './report-words.js';
 
 interface PlotsProps {
   readonly series: TimeSeries;
-  /** All time series that share the scales and the colours. */
+  /** The time series of all trials in the comparison. Their plots use the same axis scales and colours. */
   readonly compared: readonly TimeSeries[];
 }
 

@@ -139,7 +139,7 @@ function choose(name: TalkOrderName): void {
 
 interface RecordedSalesProps {
   readonly stage: number;
-  /** The step whose recording is playing, or has played. */
+  /** The migration to the next stage whose recording is playing, or has finished playing. */
   readonly step: EvolveStepView | undefined;
 }
 

@@ -23,7 +23,7 @@ export const exportedData = JSON.parse(exportedElement?.textContent ?? '{}') as 
 
 const frameIntervalMs = 500;
 
-/** The moments that follow. When they are used up, the chosen recording plays again. */
+/** The recorded snapshots of the shop that are still to be played. When none is left, the recording starts again. */
 let nextMoments: Moment[] = [];
 /** The recorded attempts that each order has left, by its key. */
 const attemptsLeft = new Map<string, Attempt[]>();
@@ -74,7 +74,7 @@ async function replayAttempt(order: PlaceOrder): Promise<Attempt | undefined> {
 const momentsOf = (name: keyof ShopRecording['frames']): Moment[] =>
   shopRecording.frames[name].map((one) => ({ frame: one, faults: [] }));
 
-/** Returns the run of the split brain that the address selects, or undefined for the shop of stage 10. */
+/** Returns the split-brain recording that the URL selects, or undefined for the default recording of stage 10. */
 export function chosenRun(): keyof SplitBrainRecording['runs'] | undefined {
   return (['split-brain', 'cure'] as const).find((name) => name === parameter('recording'));
 }

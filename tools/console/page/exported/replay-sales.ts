@@ -1,14 +1,15 @@
 import type { Outcome } from '#contract/console/attempt-outcome.js';
 import type { Sales } from '#contract/console/live.js';
 
-/** The page has one bar for each second. */
+/** The sales chart has one bar per second, and shows at most this many bars. */
 const maxSeconds = 90;
 
 /**
- * Returns the sales at `atSeconds` after the start of a recorded step. The recording has the requests of each second, but
- * the confirmed orders only at both ends. The counter therefore rises in proportion to the successful requests.
+ * Returns the sales counters at `atSeconds` after the start of a recorded migration to the next stage. The recording
+ * has request counts for every second, but the number of confirmed orders only before and after the migration. That
+ * number is therefore interpolated, in proportion to the successful requests so far.
  *
- * @param seconds the time between the two recorded tallies
+ * @param seconds the time between the snapshots `before` and `after`
  */
 export function replaySales(before: Sales, after: Sales, seconds: number, atSeconds: number): Sales {
   if (atSeconds >= seconds) return after;

@@ -1,4 +1,4 @@
-/** The parts of Topology that only an exported page has. */
+/** The components of the Topology screen that exist only in the exported page, which plays recordings. */
 import type { JSX } from 'preact';
 import { setParameters } from '../shell/address.js';
 import { translations } from '../shell/language.js';
@@ -37,7 +37,7 @@ const texts = translations(
   },
 );
 
-/** Selects the recording that Topology plays. */
+/** A drop-down list that selects the recording to play on the Topology screen. */
 export function RecordingChoice(): JSX.Element {
   const t = texts();
   const choose = (name: string): void => setParameters({ recording: name || undefined, select: undefined });
@@ -56,7 +56,7 @@ export function RecordingChoice(): JSX.Element {
   );
 }
 
-/** Explains the present moment of the split brain in one sentence, which follows from the recorded leases and faults. */
+/** A caption that explains the current phase of a split-brain recording, derived from its leases and faults. */
 export function RecordingCaption(): JSX.Element {
   const t = texts();
   const run = chosenRun();
@@ -69,7 +69,7 @@ export function RecordingCaption(): JSX.Element {
   );
 }
 
-/** Returns undefined before the partition. */
+/** Returns the current phase of the split-brain recording, or undefined before the network partition begins. */
 function findPhase(): keyof ReturnType<typeof texts>['phases'] | undefined {
   const leases = frame.value?.nodes.map(({ lease }) => lease) ?? [];
   const primaries = leases.filter((lease) => lease === 'valid').length;

@@ -8,13 +8,14 @@ type Figures = Partial<Pick<Evolution, 'capacity' | 'sale' | 'matrix'>>;
 const placeholder = /\{(no )?([a-z-]+) ([\w-]+)\}/g;
 
 /**
- * Replaces the placeholders of a built-in talk with recorded figures. A line is left out if the recording lacks one of its
- * figures, so the notes claim nothing that was not measured.
+ * Replaces the placeholders in the speaker notes of a built-in talk with recorded measurements. A line is left out if
+ * the recording lacks one of its measurements, so the notes claim nothing that was not measured.
  *
- * - `{capacity 5}` and `{sale no-batching}` give the rate of a step of the ladder, with its change.
- * - `{cores 10}` gives the cores of a step.
- * - `{searches 6}` gives a cell of the matrix, by the id of its row and its stage.
- * - `{no rush 6}` gives no text, and keeps its line only if the recording lacks that figure.
+ * - `{capacity 5}` and `{sale no-batching}` give the requests per second of a stage or a variant, under the browsing or
+ *   the sale workload, with the change from the previous configuration.
+ * - `{cores 10}` gives the CPU cores with which a stage or a variant was measured.
+ * - `{searches 6}` gives the result of the load or fault scenario `searches` at stage 6.
+ * - `{no rush 6}` gives no text, and keeps its line only if the recording lacks the result `{rush 6}`.
  */
 export function fillNotes(text: string, recording: Figures, words: typeof ladderWords): string {
   const fillLine = (line: string): string[] => {

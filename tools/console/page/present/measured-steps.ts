@@ -1,6 +1,7 @@
 /**
- * The steps that both talks share: the capacity ladder, and the matrix in three groups of rows. Their notes also answer the
- * questions of a critical listener. fill-notes.ts explains the placeholders.
+ * The steps that both built-in talks share: the table of each stage's capacity, and the table of how each stage copes
+ * with load and faults, which is revealed in three parts. The speaker notes also answer likely objections from the
+ * audience. fill-notes.ts explains the placeholders in the notes.
  */
 export const measuredSteps = {
   en: `/stages/all?rows=capacity

@@ -73,7 +73,7 @@ export function Screen() {
   // A reload continues here.
   const name = builtInName.value;
   useEffect(() => setParameters({ talk: name, step: String(index + 1) }), [name, index]);
-  // Without the recording, the notes leave out their figures.
+  // A failure to load the recorded measurements is ignored: the speaker notes then omit the lines that quote them.
   useEffect(() => void loadRecording().catch(() => undefined), []);
   // The counter keeps running, whatever the projector shows.
   useTraffic(name === 'growth' && index > 0 && isOperator.value);

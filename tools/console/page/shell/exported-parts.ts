@@ -1,6 +1,7 @@
 import { lazy } from '../parts/lazy.js';
 
-// Only the exported page contains these parts, and their recordings. The annotations let the served page drop them.
+// Only the exported page needs these components and their recordings. The PURE annotations let the bundler remove them
+// from the page that the console serves.
 const load = () => import('../exported/parts.js');
 
 export const SourceNote = /* @__PURE__ */ lazy(async () => (await load()).SourceNote);

@@ -18,14 +18,17 @@ interface RowsProps {
 const cellIdOf = (row: CapacityRow, cell: CapacityCell): string => `${idOf(row)}-${keyOf(cell)}`;
 const rateOf = ({ rate }: CapacityCell): string => formatFigure(rate.median, 'per-second');
 
-/** The capacity of each step. `?cell=sale-8` opens the details of a figure, and `?rows=capacity` shows only browsing. */
+/**
+ * The table of the measured capacity of each stage and variant. In the URL, `?cell=sale-8` opens the details of one
+ * measurement, and `?rows=capacity` shows only the browsing workload.
+ */
 export function Ladder({ rows }: RowsProps): JSX.Element {
   const table = drawLadder(
     rows,
     (row, cell) => shape('button', { type: 'button', 'data-capacity': cellIdOf(row, cell) }),
     texts(),
   );
-  // A shape has no event handlers, so the frame receives the clicks on the buttons of the table.
+  // The table is built from `Shape` objects, which cannot have event handlers, so the enclosing div handles the clicks.
   const open = ({ target }: MouseEvent): void => {
     const cell = (target as HTMLElement).dataset['capacity'];
     if (cell !== undefined) setParameters({ cell });
@@ -41,7 +44,10 @@ export function Ladder({ rows }: RowsProps): JSX.Element {
   );
 }
 
-/** The capacities of a stage, with the shops in which they were measured. These shops differ from the stage's picture. */
+/**
+ * Shows the measured capacities of a stage, and the instances, clusters and cores with which they were measured. These
+ * sizes can differ from those in the stage's architecture diagram.
+ */
 export function Measured({ rows, stage }: RowsProps & { readonly stage: number }): JSX.Element | null {
   const t = texts();
   const stepsAt = (row: CapacityRow): CapacityCell[] =>
@@ -57,7 +63,8 @@ export function Measured({ rows, stage }: RowsProps & { readonly stage: number }
       {steps.length === 1 && <span class="muted">{t.limitedBy(t.limiter(cell.limiter))}</span>}
     </span>
   );
-  // Each layout gets a paragraph. Batching changes only the sale, so browsing is not repeated without batching.
+  // Each number of database clusters gets a paragraph. The `no-batching` variant shares the paragraph of its stage, and
+  // shows only the sale workload, because batching of orders does not affect browsing.
   const layouts = steps.filter(({ variant }) => variant !== 'no-batching');
   return (
     <div class="measured">
@@ -76,7 +83,7 @@ export function Measured({ rows, stage }: RowsProps & { readonly stage: number }
   );
 }
 
-/** The rate of each shop of a step, and the machines that limit it. */
+/** A dialog with the details of one capacity measurement: the rate of each repetition, and the busiest machines. */
 function CapacityRun({ row, cell }: { readonly row: CapacityRow; readonly cell: CapacityCell }): JSX.Element {
   const [t, common] = [texts(), matrixTexts()];
   const { stage, rates, limiter, isStandIn, doubts } = cell;

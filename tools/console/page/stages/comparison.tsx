@@ -18,7 +18,10 @@ interface Props {
   readonly recording: Recording;
 }
 
-/** The capacity ladder and the matrix of pressures. A projector has room for only one of the two tables. */
+/**
+ * Compares the stages in two tables: their measured capacity, and how they cope with load and faults ("pressures").
+ * Presentation mode has room for only one table, which the URL selects.
+ */
 export function Comparison({ recording }: Props): JSX.Element {
   const { matrix, capacity } = recording;
   if (capacity === undefined) return <Pressures recording={recording} />;

@@ -15,7 +15,10 @@ interface MatrixProps {
   readonly focus: number;
 }
 
-/** Pressures by stages. `?cell=searches-6` opens the run of a cell, and `?rows=searches` hides the rows after that one. */
+/**
+ * A table with a row for each load or fault scenario, and a column for each stage. In the URL, `?cell=searches-6` opens
+ * the details of one result, and `?rows=searches` hides all rows below the row `searches`.
+ */
 export function Matrix({ recording, focus }: MatrixProps): JSX.Element {
   const { stages, matrix } = recording;
   const t = texts();

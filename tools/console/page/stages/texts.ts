@@ -1,6 +1,6 @@
 import { translations } from '../shell/language.js';
 
-/** The titles of the boxes in a picture are English already. */
+/** The English texts need no translations for the box titles of the architecture diagram, which are already in English. */
 const untranslated: Readonly<Record<string, string>> = {};
 
 export const texts = translations(

@@ -31,7 +31,7 @@ export const actionTexts = translations<Readonly<Record<NodeAction['act'], reado
   },
 );
 
-/** For actions that name further processes, and for their picture. */
+/** Texts for network cuts and partitions: for choosing the affected processes, and for labelling a partition's sides. */
 export const networkTexts = translations(
   {
     choose: {

@@ -1,8 +1,9 @@
 import { visitors, type Frame } from '#contract/console/live.js';
 
 /**
- * A line of the picture. `call` carries the work of requests, and `watch` only monitors and controls. A link of the kind
- * `broken` is drawn only between instances that a fault has separated.
+ * A connection between two services in the topology diagram. A `call` link carries requests, and a `watch` link only
+ * monitors and controls. A `broken` link is normally invisible, and is drawn only between instances that a network
+ * fault has separated.
  */
 export interface ServiceLink {
   readonly from: string;

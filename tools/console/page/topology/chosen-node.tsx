@@ -49,7 +49,8 @@ export function ChosenNode({ node }: { readonly node: ShopNode }) {
       await call('POST', `/api/processes/${node.name}`, body);
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
-      // The control plane drains a process. All other actions reach the process itself.
+      // For most actions, `shop-unavailable` means that the selected process did not respond. Drain and undrain
+      // requests go to the control plane instead, so their errors say nothing about the selected process.
       const isOwn = error.code === 'shop-unavailable' && act !== 'drain' && act !== 'undrain';
       problem.value = isOwn ? t.noResponse : describeProblem(error.code);
     }
@@ -117,7 +118,7 @@ interface GroupChoiceProps {
   readonly send: (act: Pick<NodeAction, 'act' | 'body'>) => Promise<void>;
 }
 
-/** Replaces the actions while the operator chooses processes in the picture. */
+/** Shown instead of the action buttons while the operator selects the other processes of a network cut or partition. */
 function GroupChoice({ group: { act, name, others }, send }: GroupChoiceProps) {
   const t = networkTexts();
   const { body, command } = actionWith(act, name, others);

@@ -30,7 +30,10 @@ const labelShares = [0.5, 0.4, 0.6, 0.3, 0.7, 0.22, 0.78];
 /** These choose an instance for each request. Their lines end at the instances, and all others at the frames. */
 const doors: ReadonlySet<string> = new Set([visitors, 'nginx']);
 
-/** One ribbon for each pair of linked services, whichever of them calls. A partition or a cut splits a ribbon into several. */
+/**
+ * Returns one ribbon (a bundle of lines) for each pair of linked services, regardless of the direction of the calls. If
+ * a network fault affects only some instances of a service, the pair gets several ribbons.
+ */
 export function connectNodes(
   { nodes, height }: Pick<Placement, 'nodes' | 'height'>,
   links: readonly ServiceLink[],
@@ -53,7 +56,8 @@ export function connectNodes(
       ),
     );
     const lines = isChoice(route) ? [...curves.values()] : [curveThrough(corners, radius)];
-    // One cross is enough for broken links that join on their way to the same end.
+    // Several broken links can merge into one line before they reach the same target. Only the first link gets a ×
+    // mark.
     const isJoined =
       kind === 'broken' && all.findIndex((one) => one.trunk === trunk && one.to === to) < index;
     const label =
@@ -65,7 +69,11 @@ export function connectNodes(
   });
 }
 
-/** @param parts in the order of the picture. The instances of one part all have the same broken links. */
+/**
+ * Returns the links to draw between the parts.
+ * @param parts sets of adjacent instances of one service that have the same broken links, by column and then from top
+ *   to bottom
+ */
 function linkParts(parts: readonly Group[], links: readonly ServiceLink[], isBroken: IsBroken): GroupLink[] {
   return parts.flatMap((from, index) =>
     parts.slice(index + 1).flatMap((to): GroupLink[] => {

@@ -11,7 +11,10 @@ export interface Curve {
   readonly distances: readonly number[];
 }
 
-/** Straight lines through all points. Only the drawn path has round corners, since a dot is larger than the difference. */
+/**
+ * Connects the points with straight lines. Only the SVG path has rounded corners. The animated dots that represent
+ * calls follow the sharp corners, since a dot is large enough to hide the difference.
+ */
 export function curveThrough(all: readonly Point[], radius = 0): Curve {
   const points = all.filter((point, index) => index === 0 || distance(point, all[index - 1] ?? point) > 0.01);
   let length = 0;

@@ -11,7 +11,7 @@ export interface Group {
 
 const framePaddingRem = 0.22;
 
-/** Returns the groups in the order of the picture: by column, and from top to bottom. */
+/** Groups the instances by service. The groups are sorted by column, and then from top to bottom. */
 export function groupNodes(placed: readonly PlacedNode[], rem: number): Group[] {
   return splitWhere(placed, ({ service }) => service).map((nodes) => {
     const [{ service, column, titleHeight, box }] = nodes;
@@ -22,7 +22,7 @@ export function groupNodes(placed: readonly PlacedNode[], rem: number): Group[] 
   });
 }
 
-/** Splits a group between instances whose `keyOf` differs, so that each part can get lines of its own. */
+/** Splits a service's instances wherever `keyOf` differs between neighbours, so that each part can have its own links. */
 export function splitGroup(group: Group, keyOf: (node: PlacedNode) => string): Group[] {
   return splitWhere(group.nodes, keyOf).map((nodes) => {
     if (nodes.length === group.nodes.length) return group;

@@ -18,7 +18,8 @@ interface LinesProps {
 
 /** The architecture: a frame around the instances of each service, and the lines between the services. */
 export function Lines({ placement, ribbons, rem }: LinesProps) {
-  // At a crossing, the line that is drawn first has the gap. The lines to the databases come last, and monitoring first.
+  // Where two lines cross, the line that is drawn later interrupts the other line. Monitoring links are drawn first,
+  // and links to databases last, so that the database links stay unbroken.
   const layerOf = ({ kind, services }: Ribbon): number =>
     kind === 'watch' ? -1 : Number(services[1].endsWith('postgres'));
   const layered = ribbons.toSorted((one, other) => layerOf(one) - layerOf(other));
@@ -46,7 +47,10 @@ export function Lines({ placement, ribbons, rem }: LinesProps) {
   );
 }
 
-/** The title of a PostgreSQL cluster has its database and its synchronous mode. */
+/**
+ * Draws the frame around a service's instances. For a PostgreSQL cluster, the title shows the database name and the
+ * synchronous replication mode.
+ */
 function GroupFrame({ service, nodes: [{ name, titleHeight }], frame: box }: Group) {
   const t = texts();
   const database = shortClusterName(clusterOfMember(name));
@@ -59,7 +63,7 @@ function GroupFrame({ service, nodes: [{ name, titleHeight }], frame: box }: Gro
   );
 }
 
-/** A broken link has a cross. On the other links, the rate of calls replaces the dots where motion is unwanted. */
+/** Marks a broken link with a ×. Other links show their calls per second, but only while animation is switched off. */
 function Label(ribbon: Ribbon) {
   if (ribbon.kind === 'broken')
     return (

@@ -1,10 +1,10 @@
 import type { ShopNode } from '#contract/console/live.js';
 import { servesRequests } from '#contract/faults/serves-requests.js';
 
-/** Reason for which an action is impossible, as the name of its text. */
+/** The reason why an action is unavailable. Each value is the key of the message that explains the reason. */
 export type Obstacle = 'operatorNeeded' | 'launcherNeeded' | 'drainNeedsStage10' | 'lastInstance';
 
-/** Actions for which the operator chooses further processes. */
+/** Network faults that affect several processes, so the operator must select the other processes first. */
 export type GroupAction = 'cut' | 'partition';
 
 export interface NodeAction {
@@ -38,7 +38,10 @@ interface Circumstances {
 
 const forMs = 30_000;
 
-/** The body of each action, and its options in a terminal. Without options, a command has the same values. */
+/**
+ * For each action: the HTTP request body, and the options of the equivalent CLI command. The options omit values that
+ * are the command's defaults.
+ */
 const settings = {
   kill: [{ act: 'kill' }, ''],
   keepDown: [{ act: 'kill', forMs }, ' --for 30s'],

@@ -33,7 +33,7 @@ export function NodeButton({ node, place }: NodeButtonProps) {
   const { name, service, state, lease } = node;
   const group = chosenGroup.value;
   const isSelected = selectedName.value === name;
-  // The replayed order is in this process.
+  // While an order is replayed step by step, highlight the sender and the receiver of the current step.
   const isActive = [shownStep.value?.from, shownStep.value?.to].includes(name);
   const side = sides.value.get(name);
   const latencyMs = recentMean(traffic.value, name, 'latencyMs');

@@ -14,7 +14,7 @@ export interface PlacedNode {
   readonly service: string;
   readonly column: number;
   readonly box: Box;
-  /** True if the box has a single line of text. The title of its group then has the name of the service. */
+  /** True if the box is a compact row with one line of text. The service name then appears in a title above the rows. */
   readonly isRow: boolean;
   /** Height of the title above the first box of its group; 0 if the group has no title. */
   readonly titleHeight: number;
@@ -26,7 +26,7 @@ export interface Placement {
   readonly height: number;
   /** Below 1 if the shop is too large for the window. The page shrinks the whole picture by this factor. */
   readonly scale: number;
-  /** Height that the picture needs at its smallest scale. A lower window scrolls. */
+  /** The height of the diagram at its smallest scale. If the window is shorter than this, the page scrolls. */
   readonly minHeight: number;
 }
 
@@ -45,7 +45,10 @@ const observers: Readonly<Record<string, number>> = { 'control-plane': 1, 'datab
 /** Also for services that a later version adds. */
 const publicColumn = 2;
 const databaseColumn = 4;
-/** Several clusters and their services stand in this order, so that few lines cross. Added services follow. */
+/**
+ * With several PostgreSQL clusters, the clusters and the services that use them are stacked in this order, so that few
+ * lines cross. Services that are not listed come last.
+ */
 const clusterOrder = ['coordinator', 'order', 'account', 'inventory'];
 
 /** Sizes in rem. A presentation has large text, and thus less room for each box. */
@@ -112,7 +115,8 @@ function arrange(nodes: readonly NamedNode[]): Column[] {
   const clusters = services.filter(isNamedCluster).toSorted(byRank);
   const known = [...columns.flat(), ...clusters, ...Object.keys(observers)];
   const unknown = services.filter((service) => !known.includes(service));
-  // Several clusters need so much room that all servers, and the database failover, get one line each.
+  // With several PostgreSQL clusters, full-size boxes would not fit. Each instance of PostgreSQL, of the store and of
+  // the database failover service is then drawn as a single row of text.
   const inRows = clusters.length > 0 ? [...clusters, 'store', 'database-failover'] : [];
   const find = (wanted: readonly string[]): Stack[] =>
     wanted
@@ -148,7 +152,10 @@ function newStack(service: string, all: readonly NamedNode[], prefersRows: boole
 
 const allOf = ({ centred, atBottom }: Column): Stack[] => [...centred, ...atBottom];
 
-/** Place and width of each column. The more services a column has, the more room their lines get beside it. */
+/**
+ * Returns the x position and the width of each column. Gaps are wider beside columns with more services, because more
+ * lines run there.
+ */
 function divide(width: number, needed: number[], filled: readonly Column[]): Array<Pick<Box, 'x' | 'width'>> {
   const growth = clamp((0.64 * width) / sum(needed), { min: 1, max: maxBoxGrowth });
   const free = width - growth * sum(needed);
@@ -171,7 +178,7 @@ function minWidthOf({ name }: NamedNode): number {
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 
-/** Returns the height of one instance and the gap below it, if a box with two lines has the height `box`. */
+/** Returns the height of one instance and the gap below it. `box` is the height of a full-size box with two text lines. */
 const rhythmOf = ({ isRow }: Stack, box: number): [height: number, gap: number] =>
   isRow ? [box / 2, instanceGap.row] : [box, instanceGap.box];
 

@@ -20,14 +20,17 @@ export interface Route extends Link {
 }
 
 interface Plan {
-  /** The frames that the lines must avoid. */
+  /** The instances of each service with their surrounding frame. Lines must not run through these frames. */
   readonly groups: readonly Group[];
   readonly links: readonly Link[];
   readonly height: number;
   readonly rem: number;
 }
 
-/** The heights at which a trunk enters the space behind a column from the left, and leaves it to the right. */
+/**
+ * Describes a trunk (links that share one vertical line) in the space between two columns: the y coordinates at which
+ * horizontal segments join the vertical line from the left and from the right.
+ */
 type Pins = Record<'left' | 'right', number[]>;
 
 /** Sizes in rem. */
@@ -35,12 +38,15 @@ const minLaneGap = 0.3;
 const portMargin = 0.45;
 const portDistance = 0.6;
 const widthBehindLastColumn = 1.5;
-/** Two lines that run on top of each other look like one line, which is much worse than a crossing. */
+/** The cost of two overlapping lines, where a crossing costs 1. Overlapping lines are worse, since they look like one. */
 const overlapCost = 10;
-/** Of all gaps between the two ends of a line, the gap nearest to its target wins. */
+/**
+ * A line crosses a column through a gap between two frames. When choosing the gap, its distance from the line's start
+ * counts less than its distance from the line's target, so a gap near the target is preferred.
+ */
 const startWeight = 0.8;
 
-/** Leads one line of horizontal and vertical parts between each pair of groups, around all others. */
+/** Routes each link as horizontal and vertical segments between two services' frames, avoiding all other frames. */
 export function routeLinks(wanted: readonly GroupLink[], room: Omit<Plan, 'links'>): Route[] {
   const links = wanted.map((link) => ({ ...link, trunk: nameTrunk(link, wanted) }));
   const straight = new Map(links.map((link) => [link, betweenNeighbours(link, { ...room, links })]));
@@ -64,7 +70,10 @@ function nameTrunk({ from, to, kind }: GroupLink, all: readonly GroupLink[]): st
   return callers.length > 1 ? `${kind} to ${to.nodes[0].name}` : `${kind} from ${from.nodes[0].name}`;
 }
 
-/** A service that watches the one above it needs no way around. The line stays right of the list of faults. */
+/**
+ * Returns a straight vertical line for a monitoring link between vertical neighbours in one column, or undefined for
+ * any other link. The line runs near the right edge of the frames, to stay clear of the fault list on the left.
+ */
 function betweenNeighbours({ from, to, kind }: Link, { groups, rem }: Plan): Point[] | undefined {
   const [top, bottom] = [bottomOf(from.frame), to.frame.y];
   const isBlocked = groups.some(({ nodes }) =>
@@ -74,7 +83,7 @@ function betweenNeighbours({ from, to, kind }: Link, { groups, rem }: Plan): Poi
   return [top, bottom].map((y) => ({ x: rightOf(from.frame) - rem, y }));
 }
 
-/** Returns the heights of a link's horizontal parts: at its start, in each column that it passes, and at its end. */
+/** Returns the y coordinates of a link's horizontal segments: at its start, in each column it crosses, and at its end. */
 function levelsOf(link: Link, plan: Plan): number[] {
   const { from, to } = link;
   const levels = [portOf(from, link, plan)];
@@ -83,8 +92,10 @@ function levelsOf(link: Link, plan: Plan): number[] {
 }
 
 /**
- * Height at which a link meets the edge of a group. Each trunk has its own port, in the order of the other ends. The ports
- * stay at the title or near the middle, so that no line seems to belong to one instance.
+ * Returns the y coordinate (the port) at which a link attaches to the frame around a service's instances. Links that
+ * share a vertical line (a trunk) also share a port. To avoid crossings, the ports are sorted by the y coordinate of
+ * the service that each link connects to. They are placed beside the frame's title or around its middle, so that a link
+ * does not appear to belong to a single instance.
  */
 function portOf(group: Group, link: Link, { links, rem }: Plan): number {
   const isOnLeft = ({ from }: Link): boolean => from.column < group.column;
@@ -105,7 +116,10 @@ function portOf(group: Group, link: Link, { links, rem }: Plan): number {
   return (atTitle ? group.frame.y + distance : centred) + distance * trunks.indexOf(link.trunk);
 }
 
-/** Height at which a trunk passes a column: in the gap with the shortest detour, apart from other trunks there. */
+/**
+ * Returns the y coordinate at which a link crosses a column that lies between its start and its target. The link uses
+ * the gap between frames that needs the shortest detour, and keeps a distance from unrelated links in that gap.
+ */
 function laneOf(own: Link, column: number, plan: Plan): number {
   const { trunk } = own;
   const { groups, links, height, rem } = plan;
@@ -131,7 +145,10 @@ function laneOf(own: Link, column: number, plan: Plan): number {
   return y;
 }
 
-/** Place of a trunk's vertical line in the space behind a column. The trunks are in an order with few crossings. */
+/**
+ * Returns the x coordinate of a link's vertical segment in the space to the right of `column`. Links of the same trunk
+ * share that segment. The trunks are sorted from left to right so that few lines cross.
+ */
 function trackOf(
   { trunk }: Link,
   column: number,
@@ -153,7 +170,7 @@ function trackOf(
   const order = sortBy(all, (pins) =>
     all.reduce((total, other) => total + costOf(pins, other, rem) - costOf(other, pins, rem), 0),
   );
-  // Trunks at different heights share a track, which leaves more space between the tracks.
+  // Vertical segments whose y ranges do not overlap share an x position (a track). Fewer tracks can be further apart.
   const tracks = new Map<Pins | undefined, number>();
   for (const pins of order) {
     const beside = order.filter(

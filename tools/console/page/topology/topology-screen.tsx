@@ -27,7 +27,7 @@ import { isExported } from '../shell/exported.js';
 
 /** Below this width in rem, the processes are a list. */
 const minPictureWidth = 42;
-/** Width in rem of the corners above and below the visitors, in a shop without nginx. */
+/** Minimum width in rem of the areas for controls and faults, above and below the box of the simulated visitors. */
 const minCornerWidth = 12;
 const maxAnnounced = 2;
 
@@ -76,7 +76,8 @@ function ShopPicture({ frame: { nodes, links }, size }: { readonly frame: Frame;
     const isBroken = findBrokenLinks(sides.value, faults.value);
     return connectNodes(placement, linksOf(services, links, cut), rem, isBroken);
   }, [placement, links.join(), faults.value.map(({ id }) => id).join()]);
-  // No process and no line uses the corners above and below the visitors, except the line to the control plane.
+  // The areas above and below the boxes of the visitors and nginx are free, except for the line to the control plane.
+  // The upper area shows the controls and the legend, and the lower area lists the active faults.
   const door = (placeOf('nginx') ?? placement.nodes[0])?.box ?? { x: 0, y: 0, width, height };
   const above = { x: 0, y: 0, width: Math.max(rightOf(door), minCornerWidth * rem), height: door.y };
   const floor = placeOf('control-plane')?.box.y ?? height;
@@ -96,7 +97,10 @@ function ShopPicture({ frame: { nodes, links }, size }: { readonly frame: Frame;
   );
 }
 
-/** The corner above the visitors has their switch, explains the sides of a partition, and announces takeovers. */
+/**
+ * The top left corner of the diagram. It has the switch for simulated traffic (or the choice of a recording), the
+ * legend for network partitions, and notices about newly elected leaders and primaries.
+ */
 function Corner({ box }: { readonly box?: Box | undefined }) {
   const t = texts();
   const letters = [...new Set(sides.value.values())].sort();
@@ -139,7 +143,7 @@ function Legend({ nodes }: Pick<Frame, 'nodes'>) {
 }
 
 interface NodesProps extends Pick<Frame, 'nodes'> {
-  /** Absent in a list. */
+  /** Returns a node's position in the diagram. Absent in a narrow window, where the nodes are shown as a plain list. */
   readonly placeOf?: (name: string) => PlacedNode | undefined;
 }
 

@@ -18,7 +18,7 @@ const stage = computed(() => shop.value?.stage);
 
 export const sides = computed(() => findSides(frame.value?.nodes ?? [], faults.value));
 
-/** Forgets the calls and the leaders, because the next frames come from another shop. */
+/** Clears the call counts and the known leaders. Call this before showing live data or a recording of a different shop. */
 export function forgetTraffic(): void {
   traffic.value = noTraffic;
   leaders.value = new Map();

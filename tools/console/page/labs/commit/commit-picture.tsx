@@ -64,7 +64,7 @@ export function CommitPicture(props: PictureProps) {
   const started = props.events.find(({ code }) => code === 'start')?.['params'] as
     | { scenario?: string }
     | undefined;
-  // The simulations have one order, and isolation needs two.
+  // The `isolation` scenario has no simulation: it needs two concurrent orders, and the simulator runs only one.
   const isSimulated = (parameter('scenario') ?? started?.scenario) !== 'isolation';
   const max = Math.max(
     ...acts.flatMap(({ holds, order, rival }) => [

@@ -18,7 +18,7 @@ import { effectsOf, type Facts, type Simulation, type View } from './simulation.
 
 type CommitFacts = (Facts & { readonly kind: keyof typeof commitSentences }) | undefined;
 
-/** One order, as a group of processes. Each act is a protocol. */
+/** Simulates the processes that commit one order. Each act (a selectable variant of a scenario) uses another protocol. */
 export const commitGroup: Simulation<CommitMessage> = {
   scenarios: commitScenarios,
   frameMs: 10,
@@ -116,7 +116,7 @@ function tellService(turn: Turn<CommitMessage>): CommitFacts {
 
 function tellCustomer({ event }: Turn<CommitMessage>, { mark }: View): CommitFacts {
   if (event.kind === 'timer') return { kind: 'unknown' };
-  // A customer without a mark knows the outcome already.
+  // The customer has a `mark` only while the outcome is pending or unknown, so a repeated outcome is not narrated.
   if (event.kind !== 'message' || event.message.kind !== 'outcome' || mark === undefined) return undefined;
   return { kind: event.message.outcome.outcome === 'committed' ? 'bought' : 'rejected' };
 }

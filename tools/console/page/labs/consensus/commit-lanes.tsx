@@ -2,7 +2,10 @@ import { OutcomeMark } from '../../parts/outcome-mark.js';
 import { language } from '../../shell/language.js';
 import { memberName, type Recording } from './simulation.js';
 
-/** Shows the whole run at once: who waits, who holds locks, and who is down. A line marks the present time. */
+/**
+ * Draws a timeline of the whole run for each process, which shows when the process waits, holds locks, or is down. A
+ * vertical line marks the current playback time.
+ */
 export function CommitLanes({
   recording: { frames, untilMs },
   atMs,

@@ -47,7 +47,10 @@ export function commitLabel(message: CommitMessage): Words {
   return ['try', 'prepare', 'can-commit'].includes(message.phase) ? ['yes', '赞成'] : ['done', '完成'];
 }
 
-/** Returns a sentence that begins with these words, and ends with the coordinator's request. */
+/**
+ * Returns a narration template that begins with the given words, and ends with what the coordinator asks the services
+ * to do.
+ */
 const asking =
   (en: string, zh: string) =>
   ({ other, value }: Parts): Words => {

@@ -50,7 +50,7 @@ const raftScenarios = {
   'constrained-election': '受限的选举',
 };
 
-/** Returns the English names of the scenarios, which are the words of their names on the command line. */
+/** Derives the English title of each scenario from its command-line name. These names are the keys of `chinese`. */
 const inEnglish = <Names extends object>(chinese: Names): Names =>
   Object.fromEntries(Object.keys(chinese).map((name) => [name, wordsOf(name)])) as Names;
 

@@ -9,7 +9,7 @@ const newPicture = <Message, Shown extends View>(
 ): FunctionComponent<PictureProps> =>
   lazy(async () => {
     const [{ simulation }, { Ring }] = await Promise.all([loadSimulation(), import('./ring.js')]);
-    // The player passes a simulation only the messages and views that the same simulation has produced.
+    // The cast is safe, because `Ring` only passes a simulation the messages and views that this simulation produced.
     return ({ events }) => <Ring simulation={simulation as unknown as Simulation} events={events} />;
   });
 

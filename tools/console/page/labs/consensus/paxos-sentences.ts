@@ -2,7 +2,10 @@ import type { PaxosMessage } from '#protocols/consensus/paxos/messages.js';
 import type { PaxosOutcome } from '#simulator/paxos/observe.js';
 import type { Sentences, Words } from './simulation.js';
 
-/** Returns the state of a process after its latest step, or the first state of its role. */
+/**
+ * Returns the status label of a Paxos process. `step` is its latest protocol step, or its role if it has done nothing
+ * yet.
+ */
 export function paxosState(step: string, detail = ''): Words {
   const states: Readonly<Record<string, Words>> = {
     acceptor: ['no promise yet', '尚未承诺'],

@@ -21,7 +21,7 @@ import {
 
 type PaxosFacts = (Facts & { readonly kind: keyof typeof paxosSentences }) | undefined;
 
-/** A livelock goes on for ever, and is clear after this time. */
+/** Limits the simulated time. A livelock would never end, and the viewer can recognize it within this time. */
 const maxShownMs = 1_000;
 
 const countAcceptors = (names: Iterable<string>): number =>
@@ -74,7 +74,8 @@ function actsOf(choice: Choice): PaxosAct[] {
 function viewOf(events: readonly ProtocolEvent[], name: string, { records, timers }: MemberState): View {
   const [role = ''] = name.split('-');
   const own = events.filter(({ process }) => process === name).map(({ what }) => what);
-  // Only an acceptor's disk keeps values through a crash.
+  // After a crash, only an acceptor with an intact disk still has its values. For any other process, ignore the events
+  // before its latest crash.
   const keepsValues = role === 'acceptor' && records.length > 0;
   const log: Entry[] = [];
   let state: [step: string, detail?: string | undefined] = [role];

@@ -32,16 +32,16 @@ interface ProcessesProps {
   readonly simulation: Simulation;
   readonly moment: ReturnType<typeof momentOf>;
   readonly atMs: number;
-  /** The processes that the present sentence is about. */
+  /** The names of the processes to highlight, because the narration above the picture currently describes them. */
   readonly active: readonly string[];
-  /** Adds an action at the present time, which replaces the action's own time. */
+  /** Adds a user action, such as stopping a process, at the current playback time. `action.atMs` is ignored. */
   readonly add: (action: Action) => void;
 }
 
-/** Shares of the picture's width and height. */
+/** A position in the picture, as fractions (0 to 1) of its width and height. */
 type Place = readonly [x: number, y: number];
 
-/** A scenario switches a timer off by setting it later than this time. */
+/** A scenario disables a timer by setting its deadline beyond this time. Such a timer gets no countdown. */
 const maxTimerMs = 1e6;
 
 /** Draws the processes, their connections and the messages in flight. */
@@ -91,7 +91,8 @@ export function Processes({
         {messages.map(({ id, from, to, sentAtMs, arrivesAtMs, message }) => {
           const label = wordsIn(simulation.labelOf(message), language.value);
           const [[x, y], [toX, toY]] = [placeOf(from), placeOf(to)];
-          // A message appears beside its sender, and disappears beside its receiver. Three columns leave it less room.
+          // A message moves along only the middle part of its link, so that it does not cover its sender or receiver.
+          // With three columns the links are shorter, so that part is smaller.
           const range = columns?.length === 3 ? 0.16 : 0.36;
           const part = 0.5 + range * ((atMs - sentAtMs) / (arrivesAtMs - sentAtMs) - 0.5);
           // In a ring, messages in opposite directions pass each other above and below their link.
@@ -151,7 +152,7 @@ function Process({ name, view, place, isActive, atMs, add }: ProcessProps) {
   );
 }
 
-/** A ring that empties while the timer runs, around the time that is left. */
+/** Shows the remaining time of a timer, inside a circular progress bar that empties as the timer runs. */
 function Countdown({ timer: { fromMs, untilMs }, atMs }: { readonly timer: Timer; readonly atMs: number }) {
   const leftMs = Math.max(0, untilMs - atMs);
   return (
@@ -161,7 +162,10 @@ function Countdown({ timer: { fromMs, untilMs }, atMs }: { readonly timer: Timer
   );
 }
 
-/** Groups the names by role. The services of an order, which follow the customer and the coordinator, are one role. */
+/**
+ * Groups the process names into one column per role. The role is the prefix of a name such as `acceptor-1`. The commit
+ * simulation has no such prefixes: its columns are the customer, the coordinator, and all remaining services.
+ */
 function columnsOf(names: readonly string[]): string[][] {
   const roles = names.map((name, index) => /^(\w+)-/.exec(name)?.[1] ?? Math.min(index, 2));
   return [...new Set(roles)].map((role) => names.filter((_, index) => roles[index] === role));
@@ -176,7 +180,10 @@ function placeInColumns(name: string, columns: readonly string[][]): Place {
   ];
 }
 
-/** Goes clockwise, and stretches the ring to fill the picture. An even number of processes starts at the top left. */
+/**
+ * Returns the position of a process on a ring that is stretched to fill the picture. The processes are placed
+ * clockwise, starting at the top, or at the top left if their number is even.
+ */
 function placeInRing(name: string, names: readonly string[]): Place {
   const angles = names.map((_, index) => (Math.PI * (2 * index - 1 + (names.length % 2))) / names.length);
   const shareOf = (values: readonly number[]): number =>

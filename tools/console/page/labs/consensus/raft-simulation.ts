@@ -56,14 +56,15 @@ export const simulation: Simulation<RaftMessage, Server> = {
 function viewOf(name: string, { core }: RaftMember, { timers }: MemberState): Server {
   const { role, term, lastIndex } = core;
   const log = Array.from({ length: lastIndex }, (_, index) => {
-    // A snapshot has replaced the entries that the core no longer has.
+    // `entryAt` returns nothing for an entry that was compacted into a snapshot. Such an entry is shown as "…".
     const entry = core.entryAt(index + 1);
     const isCommitted = index < core.committedIndex;
     return entry ? { text: nameOfEntry(entry), number: entry.term, isCommitted } : { text: '…', isCommitted };
   });
   const isVoter = core.members.some(({ id, isLearner }) => id === name && !isLearner);
   const [en, zh] = raftRoles[isVoter ? role : 'learner'];
-  // The election timeout has two parts, a fixed silence and a further delay. Only the later timer is still valid.
+  // The election timeout consists of two consecutive timers: a fixed period without messages from a leader (`silence`),
+  // and a further delay (`election`). Only the timer that was set last is still valid.
   const [timer] = ['silence', 'election']
     .flatMap((one) => timers.get(one) ?? [])
     .sort((one, other) => other.round - one.round);

@@ -15,16 +15,19 @@ import {
 
 type Told = Omit<Step, 'atMs'>;
 
-/** Steps of several processes share a sentence only if they are at most this many frames apart. */
+/** Equal steps of several processes are narrated in one sentence only if they are at most this many `frameMs` apart. */
 const maxSharedFrames = 6;
-/** The run goes on for this many frames after a visitor's action, so that the visitor sees its consequences. */
+/** After a user's last action, the run continues for this many `frameMs`, so that the user sees the consequences. */
 const framesAfterAction = 450;
-/** Limits a run whose address has an action far in the future. */
+/** The longest run, in multiples of `frameMs`. Without a limit, a URL with a very late action could freeze the page. */
 const maxFrames = 5_000;
 
 const englishList = new Intl.ListFormat('en-GB');
 
-/** The sentences that all simulations have. For a lost message, `value` is its label and `who` its recipient. */
+/**
+ * Templates for narrating the faults and recoveries that can occur in every simulation, in English and Chinese. In the
+ * template `lose`, `value` is the label of the lost message, `other` its sender, and `who` its recipient.
+ */
 const commonSentences: Sentences = {
   stop: ({ who, s }) => [`${who} crash${s && 'es'}.`, `${who} 崩溃。`],
   restart: ({ who, s }) => [`${who} restart${s} from the data on disk.`, `${who} 根据磁盘上的数据重启。`],
@@ -94,7 +97,8 @@ export function record(simulation: Simulation, choice: Choice): Recording {
     const facts = simulation.tell(turn, before, after, group) ?? restart;
     if (facts !== false) addStep({ ...facts, who: [name] }, simulation.repeating.includes(facts.kind));
   });
-  // Events at the very end of the run have frames a few microseconds later.
+  // Each frame is at least a microsecond later than the previous frame, so the last frames can lie after `untilMs`.
+  // Extend the recording to include them.
   const endMs = Math.max(untilMs, lastUs / 1_000 + 0.001);
   return { frames, steps, messages: group.messages, events: group.events, untilMs: endMs };
 }
@@ -115,7 +119,8 @@ function findSharedStep({ shared, frameMs }: Simulation, steps: readonly Step[],
   if (!isRoutine(step) && !(step.kind in commonSentences)) return -1;
   const index = steps.findLastIndex((one) => isRecent(one) && factsOf(one) === factsOf(step));
   const names = [...(steps[index]?.who ?? []), ...step.who];
-  // The earlier step moves to the later time. It may pass only routine steps of other processes, which it did not cause.
+  // Merging moves the earlier step forward to the time of `step`. To keep causes before their effects, the steps in
+  // between must all be routine (lost messages, or kinds listed in `shared`), and must belong to other processes.
   const mayPass = (one: Step): boolean => isRoutine(one) && !one.who.some((name) => names.includes(name));
   return new Set(names).size === names.length && steps.slice(index + 1).every(mayPass) ? index : -1;
 }
@@ -144,7 +149,7 @@ export function sentenceOf({ sentences }: Simulation, step: Step, language: Lang
 /** Returns the state of the processes at a time, and the messages that are in flight then. */
 export function momentOf({ frames, messages }: Recording, atMs: number): Frame & Pick<Recording, 'messages'> {
   const frame = frames.findLast((one) => one.atMs <= atMs) as Frame;
-  // The times of frames are rounded to microseconds.
+  // The comparison below allows one microsecond, because frame times are rounded to microseconds.
   const inFlight = messages
     .slice(0, frame.messageCount)
     .filter(({ arrivesAtMs, lostAtMs = arrivesAtMs }) => lostAtMs > atMs + 0.001);

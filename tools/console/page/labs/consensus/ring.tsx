@@ -38,18 +38,21 @@ const texts = translations(
 );
 
 const tickMs = 33;
-/** Frames of simulated time that pass in a tick. Time passes faster while no labelled message is in flight. */
+/**
+ * Playback speed: the simulated time per animation tick, in multiples of the simulation's `frameMs`. The faster
+ * `idlePace` applies while only background messages, such as heartbeats, or no messages are in flight.
+ */
 const [busyPace, idlePace] = [0.4, 1.2];
-/** The player waits this long at each step, so that the visitor can read the sentence. */
+/** Playback pauses this long at each step, so that the user can read the sentence that explains the step. */
 const readingMs = 2_200;
-/** The parameters of the address that change a run. */
+/** The URL parameters that affect the simulation's result. When one of them changes, the simulation runs again. */
 const runParameters = 'act do seed compacted dieAt acceptors learners scheme leader'.split(' ');
 
 const goTo = (atMs: number): void => setParameters({ at: String(Number(atMs.toFixed(3))) });
 
 /**
- * The player of a simulation, whose protocol cores run in this page. The address has the scenario, the time and the
- * visitor's actions, so that a link shows the same moment.
+ * Runs a protocol simulation in the browser, and plays it back step by step. The scenario, the playback time and the
+ * user's actions are stored in the URL, so that a shared link shows the same moment.
  */
 export function Ring({ simulation, events }: RingProps) {
   const t = texts();
@@ -64,7 +67,10 @@ export function Ring({ simulation, events }: RingProps) {
   const showsLesson = atMs === untilMs && actions.length === 0;
   const step = showsLesson ? undefined : steps[count - 1];
   const isIdle = moment.messages.every(({ message }) => simulation.isBackground?.(message));
-  /** The visitor's later actions are forgotten. The action is a little later, to follow all events of this instant. */
+  /**
+   * Inserts a user action at the current playback time, and discards the user's actions after that time. The action is
+   * delayed by 0.02 ms, so that it comes after all events of the current instant.
+   */
   const add = (action: Action): void => {
     const next = { ...action, atMs: Number((atMs + 0.02).toFixed(3)) };
     const all = [...actions.filter((one) => one.atMs <= atMs), next];
@@ -181,7 +187,7 @@ interface PlayerProps {
   readonly stepMs: number;
 }
 
-/** The buttons, the keys and the slider that move the time in the address. */
+/** The playback controls: buttons, keyboard shortcuts and a slider. They change the playback time in the URL. */
 function Player({ recording: { steps, untilMs }, atMs, stepMs }: PlayerProps) {
   const t = texts();
   const nextMs = steps.find((step) => step.atMs > atMs)?.atMs ?? untilMs;
@@ -234,7 +240,7 @@ function usePlaying(atMs: number, nextMs: number, isAtStep: boolean): Signal<boo
   }, [isPlaying.value, atMs, nextMs]);
   const latestRun = run.value?.id;
   const knownRun = useRef(latestRun);
-  // A run of the lab plays its simulation from the beginning.
+  // When the user starts a new run of the lab, play the simulation from the beginning.
   useEffect(() => {
     if (latestRun === knownRun.current) return;
     knownRun.current = latestRun;
@@ -251,12 +257,14 @@ function useKeys(moves: Readonly<Record<string, (() => void) | undefined>>): voi
     const listen = (event: KeyboardEvent): void => {
       const move = latest.current[event.key];
       const target = event.target as Element;
-      // The space bar presses a focused button or checkbox. A list keeps the focus after a choice, so the player takes
-      // its keys from there too. The up and down arrows still move through the list.
+      // The space bar must still press a focused button or checkbox. A drop-down list keeps the focus after a
+      // selection, so the player also handles its shortcuts while such a list is focused. The up and down arrows still
+      // work in the list.
       const pressesButton = event.key === ' ' && target.matches('button, [type=checkbox]');
       const isForPlayer =
         (isForPage(event) && !pressesButton) || (target.matches('.lab select') && !event.altKey);
-      // Two runs side by side have two players, and only the first player takes the key.
+      // A side-by-side comparison has two players. The first player handles the key, and `defaultPrevented` stops the
+      // second.
       if (move === undefined || !isForPlayer || event.defaultPrevented) return;
       event.preventDefault();
       move();
@@ -266,7 +274,10 @@ function useKeys(moves: Readonly<Record<string, (() => void) | undefined>>): voi
   }, []);
 }
 
-/** An address that was changed by hand shows the scenario alone. Orders such as `/add` are for scenarios only. */
+/**
+ * Parses the user's actions from the URL. Returns no actions if the text is malformed, or contains an administrative
+ * command such as `/add`, which only built-in scenarios may send.
+ */
 function readActions(text = ''): Action[] {
   try {
     return text.includes('/') ? [] : parseActions(text);

@@ -6,8 +6,9 @@ import { simulation as paxos } from './paxos-simulation.js';
 import { simulation as raft } from './raft-simulation.js';
 import { record, sentenceOf } from './record.js';
 
-// Every sentence makes a claim. The narrators derive it from the effects of one turn. This test checks it against the
-// whole history instead: all messages of the network, the group's event log, and the states before and after.
+// Each sentence that narrates a simulation step claims that something happened. The simulation derives the sentence
+// from the effects of a single event in one process. This test checks the claim independently, against the whole
+// history: all network messages, the event log, and the states before and after the step.
 
 /** Returns the evidence for a step of the process `who`, whose turn ended in the frame at `index`. */
 function evidenceOf({ frames, steps, messages, events }, step, who, index) {
@@ -64,7 +65,7 @@ const commonClaims = {
     ),
 };
 
-/** The fourth server of `new-member` has no vote at first. */
+/** True if `count` is a majority of the voting servers. The server that joins in `new-member` cannot vote at first. */
 const isServerMajority = ({ frame }, count) =>
   count > [...frame.members.values()].filter(({ state }) => !state[0].startsWith('has no vote')).length / 2;
 const hasVotes = (e, isPreVote) =>
@@ -260,10 +261,16 @@ function randomActions(simulation, { frames, messages, untilMs }, seed) {
   return actions.flat().sort((one, other) => one.atMs - other.atMs);
 }
 
-/** The cut ends before the leader misses its majority, so that it hears of the next term while it still leads. */
+/**
+ * Isolates the leader server-1 while server-2 starts an election. server-1 is reconnected before it notices that it has
+ * lost its majority, so it learns of the newer term while it still considers itself the leader.
+ */
 const deposed = parseActions('262 cut server-1; 375 request server-2 /campaign; 415 join server-1');
 
-/** Yields every act of every scenario under many seeds and values of the form, alone and with a visitor's actions. */
+/**
+ * Yields recordings of every variant (act) of every scenario, for many seeds and lab parameters, both with and without
+ * random user actions.
+ */
 function* runsOf(simulation, seeds) {
   for (const scenario of simulation.scenarios)
     for (let seed = 1; seed <= seeds; seed++) {
@@ -287,7 +294,10 @@ function* runsOf(simulation, seeds) {
     }
 }
 
-/** True if the claim holds for `who` at the time of the step. Shared steps may have happened a few frames earlier. */
+/**
+ * True if the claim holds for the process `who` at the time of the step. A step that merges several processes has the
+ * time of the last process, so the frames shortly before that time are checked too.
+ */
 function holds(claim, recording, step, who, frameMs) {
   const { frames } = recording;
   const fromMs = step.atMs - (step.who.length - 1) * 6 * frameMs;

@@ -25,7 +25,7 @@ export interface View {
   readonly mark?: 'leader' | 'locked' | 'reserved' | 'waits' | 'unknown' | undefined;
   /** The time at which a service took the locks or the reservation that it still holds. */
   readonly heldFromMs?: number | undefined;
-  /** The timer after which the process acts without a message. */
+  /** The pending timeout, such as an election timeout, at which the process will act unless a message arrives first. */
   readonly timer?: Timer | undefined;
   /** The outcome of the order, as far as the customer knows it. */
   readonly outcome?: Outcome | undefined;
@@ -33,16 +33,19 @@ export interface View {
 
 export type MemberView = View & Pick<MemberState, 'isRunning' | 'isCut'>;
 
-/** The facts of one step. The sentences of both languages are built from the same facts. */
+/** Describes what happened in one step of a run. The English and the Chinese narration are both built from these facts. */
 export interface Facts {
-  /** Selects the sentence. */
+  /** The key of the sentence template in `Simulation.sentences`. */
   readonly kind: string;
   readonly other?: string;
   readonly value?: string;
   readonly number?: number;
 }
 
-/** The parts of a sentence. `who` is one process or a list, and `s` is the English verb ending that agrees with it. */
+/**
+ * The values that a sentence template receives. `who` names one process or several, and `s` is the English verb ending
+ * that agrees with `who`.
+ */
 export type Parts = Required<Facts> & { readonly who: string; readonly s: 's' | '' };
 export type Sentences = Readonly<Record<string, (parts: Parts) => Words>>;
 
@@ -50,7 +53,7 @@ export type Sentences = Readonly<Record<string, (parts: Parts) => Words>>;
 export interface Frame {
   readonly atMs: number;
   readonly members: ReadonlyMap<string, MemberView>;
-  /** Pairs of processes without a connection, as in `Group.unlinked`. */
+  /** Pairs of processes whose connection is broken, each as two names separated by a space. */
   readonly unlinked: readonly string[];
   /** The numbers of messages and events so far. */
   readonly messageCount: number;
@@ -78,7 +81,7 @@ export interface Choice {
   readonly scenario: string;
   readonly act: number;
   readonly actions: readonly Action[];
-  /** Values of the form above the picture, as texts. */
+  /** Returns the value of a field in the lab's parameter form, as a string. */
   readonly parameter: (name: string) => string | undefined;
 }
 
@@ -93,39 +96,45 @@ export interface Setup<Message, Shown extends View> {
 /** The simulation of a lab: its scenarios, and the words for what happens in them. */
 export interface Simulation<Message = unknown, Shown extends View = View> {
   readonly scenarios: readonly string[];
-  /** A tenth of the time that a message travels. It sets the speed of the player. */
+  /** The time unit of playback: a tenth of a message's network delay. The player's speed is proportional to this value. */
   readonly frameMs: number;
   /** True if processes of the same role share a column. Otherwise all processes form a ring. */
   readonly hasColumns: boolean;
   readonly textOf: (scenario: string, language: Language) => ScenarioText;
-  /** Titles of the groups that a scenario compares. */
+  /** Returns the titles of a scenario's acts. An act is a variant that the user can select, such as one commit protocol. */
   readonly actsOf: (choice: Choice, language: Language) => string[];
   setUp(choice: Choice): Setup<Message, Shown>;
   labelOf(message: Message): Words;
   /** True for background traffic, such as a heartbeat, which is drawn as a dot without its label. */
   isBackground?(message: Message): boolean;
-  /** Returns what a process did in its turn, or undefined if the turn is not worth a step. */
+  /**
+   * Returns the facts to narrate about a turn, in which a process handles one event. Returns undefined if the turn is
+   * not worth narrating.
+   */
   tell(turn: Turn<Message>, before: Shown, after: Shown, group: Group<Message>): Facts | undefined;
   readonly sentences: Sentences;
-  /** Kinds of steps that several processes can share, as in "server-2 and server-3 vote for server-1". */
+  /**
+   * Kinds of steps that are merged into one sentence when several processes take them at about the same time, as in
+   * "server-2 and server-3 vote for server-1".
+   */
   readonly shared: readonly string[];
-  /** Kinds of steps that repeat, such as retries. Each is told only once between two faults. */
+  /** Kinds of steps that repeat, such as retries. An identical step is narrated again only after a fault or a recovery. */
   readonly repeating: readonly string[];
   /** Explains the panel beside the picture. */
   readonly legend: Words;
-  /** Returns what an observer of all processes knows after these events. */
+  /** Returns a summary of the whole system's state after these events, which is shown beside the picture. */
   readonly summaryOf?: (events: readonly ProtocolEvent[], members: readonly string[]) => Words;
   /** True if a visitor can send commands to the leader. */
   readonly takesCommands?: boolean;
-  /** True if a message that cannot be delivered is no step, because a dead server would cause too many of them. */
+  /** True if undeliverable messages are not narrated, because a crashed server would cause too many such steps. */
   readonly hidesLosses?: boolean;
-  /** Replaces the logs in the panel. */
+  /** A component that the panel beside the picture shows instead of the processes' logs. */
   readonly Lanes?: FunctionComponent<{ readonly recording: Recording; readonly atMs: number }>;
-  /** Compares all acts of the scenario, below the picture. */
+  /** A component below the picture that compares the results of all variants (acts) of the scenario. */
   readonly Comparison?: FunctionComponent<{ readonly scenario: string }>;
 }
 
-/** A number of the form, if it is within its bounds. */
+/** Returns an integer field of the lab's parameter form, or undefined if the value is missing, invalid or out of bounds. */
 export function numberOf({ parameter }: Choice, name: string, min: number, max: number): number | undefined {
   const value = Number(parameter(name) ?? NaN);
   return Number.isInteger(value) && value >= min && value <= max ? value : undefined;
@@ -143,7 +152,7 @@ export function effectsOf<Message, Kind extends MemberEffect<Message>['kind']>(
   return effects.filter((effect) => effect.kind === kind) as never;
 }
 
-/** The customer is no process, and has a name in each language. */
+/** Returns the display name of a member. Process names are never translated, but "customer" is an ordinary word. */
 export function memberName(name: string, language: Language): string {
   return name === 'customer' && language === 'zh' ? '顾客' : name;
 }

@@ -41,7 +41,7 @@ const pollIntervalMs = 1_000;
 const warmUpMs = 10_000;
 /** Topology plays the frames in a loop, so a few seconds are enough. */
 const recordedMs = { healthy: 4_000, keptDown: 10_000 };
-/** An audience needs a few seconds for the caption of each phase of the split brain. */
+/** How long each phase of the split-brain recording lasts, so that an audience has time to read its caption. */
 const phaseMs = 5_000;
 const maxPhaseMs = 30_000;
 
@@ -55,7 +55,8 @@ export async function main(args: string[]): Promise<void> {
   }
   if (only !== 'split-brain') await withShop({ stage: 1, port: Number(port) }, recordGrowth);
   if (only === 'growth') return;
-  // With this patience the lease lasts 7.5 s, so that an audience sees the partition before the promotion.
+  // `postgres.patience` stretches the primary's lease to 7.5 s, so that an audience sees the partition before a replica
+  // is promoted.
   const own = { values: { postgres: { patience: 3 } }, sources: [], notices: [] };
   const shop = { stage: 5, port: Number(port), own, networkFaults: true, clockFaults: true };
   const unsafe = { ...shop, environment: { TRISTATE_DATABASE_LEASE: 'wall-clock' } };
@@ -72,7 +73,10 @@ interface RecordedShop {
   readonly stopVisitors: () => void;
 }
 
-/** Runs a new shop with simulated visitors. Its launcher runs in this process, because `up` offers no unsafe lease. */
+/**
+ * Runs a new shop with simulated visitors. The launcher runs in this process, because the split brain needs the unsafe
+ * wall-clock lease, for which `tristate up` has no option.
+ */
 function withShop<Result>(
   options: Omit<LauncherOptions, 'stateFolder' | 'progress' | 'console'>,
   record: (shop: RecordedShop) => Promise<Result>,
@@ -125,7 +129,7 @@ async function recordGrowth({ session, stateFolder, stopVisitors }: RecordedShop
  * @param oldLease the state in which the old primary's lease must be when a replica has been promoted
  */
 async function recordPartition(session: ConsoleSession, oldLease: ShopNode['lease']): Promise<Moment[]> {
-  /** Waits until the latest frame meets the condition, and then for the length of a phase. */
+  /** Waits until the servers in the console's latest snapshot meet the condition, and then keeps recording for `phaseMs`. */
   const show = async (what: string, isMet: (...servers: ShopNode[]) => boolean): Promise<void> => {
     for (let waitedMs = 0; waitedMs < maxPhaseMs; waitedMs += pollIntervalMs) {
       const servers = session.moments.at(-1)?.frame.nodes.filter(({ kind }) => kind === 'postgres') ?? [];

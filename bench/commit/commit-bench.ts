@@ -28,8 +28,8 @@ interface PlannedCase {
 }
 
 /**
- * Measures every protocol, with orders for products at random and all for the same one. A second shop repeats the first
- * skew without batching.
+ * Measures every commit protocol under each skew: orders for random products, and orders that all buy the same product. A
+ * second shop, with batching turned off, repeats the measurements of the first skew in `options.skew`.
  */
 export async function benchCommits(
   options: CommitBenchOptions,

@@ -35,7 +35,7 @@ export interface CommitBenchResult {
   readonly seconds: number;
   readonly warmUpSeconds: number;
   readonly cases: readonly CommitFigures[];
-  /** With `orders.batching=false`. Absent in older result files. */
+  /** The measurements of a second shop, which runs with `orders.batching=false`. Absent in older result files. */
   readonly unbatchedCases?: readonly CommitFigures[];
 }
 

@@ -37,11 +37,11 @@ export interface DbosBenchResult {
   readonly processes: number;
   readonly poolSize: number;
   readonly cases: readonly DbosCase[];
-  /** With `orders.batching=false`. Absent in older result files. */
+  /** The measurements of a second shop, which runs with `orders.batching=false`. Absent in older result files. */
   readonly unbatchedCases?: readonly DbosCase[];
 }
 
-/** Compares DBOS with the saga twice. DBOS does not batch, so the second shop runs without batching too. */
+/** Compares DBOS with the shop's saga, first with the shop's batching on, and then with it off, as DBOS does not batch. */
 export async function benchDbos(options: DbosBenchOptions, progress: Progress): Promise<DbosBenchResult> {
   const { seconds, warmUp, processes, poolSize } = options;
   const version = await progress.step('install DBOS', installDbos);
@@ -52,7 +52,7 @@ export async function benchDbos(options: DbosBenchOptions, progress: Progress): 
   return { machine, seconds, warmUpSeconds: warmUp, processes, poolSize, cases, unbatchedCases };
 }
 
-/** Runs DBOS on the PostgreSQL cluster of a shop, and gives both the same load in turn. */
+/** Runs DBOS on the PostgreSQL cluster of a shop, and applies the same load to DBOS and to the shop in turn. */
 function measureShop(batching: boolean, options: DbosBenchOptions, progress: Progress): Promise<DbosCase[]> {
   const { processes, poolSize, clients } = options;
   return withShop({ stage: coordinatedStage, progress, values: { orders: { batching } } }, async (shop) => {

@@ -11,7 +11,7 @@ import { gridOf, type Section } from './section.js';
 
 const recording = join(repositoryRoot, 'tools/console/page/recorded/evolution.json');
 
-/** The capacity ladder, from the recording that the console shows. */
+/** Returns the section with the measured capacity of each stage. Its data is the recording that the console shows too. */
 export function capacitySection(): Section {
   const section = {
     title: 'Capacity of the stages',

@@ -70,7 +70,10 @@ export function orderTable(result: OrderBenchResult): Table {
   });
 }
 
-/** With many connections PostgreSQL does less than with some: a ratio to that alone would flatter the shop. */
+/**
+ * Returns the highest rate that PostgreSQL alone has reached in this case, at any number of connections. PostgreSQL slows
+ * down with many connections, so comparing the shop with that lower rate would make the shop look too good.
+ */
 function bestLimit(orders: readonly OrderFigures[], name: OrderFigures['case']): number {
   return Math.max(...orders.filter((one) => one.case === name).map(({ limitPerSecond }) => limitPerSecond));
 }

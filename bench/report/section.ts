@@ -35,7 +35,7 @@ export function tableOf<Row>(method: string, rows: readonly Row[], columns: Colu
   return { method, ...gridOf(rows, columns) };
 }
 
-/** Returns the same figure of each round. */
+/** Returns the value of the field `figure` from each round of a benchmark. */
 export function valuesOf<Key extends string>(
   rounds: readonly Record<NoInfer<Key>, number>[],
   figure: Key,

@@ -8,7 +8,10 @@ import { ClosedLoop } from './closed-loop.js';
 import type { ScalingPlan, ScalingResult } from './scaling-result.js';
 
 const maxInstances = 4;
-/** With a fixed number of customers, more instances would make smaller batches, which cost the primary more for each order. */
+/**
+ * The number of customers grows with the instances. With a fixed number, each instance would get fewer orders and form
+ * smaller batches, so the database primary would do more work per order.
+ */
 const customersPerInstance = 32;
 /** The primary needs a while to open connections and prepare statements, and to finish the work of the warm-up. */
 const settleSeconds = 20;

@@ -8,7 +8,7 @@ import type { ActiveFault, LiveEvent, Sales } from '#contract/console/live.js';
 export class ConsoleSession {
   /** The latest tally of the visitors. */
   sales: Sales | undefined;
-  /** All frames since the session was opened. */
+  /** All snapshots of the shop's state that the console has sent since the session was opened. */
   readonly moments: Moment[] = [];
   private faults: readonly ActiveFault[] = [];
   private token = '';

@@ -7,12 +7,12 @@ import { repositoryRoot } from '#launcher/repository.js';
 import { adminTokenForTest } from '#console/console-for-test.js';
 import { WatchedPage } from './watched-page.js';
 
-/** Moments from the event stream of real shops, by a description of the shop. */
+/** Snapshots that were captured from the console's event stream of real shops, keyed by a description of the shop. */
 export const capturedShops = JSON.parse(
   readFileSync(join(repositoryRoot, 'tests/console/captured-shops.json'), 'utf8'),
 ) as Record<string, readonly Moment[]>;
 
-/** Opens a page as an operator. It gets the captured moments in place of the console's event stream. */
+/** Opens the console's page as an operator, and feeds it the captured snapshots instead of the live event stream. */
 export async function openCaptured(
   browser: Browser,
   url: string,
@@ -32,7 +32,8 @@ export async function openCaptured(
     ]),
   ];
   const watched = await WatchedPage.open(browser, 'about:blank', options);
-  // The page counts frames only once Topology is loaded, so the later frames wait for the picture.
+  // The page counts frames only once its Topology screen has loaded. So send the first frame, and hold back the others
+  // until that screen has drawn a node.
   await watched.page.addInitScript(`
     localStorage.setItem('tristate-session', ${JSON.stringify(await opened.text())});
     const events = ${JSON.stringify(events)};

@@ -69,7 +69,7 @@ export class WatchedPage {
     return this.page.evaluate<Look>('lookAtPage()');
   }
 
-  /** Returns all that is off the screen, covered, too small or wrongly connected in the picture of Topology. */
+  /** Describes each element of the Topology diagram that is off the screen, covered, too small or wrongly connected. */
   async flawsOfTopology(): Promise<string[]> {
     const { hiddenWidth, hiddenHeight, overlaps, smallTexts } = await this.look();
     const isPresented = (await this.page.locator('html[data-present]').count()) > 0;

@@ -52,7 +52,7 @@ export function onPostgres(open: () => Database): Backend {
   };
 }
 
-/** The debit is a handler of business SQL, beside the batching one. */
+/** Runs a test with the action `withdraw`, whose handler is built by `defineHandler`, instead of the batching debit. */
 export function onPlainHandler(open: () => Database): Backend {
   return (action, refuses, test) =>
     onPostgres(open)(action, refuses, (branch) => {

@@ -280,7 +280,8 @@ describe('the invariants', () => {
       } finally {
         await removeWriteBlocks(connections, ['shop']);
       }
-      // `blockTargetWrites` has emptied the table of debits, so the copy would have looked damaged.
+      // `blockTargetWrites` has emptied the table of debits, so the check fails once the write block is gone. This shows
+      // why the check must refuse to run on the target of an unfinished copy.
       expect(await checkIfAvailable(newBooks(), undefined)).toMatchObject({ ok: false });
     });
   });

@@ -6,7 +6,7 @@ import { capturedShops, openCaptured } from '../console/captured-shop.js';
 import type { WatchedPage } from '../console/watched-page.js';
 import { sampleOf } from '../run/runs-all.js';
 
-// Topology draws the captured states of real shops, so this suite starts no shop.
+// The console's Topology screen is fed with states that were captured from real shops, so this suite starts no shop.
 let console: ConsoleForTest;
 let browser: Browser;
 beforeAll(async () => {

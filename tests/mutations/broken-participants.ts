@@ -190,7 +190,7 @@ const changedResults = (change: (results: readonly ApplyResult[]) => readonly Ap
     };
   });
 
-/** A rejected branch takes the others of its batch along. */
+/** If one branch of a batch is refused, wrongly refuses all other branches of that batch too. */
 export const rejectsNeighbours = changedResults((results) => {
   const refused = results.find(({ result }) => result === 'refused');
   return refused === undefined ? results : results.map(() => refused);
@@ -199,10 +199,10 @@ export const rejectsNeighbours = changedResults((results) => {
 /** Gives the results of a batch to the wrong branches. */
 export const mixesResults = changedResults((results) => [...results].reverse());
 
-/** Judges each branch of a batch as if it were alone. */
+/** Checks each branch against the full stock or balance, ignoring what the earlier branches of its batch take. */
 export const forgetsNeighbours = replace<() => boolean>(tables, 'mustWait', () => () => false);
 
-/** Rejects a branch for which only the others of its batch leave too little. */
+/** Refuses a branch at once if its batch's earlier branches may leave too little stock or money, instead of retrying it. */
 export const rejectsInsteadOfWaiting = replace<
   (gids: readonly number[], state: string) => { place: number; state: string }[]
 >(tables, 'work', (original) => {
@@ -216,7 +216,7 @@ export const rejectsInsteadOfWaiting = replace<
   };
 });
 
-/** Takes a repeated message into the batch in which the first one waits. */
+/** Skips the check for duplicate messages, so a duplicate can join the same batch as the original message. */
 export const repeatsWithinBatch = replace<(...registration: unknown[]) => void>(
   Participant.prototype,
   'register',
@@ -236,7 +236,7 @@ export const failedBatchIsDone = replace<(item: object) => Promise<unknown>>(
   (original) => {
     return function (this: unknown, item) {
       const result = original.call(this, item);
-      // New orders are stored in batches too.
+      // Orders are inserted through a BatchQueue too. Hide only the failures of branches, not those of the inserts.
       return 'branch' in item
         ? result.catch(() => ({ result: { result: 'applied', fresh: true }, batchSize: 1 }))
         : result;

@@ -9,7 +9,7 @@ const folder = path.join(import.meta.dirname, '..', '..', 'console');
 const kib = 1_024;
 const maxFirstViewBytes = 60 * kib;
 const maxTotalBytes = 180 * kib;
-/** A simulation with its protocol cores and its picture, which only its lab loads. */
+/** The size limit for one simulation's code, with its protocol logic and its diagram. Only its own lab loads that code. */
 const maxSimulationBytes = 18 * kib;
 const maxFontBytes = 50 * kib;
 

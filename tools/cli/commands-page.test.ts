@@ -21,7 +21,7 @@ function renderCommands(program: Command): string {
   const aliases: string[] = [];
   for (const top of program.commands)
     for (const command of withSubcommands(top)) {
-      // Only the second name of a lab has a summary.
+      // A command has a summary only if it is an alias of a lab. Aliases are listed separately, and get no table row.
       if (command.summary() !== '') aliases.push(`- \`${nameOf(command)}\` is ${command.summary()}.`);
       else groups.set(top.helpGroup(), [...(groups.get(top.helpGroup()) ?? []), rowOf(command)]);
     }

@@ -39,7 +39,7 @@ export interface ShopAccess {
 /** Ends a disturbance. It is called once. */
 export type End = (() => Promise<DisturbanceEnd>) & Pick<ActiveDisturbance, 'offsetMs'>;
 
-/** For an action that is over, or that nothing can end earlier. */
+/** The `End` function for a disturbance that is already over, or that cannot be ended early. It does nothing. */
 export const hasActed: End = () => Promise.resolve({ acted: true });
 
 const frontDoorFollowsMs = 10_000;

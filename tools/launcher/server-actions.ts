@@ -105,7 +105,7 @@ export class ServerActions {
     }));
   }
 
-  /** Sets `undo` before it waits for anything, since the time of the action may end meanwhile. */
+  /** Performs an action. It sets `action.undo` before its first `await`, because the action may expire during that wait. */
   private async perform(action: Action): Promise<BegunDisturbance['view']> {
     const { name, disturbance } = action;
     const { proxy, drains } = this.parts;

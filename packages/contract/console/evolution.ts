@@ -38,19 +38,23 @@ export interface CapacityRow extends Pick<Evolution, 'recordedAt' | 'machine'> {
   readonly version?: string;
   /** One cell for each stage. From stage 8 on each database has its own cluster, and stage 10 batches its orders. */
   readonly cells: readonly CapacityCell[];
-  /** Further shops, which separate the causes of a step. Absent in recordings of earlier releases. */
+  /**
+   * Measurements of modified stages, which show how much each change contributes to the difference in capacity between
+   * two stages. Absent in recordings of earlier releases.
+   */
   readonly variants?: readonly CapacityCell[];
 }
 
 /**
- * `shared-cluster`: stage 8 with all databases in one PostgreSQL cluster. `no-batching`: stage 10 with
- * `orders.batching=false`. `large-machine`: the control, which is stage 2 on one machine with many cores.
+ * The modified stages whose capacity is measured too. `shared-cluster` is stage 8 with all databases in one PostgreSQL
+ * cluster. `no-batching` is stage 10 with `orders.batching=false`. `large-machine` is stage 2 on one machine with many
+ * cores, which shows what more hardware alone achieves.
  */
 export type LadderVariant = 'shared-cluster' | 'no-batching' | 'large-machine';
 
 export interface CapacityCell {
   readonly stage: number;
-  /** Present only in the `variants` of a row. */
+  /** How the stage was modified for this measurement. Set only in the cells of `CapacityRow.variants`. */
   readonly variant?: LadderVariant;
   /** The sum of the quotas of all machines. */
   readonly cores: number;

@@ -36,7 +36,10 @@ export type TalkOrderName = keyof typeof talkOrders;
 /** The process that the talk keeps down. */
 export const keptDownProcess = 'inventory-1';
 
-/** The recording waits this long after each step, so that the console has read the first order at the new stage. */
+/**
+ * While `evolve` is being recorded, the delay after each move to the next stage. It gives the console time to read the
+ * first order of the new stage.
+ */
 export const betweenStepsMs = 3_000;
 
 /** The responses of a real shop to the steps of both talks. Written by `npm run record-talks`. */
@@ -55,7 +58,7 @@ export interface ShopRecording {
   readonly sales: readonly Sales[];
 }
 
-/** One frame of Topology, with the faults that were active then. */
+/** One snapshot of the shop as the console's Topology screen shows it, with the faults that were active at that time. */
 export interface Moment {
   readonly frame: Frame;
   readonly faults: readonly ActiveFault[];
@@ -63,8 +66,11 @@ export interface Moment {
 
 /** The same partition and the same clock fault in two shops of stage 5. Written by `npm run record-talks`. */
 export interface SplitBrainRecording {
-  /** ISO 8601. */
+  /** The time of the recording, in ISO 8601. */
   readonly recordedAt: string;
-  /** In `split-brain`, the lease ends by the primary's wall clock. `cure` has the default, a monotonic lease. */
+  /**
+   * The two recorded runs. In `split-brain`, the primary's lease expires by its wall clock, which the clock fault shifts.
+   * In `cure`, the lease expires by a monotonic clock, which is the default.
+   */
   readonly runs: Readonly<Record<'split-brain' | 'cure', readonly Moment[]>>;
 }

@@ -80,13 +80,13 @@ export interface ActiveFault {
   readonly cannotHeal?: true;
   /** A partition: the processes that are separated from all others. */
   readonly group?: readonly string[];
-  /** A cut or a delay of single links: their far ends. */
+  /** If the fault cuts or delays individual network links: the processes at the other end of these links. */
   readonly from?: readonly string[];
 }
 
 export type Surroundings = 'local' | 'compose' | 'chart';
 
-/** Possible actions at this console. The page disables the buttons of all others, and shows the reason. */
+/** The actions that a console can support. The page disables the buttons of unsupported actions, and shows the reason. */
 export const consoleCapabilities = [
   'switch-stage',
   'signal-servers',

@@ -49,7 +49,10 @@ export const pulseSchema = z.object({
   calls: z.record(z.string(), countsSchema),
   /** Redis, and the members of the PostgreSQL cluster and of the store, if this process observes them. */
   servers: z.record(z.string(), z.enum(nodeStates)),
-  /** How this process judges the lease of each server that claims to be a primary. Absent if there is no such server. */
+  /**
+   * For each PostgreSQL server that claims to be a primary, whether this process considers its lease valid or expired.
+   * Absent if there is no such server.
+   */
   leases: z.record(z.string(), z.enum(leaseStates)).optional(),
   /** Reads from the cache: hits and misses. */
   cacheReads: z.tuple([countSchema, countSchema]).optional(),
@@ -80,7 +83,7 @@ export const selfActionSchema = z.discriminatedUnion('act', [
 export type SelfAction = Readonly<z.infer<typeof selfActionSchema>>;
 export type RequestAction = Extract<SelfAction, { readonly act: 'slow' | 'fail' }>;
 
-/** The response repeats the action. */
+/** Response of `POST /self`. `act` repeats the name of the requested action. */
 export const selfReplySchema = z.object({
   act: z.string(),
   id: z.string().optional().meta({ description: 'slow and fail: names the fault for `heal`' }),
@@ -91,7 +94,10 @@ export const selfReplySchema = z.object({
 });
 export type SelfReply = z.infer<typeof selfReplySchema>;
 
-/** Time for the response to an action. The number of requests that a fault has hit is worth waiting for the end of a pause. */
+/**
+ * Returns the timeout for a `POST /self` request. Healing one fault gets extra time, because the process may be paused
+ * and can respond only after the pause. The caller needs that response for the number of requests that the fault has hit.
+ */
 export function selfTimeoutMs(action: SelfAction): number {
   return 3_000 + (action.act === 'heal' && action.id !== undefined ? maxSelfPauseMs : 0);
 }

@@ -8,7 +8,8 @@ interface Checksum {
 }
 
 /**
- * Checks that sources and targets have the same rows, by comparing the row count and a checksum for each flow.
+ * Checks that the source and target databases have the same rows. It compares the row count and a checksum for each flow,
+ * that is, for the rows of one table that go from one source to one target.
  *
  * @param maxRows limits the comparison to this many rows of each flow, starting at the highest key. Ids grow with time,
  * so these are the newest rows.

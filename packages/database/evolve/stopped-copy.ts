@@ -23,7 +23,10 @@ export async function copyRows(
   await analyzeTargets(holder, plan);
 }
 
-/** Copies one flow in batches, and yields each batch's size. Values are sent as text, which loses no precision. */
+/**
+ * Copies a table's rows from one source to one target in batches, and yields each batch's size. Values are sent as text,
+ * which loses no precision.
+ */
 async function* copyFlow(
   connections: Connections,
   { table, source, target, inSource }: Flow,

@@ -56,13 +56,13 @@ export function removeWriteBlocks(connections: Connections, databases: readonly 
   return connections.inEach(databases, () => `DROP SCHEMA IF EXISTS ${schema} CASCADE`);
 }
 
-/** Returns the side whose write block a database has, or undefined if it accepts writes. */
+/** Returns whether a database is write-blocked as the source or as the target of a move, or undefined if it is writable. */
 async function readWriteBlock(connections: Connections, database: string): Promise<Side | undefined> {
   const text = `SELECT obj_description(oid, 'pg_namespace') AS side FROM pg_namespace WHERE nspname = $1`;
   return (await connections.query<{ side: Side }>(database, text, [schema]))[0]?.side;
 }
 
-/** Returns the databases that have the write block of this side. */
+/** Returns the databases that are write-blocked as the given side of a move: as its source, or as its target. */
 export async function writeBlockedAs(
   connections: Connections,
   side: Side,

@@ -176,7 +176,8 @@ export class ServerPool {
         const socket = socketOf(client);
         socket.cork();
         const results = Promise.all([
-          // The first use of a connection always runs `around`, and so prepares it for `queryPair`.
+          // `queryPair` needs `around` to be prepared. The first use of a connection always runs it here, which prepares
+          // it.
           last !== undefined && canReuse(last) ? last : session.run(around, []),
           this.measured(config.name, noLeaseDeadline, () =>
             queryPair<Row, Around>(client, config, around.name),
@@ -328,8 +329,8 @@ export class ServerPool {
 
   private translate(cause: unknown, leaseDeadline: LeaseDeadline): Error {
     if (cause instanceof Problem) return cause;
-    // The server is a replica, or a demoted primary. It was the primary when the request chose it. The hint is
-    // that of a write block of `evolve`.
+    // The server was the primary when the request chose it, but is now a replica or a demoted primary. If instead
+    // `evolve` has made the database read-only, the error has a hint for the user, which is passed on.
     if (hasSqlState(cause, sqlState.readOnlyTransaction))
       return new Problem('no-primary', (cause as pg.DatabaseError).hint, { cause });
     // The server has started without its data. The readiness check of the process creates the tables again.

@@ -14,8 +14,9 @@ export const maxRepairAttempts = 60;
 const attemptsPerTimeout = 10;
 
 /**
- * Where a live step continues after a timeout before the switch. The phases that create something cannot be repeated.
- * The locks of `fence` last only as long as their pause. A late switch may have made some of the sources read-only.
+ * For each phase of a live move to the next stage, the phase to continue with after a timeout. Phases that create
+ * something cannot be repeated, so the move is undone. `fence` goes back to `pause`, because its table locks are released
+ * when the pause ends. `switch` is undone, because it may already have made some source databases read-only.
  */
 const afterTimeout: Readonly<Record<EvolvePhase, EvolvePhase | 'undo'>> = {
   prepare: 'undo',

@@ -5,7 +5,7 @@ export interface Command {
   /** Replica to promote; by default the most advanced one. */
   readonly to: string | undefined;
   readonly askedAtMs: number;
-  /** End of the log of the old primary after it was made read-only. The new primary must have everything up to it. */
+  /** The old primary's last WAL position after it was made read-only. The new primary must have all WAL up to there. */
   readonly place?: bigint;
 }
 

@@ -53,7 +53,7 @@ describe('an injected fault', () => {
     });
   });
 
-  /** Number of hits in ten requests. */
+  /** Returns how many of ten requests trigger the fault. */
   const hitsOfTen = async (occasion = order): Promise<number> => {
     let acted = 0;
     for (let turn = 0; turn < 10; turn += 1) {

@@ -8,8 +8,8 @@ import { checkFault, faultLimits, type Fault } from '#contract/faults/fault.js';
 import { ownProcess, type OwnProcess } from './own-process.js';
 
 /**
- * Called for each hit of a fault. The promise resolves when the control plane has acknowledged the report, or
- * is not connected.
+ * Called each time a fault is triggered. The promise resolves when the control plane has acknowledged the report, or at
+ * once if the control plane is not connected.
  */
 export type HitReporter = (fault: Fault, gid: string, atUs: number, mustArrive: boolean) => Promise<void>;
 
@@ -131,7 +131,7 @@ export class ActiveFaults implements Failpoints {
     const atUs = this.options.trace.record(gid, correlationId, { kind: 'fault', point, action });
     this.options.metrics.faultsActed.inc({ point, action });
     this.options.logger.warn({ fault: fault.id, point, action, gid }, 'a fault acts');
-    // After the action, the process could not report any more.
+    // A crashed or paused process cannot send anything, so the report must arrive before the fault takes effect.
     const mustArrive = action === 'crash' || action === 'pause';
     const told = this.report(fault, gid, atUs, mustArrive);
     switch (action) {

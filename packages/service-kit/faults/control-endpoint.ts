@@ -40,7 +40,7 @@ export class ControlEndpoint {
     private readonly logger: Logger,
   ) {
     faults.reportTo((fault, gid, atUs, mustArrive) => {
-      // Events before the hit are reported first.
+      // Send the buffered trace events first, so that they arrive before the report that the fault was triggered.
       recorder.flush();
       return this.reportActedFault(fault.id, gid, atUs, mustArrive);
     });

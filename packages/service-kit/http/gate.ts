@@ -37,7 +37,8 @@ export class Gate {
     clearTimeout(this.expiry);
     for (const decide of this.waiting.splice(0)) decide();
     if (change.state !== 'closed') return true;
-    // The launcher may crash. The write block in the database does not depend on this gate.
+    // Reopen after a timeout, in case the launcher that closed the gate has crashed. This is safe, because the database
+    // itself rejects writes to data that has moved.
     this.expiry = setTimeout(() => void this.change({ state: 'open' }), change.forMs).unref();
     while (this.current === change && this.inFlight() > 0) await delay(drainPollMs);
     return this.current === change;

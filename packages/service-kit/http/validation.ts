@@ -10,7 +10,7 @@ export function validationPipe(): StandardSchemaValidationPipe {
   return new SchemaPipe({ exceptionFactory: (issues) => validationProblem(issues) });
 }
 
-/** Validates as the pipe does, for added services that check their input in the handler. */
+/** Validates input in the same way as the validation pipe, for user-added services that check it inside the handler. */
 export function validate<Value>(schema: z.ZodType<Value>, input: unknown): Value {
   const parsed = schema.safeParse(input);
   if (!parsed.success) throw validationProblem(parsed.error.issues);

@@ -36,7 +36,10 @@ export async function runInSpan<Result>(
   }
 }
 
-/** Runs work that several requests share, such as one statement for a batch of orders. Each of their traces shows it. */
+/**
+ * Runs work that several requests share, such as one statement for a batch of orders. The work appears in the trace of
+ * each of these requests.
+ */
 export function runForSpans<Result>(
   owners: readonly { readonly span: Span | undefined }[],
   work: () => Result,

@@ -53,7 +53,8 @@ export class AnswerGroups {
     if (group.held.length === 0) group.heldSinceMs = nowMs;
     if (group.running === 0 || group.hasStalled || nowMs - group.heldSinceMs >= maxHoldMs)
       return release(group);
-    // A remaining message may wait for a lock that only the decision about a held vote can release.
+    // Stop holding the answers if no message finishes in time. A remaining message may be waiting for a row lock of a
+    // prepared branch, and that lock is released only after the coordinator has received the branch's held vote.
     group.cancelStallTimer = this.clock.after(maxStallMs, () => {
       group.hasStalled = true;
       release(group);

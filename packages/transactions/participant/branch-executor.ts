@@ -46,7 +46,7 @@ interface InBatch<Result> {
 
 type Queue<Item, Result> = Pick<BatchQueue<Item, InBatch<Result>>, 'add'>;
 
-/** The queues of one action. */
+/** The queues in which the branches of one action wait to be executed in batches. */
 interface HandlerQueues {
   readonly apply: Queue<BranchWork, ApplyResult>;
   readonly try: Queue<BranchWork, ApplyResult>;
@@ -80,12 +80,15 @@ export class BranchExecutor {
   private readonly prepared: PreparedTransactions;
   private readonly work: Semaphore;
   private readonly votes: VoteTurns;
-  /** The phases have separate groups, so that a commit never waits for a prepare that is blocked. */
+  /**
+   * Holds back the replies to messages that arrived together, and sends them together. Prepare and commit messages are
+   * held separately, so that the reply to a commit never waits for a prepare that is blocked on a lock.
+   */
   private readonly answers: Record<'prepare' | 'commit', AnswerGroups>;
   private readonly maxWorking: number;
   private readonly queues = new Map<BranchHandler, HandlerQueues>();
 
-  /** @param divided called when a batch runs again in parts, after the failure of one of its branches */
+  /** @param divided called when one branch has made its batch fail, and the batch is split up and retried */
   constructor(
     private readonly database: BranchDatabase,
     private readonly handlers: Handlers,

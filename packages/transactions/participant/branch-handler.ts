@@ -41,12 +41,13 @@ export interface Cancellation extends BranchKey {
 }
 
 /**
- * Runs one action of a service. `defineHandler` builds one from business SQL. A batching handler implements this
- * interface itself: each change is one statement, which writes the data and the fences of a batch of branches together.
- * The results have the order of the branches. A rejected branch does not affect the others.
+ * Runs one action of a service. `defineHandler` builds a handler from business SQL. A batching handler implements this
+ * interface itself: each change is one statement, which writes both the data and the fences (the rows that record each
+ * branch's state) for a batch of branches. The results are in the order of the branches. A rejected branch does not
+ * affect the others.
  *
  * The statement is atomic in every case: alone (saga, TCC), under PREPARE TRANSACTION (2PC, 3PC), or in the local
- * transaction of the monolith. Decisions read from the books what they confirm or undo.
+ * transaction of the monolith. A confirm or an undo reads the work to confirm or undo from the service's own tables.
  */
 export interface BranchHandler<Payload = unknown> {
   readonly action: Action<Payload>;
@@ -82,7 +83,7 @@ export interface BranchHandler<Payload = unknown> {
   changed?(payload: Payload): void;
 }
 
-/** The result of a batch with one branch. */
+/** Returns the only result of a batch that has a single branch. */
 export async function only<Result>(results: Promise<readonly Result[]>): Promise<Result> {
   const [result, ...others] = await results;
   if (result === undefined || others.length > 0) throw new Error('A batch of one branch has one result');

@@ -15,10 +15,10 @@ export interface FenceRow {
   code: string | null;
 }
 
-/** A row of a batch's result, for the branch at this place (from 1). */
+/** A result row of a batch statement. `place` is the position of its branch in the batch, counted from 1. */
 export interface BatchRow {
   place: number;
-  /** `waiting`: only the next statement can decide this branch, after the others of its batch. */
+  /** `waiting` means that the result depends on earlier branches of the batch, so this branch must be run again. */
   state: FenceRow['state'] | 'waiting';
   code: string | null;
 }
@@ -66,7 +66,7 @@ export class Fence {
     return (await this.findAll(sql, [branch]))[0];
   }
 
-  /** Runs a statement that does or reserves the work. Branches that wait for others of their batch follow. */
+  /** Runs a statement that does or reserves the work of a batch, and repeats it for the branches that are `waiting`. */
   async runFenced<Payload>(
     sql: Sql,
     branches: readonly BranchWork<Payload>[],

@@ -44,7 +44,7 @@ export interface InDoubtScannerParts {
 
 interface Waiting {
   readonly kind: 'prepared' | 'batch' | 'tried' | 'three-phase' | 'term' | 'clock';
-  /** Of a legacy batch: the name of its prepared transaction. */
+  /** For the kind `batch` (see LegacyBatches), this is the name of the batch's prepared transaction. */
   readonly gid: string | null;
   readonly branch: number | null;
   /** The highest term known to any instance of the service. Of `clock`: the database's epoch milliseconds. */

@@ -4,7 +4,7 @@ import type { BranchHandler, BranchKey } from './branch-handler.js';
 import type { PreparedTransactions } from './prepared-transactions.js';
 
 interface PreparedBatch {
-  /** The name on the server, which is an alias for a batch of more than 8 branches. */
+  /** The name of the prepared transaction in PostgreSQL. For a batch of more than 8 branches, it is only an alias. */
   readonly id: string;
   readonly branches: readonly BranchKey[];
 }
@@ -73,7 +73,8 @@ export class LegacyBatches {
   }
 
   /**
-   * Ends the batch of a branch, if it has one. The caller then finds the result in the fence.
+   * Applies the decision about a branch to the prepared batch that contains the branch, if there is such a batch. The
+   * caller then reads the result from the branch's row in the fence table.
    *
    * @param abort cause of the abort, and null for a commit
    * @throws Error while other branches of the batch are undecided. The coordinator repeats its decision.
@@ -100,8 +101,8 @@ export class LegacyBatches {
   }
 
   /**
-   * Completes a branch whose batch has ended against its decision: it confirms a final branch that was rolled back, or
-   * compensates an aborted one that was committed. False if the branch is neither.
+   * Corrects a branch whose batch has ended differently from the branch's own decision: it confirms a final branch that
+   * was rolled back, or compensates an aborted branch that was committed. Returns false if neither case applies.
    */
   async complete(key: BranchKey, abort: string | null): Promise<boolean> {
     const { database, handler } = this;

@@ -23,13 +23,16 @@ export interface WorkingTables {
   readonly unsettled: string;
 }
 
-/** Such a batch may still commit an aborted branch, and then needs its fence to compensate it (see LegacyBatches). */
+/**
+ * Finds a prepared batch of an earlier release (see LegacyBatches). Such a batch may still commit an aborted branch.
+ * Compensating that branch needs its row in the fence table, so that row must not be deleted yet.
+ */
 const findPreparedBatch: Statement<unknown> = {
   name: 'retention-prepared-set',
   text: `SELECT FROM pg_prepared_xacts WHERE database = current_database() AND gid LIKE 'set:%' LIMIT 1`,
 };
 
-/** Has a row while `evolve` copies data into this database. The comment on the schema is set in write-block.ts. */
+/** Returns a row while `evolve` copies data into this database. write-block.ts marks this with a comment on the schema. */
 const findCopyInProgress: Statement<unknown> = {
   name: 'retention-copy-in-progress',
   text: `SELECT FROM pg_namespace WHERE nspname = 'evolve_fence' AND obj_description(oid, 'pg_namespace') = 'target'`,

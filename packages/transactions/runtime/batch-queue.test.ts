@@ -9,7 +9,7 @@ interface Batch {
   readonly fail: (error: Error) => void;
 }
 
-/** Records the batches, which the test ends. */
+/** Creates a queue that records each batch it starts. A batch keeps running until the test finishes it. */
 function newQueueForTest(options: Partial<BatchQueueOptions> = {}): {
   queue: BatchQueue<string, string>;
   batches: Batch[];

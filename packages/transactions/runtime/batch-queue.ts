@@ -4,7 +4,7 @@ import { Semaphore } from '#service-kit/overload/semaphore.js';
 import { currentSpan, runForSpans } from '#service-kit/spans/tracer.js';
 import { systemClock, type Clock } from './clock.js';
 
-/** A batch that takes longer no longer delays the next one. */
+/** The next batch waits at most this long for the running batch, and then starts concurrently. */
 const patienceMs = 20;
 
 export interface BatchQueueOptions {
@@ -13,8 +13,8 @@ export interface BatchQueueOptions {
   /** Maximum number of batches in flight. */
   readonly maxConcurrent: number;
   /**
-   * Called after an error by which the whole batch had no effect. Returns the groups, as places in the batch, that run
-   * again as batches of their own. Undefined rejects all items.
+   * Called when a batch has failed without any effect. Returns the smaller batches to retry, each as a list of indexes
+   * into the failed batch. If it returns undefined, all items fail with the error.
    */
   readonly divide: (error: unknown, size: number) => readonly (readonly number[])[] | undefined;
   /** Default: the system's. */
@@ -38,7 +38,7 @@ export class BatchQueue<Item, Result> {
   private waiting: Waiting<Item, Result>[] = [];
   private inFlight = 0;
   private isStartPlanned = false;
-  /** The latest batch, unless it has ended or takes long. */
+  /** Identifies the batch that the next batch waits for. Undefined once that batch has ended or exceeded `patienceMs`. */
   private current: symbol | undefined;
   private readonly clock: Clock;
   private readonly unbatched: Semaphore;
@@ -108,7 +108,7 @@ export class BatchQueue<Item, Result> {
   }
 }
 
-/** Divides a batch until the item that makes it fail is alone. */
+/** Splits the indexes of a failed batch into two halves. Repeated splitting isolates the item that causes the failure. */
 export function inHalves(size: number): number[][] {
   const places = Array.from({ length: size }, (_, place) => place);
   const half = Math.ceil(size / 2);

@@ -18,9 +18,9 @@ interface Group {
 }
 
 /**
- * Starts work in groups, so that its next steps arrive together and fit into the same batches. The next group starts once
- * the queue is as long as the work in flight. If recent starts had more callers, it lingers a moment for them. A light
- * load never waits, and nothing waits without batching.
+ * Delays concurrent calls and starts them together, so that their later statements and messages fit into the same
+ * batches. The waiting calls start once there are as many of them as there are calls in flight. If recent starts had more
+ * calls, they wait a moment longer for further calls to arrive. Nothing waits under light load, or if batching is off.
  */
 export class GroupStart {
   private groups: readonly Group[] = [];

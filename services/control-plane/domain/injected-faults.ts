@@ -42,7 +42,7 @@ export interface FaultView {
   readonly times?: number;
   readonly correlationId?: string;
   readonly addedAt: string;
-  /** Number of hits in all processes. */
+  /** How often the fault has been triggered, summed over all processes. */
   readonly acted: number;
 }
 
@@ -77,11 +77,11 @@ interface Held {
   readonly correlationId: string;
   readonly addedAt: string;
   acted: number;
-  /** Hits by process since its current stream opened, which the process counts itself. */
+  /** How often each process has triggered the fault since its current stream opened. The process counts these itself. */
   readonly actedHere: Map<string, number>;
 }
 
-/** Maximum number of ended faults to keep, so that their hits stay visible. */
+/** Maximum number of ended faults to keep, so that an operator can still see how often they were triggered. */
 const maxEnded = 100;
 
 const everyHit = { percent: 100, nth: 1, times: 0 } as const;
@@ -194,12 +194,12 @@ export class InjectedFaults {
         percent,
         nth,
         correlationId,
-        // The process counts its own hits, so only those of the others are subtracted.
+        // Subtract only the triggers in other processes from the limit, because this process counts its own triggers.
         times: counts.times === 0 ? 0 : counts.times - counts.acted + (counts.actedHere.get(process) ?? 0),
       }));
   }
 
-  /** Counts a hit that a process has reported. Undefined if the fault has ended in the meantime. */
+  /** Counts a process's report that it has triggered a fault. Returns undefined if the fault has ended in the meantime. */
   acted(process: string, id: string): { point: Failpoint; action: FaultAction } | undefined {
     const fault = this.held.get(id);
     if (fault === undefined) return this.ended.find((one) => one.id === id);

@@ -22,10 +22,13 @@ interface Waiting {
   readonly deadlineAtMs: number;
 }
 
-/** Connections that remain for other statements. */
+/** The number of pool connections that the inserts leave free for other statements. */
 const otherConnections = 2;
 
-/** Orders as intents. For speed, they are inserted in batches, and their own branch records the outcome. */
+/**
+ * Stores each order as an intent, the record that is written before its distributed transaction starts. For speed, orders
+ * are inserted in batches, and the order service's own branch of the transaction records the outcome.
+ */
 export class OrderIntents implements Intents<PricedOrder, Order, NotStored> {
   private readonly inserts: BatchQueue<Waiting, 'added' | NotStored>;
 
@@ -37,7 +40,7 @@ export class OrderIntents implements Intents<PricedOrder, Order, NotStored> {
       clock,
       maxItems: 256,
       maxConcurrent: Math.max(1, database.poolSize - otherConnections),
-      // A Problem means that the database is unavailable.
+      // A Problem means that the database is unavailable, so retrying the batch in halves would not help.
       divide: (error, size) => (error instanceof Problem ? undefined : inHalves(size)),
     });
   }

@@ -113,7 +113,7 @@ const unfinished: Statement<OrderRow> = {
   writersOf: xminOfRows,
 };
 
-/** Stores a batch of orders. An order with a used key does not affect the others. */
+/** Stores a batch of orders. An order whose idempotency key is already used does not affect the other orders. */
 export async function insertOrders(
   sql: Sql,
   orders: readonly NewOrder[],

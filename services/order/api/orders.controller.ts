@@ -37,7 +37,8 @@ export class OrdersController {
     const deadlineAtMs = Date.now() + this.config.order.deadlineMs;
     const request = {
       accountId: user.accountId,
-      // This route reports an invalid body before a missing key. `@IdempotencyKey()` would report the key first.
+      // Read the header here, so that an invalid body is reported before a missing Idempotency-Key header. The decorator
+      // `@IdempotencyKey()` would report the header first.
       idempotencyKey: idempotencyKeyOf(http),
       protocol: parseProtocol(body.protocol, this.config.transactions.defaultProtocol),
       isDefaultProtocol: body.protocol === undefined,

@@ -1,4 +1,4 @@
-// Runs in the browser, as a script without imports. It measures the picture of Topology as the browser has drawn it.
+// Runs in the browser, as a script without imports. It measures the diagram on the console's Topology screen.
 {
   interface Place {
     readonly x: number;
@@ -6,7 +6,7 @@
   }
 
   const stepPixels = 3;
-  /** Two lines that stay this near for longer than a crossing does look like one line. */
+  /** Two lines look like one line if they stay within this distance over a longer stretch than a crossing needs. */
   const nearPixels = 2.5;
   const maxNearSteps = 4;
 

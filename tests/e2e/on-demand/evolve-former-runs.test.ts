@@ -1,4 +1,7 @@
-/** Earlier releases leave real folders after a finished, interrupted or failed `evolve`, and this release takes over. */
+/**
+ * Runs `evolve` with earlier releases, and checks that this release can use the state folders that they leave behind
+ * after a finished, interrupted or failed run.
+ */
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { readEvolveRecord } from '#launcher/evolve/evolve-record.js';
@@ -69,7 +72,7 @@ it('opens a folder that 0.4.0 has evolved from stage 7 to 10 with a cluster for 
   await customer.place(8);
   expect(await former('down')).toEqual(succeeds());
 
-  // The command that 0.4.0 has printed now starts this release.
+  // Run the `up` command that release 0.4.0 has printed, but with this release.
   const upCommand = /open this data with: (.*)/.exec(run.text)![1];
   expect(await folder.paste(upCommand)).toEqual(succeeds());
   expect([folder.stage, folder.primaries.length]).toEqual([10, 4]);

@@ -59,7 +59,7 @@ describe.each(releases)('the release %s', (commit) => {
   it('is replaced after kill -9 with orders in flight, and each order has one outcome', () =>
     withFormerShop(folder, async (shop) => {
       const streams = await openStreams(shop, 32);
-      // Only this release prepared several orders as one batch.
+      // Only the release at commit c4cd0cb prepared several orders as one batch, under a name that starts with `set:`.
       await killAmidOrders(shop, streams, commit === 'c4cd0cb' ? /^set:/ : /./);
       await shop.start();
       await expectOneOutcomeEach(shop, streams);
@@ -162,7 +162,10 @@ async function withFormerShop(
   }
 }
 
-/** A stream for each atomic protocol. c4cd0cb prepares batches of orders if 2PC has many clients. */
+/**
+ * Opens a stream of orders for each atomic commit protocol. With many 2PC clients, the release at commit c4cd0cb prepares
+ * several orders as one batch.
+ */
 async function openStreams(shop: TestShop, twoPhaseClients: number): Promise<TestCustomer[]> {
   const products = await listProducts(new ShopClient(shop.url));
   const plentiful = products.filter(({ available }) => available >= 10_000);

@@ -31,7 +31,7 @@ export interface ShopPlan {
 }
 
 const maxWishes = 5;
-/** In a rush so many orders arrive at once. Otherwise the last participant rarely gets a batch. */
+/** The number of orders that arrive at once in a rush. With fewer orders, the last participant rarely gets a batch. */
 const rushWishes = 10;
 
 export function drawShop(random: Random, protocol: CommitProtocolName): ShopPlan {

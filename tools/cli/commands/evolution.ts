@@ -111,7 +111,7 @@ async function evolution(options: EvolutionOptions): Promise<void> {
   const journal = options.journal ?? (record && recordingJournal);
   prepareOutputFiles({ html, journal });
   const result = recorded ? readRecording() : await run(options, journal);
-  // A run of the capacity alone has no pressures, and has recorded its rounds already.
+  // A run that measures only capacity has no `stages`, and has already updated the recording after each round.
   if (record && result.stages.length > 0) updateRecording(result);
   report(result, options);
   process.exitCode = result.stages.every(({ invariants }) => invariants.ok) ? 0 : 1;
@@ -164,8 +164,9 @@ function run(options: EvolutionOptions, journalFile: string | undefined): Promis
 }
 
 /**
- * Replaces the capacity ladder, the pressures, or both. Each part has its own shops and its own date, and is replaced as
- * a whole, so no table mixes two runs. The rename keeps the former recording intact if this process is killed.
+ * Replaces parts of the recorded results: the capacity of the stages, their behaviour under faults and overload, or both.
+ * Each part is measured separately, has its own date, and is replaced as a whole, so no table mixes two runs. The rename
+ * keeps the former recording intact if this process is killed.
  */
 function updateRecording(parts: Partial<Evolution>): void {
   writeFileSync(`${recording}.next`, formatEvolution({ ...readRecording(), ...parts }));

@@ -9,7 +9,10 @@ import { describeWorkload, titleOfRow } from './stage-capacity-text.js';
 
 const anchorOf = (row: CapacityRow, cell: CapacityCell): string => `${idOf(row)}-at-${keyOf(cell)}`;
 
-/** Returns the table of the capacity ladder, its method, and the details that its figures link to. */
+/**
+ * Returns the HTML table of each stage's capacity, the measuring method, and the details that the table's numbers link
+ * to.
+ */
 export function renderLadder(rows: readonly CapacityRow[]): string[] {
   if (rows[0] === undefined) return [];
   const table = drawLadder(rows, (row, cell) => shape('a', { href: `#${anchorOf(row, cell)}` }), ladderWords);

@@ -9,7 +9,7 @@ const barColumns = 10;
 
 export const titleOfRow = (row: CapacityRow): string => ladderWords.rows[idOf(row)];
 
-/** A line for each step. */
+/** Formats the measured capacities as a text table, with one line for each stage or variant of a stage. */
 export function describeCapacities(row: CapacityRow): string {
   const cells = stepsOf(row);
   const max = Math.max(1, ...cells.map(({ rate }) => rate.median));
@@ -31,7 +31,7 @@ export function describeCapacities(row: CapacityRow): string {
         cell.cores.toFixed(1),
         formatFigure(cell.rate.median, 'per-second'),
         formatRange(spreadOf(cell), 'count') || '±0',
-        // The range has a column of its own.
+        // Cut off the range that follows the word "unclear", because the table has a separate column for the range.
         describeStep(row, cell).replace(/^unclear.*/, 'unclear'),
       ]),
     ],

@@ -7,7 +7,10 @@ import { experimentsFolder } from '../file/find-file.js';
 import { describeRecording } from '../run-experiment.js';
 import type { Conditions } from './journal.js';
 
-/** Returns everything on which the figures of `tristate evolution` depend. Changes of docs or the console do not count. */
+/**
+ * Returns everything that affects the measurements of `tristate evolution`, so that a resumed run can detect a change.
+ * The docs and the console are left out.
+ */
 export function readConditions(seconds: number): Conditions {
   const { machine, version } = describeRecording();
   return {

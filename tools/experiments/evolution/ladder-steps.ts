@@ -9,18 +9,24 @@ import type { Variant } from '../file/experiment.js';
 import { openShipped } from '../file/find-file.js';
 import { readExperiment } from '../file/read-experiment.js';
 
-/** The first experiment has the shop of each stage. The second experiment only gives its load. */
+/**
+ * The experiment file of each workload under which capacity is measured. `stage-capacity` also defines how each stage's
+ * shop is configured. From `stage-sale`, only the load is used.
+ */
 export const experimentOf = { capacity: 'stage-capacity', sale: 'stage-sale' } as const;
 export type Workload = keyof typeof experimentOf;
 
-/** One configuration of the shop whose capacity the ladder measures. */
+/**
+ * One configuration of the shop whose capacity is measured: a stage, or a variant of a stage. The series of all these
+ * measurements is called the capacity ladder, and each configuration is one of its steps.
+ */
 export interface LadderStep {
   readonly stage: number;
   readonly variant?: LadderVariant;
   readonly shop: Variant;
 }
 
-/** The control leaves this much of the computer to the load tester. */
+/** The number of cores that the variant `large-machine` leaves free for the load tester. */
 const loadTesterCores = 0.5;
 
 const readVariants = (workload: Workload): readonly Variant[] =>
@@ -33,7 +39,10 @@ export function readLadderVariant(workload: Workload, stage?: number): Variant {
   return variant;
 }
 
-/** Returns the ten stages, the two variants that split a step into its causes, and the control. */
+/**
+ * Returns the configurations whose capacity is measured. Besides the ten stages, these are two variants that each leave
+ * out one change of their stage, to isolate its effect, and stage 2 on one large machine, for comparison.
+ */
 export function listLadderSteps(computerCores = availableParallelism()): LadderStep[] {
   const vary = (stage: number, variant: LadderVariant, changes: Mapping): LadderStep => {
     const shop = readLadderVariant('capacity', stage);
@@ -53,7 +62,7 @@ export function listLadderSteps(computerCores = availableParallelism()): LadderS
   ];
 }
 
-/** Returns the sum of the CPU quotas of all machines that the ladder gives a stage. */
+/** Returns the total CPU quota, in cores, of the simulated machines on which a stage runs while its capacity is measured. */
 function coresOfStage(stage: number): number {
   const own = { values: readLadderVariant('capacity', stage).values, sources: [], notices: [] };
   const { values } = shopValues({ stage, own });
@@ -61,7 +70,7 @@ function coresOfStage(stage: number): number {
   return Math.round(100 * machines.reduce((sum, { cores }) => sum + cores, 0)) / 100;
 }
 
-/** Returns the name of a shop in the journal and in the progress, such as `stage 10, no-batching, shop 2`. */
+/** Returns the name of one measurement in the journal and in progress messages, such as `stage 10, no-batching, shop 2`. */
 export function keyOfShop({ stage, variant }: LadderStep, round: number): string {
   return `stage ${stage}${variant === undefined ? '' : `, ${variant}`}, shop ${round}`;
 }

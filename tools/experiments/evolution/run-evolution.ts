@@ -36,15 +36,15 @@ export interface EvolutionOptions {
   readonly stages: readonly number[];
   /** `instance-dies` runs with any of them. */
   readonly pressures: readonly PressureName[];
-  /** The rounds of the capacity ladder, each with one new shop for every step; may be 0. */
+  /** How many times the capacity of each stage or variant is measured, each time in a newly started shop. May be 0. */
   readonly capacityShops: number;
   /** Duration of the load during which an instance dies. */
   readonly seconds: number;
   /** Stores each finished measurement. Measurements that the journal already has are skipped. */
   readonly journal: Journal;
-  /** Shows the progress of a shop or a stage. */
+  /** Runs the measurement of one shop or one stage, and shows its progress under `title`. */
   readonly step: <T>(title: string, work: (report: (text: string) => void) => Promise<T>) => Promise<T>;
-  /** Receives the capacity ladder after each complete round. */
+  /** Receives the capacities so far after each round. A round measures every stage and variant once. */
   readonly onRound: (ladder: Ladder) => void;
   /** Receives the measurements that were complete at Ctrl-C. */
   readonly onInterrupt: (partial: Evolution) => void;
@@ -58,7 +58,7 @@ interface Pressure {
   readonly figures: readonly Figure[];
 }
 
-/** The journal's entry for one pressure at one stage. Only `instance-dies` has `figures`. */
+/** The journal's entry for one fault or overload experiment at one stage. Only `instance-dies` has `figures`. */
 interface PressureResult {
   readonly run: MatrixRun;
   readonly figures?: StageFigures;
@@ -66,7 +66,10 @@ interface PressureResult {
 
 const keyOfRun = ({ name }: Pressure, stage: number): string => `${name} at stage ${stage}`;
 
-/** Measures the capacity ladder in rounds, and then puts one stage after another under the same pressures. */
+/**
+ * Measures the capacity of all stages, in several rounds. Then runs the same fault and overload experiments, which the
+ * code calls pressures, against one stage after another.
+ */
 export function runEvolution(options: EvolutionOptions): Promise<Evolution> {
   const { stages, pressures: names, capacityShops, seconds, journal, step, onRound, onInterrupt } = options;
   const first = withDuration(readPressure('instance-dies'), seconds * 1_000);
@@ -153,8 +156,9 @@ async function measureStage(stage: number, pressures: readonly Pressure[], bench
 }
 
 /**
- * Returns the variant that applies a pressure to a stage. A pressure whose rate is a share of the capacity runs on the
- * machines of the ladder. That capacity is measured once, in the file's first variant, so all stages get the same rate.
+ * Returns the variant that runs a fault or overload experiment against a stage. If the experiment gives its request rate
+ * as a percentage of capacity, the stage gets the same CPU quotas as in the capacity measurements. The reference capacity
+ * is measured once, in the experiment's first variant, so all stages get the same rate.
  */
 async function variantAt(
   stage: number,
@@ -166,7 +170,8 @@ async function variantAt(
   const key = `capacity for ${name}`;
   if (journal.find(key) === undefined) {
     const { capacity, doubts } = await measureCapacity(shops, variant, report);
-    // A second measurement would give the remaining stages another rate, so a disturbed one is not stored.
+    // Do not store a measurement that other programs have disturbed. A resumed run would repeat it, and the remaining
+    // stages would then get a different request rate than the earlier stages.
     if (isStarved(doubts))
       throw new Failure(
         `Other programs disturbed the search for the rate of ${name}. Stop them, and try again.`,

@@ -25,7 +25,7 @@ import {
 
 export type Ladder = Pick<Evolution, Workload>;
 
-/** The journal's entry for one shop. Each of its cells has a single rate. */
+/** The journal's entry for one newly started shop: its capacity under each workload, measured once. */
 export type ShopCapacity = Record<Workload, CapacityCell>;
 
 /** What a measurement needs: shops, the journal for its result, and a function that shows its progress. */
@@ -38,7 +38,7 @@ export interface Workbench {
 export const maxShopsPerStep = 9;
 /** Each process has to compile its code. */
 const warmUpMs = 9_000;
-/** The quotas return after this time even if the opening of the accounts, or the vacuum, has not ended. */
+/** CPU quotas are lifted while test accounts are created or the databases are vacuumed, but for at most this long. */
 const maxSetUpMs = 60_000;
 const maxShownMachines = 6;
 
@@ -72,14 +72,14 @@ export async function measureShop(step: LadderStep, key: string, bench: Workbenc
   await shops.discard();
 }
 
-/** Returns the cell of a single search. */
+/** Converts the result of one capacity search into a cell of the table of capacities. */
 export function toCapacityCell(
   { stage, variant }: Pick<LadderStep, 'stage' | 'variant'>,
   { details, doubts }: CapacitySearch,
   primaries: readonly string[],
 ): CapacityCell {
   const { rate, range, probes, bottleneck } = details;
-  // A shop that has served the highest rate of the search has no unserved probe.
+  // Use the CPU load at the rate that the shop failed to serve. If it has served every rate, use the last rate tried.
   const cpu = (boundsOf(probes).unserved ?? probes.at(-1))?.cpu;
   const machines = cpu === undefined ? [] : busiestMachines(cpu);
   return {
@@ -110,7 +110,10 @@ function limiterOf({ bottleneck }: Capacity, primaries: readonly string[], isOne
   return { monolith: 'app', postgres: 'database' }[service] ?? service;
 }
 
-/** Combines the shops of one step, or returns undefined if it has none. The shop with the median rate gives the bottleneck. */
+/**
+ * Combines repeated capacity measurements of one configuration, or returns undefined if there are none. The bottleneck is
+ * taken from the measurement with the median rate.
+ */
 export function combineShops(shops: readonly CapacityCell[]): CapacityCell | undefined {
   const sorted = shops.toSorted((one, other) => one.rate.median - other.rate.median);
   const typical = sorted[Math.floor(shops.length / 2)];
@@ -127,7 +130,7 @@ export function combineShops(shops: readonly CapacityCell[]): CapacityCell | und
   };
 }
 
-/** Returns both rows of the ladder from all shops in the journal, including the shops of earlier runs. */
+/** Returns each stage's capacity under both workloads, from all measurements in the journal, including earlier runs. */
 export function summarizeLadder(journal: Journal): Ladder {
   const rounds = Array.from({ length: maxShopsPerStep }, (_, index) => index + 1);
   const shopsOfSteps = listLadderSteps().map((step) =>

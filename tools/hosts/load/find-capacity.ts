@@ -164,8 +164,9 @@ export async function findCapacity(
   };
   const run = (changes: Partial<LoadPlan> & LoadTimes): Promise<{ load: LoadResult; done: CpuUse }> =>
     besideLoad(host, { ...plan, ...changes }, watchCpu, { send });
-  // After an overload, a server with a small quota must reopen its connections and plan its statements again. That work can
-  // keep the server overloaded, so that all later probes fail far below the capacity. A short load without quotas ends it.
+  // After an overload, a server with a small CPU quota must reopen its connections and plan its statements again. That
+  // work can keep the server overloaded, so that all later probes fail far below the capacity. Running a short load with
+  // the CPU quotas lifted lets the server recover.
   const recover = async (): Promise<void> => {
     if ((state && findLiveRun(state)?.machines) === undefined) return;
     await withoutQuotas(state, maxRecoveryMs, () => run({ ...recoveryTimes, ...closedLoopOf(plan) }));

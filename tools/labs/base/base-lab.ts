@@ -67,7 +67,10 @@ const params = z.strictObject({
 });
 
 const atOnce = estimate.connections;
-/** Many visitors fill the batches of a fast shop, but would wait beyond the deadline in a slow one. The better loop counts. */
+/**
+ * The order throughput is measured with each of these numbers of concurrent visitors, and the higher result is used. A
+ * fast shop needs many visitors to fill its batches, but in a slow shop that many visitors would time out.
+ */
 const orderingAtOnce = [24, 96];
 const customers = 24;
 /** A new process compiles its code during this time. */

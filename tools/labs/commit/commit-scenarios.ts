@@ -1,7 +1,7 @@
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import { commitScenarios as simulatedScenarios } from '#simulator/commit/scenarios.js';
 
-/** The simulations of the console have one order each, so `isolation` exists only in the shop. */
+/** `isolation` needs more than one order. A simulation in the console has only one, so `isolation` needs a real shop. */
 export const scenarioNames = [...simulatedScenarios, 'isolation'] as const;
 export type ScenarioName = (typeof scenarioNames)[number];
 

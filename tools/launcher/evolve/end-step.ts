@@ -100,8 +100,9 @@ export function hasFailedOver({ site }: ShopParts, cluster: string): boolean {
 }
 
 /**
- * Resets the replication settings on the running stage's servers that have no replicas. The next stage's failover
- * service may have changed these settings, and commits would then wait for replicas that no longer exist.
+ * Resets the replication settings of the running stage's PostgreSQL servers that have no replicas. This is needed when a
+ * move to the next stage is undone: that move may have added replicas, and its failover service may have turned on
+ * synchronous replication. Once these replicas are removed, commits would wait for them forever.
  */
 export async function releaseSingleServers(shop: ShopParts, databases: ShopDatabases): Promise<void> {
   const settings = ['synchronous_standby_names', 'synchronous_commit', 'default_transaction_read_only'];

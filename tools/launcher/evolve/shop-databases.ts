@@ -259,7 +259,8 @@ export class ShopDatabases implements GuardedDatabases {
   private portOf(cluster: string): number {
     const primary = this.primaryOf(cluster);
     const { current, site } = this.shop;
-    // Fall back to the plan, because a standalone server is renamed when it gets replicas. Its port stays the same.
+    // Fall back to the port in the stage's plan, because a standalone server is renamed when it gets replicas. Its port
+    // stays the same.
     const port =
       site.supervisor.planned().find(({ name }) => name === primary)?.port ??
       current.plan.clusters.find(({ name }) => name === cluster)?.port;

@@ -12,7 +12,7 @@ import type { PlannedStep } from './plan-steps.js';
 const fixedWhileRunning =
   /^(postgres\.(sharedBuffersMb|maxPreparedTransactions)$|redis\.maxMemoryMb$|console\.|machines\.)/;
 
-/** Merges two groups of values from the user. If both set a key, `later` takes precedence. */
+/** Merges two sets of chart values that the user has given. If both set a key, `later` takes precedence. */
 export function joinOwnValues(earlier: OwnValues = noOwnValues, later: OwnValues = noOwnValues): OwnValues {
   return {
     values: overlay(earlier.values, later.values),

@@ -56,7 +56,10 @@ export interface CommitRun {
   readonly members: ReadonlyMap<string, Member<CommitMessage>>;
 }
 
-/** Returns the group of one order at time 0. @param actions of a visitor, besides the scenario's fault */
+/**
+ * Returns the simulated processes that will execute one order, at simulated time 0.
+ * @param actions the faults that a user of the console has added, besides the scenario's own fault
+ */
 export function newCommitGroup(
   protocol: SimulatedProtocol,
   scenario: CommitScenario,

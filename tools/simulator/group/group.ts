@@ -38,7 +38,7 @@ export interface Due<Message> {
   readonly event: MemberEvent<Message>;
 }
 
-/** An event that a member has handled, with the effects that its core returned. */
+/** An event that a simulated process has handled, with the effects that its protocol state machine has returned. */
 export interface Turn<Message> extends Due<Message> {
   readonly effects: ReadonlyArray<MemberEffect<Message>>;
 }
@@ -49,7 +49,7 @@ interface Loss<Message> {
   readonly message: GroupMessage<Message>;
 }
 
-/** A change that no member handles: a crash, a change of the network, or the loss of a message. */
+/** An event outside of the simulated processes: a crash, a change of the network, or the loss of a message. */
 export type Incident<Message> = Exclude<Action, { readonly verb: 'drop' }> | Loss<Message>;
 
 export interface Timer {

@@ -2,9 +2,9 @@ import type { Member } from '#protocols/consensus/member.js';
 import type { Due, Group, Turn } from './group.js';
 
 /**
- * Runs the members of a group as objects, without delay.
+ * Runs a group of simulated processes inside this process, in virtual time.
  *
- * @param onTurn called after a member has handled an event, and the group has carried out the effects
+ * @param onTurn called after a simulated process has handled an event, and the effects have been carried out
  */
 export function runGroup<Message>(
   group: Group<Message>,

@@ -46,7 +46,7 @@ export class RaftMember implements GroupMember<RaftMessage> {
     private readonly plan: RaftPlan,
   ) {}
 
-  /** The Raft core, which the console reads to draw the server. It exists once the server has started. */
+  /** The Raft state machine, which the console reads to draw the server. It exists once the server has started. */
   get core(): Raft<string> {
     if (this.raft === undefined) throw new Error(`${this.name} has not started`);
     return this.raft;

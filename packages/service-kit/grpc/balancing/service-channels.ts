@@ -57,10 +57,12 @@ export class ServiceChannels<Channel extends ServedChannel> {
   }
 
   /**
-   * The stream for a message; undefined if none is open. All messages of one turn of the event loop get the same one, so
-   * that the instance executes them as one batch. Without batching, the strategy chooses for each message.
+   * Returns the stream on which to send a message, or undefined if no stream is open. All messages of one turn of the
+   * event loop get the same stream, so that the receiving instance executes them as one batch. Without batching, the
+   * load-balancing strategy picks a stream for each message.
    *
-   * @param key subject of the message, for `consistent-hash`, which chooses for each message
+   * @param key the value that the strategy `consistent-hash` hashes. That strategy always picks a stream for each
+   * message.
    */
   choose(key: string): Channel | undefined {
     const address = this.addressOfTurn() ?? this.chooseAddress(key);

@@ -16,7 +16,7 @@ shop:
     machines: { cpu: 0.1, overrides: { nginx: 0.4 } }
     catalogue: { products: 2000 }
     services: { monolith: { replicas: 5 }, search: { replicas: 3 } }
-# The share refers to the capacity of stage 6, which is measured first.
+# Both variants get the same rate: this percentage of the capacity of stage 6, which the run measures first.
 load: { rate: 150%, duration: 6s, warm-up: 3s, timeout: 1s, clients: 30, scenario: hot-sku }
 variants:
   stage 6: { shop: { stage: 6 } }

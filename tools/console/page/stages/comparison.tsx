@@ -42,7 +42,7 @@ export function Comparison({ recording }: Props): JSX.Element {
           {t.workload(capacity.workload)} {describeOrigin(capacity)}
         </p>
       </section>
-      {!isPresenting && <Pressures recording={recording} />}
+      {!isPresenting && <Pressures recording={recording} heading="h2" />}
     </>
   );
 }
@@ -53,7 +53,10 @@ function describeOrigin({ recordedAt, machine }: Pick<Recording, 'recordedAt' | 
 }
 
 /** The matrix of all stages, with its legend and its origin. */
-function Pressures({ recording }: Props): JSX.Element {
+function Pressures({
+  recording,
+  heading: Heading = 'h1',
+}: Props & { readonly heading?: 'h1' | 'h2' }): JSX.Element {
   const t = texts();
   const { version, stages, matrix } = recording;
   const missing = plans.value.flatMap(({ number }) =>
@@ -63,7 +66,7 @@ function Pressures({ recording }: Props): JSX.Element {
   return (
     <section class="stage-comparison">
       <header>
-        <h1>{t.heading}</h1>
+        <Heading>{t.heading}</Heading>
         <p>
           <span class="rating good">{t.withstands}</span> <span class="rating bad">{t.suffers}</span>{' '}
           <span class="rating cured">{t.legend.cured}</span>{' '}

@@ -45,7 +45,9 @@ describe.each(['architect', 'load-tester'])('the tutorial %s', (tutorial) => {
   const own = { '--state': join(folder, 'state'), '--port': 0 };
 
   function run(line) {
-    const options = line.startsWith('npx tristate ') ? parseTristate(line).options : [];
+    // With `--state`, `run` would use the tutorial's shop instead of starting shops of its own.
+    const usesShop = line.startsWith('npx tristate ') && !line.startsWith('npx tristate run ');
+    const options = usesShop ? parseTristate(line).options : [];
     const added = options.filter(({ long }) => long in own).map(({ long }) => ` ${long} '${own[long]}'`);
     const { status, stdout, stderr } = spawnSync('bash', ['-c', `${npx}\n${line}${added.join('')}`], {
       cwd: folder,

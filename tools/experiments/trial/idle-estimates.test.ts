@@ -80,6 +80,17 @@ describe('on a starved machine', () => {
     expect(verdictOf(noFailure, { step: pause, resultAt })).toBe('undecided');
   });
 
+  test('a slow shop may cure a fault late, but errors that it never cures are a fact', () => {
+    const step = '{ at: 2s, for: 7s, fail: order-2 }';
+    const errorsUntil = (toMs, tookMs) => (dueMs) =>
+      dueMs < 2_000 ? { tookMs } : between(2_000, toMs, injected)(dueMs);
+    const fewFailures = '{ figure: failure-rate, max: 10% }';
+    expect(verdictOf(fewFailures, { step, resultAt: errorsUntil(5_000, 900) })).toBe('undecided');
+    expect(verdictOf(fewFailures, { step, resultAt: errorsUntil(5_000, 20) })).toBe('fails');
+    expect(verdictOf(fewFailures, { step, resultAt: errorsUntil(9_000, 900) })).toBe('fails');
+    expect(verdictOf(noFailure, { step, resultAt: errorsUntil(5_000, 900) })).toBe('fails');
+  });
+
   test('unexplained timeouts do not satisfy an expectation of failures', () => {
     const resultAt = between(4_000, 6_000, timedOut);
     expect(verdictOf('{ figure: failure-rate, min: 10% }', { resultAt })).toBe('undecided');

@@ -55,7 +55,10 @@ interface Suspicions {
   readonly keptUp: boolean;
   /** True if the request timed out or was shed, and no step explains that. */
   readonly isUnanswered: FailureTest;
-  /** Also true for an error outside all steps, such as an error of an instance that restarts slowly. */
+  /**
+   * Also true for an error outside all steps, such as an error of an instance that restarts slowly, and for an error that
+   * occurred only because a slow shop reacted late to a step.
+   */
   readonly isUnexplained: FailureTest;
   /** True if the request was due between the planned and the actual beginning or end of a late step. */
   readonly isShifted: (request: Request) => boolean;
@@ -144,12 +147,17 @@ function findSuspicions({ seen, steps, timeoutMs, doubts }: SlowTrial): Suspicio
       maxSlowShare * sample.length;
   const isUnanswered: FailureTest = (reason, request) =>
     shed.test(reason) || (timedOut.test(reason) && !(keptUp && stepsDuring(request).some(blocks)));
+  const cured = keptUp ? [] : effects.filter((effect) => wasCuredEarly(effect, seen, isUnanswered));
+  const isAfterUsualReaction = ({ dueMs }: Request): boolean =>
+    cured.some(({ mark, endMs }) => dueMs >= mark.fromMs + minOutageMs && dueMs <= endMs);
   const restartMs = Math.min(...steps.map(restartTimeOf));
   return {
     keptUp,
     isUnanswered,
     isUnexplained: (reason, request) =>
-      isUnanswered(reason, request) || (!deliberate.test(reason) && stepsDuring(request).length === 0),
+      isUnanswered(reason, request) ||
+      isAfterUsualReaction(request) ||
+      (!deliberate.test(reason) && stepsDuring(request).length === 0),
     isShifted: ({ dueMs }) =>
       steps.some(({ step: { atMs, forMs = Infinity }, mark }) => {
         const isBetween = (plannedMs: number, actualMs: number): boolean =>
@@ -163,6 +171,21 @@ function findSuspicions({ seen, steps, timeoutMs, doubts }: SlowTrial): Suspicio
       ),
     isSlowed: (request) => isSlow(request) || request.dueMs >= restartMs,
   };
+}
+
+/**
+ * True if the errors stopped while the step still lasted, for example because the shop ejected a failing instance. The number
+ * of errors then depends on how fast the shop reacted.
+ */
+function wasCuredEarly(
+  { endMs }: { readonly endMs: number },
+  { load }: Observation,
+  isUnanswered: FailureTest,
+): boolean {
+  const toMs = Math.min(endMs, load.plan.durationMs);
+  return !load.requests
+    .filter(({ dueMs }) => dueMs >= toMs - minOutageMs && dueMs < toMs)
+    .some((request) => request.outcome !== 'success' && !hasFailed(request, isUnanswered));
 }
 
 /** Returns the time from which a step makes a process start again, or Infinity. Redis starts quickly on any machine. */

@@ -21,6 +21,18 @@ test.each([renderExperiment, renderJunit])('text of the file stays text in %p', 
   expect(render(report)).not.toMatch(/<script|]]>/);
 });
 
+test('the bars of one figure share a scale across variants and spans', () => {
+  const trialWith = (early, late) => [
+    newTrialForTest({ 'p95 during 0s-1s': early, 'p95 during 1s-2s': late }),
+  ];
+  const spans = newReportForTest(
+    'question: q\nvariants: { a: {}, b: {} }\nfigures: [{ figure: p95, during: 0s-1s }, { figure: p95, during: 1s-2s }]',
+    { a: trialWith(10, 100), b: trialWith(20, 50) },
+  );
+  const widths = [...renderExperiment(spans).matchAll(/class="bar" style="width: ([\d.]+)%/g)];
+  expect(widths.slice(0, 4).map(([, width]) => Number(width))).toEqual([9, 18, 90, 45]);
+});
+
 test('the page loads nothing', () => {
   expect(renderExperiment(report)).not.toMatch(/\b(src|href)=|url\(|@import/);
 });

@@ -31,9 +31,9 @@ h3 span { color: var(--muted); font-weight: 400; }
 .verdict.fails { background: var(--failure); color: var(--card); }
 .verdict.undecided { border: 2px dashed var(--timeout); }
 .doubt { margin: 0.4rem 0; overflow-wrap: anywhere; }
-.figures { table-layout: fixed; min-width: calc(17rem + var(--variants) * 5.5rem); }
+.figures { table-layout: fixed; min-width: calc(19rem + var(--variants) * 5.5rem); }
 .figures thead th { color: var(--ink); font-weight: 650; white-space: normal; overflow-wrap: anywhere; vertical-align: bottom; }
-.figures th:first-child { width: 17rem; vertical-align: top; white-space: normal; }
+.figures th:first-child { width: 19rem; vertical-align: top; white-space: normal; }
 .figures td { position: relative; padding-bottom: 0.95rem; vertical-align: top; white-space: normal; }
 .figures small { display: inline-block; color: var(--muted); }
 .figures .bar { position: absolute; bottom: 0.4rem; left: 0; height: 6px; border-radius: 2px; background: var(--line); }
@@ -89,7 +89,8 @@ function renderFigures(report: ExperimentReport): string {
   const names = report.variants.map(({ name }) => name);
   const head = names.map((name) => `<th scope="col">${names.length > 1 ? escapeHtml(name) : ''}</th>`);
   const rows = report.figures.map(
-    (figure) => `<tr><th scope="row">${escapeHtml(labelOf(figure))}</th>${renderCells(figure, names)}</tr>`,
+    (figure) =>
+      `<tr><th scope="row">${escapeHtml(labelOf(figure))}</th>${renderCells(figure, names, scaleOf(figure, report))}</tr>`,
   );
   return [
     `<div class="wide"><table class="figures" style="--variants: ${names.length}"><thead><tr><th></th>${head.join('')}</tr></thead>`,
@@ -97,9 +98,15 @@ function renderFigures(report: ExperimentReport): string {
   ].join('\n');
 }
 
-/** The columns have equal widths, so the bars of one figure share a scale. */
-function renderCells({ spreads, unit, winner }: FigureReport, names: readonly string[]): string {
-  const max = Math.max(...spreads.map((spread) => spread?.median ?? 0));
+/** Returns the value of a full bar. The rows that show one figure for different spans or instances share it. */
+function scaleOf(figure: FigureReport, { figures }: ExperimentReport): number {
+  const nameOf = ({ key }: FigureReport): string | undefined => key.split(' ')[0];
+  const rows = figures.filter((other) => nameOf(other) === nameOf(figure));
+  return Math.max(...rows.flatMap(({ spreads }) => spreads.map((spread) => spread?.median ?? 0)));
+}
+
+/** The columns have equal widths, so bars with the same `max` share a scale. */
+function renderCells({ spreads, unit, winner }: FigureReport, names: readonly string[], max: number): string {
   const cells = spreads.map((spread, index) => {
     const isWinner = names[index] === winner;
     const percent = max === 0 ? 0 : Math.ceil(((spread?.median ?? 0) / max) * 900) / 10;

@@ -50,6 +50,13 @@ const runParameters = 'act do seed compacted dieAt acceptors learners scheme lea
 
 const goTo = (atMs: number): void => setParameters({ at: String(Number(atMs.toFixed(3))) });
 
+/** Returns the leader. Without a leader, it returns another running server, which will refuse the command. */
+function receiverOfCommand({ members }: ReturnType<typeof momentOf>): string {
+  const running = [...members].filter(([, { isRunning }]) => isRunning);
+  const [name = 'none'] = running.find(([, { mark }]) => mark === 'leader') ?? running[0] ?? [];
+  return name;
+}
+
 /**
  * Runs a protocol simulation in the browser, and plays it back step by step. The scenario, the playback time and the
  * user's actions are stored in the URL, so that a shared link shows the same moment.
@@ -76,9 +83,7 @@ export function Ring({ simulation, events }: RingProps) {
     const all = [...actions.filter((one) => one.atMs <= atMs), next];
     setParameters({ do: all.map(writeAction).join(';'), at: String(next.atMs) });
   };
-  // Without a leader, the command goes to another server, which refuses it.
-  const running = [...moment.members].filter(([, { isRunning }]) => isRunning);
-  const [leader = 'none'] = running.find(([, { mark }]) => mark === 'leader') ?? running[0] ?? [];
+  const leader = receiverOfCommand(moment);
   const { Comparison } = simulation;
   return (
     <div class="group-simulation" onClick={releaseFocus}>

@@ -2,8 +2,8 @@ apiVersion: v2
 name: tristate
 description: A shop that shows what every remote call can end in, success, failure, timeout.
 type: application
-version: 0.4.0
-appVersion: 0.4.0
+version: 0.5.0
+appVersion: 0.5.0
 kubeVersion: '>=1.30.0-0'
 keywords: [distributed-systems, microservices, two-phase-commit, saga, failover, demo]
 # The icon of the web console, so that the package needs no other site.
@@ -13,7 +13,7 @@ annotations:
   artifacthub.io/license: Apache-2.0
   artifacthub.io/images: |
     - name: tristate
-      image: tristate:0.4.0
+      image: tristate:0.5.0
       platforms: [linux/amd64, linux/arm64]
     - name: postgres
       image: postgres:18
@@ -23,6 +23,8 @@ annotations:
       image: nginx:1.30
   artifacthub.io/changes: |
     - kind: added
-      description: With postgres.layout=separate, each database has a PostgreSQL cluster of its own.
+      description: Canary releases, in which a new version of a service gets a share of the requests.
     - kind: added
-      description: The balancing strategy pinned, which keeps all gRPC calls on one connection.
+      description: A periodic check of the invariants at stage 10, with two alerts.
+    - kind: added
+      description: With orders.batching=false, each order has its own statements and messages.

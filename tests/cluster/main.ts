@@ -16,7 +16,7 @@ export async function main(args: readonly string[]): Promise<void> {
       'Installs the chart on Kubernetes, crashes, upgrades and drains it, and counts failed requests.',
     )
     .argument('[pattern]', 'run only the checks whose name matches, after the installation if they need it')
-    .option('--context <name>', 'context of kubectl, whose nodes have the image tristate:0.4.0')
+    .option('--context <name>', 'context of kubectl, whose nodes have the image tristate:0.5.0')
     .option('--list', 'print the names of the checks that would run, and start nothing')
     .option('--keep', 'keep the new cluster until Ctrl-C, instead of any check')
     .option('--volumes-on-disk', 'keep the volumes of the new cluster on disk, instead of in memory')

@@ -48,10 +48,10 @@ function findPrograms(): boolean {
 /** Also the image in which the containers of a pod share their network. */
 function saveImages(engine: Engine, file: string, releases: readonly string[]): void {
   const { environment } = engine;
-  buildFromOutput(engine, 'tristate:0.4.0');
+  buildFromOutput(engine, 'tristate:0.5.0');
   const pause = String.raw`FROM node:24-bookworm-slim\nUSER 65535\nENTRYPOINT ["sleep", "infinity"]\n`;
   run('bash', ['-c', `printf '${pause}' | docker build --quiet --tag tristate-pause -`], environment);
-  const images = ['tristate-pause', 'tristate:0.4.0', 'postgres:18', 'redis:8', 'nginx:1.30'];
+  const images = ['tristate-pause', 'tristate:0.5.0', 'postgres:18', 'redis:8', 'nginx:1.30'];
   for (const release of releases) {
     images.push(`tristate:${release}`);
     buildFromOutput(engine, `tristate:${release}`, buildFormerRelease(release));

@@ -1,6 +1,7 @@
-import { createHmac, createSecretKey, timingSafeEqual, type KeyObject } from 'node:crypto';
+import { createHmac, timingSafeEqual } from 'node:crypto';
 import { parse as parseUuid, stringify as formatUuid } from 'uuid';
 import type { Position } from '../postgres/position.js';
+import { newHmac } from './hmac.js';
 import { onlyCluster, SessionPositions, type ClusterPositions } from './session-positions.js';
 
 /** Positions in the write-ahead logs that a client has written and seen. */
@@ -33,12 +34,12 @@ const tokenPattern = /^([12])\.([A-Za-z0-9_-]{72,2600})$/;
  * length is valid in both, so the HMAC need not cover the version.
  */
 export class SessionTokens {
-  private readonly key: KeyObject;
+  private readonly sign: (payload: Buffer) => Buffer;
 
   /** @param tokenKey signs bearer tokens too, so a separate key is derived from it */
   constructor(tokenKey: string) {
     const derived = createHmac('sha256', tokenKey).update('tristate session token, version 1').digest();
-    this.key = createSecretKey(derived);
+    this.sign = newHmac(derived);
   }
 
   issue({ account, positions, wroteAtMs }: Session): string {
@@ -70,11 +71,6 @@ export class SessionTokens {
       positions,
       wroteAtMs: payload.readUIntBE(payload.length - timeBytes, timeBytes),
     };
-  }
-
-  private sign(payload: Buffer): Buffer {
-    // `digest()` would allocate a buffer outside of Node's pool, which takes half as long as the HMAC itself.
-    return Buffer.from(createHmac('sha256', this.key).update(payload).digest('binary'), 'binary');
   }
 }
 

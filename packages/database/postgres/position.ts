@@ -14,7 +14,7 @@ export const startPosition: Position = { epoch: 0, lsn: 0n };
 /** @param text as PostgreSQL writes a pg_lsn, for example 16/B374D848 */
 export function parseLsn(text: string): bigint {
   const [high = '', low = ''] = text.split('/');
-  return (BigInt(`0x${high}`) << 32n) | BigInt(`0x${low}`);
+  return BigInt(`0x${high}${low.padStart(8, '0')}`);
 }
 
 export function formatLsn(lsn: bigint): string {

@@ -16,9 +16,13 @@ export function queryPair<First, Second>(
   secondName: string,
 ): Promise<Results<First, Second>> {
   return new Promise((resolve, reject) => {
-    const query = new PairQuery(first, (error, results) =>
+    // Given a config object instead of the text, pg would copy it with all property descriptors, which is slow.
+    const query = new PairQuery(first.text, first.values, (error, results) =>
       error ? reject(error) : resolve(results as unknown as Results<First, Second>),
     );
+    query.name = first.name;
+    // Without this mode, pg would send an unnamed statement without parameters as plain text, and skip `_getRows`.
+    query.queryMode = 'extended';
     query.secondName = secondName;
     client.query(query);
   });
@@ -26,8 +30,9 @@ export function queryPair<First, Second>(
 
 /** pg returns an array of results if a query gets more than one. */
 class PairQuery extends pg.Query {
-  /** Without this mode, pg would send an unnamed statement without parameters as plain text, and skip `_getRows`. */
-  readonly queryMode = 'extended';
+  // pg's constructor creates these two properties. A class field would redefine them, which is slow in V8.
+  declare name: string;
+  declare queryMode: 'extended';
   secondName = '';
 
   /** Overrides the method with which pg sends Execute and Sync, after it has bound the first statement. */

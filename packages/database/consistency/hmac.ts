@@ -1,0 +1,22 @@
+import { hash } from 'node:crypto';
+
+/** SHA-256 hashes its input in blocks of this size. */
+const blockBytes = 64;
+
+/**
+ * Returns a function that computes the HMAC-SHA256 of a message, as defined in RFC 2104. The result equals that of
+ * `createHmac`. But `createHmac` sets up an OpenSSL context for each message, which takes longer than hashing a short
+ * message, and a read with `X-Session` needs two HMACs.
+ */
+export function newHmac(key: Buffer): (message: Buffer) => Buffer {
+  const paddedKey = Buffer.alloc(blockBytes);
+  paddedKey.set(key.length > blockBytes ? hash('sha256', key, 'buffer') : key);
+  const innerPad = paddedKey.map((byte) => byte ^ 0x36);
+  const outerPad = paddedKey.map((byte) => byte ^ 0x5c);
+  return (message) => sha256(outerPad, sha256(innerPad, message));
+}
+
+function sha256(...parts: Uint8Array[]): Buffer {
+  // A digest as a string is copied into Node's buffer pool. That is faster than the allocation of a digest as a buffer.
+  return Buffer.from(hash('sha256', Buffer.concat(parts), 'binary'), 'binary');
+}

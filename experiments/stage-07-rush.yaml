@@ -20,7 +20,7 @@ shop:
 # Both variants get the same rate: this percentage of the capacity of stage 6, which the run measures first.
 # Round robin would keep feeding an instance that the sudden start has overloaded, so a fifth would fail at both stages.
 load:
-  { rate: 150%, duration: 6s, warm-up: 4s, timeout: 1s, clients: 30, scenario: hot-sku, strategy: least-conn }
+  { rate: 150%, duration: 6s, warm-up: 9s, timeout: 1s, clients: 30, scenario: hot-sku, strategy: least-conn }
 variants:
   stage 6: { shop: { stage: 6 } }
   stage 7: { shop: { stage: 7 } }

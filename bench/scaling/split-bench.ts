@@ -42,8 +42,8 @@ async function compare(
       await ClosedLoop.open(without, weights),
       await ClosedLoop.open(withReplicas, weights, headers),
     ] as const;
-    // The first load has all kinds of requests.
-    const warmUp = index === 0 ? 2 * warmUpSeconds : warmUpSeconds / 3;
+    // The first load warms up the code of all kinds of requests, except the code that handles sessions.
+    const warmUp = index === 0 || hasSession ? 2 * warmUpSeconds : warmUpSeconds / 3;
     for (const loop of loops) await progress.step('warm-up', () => loop.warmUp(warmUp));
     for (let run = 0; run < runs; run++)
       await progress.step(load, async () => {

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { boundsOf, isWarmingUp, judgeProbe, nextRate, rangeOf } from './capacity-search.js';
+import { boundsOf, estimateThroughput, isWarmingUp, judgeProbe, nextRate, rangeOf } from './capacity-search.js';
 import { newCounts } from './load-result.js';
 
 function search(capacity: number, estimate: number, maxRate = 20_000, spoiledProbes = 0) {
@@ -61,6 +61,17 @@ test.each([
     .split(' ')
     .map((one) => ({ rate: parseInt(one), verdict: one.endsWith('+') ? 'served' : 'slow' }));
   expect(rangeOf(probes)).toEqual({ min, max });
+});
+
+test.each([
+  ['160+ 170+', 160],
+  ['3- 150+ 170+', 150],
+  ['40- 55- 3- 170+', 55],
+])('after the closed loops %s, of which + were undisturbed, the search starts at %d', async (text, start) => {
+  const loops = text
+    .split(' ')
+    .map((one) => ({ rate: parseInt(one), verdict: one.endsWith('+') ? 'served' : 'slow' }));
+  expect(await estimateThroughput(() => Promise.resolve(loops.shift()))).toBe(start);
 });
 
 test('the search ends at a shop that serves nothing, and at the highest rate', () => {

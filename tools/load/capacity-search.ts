@@ -68,6 +68,25 @@ export function isWarmingUp(responsesPerSecond: readonly number[]): boolean {
   return third > 0 && sum(latest) > minWarmUpGain * sum(before);
 }
 
+const maxEstimates = 3;
+
+/**
+ * Returns the throughput at which the search starts. On a small machine, one garbage collection can stall a shop for most of
+ * a short closed loop, and a search that starts far too low may never reach the capacity. So a closed loop with slow or
+ * failed requests is repeated, and the highest throughput counts.
+ */
+export async function estimateThroughput(
+  runClosedLoop: () => Promise<Pick<Probe, 'rate' | 'verdict'>>,
+): Promise<number> {
+  let highest = 0;
+  for (let count = 0; count < maxEstimates; count++) {
+    const { rate, verdict } = await runClosedLoop();
+    highest = Math.max(highest, rate);
+    if (verdict === 'served') break;
+  }
+  return highest;
+}
+
 type Tried = Pick<Probe, 'rate' | 'answered' | 'verdict'>;
 
 /** The highest rate that was served, and the lowest one above it that was not. */

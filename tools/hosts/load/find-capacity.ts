@@ -6,6 +6,7 @@ import { findLiveRun } from '#launcher/run-record.js';
 import type { StateFolder } from '#launcher/state-folder.js';
 import {
   boundsOf,
+  estimateThroughput,
   isWarmingUp,
   judgeProbe,
   nextRate,
@@ -184,9 +185,13 @@ export async function findCapacity(
   await warmUp(host, plan, options);
   if (options.afterWarmUp !== undefined) await options.afterWarmUp().then(recover);
   const { connections: _connections, ...estimateTimes } = estimate;
-  const { load } = await run({ ...estimateTimes, ...closedLoopOf(plan) });
-  // `rates.answered` leaves out the requests in flight at the end, which are many of those of a slow shop.
-  const throughput = (load.total.latency.count * 1_000) / estimate.durationMs;
+  const throughput = await estimateThroughput(async () => {
+    const { load } = await run({ ...estimateTimes, ...closedLoopOf(plan) });
+    // `rates.answered` leaves out the requests in flight at the end, which are many of those of a slow shop.
+    const judged = judgeProbe((load.total.latency.count * 1_000) / estimate.durationMs, load, maxP99Ms);
+    if (judged.verdict === 'failing') await recover();
+    return judged;
+  });
   const probes: MeasuredProbe[] = [];
   const next = (): number | undefined => nextRate(firstProbeShare * throughput, probes, maxRate);
   for (let rate = next(); rate !== undefined; rate = next()) probes.push(await probe(rate, probeTimes));

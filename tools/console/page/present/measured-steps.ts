@@ -24,7 +24,7 @@ Scaling up wins while one machine carries the load: it pays for no remote calls,
 
 If asked whether the monolith would win with the same batching: it may. Batching needs no distribution, but our monolith lacks it, so the fair comparison is stage 10 without batching.
 
-If asked whether replicas halve the sale: no. Log shipping and leases take a small, fixed share of the primary. A deep dip is an accident of the search: a vacuum overloads so small a primary, which then loses connections, and reopening them keeps it overloaded.
+If asked whether replicas halve the sale: not on a real server. Log shipping, leases and health checks cost the primary a fixed amount of CPU time, which matters on a tenth of a core, and more so on a slow computer. A dip at stage 5 alone is an accident of the search: a vacuum overloads so small a primary, which then loses connections, and reopening them keeps it overloaded.
 Stage 4 sells {sale 4}, stage 5 {sale 5}, and stage 6, with the same replicas, {sale 6}.
 
 /stages/all?rows=database-hangs&focus=4
@@ -62,7 +62,7 @@ If asked where the shards go at stage 10: they are merged, because our coordinat
 
 如果有人问单体使用同样的批处理会不会胜出：有可能。批处理不需要分布式，但我们的单体没有实现它，所以公平的比较对象是不用批处理的阶段 10。
 
-如果有人问副本是否让促销减半：不会。发送日志和续租只占主库固定的一小部分。大幅下降是测量中的意外：一次 vacuum 让这么小的主库过载，连接随之断开，而重建连接又让它持续过载。
+如果有人问副本是否让促销减半：在真正的服务器上不会。发送日志、续租和健康检查占用主库固定的 CPU 时间，这在十分之一个核上不可忽略，电脑越慢越明显。只出现在阶段 5 的下降是测量中的意外：一次 vacuum 让这么小的主库过载，连接随之断开，而重建连接又让它持续过载。
 阶段 4 是 {sale 4}，阶段 5 是 {sale 5}，副本相同的阶段 6 是 {sale 6}。
 
 /stages/all?rows=database-hangs&focus=4

@@ -1,5 +1,12 @@
 import { expect, test } from '@jest/globals';
-import { boundsOf, estimateThroughput, isWarmingUp, judgeProbe, nextRate, rangeOf } from './capacity-search.js';
+import {
+  boundsOf,
+  estimateThroughput,
+  isWarmingUp,
+  judgeProbe,
+  nextRate,
+  rangeOf,
+} from './capacity-search.js';
 import { newCounts } from './load-result.js';
 
 function search(capacity: number, estimate: number, maxRate = 20_000, spoiledProbes = 0) {

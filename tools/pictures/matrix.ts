@@ -5,12 +5,14 @@ import { shape, type Shape } from './shape.js';
 const ranks: Partial<Record<MatrixCell['rating'], number>> = { bad: 0, partly: 1, good: 2 };
 
 /** The change of a figure since the previous stage. */
-export function changeAt({ cells }: MatrixRow, index: number): 'cured' | 'eased' | 'broken' | undefined {
+export function changeAt({ id, cells }: MatrixRow, index: number): 'cured' | 'eased' | 'broken' | undefined {
   const [before, cell] = [cells[index - 1], cells[index]];
   if (cell === undefined || before?.stage !== cell.stage - 1) return undefined;
   const [from, to] = [ranks[before.rating], ranks[cell.rating]];
   if (from === undefined || to === undefined || from === to) return undefined;
-  if (to < from) return 'broken';
+  // The rush is close to the capacity of a shop with a cache. So the same shop can pass one run and fail the next, and a
+  // later failure does not show that the step to that stage has caused it.
+  if (to < from) return id === 'rush' ? undefined : 'broken';
   return cell.rating === 'good' ? 'cured' : 'eased';
 }
 

@@ -34,7 +34,7 @@ If your shop never meets the pressures below that row, do stop there. Strong blu
 /stages/all?rows=hot-products
 Search and cache take work off the database: the cache cuts the statements for a read from {hot-products 6} to {hot-products 7}.
 Do customers feel that? In a rush on one product, {rush 6} of the requests fail at stage 6, and {rush 7} at stage 7.
-The margin is thin: it is {rush 8} at stage 8, whose instances also watch four clusters, and {rush 9} at stage 9, where only the two instances of inventory serve products.
+The cache raises the limit, but this rush is close to the new limit: on a slower run, stage 7 fails requests too. So the {rush 8} of stage 8 is no price of the split. At stage 9 it is {rush 9}, and only the two instances of inventory serve products there.
 {no rush 7}This recording does not show that customers feel it. The experiment stage-07-rush measures that.
 
 /stages/all?rows=memory
@@ -72,7 +72,7 @@ If asked where the shards go at stage 10: they are merged, because our coordinat
 /stages/all?rows=hot-products
 搜索和缓存替数据库减负：缓存把每次读取的语句数从 {hot-products 6} 降到 {hot-products 7}。
 顾客能感觉到吗？一件商品被疯抢时，阶段 6 有 {rush 6} 的请求失败，阶段 7 是 {rush 7}。
-余量并不大：阶段 8 的实例还要监视四个集群，失败率是 {rush 8}；阶段 9 只有库存服务的两个实例提供商品，失败率是 {rush 9}。
+缓存提高了上限，但这次疯抢已接近新的上限：电脑较慢的那几次运行中，阶段 7 也会有请求失败。所以阶段 8 的 {rush 8} 并不是分库的代价。阶段 9 是 {rush 9}，那里只有库存服务的两个实例提供商品。
 {no rush 7}这份录制不能说明顾客有感觉；实验 stage-07-rush 测量这一点。
 
 /stages/all?rows=memory

@@ -39,8 +39,10 @@ export async function benchIdle(options: IdleOptions, progress: Progress): Promi
   const byColumn = firstRound.map((_, index) => rounds.map(({ columns }) => columns[index] ?? {}));
   const medianOf = (part: string, columns: Column[]): string =>
     whole(median(columns.map((column) => column[part] ?? 0)));
+  const sample =
+    rounds.length === 1 ? 'One shop.' : `Medians of ${rounds.length} shops, with the range of the sums.`;
   const table: Table = {
-    method: `The shop of \`npm start\`, without requests and without an open console. CPU time as the kernel counts it, during the first ${warmUp} s after the start, and during the next ${seconds} s; 1,000 ms a second are one core. Then ${clients} clients of \`tristate load --closed\` send requests for ${load} s, and get ${whole(responsesPerSecond)} responses a second. Memory is the proportional set size, as in \`tristate status\`. Medians of ${rounds.length} shops, with the range of the sums.`,
+    method: `The shop of \`npm start\`, without requests and without an open console. CPU time as the kernel counts it, during the first ${warmUp} s after the start, and during the next ${seconds} s; 1,000 ms a second are one core. Then ${clients} clients of \`tristate load --closed\` send requests for ${load} s, and get ${whole(responsesPerSecond)} responses a second. Memory is the proportional set size, as in \`tristate status\`. ${sample}`,
     columns: ['processes', 'CPU ms a second, at first', 'afterwards', 'MiB, idle', 'after the load'],
     rows: [
       ...Object.keys(firstRound[0] ?? {}).map((part) => [

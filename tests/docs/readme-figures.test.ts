@@ -17,6 +17,7 @@ const figures = [
   ['A cluster for each database', '8 | separate', 'of stage 7'],
   ['A cluster for each database', '8 | shared', 'of stage 7'],
   ['Saga beside DBOS', '64', 'rate, saga ÷ DBOS'],
+  ['Saga beside DBOS', '64, no batching', 'rate, saga ÷ DBOS'],
   ['Saga beside DBOS', '1', 'rate, saga ÷ DBOS'],
   ['Evolve', '4 → 10', 'longest pause, ms'],
   ['Evolve', '4 → 10', 'failed requests'],

@@ -31,7 +31,7 @@ export function queryPair<First, Second>(
 /** pg returns an array of results if a query gets more than one. */
 class PairQuery extends pg.Query {
   // pg's constructor creates these two properties. A class field would redefine them, which is slow in V8.
-  declare name: string;
+  declare name: string | undefined;
   declare queryMode: 'extended';
   secondName = '';
 

@@ -4,9 +4,9 @@ import { hash } from 'node:crypto';
 const blockBytes = 64;
 
 /**
- * Returns a function that computes the HMAC-SHA256 of a message, as defined in RFC 2104. The result equals that of
- * `createHmac`. But `createHmac` sets up an OpenSSL context for each message, which takes longer than hashing a short
- * message, and a read with `X-Session` needs two HMACs.
+ * Returns a function that computes the HMAC-SHA256 of a message, as defined in RFC 2104. Node's `createHmac` computes
+ * the same HMAC, but sets up an OpenSSL context for each message. The set-up takes longer than hashing a short message,
+ * and a read with `X-Session` needs two HMACs.
  */
 export function newHmac(key: Buffer): (message: Buffer) => Buffer {
   const paddedKey = Buffer.alloc(blockBytes);

@@ -30,7 +30,7 @@ export function queryPair<First, Second>(
 
 /** pg returns an array of results if a query gets more than one. */
 class PairQuery extends pg.Query {
-  // pg's constructor creates these two properties. A class field would redefine them, which is slow in V8.
+  // pg's constructor creates `name` and `queryMode`. Class fields would redefine both properties, which is slow in V8.
   declare name: string | undefined;
   declare queryMode: 'extended';
   secondName = '';

@@ -187,7 +187,8 @@ export async function findCapacity(
   const { connections: _connections, ...estimateTimes } = estimate;
   const throughput = await estimateThroughput(async () => {
     const { load } = await run({ ...estimateTimes, ...closedLoopOf(plan) });
-    // `rates.answered` leaves out the requests in flight at the end, which are many of those of a slow shop.
+    // `rates.answered` leaves out the requests in flight at the end.
+    // In a slow shop, these requests are a large share of the load.
     const judged = judgeProbe((load.total.latency.count * 1_000) / estimate.durationMs, load, maxP99Ms);
     if (judged.verdict === 'failing') await recover();
     return judged;

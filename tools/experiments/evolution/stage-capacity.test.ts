@@ -3,7 +3,7 @@ import { openShipped } from '../file/find-file.js';
 import { readExperiment } from '../file/read-experiment.js';
 import { Journal } from './journal.js';
 import { keyOfShop, listLadderSteps } from './ladder-steps.js';
-import { combineShops, summarizeLadder, toCapacityCell } from './stage-capacity.js';
+import { combineShops, repeatIfStalled, summarizeLadder, toCapacityCell } from './stage-capacity.js';
 
 const search = (rate, process, kind = 'machine') => ({
   details: {
@@ -40,6 +40,15 @@ test.each([
   [10, undefined, 'generator', 'computer'],
 ])('at stage %i, %s as a bottleneck of the kind %s is called %s', (stage, process, kind, limiter) => {
   expect(toCapacityCell({ stage }, search(100, process, kind), primaries).limiter).toBe(limiter);
+});
+
+test.each([
+  ['a full machine ends the search', [search(50, 'postgres'), search(90, 'postgres')], 50],
+  ['a stalled search is repeated', [search(5, 'order', 'waiting'), search(50, 'postgres')], 50],
+  ['a lower second result counts', [search(9, 'order', 'waiting'), search(5, 'order', 'waiting')], 5],
+])('%s', async (_, results, rate) => {
+  const { details } = await repeatIfStalled(async () => results.shift());
+  expect(details.rate).toBe(rate);
 });
 
 test('the experiment stage-sale has the shops in which the matrix measures a sale', () => {

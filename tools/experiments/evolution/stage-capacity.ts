@@ -5,6 +5,7 @@ import { busyPercent, isInstance } from '#contract/machines.js';
 import type { Capacity } from '#hosts/load/find-capacity.js';
 import { withoutQuotas } from '#hosts/load/without-quotas.js';
 import { busiestMachines } from '#hosts/observe/cpu-use.js';
+import { findLiveRun } from '#launcher/run-record.js';
 import { valueAt } from '#launcher/values/mapping.js';
 import { boundsOf, defaultMaxP99Ms } from '#load/capacity-search.js';
 import { median } from '#load/median.js';
@@ -36,8 +37,8 @@ export interface Workbench {
 }
 
 export const maxShopsPerStep = 9;
-/** Each process has to compile its code. */
-const warmUpMs = 9_000;
+/** The minimum warm-up. Each instance has to compile its code, and all instances share the computer's cores meanwhile. */
+const warmUp = { minMs: 9_000, msPerInstance: 2_300 } as const;
 /** CPU quotas are lifted while test accounts are created or the databases are vacuumed, but for at most this long. */
 const maxSetUpMs = 60_000;
 const maxShownMachines = 6;
@@ -54,10 +55,19 @@ export async function measureShop(step: LadderStep, key: string, bench: Workbenc
     );
     const afterWarmUp = (): Promise<void> =>
       withoutQuotas(shop.state, maxSetUpMs, () => vacuumInAdvance(shop));
+    const machines = (shop.state && findLiveRun(shop.state)?.machines?.machines) ?? [];
+    const instances = machines.filter(({ name }) => isInstance(name)).length;
+    const warmUpMs = Math.max(warmUp.minMs, instances * warmUp.msPerInstance);
     const search = async (workload: Workload): Promise<CapacitySearch> => {
       const variant = { ...step.shop, load: readLadderVariant(workload).load };
       const { plan } = await withoutQuotas(shop.state, maxSetUpMs, () => setUp(shop, variant, options));
-      return searchCapacity(shop, variant, plan, { report, warmUpMs, afterWarmUp });
+      return repeatIfStalled((isRepeat) =>
+        searchCapacity(shop, variant, plan, {
+          report,
+          warmUpMs: isRepeat ? warmUp.minMs : warmUpMs,
+          afterWarmUp,
+        }),
+      );
     };
     return [await search('capacity'), await search('sale'), names] as const;
   });
@@ -70,6 +80,18 @@ export async function measureShop(step: LadderStep, key: string, bench: Workbenc
     throw new Failure(journal.describeMismatch(['the method that enforces the CPU quotas']));
   journal.add(key, measured, [...browsing.doubts, ...sale.doubts]);
   await shops.discard();
+}
+
+/**
+ * On a small machine, a garbage collection can stall a process for longer than the latency limit. A few such stalls end a
+ * search far below the capacity, while no machine is busy. Such a search is repeated once. The second result counts even if
+ * it is lower, so a shop that is really limited by locks or by its disk keeps that result.
+ */
+export async function repeatIfStalled(
+  search: (isRepeat: boolean) => Promise<CapacitySearch>,
+): Promise<CapacitySearch> {
+  const first = await search(false);
+  return first.details.bottleneck.kind === 'waiting' ? search(true) : first;
 }
 
 /** Converts the result of one capacity search into a cell of the table of capacities. */

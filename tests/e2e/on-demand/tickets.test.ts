@@ -86,4 +86,17 @@ describe('the tickets service', () => {
       });
     expect([await customer.balanceMinor(), await violated()]).toEqual([(99 - count) * priceMinor, []]);
   });
+
+  it('sells concurrent tickets under every protocol after a restart without batching', async () => {
+    expect(await tristate(['down', '--state', shop.stateFolder])).toMatchObject({ exitCode: 0 });
+    const restarted = await tristate([...shop.upArguments, ...options, '--set', 'orders.batching=false']);
+    expect(restarted).toMatchObject({ exitCode: 0 });
+    const protocols = ['saga', 'tcc', '2pc', '3pc'].flatMap((protocol) => [protocol, protocol]);
+    const customer = await Customer.open(shop.url, protocols.length * priceMinor);
+    const answers = await Promise.all(
+      protocols.map((protocol) => buyUntilFinal(customer, { show: 'hamlet', protocol })),
+    );
+    expect(answers.map(({ status }) => status)).toEqual(protocols.map(() => 201));
+    expect([await violated(), await customer.balanceMinor()]).toEqual([[], 0]);
+  });
 });

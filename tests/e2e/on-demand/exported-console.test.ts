@@ -116,6 +116,15 @@ describe('a link to a screen of the exported console', () => {
     await expectReadableEverywhere(watched, language);
   });
 
+  it('shows the ten processes of the Paxos scenario learners without scrolling', async () => {
+    const { page } = watched;
+    await page.setViewportSize({ width: 1280, height: 720 });
+    await page.goto(`${url}#/labs/paxos?scenario=learners&at=80`);
+    await page.reload();
+    const { y, height } = (await page.locator('.group-panel').boundingBox())!;
+    expect(y + height).toBeLessThanOrEqual(720);
+  });
+
   it('keeps the choice of a simulator through a reload, and goes back', async () => {
     const { page } = watched;
     await page.goto(`${url}#/labs`);

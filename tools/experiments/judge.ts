@@ -49,7 +49,7 @@ export function judge(
 const isDoubtful = (trials: readonly TrialReport[]): boolean =>
   trials.some(({ doubts }) => doubts.length > 0);
 
-/** True if the steps have acted and enough requests were answered, even if the machine was slow. */
+/** True if the timeline's steps took effect and enough requests were answered, even if the machine was slow. */
 const isTested = ({ doubts, idleEstimates }: TrialReport): boolean =>
   doubts.length === 0 || idleEstimates !== undefined;
 

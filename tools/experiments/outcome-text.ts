@@ -84,7 +84,7 @@ function describeDoubt(report: JudgedReport, words: OutcomeWords): string {
   const doubts = report.variants.flatMap(({ name, trials }) =>
     trials.flatMap((trial) => trial.doubts.map((doubt) => ({ doubt, name }))),
   );
-  // A step that did not act, for example, explains the whole run. A slow machine only explains single expectations.
+  // A fault that had no effect, for example, puts the whole run in doubt. A slow machine affects only some expectations.
   const specific = doubts.find(({ doubt }) => !['starved', 'load-late', 'step-late'].includes(doubt.code));
   if (specific !== undefined)
     return words.undecided(undefined, nameIn(report, specific.name)) + words.because(specific.doubt);

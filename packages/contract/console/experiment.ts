@@ -69,7 +69,10 @@ export interface TrialReport {
   } | null;
   /** Reasons why the figures may not answer the question. */
   readonly doubts: readonly Doubt[];
-  /** Only in a doubtful trial whose steps have acted, and in which enough requests were answered. */
+  /**
+   * Only in a doubtful trial whose timeline steps, such as a kill, took effect, and in which enough requests were
+   * answered.
+   */
   readonly idleEstimates?: IdleEstimates;
   /** An order that a fault has hit. */
   readonly order?: { readonly id: string; readonly events: readonly ProtocolEvent[] };
@@ -159,16 +162,19 @@ export interface Doubt {
 
 /** Estimates of the counts that a slow trial would have had on an idle machine. */
 export interface IdleEstimates {
-  /** True if the load left on time, and the shop answered it promptly until the first step. */
+  /** True if the load left on time, and the shop answered it promptly until the first step of the timeline. */
   readonly keptUp: boolean;
-  /** True if, in addition, every step began and ended on time. */
+  /** True if, in addition, every step of the timeline began and ended on time. */
   readonly wasOnSchedule: boolean;
   /** By the key of each figure. A figure that depends on timing, or has too few answered requests, is absent. */
   readonly figures: Readonly<Record<string, IdleEstimate>>;
 }
 
 export interface IdleEstimate {
-  /** The value without the timeouts and the shed requests that no step explains. */
+  /**
+   * The value as if a request had succeeded whenever it timed out or was shed for no reason in the experiment's
+   * timeline.
+   */
   readonly adjusted: number;
   /** The range of the value, given every request that the slow machine may have affected. null: there is no limit. */
   readonly min: number;

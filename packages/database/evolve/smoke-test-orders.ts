@@ -48,7 +48,7 @@ export async function readSmokeTestOrders(
 }
 
 /**
- * Deletes the smoke-test orders that have ended. The fences of their branches are left to the retention job, so that a
+ * Deletes the smoke-test orders that have ended. Their idempotency records are left to the retention job, so that a
  * late message is still rejected.
  * @param coordinator database of the coordinator's log, if the stage has one
  * @returns the number of smoke-test orders that have not ended

@@ -66,7 +66,7 @@ export class Fence {
     return (await this.findAll(sql, [branch]))[0];
   }
 
-  /** Runs a statement that does or reserves the work of a batch, and repeats it for the branches that are `waiting`. */
+  /** Runs a statement that applies or reserves a batch of branches, and repeats it for the branches that are `waiting`. */
   async runFenced<Payload>(
     sql: Sql,
     branches: readonly BranchWork<Payload>[],

@@ -27,13 +27,19 @@ export interface BusinessSql {
    * branches of its batch. Such a branch runs again in the next statement, so the results follow the order of arrival.
    */
   readonly verdict: string;
-  /** Does the work for the items in `accepted`. */
+  /** Makes the business change, such as a debit, for the rows of the CTE `accepted`: the items that passed `verdict`. */
   readonly apply: string;
-  /** Reserves the items in `accepted`. */
+  /** Stores a reservation for each row of the CTE `accepted`. */
   readonly try: string;
-  /** Does the work for the deleted reservations in `released`. */
+  /**
+   * Makes reservations final. The statement has already deleted them from their table, and the CTE `released` has
+   * their rows.
+   */
   readonly confirm: string;
-  /** Gives back the deleted reservations in `released`, and the rows of the ledger in `reversed`. */
+  /**
+   * Returns the money or stock of the reservations in the CTE `released`, and of the ledger entries in the CTE
+   * `reversed`.
+   */
   readonly cancel: string;
 }
 
@@ -78,8 +84,8 @@ const lockAndJudge = (sql: BusinessSql): string => `wanted AS MATERIALIZED (
     ), ${lockRows(sql, `SELECT ${sql.foreignKey} FROM wanted`)}, ${sql.verdict.trim()}`;
 
 /**
- * Does or reserves the work of the branches that have no fence yet. A branch with a fence locks nothing and gets no result
- * row, so a repeated message never waits for another order.
+ * Runs `work` (the business SQL of `apply` or `try`) for the branches that have no idempotency record in the table `fence`
+ * yet. A branch with a record locks nothing and gets no result row, so a repeated message never waits for another order.
  */
 const firstAttempt = (sql: BusinessSql, state: 'applied' | 'tried', work: string): string => `
     WITH asked AS MATERIALIZED (
@@ -98,7 +104,7 @@ const firstAttempt = (sql: BusinessSql, state: 'applied' | 'tried', work: string
     SELECT place, state, code FROM fenced JOIN asked USING (gid, branch)
     UNION ALL SELECT place, 'waiting', NULL FROM verdict WHERE waits`;
 
-/** Does the work of cancelled branches, but only if the participant of 3PC has aborted them without the coordinator. */
+/** Applies cancelled branches after all, but only if the participant of 3PC has aborted them without the coordinator. */
 const redo = (sql: BusinessSql): string => `
     WITH asked AS MATERIALIZED (SELECT * FROM ${branches}), ${lockAndJudge(sql)}, fenced AS (
       UPDATE ${sql.schema}.fence SET state = 'applied' FROM asked JOIN verdict USING (place)
@@ -131,7 +137,10 @@ const release = ({ reservations }: BusinessSql): string => `released AS (
       RETURNING reservation.*
     )`;
 
-/** Confirms tried branches. If a confirm and a cancel run concurrently, only the first to change the fence has an effect. */
+/**
+ * Confirms branches in the state `tried`. If a confirm and a cancel run concurrently, only the first statement to update the
+ * branch's row in `fence` has an effect.
+ */
 const confirm = (sql: BusinessSql): string => `
     WITH asked AS MATERIALIZED (SELECT * FROM ${branches}), ${lockRows(sql, reservedKeys(sql))}, fenced AS (
       UPDATE ${sql.schema}.fence SET state = 'confirmed' FROM asked
@@ -142,8 +151,8 @@ const confirm = (sql: BusinessSql): string => `
     SELECT place, state, code FROM fenced JOIN asked USING (gid, branch)`;
 
 /**
- * Cancels branches that are tried, or whose fence is in one of `doneStates`. An unknown branch gets a cancelled fence, so
- * that a late message cannot do its work.
+ * Cancels branches whose row in `fence` has the state `tried`, or one of `doneStates`. For an unknown branch, it inserts a
+ * row with the state `cancelled`, so that a late `try` or `apply` has no effect.
  */
 function takeBack(sql: BusinessSql, doneStates: string): string {
   const { schema, foreignKey, ledger } = sql;

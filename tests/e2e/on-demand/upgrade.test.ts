@@ -59,7 +59,7 @@ describe.each(releases)('the release %s', (commit) => {
   it('is replaced after kill -9 with orders in flight, and each order has one outcome', () =>
     withFormerShop(folder, async (shop) => {
       const streams = await openStreams(shop, 32);
-      // Only the release at commit c4cd0cb prepared several orders as one batch, under a name that starts with `set:`.
+      // Only the release c4cd0cb prepared several orders as one batch, under a name that starts with `set:`.
       await killAmidOrders(shop, streams, commit === 'c4cd0cb' ? /^set:/ : /./);
       await shop.start();
       await expectOneOutcomeEach(shop, streams);
@@ -163,8 +163,9 @@ async function withFormerShop(
 }
 
 /**
- * Opens a stream of orders for each atomic commit protocol. With many 2PC clients, the release at commit c4cd0cb prepares
- * several orders as one batch.
+ * Opens a stream of orders for each atomic commit protocol.
+ * @param twoPhaseClients a high number makes the release c4cd0cb prepare several 2PC orders as one batch, so that a crash
+ *   leaves such a batch for the upgrade to finish
  */
 async function openStreams(shop: TestShop, twoPhaseClients: number): Promise<TestCustomer[]> {
   const products = await listProducts(new ShopClient(shop.url));

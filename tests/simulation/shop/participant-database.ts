@@ -179,7 +179,7 @@ export class ParticipantDatabase implements TransactionalTables<OpenWork> {
     return isShort ? shortages[this.branch] : undefined;
   }
 
-  /** Does or reserves the work of a batch. The results of all branches are determined before any row is changed. */
+  /** Applies or reserves a batch of branches. The results of all branches are determined before any row is changed. */
   private work(gids: readonly number[], state: 'applied' | 'tried'): BatchRow[] {
     const rows = this.judge(gids);
     for (const { place, state: result, code } of rows) {

@@ -237,7 +237,8 @@ function findLauncher({ state: path }: EvolveOptions): LauncherClient {
   const run = findLiveRun(state);
   if (run === undefined)
     throw new Failure(`Nothing is running. Start the stage that has your data:\n  ${restartCommand(state)}`);
-  // The launcher does the work, so an older launcher would evolve and delete without the checks of this release.
+  // The running launcher executes this command, so an older launcher would evolve and delete without the checks of
+  // this release.
   if (run.guardsDeletions !== true)
     throw new Failure(
       `An earlier release has started this shop. Restart it with this release, and try again:\n  ${stopAndStartCommand(state)}`,

@@ -14,8 +14,8 @@ interface Context {
 }
 
 /**
- * Splits an answer into its text and its placeholders, `{FIGURE}` and `{FIGURE in VARIANT}`. Problems are added to the
- * source. Full-width braces count too, since a Chinese keyboard types them.
+ * Splits an answer into its text and its placeholders, `{FIGURE}` and `{FIGURE in VARIANT}`. Reports each invalid
+ * placeholder as a problem of the experiment file. Full-width braces count too, since a Chinese keyboard types them.
  */
 export function readAnswer(context: Context, path: Path, text: string): AnswerPart[] {
   // The captured placeholders have the odd indexes.

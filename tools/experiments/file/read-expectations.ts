@@ -178,7 +178,7 @@ function* problemsOf(
   }
 }
 
-/** True if a step ends a process that has counters. Redis and nginx have none that a figure reads. */
+/** True if a timeline step ends a process whose metrics a figure reads. No figure reads the metrics of Redis or nginx. */
 function losesCounters({ action }: Step): boolean {
   if (action.verb === 'kill' || action.verb === 'restart')
     return action.targets.some((target) => target !== 'redis' && target !== 'nginx');

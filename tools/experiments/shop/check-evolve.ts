@@ -2,14 +2,14 @@ import { needsProxy } from '#hosts/disturbance.js';
 import { defaultStage } from '#launcher/topology.js';
 import type { Experiment, Variant } from '../file/experiment.js';
 
-/** True if a step of any variant breaks or delays the network. Then the shops of all variants get TCP proxies. */
+/** True if any variant's timeline breaks or delays the network. Then the shops of all variants get TCP proxies. */
 export function hasProxies({ variants }: Experiment): boolean {
   return variants
     .flatMap(({ steps }) => steps)
     .some(({ action }) => 'targets' in action && action.verb !== 'lag' && needsProxy(action.verb));
 }
 
-/** Adds to the source of an experiment each `evolve` that the launcher would refuse. */
+/** Reports a problem of the experiment file for each `evolve` action that the launcher would refuse. */
 export function checkEvolve(experiment: Experiment, { stage = defaultStage, steps }: Variant): void {
   const { source } = experiment;
   const hasProxy = hasProxies(experiment);

@@ -1,7 +1,7 @@
 import type { Experiment, Variant } from '../file/experiment.js';
 import { hasProxies } from './check-evolve.js';
 
-/** Adds to the source of an experiment each `release` step that the launcher would refuse, or that would do nothing. */
+/** Reports a problem of the experiment file for each `release` action that the launcher would refuse or ignore. */
 export function checkReleases(experiment: Experiment, { steps }: Variant): void {
   const { source } = experiment;
   let isStable = true;

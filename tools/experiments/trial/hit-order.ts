@@ -6,7 +6,7 @@ type TracedOrder = NonNullable<TrialReport['order']>;
 
 /** Of each kind of candidate. */
 const maxTracedOrders = 8;
-/** These steps hit no order, or have no targets by which a hit order could be recognized. */
+/** The timeline steps that affect no order, or that have no target process by which an affected order could be found. */
 const harmlessVerbs = new Set(['settings', 'balance', 'drain', 'lag', 'command', 'no-load']);
 
 /** The events of an order that a fault has hit. Undefined if the processes remember none. */

@@ -6,19 +6,19 @@ import type { Observation, Request } from '../figures/observation.js';
 import type { Action, Step } from '../file/experiment.js';
 import type { TakenStep } from './timeline.js';
 
-/** A response that takes longer than this, without a step that delays it, shows that the machine was slow. */
+/** A response that takes longer than this, without an injected delay, shows that the machine was slow. */
 const slowResponseMs = 200;
-/** The machine kept up with the load if at most this share of the requests before the first step was slow. */
+/** The machine kept up with the load if at most this share of the requests before the first fault was slow. */
 const maxSlowShare = 0.1;
 /** A figure is untested if less than this share of its requests was answered. */
 const minAnsweredShare = 0.2;
-/** A step needs up to this time to take effect on an idle machine too. */
+/** A timeline step, such as a kill, needs up to this time to take effect on an idle machine too. */
 const usualStepDelayMs = 200;
 /** No killed process serves again within this time, however fast the machine is. */
 const minOutageMs = 500;
 /** A version that served for less time before the next release has not been tested. */
 const minReleaseMs = 2_000;
-/** These steps last until their processes are ready, which takes longer on a slow machine. */
+/** These timeline steps last until their processes are ready, which takes longer on a slow machine. */
 const startingVerbs = ['restart', 'evolve', 'release'];
 
 /** The doubts that only say that a trial ran slowly. Any other doubt spoils all figures. */
@@ -53,7 +53,7 @@ type FailureTest = (reason: string, request: Request) => boolean;
 /** The ways in which a slow machine can have affected a request. */
 interface Suspicions {
   readonly keptUp: boolean;
-  /** True if the request timed out or was shed, and no step explains that. */
+  /** True if the request timed out or was shed, and no action of the experiment's timeline can have caused that. */
   readonly isUnanswered: FailureTest;
   /**
    * Also true for an error outside all steps, such as an error of an instance that restarts slowly, and for an error that
@@ -70,7 +70,7 @@ interface Suspicions {
 
 /**
  * Estimates what a trial that ran slowly would have counted on an idle machine. Returns undefined if the trial has tested
- * nothing: a step did not act as planned, or too few requests were answered.
+ * nothing: a timeline step did not take effect, or too few requests were answered.
  */
 export function estimateForIdleMachine(
   figures: readonly Figure[],

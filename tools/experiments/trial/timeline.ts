@@ -8,7 +8,7 @@ import { canTake } from '../shop/check-offer.js';
 import { resolveTarget } from '../shop/targets.js';
 import { beginAction, describeAction, type ActionContext, type Effect } from './actions.js';
 
-/** A step as it was planned, and as it has happened. */
+/** A step of the experiment's timeline, such as a kill: its plan, and the record of what happened. */
 export interface TakenStep {
   readonly step: Step;
   readonly mark: StepMark;

@@ -19,7 +19,7 @@ export interface SegmentBudget {
 }
 
 /**
- * Reads the system's limit, and lists the segments that do not belong to this shop.
+ * Reads the kernel's limit on shared memory segments, and lists the segments that do not belong to this shop.
  * @param dataFolder the shop's data folder. The segments of its servers count as available, because a starting server
  *   keeps or replaces its own segment.
  */
@@ -47,7 +47,7 @@ export function countServers(...stages: readonly Values[]): number {
   return [...sizes.values()].reduce((sum, size) => sum + size, 0);
 }
 
-/** Returns undefined if there are enough segments for `servers`; otherwise the problem, and a command that helps. */
+/** Returns undefined if there are enough shared memory segments for `servers`; otherwise the problem and its remedy. */
 export function findShortage(
   { limit, others }: SegmentBudget,
   servers: number,
@@ -77,7 +77,7 @@ export function findShortage(
 
 /**
  * @param stages the values of a start, or of both stages of a step of `evolve`
- * @throws Failure if the machine has too few segments for the servers of these stages
+ * @throws Failure if the machine has too few shared memory segments for the servers of these stages
  */
 export async function refuseTooManyServers(dataFolder: string, ...stages: readonly Values[]): Promise<void> {
   const shortage = findShortage(await readSegmentBudget(dataFolder), countServers(...stages));

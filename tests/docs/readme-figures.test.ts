@@ -14,6 +14,7 @@ const figures = [
   ['Capacity of the stages', 'Browsing | 6', 'cores'],
   ['Capacity of the stages', 'Browsing | 1', 'cores'],
   ['Capacity of the stages', 'Sale | 6', '÷ stage 1'],
+  ['Capacity of the stages', 'Browsing | 2, large-machine', '÷ stage 1'],
   ['A cluster for each database', '8 | separate', 'of stage 7'],
   ['A cluster for each database', '8 | shared', 'of stage 7'],
   ['Saga beside DBOS', '64', 'rate, saga ÷ DBOS'],

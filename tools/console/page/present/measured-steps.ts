@@ -7,6 +7,7 @@ export const measuredSteps = {
   en: `/stages/all?rows=capacity
 Each line is a measured shop on equal, small machines. Browsing gains where a step relieves the bottleneck of the line above.
 The price is machines: {cores 1} core at stage 1, and {cores 10} cores at stage 10.
+From stage 6 on, every shop has the same three search instances, and they are full. Unclear means that equal shops differed too much to tell, because the computer's speed varies.
 
 If asked why Redis, and not a fourth search instance: while search is the bottleneck, add the search instance. Redis answers another pressure, which comes in a moment.
 
@@ -20,11 +21,11 @@ These orders are sagas; two-phase commit is slower. The experiment what-batching
 
 The last line is the control: stage 2 on one machine with {cores large-machine} cores, against {cores 10} at stage 10. It serves {capacity large-machine}, and sells {sale large-machine}.
 {no sale large-machine}This recording has no large machine to compare with, so it does not show that distribution beats scaling up.
-Scaling up wins while one machine carries the load: it pays for no remote calls, and keeps one transaction. Only distribution survives the loss of a machine, separates releases, and grows beyond the largest machine.
+Scaling up wins while one machine carries the load: it pays for no remote calls, keeps one transaction, and has no core that waits in the wrong machine. Only distribution survives the loss of a machine, separates releases, and grows beyond the largest machine.
 
 If asked whether the monolith would win with the same batching: it may. Batching needs no distribution, but our monolith lacks it, so the fair comparison is stage 10 without batching.
 
-If asked whether replicas halve the sale: not on a real server. Log shipping, leases and health checks cost the primary a fixed amount of CPU time, which matters on a tenth of a core, and more so on a slow computer. A dip at stage 5 alone is an accident of the search: a vacuum overloads so small a primary, which then loses connections, and reopening them keeps it overloaded.
+If asked whether replicas halve the sale: no, but they have a price. Log shipping, leases and health checks cost the primary CPU time. Much of that cost is fixed, so it shows on a tenth of a core, and shrinks on a real server.
 Stage 4 sells {sale 4}, stage 5 {sale 5}, and stage 6, with the same replicas, {sale 6}.
 
 /stages/all?rows=database-hangs&focus=4
@@ -45,6 +46,7 @@ If asked where the shards go at stage 10: they are merged, because our coordinat
   zh: `/stages/all?rows=capacity
 每一行是一家实测的商店，都使用同样大小的小机器。哪一步缓解了上一行的瓶颈，浏览容量就在哪一步提升。
 代价是机器：阶段 1 是 {cores 1} 核，阶段 10 是 {cores 10} 核。
+从阶段 6 起，每家商店都是同样的三个搜索实例，而且都已满载。电脑的速度有波动，相同的商店差别太大时，表中就不下结论。
 
 如果有人问为什么加 Redis，而不是第四个搜索实例：只要瓶颈是搜索，就该加搜索实例。Redis 应对的是另一种压力，稍后就会看到。
 
@@ -58,11 +60,11 @@ If asked where the shards go at stage 10: they are merged, because our coordinat
 
 最后一行是对照：阶段 2 运行在一台 {cores large-machine} 核的机器上，而阶段 10 有 {cores 10} 核。它的浏览容量是 {capacity large-machine}，促销容量是 {sale large-machine}。
 {no sale large-machine}这份录制没有大机器作对照，所以不能说明分布式胜过纵向扩容。
-只要一台机器扛得住，纵向扩容就更划算：没有远程调用的开销，订单仍是一个事务。只有分布式才能经得住机器宕机、分开发布，并超越最大的单机。
+只要一台机器扛得住，纵向扩容就更划算：没有远程调用的开销，订单仍是一个事务，也没有闲在别的机器上的核。只有分布式才能经得住机器宕机、分开发布，并超越最大的单机。
 
 如果有人问单体使用同样的批处理会不会胜出：有可能。批处理不需要分布式，但我们的单体没有实现它，所以公平的比较对象是不用批处理的阶段 10。
 
-如果有人问副本是否让促销减半：在真正的服务器上不会。发送日志、续租和健康检查占用主库固定的 CPU 时间，这在十分之一个核上不可忽略，电脑越慢越明显。只出现在阶段 5 的下降是测量中的意外：一次 vacuum 让这么小的主库过载，连接随之断开，而重建连接又让它持续过载。
+如果有人问副本是否让促销减半：不会，但副本有代价。发送日志、续租和健康检查都占用主库的 CPU 时间。这些开销大多是固定的，所以在十分之一个核上看得出来，在真正的服务器上占比就小了。
 阶段 4 是 {sale 4}，阶段 5 是 {sale 5}，副本相同的阶段 6 是 {sale 6}。
 
 /stages/all?rows=database-hangs&focus=4

@@ -83,7 +83,7 @@ describe('the same talk in Chinese, in the shop that cannot grow any more', () =
 
   it('keeps the first order', async () => {
     await begin();
-    expect(await textOf('.first-order')).toContain('下于阶段 1');
+    expect(await textOf('.first-order')).toContain('在阶段 1 下单');
   });
 
   it.each(stages.slice(0, -1))('falls back on the recording of stage %i, and marks it', async (stage) => {

@@ -2,10 +2,9 @@ import { Failure } from '#client/failure.js';
 import type { CapacityCell, CapacityRow, Evolution } from '#contract/console/evolution.js';
 import type { TrialPhase } from '#contract/console/experiment.js';
 import { busyPercent, isInstance } from '#contract/machines.js';
-import type { Capacity } from '#hosts/load/find-capacity.js';
+import { countLimitedInstances, type Capacity } from '#hosts/load/find-capacity.js';
 import { withoutQuotas } from '#hosts/load/without-quotas.js';
 import { busiestMachines } from '#hosts/observe/cpu-use.js';
-import { findLiveRun } from '#launcher/run-record.js';
 import { valueAt } from '#launcher/values/mapping.js';
 import { boundsOf, defaultMaxP99Ms } from '#load/capacity-search.js';
 import { median } from '#load/median.js';
@@ -55,9 +54,7 @@ export async function measureShop(step: LadderStep, key: string, bench: Workbenc
     );
     const afterWarmUp = (): Promise<void> =>
       withoutQuotas(shop.state, maxSetUpMs, () => vacuumInAdvance(shop));
-    const machines = (shop.state && findLiveRun(shop.state)?.machines?.machines) ?? [];
-    const instances = machines.filter(({ name }) => isInstance(name)).length;
-    const warmUpMs = Math.max(warmUp.minMs, instances * warmUp.msPerInstance);
+    const warmUpMs = Math.max(warmUp.minMs, countLimitedInstances(shop.state) * warmUp.msPerInstance);
     const search = async (workload: Workload): Promise<CapacitySearch> => {
       const variant = { ...step.shop, load: readLadderVariant(workload).load };
       const { plan } = await withoutQuotas(shop.state, maxSetUpMs, () => setUp(shop, variant, options));

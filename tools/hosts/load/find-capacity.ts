@@ -91,6 +91,12 @@ const closedLoopOf = ({ clients }: Requests): Pick<LoadPlan, 'loop' | 'clients'>
   clients: Math.min(estimate.connections, clients),
 });
 
+/** Returns the number of service instances that have a CPU quota. */
+export function countLimitedInstances(state: StateFolder | undefined): number {
+  const machines = (state && findLiveRun(state)?.machines?.machines) ?? [];
+  return machines.filter(({ name }) => isInstance(name)).length;
+}
+
 /** True if the shop has CPU quotas, and even its busiest instance has not run long enough for V8 to optimize it. */
 function isStillOptimizing(state: StateFolder | undefined): boolean {
   const run = state && findLiveRun(state);
@@ -117,8 +123,7 @@ export async function warmUp(
 ): Promise<void> {
   if (warmUpMs === 0) return;
   const durationMs = Math.max(warmUpMs, warmUpTimes.maxMs);
-  const machines = (state && findLiveRun(state)?.machines?.machines) ?? [];
-  const instances = machines.filter(({ name }) => isInstance(name)).length;
+  const instances = countLimitedInstances(state);
   const times = { warmUpMs: 0, durationMs, timeoutMs: minTimeoutMs };
   const plan = { ...asked, ...times, ...closedLoopOf(asked), retry: undefined, keepLog: false };
   let responsesPerSecond: number[] = [];

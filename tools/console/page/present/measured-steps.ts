@@ -21,7 +21,7 @@ These orders are sagas; two-phase commit is slower. The experiment what-batching
 
 The last line is the control: stage 2 on one machine with {cores large-machine} cores, against {cores 10} at stage 10. It serves {capacity large-machine}, and sells {sale large-machine}.
 {no sale large-machine}This recording has no large machine to compare with, so it does not show that distribution beats scaling up.
-Scaling up wins while one machine carries the load: it pays for no remote calls, keeps one transaction, and has no core that waits in the wrong machine. Only distribution survives the loss of a machine, separates releases, and grows beyond the largest machine.
+Scaling up wins while one machine carries the load: it pays for no remote calls, keeps one transaction, and lets every core do any work. Only distribution survives the loss of a machine, separates releases, and grows beyond the largest machine.
 
 If asked whether the monolith would win with the same batching: it may. Batching needs no distribution, but our monolith lacks it, so the fair comparison is stage 10 without batching.
 

@@ -6,8 +6,9 @@ import { saveResult } from './report/results-folder.js';
 import type { Report, Table } from './report/section.js';
 
 /**
- * Returns the action of a benchmark's command. The action measures, saves the result, and prints it as text or as JSON.
- * @param name of the file in bench/results; undefined saves nothing
+ * Returns the handler of a benchmark's CLI command. The handler runs `measure`, saves the result, and prints it as text
+ * or as JSON.
+ * @param name the name of the result file in bench/results. If it is undefined, the result is not saved.
  */
 export function benchAction<Options, Result>(
   name: string | undefined,

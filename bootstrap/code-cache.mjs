@@ -69,16 +69,17 @@ function compile(url, name) {
  * Node 20.20.2 accepts the bytecode of 20.20.0, and then crashes (https://github.com/nodejs/node/issues/62781).
  */
 function describeRuntime() {
-  // A distribution can patch Node without changing its version, so the executable file is part of the identity. That
-  // file is missing if an upgrade has just removed it.
+  // A distribution can patch Node without changing its version, so the result includes the size and modification time
+  // of the Node executable. The executable is missing if an upgrade has removed it while this process runs.
   const program = statSync(process.execPath, { throwIfNoEntry: false });
   const build = [program?.size, Math.floor(program?.mtimeMs / 1_000)];
   return [process.version, process.versions.v8, process.platform, process.arch, ...build].join(' ');
 }
 
 /**
- * A cache file begins with one checksum of the runtime, the source and the bytecode. V8 itself compares only the length
- * of the source, and would crash on damaged bytecode. Each program has one file, so a new cache replaces the stale cache.
+ * Returns the cached bytecode, or undefined if it is missing, stale or damaged. A cache file begins with one checksum
+ * that covers the Node build, the source and the bytecode. V8 itself compares only the length of the source, and would
+ * crash on damaged bytecode. Each program has a single cache file, so a new cache overwrites the stale cache.
  */
 function readCache(path, key) {
   try {

@@ -23,15 +23,17 @@ const commonOptions = {
   logLevel: 'silent',
 };
 
-/** Makes the served page smaller by two changes to the imports of its sources. */
+/** An esbuild plugin that rewrites imports to shrink the page that the console's server delivers. */
 const smallerPage = {
   name: 'smaller-page',
   setup: ({ onLoad }) =>
     onLoad({ filter: /console[\\/]page[\\/].*\.tsx?$/ }, ({ path }) => {
-      // esbuild's `define` replaces only undeclared names. With a constant, it drops the code of the exported page.
+      // Remove the import of `isExported`, because esbuild's `define` replaces only undeclared names. `isExported` then
+      // becomes the constant `false`, and esbuild drops the code that only the page of `console --export` needs.
       const text = readFileSync(path, 'utf8').replace(/^import \{ isExported \} from .*$/m, '');
-      // esbuild makes one chunk for each set of importers. If every screen imports the whole shell, which is loaded
-      // anyway, the shell is one chunk instead of a dozen that compress badly.
+      // Make every screen import the whole shell (the page's frame in shell/), which the browser loads anyway. esbuild
+      // groups modules into chunks by the screens that import them. So the shell becomes one chunk, instead of a dozen
+      // small chunks that compress badly.
       const shell = `import ${JSON.stringify(join(root, source, 'shell/app.tsx'))};`;
       return { contents: path.endsWith('-screen.tsx') ? shell + text : text, loader: 'default' };
     }),
@@ -67,7 +69,10 @@ export async function bundlePage() {
   renameSync(join(root, next), join(root, target));
 }
 
-/** zlib's `memLevel` sets the size of its blocks, and the best size differs between files that mix code and Chinese text. */
+/**
+ * Compresses `contents` with several values of `memLevel`, and returns the smallest result. `memLevel` sets zlib's
+ * block size, and the best block size varies from file to file, because the files mix code and Chinese text.
+ */
 function smallestGzip(contents) {
   return [5, 6, 7, 8]
     .map((memLevel) => gzipSync(contents, { level: constants.Z_BEST_COMPRESSION, memLevel }))

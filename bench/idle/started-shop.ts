@@ -68,7 +68,10 @@ export async function withStartedShop<Result>(
 
 const loadSchema = z.object({ rates: z.object({ answered: z.number().positive() }) });
 
-/** Reads the output of `tristate load --json`. Its exit code is no guide, because a rejected request also fails it. */
+/**
+ * Returns the responses per second from the output of `tristate load --json`. The command's exit code cannot tell
+ * whether the load ran, because the command also exits with an error if the shop has rejected a request.
+ */
 export function responsesPerSecondOf(output: string): number {
   const load = loadSchema.safeParse(output.startsWith('{') ? JSON.parse(output) : undefined).data;
   if (load === undefined) throw new Failure(`The load got no responses:\n${output}`);

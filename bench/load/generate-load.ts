@@ -7,7 +7,7 @@ export interface LoadPlan {
   readonly clients: number;
   /** Duration of the measurement. A short warm-up comes first. */
   readonly seconds: number;
-  /** The clients are distributed over these customers. Each client repeats the path of its customer. */
+  /** The clients are distributed over these customers. A client sends every request to its customer's URL `path`. */
   readonly customers: readonly { readonly token: string; readonly path: string }[];
   readonly headers?: Readonly<Record<string, string>>;
   /** If given, each request is a POST with a random one of these bodies and a new idempotency key. Otherwise it is a GET. */
@@ -20,8 +20,8 @@ export interface LoadResult {
   readonly p50Ms: number;
   readonly p99Ms: number;
   /**
-   * Number of responses by status, including the warm-up; `lost` for a connection that broke before the
-   * response.
+   * Number of responses by HTTP status, including the warm-up. The key `lost` counts the requests whose connection
+   * broke before the response.
    */
   readonly statuses: Readonly<Record<string, number>>;
   /** Number of successful GET requests by their header X-Read-From. */

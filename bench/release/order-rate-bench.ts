@@ -3,11 +3,11 @@ import { responsesPerSecondOf, withStartedShop, type StartedShop } from '../idle
 import { describeMachine } from '../report/machine.js';
 import { buildVersions, measureAlternately, type Comparison } from './versions.js';
 
-/** The last release that knows one PostgreSQL cluster only. */
+/** The commit of the last release that always keeps all databases in one PostgreSQL cluster. */
 const release = '7acfcf37';
 const plan = { customers: 32, warmUpSeconds: 12, seconds: 15 };
 
-/** The figures are orders a second. */
+/** Each measurement in `rounds` is a rate in orders per second. */
 export type OrderRateResult = Comparison<number> & typeof plan;
 
 export async function benchOrderRate(

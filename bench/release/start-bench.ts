@@ -17,7 +17,7 @@ import { buildVersions, measureAlternately, type Comparison } from './versions.j
 const release = '7acfcf37';
 const startTimeoutMs = 180_000;
 
-/** A build, and the state folder in which its shop starts again and again. */
+/** One of the two compared versions: the folder of its build, and the state folder that all its starts reuse. */
 interface Side {
   readonly root: string;
   readonly stateFolder: string;

@@ -11,7 +11,10 @@ import { gridOf, type Section } from './section.js';
 
 const recording = join(repositoryRoot, 'tools/console/page/recorded/evolution.json');
 
-/** Returns the section with the measured capacity of each stage. Its data is the recording that the console shows too. */
+/**
+ * Returns the section of docs/results.md with the measured capacity of each stage. It reads evolution.json, the
+ * recorded measurements that the web console also shows.
+ */
 export function capacitySection(): Section {
   const section = {
     title: 'Capacity of the stages',

@@ -23,7 +23,10 @@ const caseColumns: Columns<Row> = {
   clients: ({ clients }) => clients,
 };
 
-/** The costs of one order, with the protocol's minimum in brackets. Concurrent orders share flushes. */
+/**
+ * The costs of one order, with the protocol's minimum in parentheses. The measured WAL flushes can be below that
+ * minimum, because one flush can commit several concurrent orders.
+ */
 const costColumns: Columns<CommitFigures> = {
   messages: (one) => `${one.perOrder.messages.toFixed(1)} (${minCosts[one.case].messages})`,
   'log writes': (one) => one.perOrder.logWrites.toFixed(2),

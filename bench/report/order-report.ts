@@ -71,8 +71,9 @@ export function orderTable(result: OrderBenchResult): Table {
 }
 
 /**
- * Returns the highest rate that PostgreSQL alone has reached in this case, at any number of connections. PostgreSQL slows
- * down with many connections, so comparing the shop with that lower rate would make the shop look too good.
+ * Returns the highest rate that PostgreSQL has reached without the shop in the benchmark case `name`, at any number of
+ * connections. PostgreSQL slows down with many connections, so its rate at the shop's number of connections would be a
+ * baseline that makes the shop look too good.
  */
 function bestLimit(orders: readonly OrderFigures[], name: OrderFigures['case']): number {
   return Math.max(...orders.filter((one) => one.case === name).map(({ limitPerSecond }) => limitPerSecond));

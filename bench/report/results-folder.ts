@@ -5,7 +5,10 @@ import type { Section } from './section.js';
 
 const resultsFolder = join(repositoryRoot, 'bench/results');
 
-/** Stores the result of a benchmark in the repository, without the long lists `loads`, which no table reads. */
+/**
+ * Stores the result of a benchmark in the repository. It omits every field named `loads` (the detailed load of each
+ * machine), because these lists are long and no table reads them.
+ */
 export function saveResult(name: string, result: unknown): string {
   mkdirSync(resultsFolder, { recursive: true });
   const path = join(resultsFolder, `${name}.json`);

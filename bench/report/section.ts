@@ -16,7 +16,7 @@ export interface Grid {
 }
 
 export interface Table extends Grid {
-  /** What was done, and what the columns mean. */
+  /** Text that explains how the table's values were measured, and what its columns mean. */
   readonly method: string;
 }
 
@@ -95,7 +95,10 @@ export function describeMachineOf({ machine }: { readonly machine: Machine }): s
   return `${origin.machine}; ${origin.peers}\n${run}`;
 }
 
-/** Returns a warning if a case got responses with another status than `expected`. @param others counts by status */
+/**
+ * Returns a warning if the benchmark case `name` got responses with an HTTP status other than `expected`.
+ * @param others the number of responses with each unexpected status
+ */
 export function warnOfAnswers(
   name: string,
   expected: number,

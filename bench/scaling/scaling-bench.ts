@@ -13,7 +13,10 @@ const maxInstances = 4;
  * smaller batches, so the database primary would do more work per order.
  */
 const customersPerInstance = 32;
-/** The primary needs a while to open connections and prepare statements, and to finish the work of the warm-up. */
+/**
+ * Duration of an unmeasured load before each run. The database primary needs this time to open connections, to prepare
+ * statements, and to finish the work that the warm-up has left behind.
+ */
 const settleSeconds = 20;
 const loads = [
   {

@@ -18,9 +18,12 @@ export interface Throughput {
   readonly method: QuotaMethod;
   /** The share of its quota that each machine used, by the machine's name. The busiest machine is first. */
   readonly busyPercent: Readonly<Record<string, number>>;
-  /** The same machines in detail. Only --json has this field; `saveResult` leaves it out. */
+  /** The detailed load of each machine in `busyPercent`. Only the output of --json has it; `saveResult` omits it. */
   readonly loads?: readonly MachineLoad[];
-  /** Of this computer. Without idle cores, the machines are not the only limit. */
+  /**
+   * The idle cores of the computer that runs all simulated machines. If no core is idle, this computer limits the
+   * throughput too, and not only the machines' CPU quotas.
+   */
   readonly idleCores: number;
 }
 

@@ -42,7 +42,8 @@ async function compare(
       await ClosedLoop.open(without, weights),
       await ClosedLoop.open(withReplicas, weights, headers),
     ] as const;
-    // The first load warms up the code of all kinds of requests, except the code that handles sessions.
+    // The first load contains all kinds of requests, so later loads need only a short warm-up. A load with `X-Session`
+    // needs a long warm-up too, because the first load does not run the code that handles sessions.
     const warmUp = index === 0 || hasSession ? 2 * warmUpSeconds : warmUpSeconds / 3;
     for (const loop of loops) await progress.step('warm-up', () => loop.warmUp(warmUp));
     for (let run = 0; run < runs; run++)

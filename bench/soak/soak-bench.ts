@@ -12,9 +12,9 @@ import { SteadyOrders } from './steady-orders.js';
 
 export interface SoakOptions {
   readonly stage: number;
-  /** Seconds. */
+  /** Length of the run, in seconds. */
   readonly duration: number;
-  /** Seconds. */
+  /** The shop's setting `orders.retention`, in seconds. */
   readonly retention: number;
   /** Orders per second. */
   readonly rate: number;

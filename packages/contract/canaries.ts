@@ -4,13 +4,16 @@ import { fullWeight } from '#protocols/balancing/strategy.js';
 import type { Target } from '#protocols/balancing/target.js';
 import type { Pulse } from './console/pulse.js';
 
-/** The defaults of `services.NAME.canary`. _canaries.tpl has the same numbers. */
+/** The defaults of the Helm values `services.NAME.canary`. The chart's _canaries.tpl has the same numbers. */
 export const canaryDefaults = { replicas: 1, percent: 10 } as const;
 
-/** Returns the name of a service's canaries. Each instance adds its number, as in `account-canary-1`. */
+/** Returns the name prefix of a service's canaries. Each instance appends its number, as in `account-canary-1`. */
 export const canaryName = (service: string): string => `${service}-canary`;
 
-/** Returns `0.4.0`, or for a canary also the share of its service's requests: `0.4.0+wrong (canary, 10 %)`. */
+/**
+ * Formats an instance's version, such as `0.4.0`. For a canary, it appends the percentage of the service's requests
+ * that go to canaries: `0.4.0+slow (canary, 10 %)`.
+ */
 export function describeVersion({
   version = '',
   canaryPercent,

@@ -106,11 +106,14 @@ export const evolveRunSchema = z.object({
   failedRequests: z.record(z.string(), z.int()).optional(),
   /** Orders at the end: those of this run that a timeout has rejected, and all that are PENDING. */
   orders: z.object({ aborted: z.int(), pending: z.int() }).optional(),
-  /** Whether smoke-test orders have reached every database at the end of the run. */
+  /** True if the shop could write to every database at the end of the run. `evolve` checks this with test orders. */
   canWrite: z.boolean().optional(),
-  /** The state of the servers at the end of the run. The run fails if it differs from the recorded state of `stage`. */
+  /**
+   * The state of the PostgreSQL servers at the end of the run. The run fails if this state differs from the
+   * configuration that the launcher has recorded for `stage`.
+   */
   servers: serversSchema.optional(),
-  /** The command that opens the data of `stage` after a stop. */
+  /** The `tristate up` command that starts the shop again with the data of `stage`, after the shop was stopped. */
   upCommand: z.string().optional(),
   /** Lines that name the other stages with data, and the commands that open them. */
   otherData: z.array(z.string()).optional(),
@@ -149,7 +152,7 @@ export const deleteOldReplySchema = z.union([
     ownObjects: z.array(z.string()).optional(),
     /** Messages for the user: one for each database or cluster that was kept, with the reason or with its new name. */
     kept: z.array(z.string()).optional(),
-    /** As in a run. */
+    /** Lines that name the other stages with data, each with the command that starts the shop with that data. */
     otherData: z.array(z.string()).optional(),
   }),
 ]);

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 
 export const releaseRequestSchema = z.discriminatedUnion('action', [
-  /** `values` are values of the chart. They may set only `services.NAME.canary` and `services.NAME.program`. */
+  /** `values` are Helm chart values. They may set only `services.NAME.canary` and `services.NAME.program`. */
   z.strictObject({ action: z.literal('start'), values: z.record(z.string(), z.unknown()) }),
   /** Without a `service`, the action applies to every service that has something to promote or to roll back. */
   z.strictObject({ action: z.enum(['promote', 'rollback']), service: z.string().optional() }),
@@ -10,7 +10,7 @@ export const releaseRequestSchema = z.discriminatedUnion('action', [
 export type ReleaseRequest = z.infer<typeof releaseRequestSchema>;
 
 export const releaseReplySchema = z.object({
-  /** The instances of the services that the request has named, as they run afterwards. */
+  /** The instances of the services that the request applied to, in their state after the action. */
   instances: z.array(
     z.object({
       name: z.string(),

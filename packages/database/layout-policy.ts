@@ -5,7 +5,10 @@ export interface LayoutPolicy {
    * databases keep their parts.
    */
   readonly failsOverAlone: boolean;
-  /** True if all services count the same epochs, so that a new epoch of this database ends the coordinator's term. */
+  /**
+   * True if all databases fail over together, and so have the same epoch (a number that grows with each failover). A
+   * service that sees a new epoch of its own database then knows that the coordinator's term has ended.
+   */
   readonly sharesEpochs: boolean;
   /** True if one position in the write-ahead log covers the writes of all services. */
   readonly sharesPositions: boolean;

@@ -1,7 +1,7 @@
-/** A name is close if at most one of this many characters was typed wrong. */
+/** A name counts as close to the typed word if there is at most one typo for every `charactersPerError` characters. */
 const charactersPerError = 4;
 const maxErrors = 3;
-/** Any two shorter words differ in few characters, so their distance says nothing. */
+/** A word shorter than this gets no suggestion, because it is within a few edits of any other short word. */
 const minLength = 3;
 const maxSuggestions = 3;
 
@@ -30,7 +30,7 @@ export function hintFor(
     : `choose from ${[...new Set(names)].join(', ')}`;
 }
 
-/** Returns the same hint as a sentence of its own. */
+/** Returns the hint of `hintFor` as a full sentence, with a capital letter and final punctuation. */
 export function hintSentenceFor(typed: string, names: readonly string[]): string {
   const hint = hintFor(typed, names);
   return hint.charAt(0).toUpperCase() + hint.slice(1) + (hint.endsWith('?') ? '' : '.');

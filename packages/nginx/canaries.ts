@@ -1,7 +1,8 @@
 /**
- * The canaries of a service have an upstream of their own, and nginx draws one of the two upstreams for each request.
- * Weights in a single upstream would not keep the share: `least-conn` prefers an idle canary whatever its weight, and
- * the hash strategies divide clients instead of requests.
+ * The canaries of a service have their own nginx upstream. For each request, nginx chooses at random between that
+ * upstream and the upstream of the stable instances. Weights in a single upstream would not give the canaries their
+ * configured share of the requests: `least-conn` prefers an idle canary whatever its weight, and the hash strategies
+ * distribute clients instead of requests.
  */
 import { splitCanaries } from '#protocols/balancing/target.js';
 import { upstreamLines, type UpstreamOptions, type UpstreamServer } from './upstream.js';
@@ -10,7 +11,7 @@ type Upstreams = ReadonlyMap<string, readonly UpstreamServer[]>;
 
 const isUp = ({ down }: UpstreamServer): boolean => down !== true;
 
-/** Returns the name of the variable that holds the upstream which nginx has drawn for a request to `service`. */
+/** Returns the name of the nginx variable that holds the upstream (canary or stable) chosen for a request. */
 export const drawnUpstream = (service: string): string => `$upstream_of_${service.replaceAll('-', '_')}`;
 
 /**

@@ -1,10 +1,11 @@
 /**
  * Without a control plane, nginx excludes an instance for a moment after a failure, and it counts a slow response as a
  * failure. If all instances are sometimes slow, it therefore excludes all of them, and answers 502 ("no live
- * upstreams"). The fallback passes such a request to a second upstream with the same instances, which excludes none.
+ * upstreams"). The fallback passes such a request to a second upstream, which has the same instances but never excludes
+ * any of them.
  *
- * `backup` servers cannot do this: nginx does not support them under the hash and random strategies, and under round
- * robin it would give a frozen instance a full share.
+ * Listing the instances again as `backup` servers would not work: nginx does not support backups under the hash and
+ * random strategies, and under round robin a frozen instance would get as many requests as a healthy instance.
  */
 import { upstreamLines, type UpstreamServer } from './upstream.js';
 

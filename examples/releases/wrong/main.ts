@@ -14,8 +14,8 @@ async function inTransaction<Result>(sql: Sql, work: (session: Session) => Promi
     await session.command(end);
     return result;
   };
-  // The bug: these two lines should end with COMMIT and with RELEASE. A saga passes the pool of connections, and 2PC and
-  // 3PC pass a connection with an open transaction.
+  // The bug: the first `ROLLBACK` below should be `COMMIT`, and the second should be `RELEASE`. There are two cases,
+  // because `sql` is the connection pool in a saga, but a connection with an open transaction in 2PC and 3PC.
   if ('session' in sql) return (sql as PrimaryAccess).session((session) => run(session, 'BEGIN', 'ROLLBACK'));
   return run(sql as Session, 'SAVEPOINT debit', 'ROLLBACK TO debit');
 }

@@ -65,7 +65,10 @@ export interface CapacityCell {
   /** Requests per second: of each shop, and their spread. */
   readonly rates: readonly number[];
   readonly rate: Spread;
-  /** The medians of the lower and the upper ends of the searches' ranges. Absent in recordings of earlier releases. */
+  /**
+   * The range in which the capacity lies, in requests per second. Each measured shop gives one range: `min` is the
+   * median of their lower ends, and `max` of their upper ends. Absent in recordings of earlier releases.
+   */
   readonly range?: { readonly min: number; readonly max: number };
   /**
    * The bottleneck in a word: `app`, `database`, `app + DB`, `primary`, `replicas`, or a service. `computer`: the one that

@@ -9,7 +9,7 @@ export interface ShippedExperiment {
   readonly about?: string;
   readonly zh?: { readonly question?: string; readonly about?: string };
   readonly text: string;
-  /** The file runs only as `tristate run NAME -- COMMAND`, so the console does not offer it. */
+  /** True if the experiment needs a command (`tristate run NAME -- COMMAND`), so the console does not offer it. */
   readonly needsCommand?: true;
 }
 

@@ -4,9 +4,12 @@ import type { Counts } from './pulse.js';
 /** The result of `tristate run`. */
 export interface ExperimentReport {
   readonly question: string;
-  /** The file's answer if the expectations hold. Otherwise, a sentence on the winner, the failure or the doubt. */
+  /**
+   * The answer to `question`. If the expectations hold, it is the answer that the experiment file provides. Otherwise
+   * it is a generated sentence that says which variant won, what failed, or why the result is in doubt.
+   */
   readonly answer: string;
-  /** The same in Chinese, for the console. It is English if the file has only an English answer. */
+  /** `answer` in Chinese, for the console. It is in English if the experiment file's answer has no translation. */
   readonly zh: { readonly answer: string };
   readonly about?: string;
   readonly file: { readonly name: string; readonly text: string };
@@ -28,7 +31,10 @@ export interface ExperimentReport {
 export interface CapacityReport {
   /** Requests per second. */
   readonly rate: number;
-  /** The rates between which the probes of the search place the capacity. Absent in reports of earlier releases. */
+  /**
+   * The range in which the capacity lies, in requests per second, as found by loading the shop at several rates. `max`
+   * is null if the shop served the highest rate that was tried. Absent in reports of earlier releases.
+   */
   readonly range?: { readonly min: number; readonly max: number | null };
   readonly bottleneck: string;
 }
@@ -55,7 +61,7 @@ export interface TrialReport {
   readonly capacity?: CapacityReport;
   /** The CPU quotas, and what enforces them, as a sentence. Absent for a shop without quotas. */
   readonly machines?: string;
-  /** The versions of the instances, as a sentence. Absent if all instances ran the same version throughout. */
+  /** A sentence that lists the instances' software versions. Absent if all ran the same version throughout. */
   readonly versions?: string;
   /** null: the shop did not respond to the check. */
   readonly invariants: {
@@ -70,13 +76,16 @@ export interface TrialReport {
   /** Reasons why the figures may not answer the question. */
   readonly doubts: readonly Doubt[];
   /**
-   * Only in a doubtful trial whose timeline steps, such as a kill, took effect, and in which enough requests were
-   * answered.
+   * Set only if the trial has `doubts` but has still tested something: its timeline steps, such as a kill, took effect,
+   * and enough requests were answered.
    */
   readonly idleEstimates?: IdleEstimates;
   /** An order that a fault has hit. */
   readonly order?: { readonly id: string; readonly events: readonly ProtocolEvent[] };
-  /** Only for `tristate run FILE -- COMMAND`. `course.marks` has the same span, with the verb `command`. */
+  /**
+   * Set only for `tristate run FILE -- COMMAND`. The period in which the command ran is also in `course.marks`, as an
+   * entry with the verb `command`.
+   */
   readonly command?: CommandReport;
 }
 
@@ -86,7 +95,7 @@ export interface CommandEnd {
   readonly signal: string | null;
 }
 
-/** The user's command. Its times count from the start of the measurement. */
+/** The COMMAND of `tristate run FILE -- COMMAND`. `fromMs` and `toMs` count from the start of the measurement. */
 export interface CommandReport extends CommandEnd {
   readonly line: string;
   readonly fromMs: number;
@@ -107,9 +116,15 @@ export interface TimeSeries {
   readonly durationMs: number;
   readonly binMs: number;
   readonly outcomes: Readonly<Record<keyof Counts, readonly number[]>>;
-  /** The successes that are confirmed orders which the shop lost later. Absent if no order was lost. */
+  /**
+   * For each bin, the number of orders that the shop confirmed and later lost. They also count as successes in
+   * `outcomes`. Absent if no order was lost.
+   */
   readonly lost?: readonly number[];
-  /** The successes that are confirmed orders which still exist, but break an invariant. Absent if there are none. */
+  /**
+   * For each bin, the number of confirmed orders that still exist, but break an invariant. They also count as successes
+   * in `outcomes`. Absent if there are no such orders.
+   */
   readonly damaged?: readonly number[];
   /**
    * The orders that each primary confirmed, in bins by the time of the response, with the oldest primary first. The
@@ -144,7 +159,7 @@ export interface StepMark {
   readonly acted: boolean;
   /** `clock`: the offset that each process has reported. */
   readonly offsetsMs?: Readonly<Record<string, number>>;
-  /** `repair`: the number of orders that it has completed or undone. */
+  /** Set only for the verb `repair`: the number of orders that the step has completed or undone. */
   readonly repairedOrders?: number;
 }
 
@@ -160,23 +175,33 @@ export interface Doubt {
   readonly text: string;
 }
 
-/** Estimates of the counts that a slow trial would have had on an idle machine. */
+/** For a trial that ran slowly on a busy machine: estimates of what it would have measured on an idle machine. */
 export interface IdleEstimates {
-  /** True if the load left on time, and the shop answered it promptly until the first step of the timeline. */
+  /**
+   * True if the load generator sent its requests on schedule, and few requests were slow or shed before the first step
+   * of the timeline.
+   */
   readonly keptUp: boolean;
-  /** True if, in addition, every step of the timeline began and ended on time. */
+  /** True if `keptUp` is true, and every step of the timeline also began and ended on time. */
   readonly wasOnSchedule: boolean;
-  /** By the key of each figure. A figure that depends on timing, or has too few answered requests, is absent. */
+  /**
+   * Maps a figure's key (`FigureReport.key`) to its estimate. A figure has no estimate if it measures speed, such as a
+   * latency or the capacity, or if too few of its requests were answered.
+   */
   readonly figures: Readonly<Record<string, IdleEstimate>>;
 }
 
 export interface IdleEstimate {
   /**
-   * The value as if a request had succeeded whenever it timed out or was shed for no reason in the experiment's
-   * timeline.
+   * The best estimate of the figure. A figure that counts successes or failures is computed as if the requests that
+   * were shed or timed out had succeeded. A timeout remains a failure only if `keptUp` is true and a step of the
+   * timeline, such as a kill, explains the timeout.
    */
   readonly adjusted: number;
-  /** The range of the value, given every request that the slow machine may have affected. null: there is no limit. */
+  /**
+   * `min` and `max` bound the value on an idle machine. They allow for every request that the slow machine may have
+   * affected. `max` is null if there is no upper bound.
+   */
   readonly min: number;
   readonly max: number | null;
 }
@@ -202,7 +227,10 @@ export interface FigureReport {
   readonly better?: 'lower' | 'higher';
   /** In the order of the variants. null: a round has no value. */
   readonly spreads: readonly (Spread | null)[];
-  /** A doubt about a trial applies to this figure. For example, a busy machine spoils latencies, but few counts. */
+  /**
+   * True if the problem behind a trial's `doubts` may have changed this figure. For example, a busy machine distorts
+   * all latencies, but leaves most counts unchanged.
+   */
   readonly isDoubtful?: true;
   /** The variant whose worst round beats the best round of every other one. */
   readonly winner: string | null;

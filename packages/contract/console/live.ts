@@ -18,9 +18,9 @@ export interface ShopNode {
   readonly state: NodeState;
   /** Time since the last response; 0 while it responds. */
   readonly silentMs: number;
-  /** Only of a service that has responded. */
+  /** The software version. Set only for an instance of a service, and only after the instance has responded. */
   readonly version?: string | undefined;
-  /** Only of a canary: the share of its service's requests that all canaries get together. */
+  /** Set only for a canary: the percentage of its service's requests that all canaries get together. */
   readonly canaryPercent?: number | undefined;
   readonly inFlight?: number;
   /** Mean duration of the requests since the last frame; absent without a request. */
@@ -30,7 +30,10 @@ export interface ShopNode {
   /** Its machine during the last second. Absent without a CPU quota. */
   readonly machine?: MachineLoad & { readonly method: QuotaMethod };
   readonly role?: NodeRole;
-  /** The lease of a primary or former primary. It is `valid` while at least one process would write to this server. */
+  /**
+   * The lease of a primary or former primary. It is `valid` while at least one responding process considers it valid,
+   * because that process still sends its writes to this server.
+   */
   readonly lease?: LeaseState;
   /** Synchronous mode of a PostgreSQL server's cluster. Absent while no database failover responds. */
   readonly synchronous?: SynchronousMode;

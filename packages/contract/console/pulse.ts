@@ -26,9 +26,9 @@ export type LeaseState = (typeof leaseStates)[number];
  */
 export const pulseSchema = z.object({
   name: z.string(),
-  /** As in the list of members. Absent in version 0.4 and earlier. */
+  /** The software version, which the process also sends in its heartbeats. Absent in version 0.4 and earlier. */
   version: z.string().optional(),
-  /** Only of a canary: the share of its service's requests that all canaries get together. */
+  /** Set only for a canary: the percentage of its service's requests that all canaries get together. */
   canaryPercent: z.number().optional(),
   /** Start time of the process. Another value means that all counters have begun anew. */
   startedAtMs: z.int(),

@@ -1,6 +1,9 @@
 import { z } from 'zod';
 
-/** The largest value of `maxGids`. That many ids make a response of about 40 MB for each violated invariant. */
+/**
+ * Upper limit of the query parameter `maxGids`. With that many transaction ids, the response grows by about 40 MB for
+ * each violated invariant.
+ */
 export const maxRequestedGids = 1_000_000;
 
 export const invariantsQuerySchema = z.strictObject({

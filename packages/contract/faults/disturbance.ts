@@ -30,7 +30,7 @@ export const clockOffsetRange = 'an offset with its unit, such as -30s or +8h, f
 
 export const slowFields = { forMs, byMs, share };
 export const failFields = { forMs, share };
-/** With `from`, only the links to these processes are delayed. */
+/** If `from` is set, only the network links to the processes in `from` are delayed. */
 export const delayFields = { forMs, byMs, from: names.min(1).optional() };
 /** Without `from`, the process is cut off from all others. */
 export const cutFields = { forMs, from: names.min(1).optional() };

@@ -17,6 +17,7 @@ export function newHmac(key: Buffer): (message: Buffer) => Buffer {
 }
 
 function sha256(...parts: Uint8Array[]): Buffer {
-  // A digest as a string is copied into Node's buffer pool. That is faster than the allocation of a digest as a buffer.
+  // Ask `hash` for a string, which `Buffer.from` copies into Node's preallocated buffer pool. That is faster than
+  // asking for a buffer, because `hash` would allocate new memory for it.
   return Buffer.from(hash('sha256', Buffer.concat(parts), 'binary'), 'binary');
 }

@@ -31,11 +31,11 @@ export interface UsedTable {
   readonly database: string;
   /** True if a new shop has this table. Any other table belongs to the coordinator, an added service or the user. */
   readonly isOfShop: boolean;
-  /** For example `orders in shop_order_1`. */
+  /** Names the data and its database for the user, for example `payments in shop_account`. */
   readonly description: string;
 }
 
-/** Describes the data that customers have added to these databases, for example `orders in shop_order_1`. */
+/** Describes the data that customers have added to these databases, for example `payments in shop_account`. */
 export async function findCustomerData(
   connections: Connections,
   databases: readonly string[],

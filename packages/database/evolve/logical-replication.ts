@@ -8,8 +8,9 @@ import { columnList, type CopyPlan } from './copy-plan.js';
 const prefix = 'evolve_';
 
 /**
- * A table with one counter for each source, which is replicated with the data. Commits are replicated in order, so a
- * target that has the counter's latest value also has all earlier commits.
+ * A table that shows whether a target has caught up. It has one counter for each source, and is replicated with the
+ * data. To check, `evolve` increments the counter in the source, and waits for the new value in the target. Commits are
+ * replicated in order, so the target then also has all earlier commits.
  */
 const marks = 'evolve_copy.marks';
 

@@ -22,7 +22,10 @@ export interface NewShop {
   readonly defaults: ReadonlyMap<string, string>;
 }
 
-/** A checksum of the products that ignores sales, and the products that are generated for a larger catalogue. */
+/**
+ * A checksum of the product catalogue. Sales do not change it, because it uses the sum of the available, reserved and
+ * sold stock. It skips the products that were generated for a larger catalogue, unless their total stock has changed.
+ */
 export const catalogueChecksum = `
   SELECT coalesce(sum(hashtextextended((sku, name, price_minor, initial, available + reserved + sold)::text, 0)), 0)::text AS checksum
   FROM inventory.products WHERE sku !~ '^${extraSkuPrefix}[0-9]{5}$' OR available + reserved + sold <> initial`;

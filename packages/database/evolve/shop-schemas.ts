@@ -25,7 +25,7 @@ export async function dropShopSchemas(
   const lost = before.filter((one) => !expected.has(describeObject(one)));
   await connections.query(database, lost.length === 0 ? 'COMMIT' : 'ROLLBACK');
   if (lost.length === 0) return [];
-  // The columns and indexes of a table are not listed if the table itself is.
+  // If a whole table would be dropped, the message names only the table, and not its columns and indexes.
   const named = lost.filter(({ parent }) => !lost.some(({ name }) => name === parent));
   return [
     `Kept the shop's schemas in ${database}, because dropping them would also drop ${named.map(describeObject).join(', ')}.`,

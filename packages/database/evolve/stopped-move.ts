@@ -1,6 +1,7 @@
 /**
- * Moves the data to a later stage in Kubernetes, where the chart runs this code in a Job. The Job keeps no record
- * outside of the databases: the move counts as switched once every source has a write block.
+ * Moves the data to a later stage in Kubernetes, where the chart runs this code in a Job. The Job stores its progress
+ * only in the databases: once every source database has a write block (write-block.ts), the move has "switched" to the
+ * target databases, and is never undone.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { requireEqual } from './compare.js';

@@ -7,7 +7,7 @@ import { sqlState } from '../postgres/sql-state.js';
 import type { Connections } from './connections.js';
 import { tableList, type CopyPlan } from './copy-plan.js';
 
-/** Users' databases contain this name and the name of the setting below, so neither may change. */
+/** Existing user databases contain this schema name and the setting name in `bypassWriteBlock`. Rename neither. */
 const schema = 'evolve_fence';
 
 /** A session with this setting bypasses the write block. */
@@ -24,8 +24,8 @@ export function lockSources(holder: Connections, plan: CopyPlan, timeoutMs: numb
 }
 
 /**
- * Takes the locks that `openTargets` needs. A long read could delay them, so they are taken before the switch, while
- * the pause can still be abandoned.
+ * Takes the locks that `openTargets` needs. A long read could delay these locks. So they are taken before the shop
+ * switches to the targets, while `evolve` can still give up and resume the paused requests on the sources.
  */
 export function lockTargets(holder: Connections, plan: CopyPlan, timeoutMs: number): Promise<void> {
   return holder.inEach(plan.targets, (target) => lockSql(plan, target, 'ACCESS EXCLUSIVE', timeoutMs));

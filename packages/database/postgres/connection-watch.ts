@@ -16,8 +16,8 @@ interface ConnectionWatchOptions {
   /** The password is not used. */
   readonly connectionString: string;
   /**
-   * How many probes may fail in a row before `isRefusing` becomes true. The latest probe is not counted, because it may
-   * still be in flight.
+   * The number of consecutive failed probes that is tolerated. One more failure makes `isRefusing` true. The latest
+   * probe never counts as failed, because it may still be in flight.
    */
   readonly maxFailedProbes: number;
   /** Additional SQLSTATEs with which the server may reject a probe without the probe counting as failed. */

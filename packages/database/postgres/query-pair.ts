@@ -28,7 +28,7 @@ export function queryPair<First, Second>(
   });
 }
 
-/** pg returns an array of results if a query gets more than one. */
+/** A query that executes two statements. pg then passes an array with both results to the query's callback. */
 class PairQuery extends pg.Query {
   // pg's constructor creates `name` and `queryMode`. Class fields would redefine both properties, which is slow in V8.
   declare name: string | undefined;

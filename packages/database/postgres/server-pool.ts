@@ -18,9 +18,10 @@ const connectTimeoutMs = 3_000;
 const maxSilenceMs = statementTimeoutMs + 2_000;
 
 export const plannerSettings = {
-  // Otherwise PostgreSQL plans a statement for a batch again at each use, which takes a third of its time.
+  // Otherwise PostgreSQL plans a batch statement again at each execution, which takes a third of the statement's time.
   plan_cache_mode: 'force_generic_plan',
-  // A plan outlives the size of its tables. One made for a few orders would read all of them under load.
+  // A cached plan is reused while its tables grow. A sequential scan that was planned for a few orders would later read
+  // the whole large table.
   enable_seqscan: 'off',
   // Before version 18, a scan that cannot be avoided would then seem expensive enough to be compiled.
   jit: 'off',
@@ -176,8 +177,8 @@ export class ServerPool {
         const socket = socketOf(client);
         socket.cork();
         const results = Promise.all([
-          // `queryPair` needs `around` to be prepared. The first use of a connection always runs it here, which prepares
-          // it.
+          // `queryPair` needs `around` to be a prepared statement. A new connection has no `last` result, so this line
+          // runs `around`, which prepares it.
           last !== undefined && canReuse(last) ? last : session.run(around, []),
           this.measured(config.name, noLeaseDeadline, () =>
             queryPair<Row, Around>(client, config, around.name),

@@ -71,8 +71,8 @@ export function judge(statuses: Iterable<ServerStatus>, knownEpoch: number, nowM
 }
 
 /**
- * Returns the state of a server's lease for the console, or undefined if the server does not claim to be a primary. A
- * lease whose renewals this process has not yet seen, as just after a promotion, is neither valid nor expired.
+ * Returns the state of a server's lease for the console, or undefined if the server does not claim to be a primary. It
+ * also returns undefined if this process has not yet seen a renewal of the lease, for example just after a promotion.
  */
 export function leaseStateOf(
   status: ServerStatus | undefined,

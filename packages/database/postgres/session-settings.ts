@@ -83,8 +83,8 @@ export const corrections: Readonly<Record<string, Correction>> = {
   synchronous_commit: ({ setting, source }, server) => {
     if (server === 'stand-alone') return setting === 'remote_apply' ? setting : 'on';
     const followsFailover = !roleOrDatabase.has(source) && ['on', 'remote_apply'].includes(setting);
-    // Once a session has its own value, it no longer follows the server when the synchronous mode changes. So such a
-    // session gets `remote_apply`, the strongest value, which is safe in every mode.
+    // A session that overrides `synchronous_commit` does not pick up the server's new value when the synchronous mode
+    // changes. So if an override is needed, use `remote_apply`, the strongest value, which is safe in every mode.
     return followsFailover ? undefined : 'remote_apply';
   },
 

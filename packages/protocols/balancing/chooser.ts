@@ -47,7 +47,10 @@ export class Chooser {
   private readonly stable: GroupChooser;
   private readonly canaries: GroupChooser;
   private canaryPercent = 0;
-  /** The requests that the canaries are behind their share, in hundredths of a request. Always between -100 and 100. */
+  /**
+   * How many more requests the canaries should have received so far to match their share, in hundredths of a request.
+   * Negative if they have received too many. Always between -100 and 100.
+   */
   private canaryCredit = 0;
 
   /** @param self name of the caller, which `ip-hash` uses instead of a client address */
@@ -67,7 +70,10 @@ export class Chooser {
     this.canaryPercent = percent;
   }
 
-  /** Address of the chosen instance; undefined if none is available. A group without one leaves the request to the other. */
+  /**
+   * Returns the address of the chosen instance, or undefined if no instance is available. If the chosen group (canary
+   * or stable) has no available instance, the other group gets the request.
+   */
   choose(choice: Choice): string | undefined {
     return this.isCanaryTurn(choice)
       ? (this.canaries.choose(choice) ?? this.stable.choose(choice))
@@ -84,14 +90,15 @@ export class Chooser {
     this.canaries.ended(address, end);
   }
 
-  /** Requests of this caller in flight at an instance. */
+  /** Returns the number of requests that this caller has in flight at the instance `address`. */
   inFlight(address: string): number {
     return this.stable.inFlight(address) + this.canaries.inFlight(address);
   }
 
   /**
-   * The credit keeps the canaries within one request of their share. The random draw avoids a fixed period, with which
-   * the canaries could get the same phase of every transaction.
+   * True if the next request goes to a canary. `canaryCredit` keeps the canaries within one request of their share. The
+   * choice is random, because a fixed pattern, such as every tenth request, could always give the canaries the same
+   * phase of a transaction, such as the commit.
    */
   private isCanaryTurn({ random }: Choice): boolean {
     if (this.canaryPercent === 0) return false;
@@ -102,7 +109,7 @@ export class Chooser {
   }
 }
 
-/** Applies one of the strategies to a group of instances. It ignores reports about other instances. */
+/** Applies a strategy to one group of instances. `begun` and `ended` ignore addresses outside the group. */
 class GroupChooser {
   private copies: readonly Copy[] = [];
   private byAddress: ReadonlyMap<string, Copy> = new Map();

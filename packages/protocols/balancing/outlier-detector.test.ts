@@ -10,9 +10,10 @@ const failsFrom =
     atMs > fromMs && atMs <= untilMs ? [10 - failed, failed] : [10, 0];
 
 /**
- * Heartbeats every 200 ms, each evaluated on its own. An ejected instance has no work.
+ * Simulates a heartbeat from each instance every 200 ms, and evaluates the detector after each heartbeat. An ejected
+ * instance reports no requests.
  * @param overloaded true if all instances report an overload, or the one-letter names of the instances that do
- * @returns the changes of the ejections that the detector has decided
+ * @returns each ejection and readmission with its time in seconds, such as `a out 1.2` and `a in 11.2`
  */
 function run(works: Work[], forMs: number, overloaded: boolean | string = false) {
   const detector = new OutlierDetector();

@@ -112,8 +112,8 @@ export class OutlierDetector {
     const all = [candidate, ...peers];
     const serving = peers.filter((peer) => !this.isEjected(peer.name));
     // While the service is overloaded, do not eject an instance that still serves some requests, because its peers
-    // could not take them over. As for nginx, the service counts as overloaded only if at least half of the instances
-    // report an overload, because any slow moment can cause a single report.
+    // could not take them over. The service counts as overloaded only if at least half of the instances report an
+    // overload, because a brief slowdown can cause a single report. `isServiceOverloaded` uses the same threshold.
     const overloaded = [candidate, ...serving].filter((one) => one.overloaded);
     if (2 * overloaded.length >= serving.length + 1 && !this.servesNothing(name)) return undefined;
     if (all.length - serving.length > ejection.maxEjectedShare * all.length) return undefined;

@@ -8,7 +8,7 @@ export interface Target {
   readonly weight: number;
   /** Share of the weight during the slow start of a new instance; absent afterwards. */
   readonly slowStartShare?: number;
-  /** Only of a canary: the share of its service's requests that all canaries get together, from 0 to 100. */
+  /** Set only for a canary: the percentage of its service's requests that all canaries get together, 0 to 100. */
   readonly canaryPercent?: number | undefined;
 }
 

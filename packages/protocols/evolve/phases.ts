@@ -5,7 +5,10 @@
 export const evolveMethods = ['live', 'stop-and-copy', 'unfenced'] as const;
 export type EvolveMethod = (typeof evolveMethods)[number];
 
-/** docs/design/evolve.md describes each phase. `switch` writes the record that is the point of no return. */
+/**
+ * docs/design/evolve.md describes each phase. `switch` records in evolve.json that the new stage has the current data.
+ * After that write, the step cannot be undone.
+ */
 export const evolvePhases = [
   'prepare',
   'stop',

@@ -32,8 +32,9 @@ export function choosePrimary(input: ChoiceInput): Choice {
   const { memory, command, leaseOverAtMs, nowMs } = input;
   if (nowMs < leaseOverAtMs) return nobody('the lease of the old primary is not over');
   const heard = [...input.seen.values()].filter((seen) => isHeard(input, seen));
-  // A replica that refuses connections cannot be promoted. In a synchronous mode it must still be compared, because it
-  // may be the only replica with an acknowledged write. If it is the furthest, no replica is chosen.
+  // A replica that refuses connections cannot be promoted. In a synchronous mode its log must still be compared with
+  // the other replicas' logs, because it may be the only replica with an acknowledged write. If its log is the most
+  // advanced, no replica is chosen.
   const replicas = heard.filter(
     ({ recovering, refusesConnections }) =>
       recovering && (refusesConnections !== true || memory.synchronous !== 'none'),

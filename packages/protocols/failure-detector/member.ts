@@ -23,7 +23,7 @@ export interface Heartbeat {
   /** Empty without a server of the RPC. */
   readonly rpcAddress: string;
   readonly version: string;
-  /** Only of a canary: the share of its service's requests that all canaries get together, from 0 to 100. */
+  /** Set only for a canary: the percentage of its service's requests that all canaries get together, 0 to 100. */
   readonly canaryPercent?: number | undefined;
   /** 0 to 1: used share of a core. */
   readonly load: number;

@@ -75,7 +75,7 @@ export interface MemberView {
   readonly slowStartShare: number;
   /** The member reports an overload. */
   readonly overloaded: boolean;
-  /** Only of a canary, from its heartbeats. */
+  /** Set only for a canary: the percentage of requests for its service's canaries, as its heartbeats report it. */
   readonly canaryPercent?: number | undefined;
 }
 

@@ -7,7 +7,7 @@ export interface Usable {
   readonly draining: boolean;
   /** It fails requests that others serve. */
   readonly ejected?: boolean | undefined;
-  /** Only of a canary. */
+  /** Set only for a canary: the percentage of its service's requests that all canaries get together. */
   readonly canaryPercent?: number | undefined;
 }
 

@@ -1,7 +1,8 @@
 /**
- * The value `orders.batching` for this process, which `runProcess` sets before the first request. All code that combines
- * the work of several orders reads this switch, so it also applies to added services.
+ * The setting `orders.batching` for this process, which `runProcess` stores here before the first request. All code
+ * that batches the work of several orders reads this flag, so it also applies to services that a user has added.
  *
- * Processes with different values work together, because a single order is a batch of size 1 on the wire and in the log.
+ * Processes with batching on and off can work together, because messages and log records represent a single order as a
+ * batch of size 1.
  */
 export const batching = { isEnabled: true };

@@ -44,7 +44,8 @@ export class AccountModule implements OnModuleInit {
   }
 
   onModuleInit(): void {
-    // The first handler also ends the prepared batches of version 0.1, which contain only debits.
+    // `debitAccount` must come first. The first handler also commits or aborts the prepared batches that version 0.1
+    // has left behind (see LegacyBatches), and these batches contain only debits.
     for (const handler of [debitAccount, withdraw, deposit]) this.participant.register(handler);
     this.audit.register('account', new AccountAudit(this.databases.account.database));
   }

@@ -134,7 +134,8 @@ export class ControlPlaneModule implements OnModuleInit, OnApplicationBootstrap,
   onApplicationBootstrap(): void {
     const { retentionMs = Infinity, invariantsIntervalMs = 0, peers, service } = this.config;
     const log = peers.has('coordinator') ? remoteRecords('coordinator', this.clients) : undefined;
-    // Below stage 10, every instance of the monolith or the order service has this module, and would repeat the check.
+    // Only a dedicated control-plane process runs the periodic check. Below stage 10, this module runs inside every
+    // instance of the monolith or the order service, and each instance would repeat the same check.
     if (service === 'control-plane' && invariantsIntervalMs > 0) {
       this.monitor = new InvariantMonitor({
         check: () => checkIfAvailable(this.books(), log),

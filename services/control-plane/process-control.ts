@@ -52,7 +52,10 @@ export class ProcessControl {
     this.coordinators = new Coordinators(clients, config.peers.get('coordinator') ?? []);
   }
 
-  /** Call this with each view of the members, so that faults, traces and settings also reach the canaries. */
+  /**
+   * Adds the current canaries to the targets, so that faults, traces and settings also reach them. Call it with each
+   * new list of the members.
+   */
   followCanaries(members: readonly MemberView[]): void {
     if (this.config.topology === undefined) return;
     this.topology = withCanaries(this.config.topology, members);

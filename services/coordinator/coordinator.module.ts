@@ -116,10 +116,11 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
       sql: this.database,
       term,
       isOver: () => this.database.members.epoch !== epoch,
-      // Attribute each write to its transaction, even if a participant's reply has triggered the write.
+      // Log and trace each write under its transaction's id and span, even if a participant's reply has triggered it.
       forRequest: (gid, write) =>
         runInScope({ correlationId: gid, span: tracer?.transactions.parentFor(gid) }, write),
-      // If all databases share a cluster, the participants notice a failover themselves, and need no request to wait.
+      // While a log write is stalled, ask the participants not to decide 3PC branches by timeout. That is not needed if
+      // all databases share a cluster, because the participants then notice a failover themselves.
       stalled: this.policy.sharesEpochs ? undefined : () => channels?.askToWait(),
       termEnded: () => this.leadership.depose(term, 'the log contains a later term'),
       metrics,

@@ -41,8 +41,9 @@ export interface TermParts {
 export function openTerm({ number, log, connect, depose, maxOpen, ...parts }: TermParts): Term {
   const channels = connect({
     receive: (gid, answer) => {
-      // With separate clusters, ignore a 3PC branch's report that it has committed by timeout. A failover may have lost
-      // the log's pre-commit record, and the branch's reply to the next message will show whether the two disagree.
+      // With separate clusters, ignore a 3PC branch's report that it has committed by timeout, because a failover may
+      // have lost the log's pre-commit record. The branch's reply to the coordinator's next message will show whether
+      // the branch's outcome contradicts the logged decision.
       const isCommittedAlone = answer.type === 'decided-alone' && answer.outcome === 'committed';
       if (!isCommittedAlone || parts.hasOwnCluster !== true) runtime.receive(gid, answer);
     },
@@ -63,7 +64,8 @@ export function openTerm({ number, log, connect, depose, maxOpen, ...parts }: Te
     const mayBeLost = parts.hasOwnCluster === true;
     if (mayBeLost && (phase === 'cancel' || phase === 'abort'))
       return runtime.endCommittedBranch(gid, branch, phase);
-    // If a failover has lost a branch's vote, 3PC treats the branch as if it had aborted by timeout.
+    // In these two phases of 3PC, a contradiction means that a failover of the participant's cluster may have lost the
+    // branch's vote. Treat the branch as if it had aborted by timeout.
     const hasLostVote = mayBeLost && (phase === 'pre-commit' || phase === 'do-commit');
     runtime.receive(gid, {
       type: 'refused',

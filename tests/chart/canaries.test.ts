@@ -6,7 +6,7 @@ import { chartFolder } from './tools.js';
 
 const wrong = '../../examples/releases/wrong.yaml';
 const keyOf = ({ kind, metadata }) => `${kind} ${metadata.name}`;
-/** The Secrets get new random keys in each rendering. */
+/** Renders the chart, and returns its objects without the Secrets, which get new random keys in each rendering. */
 const objects = (file: string | undefined, ...sets: string[]) =>
   objectsOf(render(file, ...sets)).filter(({ kind }) => kind !== 'Secret');
 

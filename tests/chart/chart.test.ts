@@ -10,8 +10,9 @@ import { type KubernetesObject, helm, objectsOf, render, template, valueFiles } 
 import { chartFolder, root } from './tools.js';
 
 /**
- * Only stage 10 has a complete golden file. The golden file of each of these values holds the differences from the
- * output for its base. The other stages differ from these only in numbers.
+ * Only stage 10 has a golden file with the complete output of Helm. For each values file listed here, the golden file
+ * holds only the differences between the outputs for `file` and for `base`. The stages that are not listed differ from
+ * the listed stages only in numbers.
  */
 const goldenDifferences = [
   { file: 'stages/08-database-split.yaml', base: 'stages/10-services.yaml' },

@@ -17,7 +17,10 @@ import { newTempFolder } from '../run/temp-folder.js';
 const folder = newTempFolder();
 const state = openStateFolder(folder);
 
-/** Values that the launcher uses outside of the plans below: for messages, the console, Redis, the proxy and the liveness probe. */
+/**
+ * The values whose effect `plansOf` cannot show, because the launcher reads them directly: for its messages, the
+ * console, Redis, the network fault proxy and the liveness probe.
+ */
 const usedDirectly = /^(stage\.|postgres\.(networkFaults|patience)$|console\.enabled$|redis\.maxMemoryMb$)/;
 
 describe.each([1, 5, 8, 9, 10])('on one machine at stage %i', (stage) => {

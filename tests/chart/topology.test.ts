@@ -34,7 +34,10 @@ interface ComposeService {
   readonly pull_policy?: string;
 }
 
-/** With the default transport, retention and interval of the invariants. */
+/**
+ * The text of docker-compose.yml, in which the variables for the transport, the order retention and the interval of the
+ * invariant checks are replaced by their defaults.
+ */
 const composeText = readFileSync(path.join(root, 'docker-compose.yml'), 'utf8').replaceAll(
   /\$\{TRISTATE_(?:TRANSPORT|ORDER_RETENTION|INVARIANTS_INTERVAL_SECONDS):-(\w+)\}/g,
   '$1',

@@ -13,7 +13,7 @@ describe('the tutorial for kind and minikube', () => {
 
   test('installs and upgrades with values that Helm renders, and with the image that it has built', () => {
     const image = wordsOf(commands.find((line) => line.startsWith('docker build')))[3];
-    // The upgrades are the commands after `run watch --`.
+    // Match anywhere in the line, because the tutorial runs each `helm upgrade` as an argument of `run watch --`.
     const releases = commands.flatMap((line) => /\bhelm (?:install|upgrade) .*/.exec(line)?.[0] ?? []);
     expect(releases).toHaveLength(3);
     for (const line of releases) {

@@ -11,7 +11,10 @@ import { startWatch, watchDuring } from './watch-during.js';
 
 /** Shorter than the interrupted load, so that its own end does not pass the check. */
 const removalDeadlineMs = 120_000;
-/** Share of the requests. It allows for timeouts on a machine that is busy with the new pods. */
+/**
+ * The share of requests that may fail during a rollout. It allows for timeouts while the machine is busy starting the
+ * new pods.
+ */
 const maxFailedInRollout = 0.02;
 
 /** Checks of load tests, background visitors and the cache lab on the installed release. */
@@ -78,7 +81,10 @@ async function interruptWatch(): Promise<void> {
   assert.equal(await listLoadObjects(), '');
 }
 
-/** The tunnel of `--kube` ends with an nginx pod, and the load ends with its own pod. Neither is a failure of the shop. */
+/**
+ * Replaces the two kinds of pods on which `run watch` depends: the nginx pod to which `--kube` forwards a port, and the
+ * pod that sends the load. `run watch` must not report either interruption as a failure of the shop.
+ */
 async function replaceWatchPods(): Promise<string> {
   const summary = await watchDuring(async () => {
     await kubectl('delete', 'pod', '--selector', 'app.kubernetes.io/component=load');

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { TestCustomer } from '../customer/test-customer.js';
 
-/** Opens a customer that does not audit the stock, because the `work` of a check may order the same products. */
+/**
+ * Creates a test customer whose audit skips the stock, because the `work` that is passed to `orderDuring` may order the
+ * same products.
+ */
 export function openCustomer(url: string): Promise<TestCustomer> {
   return TestCustomer.open(url, {
     usesSession: true,

@@ -32,8 +32,8 @@ export async function openCaptured(
     ]),
   ];
   const watched = await WatchedPage.open(browser, 'about:blank', options);
-  // The page counts frames only once its Topology screen has loaded. So send the first frame, and hold back the others
-  // until that screen has drawn a node.
+  // The page counts frames (snapshots of the shop) only after its Topology screen has loaded. So send the first frame,
+  // and hold back the others until that screen has drawn a node.
   await watched.page.addInitScript(`
     localStorage.setItem('tristate-session', ${JSON.stringify(await opened.text())});
     const events = ${JSON.stringify(events)};

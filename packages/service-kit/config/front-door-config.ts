@@ -34,7 +34,10 @@ export interface FrontDoorConfig {
   readonly services: Declarations;
   /** HOST:PORT of every planned instance, by service. */
   readonly upstreams: ReadonlyMap<string, readonly string[]>;
-  /** The canaries, which `upstreams` does not contain. Empty at the stages with a control plane. */
+  /**
+   * The configured canary instances, by service. `upstreams` does not contain them. Empty at the stages with a control
+   * plane.
+   */
   readonly canaries: PlannedCanaries;
   /** Source of the list of instances; absent in stages without a control plane. */
   readonly controlPlane: { readonly url: string; readonly adminToken: string } | undefined;

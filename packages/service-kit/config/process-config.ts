@@ -84,9 +84,9 @@ export abstract class ProcessConfig {
   /** Replicated store; undefined at the stages without one. */
   abstract readonly store: StoreAccess | undefined;
   abstract readonly heartbeat: HeartbeatConfig;
-  /** Version of the shop's code, followed by the name of the release if the values name one: `0.4.0+wrong`. */
+  /** Version of the shop, plus the name of any custom program or image: `0.4.0+wrong` for a program named `wrong`. */
   abstract readonly version: string;
-  /** Only of a canary: the share of its service's requests that all canaries get together, from 0 to 100. */
+  /** Set only in a canary: the percentage (0 to 100) of the service's requests that all its canaries get together. */
   abstract readonly canaryPercent?: number | undefined;
   /** The canaries of the services that this process calls, at the stages without a control plane. */
   abstract readonly canaries?: PlannedCanaries;
@@ -99,7 +99,7 @@ export abstract class ProcessConfig {
   abstract readonly retentionMs?: number;
   /** The control plane's minimum pause between two periodic checks of the invariants. Absent or 0: no periodic check. */
   abstract readonly invariantsIntervalMs?: number;
-  /** The inventory adds products at its start until the catalogue has this size. Absent: the standard catalogue. */
+  /** At startup, the inventory service fills the catalogue up to this many products. Absent: it adds no products. */
   abstract readonly catalogueProducts?: number;
   abstract readonly topology: Topology | undefined;
   /** Address of the console for browsers, to which `/` leads. */

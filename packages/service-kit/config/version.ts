@@ -13,10 +13,11 @@ export function readVersion(): string {
 const maxVersionLength = 64;
 
 /**
- * Appends the name of a release to a version, as the build metadata of a semantic version: `0.4.0+wrong`.
+ * Appends the name of a release to a version, as the build metadata of a semantic version. For example, the program
+ * `examples/releases/wrong` turns `0.4.0` into `0.4.0+wrong`.
  *
- * @param release a program, an image, or both with a comma between them. The name consists of the program's file or
- * folder, and of the image's tag.
+ * @param release the path of a program, the reference of an image, or both with a comma between them. The appended name
+ * consists of the name of the program's file or folder, and the image's tag.
  */
 export function withRelease(version: string, release: string): string {
   const names = release

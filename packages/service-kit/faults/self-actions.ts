@@ -12,7 +12,8 @@ export function actOnSelf(action: SelfAction, response: ServerResponse, logger: 
   response.once('close', () => {
     if (action.act === 'pause') ownProcess.pause(action.forMs);
     else if (action.act === 'kill') ownProcess.kill();
-    // Process 1 of a container receives only signals for which it has a handler. This process has one for SIGTERM.
+    // Restart with SIGTERM. This also works as PID 1 of a container, which receives only the signals that it handles,
+    // because this process has a handler for SIGTERM.
     else process.kill(process.pid, 'SIGTERM');
   });
   return action;

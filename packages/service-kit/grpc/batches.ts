@@ -9,7 +9,10 @@ export interface Batch<Message> {
 
 type Deliver<Message> = (message: Message) => void;
 
-/** Collects the messages of one turn of the event loop. Without batching, it sends each message at once. */
+/**
+ * Returns a sender that collects the messages of one turn of the event loop, and sends them as one batch. If batching
+ * is disabled, the sender sends each message at once.
+ */
 function newSender<Message>(send: (batch: Batch<Message>) => unknown): {
   write: (message: Message) => boolean;
   flush: () => void;

@@ -41,11 +41,11 @@ export class TimelyQueue {
   }
 
   /**
-   * Admits a request that has other work to do before it calls `run`. The request's deadline starts now, so the time
-   * of that work, such as a slow query, is deducted from the time that the request may wait in the queue.
+   * Admits a request that has other work to do before it calls `run`. The request's deadline starts now, so the time of
+   * that work, such as a slow query, is deducted from the time that the request may wait in the queue.
    *
-   * @returns the signal to pass to `run`. It aborts at the deadline, and when the caller leaves.
-   * @throws Problem `overloaded` if work that arrives now would end late
+   * @returns the signal to pass to `run`. It aborts at the deadline, or when `callerLeft` aborts.
+   * @throws Problem `overloaded` if the queue is so long that new work would not finish within `targetMs`
    */
   admit(callerLeft?: AbortSignal): AbortSignal {
     this.refuseIfFull();

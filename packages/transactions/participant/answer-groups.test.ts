@@ -9,7 +9,7 @@ describe('the answers to messages', () => {
   let groups: AnswerGroups;
 
   const pass = (ms: number) => jest.advanceTimersByTimeAsync(ms);
-  /** The work of the message `x` fails. */
+  /** Delivers one message for each letter of `names`, all at once. The work of a message named `x` fails. */
   const arrive = (names: string) => {
     for (const name of names) {
       const work = () =>

@@ -12,7 +12,10 @@ interface Group {
   /** Each function releases the answer of one finished message. */
   readonly held: (() => void)[];
   heldSinceMs: number;
-  /** True once the group has stalled. Its later answers are not held, so that a contended row is not locked for longer. */
+  /**
+   * True once no message of the group has finished for `maxStallMs`. Later answers are then sent at once, because
+   * holding them would keep a contended row locked for longer.
+   */
   hasStalled: boolean;
   cancelStallTimer?: () => void;
 }

@@ -106,7 +106,8 @@ export class BranchExecutor {
   /** Throws if the outcome is unknown. */
   async perform(task: Task): Promise<Answer> {
     const answer = await this.performPhase(task);
-    // The branch has left no trace, because a failover or a faulty release has lost it. The repair executes it anew.
+    // This database has no record of the branch, because a failover or a faulty release has lost it. So the repair's
+    // `redo` executes the branch like a new one.
     if (task.phase === 'redo' && answer.type === 'invalid' && answer.code === 'unknown-transaction')
       return applied('applied', await this.queuesOf(task.handler).apply.add(workOf(task)));
     return policyOf(this.database).failsOverAlone ? this.afterLoss(answer) : answer;

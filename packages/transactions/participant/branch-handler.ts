@@ -59,7 +59,10 @@ export interface BranchHandler<Payload = unknown> {
    * True if `cancel` cannot undo the work after its commit, and `confirm` can do it at any time after a yes.
    */
   readonly isFinal?: true;
-  /** True if a batch would be no faster. Each branch then gets a connection of its own. */
+  /**
+   * True if running this action's branches in batches would be no faster than running them separately. Each branch then
+   * runs alone, on its own database connection.
+   */
   readonly runsAlone?: true;
   /** Does the work, unless the fence shows that it was done, rejected or cancelled. */
   apply(sql: Sql, branches: readonly BranchWork<Payload>[]): Promise<readonly ApplyResult[]>;

@@ -96,7 +96,10 @@ export type InvalidCode =
   /** The participant has carried out the opposite decision. A correct coordinator never sends both. */
   | 'contradiction';
 
-/** `did` names a durable change, for the trace. `batchSize`: number of branches that one statement has changed. */
+/**
+ * A participant's answer to a message. `did` names the durable change that the message has caused, such as `committed`,
+ * for the trace. `batchSize` is the number of branches that the same SQL statement has changed.
+ */
 export type Answer =
   | { readonly type: 'done'; readonly did?: string; readonly batchSize?: number }
   | { readonly type: 'refused'; readonly code: string; readonly did?: string; readonly batchSize?: number }

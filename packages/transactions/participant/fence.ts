@@ -157,8 +157,9 @@ export class Fence {
 }
 
 /**
- * True if `rows` prove that the statement has written a fence row, so that its commit has waited for a synchronous
- * replica. A row in the state `refused` or `waiting` does not prove that.
+ * True if `rows` prove that the statement has written to the table `fence`. Its commit has then waited for the
+ * synchronous replica, so no extra write is needed to confirm the result. A result row in the state `refused` or
+ * `waiting` does not prove a write.
  */
 function hasDoneWork(rows: readonly BatchRow[]): boolean {
   return rows.some(({ state }) => state === 'applied' || state === 'tried');

@@ -2,10 +2,12 @@ import type { Statement } from '#database/postgres/sql.js';
 import type { BatchRow } from './fence.js';
 
 /**
- * The business SQL of an action that executes a whole batch of branches in one statement. `fencedStatements` adds the row
- * locks and the fences. `verdict` and the four steps are lists of common table expressions (CTEs).
+ * The business SQL of an action that executes a whole batch of branches in one statement. `fencedStatements` adds the
+ * row locks and the fences (the rows that record each branch's state, so that a repeated message has no effect).
+ * `verdict`, `apply`, `try`, `confirm` and `cancel` are lists of common table expressions (CTEs).
  *
- * Every statement has the parameters $1 (gids) and $2 (branch numbers). A `place` is a position in these arrays, from 1.
+ * Every statement has the array parameters $1 (gids) and $2 (branch numbers). The column `place` is the position of a
+ * branch in these arrays, counted from 1.
  */
 export interface BusinessSql {
   readonly schema: string;
@@ -19,12 +21,16 @@ export interface BusinessSql {
   readonly reservations: string;
   /** The table in which completed work is recorded, by gid and branch, and the value of its column `kind` for such work. */
   readonly ledger: { readonly table: string; readonly kind: string };
-  /** A FROM item that turns the parameters from $3 into rows. Each row has the `place` of its branch. */
+  /**
+   * An SQL table expression, such as `unnest(...)`, that turns the parameters $3 and higher into one row for each item
+   * that a branch asks for. Each row has the `place` of its branch.
+   */
   readonly items: string;
   /**
-   * Reads `wanted` (the items) and `locked` (their rows), and defines `verdict (place, code, waits)`. `code` is the reason
-   * for a refusal, or NULL. `waits` is true if there is enough for the branch alone, but not together with the earlier
-   * branches of its batch. Such a branch runs again in the next statement, so the results follow the order of arrival.
+   * Decides which branches succeed. Reads the CTEs `wanted` (the rows of `items`) and `locked` (the business rows that
+   * they refer to), and defines `verdict (place, code, waits)`. `code` is the reason for a refusal, or NULL. `waits` is
+   * true if there is enough money or stock for the branch alone, but not together with the earlier branches of its
+   * batch. Such a branch runs again in the next statement, so the results follow the order of arrival.
    */
   readonly verdict: string;
   /** Makes the business change, such as a debit, for the rows of the CTE `accepted`: the items that passed `verdict`. */
@@ -37,8 +43,8 @@ export interface BusinessSql {
    */
   readonly confirm: string;
   /**
-   * Returns the money or stock of the reservations in the CTE `released`, and of the ledger entries in the CTE
-   * `reversed`.
+   * Gives back the money or stock of cancelled branches. The CTE `released` has their deleted reservations, and the CTE
+   * `reversed` has the ledger entries of their completed work.
    */
   readonly cancel: string;
 }
@@ -50,8 +56,9 @@ type Step = 'apply' | 'try' | 'redo' | 'confirm' | 'cancel' | 'undo';
  *
  * The lock order prevents deadlocks: a statement first locks the business rows, sorted by key, and then the fences.
  *
- * PostgreSQL may execute a join by reading a whole index. So the statements read fences with subqueries, and repeat the
- * keys of a join in a condition with ANY. Business SQL must do the same when it updates the locked table.
+ * PostgreSQL may execute a join by reading a whole index. To prevent that, the statements read fences with subqueries,
+ * and add a redundant condition `key = ANY (...)` to their joins. Business SQL must do the same when it updates the
+ * locked table.
  */
 export function fencedStatements(sql: BusinessSql): Record<Step, Statement<BatchRow>> {
   const named = (name: string, text: string): Statement<BatchRow> => ({
@@ -64,7 +71,7 @@ export function fencedStatements(sql: BusinessSql): Record<Step, Statement<Batch
     redo: named('redo', redo(sql)),
     confirm: named('confirm', confirm(sql)),
     cancel: named('cancel', takeBack(sql, "'applied'")),
-    // Only a repair takes back what TCC has confirmed.
+    // Unlike `cancel`, `undo` also reverses a branch that TCC has confirmed. Only a repair sends `undo`.
     undo: named('undo', takeBack(sql, "'applied', 'confirmed'")),
   };
 }
@@ -104,7 +111,10 @@ const firstAttempt = (sql: BusinessSql, state: 'applied' | 'tried', work: string
     SELECT place, state, code FROM fenced JOIN asked USING (gid, branch)
     UNION ALL SELECT place, 'waiting', NULL FROM verdict WHERE waits`;
 
-/** Applies cancelled branches after all, but only if the participant of 3PC has aborted them without the coordinator. */
+/**
+ * Applies branches although their fence has the state `cancelled`. This is allowed only for a 3PC branch that the
+ * participant has aborted without the coordinator.
+ */
 const redo = (sql: BusinessSql): string => `
     WITH asked AS MATERIALIZED (SELECT * FROM ${branches}), ${lockAndJudge(sql)}, fenced AS (
       UPDATE ${sql.schema}.fence SET state = 'applied' FROM asked JOIN verdict USING (place)

@@ -24,8 +24,9 @@ export interface WorkingTables {
 }
 
 /**
- * Finds a prepared batch of an earlier release (see LegacyBatches). Such a batch may still commit an aborted branch.
- * Compensating that branch needs its row in the fence table, so that row must not be deleted yet.
+ * Finds a prepared transaction in which an earlier release has batched several branches (see LegacyBatches). Such a
+ * batch commits as a whole, even if some of its branches were aborted. Compensating those branches needs their rows in
+ * the fence table, so these rows must not be deleted yet.
  */
 const findPreparedBatch: Statement<unknown> = {
   name: 'retention-prepared-set',
@@ -46,7 +47,8 @@ export class PostgresRecords implements WorkingRecords {
   ) {}
 
   async readProgress({ first }: ReadProgressRequest): Promise<ReadProgressReply> {
-    // The retention and the periodic check of the invariants begin with this call. Neither may judge a partial copy.
+    // The retention job and the periodic check of the invariants both call this method first. Failing here stops them
+    // while `evolve` still copies data into this database, because they would draw wrong conclusions from partial data.
     if ((await this.runOnAll(findCopyInProgress, [])).length > 0)
       throw new Problem('upstream-unavailable', 'This database still receives a copy');
     const rows = await this.runOnAll(progressOf(this.tables), [first]);

@@ -68,7 +68,8 @@ export class MembershipEndpoint {
       const { name, incarnation } = heartbeat;
       joined = { name, incarnation };
       this.latest.set(name, stream);
-      // A canary of version 0.4 or earlier reports no share. Without the default, it would count as a stable instance.
+      // A canary of version 0.4 or earlier does not report `canaryPercent`, so recognize it by its name. Without a
+      // percentage, it would count as a stable instance.
       if (name.startsWith(`${canaryName(heartbeat.service)}-`))
         heartbeat.canaryPercent ??= canaryDefaults.percent;
       this.members.beat(heartbeat);

@@ -11,9 +11,15 @@ export interface InvariantResult {
   readonly ok: boolean;
   readonly expected: string;
   readonly actual: string;
-  /** The transactions that violate it, by default up to 1,000. Only invariants that a repair can restore have them. */
+  /**
+   * The ids of the transactions that violate the invariant, by default at most 1,000. Present only for invariants that
+   * can be restored by repairing these transactions.
+   */
   readonly gids?: readonly string[];
-  /** The number of orders that violate it, without a limit. Absent if it holds, or if it is not about orders. */
+  /**
+   * The number of orders that violate the invariant. Unlike `gids`, it is not capped. Absent if the invariant holds, or
+   * is not about orders.
+   */
   readonly orders?: number | undefined;
 }
 

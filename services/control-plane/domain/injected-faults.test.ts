@@ -127,7 +127,7 @@ describe('InjectedFaults', () => {
     faults.acted('inventory-1', id);
     faults.acted('inventory-1', id);
     faults.acted('inventory-2', id);
-    // A process's limit is reduced only by the other processes' triggers, because the process counts its own itself.
+    // Each process gets the limit of 5 minus the triggers in other processes, because it subtracts its own triggers.
     expect([left('inventory-1'), left('inventory-2')]).toEqual([4, 3]);
     faults.detached('inventory-1');
     expect([left('inventory-1'), left('inventory-2')]).toEqual([2, 3]);

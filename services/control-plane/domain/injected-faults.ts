@@ -77,7 +77,10 @@ interface Held {
   readonly correlationId: string;
   readonly addedAt: string;
   acted: number;
-  /** How often each process has triggered the fault since its current stream opened. The process counts these itself. */
+  /**
+   * Maps the name of a process to how often it has triggered the fault since its current stream opened. The process
+   * also counts these triggers locally, so they are not subtracted from the limit that it is sent.
+   */
   readonly actedHere: Map<string, number>;
 }
 
@@ -199,7 +202,10 @@ export class InjectedFaults {
       }));
   }
 
-  /** Counts a process's report that it has triggered a fault. Returns undefined if the fault has ended in the meantime. */
+  /**
+   * Counts a process's report that it has triggered a fault, and returns the fault. A fault that has ended in the
+   * meantime is returned without counting. Returns undefined if the fault is unknown, or no longer kept in `ended`.
+   */
   acted(process: string, id: string): { point: Failpoint; action: FaultAction } | undefined {
     const fault = this.held.get(id);
     if (fault === undefined) return this.ended.find((one) => one.id === id);

@@ -9,7 +9,10 @@ const unpaid = (...gids) => ({ ok: false, gids });
 const overdue = { ok: false };
 const down = new Problem('upstream-unavailable');
 
-/** Runs a check for each result in virtual time. Returns the gauge after each check, and the pauses. */
+/**
+ * Runs one check for each element of `results`, in virtual time. Returns the value of the gauge `invariant_violated`
+ * after each check, a function that reads a metric, and the virtual time at the end.
+ */
 async function play(results, { intervalMs = 15_000, durationMs = 100 } = {}) {
   const registry = new Registry();
   const read = async (name) => (await registry.getSingleMetric(name).get()).values[0]?.value;

@@ -7,8 +7,9 @@ import { checkInvariants, type Books, type InvariantResult, type Verdict } from 
 export interface MonitorReport {
   readonly durationMs: number;
   /**
-   * Whether each invariant is violated, by its name. Undefined if the check failed, so that all invariants are unknown.
-   * An invariant is missing if this process has only seen it with a violation that is not confirmed yet.
+   * Maps the name of each invariant to true if it is violated. Undefined if the check could not run, so that the state
+   * of all invariants is unknown. An invariant has no entry until this process has seen it hold, or has seen a
+   * violation last for `confirmAfterMs`.
    */
   readonly violated: ReadonlyMap<string, boolean> | undefined;
 }
@@ -32,12 +33,17 @@ const pauseFactor = 19;
 const confirmAfterMs = 15_000;
 /** The delay of the first check, unless the interval is shorter. The other services start during this time. */
 const firstCheckAfterMs = 15_000;
-/** Much shorter than the deadline of a check, because the time spent waiting also lengthens the next pause. */
+/**
+ * How long `probe` waits for a service. It is much shorter than the deadline of a check, because waiting counts towards
+ * the duration of the check, and the next pause is `pauseFactor` times that duration.
+ */
 const probeTimeoutMs = 2_000;
 
 /** Checks the invariants periodically, and publishes the violations that persist. */
 export class InvariantMonitor {
-  /** For each invariant: when each of its current violations was first seen, by the id of the transaction. */
+  /**
+   * Maps the name of an invariant, and then the id of a violating transaction, to when the violation was first seen.
+   */
   private firstSeenMs = new Map<string, ReadonlyMap<string, number>>();
   private readonly violated = new Map<string, boolean>();
   private timer: NodeJS.Timeout | undefined;
@@ -63,7 +69,8 @@ export class InvariantMonitor {
       if (!this.isStopped) logger.warn({ err: error }, 'cannot check the invariants; retrying');
       return undefined;
     });
-    // A failed check restarts the confirmation time, because transactions cannot finish during an outage.
+    // If the check could not run, forget all violations, so that they must last for `confirmAfterMs` again.
+    // Transactions cannot finish during an outage, so that time must not count.
     this.firstSeenMs = new Map(verdict?.laws.map((invariant) => [invariant.name, this.track(invariant)]));
     const durationMs = nowMs() - startedAtMs;
     publish({ durationMs, violated: verdict && this.violated });
@@ -71,9 +78,10 @@ export class InvariantMonitor {
   }
 
   /**
-   * Updates the state of an invariant, and returns when each of its violations was first seen. The state stays as it is
-   * while no violation is confirmed. Violations are tracked per transaction, so that successive checks that each find
-   * different transactions in flight confirm nothing.
+   * Updates the invariant's entry in `violated`, and returns when each of its violations was first seen. The entry
+   * becomes false as soon as the invariant holds, and true once a violation has lasted for `confirmAfterMs`. Each
+   * transaction is timed separately, so that different transactions in flight in successive checks do not look like one
+   * lasting violation.
    */
   private track({ name, ok, expected, actual, gids = [name] }: InvariantResult): ReadonlyMap<string, number> {
     if (ok) {
@@ -108,7 +116,7 @@ export async function checkIfAvailable(books: Books, log: WorkingRecords | undef
     ]);
   await probeAll();
   const verdict = await checkInvariants(books, 0);
-  // A service that crashed during the check may have caused the violation.
+  // Probe again, and reject if a service has crashed during the check, because that may have caused the violation.
   if (!verdict.ok) await probeAll();
   return verdict;
 }

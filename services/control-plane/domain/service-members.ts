@@ -162,7 +162,8 @@ export class ServiceMembers {
       .list()
       .map(({ latest: { name, service, load, canaryPercent }, state, draining }) => ({
         name,
-        // Canaries have a fixed share, so their load says nothing about the load of the stable instances.
+        // Treat the canaries as a separate service. They get a fixed share of the requests, so their load cannot be
+        // compared with the load of the stable instances.
         service: canaryPercent === undefined ? service : canaryName(service),
         load,
         isSettled: state === 'alive' && !draining && !this.outliers.isEjected(name) && shares.get(name) === 1,

@@ -6,8 +6,8 @@ import { olderThan } from '#database/postgres/older-than.js';
 import { acknowledgesNothing, anyRow, type Sql, type Statement } from '#database/postgres/sql.js';
 
 /**
- * The delay before a failed query is retried. It is short, because after a database failover all transactions wait for
- * it.
+ * The delay before a failed query of the lease is retried. It is short, because after a database failover no
+ * transaction can run until this query has succeeded.
  */
 const retryDelayMs = 50;
 
@@ -53,12 +53,13 @@ const takeOver: Statement<{ term: number }> = {
 
 /**
  * Raises the stored term to $1, a term that a participant knows but this database has never issued. The next takeover
- * then gets a term that the participant accepts. $2 is the first term of the current epoch. `term_offset` shifts the
- * terms of all later epochs too, so that each epoch keeps its own range of terms.
+ * then gets a term that the participant accepts. $2 is the first term of the current epoch (the period between two
+ * database failovers). `term_offset` shifts the terms of all later epochs too, so that each epoch keeps its own range
+ * of terms.
  *
  * This is meant only for a database that has started empty, so the update applies only if the log has no committed
- * transaction. A primary that a failover has replaced also lacks the later terms, but the participants must keep
- * rejecting its coordinator.
+ * transaction. That condition excludes an old primary that a failover has replaced. Such a database also lacks the
+ * later terms, but the participants must keep rejecting a coordinator that uses it.
  */
 const catchUp: Statement<{ isBehind: boolean }> = {
   name: 'leadership-catch-up',
@@ -154,7 +155,10 @@ export class Leadership {
     return this.term;
   }
 
-  /** Resolves after the first takeover attempt, so a coordinator without a competitor is active when its start ends. */
+  /**
+   * Resolves after the first takeover attempt. So if the lease is free, this coordinator is already active when `start`
+   * resolves.
+   */
   async start(): Promise<void> {
     this.round = this.oneRound();
     await this.round;

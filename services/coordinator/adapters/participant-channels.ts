@@ -94,8 +94,9 @@ export class ParticipantChannels implements BranchSender {
    */
   private readonly actions = new WeakMap<Channel, readonly string[]>();
   /**
-   * The channels whose current stream has announced actions, which proves that the instance is newer than version 0.1.
-   * A channel is removed when it reconnects, because a rollback may have put version 0.1 at the same address.
+   * The channels on whose current stream the instance has announced its actions. Version 0.1 announces none, so these
+   * instances are newer. A channel is removed when it reconnects, because a downgrade may have put version 0.1 at the
+   * same address.
    */
   private readonly announcedOnStream = new WeakSet<Channel>();
   private readonly waiting = new Set<() => void>();

@@ -106,7 +106,8 @@ const readOne: Statement<LogRow | { kind: 'retired' }> = {
 };
 
 /**
- * Reads the highest gid that was ever logged. The retention horizon is an upper bound for the gids of deleted records.
+ * Reads the highest gid that was ever logged. The retention job may have deleted its records, so the result is at least
+ * the retention horizon, which is an upper bound for the gids of all deleted records.
  */
 const readMaxGid: Statement<{ gid: string | null }> = {
   name: 'log-max-gid',
@@ -176,7 +177,10 @@ export class GroupCommitLog implements CoordinatorLog {
   /** Resolves when all records so far are on disk. */
   private allWritten = Promise.resolve();
   private hasTermEnded = false;
-  /** The pending calls of `flushed`. Racing each call against one promise for the term's end would leak memory. */
+  /**
+   * The resolvers of the pending `flushed` calls, which `end` calls when the term ends. `Promise.race` with one promise
+   * for the end of the term would leak memory, because that promise would keep a callback for every call.
+   */
   private readonly flushing = new Set<() => void>();
 
   constructor(private readonly parts: LogParts) {
@@ -380,7 +384,8 @@ export async function readLogOnDisk(
 function bodyOf({ protocol, branches, correlationId }: Transaction, record: LogRecord): string | null {
   if (record.kind === 'begin')
     return JSON.stringify({ protocol, branches: branches.map(toLogged), correlationId });
-  // Keep this outcome forever, because the retention job cannot check whether this initiator has learned it.
+  // Keep this outcome forever. The retention job cannot read the records of an unaudited initiator, so it cannot check
+  // whether the initiator has learned the outcome.
   if (record.kind === 'end' && branches[0]?.initiator === unauditedInitiator)
     return JSON.stringify({ isKept: true });
   if (record.kind === 'diverged') return JSON.stringify({ diverged: record.branches });

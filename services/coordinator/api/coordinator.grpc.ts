@@ -33,7 +33,10 @@ const retryAfterMs = 1_000;
 interface ServerParts {
   readonly server: ServiceServer;
   readonly coordinator: ActiveCoordinator;
-  /** Returns the latest known epoch of the callers' database, or 0 if the callers use other clusters than the log. */
+  /**
+   * Returns the latest known epoch of the callers' database. Each failover of that database raises the epoch. Returns 0
+   * if the callers' databases are not in the same PostgreSQL cluster as the log.
+   */
   readonly epoch: () => number;
   /** Collects the WAL positions of the branches. Only needed if each database has its own cluster. */
   readonly positions?: BranchPositions | undefined;
@@ -75,7 +78,8 @@ export function serveCoordinator(parts: ServerParts): StreamEndpoint<ExecuteRequ
 }
 
 /**
- * Handles a request in a tracing span, which succeeds on any reply. The transaction's own span shows commit or abort.
+ * Handles a request in a tracing span. The span counts as successful if there is any reply, even an abort. The
+ * transaction has a separate span, which shows whether it has committed or aborted.
  */
 function receiveInSpan(parts: ServerParts, request: ExecuteRequest): ReturnType<typeof receiveExecute> {
   const span = tracer?.start({ name: 'Coordinator/Execute', kind: 'server' }, request.correlationId, request);

@@ -106,7 +106,7 @@ export class ActiveCoordinator {
   private term: Term | undefined;
   /** The term that ended last. `settle` flushes its log. */
   private left: Term | undefined;
-  /** The highest gid that earlier terms have logged. A request with a higher gid cannot be in their part of the log. */
+  /** The highest gid that earlier terms have logged. So no earlier term has logged a transaction with a higher gid. */
   private maxEarlierGid = '';
   private readonly starts: GroupStart;
   private cancelPassing = (): void => undefined;
@@ -186,7 +186,8 @@ export class ActiveCoordinator {
       if (decided?.outcome === 'aborted' && decided.presumed === true && !isRefusal(decided.code))
         return abortAll(term, transaction, decided.code);
       if (decided !== undefined) return decided;
-      // Read the log again if the transaction was refused, or aborted by an inquiry, during the read.
+      // During the read, another request may have refused the transaction, or a participant's inquiry may have caused a
+      // presumed abort. `inDoubt` then knows the transaction, and the loop reads the log again.
       if (!inDoubt.knows(gid)) break;
     }
     if (this.term !== term) return 'dropped';
@@ -198,8 +199,8 @@ export class ActiveCoordinator {
     const ending = runtime.execute(transaction, resumed);
     // A refusal promises the caller that the transaction had no effect. Never refuse a resumed transaction, because its
     // client has already been told that it is pending. Never refuse under a protocol without a log either, because an
-    // earlier coordinator may have run a retry without leaving a record. In both cases answer `overloaded`, so that the
-    // caller tries again later.
+    // earlier coordinator may already have run a retry of this request without leaving a record. In both cases answer
+    // `overloaded`, so that the caller tries again later.
     const mayRefuse = !resumed && commitProtocols[transaction.protocol].recovers;
     return ending === 'overloaded' && mayRefuse ? inDoubt.refuse(transaction, overloadedCode) : ending;
   }

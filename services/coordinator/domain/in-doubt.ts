@@ -14,7 +14,8 @@ export const presumedAbortCode = 'coordinator-restarted';
 const maxRemembered = 1_024;
 
 /**
- * The maximum number of decisions that wait for the log. At this limit, `refuse` logs nothing and returns `overloaded`.
+ * The maximum number of decisions that are being read from or written to the log at once. At this limit, `refuse`
+ * writes no abort record and returns `overloaded`.
  */
 const maxDeciding = 4_096;
 
@@ -172,7 +173,8 @@ export class InDoubt {
     // If a request has started the transaction again during the read, its protocol will send the decision.
     if (isOpen(gid)) return undefined;
     const outcome = found === undefined ? undefined : decisionOf(found.records);
-    // Only the begin record has the protocol. A transaction that an earlier term presumed aborted may lack that record.
+    // Only the begin record names the protocol. That record may be missing if the coordinator of an earlier term found
+    // no record of the transaction, and logged a presumed abort.
     const hasBegin = found?.records.some(({ kind }) => kind === 'begin') === true;
     const protocol = hasBegin ? found.transaction.protocol : undefined;
     // Presume an abort only if the transaction's protocol uses that rule. Under other protocols, send no answer.

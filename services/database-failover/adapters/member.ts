@@ -82,8 +82,8 @@ export class Member {
       );
       return { ...seen, refusesConnections: this.connections.isRefusing };
     } catch (error) {
-      // Even the open session gets no response, so the whole server is down or overloaded. Forget the failed probes: in
-      // this case, the expiry of the lease decides whether a failover happens.
+      // Even the open session gets no response, so the whole server is down or overloaded. Reset the count of failed
+      // connection probes, because in this case the expiry of the primary's lease decides whether a failover happens.
       this.connections.reset();
       throw error;
     }

@@ -26,7 +26,10 @@ export class OrdersController {
     private readonly admission: Admission,
   ) {}
 
-  /** Responds with one of the three states: 201 confirmed, 409 or 422 rejected, 202 unknown. */
+  /**
+   * Places an order. Responds with 201 if it is confirmed, 409 or 422 if it is rejected, and 202 if its outcome is not
+   * known yet.
+   */
   @Post()
   async place(
     @Body({ schema: newOrderSchema }) body: z.infer<typeof newOrderSchema>,

@@ -6,7 +6,10 @@
   }
 
   const stepPixels = 3;
-  /** Two lines look like one line if they stay within this distance over a longer stretch than a crossing needs. */
+  /**
+   * Two lines look like one line if they stay within `nearPixels` of each other for more than `maxNearSteps` steps of
+   * `stepPixels`. Lines that only cross are that close for fewer steps.
+   */
   const nearPixels = 2.5;
   const maxNearSteps = 4;
 

@@ -13,8 +13,8 @@ import { waitUntil } from '../../e2e/wait-until.js';
 const patientMs = 120_000;
 
 /**
- * A customer plan that resends pending orders and transfers instead of polling them. This tests retries that find a
- * commit which no replica has confirmed yet.
+ * Settings for a test customer that resends pending orders and transfers instead of polling them. This tests the case
+ * in which a retry finds that the first attempt has committed on the primary, but has not reached a replica yet.
  */
 export const trading = { ...allDeals, whilePending: 'resend' } as const;
 

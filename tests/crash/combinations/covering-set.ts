@@ -1,8 +1,11 @@
 /**
  * Generates a covering array: test runs that together exercise all required tuples. A tuple is a value for each of a
- * few dimensions, such as `stage=8 layout=shared`. The method is greedy: it draws many random runs, keeps the run that
- * covers the most missing tuples for its estimated duration, and repeats this until no tuple is missing. A last pass
- * removes the visits, faults and interruptions whose tuples other runs cover too.
+ * few dimensions, such as `stage=8 layout=shared`. A tuple is "missing" while no chosen run covers it. A run is a list
+ * of visits, the stages at which it stops to inject faults and check the shop (see plan.ts).
+ *
+ * The method is greedy: it generates many random runs, keeps the run that covers the most missing tuples per second of
+ * estimated duration, and repeats this until no tuple is missing. A last pass removes the visits, faults and
+ * interruptions whose tuples other runs cover too.
  */
 import assert from 'node:assert/strict';
 import { Choices } from '../choices.js';
@@ -29,7 +32,10 @@ const faultCosts: Record<Fault, number> = {
 const runCost = 60;
 const visitCost = 30;
 
-/** The weight of each tuple that no run covers yet. Rare tuples weigh more, since random runs seldom cover them. */
+/**
+ * Maps each tuple that no run covers yet to its weight. A tuple that occurs in few valid combinations weighs more,
+ * because random runs seldom cover it.
+ */
 type Missing = Map<string, number>;
 
 interface Scored<T> {
@@ -54,15 +60,18 @@ export function coveringSet(seed: number): Plan[] {
   return withoutNeedlessWork(plans);
 }
 
-/** Returns the candidate with the most weight for its cost, or undefined if no candidate covers a missing tuple. */
+/**
+ * Returns the candidate with the highest ratio of `worth` (the total weight of the missing tuples that it covers) to
+ * `cost`. Returns undefined if no candidate covers a missing tuple.
+ */
 function bestOf<T>(candidates: readonly Scored<T>[]): Scored<T> | undefined {
   const useful = candidates.filter(({ worth }) => worth > 0);
   return useful.toSorted((one, other) => other.worth / other.cost - one.worth / one.cost)[0];
 }
 
 /**
- * Builds one run. Appends the best of many random visits until no visit covers a missing tuple. Deletes the covered
- * tuples from `missing`.
+ * Builds one run, visit by visit. After a random first visit, it repeatedly appends the best of many random candidates,
+ * until no candidate covers a tuple in `missing`. Deletes the tuples that the run covers from `missing`.
  */
 function drawPlan(choices: Choices, missing: Missing): Scored<Plan> {
   const servers = choices.chance(0.2) ? 'external' : 'own';
@@ -74,7 +83,8 @@ function drawPlan(choices: Choices, missing: Missing): Scored<Plan> {
     return tuples && { choice: visit, tuples, worth, cost: costOf(visit, previous) };
   };
   let next: Scored<Visit> | undefined;
-  // The first visit need not cover a missing tuple, because an `evolve` from its stage may cover some.
+  // Accept any valid first visit, even if it covers no tuple in `missing`, because the visits that `evolve` reaches
+  // from there may cover some.
   while (next === undefined) next = score(drawFirstVisit(choices));
   while (next !== undefined) {
     const { choice, tuples }: Scored<Visit> = next;

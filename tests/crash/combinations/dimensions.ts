@@ -10,8 +10,9 @@ export const dimensions = {
   synchronous: synchronousModes,
   servers: ['own', 'external'],
   /**
-   * The added service. `shipping` has its own database and a branch in each order. `notes` has a table in the product
-   * database of the run's first stage. `early-notes` has that table in `inventory`, the product database of stage 10.
+   * The service that the user has added to the shop. `shipping` has its own database, and takes part in the transaction
+   * of each order. `notes` has a table in the database that holds the products at the run's first stage. `early-notes`
+   * has that table in the database `inventory` from the start, although the shop uses `inventory` only at stage 10.
    */
   service: ['none', 'shipping', 'notes', 'early-notes'],
   protocol: ['local', 'best-effort', ...protocolNames],
@@ -21,12 +22,16 @@ export const dimensions = {
 } as const;
 
 /**
- * Further dimensions of an `evolve` command. The runs cover them only as far as `requirements` asks, not in all pairs.
+ * Further dimensions, which describe an `evolve` command. The runs must cover all pairs of values from `dimensions`,
+ * but cover these dimensions only where `requirements` names them.
  */
 const evolveDetails = {
   change: ['nothing', 'layout', 'synchronous'],
   steps: ['one', 'several'],
-  /** `bare` is `evolve --to N` without the values of the interrupted command. */
+  /**
+   * How an interrupted `evolve` is resumed. `same` repeats the whole command. `bare` runs only `evolve --to N`, without
+   * the `--set` and `--values` options of the interrupted command.
+   */
   resume: ['same', 'bare'],
 } as const;
 
@@ -83,7 +88,10 @@ export function isValid(combination: Combination): boolean {
   return Object.values(constraints).every((holds) => holds(combination));
 }
 
-/** The runs must cover each tuple of the dimensions `of` that occurs in a valid combination for which `where` is true. */
+/**
+ * Requires the runs to cover all tuples of values of the dimensions that `of` lists. A tuple is required only if it
+ * occurs in a valid combination for which `where` is true.
+ */
 interface Requirement {
   readonly of: readonly Dimension[];
   readonly where?: (one: Combination) => boolean;

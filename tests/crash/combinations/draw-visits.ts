@@ -1,4 +1,7 @@
-/** Random visits, and the rules by which one visit can follow another. */
+/**
+ * Generates random visits (the stages at which a test run stops to inject faults and check the shop), and decides
+ * whether one visit can follow another.
+ */
 import { phasesOf, type EvolveFailpoint } from '#protocols/evolve/phases.js';
 import type { Choices } from '../choices.js';
 import { dataOf, dimensions, hasNotes } from './dimensions.js';
@@ -21,7 +24,8 @@ export function drawNextVisit(choices: Choices, previous: Visit, servers: Plan['
   if (servers === 'external') return { ...previous, stage, faults };
   const kinds = [
     ...(['error', 'kill-launcher'] as const).filter(() => choices.chance(0.4)),
-    // The step may complete in spite of these three interruptions, so no other interruption can follow them.
+    // Pick at most one of these three interruptions, and put it last. The step of `evolve` may complete in spite of it,
+    // which would leave nothing to interrupt afterwards.
     ...choices.pick([[], ['kill-primary'], ['Ctrl-C'], ['down']] as const),
   ];
   const interruptions = kinds.map((kind) => {
@@ -38,7 +42,10 @@ export function drawNextVisit(choices: Choices, previous: Visit, servers: Plan['
   };
 }
 
-/** True if the runner can get from one visit to the next as planned, with each interruption in the last step. */
+/**
+ * True if the runner can get from `previous` to the given visit as planned. `evolve` takes one step for each stage, and
+ * every planned interruption must hit the last of these steps.
+ */
 export function canFollow(previous: Visit, { stage, evolve }: Visit): boolean {
   if (stage <= previous.stage) return false;
   // Without `evolve`, the customer's data reaches only the stages that have the same databases.
@@ -47,11 +54,12 @@ export function canFollow(previous: Visit, { stage, evolve }: Visit): boolean {
   const [first] = interruptions;
   if (first === undefined) return resume === 'same';
   if (!interruptions.slice(0, -1).every(({ point }) => isBeforeSwitch(point, stage))) return false;
-  // A failpoint acts in the first step that reaches it. After the first interruption, only the last step is left.
+  // A failpoint triggers in the first step that reaches it, so no earlier step may have the first interruption's
+  // failpoint. Later interruptions need no such check, because by then only the last step is left.
   const earlierSteps = dimensions.stage.filter((one) => one > previous.stage && one < stage);
   if (!comesFromOutside(first) && earlierSteps.flatMap(pointsOf).includes(first.point)) return false;
-  // A bare `evolve --to N` reuses the earlier values only if a step has completed with them, or if the launcher was
-  // killed.
+  // `evolve --to N` without further options reuses the `--set` and `--values` options of the interrupted command only
+  // if that command has completed a step, or if the launcher was killed.
   return resume === 'same' || earlierSteps.length > 0 || interruptions.at(-1)!.kind === 'kill-launcher';
 }
 

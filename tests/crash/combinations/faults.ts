@@ -15,7 +15,7 @@ import type { Primary, Servers } from './servers.js';
 
 /** The launcher requires a duration for each fault. The test heals each fault long before this duration has passed. */
 const untilHealedMs = 600_000;
-/** A burst has one order and one transfer under each protocol. */
+/** The number of requests that the customer sends at once (a burst): one order and one transfer for each protocol. */
 const burstSize = customerPlan.kinds.length * customerPlan.protocols.length;
 
 export class Faults {
@@ -70,8 +70,8 @@ export class Faults {
     if (external !== undefined)
       this.runner.folder.transcript += `\n# kill -9 of the external server of ${name}\n`;
     const kill = () => external?.kill() ?? this.act('kill', name);
-    // An asynchronous failover may lose writes in flight, so that case gets no burst. The replicas have caught up before
-    // the fault, and the later audit therefore allows no loss.
+    // With asynchronous replicas, a failover may lose the latest writes, so send no requests during that kill. The
+    // replicas have caught up before the fault, so nothing may be lost, and the later audit checks that.
     await (replicas.length > 0 && synchronous === 'none' ? kill() : this.duringBurst(kill));
     await this.whileCustomerDeals(async () => {
       if (replicas.length > 0) await this.untilReplaced(primary);
@@ -109,8 +109,9 @@ export class Faults {
   }
 
   /**
-   * An asynchronous failover may lose only the writes made during the fault. A second customer makes those writes, with
-   * a product of its own, so that the books of the first customer must stay exact.
+   * Runs `loseUnreplicatedWrites` with asynchronous replicas, where the failover may lose the writes made during the
+   * fault, but no earlier writes. A second customer, whose audit allows losses, makes those writes and orders a
+   * separate product. So the audit of the first customer can still require exact balances and stock.
    */
   private async loseAsynchronousWrites(primary: Primary): Promise<void> {
     const { url } = this.runner.folder.shop;
@@ -124,7 +125,9 @@ export class Faults {
     await loser.requireCorrectBooks();
   }
 
-  /** Runs `work` when the first deal of a burst has its answer, and the others are in flight. */
+  /**
+   * Sends a burst of orders and transfers, and runs `work` once the first is answered, while the rest are in flight.
+   */
   private async duringBurst(work: () => Promise<unknown>): Promise<void> {
     let working: Promise<unknown> | undefined;
     await this.runner.customer!.place(burstSize, () => void (working ??= work()).catch(() => undefined));
@@ -147,8 +150,8 @@ export class Faults {
   }
 
   /**
-   * Has the effect of `tristate process kill` or `pause`. It calls the launcher directly, because the requests in
-   * flight would end while the command starts.
+   * Has the effect of `tristate process kill` or `pause`. It calls the launcher directly, because the CLI takes so long
+   * to start that the requests in flight would finish before the fault.
    */
   private act(verb: 'kill' | 'pause', name: string): Promise<unknown> {
     this.runner.folder.transcript += `\n# process ${verb} ${name}\n`;

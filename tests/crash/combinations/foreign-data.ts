@@ -13,12 +13,12 @@ import type { Servers } from './servers.js';
 export const userDatabase = 'reports';
 
 export class UserDatabases {
-  /** The path of the data file of the user's table, by the name of the cluster. */
+  /** Maps the name of each cluster to the path of the data file of `totals`, the table in the user's database. */
   private readonly files = new Map<string, string>();
 
   constructor(private readonly servers: Servers) {}
 
-  /** True if a cluster that the shop has stopped has a database of the user. */
+  /** True if a cluster in which `check` has created the user's database is not running any more. */
   get haveStoppedCluster(): boolean {
     const running = this.servers.primaries.map(({ cluster }) => cluster);
     return [...this.files.keys()].some((cluster) => !running.includes(cluster));

@@ -10,7 +10,8 @@ export type Fault = Exclude<Combination['fault'], 'none'>;
 export interface Interruption {
   readonly kind: Exclude<Combination['interruption'], 'no-evolve' | 'none'>;
   /**
-   * The failpoint of `--fault`. For Ctrl-C and `down`, the test acts as soon as the output shows the end of this phase.
+   * The failpoint that is passed to `evolve --fault`. Ctrl-C and `down` use no failpoint. For them, the test interrupts
+   * `evolve` as soon as its output shows the end of the phase that `point` names.
    */
   readonly point: EvolveFailpoint;
 }
@@ -19,8 +20,9 @@ export interface Visit extends Pick<Combination, 'stage' | 'layout' | 'synchrono
   /** Describes the `evolve` that leads here from the previous visit. Absent if `up` starts the stage. */
   readonly evolve?: {
     /**
-     * Each interruption gets its own command, and hits the step to this stage. All but the last interruption come
-     * before the switch, so that the step is undone and can be repeated.
+     * The test runs `evolve` once for each interruption, and interrupts its step to this stage. All but the last
+     * interruption come before the phase `switch`, the point of no return, so that the step is undone and can be
+     * repeated.
      */
     readonly interruptions: readonly Interruption[];
     readonly resume: Combination['resume'];
@@ -68,8 +70,9 @@ export function combinationsIn({ visits, servers }: Plan): Combination[] {
 }
 
 /**
- * Returns the plan as one line for the name of its test, such as `own servers: up 9 shared none; evolve 10 shared
- * flush`.
+ * Returns the plan as one line for the name of its test, such as
+ * `own servers: up 9 shared none; evolve 10 shared flush`. Each visit shows its command, stage, layout and synchronous
+ * mode.
  */
 export function describePlan({ servers, visits }: Plan): string {
   const texts = visits.map(({ stage, layout, synchronous, service, evolve, faults }) => {

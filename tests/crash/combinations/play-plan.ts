@@ -111,7 +111,8 @@ class Journey {
       runner.latest = await runner.evolve(command, customer, { ...interruption, isDue });
       expectInterrupted(runner, interruption, to.stage);
       if (interruption.kind === 'down') await runner.restart();
-      // After a crash of the launcher, the product advises to run `evolve` again, and that command restarts the shop.
+      // If the launcher has crashed, the shop is down and cannot be checked. The CLI then advises running `evolve`
+      // again, and that next `evolve` restarts the shop.
       if (runner.folder.stage === undefined) continue;
       noteMove();
       await this.check();
@@ -121,7 +122,12 @@ class Journey {
     noteMove();
   }
 
-  /** @param visit the expected layout, mode and service; absent between the commands of an interrupted `evolve` */
+  /**
+   * Checks the shop, the added service and the user's databases.
+   *
+   * @param visit has the layout, synchronous mode and added service to expect. It is absent after an interrupted
+   * `evolve`, which may not have applied them yet.
+   */
   private async check(visit?: Visit): Promise<void> {
     const { runner, servers } = this;
     await runner.check();

@@ -20,7 +20,8 @@ beforeAll(async () => {
 afterAll(() => shop.remove());
 
 /**
- * Runs `up` with free ports only. If `up` wrongly accepts the options, it then reaches no other server on this machine.
+ * Runs `up` with unused ports, also for the external PostgreSQL. So if `up` wrongly accepts the options, it cannot
+ * connect to an unrelated server on this machine.
  */
 function up(options: string) {
   const { port, stateFolder } = shop;

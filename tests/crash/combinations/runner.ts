@@ -27,7 +27,7 @@ export class Runner {
   readonly customers = new Map<number, TestCustomer>();
   /** The sets of databases that `evolve` has made read-only, as values of `dataOf(stage)`. */
   readonly readOnly = new Set<number>();
-  /** The output of the latest command that may advise other commands. */
+  /** The output of the latest command, such as `up` or `evolve`, that may tell the user which commands to run next. */
   latest: Output = { exitCode: 0, text: '' };
   /** The ids of the 3PC transactions that were repaired. A repair may change the outcome that the customer was told. */
   readonly repaired = new Set<string>();
@@ -52,7 +52,7 @@ export class Runner {
     return this.folder.stage!;
   }
 
-  /** The customer of the running stage's data. */
+  /** The customer whose orders are in the databases of the running stage. */
   get customer(): TestCustomer | undefined {
     return this.customers.get(dataOf(this.stage));
   }
@@ -104,9 +104,9 @@ export class Runner {
   }
 
   /**
-   * Asserts that the running stage confirms orders under each of its protocols, agrees with the customer's books, and
-   * passes `verify`. Also asserts that `evolve` has left nothing behind, and that the latest output has a command for
-   * each other stage with orders.
+   * Asserts that the running stage confirms orders under each of its protocols, agrees with the customer's own records,
+   * and passes `verify`. Also asserts that `evolve` has left no replication slots, subscriptions or processes behind.
+   * If the databases of another stage hold orders too, `latest` must show a command that starts a stage with them.
    */
   async check(): Promise<void> {
     const { customer } = this;

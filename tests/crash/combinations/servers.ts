@@ -36,7 +36,10 @@ export class Servers {
 
   constructor(private readonly folder: UsedFolder) {}
 
-  /** Starts the user's own servers, with hostile defaults. Returns the options with which `up` uses them. */
+  /**
+   * Starts external PostgreSQL servers, as a user would provide them, with deliberately unusual default settings.
+   * Returns the options that make `up` use these servers.
+   */
   async startExternal(databases: readonly string[], layout: Visit['layout']): Promise<string> {
     const groups = layout === 'shared' ? [databases] : databases.map((name) => [name]);
     for (const group of groups) {

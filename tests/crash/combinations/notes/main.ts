@@ -1,4 +1,7 @@
-/** An added service without branches, which keeps a table in whichever database its values name. */
+/**
+ * A user-added service for the combination test. It takes no part in distributed transactions, and keeps one table in
+ * the database that its Helm values name.
+ */
 import { Body, Controller, Inject, Module, Post } from '@nestjs/common';
 import { z } from 'zod';
 import { Database } from '#database/postgres/database.js';

@@ -21,7 +21,7 @@ export class UsedFolder {
   transcript = '';
   /** The latest command. */
   command: ChildProcess;
-  /** Further variables for each command. */
+  /** Additional environment variables for each command. */
   environment: Record<string, string> = {};
 
   private constructor(readonly shop: TestShop) {}
@@ -116,7 +116,7 @@ export function advisedStages({ text }: Output): Map<number, string> {
   return new Map(Array.from(advice, ([command, stage]) => [Number(stage), command]));
 }
 
-/** Asserts that the running stage confirms new orders, and agrees with the customer's books. */
+/** Asserts that the running shop confirms new orders, and that its data matches the test customer's own records. */
 export async function expectWhole(customer: TestCustomer): Promise<void> {
   await customer.during(() => Promise.resolve());
   await customer.requireCorrectBooks();

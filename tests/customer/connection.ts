@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { SessionClient } from '#client/session-client.js';
 
-/** A response, or status 0 with the reason in `code` if none arrived. */
+/** An HTTP response. If no response arrived, `status` is 0 and `code` contains the reason. */
 export interface Reply {
   readonly status: number;
   /** The error code of a problem response, or of a rejected order or transfer. */
@@ -13,7 +13,7 @@ export interface Reply {
 
 export interface Request {
   readonly path: string;
-  /** A request with a body is a POST. */
+  /** If `body` is set, the request is sent as a POST. */
   readonly body?: object;
   readonly headers?: Readonly<Record<string, string>>;
 }

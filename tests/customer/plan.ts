@@ -21,9 +21,15 @@ export interface Plan extends ConnectionOptions {
   readonly protocols: readonly (string | undefined)[];
   /** The products to order. If the list is empty, the customer picks well-stocked products from the catalogue. */
   readonly skus: readonly string[];
-  /** With more than one item, the orders of neighbouring accounts compete for a product. */
+  /**
+   * The number of products in each order. Above 1, accounts that are adjacent in `balances` order overlapping sets of
+   * products, so their orders compete for the same stock.
+   */
   readonly itemsPerOrder: number;
-  /** The sku of a product that is missing or scarce. Every tenth deal requests this product, unless it is a transfer. */
+  /**
+   * The sku of a product that does not exist or has little stock. Every tenth request orders this product, unless that
+   * request is a transfer.
+   */
   readonly soldOut: string | undefined;
   /** If true, the audit checks the stock. Set it to false if other customers buy the same products. */
   readonly checksStock: boolean;

@@ -10,7 +10,7 @@ import { TestCustomer } from './test-customer.js';
 class TinyShop {
   readonly account = { id: randomUUID(), owner: 'ann', balanceMinor: 1_000 };
   readonly product = { sku: 'MUG', name: 'Mug', priceMinor: 100, available: 50 };
-  /** By idempotency key. */
+  /** Maps each idempotency key to the order that was stored for it. */
   readonly orders = new Map();
   /** The number of upcoming orders that this fake stores but answers with 504, as if the response were lost. */
   answersToLose = 0;

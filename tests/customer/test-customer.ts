@@ -13,11 +13,16 @@ export interface StreamOptions {
    * transfer in flight (closed loop).
    */
   readonly requestsPerSecond?: number;
-  /** The catalogue reads between two orders or transfers. It applies only with `requestsPerSecond`. Default 0. */
+  /**
+   * The number of catalogue reads between two orders or transfers. It applies only with `requestsPerSecond`. Default 0.
+   */
   readonly readsPerDeal?: number;
   /** An account's pause after each order or transfer. It applies only without `requestsPerSecond`. Default 0. */
   readonly pauseMs?: number;
-  /** If false, each request gets one attempt, and `settle` retries the open deals. Default true. */
+  /**
+   * If false, each request gets one attempt, and `settle` later retries the orders and transfers that have no outcome
+   * yet. Default true.
+   */
   readonly retries?: boolean;
 }
 
@@ -40,7 +45,10 @@ export class TestCustomer {
    * and 201, and the highest latency.
    */
   readonly firstAttempts = { count: 0, failures: [] as string[], maxLatencyMs: 0 };
-  /** Describes each read in a stream that finally failed, or that did not show the session's own confirmed write. */
+  /**
+   * Describes each read in a stream (see `start`) that failed and was not retried further, or that did not show an
+   * order or transfer which the shop had already confirmed to the same session.
+   */
   readonly wrongReads: string[] = [];
   private readonly visitor: Connection;
   private readonly openingStock = new Map<string, number>();
@@ -57,7 +65,7 @@ export class TestCustomer {
   /** Registers the accounts of the plan. Pass a function if the shop's URL may change. */
   static async open(url: string | (() => string), plan: Partial<Plan> = {}): Promise<TestCustomer> {
     const customer = new TestCustomer(typeof url === 'string' ? () => url : url, { ...defaultPlan, ...plan });
-    // One after the other, because each account costs the shop two password hashes.
+    // Register the accounts sequentially, because the shop computes two expensive password hashes for each account.
     for (const balanceMinor of customer.plan.balances) await customer.register(balanceMinor);
     await customer.chooseProducts();
     return customer;
@@ -76,7 +84,7 @@ export class TestCustomer {
     return this.deals.filter(({ answers }) => answers.some(({ status }) => status === 500)).map(String);
   }
 
-  /** Returns the longest time between two confirmations, among the deals from the index `first` on. */
+  /** Returns the longest time between two consecutive confirmations. Ignores the deals before the index `first`. */
   writeGapMs(first = 0): number {
     const confirmed = this.deals.slice(first).filter(({ status }) => status === 'CONFIRMED');
     const timesMs = confirmed.map(({ endedAtMs }) => endedAtMs).sort((a, b) => a - b);
@@ -245,7 +253,10 @@ export class TestCustomer {
     );
   }
 
-  /** Throws unless the audit is clean. Returns the number of losses, which is 0 unless the plan allows losses. */
+  /**
+   * Throws if the audit finds a difference. If the plan has `allowsLosses`, lost or changed writes do not throw, and
+   * this method returns their number.
+   */
   async requireCorrectBooks(options: { onlyReads?: boolean } = {}): Promise<number> {
     const found = await this.audit(options);
     assert.deepEqual(this.plan.allowsLosses ? { ...found, lost: [], changed: [] } : found, correctBooks);
@@ -355,7 +366,7 @@ export class TestCustomer {
     return retries === false ? deal : this.finish(deal, undefined, stopped);
   }
 
-  /** Reads a product or a page of the catalogue, in turn. */
+  /** Reads a single product if `number` is even, and a page of the catalogue if it is odd. */
   private async readInStream(number: number, { retries }: StreamOptions): Promise<void> {
     const sku = this.plan.skus[Math.floor(number / 2) % this.plan.skus.length];
     const request = { path: number % 2 === 0 ? `/api/products/${sku}` : '/api/products?pageSize=10' };

@@ -1,4 +1,4 @@
-/** Tests a migration of an added service that is blocked by the locks of other sessions. */
+/** Tests what happens when other sessions' locks block the schema migration of a service that a user has added. */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, afterEach, beforeEach, expect, it, jest } from '@jest/globals';
@@ -47,7 +47,8 @@ it.each([
     const waits = `SELECT FROM pg_locks WHERE relation = 'shipping.shipments'::regclass AND NOT granted`;
     return (await holder.query(waits)).rows[0];
   });
-  // Without a limit on the migration's wait, this statement would wait until the holder commits.
+  // This INSERT queues behind the migration's lock request. If the migration waited for its lock indefinitely, the
+  // INSERT would be blocked until the session `holder` commits.
   await postgres.connect(config).command('insert', 'INSERT INTO shipping.shipments VALUES (2)');
 
   const { msg } = await blockedBy(`session ${holder.processID}`);

@@ -52,7 +52,10 @@ export function onPostgres(open: () => Database): Backend {
   };
 }
 
-/** Runs a test with the action `withdraw`, whose handler is built by `defineHandler`, instead of the batching debit. */
+/**
+ * Returns a backend that replaces the debit action, whose handler executes branches in batches, with the action
+ * `withdraw`, whose plain handler is built by `defineHandler`.
+ */
 export function onPlainHandler(open: () => Database): Backend {
   return (action, refuses, test) =>
     onPostgres(open)(action, refuses, (branch) => {

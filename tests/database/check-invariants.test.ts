@@ -121,7 +121,8 @@ describe('the invariants', () => {
       [5_500, 1_000],
       [5_503, 1_000],
     ]);
-    // The experiments count each order once, although most of them violate three invariants.
+    // `assessDamage`, which experiments use, must count each damaged order once, although most of these orders violate
+    // three invariants.
     const control = { invariants: (_waitMs, maxGids) => checkInvariants(books, 0, maxGids) };
     expect((await assessDamage(control, undefined)).invariants.damagedOrders).toBe(5_503);
     const pages = await Promise.all(

@@ -1,4 +1,7 @@
-/** Tests what the deletion guard finds in a database, and when the guard may drop the shop's schemas from it. */
+/**
+ * Tests the checks that the launcher's deletion guard runs before it deletes data: which customer data and user-created
+ * objects they find in a database, and when the shop's schemas may be dropped.
+ */
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import pg from 'pg';

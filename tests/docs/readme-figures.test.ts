@@ -28,7 +28,7 @@ const results = readFileSync(join(repositoryRoot, 'docs/results.md'), 'utf8');
 const boldNumber = /\*\*[\d.,]+\*\*/g;
 const cellsOf = (line = '') => line.split('|').map((cell) => cell.trim());
 
-/** Returns the number with which the cell begins. */
+/** Finds the table cell of docs/results.md that an entry of `figures` names, and returns the cell's leading number. */
 function readFigure([heading, row, column]) {
   const lines =
     results

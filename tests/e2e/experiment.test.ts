@@ -42,7 +42,8 @@ expect: [{ figure: failed-requests, max: 0 }]`,
       expect(failed).toBeGreaterThan(0);
       expect(Number(failed) + Number(confirmed)).toBe(30);
       expect(others).toMatchObject({ 'lost-orders': 0, 'half-done-orders': 0 });
-      // A busy machine cannot explain injected failures. Only a step that is very late leaves the expectation untested.
+      // The failures are injected, so the expectation must fail (exit code 1) even on a busy machine. It is undecided
+      // (exit code 2) only if the trial tested nothing, for example because a fault was injected far too late.
       expect(exitCode).toBe(trial?.doubts.length === 0 || trial?.idleEstimates !== undefined ? 1 : 2);
       expect(readFileSync(pathOf('report.html'), 'utf8')).toContain('An order that a fault hit');
     },

@@ -19,8 +19,9 @@ afterAll(async () => {
   }
 }, deadlineMs);
 
-// The kill leaves open transactions, so the current code must also read the former release's intents and logs.
-// on-demand/upgrade.test.ts has the other releases, a regular stop, and rolling upgrades.
+// The kill leaves unfinished transactions. To finish them, the current code must read what the former release stored
+// about them: the initiating services' records ("intents") and the transaction logs.
+// on-demand/upgrade.test.ts tests the other releases, an upgrade after a clean shutdown, and rolling upgrades.
 it(
   `opens the data of ${lastRelease} after kill -9, with every account, order and transfer`,
   async () => {

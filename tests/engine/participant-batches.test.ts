@@ -51,7 +51,7 @@ describe('a batch of branches', () => {
   let postgres: PostgresForTest;
   let database: Database;
   let participant: Participant;
-  /** Size of the batch in which a branch was changed. */
+  /** Maps each transaction id (gid) to the size of the batch that last changed the transaction's branch. */
   const sizes = new Map<string, number>();
 
   beforeAll(async () => {

@@ -38,7 +38,10 @@ describe.each(sampleOf(frontDoorStrategies, frontDoorStrategies.length))(
     });
     const sum = (counts: number[]) => counts.reduce((all, count) => all + count);
 
-    /** Resolves when the first attempts of 30 slow reads have timed out, so that nginx excludes every instance. */
+    /**
+     * Sends 30 slow reads, and resolves when nginx's first attempt at each read has timed out. nginx then considers
+     * every instance to have failed.
+     */
     async function failEverywhere(door: FrontDoorForTest) {
       let answered = 0;
       const slow = Array.from({ length: 30 }, (_, index) =>

@@ -17,7 +17,10 @@ afterEach(() => {
 
 const openLoop = { kind: 'open', shape: { kind: 'constant', rate: 40 }, connections: 128 };
 
-/** Sends 20 orders. After each attempt that arrives, `script` gets a function for each attempt of that order, which answers it. */
+/**
+ * Sends 20 orders with hedging to a fake server. Whenever an attempt arrives, the server calls `script` with an array
+ * that has one function for each attempt of that order so far. Calling such a function responds to its attempt.
+ */
 async function hedge(script, retry = {}, changes = {}) {
   const attempts = new Map();
   const keys = [];
@@ -27,7 +30,8 @@ async function hedge(script, retry = {}, changes = {}) {
     keys.push(key);
     const answer = (status, headers = {}) =>
       response.writeHead(status, { Location: `/api/orders/${key.replace('.', '_')}`, ...headers }).end('{}');
-    // Attempts can overtake each other on their connections. A new key ends with the number of its attempt.
+    // Attempts use different connections, so they can arrive out of order. If each attempt has a new idempotency key,
+    // the key ends with the attempt's number, which gives its position in `answers`.
     const answers = attempts.get(id) ?? [];
     answers[retry.key === 'same' ? answers.length : Number(key.split('.')[1] ?? 1) - 1] = answer;
     attempts.set(id, answers);
@@ -128,7 +132,8 @@ test('a client without a spare connection sends no hedge', async () => {
 
 test('the only user of a closed loop hedges, and sends one request after the other', async () => {
   const loop = { kind: 'closed', connections: 1 };
-  // The requests before the start of the measurement are not hedged, so a first attempt needs a response too.
+  // Requests that are sent before the measurement starts are not hedged. So the script must also answer a first attempt
+  // that no second attempt follows.
   const script = ([first, second]) => (second ? second(201) : setTimeout(() => first(201), 200));
   const { total, log } = await hedge(script, {}, { loop, durationMs: 3_000 });
   expect(total.hedges.won).toBeGreaterThan(0);

@@ -10,7 +10,11 @@ export interface Expected {
   readonly state: BranchState;
 }
 
-/** The table of docs/design/participants.md. A state that a phase omits stays as it is, with the response `done`. */
+/**
+ * The state transitions of a branch, as docs/design/participants.md specifies them. Maps a phase and the current state
+ * to the next state, or to an error response. In a state that is not listed for a phase, the branch stays unchanged and
+ * the response is `done`.
+ */
 const transitions: Partial<
   Record<ParticipantPhase, Partial<Record<BranchState, BranchState | { answer: string }>>>
 > = {

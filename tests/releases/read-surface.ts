@@ -7,10 +7,13 @@ import { valueAt } from '#launcher/values/mapping.js';
 
 /** Commit of 0.4.0. Each run of CI opens data that this release has written. */
 export const lastRelease = '0342a919';
-/** Commits of the earlier releases. Each has a folder here, with the files of values and the public names that were new. */
+/**
+ * The commits of the earlier releases. For each commit, a folder next to this file contains that release's Helm values
+ * files, and the public names (commands, options, API fields, metrics and so on) that the release introduced.
+ */
 export const releases = ['359437f', 'c4cd0cb', '350614b3', '7acfcf37', lastRelease];
 
-/** The public names that first appeared in this release. */
+/** Returns the public names that first appeared in the release `commit`. */
 export function recordedSurface(commit: string): string[] {
   return readFileSync(`tests/releases/${commit}/surface.txt`, 'utf8').trimEnd().split('\n');
 }

@@ -28,7 +28,7 @@ export interface CampaignResult {
   broken: number;
   /** Number of statements that executed a batch of several branches. */
   batches: number;
-  /** Unconfirmed commits that the failovers of single clusters have lost. */
+  /** Number of database commits lost in failovers, because the replica had not confirmed them yet. */
   lostCommits: number;
   /** Number of effects of faults at each failpoint. */
   readonly hits: number[];

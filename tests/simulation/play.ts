@@ -14,11 +14,11 @@ export interface ScheduleCounts {
   readonly broken: number;
   /** Number of statements that executed a batch of several branches. */
   readonly batches: number;
-  /** Unconfirmed commits that the failovers of single clusters have lost. */
+  /** Number of database commits lost in failovers, because the replica had not confirmed them yet. */
   readonly lostCommits?: number;
 }
 
-/** The run of a schedule, with orders or with transfers. */
+/** The execution of one schedule: a seeded sequence of faults, together with either orders or transfers. */
 export interface Play {
   /** @throws Error if an invariant is violated */
   run(): void;

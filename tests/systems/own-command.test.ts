@@ -5,7 +5,7 @@ import { beforeAll, expect, it } from '@jest/globals';
 import { readVersion, root } from '#bootstrap/folders.mjs';
 import { newTempFolder } from '../run/temp-folder.js';
 
-// The name needs quotes in a shell, and escapes in JSON.
+// This folder name deliberately contains characters that need quoting in a shell, and escaping in JSON.
 const home = realpathSync(newTempFolder(`tristate o'brien "$& `));
 const installed = join(home, 'package');
 const program = join(installed, 'bootstrap/tristate.mjs');

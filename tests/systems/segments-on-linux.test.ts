@@ -11,7 +11,8 @@ itIf(process.platform === 'linux')(
     const ids = [1, 2].map(() =>
       Number(/\d+/.exec(execFileSync('ipcmk', ['--shmem', '1'], { encoding: 'utf8' }))),
     );
-    // The budget holds only the segments of this test, so the suggested command cannot remove another program's segment.
+    // List only the segments that this test has created, so that the suggested command cannot remove another program's
+    // segment.
     const budget = async () => ({
       limit: 3,
       others: (await listSegments()).filter(({ id }) => ids.includes(id)),

@@ -8,7 +8,7 @@ import { repositoryRoot } from '#launcher/repository.js';
 
 const page = join(repositoryRoot, 'docs/reference/commands.md');
 const marker = '<!-- The rest is generated from the help texts: UPDATE=1 npm test -- commands-page -->';
-/** The introduction of the page explains these options once. */
+/** The table rows omit these options, because the introduction of the page explains them for all commands. */
 const commonFlags = new Set(['--state', '--url', '--admin-token-file', '--json', '--events']);
 
 test('docs/reference/commands.md lists every command with its options; UPDATE=1 rewrites it', () => {

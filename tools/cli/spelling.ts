@@ -13,7 +13,10 @@ export function acceptAnySpelling(command: Command): void {
   for (const subcommand of command.commands) acceptAnySpelling(subcommand);
 }
 
-/** Replaces Commander's suggestions for unknown commands and options, which include distant names, with the usual hint. */
+/**
+ * Replaces Commander's suggestions for an unknown command or option with our own hint (`hintSentenceFor`), because
+ * Commander also suggests names that hardly resemble the typed name.
+ */
 function replaceSuggestions(command: Command): void {
   const outputError = (message: string, write: (text: string) => void): void => {
     const [, kind, typed = ''] = /^error: unknown (command|option) '(?:--)?([^'=]*)/.exec(message) ?? [];

@@ -11,7 +11,7 @@ import { Release } from '#kube/release.js';
 import { openHost } from './open-host.js';
 import type { ShopOptions } from './options.js';
 
-/** After Ctrl-C, the command has this time between SIGTERM and SIGKILL. */
+/** After Ctrl-C, the user's command gets SIGTERM. If it is still running after this time, it gets SIGKILL. */
 const graceMs = 10_000;
 
 /**
@@ -38,7 +38,7 @@ export function newUserCommand(
     },
     reopenHost: async () => {
       const { release } = options;
-      // A reinstalled release has a new admin token.
+      // Look up the Helm release again: the user's command may have reinstalled it, which changes the admin token.
       return openHost(
         { ...options, ...(release && { release: await Release.find(release.address) }) },
         cleanup,
@@ -47,7 +47,7 @@ export function newUserCommand(
   };
 }
 
-/** Finds a mistake in the command before the load starts. */
+/** Throws if `program` is not an executable, so that a mistyped command fails before the load starts. */
 function requireProgram(program: string): void {
   const isPath = program.includes('/');
   const folders = isPath ? ['/'] : (process.env['PATH'] ?? '').split(delimiter);

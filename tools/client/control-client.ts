@@ -45,9 +45,9 @@ export class ControlClient {
   }
 
   /**
-   * Checks the invariants, after transactions in flight had at most `waitMs` to settle.
+   * Waits at most `waitMs` for the transactions in flight to finish, and checks the invariants.
    *
-   * @param maxGids the maximum number of transactions that a violated invariant lists; default 1,000
+   * @param maxGids the maximum number of transaction ids to list for each violated invariant; default 1,000
    */
   invariants(waitMs: number, maxGids?: number): Promise<Verdict> {
     const path = `/control/invariants?waitMs=${waitMs}${maxGids === undefined ? '' : `&maxGids=${maxGids}`}`;

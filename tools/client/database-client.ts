@@ -125,7 +125,10 @@ export class DatabaseClient {
     await this.admin.request(call, z.unknown(), 'The lag could not be removed', [404]);
   }
 
-  /** A shop without replicas has no database failover, so its routes respond with a bare 404. This adds the reason. */
+  /**
+   * A shop without replicas runs no database failover service, so requests to that service fail with a 404 that
+   * explains nothing. This method replaces such an error with a message that gives the reason.
+   */
   private async withReplicas<Result>(request: Promise<Result>): Promise<Result> {
     try {
       return await request;

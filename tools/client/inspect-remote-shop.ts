@@ -8,9 +8,9 @@ export interface InspectedProcess {
   readonly state: 'ready' | 'unready' | 'dead';
   /** Of a database server, and `active` for one of several database failovers. */
   readonly role?: string;
-  /** Only of a service. */
+  /** Set only for a service, not for a database server. */
   readonly version?: string;
-  /** Only of a canary: the share of its service's requests that all canaries get together. */
+  /** Set only for a canary: the percentage of its service's requests that all canaries of that service get together. */
   readonly canaryPercent?: number;
 }
 
@@ -50,7 +50,7 @@ export async function inspectRemoteShop({
       kind: 'service',
       version,
       ...(canaryPercent !== undefined && { canaryPercent }),
-      // No order can be completed while no coordinator is active.
+      // If no coordinator is the leader, report even the live coordinators as `unready`, because no order can complete.
       state: isLeaderless && service === 'coordinator' && state === 'alive' ? 'unready' : memberStates[state],
       ...(name === clusters[0]?.failover && { role: 'active' }),
     }),

@@ -27,7 +27,10 @@ import { FrontDoorClient } from './front-door-client.js';
 const evolveTimeoutMs = 60_000;
 /** The launcher first looks up each old order in the new databases. */
 const deleteTimeoutMs = 280_000;
-/** A release replaces one instance after the other, and replaces them again if it fails. */
+/**
+ * The timeout is long because a release replaces the instances one at a time. If the new version fails, the same
+ * request also rolls them back.
+ */
 const releaseTimeoutMs = 280_000;
 
 /**
@@ -80,8 +83,8 @@ export class LauncherClient {
   }
 
   /**
-   * Starts, promotes or rolls back a version. Resolves when every changed instance is in the traffic, or has stopped.
-   * @throws Failure if the request is refused, or if the new version has not started and was removed again
+   * Starts, promotes or rolls back a version. Resolves when every changed instance receives requests, or has stopped.
+   * @throws Failure if the request is refused, or if the new version failed to start and was removed
    */
   async release(body: ReleaseRequest): Promise<ReleaseReply> {
     const call = { method: 'POST', path: '/release', body, timeoutMs: releaseTimeoutMs } as const;

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { repairAll } from './repair-all.js';
 
-/** A shop whose verdict lists at most 1,000 of its damaged transactions. */
+/** Returns a fake shop with `count` damaged transactions. Each invariant check reports at most 1,000 of them. */
 function newShop(count, beyondRepair = []) {
   const damaged = new Set(Array.from({ length: count }, (_, index) => `gid-${index}`));
   const invariants = async () => {

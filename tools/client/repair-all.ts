@@ -1,6 +1,9 @@
 import type { ControlClient, Verdict } from './control-client.js';
 
-/** An order that has ended differently in two services, as an earlier release names it, without `gids`. */
+/**
+ * Matches the id of an order whose outcome differs between two services, in the text that describes a violation.
+ * Earlier releases report such orders only in that text, because their results have no field `gids`.
+ */
 const divergedOrder = /[0-9a-f-]{36}(?= was taken without| is confirmed but)/g;
 /** Repairs run concurrently because each is slow: it first reads the shop's data twice, with a pause in between. */
 const maxConcurrentRepairs = 16;
@@ -18,7 +21,7 @@ export interface RepairReport {
   readonly violated: readonly string[];
 }
 
-/** The transactions that a verdict names, oldest first. */
+/** Returns the ids of the transactions that an invariant check has reported as violations, oldest first. */
 export function violatingGids({ laws }: Pick<Verdict, 'laws'>): string[] {
   return [
     ...new Set(laws.flatMap(({ actual, gids }) => gids ?? String(actual).match(divergedOrder) ?? [])),

@@ -1,4 +1,7 @@
-/** Plays the runs that cover the combinations of features. TRISTATE_COMBINATION_SEED chooses another set of runs. */
+/**
+ * Executes a generated set of test runs that together cover the required combinations of features, such as stage,
+ * database layout and fault. Set TRISTATE_COMBINATION_SEED to generate a different set.
+ */
 import { it, jest } from '@jest/globals';
 import { coveringSet } from '../combinations/covering-set.js';
 import { describePlan } from '../combinations/plan.js';

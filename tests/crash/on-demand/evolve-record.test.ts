@@ -131,8 +131,8 @@ it('returns to the evolved values after a change of the stage in the console', a
   expect(await folder.tristate('evolve --to 8 --set postgres.orderShards=3')).toEqual(succeeds());
   const session = await openOperatorSession(folder.shop);
 
-  // Stage 9 has two order shards instead of three, and would not find the orders. So the change must fail, and nginx
-  // must keep running.
+  // `evolve` has spread the orders over three shards. Stage 9 would start with two shards, and would not find the
+  // orders. So the change to stage 9 must fail, and nginx must keep running.
   const selling = processes().filter(({ name }) => name === 'nginx');
   expect(await changeStage(session, 9)).toMatchObject({ state: 'failed' });
   expect(selling.map(isAlive)).toEqual([true]);

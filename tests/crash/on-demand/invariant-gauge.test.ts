@@ -12,7 +12,10 @@ import { waitUntil } from '../../e2e/wait-until.js';
 
 const deadlineMs = 120_000;
 
-/** Returns a function that reads the metrics of the periodic check. It returns undefined while the control plane is down. */
+/**
+ * Returns a function that reads the metrics of the periodic invariant check. That function returns undefined while the
+ * control plane is down.
+ */
 async function gaugesOf(shop) {
   const { processes } = await new ControlClient(new FrontDoorClient(shop.url), shop.adminToken).topology();
   const { httpAddress } = processes.find(({ service }) => service === 'control-plane');
@@ -43,9 +46,10 @@ describe('ten minutes of orders, transfers and kills under flush', () => {
   const shop = useShop(10, {
     settings: [
       ...patient,
-      // Separate clusters fail independently, so their books differ more often than those of a shared cluster.
+      // Separate clusters fail independently, so the services' data is temporarily inconsistent more often than in a
+      // shared cluster.
       'postgres.layout=separate,postgres.synchronous=flush,orders.retention=30s',
-      // Check as often as the limit of 5 % allows.
+      // Check the invariants as often as possible. The monitor still spends at most 5 % of its time on checks.
       'monitoring.invariants.intervalSeconds=1',
     ],
   });
@@ -103,7 +107,8 @@ describe('ten minutes of orders, transfers and kills under flush', () => {
       );
 
       expect([...violated]).toEqual([]);
-      // A gauge that stayed unknown throughout would prove nothing.
+      // Require several completed checks: if every check had failed to run, the absence of violations would prove
+      // nothing.
       expect(checks.size).toBeGreaterThanOrEqual(5);
       expect(await customer.audit()).toEqual(correctBooks);
     },

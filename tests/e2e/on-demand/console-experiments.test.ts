@@ -74,7 +74,8 @@ describe('the Experiments screen beside a local shop', () => {
         page.waitForEvent('download'),
         page.getByText('Download the report').click(),
       ]);
-      // A busy machine cannot explain injected failures. Only a step that is very late leaves the expectation untested.
+      // The failures are injected, so the expectation must fail even on a busy machine. It is undecided only if the
+      // trial tested nothing, for example because a fault was injected far too late.
       const isDoubtful = (await page.getByText('in a doubtful trial').count()) > 0;
       expect(await page.locator('[data-verdict]').innerText()).toMatch(
         isDoubtful

@@ -1,4 +1,4 @@
-/** Tests what `evolve` deletes, and that it names whatever it keeps. */
+/** Tests what `evolve` deletes, and that its output lists everything that it does not delete. */
 import { existsSync, readdirSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
 import { dataFolderOf } from '#launcher/state-folder.js';
@@ -82,7 +82,8 @@ it('keeps and names the old clusters that hold something of the user', async () 
   ]);
   await customer.requireCorrectBooks();
 
-  // The clusters that were kept above block a step that would create the same databases in the layout `shared`.
+  // The old clusters that were kept above belong to the layout `separate`. The step to stage 8 would create the same
+  // databases again in the layout `shared`, so it must be refused until those clusters are moved aside.
   await folder.up(7, oneReplica);
   await followRefusal('evolve --to 8', 'the cluster shop-account-postgres of another layout');
   const [, aside] = /shop-account-postgres are now in (.*)\./.exec(folder.transcript)!;

@@ -1,4 +1,4 @@
-/** Gives each test of the importing file a new state folder, and has the steps that the tests of `evolve` share. */
+/** Helper functions for the tests of `evolve`. Importing this file also gives each test a new state folder. */
 import { afterEach, beforeEach, expect, jest } from '@jest/globals';
 import { findStateFolder, type StateFolder } from '#launcher/state-folder.js';
 import { UsedFolder, type Output } from '../../crash/used-folder.js';

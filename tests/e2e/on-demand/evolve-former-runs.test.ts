@@ -18,7 +18,10 @@ import {
   untilLauncherEnds,
 } from './evolve-folder.js';
 
-/** Starts a shop of the release, and places orders. `former` runs a command of that release. */
+/**
+ * Starts a shop with the earlier release `commit`, and places orders. The returned function `former` runs a `tristate`
+ * command with that release.
+ */
 async function formerShop(commit: string, stage: number) {
   const program = join(buildRelease(commit), 'bootstrap/cli.mjs');
   const former = (words: string, onText?: (text: string) => void) =>
@@ -39,7 +42,8 @@ it.each([
   ],
 ])('finishes a run of %s whose launcher was killed after the switch', async (commit, values, servers) => {
   const { former, customer } = await formerShop(commit, 7);
-  // The command would restart the shop by itself, so it is killed as soon as the run has begun.
+  // The injected fault kills the launcher, and the `evolve` command would then restart the shop by itself. To prevent
+  // that, the test kills the command as soon as the first step has begun.
   await former(
     `evolve --to 9 ${values} --fault evolve.switch.after=kill-launcher`,
     (text) => text.includes('Stage 7 → 8') && folder.command.kill('SIGKILL'),
@@ -78,7 +82,8 @@ it('opens a folder that 0.4.0 has evolved from stage 7 to 10 with a cluster for 
   expect([folder.stage, folder.primaries.length]).toEqual([10, 4]);
   await expectWhole(customer);
   expect(await folder.leftOvers()).toEqual([]);
-  // These databases can be deleted only if the write blocks of 0.4.0 are recognized, in clusters that are stopped.
+  // The old databases are in stopped clusters. This release can delete them only if it recognizes there that 0.4.0 has
+  // made them read-only.
   expect(await folder.tristate('evolve --delete-old')).toEqual(
     succeeds('Deleted shop, shop_account, shop_inventory, shop_order_1, shop_order_2.'),
   );

@@ -79,7 +79,8 @@ it('leads out of the refusals of a small shop, and of `--set-aside`', async () =
   );
   await folder.up(2, '--set frontDoor.enabled=true');
   await followRefusal('evolve --to 3', 'parts that stage 3 lacks');
-  // A real start would race with the command, so the test changes the phase in the launcher's run record instead.
+  // Simulate a shop that is still starting, by changing the phase in the launcher's run record. A real start might
+  // finish before the `evolve` command arrives.
   writeRunRecord(stateFolder(), { ...folder.run!, phase: 'starting' });
   await followRefusal('evolve --to 3', 'It evolves only when it is ready');
   await followRefusal('evolve --set-aside shop', 'stage 2 needs shop');
@@ -145,7 +146,7 @@ it('leads out of the refusals after an interrupted run', async () => {
   await followRefusal('evolve --to 3', 'was interrupted at stage 4');
   await interrupt(5);
   await followRefusal(`up --external --port ${folder.shop.port}`, 'was interrupted in this state folder');
-  // A run whose clean-up has failed stays in the record, while its launcher keeps running.
+  // Simulate a failed clean-up: the `evolve` run is still listed in `evolve.json`, although the launcher is running.
   updateEvolveRecord(stateFolder(), { run });
   await followRefusal('evolve --delete-old', 'could not clean up');
   expect(await folder.tristate('evolve --delete-old')).toEqual(succeeds());
@@ -158,7 +159,8 @@ it('leads out of the refusals after an interrupted run', async () => {
   );
   expect(folder.stage).toBe(5);
 
-  // The run outlives its command. It cannot end while the replica is paused.
+  // The launcher continues the `evolve` run after the command is killed. The run cannot finish while WAL replay on the
+  // replica is paused.
   await folder.sql('postgres', 'SELECT pg_wal_replay_pause()', 'postgres-2');
   await folder.tristate(
     'evolve --to 8',

@@ -176,7 +176,8 @@ it.each([
     await page.clock.install();
     await page.goto(`${url}#/topology?present&recording=${name}`);
     await page.locator('[data-node]').first().waitFor();
-    // The test advances the recording frame by frame, so that a slow machine cannot miss the phase.
+    // Advance the page's clock in small steps, so that even on a slow machine the test cannot miss the moment at which
+    // the recording shows the expected `phase`.
     await page.clock.pauseAt(Date.now() + 60_000);
     const caption = page.locator(`[data-phase=${phase}]`);
     for (let frame = 0; frame < 200 && !(await caption.isVisible()); frame += 1)

@@ -18,7 +18,10 @@ function commandsOf(shop: () => TestShop) {
     if (exitCode !== 0) throw new Error(`${args.join(' ')}: ${stdout}${stderr}`);
     return stdout;
   };
-  /** The release that each instance of a service reports to `status`; empty for the shop's own program. */
+  /**
+   * Maps each instance of `service` to the release name that `status` shows for it, such as `slow`. The name is empty
+   * if the instance runs the shop's standard program.
+   */
   const releases = async (service: string) =>
     Object.fromEntries(
       (await shop().status()).processes
@@ -51,12 +54,14 @@ describe.each([
 
   it('gets its share from nginx, and none after the rollback', async () => {
     const customer = await Customer.open(shop().url);
-    // With weights in one upstream, this strategy would give an idle canary more than its share.
+    // `least-conn` is the hard case: if the canary were just a weighted server in the same nginx upstream as the stable
+    // instances, this strategy would send an idle canary more than its share of the requests.
     if (stage === 10) await run('balance', 'set', 'least-conn', '--grpc', 'ewma');
     await run('release', 'start', ...shipped('failing'), '--set', 'services.order.canary.percent=30');
     const { answers } = await order(customer, 200);
     const failed = answers.filter(({ status }) => status === 500).length;
-    // nginx draws at random. These bounds are more than five standard deviations away from 60.
+    // nginx sends each request to the canary with a probability of 30 %, so about 60 of the 200 orders fail. Both
+    // bounds are more than five standard deviations away from 60.
     expect(failed).toBeGreaterThan(25);
     expect(failed).toBeLessThan(95);
     await run('release', 'rollback');
@@ -111,12 +116,13 @@ describe.each([
     await run('release', 'rollback');
 
     const damaged = violatingGids(await shop().verify('--wait', '2')).length;
-    // Each caller stays within one request of the share. A retry after a slow response counts as a request too.
+    // The canary gets 10 % of the debits, so about 10 of the 100 orders are damaged. Each process that calls the
+    // account service may miss that share by one request, and retries after slow responses count as requests too.
     expect(damaged - preparing.length).toBeGreaterThanOrEqual(7);
     expect(damaged - preparing.length).toBeLessThanOrEqual(14);
     const placed = answers.length + preparing.length;
     expect(await customer.latestBalanceMinor()).toBe(opening - (placed - damaged) * priceMinor);
-    // Stage 9 has no coordinator, and so no repair.
+    // A repair needs the coordinator, which stage 9 does not have. So at stage 9 the damaged orders stay unpaid.
     await attempt('transaction', 'repair', '--all');
     const unpaid = stage === 10 ? 0 : damaged;
     expect(await customer.latestBalanceMinor()).toBe(opening - (placed - unpaid) * priceMinor);

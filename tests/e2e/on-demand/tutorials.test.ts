@@ -21,8 +21,9 @@ const isTooBusy = (line, status, output) =>
 const runsExperiment = (line) => line.startsWith('npx tristate run ') && !line.includes('--check');
 
 /**
- * The expectations of an experiment are its lessons. A busy machine may leave them undecided, but the measured figures
- * must still show every lesson, and every step must have acted.
+ * Asserts that an experiment shows what it is meant to teach, which its expectations state. On a busy machine its
+ * verdict may be "undecided". Even then, the measured figures must meet every expectation, and every step of the
+ * timeline must have taken effect.
  */
 function expectLessons(status, { file, variants, verdict }) {
   const isOfMachine = ({ code }) => ['starved', 'load-late', 'step-late'].includes(code);

@@ -1,4 +1,7 @@
-/** The sample of the combination test that checks every change. on-demand/combinations.test.ts plays the whole set. */
+/**
+ * Tests one fixed combination of features and faults, as part of the regular tests for every code change.
+ * on-demand/combinations.test.ts runs the full set of combinations.
+ */
 import { it, jest } from '@jest/globals';
 import { describePlan, type Plan } from '../../crash/combinations/plan.js';
 import { expectSafeRun } from '../../crash/combinations/play-plan.js';

@@ -21,7 +21,7 @@ import { newLog, newTrace, noMetric } from './observation.js';
 import { indexOfGid } from './orders-to-place.js';
 import { SimulatedFailpoints } from './simulated-failpoints.js';
 
-/** The invariants that a coordinator has to keep. */
+/** Receives each outcome that a coordinator reports, so that the simulation can check its invariants. */
 export interface CoordinatorWatch {
   outcomeTold(gid: number, outcome: Outcome): void;
 }

@@ -31,7 +31,10 @@ export interface ShopPlan {
 }
 
 const maxWishes = 5;
-/** The number of orders that arrive at once in a rush. With fewer orders, the last participant rarely gets a batch. */
+/**
+ * The number of orders in a burst, in which all orders arrive at once. With fewer orders, the last participant of the
+ * transaction (the order service) would rarely receive several branches in one batch.
+ */
 const rushWishes = 10;
 
 export function drawShop(random: Random, protocol: CommitProtocolName): ShopPlan {

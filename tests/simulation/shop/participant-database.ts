@@ -219,7 +219,10 @@ export class ParticipantDatabase implements TransactionalTables<OpenWork> {
     this.setFence(gid, state, null);
   }
 
-  /** Decides each branch of a batch. @param decide returns false if it changes nothing */
+  /**
+   * Applies a decision, such as confirm or cancel, to each branch of a batch. Returns a row for each changed branch.
+   * @param decide applies the decision to one branch, and returns false if that changed nothing
+   */
   private change(gids: readonly number[], decide: (gid: number) => boolean): BatchRow[] {
     return gids.flatMap((gid, index) => {
       if (!decide(gid)) return [];

@@ -170,7 +170,10 @@ async function runTo(request: EvolveRequest, options: EvolveOptions): Promise<Ev
   return accepted({ refused }, options);
 }
 
-/** Repeats a request while the launcher checks another request or deletes databases, or until `signal` is aborted. */
+/**
+ * Repeats a request while the launcher refuses it temporarily, because it is validating another `evolve` request or
+ * deleting databases. Stops repeating when `signal` is aborted.
+ */
 async function retryWhileBusy<Reply extends EvolveReply | DeleteOldReply>(
   send: () => Promise<Reply>,
   signal?: AbortSignal,

@@ -37,7 +37,7 @@ interface RunOptions extends ShopOptions {
   readonly events?: true;
 }
 
-/** The arguments of the command line, without its options. */
+/** What `tristate run` is asked to run. The remaining options are in `RunOptions`. */
 interface RunRequest {
   readonly experiment: Experiment;
   /** The words after `--`. Empty if there is no command. */
@@ -126,11 +126,14 @@ async function run(
   }
 }
 
-/** Commander drops the `--`. Without this check, a second file name would be executed as a command. */
+/**
+ * Fails unless the user's command was written after `--`. Commander removes the `--` from the parsed arguments, so
+ * without this check `tristate run a.yaml b.yaml` would execute `b.yaml` as a command.
+ */
 function checkSeparator(commandWords: readonly string[], command: Command): void {
   const typed = command.parent?.args ?? [];
   const afterSeparator = typed.includes('--') ? typed.length - typed.indexOf('--') - 1 : 0;
-  // In `run -- FILE`, the separator only ends the options.
+  // `run -- FILE` is valid: there `--` only marks the end of the options, and `commandWords` is empty.
   if (commandWords.length > 0 && commandWords.length !== afterSeparator)
     command.error(
       'error: name one experiment, and write a command after --, as in `tristate run watch -- COMMAND`',
@@ -150,7 +153,7 @@ async function perform(
     if (options.junit !== undefined)
       writeOutputFile(options.junit, renderUnfinishedJunit(experiment.source.name, `Interrupted ${when}.`));
   });
-  // Standard output is reserved for the JSON.
+  // With --json or --events, stdout must contain only JSON, so the output of the user's command goes to stderr.
   const output = options.json || options.events ? process.stderr : process.stdout;
   const command =
     commandWords.length > 0 ? newUserCommand(commandWords, options, output, cleanup) : undefined;

@@ -39,7 +39,10 @@ async function verify(options: VerifyOptions): Promise<void> {
   process.exitCode = report.ok ? 0 : 1;
 }
 
-/** Rethrows an error of the check. If a service was unavailable, the message says that this is not a violation. */
+/**
+ * Rethrows an error of the invariant check. If a service was unavailable, it adds to the message that the result is
+ * unknown, which does not mean that an invariant is violated.
+ */
 function explainUnknown(error: unknown): never {
   if (!(error instanceof Failure) || error.code !== 'upstream-unavailable') throw error;
   throw new Failure(

@@ -3,7 +3,7 @@ import type { ExperimentReport, StepMark } from '#contract/console/experiment.js
 const describeSpan = ({ fromMs, toMs }: Pick<StepMark, 'fromMs' | 'toMs'>): string =>
   `from ${(fromMs / 1_000).toFixed(1)} s to ${(toMs / 1_000).toFixed(1)} s`;
 
-/** Returns the times at which no load was sent. */
+/** Returns the periods of the experiment during which no load was sent. */
 export function listGaps({ variants }: ExperimentReport): StepMark[] {
   return variants[0]?.trials[0]?.course.marks.filter(({ verb }) => verb === 'no-load') ?? [];
 }

@@ -73,7 +73,7 @@ test.each([describeExperiment, renderExperiment])(
     expect(text).toMatch(
       /Failed: the invariant “money adds up” is broken, which affects 23 orders\..*Why\..*Expected 6,000,000, found 6,002,400 \(\+2,400\)\. It affects 23 orders\./s,
     );
-    // The HTML report ends with the text of the file.
+    // Ignore the last section of the HTML report: it quotes the experiment file, which contains this answer.
     expect(text.split('<h2>The file')[0]).not.toContain('All is well');
   },
 );

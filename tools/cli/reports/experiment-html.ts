@@ -98,7 +98,10 @@ function renderFigures(report: ExperimentReport): string {
   ].join('\n');
 }
 
-/** Returns the value of a full bar. The rows that show one figure for different spans or instances share it. */
+/**
+ * Returns the value that a full-length bar represents. Rows that show the same figure for different periods or
+ * instances get the same value, so that their bars are comparable.
+ */
 function scaleOf(figure: FigureReport, { figures }: ExperimentReport): number {
   const nameOf = ({ key }: FigureReport): string | undefined => key.split(' ')[0];
   const rows = figures.filter((other) => nameOf(other) === nameOf(figure));

@@ -14,7 +14,8 @@ type TestCase = Pick<ExpectationReport, 'text' | 'variant' | 'verdict' | 'observ
 export function renderJunit(report: ExperimentReport): string {
   const planned = report.variants.map(({ name, trials }): TestCase => {
     const doubts = trials.flatMap((trial) => trial.doubts.map(({ text }) => text));
-    // A busy machine is no error if every expectation could be decided.
+    // Doubts about a trial, such as a busy machine, are not reported as a JUnit error if every expectation still passed
+    // or failed, and every trial still tested what it was meant to test.
     const isDecided = [report, ...report.expectations].every((one) => one.verdict !== 'undecided');
     const isTested = trials.every((trial) => trial.doubts.length === 0 || trial.idleEstimates !== undefined);
     const verdict = doubts.length === 0 || (isDecided && isTested) ? 'holds' : 'undecided';

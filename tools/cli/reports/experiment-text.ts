@@ -48,7 +48,7 @@ export function describeObserved(
   { observed, failedRounds = [] }: ExpectationReport,
   { rounds }: ExperimentReport,
 ): string {
-  // The warnings above the figures have the values of a broken invariant.
+  // Remove the "(found: …)" part of a broken invariant, because the report's warnings already show those values.
   const found = observed.replace(/ \(found: .*\)/s, '');
   if (rounds === 1 || failedRounds.length === 0) return found;
   return `${found}; not met in ${failedRounds.length === 1 ? 'round' : 'rounds'} ${failedRounds.join(', ')}`;
@@ -175,7 +175,10 @@ function listClocks({ variants }: ExperimentReport): string[] {
   return texts.size === 0 ? [] : [`Clocks, as the processes reported them: ${[...texts].join(', ')}.`];
 }
 
-/** Returns a note on the trials: once if all variants have the same note, and otherwise with each variant's name. */
+/**
+ * Returns the sentences that describe the CPU quotas (`machines`) or the `versions` of the variants. If all variants
+ * have the same sentence, it is returned once. Otherwise each sentence names its variant.
+ */
 function listSentences({ variants }: ExperimentReport, subject: 'machines' | 'versions'): string[] {
   const texts = variants.map(({ trials: [trial] }) => trial?.[subject]);
   if (new Set(texts).size === 1) return texts[0] === undefined ? [] : [texts[0]];

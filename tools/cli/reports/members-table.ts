@@ -11,7 +11,8 @@ const columns: readonly [title: string, of: (member: ListedMember) => string][] 
   ],
   ['version', describeVersion],
   ['for', ({ sinceMs }) => describeDuration(sinceMs)],
-  // The share of a canary follows from its percentage in the column `version`, and not from its weight.
+  // A canary gets "-" here: its weight does not determine its share of the requests. The column `version` shows the
+  // percentage that does.
   [
     'share',
     ({ weight, slowStartShare, canaryPercent }) =>

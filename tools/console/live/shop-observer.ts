@@ -158,7 +158,8 @@ export class ShopObserver {
     const { topology } = processes;
     const { processes: observed, nginx, members } = processes.observe();
     const nowMs = performance.now();
-    // Canaries come and go while the shop runs, and the picture should follow them without the usual delay.
+    // Canaries start and stop while the shop runs. When that happens, read the topology at once instead of waiting for
+    // the next periodic read, so that the console's diagram is up to date.
     const hasJoined = members?.members.some(
       ({ name, canaryPercent }) => canaryPercent !== undefined && !observed.some((one) => one.name === name),
     );

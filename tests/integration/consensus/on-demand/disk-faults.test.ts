@@ -94,7 +94,8 @@ describe('a cluster on failing disks', () => {
         await waitUntil('a write', recoveryMs, async () =>
           (await other.add('after', 1_000)) === 'applied' ? true : undefined,
         );
-        // Fails unless another member leads while the disk hangs. disk-queue.test.ts checks how soon, in virtual time.
+        // Waits for a leader other than the member whose disk hangs, and throws if none is elected. disk-queue.test.ts
+        // checks in simulated time how quickly that happens.
         await cluster.leader(leader);
       } finally {
         diskOf(leader).unfreeze();

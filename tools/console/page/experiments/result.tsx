@@ -18,7 +18,7 @@ interface ReportProps {
 
 const signs = { holds: '✓', fails: '✗', undecided: '?' } as const;
 
-/** The answer, the figures and the expectations. */
+/** Shows an experiment's result: the answer to its question, the measured figures, and which expectations were met. */
 export function Result({ run, report }: ReportProps & { readonly run: RunSummary }): JSX.Element {
   const t = texts();
   const { verdict, rounds, expectations } = report;
@@ -63,7 +63,10 @@ function Limits({ report: { capacity, variants } }: ReportProps): JSX.Element {
   );
 }
 
-/** Returns undefined for the report of an earlier release, which a used state folder may still hold. */
+/**
+ * Returns the report's answer in the language of the page. The result can be undefined, because the state folder may
+ * still contain reports of earlier releases, which lack these fields.
+ */
 function answerOf({ answer, zh }: Partial<ExperimentReport>): string | undefined {
   return language.value === 'zh' ? zh?.answer : answer;
 }

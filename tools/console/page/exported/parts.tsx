@@ -139,7 +139,7 @@ function choose(name: TalkOrderName): void {
 
 interface RecordedSalesProps {
   readonly stage: number;
-  /** The migration to the next stage whose recording is playing, or has finished playing. */
+  /** The recorded migration from one stage to the next that is being replayed, or whose replay has finished. */
   readonly step: EvolveStepView | undefined;
 }
 

@@ -116,7 +116,8 @@ function tellService(turn: Turn<CommitMessage>): CommitFacts {
 
 function tellCustomer({ event }: Turn<CommitMessage>, { mark }: View): CommitFacts {
   if (event.kind === 'timer') return { kind: 'unknown' };
-  // The customer has a `mark` only while the outcome is pending or unknown, so a repeated outcome is not narrated.
+  // Narrate only the first outcome that reaches the customer. `mark` is the customer's highlight before this event. It
+  // is set while the outcome is pending or unknown, and the first outcome clears it.
   if (event.kind !== 'message' || event.message.kind !== 'outcome' || mark === undefined) return undefined;
   return { kind: event.message.outcome.outcome === 'committed' ? 'bought' : 'rejected' };
 }

@@ -50,7 +50,10 @@ const runParameters = 'act do seed compacted dieAt acceptors learners scheme lea
 
 const goTo = (atMs: number): void => setParameters({ at: String(Number(atMs.toFixed(3))) });
 
-/** Returns the leader. Without a leader, it returns another running server, which will refuse the command. */
+/**
+ * Returns the name of the server that receives the user's command: the leader, or, if there is no leader, the first
+ * running server, which will refuse the command.
+ */
 function receiverOfCommand({ members }: ReturnType<typeof momentOf>): string {
   const running = [...members].filter(([, { isRunning }]) => isRunning);
   const [name = 'none'] = running.find(([, { mark }]) => mark === 'leader') ?? running[0] ?? [];
@@ -131,7 +134,10 @@ export function Ring({ simulation, events }: RingProps) {
   );
 }
 
-/** A button that keeps the focus after a mouse click would be pressed again by the space bar. */
+/**
+ * Removes the focus from a button after a mouse click. Otherwise the space bar, which plays and pauses, would press
+ * that button again.
+ */
 function releaseFocus({ detail }: MouseEvent): void {
   if (detail > 0) (document.activeElement as HTMLElement).blur();
 }
@@ -141,7 +147,7 @@ interface PanelProps extends Omit<PlayerProps, 'stepMs'> {
   readonly frame: Frame;
 }
 
-/** Shows one row for each process beside the picture. */
+/** The panel beside the picture. It has one row for each process, with that process's log or timeline. */
 function Panel({ simulation: { Lanes, summaryOf, legend }, recording, frame, atMs }: PanelProps) {
   const summary = summaryOf?.(recording.events.slice(0, frame.eventCount), [...frame.members.keys()]);
   return (

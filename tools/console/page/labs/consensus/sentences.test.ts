@@ -10,7 +10,10 @@ import { record, sentenceOf } from './record.js';
 // from the effects of a single event in one process. This test checks the claim independently, against the whole
 // history: all network messages, the event log, and the states before and after the step.
 
-/** Returns the evidence for a step of the process `who`, whose turn ended in the frame at `index`. */
+/**
+ * Collects the messages, events and states against which the claim of `step` is checked for the process `who`. `index`
+ * is the frame that shows the state right after that process handled the step's event.
+ */
 function evidenceOf({ frames, steps, messages, events }, step, who, index) {
   const [before, after] = [frames[index - 1], frames[index]];
   const all = messages.slice(0, after.messageCount);
@@ -105,7 +108,8 @@ const raftClaims = {
       (one) => matches(one, { from: e.who, term: e.number, isPreVote: false }) && one.isGranted !== false,
     ) ||
       e.received.some((one) => matches(one, { type: 'append', term: e.number })) ||
-      // A server whose disk hangs has chosen itself or another candidate, although no message says so.
+      // A server whose disk hangs may already have voted for itself or for another candidate. No message shows that
+      // vote, because the server cannot send it before it is on disk.
       matches(e.was, { role: 'candidate', term: e.number }) ||
       e.steps.some(({ kind, who, other }) => kind === 'cannotVote' && who[0] === e.who && other !== e.other)),
   oldLog: (e) => {
@@ -240,7 +244,7 @@ const commitClaims = {
   rejected: (e) => e.is.outcome === 'failure',
 };
 
-/** Returns what a visitor might do: drop messages, stop and start processes, and send a command. */
+/** Returns random user actions: dropping messages, stopping and starting processes, and sending a command. */
 function randomActions(simulation, { frames, messages, untilMs }, seed) {
   const random = seededRandom(seed);
   const pick = (items) => items[Math.floor(random() * items.length)];

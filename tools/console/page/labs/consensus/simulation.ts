@@ -21,7 +21,7 @@ export interface Entry {
 export interface View {
   readonly state: Words;
   readonly log: readonly Entry[];
-  /** The CSS class of a state that must stand out. */
+  /** The CSS class that highlights the process while it is in a notable state. Undefined in all other states. */
   readonly mark?: 'leader' | 'locked' | 'reserved' | 'waits' | 'unknown' | undefined;
   /** The time at which a service took the locks or the reservation that it still holds. */
   readonly heldFromMs?: number | undefined;
@@ -55,7 +55,7 @@ export interface Frame {
   readonly members: ReadonlyMap<string, MemberView>;
   /** Pairs of processes whose connection is broken, each as two names separated by a space. */
   readonly unlinked: readonly string[];
-  /** The numbers of messages and events so far. */
+  /** The number of entries of `Recording.messages`, and of `Recording.events`, that exist up to this frame. */
   readonly messageCount: number;
   readonly eventCount: number;
 }
@@ -68,7 +68,10 @@ export interface Step extends Facts {
   readonly label?: Words;
 }
 
-/** A whole run. Frames and steps are in the order of their times, which differ by at least a microsecond. */
+/**
+ * A whole simulation run. `frames` and `steps` are each sorted by time, and consecutive times differ by at least a
+ * microsecond.
+ */
 export interface Recording {
   readonly frames: readonly Frame[];
   readonly steps: readonly Step[];
@@ -93,7 +96,7 @@ export interface Setup<Message, Shown extends View> {
   viewOf(name: string, member: Member<Message>, state: MemberState): Shown;
 }
 
-/** The simulation of a lab: its scenarios, and the words for what happens in them. */
+/** The simulation of a lab: its scenarios, and the texts that narrate what happens in them. */
 export interface Simulation<Message = unknown, Shown extends View = View> {
   readonly scenarios: readonly string[];
   /** The time unit of playback: a tenth of a message's network delay. The player's speed is proportional to this value. */
@@ -124,7 +127,7 @@ export interface Simulation<Message = unknown, Shown extends View = View> {
   readonly legend: Words;
   /** Returns a summary of the whole system's state after these events, which is shown beside the picture. */
   readonly summaryOf?: (events: readonly ProtocolEvent[], members: readonly string[]) => Words;
-  /** True if a visitor can send commands to the leader. */
+  /** True if the user of the page can send commands to the leader. */
   readonly takesCommands?: boolean;
   /** True if undeliverable messages are not narrated, because a crashed server would cause too many such steps. */
   readonly hidesLosses?: boolean;

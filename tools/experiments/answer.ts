@@ -4,10 +4,16 @@ import { chineseOutcomeWords } from './chinese-outcome.js';
 import type { AnswerPart, Experiment } from './file/experiment.js';
 import { describeOutcome, outcomeWords, type JudgedReport } from './outcome-text.js';
 
-/** Follows an answer that quotes a figure which a busy machine may have changed. */
+/**
+ * Appended to a report's answer if the answer quotes a figure that other programs on the machine may have distorted.
+ */
 const busyRemarks = { en: ' (Measured on a busy machine.)', zh: '（测量时机器很忙。）' } as const;
 
-/** Adds the sentence with which a report begins. It is the file's answer only if the expectations hold. */
+/**
+ * Adds the answer to the experiment's question, with which a report begins. If the expectations hold, this is the
+ * `answer` text of the experiment file. Otherwise, or if that text is missing or cannot be filled in, it is a generated
+ * sentence about the outcome.
+ */
 export function withAnswer({ answer }: Experiment, report: JudgedReport): ExperimentReport {
   const [en, zh] = (['en', 'zh'] as const).map((language) =>
     report.verdict === 'holds' ? fillIn(answer[language], report, busyRemarks[language]) : undefined,
@@ -17,7 +23,10 @@ export function withAnswer({ answer }: Experiment, report: JudgedReport): Experi
   return { question, answer: en ?? describeOutcome(report, outcomeWords), zh: { answer: chinese }, ...rest };
 }
 
-/** Returns undefined if a placeholder's figure was not measured, because the answer would have a gap. */
+/**
+ * Replaces the placeholders of an answer with measured figures. Returns undefined if one of these figures was not
+ * measured, because the sentence would be incomplete.
+ */
 function fillIn(
   parts: readonly AnswerPart[] | undefined,
   { figures, variants }: JudgedReport,

@@ -7,11 +7,15 @@ export interface Interval {
   readonly high: number;
 }
 
-/** The bounds that a trial sets on a figure. Without a doubt, both intervals contain only the measured value. */
+/**
+ * The ranges in which the true value of a figure may lie, given one trial. If the trial has no doubts (reasons to
+ * distrust it, such as a busy machine), both ranges contain only the measured value, unless that value is only a lower
+ * bound.
+ */
 export interface Evidence {
-  /** An expectation holds if it is true for all of these values. */
+  /** An expectation gets the verdict `holds` only if every value in this range satisfies it. */
   readonly toHold: Interval;
-  /** An expectation fails if it is false for all of these values. */
+  /** An expectation gets the verdict `fails` only if no value in this range satisfies it. */
   readonly toFail: Interval;
 }
 
@@ -31,7 +35,8 @@ export function evidenceOf(figure: Figure, trial: TrialReport): Evidence {
       toHold: { low: Math.min(value, estimate.adjusted), high: Math.max(value, estimate.adjusted) },
       toFail: { low: estimate.min, high: estimate.max ?? Infinity },
     };
-  // Lost money and lost orders are facts in any trial. Unfinished work is not, on a machine that had no time for it.
+  // Lost money and lost orders count against the shop even in a doubtful trial. Half-done orders count only if the shop
+  // had enough CPU time to finish them.
   const isFact = definitionOf(figure).isDamage && (figure.figure !== 'half-done-orders' || hadTime(trial));
   return { toHold: anyValue, toFail: isFact ? { low: value, high: Infinity } : anyValue };
 }
@@ -40,7 +45,7 @@ export function evidenceOf(figure: Figure, trial: TrialReport): Evidence {
 export const hadTime = ({ doubts, idleEstimates }: TrialReport): boolean =>
   idleEstimates?.keptUp === true || doubts.every(({ code }) => code !== 'starved');
 
-/** Returns the evidence that covers all rounds of a variant. */
+/** Combines the evidence of all rounds of a variant. Each resulting range includes the ranges of all rounds. */
 export function evidenceOfRounds(figure: Figure, trials: readonly TrialReport[]): Evidence {
   const rounds = trials.map((trial) => evidenceOf(figure, trial));
   const cover = (purpose: keyof Evidence): Interval => ({
@@ -50,9 +55,9 @@ export function evidenceOfRounds(figure: Figure, trials: readonly TrialReport[])
   return { toHold: cover('toHold'), toFail: cover('toFail') };
 }
 
-/** Returns the quotients of all pairs of values. Two zeros are equal, so their quotient is 1. */
+/** Returns the ranges of the ratio `own / other`. 0 / 0 counts as 1, because the two values are equal. */
 export function divide(own: Evidence, other: Evidence): Evidence {
-  // Rounding keeps 3.6 / 3 from exceeding a bound of 1.2.
+  // Round away floating-point errors, so that a ratio that is exactly at an expectation's bound does not exceed it.
   const quotient = (part: number, all: number): number =>
     part === all ? 1 : Number((part / all).toPrecision(12));
   const of = (purpose: keyof Evidence): Interval => {

@@ -15,7 +15,7 @@ import { definitionOf } from './figures/catalogue.js';
 import { keyOf, labelOf, type Figure } from './figures/figure.js';
 
 interface Finding extends Pick<ExpectationReport, 'verdict' | 'observed'> {
-  /** Follows `observed` if the verdict is undecided although no trial is doubtful. */
+  /** The explanation that is appended to `observed` if the verdict is undecided although all trials are reliable. */
   readonly whyUndecided?: string;
 }
 
@@ -37,7 +37,8 @@ export function judge(
   );
   const has = (verdict: ExperimentVerdict): boolean => checked.some((one) => one.verdict === verdict);
   const trials = variants.flatMap((variant) => variant.trials);
-  // Without expectations, the figures are the result, and they include latencies.
+  // Without expectations, the figures themselves are the result. They include latencies, which any disturbance can
+  // distort, so a single doubtful trial makes such a run undecided.
   const isOpen = checked.length === 0 ? isDoubtful(trials) : has('undecided') || !trials.every(isTested);
   return {
     figures: figures.map((figure) => compare(figure, variants)),
@@ -158,7 +159,8 @@ function checkInvariantsOfRound(shouldHold: boolean, trial: TrialReport): Experi
   )
     return 'undecided';
   if (invariants.ok === shouldHold) return isTested(trial) ? 'holds' : 'undecided';
-  // Damage is a fact in any trial, but a slow machine can keep an expected damage from happening.
+  // An unexpectedly broken invariant fails even a doubtful trial. If an invariant was expected to break but has held, a
+  // slow machine may be the reason, so the trial fails only if it has no doubts or ran on schedule.
   return shouldHold || doubts.length === 0 || idleEstimates?.wasOnSchedule === true ? 'fails' : 'undecided';
 }
 

@@ -16,7 +16,7 @@ const countOf = (count: number, noun: string): string => `${count} ${noun}${coun
 const affecting = (orders: number): string =>
   orders === 0 ? '' : `, which affects ${countOf(orders, 'order')}`;
 
-/** Turns the text of a doubt into a clause. */
+/** Rewrites the text of a doubt (a reason to distrust a trial) as a clause that fits into another sentence. */
 function clauseOf({ code, text }: Doubt): string {
   if (code === 'starved') return 'other programs kept this machine too busy';
   const sentences = text.replace(/\.$/, '').split(/\. (?=[A-Z])/);
@@ -50,7 +50,7 @@ export const outcomeWords = {
 };
 export type OutcomeWords = typeof outcomeWords;
 
-/** The sentence about a single variant lists this many figures. */
+/** If a report has only one variant, its summary sentence lists at most this many figures. */
 const maxListedFigures = 3;
 
 /** Returns one sentence that says which expectation failed, why the run is undecided, or which variant won. */
@@ -84,7 +84,8 @@ function describeDoubt(report: JudgedReport, words: OutcomeWords): string {
   const doubts = report.variants.flatMap(({ name, trials }) =>
     trials.flatMap((trial) => trial.doubts.map((doubt) => ({ doubt, name }))),
   );
-  // A fault that had no effect, for example, puts the whole run in doubt. A slow machine affects only some expectations.
+  // Prefer a doubt that is not about a slow machine, such as a fault that had no effect. Such a doubt invalidates the
+  // whole run, whereas a slow machine affects only some expectations.
   const specific = doubts.find(({ doubt }) => !['starved', 'load-late', 'step-late'].includes(doubt.code));
   if (specific !== undefined)
     return words.undecided(undefined, nameIn(report, specific.name)) + words.because(specific.doubt);

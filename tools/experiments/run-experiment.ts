@@ -66,7 +66,8 @@ export async function runExperiment(
     const doubts = trial.doubts.some(({ code }) => code === 'starved')
       ? trial.doubts
       : [...trial.doubts, ...inherited];
-    // A rate that refers to a doubtful capacity may be another load than the file means, so no count is reliable.
+    // If the rate is a share of a capacity whose measurement was unreliable, the trial may have run at the wrong rate.
+    // Then even its counts are unreliable, so drop the estimates of what an idle machine would have counted.
     const { idleEstimates: _estimates, ...withoutEstimates } = trial;
     done.push({ variant, stage, trial: { ...(inherited.length > 0 ? withoutEstimates : trial), doubts } });
     if (isAsNew(variant, trial) && done.length < order.length) continue;

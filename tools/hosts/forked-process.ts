@@ -4,7 +4,10 @@ import { Failure } from '#client/failure.js';
 
 /** A Node program in a child process, which exchanges messages with this process over the IPC channel. */
 export class ForkedProcess {
-  /** Resolves when the process has ended. The failure describes the end, for callers that did not expect it. */
+  /**
+   * Resolves when the process has ended, with a `Failure` that says how it ended. A caller that did not expect the
+   * process to end can throw that `Failure`.
+   */
   readonly ended: Promise<Failure>;
   private readonly child: ChildProcess;
   /** Buffers the messages until `next` reads them. */
@@ -13,7 +16,7 @@ export class ForkedProcess {
   /** @param name the subject of error messages, for example "The observer of the lab" */
   constructor(name: string, program: string, args: readonly string[] = [], options: ForkOptions = {}) {
     this.child = fork(program, args, options);
-    // Unlike 'exit', the event 'close' follows the last message.
+    // Stop at 'close' instead of 'exit', because 'exit' can arrive before the child's last message.
     this.messages = on(this.child, 'message', { close: ['close'] });
     this.ended = new Promise((resolve) => {
       this.child.on('error', (cause) => resolve(new Failure(`${name} failed: ${cause.message}`, { cause })));

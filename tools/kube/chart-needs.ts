@@ -45,7 +45,10 @@ export function readChartNeeds(chartFolder: string, files: readonly string[], va
   return sumManifests(manifests);
 }
 
-/** The requests of all pods that keep running. A workload with an autoscaler counts with its minimum. */
+/**
+ * Adds up the resource requests of all long-running pods in the manifests. A workload with an autoscaler is counted
+ * with its minimum number of replicas.
+ */
 export function sumManifests(manifests: string): Resources {
   const objects = parseAllDocuments(manifests).map((document) => document.toJS() as unknown);
   const autoscalers = objects.flatMap((object) => autoscalerSchema.safeParse(object).data?.spec ?? []);

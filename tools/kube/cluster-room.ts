@@ -15,7 +15,7 @@ export interface ClusterRoom {
   readonly versions: readonly string[];
   /** The total resources of those nodes, less the requests of their pods. */
   readonly free: Resources;
-  /** The requests of the shop's own pods, including pending pods. */
+  /** The total resource requests of the shop's own pods, including pending pods. */
   readonly installed: Resources;
 }
 

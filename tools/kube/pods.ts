@@ -37,7 +37,7 @@ export interface PodProcess {
 }
 
 const component = 'app.kubernetes.io/component';
-/** Returns the component of a pod; for a canary, the component of its service. */
+/** Returns a pod's component label without the suffix `-canary`, so that a canary counts as part of its service. */
 const serviceOf = ({ metadata }: Pod): string => (metadata.labels[component] ?? '').replace(/-canary$/, '');
 /** Processes whose pods have another name. */
 const components: Readonly<Record<string, string>> = { nginx: 'front-door' };

@@ -9,7 +9,7 @@ import type { Conditions } from './journal.js';
 
 /**
  * Returns everything that affects the measurements of `tristate evolution`, so that a resumed run can detect a change.
- * The docs and the console are left out.
+ * Changes to the docs or to the console's code are ignored.
  */
 export function readConditions(seconds: number): Conditions {
   const { machine, version } = describeRecording();
@@ -26,7 +26,7 @@ export function readConditions(seconds: number): Conditions {
   };
 }
 
-/** Returns one hash of all files below the folder whose relative path matches. */
+/** Returns one hash of the contents of all files below `folder` whose relative path matches `pattern`. */
 function hashFiles(folder: string, pattern: RegExp): string {
   const hash = createHash('sha256');
   for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort())

@@ -2,7 +2,10 @@ import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { Failure } from '#client/failure.js';
 import type { Doubt } from '#contract/console/experiment.js';
 
-/** What must be equal for two measurements to be comparable. Each key is a phrase for the error message. */
+/**
+ * The circumstances, such as the computer, that must be equal for two measurements to be comparable. Each key names one
+ * circumstance, and appears in the error message if its value has changed.
+ */
 export type Conditions = Readonly<Record<string, string>>;
 
 interface Entry {
@@ -63,7 +66,8 @@ export class Journal {
   add(key: string, result: unknown, doubts: readonly Doubt[] = []): void {
     const at = new Date().toISOString();
     const entry: Entry = { key, at, conditions: this.conditions, isStarved: isStarved(doubts), result };
-    // The line break comes first, so that a line which a crash has cut short cannot swallow this entry.
+    // Write the line break before the entry. If a crash has left the last line incomplete, this entry still starts on a
+    // line of its own.
     if (this.file !== undefined) appendFileSync(this.file, `\n${JSON.stringify(entry)}`, { flush: true });
     this.keep(entry);
   }

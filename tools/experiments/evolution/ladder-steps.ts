@@ -40,8 +40,9 @@ export function readLadderVariant(workload: Workload, stage?: number): Variant {
 }
 
 /**
- * Returns the configurations whose capacity is measured. Besides the ten stages, these are two variants that each leave
- * out one change of their stage, to isolate its effect, and stage 2 on one large machine, for comparison.
+ * Returns the configurations whose capacity is measured: the ten stages and three variants. `shared-cluster` and
+ * `no-batching` each turn off one feature of their stage, to isolate its effect. `large-machine` runs stage 2 on one
+ * large machine, for comparison.
  */
 export function listLadderSteps(computerCores = availableParallelism()): LadderStep[] {
   const vary = (stage: number, variant: LadderVariant, changes: Mapping): LadderStep => {

@@ -84,7 +84,7 @@ export function runEvolution(options: EvolutionOptions): Promise<Evolution> {
     return {
       ...describeRecording(),
       recordedAt: journal.updatedAt,
-      // The weights of this experiment add up to 100.
+      // The scenario weights in this experiment's file add up to 100, so they can be used as percentages.
       load: { requestsPerSecond, percent: { ...scenario, order: scenario.order ?? 0 }, seconds },
       ...(capacityShops > 0 && summarizeLadder(journal)),
       stages: results.flatMap(({ figures }) => figures ?? []),
@@ -156,9 +156,10 @@ async function measureStage(stage: number, pressures: readonly Pressure[], bench
 }
 
 /**
- * Returns the variant that runs a fault or overload experiment against a stage. If the experiment gives its request rate
- * as a percentage of capacity, the stage gets the same CPU quotas as in the capacity measurements. The reference capacity
- * is measured once, in the experiment's first variant, so all stages get the same rate.
+ * Returns the variant that runs a fault or overload experiment against a stage. If the experiment gives its request
+ * rate as a percentage of capacity, the stage gets the same CPU quotas as in the capacity measurements. The percentage
+ * does not refer to each stage's own capacity. It refers to the capacity of the experiment's first variant, which is
+ * measured once, so all stages get the same rate.
  */
 async function variantAt(
   stage: number,

@@ -36,7 +36,10 @@ export interface Workbench {
 }
 
 export const maxShopsPerStep = 9;
-/** The minimum warm-up. Each instance has to compile its code, and all instances share the computer's cores meanwhile. */
+/**
+ * The warm-up lasts at least `minMs`, and at least `msPerInstance` for each service instance. It grows with the number
+ * of instances, because they share the computer's cores while V8 compiles their code.
+ */
 const warmUp = { minMs: 9_000, msPerInstance: 2_300 } as const;
 /** CPU quotas are lifted while test accounts are created or the databases are vacuumed, but for at most this long. */
 const maxSetUpMs = 60_000;
@@ -80,9 +83,10 @@ export async function measureShop(step: LadderStep, key: string, bench: Workbenc
 }
 
 /**
- * On a small machine, a garbage collection can stall a process for longer than the latency limit. A few such stalls end a
- * search far below the capacity, while no machine is busy. Such a search is repeated once. The second result counts even if
- * it is lower, so a shop that is really limited by locks or by its disk keeps that result.
+ * Repeats a capacity search once if the shop reached its limit although no machine was busy. On a small machine, a
+ * garbage collection can stall a process for longer than the latency limit, and a few such stalls end a search far
+ * below the real capacity. The second result is used even if it is lower, so a shop that is really limited by locks or
+ * by its disk still gets its low result.
  */
 export async function repeatIfStalled(
   search: (isRepeat: boolean) => Promise<CapacitySearch>,
@@ -163,7 +167,7 @@ export function summarizeLadder(journal: Journal): Ladder {
       recordedAt: journal.updatedAt,
       experiment: experimentOf[kind],
       workload: {
-        // The weights of these experiments add up to 100.
+        // The scenario weights in both experiment files add up to 100, so they can be used as percentages.
         percent: { ...load.scenario, order: load.scenario.order ?? 0 },
         products: Number(valueAt(values, 'catalogue.products')),
         coresPerMachine: Number(valueAt(values, 'machines.cpu')),

@@ -11,12 +11,15 @@ import { confirmationsOf, twoPrimariesMs } from './two-primaries.js';
 export interface Selection extends Observation {
   readonly requests: readonly Request[];
   readonly window: TimeWindow;
-  /** The growth of the counters within `window`. */
+  /** How much the shop's counters of SQL statements, reads and messages have increased during `window`. */
   readonly work: DatabaseWork | undefined;
   readonly of: string | undefined;
 }
 
-/** Where a figure comes from. `scenario` narrows only `requests`, and `during` also `metrics` and `postgres`. */
+/**
+ * The kind of data from which a figure is computed. A figure can be restricted to a `scenario` only if its source is
+ * `requests`, and to a time span (`during`) only if its source is `requests`, `metrics` or `postgres`.
+ */
 export type FigureSource =
   | 'requests'
   | 'orders'
@@ -39,9 +42,9 @@ export interface FigureDefinition {
   readonly isLowerBound?: (selection: Selection) => boolean;
   /** Requests without an expected response do not count. */
   readonly omitsErrors?: true;
-  /** The figure counts harm that the shop has done. Harm that was observed is a fact, even in a doubtful trial. */
+  /** Set if the figure counts harm, such as lost orders. Observed harm counts even if the trial is unreliable. */
   readonly isDamage?: true;
-  /** With fewer expected responses, the figure has no value. */
+  /** The figure has no value unless at least this many requests got a response with an expected HTTP status. */
   readonly minResponses?: number;
 }
 
@@ -177,7 +180,8 @@ export const catalogue = {
   p50: latency(50),
   p95: latency(95),
   p99: latency(99),
-  // With 3,000 responses, at least one is slower than the true p99.9 with a probability of 95 %.
+  // p99.9 needs a large sample. With 3,000 responses, there is a 95 % chance that at least one of them is slower than
+  // the true p99.9.
   'p99.9': { ...latency(99.9), minResponses: 3_000 },
   outage: {
     title: 'Longest outage',
@@ -358,7 +362,7 @@ export function needs(figures: readonly Figure[], ...sources: FigureSource[]): b
   return figures.some((one) => sources.includes(definitionOf(one).source));
 }
 
-/** True if the value of a figure follows the speed of the machine. */
+/** True if the figure measures speed, as capacity and latency do, so that a slower machine changes its value. */
 export function dependsOnTiming(figure: Pick<Figure, 'figure'>): boolean {
   const { unit, source, isDamage } = definitionOf(figure);
   return source === 'capacity' || (unit === 'ms' && isDamage === undefined);
@@ -368,7 +372,8 @@ export function select(figure: Figure, seen: Observation): Selection {
   const { kinds, durationMs } = seen.load.plan;
   const window = figure.during ?? { fromMs: 0, toMs: durationMs };
   const isChosen = kinds.map(({ name }) => figure.scenario?.some((one) => one === name) ?? true);
-  // A share needs the responses of all instances. Any other figure with `of` counts only the named instance.
+  // `of` names an instance or a service, and normally restricts the figure to the requests that it served. A share is
+  // the exception, because its denominator needs the responses of the other instances too.
   const only = figure.figure.endsWith('share') ? undefined : figure.of;
   const requests = seen.load.requests
     .filter(({ kind, dueMs }) => isChosen[kind] === true && dueMs >= window.fromMs && dueMs < window.toMs)

@@ -35,7 +35,7 @@ export interface DatabaseWork {
   readonly cacheReads: number;
   /** The reads through the cache that sent no query to the database. */
   readonly cacheHits: number;
-  /** The messages of the commit protocols that each instance has executed, by its name. */
+  /** Maps the name of each instance to the number of commit protocol messages that it has handled. */
   readonly messages: ReadonlyMap<string, number>;
   /** Only a shop of the experiment's own shows them. */
   readonly rows: number | undefined;

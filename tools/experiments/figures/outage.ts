@@ -2,7 +2,7 @@ import { maxWriteGap } from '#hosts/observe/write-gap.js';
 import type { TimeWindow } from './figure.js';
 import type { Observation, Request } from './observation.js';
 
-/** The requests that a figure selects, and the span in which they were due. */
+/** An observation, with the requests that count for one figure and the time span in which they were scheduled. */
 type Span = Observation & { readonly requests: readonly Request[]; readonly window: TimeWindow };
 
 /** Returns the times at which no request was sent, because the user's command killed the load tester. */
@@ -20,13 +20,16 @@ export function outageMs(seen: Span): number | undefined {
   if (seen.requests.length === 0) return undefined;
   const { fromMs, toMs } = seen.window;
   const gaps = gapsOf(seen);
-  // A time without load is no outage, so the clock stands still during each gap.
+  // A period in which no requests were sent is not an outage, so subtract all earlier such periods from each timestamp.
   const withoutGaps = (atMs: number): number =>
     gaps.reduce((ms, gap) => ms - Math.max(0, Math.min(atMs, gap.toMs) - gap.fromMs), atMs);
   return maxWriteGap([...successTimes(seen), toMs].map(withoutGaps), withoutGaps(fromMs)).gapMs;
 }
 
-/** True if the load beside the user's command has a gap, or ended during the longest outage. */
+/**
+ * True if the real outage may be longer than the measured outage. This happens in a run with a user's command, if the
+ * load was interrupted, or if the load ended while the longest outage was still going on.
+ */
 export function isOutageCutOff(seen: Span): boolean {
   const { requests, window, load, marks = [] } = seen;
   if (hasGaps(seen)) return true;

@@ -17,7 +17,10 @@ export interface Recovery {
   readonly isComplete: boolean;
 }
 
-/** A retried request shows trouble even if it has succeeded in the end. A hedge or a sold-out product does not. */
+/**
+ * True if a request shows that the shop has not recovered: it failed, or it needed a retry, even a successful one. A
+ * hedged attempt does not count as a retry, and a rejection such as "sold out" does not count as a failure.
+ */
 const isTroubled = ({ outcome, status = 0, earlier = [] }: Request): boolean =>
   earlier.some(({ reason }) => reason !== hedgeReason) || (outcome !== 'success' && !isRejection(status));
 

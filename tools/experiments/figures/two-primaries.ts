@@ -47,8 +47,9 @@ export function twoPrimariesMs(confirmations: readonly Confirmation[]): number {
 }
 
 /**
- * Groups confirmed orders by the epoch of the primary that confirmed them, oldest first. The last group has the epoch
- * null if some sessions do not show their primary. Returns no groups unless a cluster had several primaries.
+ * Groups confirmed orders by the epoch of the primary that confirmed them, oldest first. The epoch is read from each
+ * order's session token. Orders whose token lacks it form a last group with the epoch null. Returns no groups unless
+ * the primary of a cluster has changed.
  */
 export function groupByPrimary(confirmed: readonly Request[]): { epoch: number | null; orders: Request[] }[] {
   const confirmations = confirmed.map(confirmationsOf);

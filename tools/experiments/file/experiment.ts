@@ -15,7 +15,7 @@ export interface Experiment {
   readonly about: string | undefined;
   /** Both in Chinese. */
   readonly zh: { readonly question: string; readonly about?: string | undefined } | undefined;
-  /** The file's answer in English and in Chinese. */
+  /** The text with which the file answers its `question` if the expectations hold, in English and in Chinese. */
   readonly answer: Readonly<Record<'en' | 'zh', readonly AnswerPart[] | undefined>>;
   /** True if the file runs only as `tristate run FILE -- COMMAND`. */
   readonly needsCommand?: boolean;
@@ -58,7 +58,10 @@ export type Action =
   | { readonly verb: 'repair' }
   | Adjustment;
 
-/** The versions in examples/releases. An experiment can release only these, because its file may not name a program. */
+/**
+ * The deliberately faulty versions in examples/releases. An experiment can release no other faulty version, because an
+ * experiment file is not allowed to name a program to execute.
+ */
 export const badVersions = ['failing', 'slow', 'wrong'] as const;
 
 export interface ReleaseAction {

@@ -5,7 +5,7 @@ import { closeNames, hintFor } from '#input/hints.js';
 import { findName } from '#input/names.js';
 import { isMapping } from '#launcher/values/mapping.js';
 
-/** `unknown key "rat": did you mean rate?` */
+/** Returns the error text for an unknown word, for example `unknown key "rat": did you mean rate?`. */
 export function unknownWord(what: string, word: string, known: readonly string[]): string {
   return `unknown ${what} "${word.slice(0, 64)}": ${hintFor(word, known)}`;
 }

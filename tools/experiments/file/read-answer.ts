@@ -9,7 +9,7 @@ import type { Path, Source } from './source.js';
 interface Context {
   readonly source: Source;
   readonly variants: readonly Variant[];
-  /** The figures of the report. A placeholder that names a further figure of the catalogue appends that figure. */
+  /** The figures that the report shows. If a placeholder names a valid figure that is missing here, it is appended. */
   readonly figures: WrittenFigure[];
 }
 
@@ -18,7 +18,7 @@ interface Context {
  * placeholder as a problem of the experiment file. Full-width braces count too, since a Chinese keyboard types them.
  */
 export function readAnswer(context: Context, path: Path, text: string): AnswerPart[] {
-  // The captured placeholders have the odd indexes.
+  // `split` includes the captured groups, so literal text is at the even indexes and placeholders are at the odd ones.
   const parts = text.replace(/\s+/g, ' ').split(/[{｛]([^{}｛｝]*)[}｝]/);
   return parts.map((part, index) => {
     if (index % 2 === 1) return readPlaceholder(context, path, part.trim());

@@ -15,7 +15,10 @@ interface Context {
   readonly rounds: number;
 }
 
-/** Reading the counters takes some time, which would distort a shorter span. */
+/**
+ * The shortest `during` span for a figure that is computed from the shop's counters. Reading the counters takes some
+ * time, which would distort the result for a shorter span.
+ */
 const minCounterSpanMs = 1_000;
 
 type Comparison = Omit<Extract<Expectation, { kind: 'below' | 'above' }>, 'kind'>;
@@ -110,7 +113,10 @@ function readBound(
   return value;
 }
 
-/** Returns how many requests a figure counts at most. A rate that is a share of the capacity is not known yet. */
+/**
+ * Returns the maximum number of requests that a figure can count. Returns Infinity if the rate is given as a share of
+ * the capacity, because the capacity has not been measured yet.
+ */
 function maxRequestsOf({ scenario, during }: Figure, { load }: Variant): number {
   if (load.ofCapacity !== undefined) return Infinity;
   const weightOf = (names: readonly Scenario[]): number =>

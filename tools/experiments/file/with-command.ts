@@ -2,7 +2,10 @@ import { Failure } from '#client/failure.js';
 import { definitionOf } from '../figures/catalogue.js';
 import type { Expectation, Experiment } from './experiment.js';
 
-/** The observers behind these sources need to know in advance when the load ends. */
+/**
+ * Figures from these sources cannot be used with a command, because measuring them requires knowing in advance when the
+ * load ends.
+ */
 const sourcesWithFixedDuration = new Set(['capacity', 'own-reads', 'metrics']);
 
 /**

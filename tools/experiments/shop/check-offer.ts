@@ -163,7 +163,8 @@ function* ofFigures(
     const isConcerned = one.variants.includes(variant.name) || ('other' in one && one.other === variant.name);
     return one.kind !== 'invariants' && isConcerned ? [{ ...one.figure, path: one.path }] : [];
   });
-  // A report can show a variant without a hit rate beside the others, but an expectation needs a value.
+  // A variant without a cache has no hit rate. That is acceptable for a figure that the report only shows, but not for
+  // a figure that an expectation checks.
   for (const { path, figure } of expected)
     if (figure === 'cache-hit-rate' && offer.isOwn && !hasCache(offer))
       yield [path, needsCache(figure, offer)];

@@ -27,7 +27,9 @@ export const maxProcesses = 40;
 /** The bundle of launcher-process.ts. */
 const launcherProgram = join(repositoryRoot, 'dist/bundle/cli/experiment-launcher.js');
 
-/** The queries of the periodic check of the invariants would count in figures such as `rows-read` and `capacity`. */
+/**
+ * Turns off the shop's periodic invariant check, whose queries would distort figures like `rows-read` and `capacity`.
+ */
 const withoutPeriodicCheck = mappingOf('monitoring.invariants.intervalSeconds', 0);
 
 interface RunningShop {
@@ -124,7 +126,10 @@ function offerOf({ values }: ChosenValues): ShopOffer {
   };
 }
 
-/** Returns the settings with which a shop must start, because it has no control plane that could change them. */
+/**
+ * Returns the variant's settings if they must be applied at startup, because the shop has no control plane that could
+ * change them later. Returns undefined for a shop with a control plane.
+ */
 function startSettings(stage: number, { values, adjustments }: Variant): SettingsChange | undefined {
   if (offerOf(choose(stage, values)).hasControlPlane) return undefined;
   return adjustments
@@ -132,7 +137,10 @@ function startSettings(stage: number, { values, adjustments }: Variant): Setting
     .reduce(overlay, {});
 }
 
-/** The values of the file, and the strategy and shedding of a shop that cannot change them while it runs. */
+/**
+ * Returns the chart values with which the variant's shop starts. For a shop without a control plane, they include the
+ * load balancing strategy and the load shedding settings, because such a shop cannot change these while it runs.
+ */
 function neededValues(stage: number, variant: Variant): Mapping {
   const { values, load } = variant;
   const settings = startSettings(stage, variant);
@@ -142,7 +150,10 @@ function neededValues(stage: number, variant: Variant): Mapping {
   return [strategy, shedding].reduce(overlay, values);
 }
 
-/** Returns the variables for the unsafe choices of a variant, which no value of the chart offers. */
+/**
+ * Returns the environment variables that turn on a variant's deliberately unsafe options, such as a lease that uses the
+ * wall clock. The Helm chart has no values for these options.
+ */
 function neededEnvironment(stage: number, variant: Variant): Record<string, string> {
   const protections = Object.entries(startSettings(stage, variant)?.cache ?? {});
   const disabled = protections.flatMap(([name, isOn]) => (isOn === false ? name : []));

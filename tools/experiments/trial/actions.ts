@@ -29,7 +29,7 @@ export interface Effect {
   end(): Promise<boolean>;
   /** `clock`, after its end: the offset that each process has reported. */
   offsetsMs?: Readonly<Record<string, number>>;
-  /** `repair`, after its end: the number of orders that it has completed or undone. */
+  /** The number of orders that a `repair` action has completed or undone. Set once `end` has resolved. */
   repairedOrders?: number;
 }
 

@@ -19,7 +19,7 @@ import { runTimeline, type TimelineResult } from './timeline.js';
 const beforeCommandMs = 3_000;
 /** After the command, the load continues for `min`, and for up to `max` while the shop is down. */
 const afterCommandMs = { min: 5_000, max: 30_000 } as const;
-/** Time for the transactions of other customers to end, in the check of the invariants before the load. */
+/** How long the invariant check before the load waits for other customers' running transactions to finish. */
 const settleBeforeMs = 5_000;
 const recentMs = 2_000;
 const pollMs = 500;
@@ -34,8 +34,8 @@ export async function observeCommand(
   { command, figures, report }: SetUpOptions & { readonly command: UserCommand },
 ): Promise<{ load: LoadResult; timeline: TimelineResult; command: CommandReport; cpu: [] }> {
   const before = await shop.host.control.invariants(settleBeforeMs).catch(() => undefined);
-  // In a cluster the load always comes from a Job. The tunnel of `--kube` depends on one nginx pod, which the command
-  // may replace, and the tunnel's failures would then count against the shop.
+  // In Kubernetes, always send the load from a Job inside the cluster. The tunnel that `--kube` opens from this machine
+  // depends on one nginx pod, which the command may replace. The tunnel's failures would then count against the shop.
   const send = shop.loadInCluster?.(pods) ?? runLoad;
   const logIn = async (): Promise<string[] | 'accounts-are-gone'> => {
     const sessions = await logInAgain(shop.host, customers);
@@ -49,7 +49,7 @@ export async function observeCommand(
   await clock.until(beforeCommandMs);
   const fromMs = Math.round(clock.nowMs);
   const running = command.run().then((end) => ({ ...end, toMs: Math.round(clock.nowMs) }));
-  // Each request is kept in memory until the figures are computed.
+  // Limit the duration of the load, because each request is kept in memory until the figures are computed.
   const maxLoadMs = Math.min(limits.maxTotalMs, (limits.maxRequests / rate) * 1_000);
   const endedInTime = await Promise.race([running, clock.until(maxLoadMs).then(() => undefined)]);
   if (endedInTime !== undefined) {
@@ -85,7 +85,10 @@ export async function observeCommand(
   };
 }
 
-/** True if each scenario that was requested in the last seconds has also got an expected and final response. */
+/**
+ * True if the shop serves again: each scenario that was requested within the last `recentMs` got at least one response
+ * with an expected status and a known outcome.
+ */
 function isServing(load: ContinuousLoad, { kinds }: LoadPlan): boolean {
   const recent = load.recentRequests(recentMs);
   const served = recent.filter(

@@ -16,12 +16,14 @@ export async function assessDamage(
   ownOrders: Observation['orders'],
 ): Promise<Damage> {
   let verdict = await checkInvariants(control);
-  // Ask for the complete lists only if one was truncated, because earlier releases reject the parameter.
+  // An invariant can list the ids of the transactions that violate it. Ask for the complete lists only if a list was
+  // truncated, because shops of earlier releases reject the parameter that sets the length.
   if (verdict?.laws.some(({ gids, orders = 0 }) => gids !== undefined && gids.length < orders) === true)
     verdict = await checkInvariants(control, maxRequestedGids);
   if (verdict === undefined) return { invariants: null };
   const broken = verdict.laws.filter(({ ok }) => !ok);
-  // An invariant without a count of orders may list other transactions, such as transfers.
+  // If an invariant reports no order count, its ids may also belong to other transactions, such as transfers. In that
+  // case, keep only the ids of this trial's orders.
   const damagedOrderIds = new Set(
     broken.flatMap(({ gids = [], orders }) =>
       orders === undefined ? gids.filter((gid) => ownOrders?.has(gid)) : gids,

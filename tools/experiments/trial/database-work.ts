@@ -17,9 +17,12 @@ interface Reading {
 
 /** They watch the database servers, and serve no request. */
 const watchers = new Set(['database-failover', 'control-plane']);
-/** A reading during the load is discarded if it takes longer, because it would count the work of later requests. */
+/**
+ * Counters that are read during the load are discarded if they arrive more than this long after the planned time,
+ * because they would include the work of later requests.
+ */
 const maxReadingDelayMs = 500;
-/** The results of `cache_reads_total` for which the read has queried the database. */
+/** The values of the `result` label of `cache_reads_total` for reads that had to query the database. */
 const cacheMisses = new Set(['miss', 'behind', 'unreadable', 'unavailable', 'bypassed']);
 
 /** Reads the counters at both ends of each time span that a figure needs, and returns the work within each span. */
@@ -75,7 +78,8 @@ export function workBetween(window: TimeWindow, before?: Reading, after?: Readin
   const reads = growthOf('reads_total', 'from');
   const cacheReads = growthOf('cache_reads_total', 'result');
   const { primaries } = after;
-  // After a failover, a server's counters include the reads that it served as a replica.
+  // Reads from the primary can be counted only if no failover happened between the two readings. Otherwise the new
+  // primary's counter would include the reads that it served as a replica.
   const hasSamePrimaries = primaries !== undefined && primaries.join() === before.primaries?.join();
   return {
     window,

@@ -11,7 +11,10 @@ const sampleMs = 1_000;
 const minStarvedSamples = 2;
 /** The CPU time that a shop and its load typically need, in cores. */
 const coresOfTrial = 1;
-/** The load is late if the load tester took up more than this share of the requests with more than this delay. */
+/**
+ * The load counts as late if the load tester fell more than `delayMs` behind schedule for more than `share` of the
+ * requests.
+ */
 const late = { share: 0.01, delayMs: 100 } as const;
 
 /** The use of the CPU in each second of the measurement. Empty for a shop whose processes are unknown. */

@@ -12,7 +12,10 @@ const injected = { outcome: 'failure', status: 503, code: 'injected-failure' };
 const shed = { outcome: 'failure', status: 503, code: 'overloaded' };
 const between = (fromMs, toMs, result) => (dueMs) => (dueMs >= fromMs && dueMs < toMs ? result : {});
 
-/** Judges 100 orders in 10 s on a starved machine. `resultAt` changes the successful order that is due at a time. */
+/**
+ * Returns the verdict on an expectation for a made-up trial of 100 orders in 10 s, on a machine that lacks CPU time.
+ * Each order succeeds by default. `resultAt(dueMs)` returns the fields to override for the order scheduled at `dueMs`.
+ */
 function verdictOf(
   expectation,
   { step = '', resultAt = () => ({}), lateMs = 0, acted = true, ...more } = {},

@@ -10,18 +10,21 @@ import type { TakenStep } from './timeline.js';
 const slowResponseMs = 200;
 /** The machine kept up with the load if at most this share of the requests before the first fault was slow. */
 const maxSlowShare = 0.1;
-/** A figure is untested if less than this share of its requests was answered. */
+/** A figure gets no estimate if less than this share of its requests was answered. */
 const minAnsweredShare = 0.2;
-/** A timeline step, such as a kill, needs up to this time to take effect on an idle machine too. */
+/** Even on an idle machine, a timeline step such as a kill can take this long to act, so this delay is tolerated. */
 const usualStepDelayMs = 200;
 /** No killed process serves again within this time, however fast the machine is. */
 const minOutageMs = 500;
-/** A version that served for less time before the next release has not been tested. */
+/** A released version counts as tested only if it served for at least this long before the next release. */
 const minReleaseMs = 2_000;
 /** These timeline steps last until their processes are ready, which takes longer on a slow machine. */
 const startingVerbs = ['restart', 'evolve', 'release'];
 
-/** The doubts that only say that a trial ran slowly. Any other doubt spoils all figures. */
+/**
+ * The doubts (reasons to distrust a trial) that only mean that the trial ran slowly. With any other doubt, no figure
+ * can be estimated.
+ */
 const slownessDoubts: ReadonlySet<Doubt['code']> = new Set(['starved', 'load-late', 'step-late'] as const);
 
 /** The failures that a lack of CPU time can cause, as `describeFailure` writes them. */
@@ -30,7 +33,10 @@ const shed = /^(429|503 overloaded|hedge)/;
 /** The failures that a lack of CPU time cannot cause, unless they match one of the patterns above. */
 const deliberate = /^(4\d\d|503 injected-failure)/;
 
-/** The figures that count the outcomes of requests, and so can be computed again with other outcomes. */
+/**
+ * The figures that depend only on the outcomes of requests. They can be recomputed as if the requests that failed
+ * because of a slow machine had succeeded.
+ */
 const outcomeFigures: ReadonlySet<Figure['figure']> = new Set([
   'success-rate',
   'failure-rate',
@@ -56,11 +62,15 @@ interface Suspicions {
   /** True if the request timed out or was shed, and no action of the experiment's timeline can have caused that. */
   readonly isUnanswered: FailureTest;
   /**
-   * Also true for an error outside all steps, such as an error of an instance that restarts slowly, and for an error that
-   * occurred only because a slow shop reacted late to a step.
+   * True if a slow machine may have caused the failure. Besides the cases of `isUnanswered`, this covers an error while
+   * no timeline step was in effect (from an instance that restarts slowly, for example), and an error that occurred
+   * only because a slow shop reacted late to a step.
    */
   readonly isUnexplained: FailureTest;
-  /** True if the request was due between the planned and the actual beginning or end of a late step. */
+  /**
+   * True if a timeline step began or ended late, and the request was scheduled between the planned and the actual time.
+   * The request then ran under different conditions than the experiment intended.
+   */
   readonly isShifted: (request: Request) => boolean;
   /** True if the request was due while a step was still starting its processes. */
   readonly isDuringStart: (request: Request) => boolean;
@@ -91,7 +101,7 @@ export function estimateForIdleMachine(
 function haveStepsActed({ steps, doubts, seen }: SlowTrial): boolean {
   const { durationMs } = seen.load.plan;
   if (!doubts.every(({ code }) => slownessDoubts.has(code))) return false;
-  // A late step may have missed another step that it was meant to overlap.
+  // If a step ran late, it may not have overlapped with another step as the timeline intended.
   if (steps.length > 1 && doubts.some(({ code }) => code === 'step-late')) return false;
   return steps.every(({ step, mark }) => {
     const isUnfinished = ['evolve', 'release'].includes(mark.verb) && mark.toMs >= durationMs;
@@ -188,7 +198,10 @@ function wasCuredEarly(
     .some((request) => request.outcome !== 'success' && !hasFailed(request, isUnanswered));
 }
 
-/** Returns the time from which a step makes a process start again, or Infinity. Redis starts quickly on any machine. */
+/**
+ * Returns the time at which a process begins to restart because of this step, or Infinity if none does. A killed Redis
+ * is ignored, because Redis restarts quickly even on a slow machine.
+ */
 function restartTimeOf({ step: { action }, mark }: TakenStep): number {
   if (action.verb === 'kill') return mark.targets.every((name) => name === 'redis') ? Infinity : mark.toMs;
   const crashes = action.verb === 'fault' && action.fault.action === 'crash';
@@ -210,7 +223,9 @@ function estimateFigure(
     return { adjusted: value, min: value, max: value };
   if (isDamage) {
     const adjusted = figure.figure === 'half-done-orders' && !keptUp ? 0 : value;
-    // Damage needs its events in the planned order, and its duration depends on the speed of the machine.
+    // An idle machine might have shown more damage. The measured value is an upper limit only if the steps ran on
+    // schedule, since damage depends on their order, and only if the figure is not a duration, since durations depend
+    // on the speed of the machine.
     return { adjusted, min: adjusted, max: wasOnSchedule && unit !== 'ms' ? value : null };
   }
   const isOutcome = outcomeFigures.has(figure.figure);

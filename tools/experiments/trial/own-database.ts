@@ -48,7 +48,8 @@ async function databasesOn(state: StateFolder, servers: readonly string[]): Prom
 
 /**
  * Vacuums and analyzes all databases of a shop, and switches autovacuum off for the rest of that shop's life. Otherwise
- * autovacuum would clean up after a warm-up during the measurement, and its new statistics would discard all cached plans.
+ * the writes of the warm-up would trigger autovacuum in the middle of the measurement, and its new table statistics
+ * would invalidate all cached query plans.
  */
 export async function vacuumInAdvance({ host, state }: ExperimentShop): Promise<void> {
   const primaries = await findPrimaries(host);

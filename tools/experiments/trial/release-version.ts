@@ -12,7 +12,10 @@ function readCanaries(version: string): [service: string, values: Canaries[strin
   return Object.entries(values['services'] as Canaries);
 }
 
-/** Returns the launcher's request for a `release` step. In its values, null removes a canary or a program. */
+/**
+ * Builds the request to the launcher for a `release` step. In the request's chart values, `canary: null` removes a
+ * service's canary, and `program: null` returns the service to its normal program.
+ */
 export function toReleaseRequest({ version, instances, share }: ReleaseAction): ReleaseRequest {
   const changes =
     version === 'stable'

@@ -17,7 +17,10 @@ import { Adjustments } from './adjustments.js';
 import { awaitRecovery } from './aftermath.js';
 import { prepareOwnReads } from './own-reads.js';
 
-/** The command of `tristate run FILE -- COMMAND`. Only the command line can give it, so that files remain data. */
+/**
+ * The command of `tristate run FILE -- COMMAND`. It can be given only on the command line, so that an experiment file
+ * can never name a program to execute.
+ */
 export interface UserCommand {
   /** The command as a shell would take it, for reports. */
   readonly line: string;
@@ -35,8 +38,9 @@ export interface SetUpOptions {
 const shapeSteps = 5;
 const wavePeriods = 3;
 /**
- * An idle connection of PostgreSQL reports the rows that it has read after 10 s. With a shorter warm-up, the rows of the
- * set-up would appear in whichever span of `rows-read` lies 10 s later.
+ * The minimum warm-up if `rows-read` is measured for a time span. An idle PostgreSQL connection adds the rows that it
+ * has read to the statistics only after 10 s. With a shorter warm-up, rows that were read during the set-up would be
+ * counted in a span of the measurement.
  */
 const rowStatisticsDelayMs = 12_000;
 
@@ -82,7 +86,7 @@ async function openHealthy(
   { report, command }: SetUpOptions,
 ): Promise<ExperimentShop> {
   const shop = await shops.open(variant, report).catch(failSetUp);
-  // A command may be meant to cure an unhealthy shop, as a rollback is.
+  // With a user's command, do not wait for a healthy shop: the command, such as a rollback, may be meant to repair it.
   if (command !== undefined || (await awaitRecovery(shop))) return shop;
   throw new SetUpFailure('The shop did not become healthy within a minute.');
 }

@@ -25,8 +25,8 @@ const maxStepDelayMs = 1_500;
 /** A clock jumps at the next full second, and a process that does not report its offset is given another one. */
 const clockDelayMs = 2_000;
 /**
- * These steps run one after the other. The launcher refuses a second release while one is in progress, and a repair
- * that overtook a rollback could be executed by the wrong version.
+ * Steps with these verbs never run concurrently. The launcher refuses a second release while one is in progress. A
+ * repair that started before a rollback had finished could be executed by the version that is being rolled back.
  */
 const serialVerbs: ReadonlySet<Action['verb']> = new Set(['release', 'repair'] as const);
 
@@ -141,7 +141,7 @@ async function awaitEnd(
   fromMs: number,
   clock: LoadClock,
 ): Promise<{ acted: boolean; toMs: number }> {
-  // These steps last until the successors are ready, or until the repair is done.
+  // These steps have no fixed duration. They end when the new processes are ready, or when the repair is done.
   const endsByItself = verb === 'restart' || verb === 'evolve' || serialVerbs.has(verb);
   const isInstant = forMs === undefined && (verb === 'kill' || endsByItself);
   if (!isInstant) await clock.until(forMs === undefined ? clock.durationMs : fromMs + forMs);

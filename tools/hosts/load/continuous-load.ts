@@ -10,13 +10,18 @@ import type { runLoad } from '#load/run-load.js';
 import type { WorkerMessage } from '#load/worker-message.js';
 
 const pollMs = 200;
-/** A customer's token is valid for 15 minutes, and a sender cannot change its tokens. */
+/**
+ * A sender (one run of the load tester) is replaced after this time, because it cannot renew its customers' tokens,
+ * which expire after 15 minutes.
+ */
 const renewTokensAfterMs = 5 * 60_000;
 const senderDurationMs = 10 * 60_000;
 const minLoginIntervalMs = 5_000;
 /** The pause after a sender has failed to start. In a cluster, each attempt runs kubectl several times. */
 const restartPauseMs = 1_000;
-/** A sender reports its requests twice a second. The rest of this time is for a busy machine. */
+/**
+ * How long a sender may take to report a request. It reports twice a second, and the rest is slack for a busy machine.
+ */
 const reportDelayMs = 3_000;
 
 /** A time without load, in milliseconds since the start of the measurement. */
@@ -108,7 +113,8 @@ export class ContinuousLoad {
     while (await delay(pollMs, true, { signal: this.stopped }).catch(() => false)) {
       if (current.state === 'running') {
         const recent = this.recentRequests(reportDelayMs);
-        // A reinstalled shop has new keys, and in a cluster a new address, which only a new sender looks up.
+        // A reinstalled shop rejects the old tokens, because it has new keys. In Kubernetes it also has a new address,
+        // and a sender looks up the address only when it starts. Both cases need a new sender.
         const cannotConnect = recent.some(({ loss }) => loss === 'connect' || loss === 'not-sent');
         const needsTokens =
           this.nowMs - renewedAtMs > renewTokensAfterMs || recent.some(({ status }) => status === 401);
@@ -163,7 +169,10 @@ export class ContinuousLoad {
   }
 }
 
-/** True if no request that was due before `toMs` is missing. Requests have consecutive numbers, in the order of time. */
+/**
+ * True if `requests` includes every request that was scheduled before `toMs`. Requests are numbered consecutively in
+ * the order of their schedule, so a gap in the numbers reveals a missing request.
+ */
 function hasAllBefore(requests: readonly MeasuredRequest[], toMs: number): boolean {
   const later = requests.find(({ dueMs }) => dueMs >= toMs);
   if (later === undefined) return false;

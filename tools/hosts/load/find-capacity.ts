@@ -35,7 +35,10 @@ export interface CapacityOptions {
   readonly send?: typeof runLoad | undefined;
   /** Minimum of the closed loop before the search; 0 for a shop that has just served this load. */
   readonly warmUpMs?: number | undefined;
-  /** Extends the warm-up of a new shop with CPU quotas until V8 has optimized its code, so that further searches agree. */
+  /**
+   * If true and the shop has CPU quotas, the warm-up continues until V8 has optimized the shop's code. Otherwise the
+   * first search on a new shop would find a lower capacity than later searches.
+   */
   readonly warmsUpFully?: boolean | undefined;
   /** Runs between the warm-up and the first measurement. */
   readonly afterWarmUp?: (() => Promise<void>) | undefined;
@@ -51,7 +54,7 @@ export interface MeasuredProbe extends Probe {
 export interface Capacity {
   /** Requests per second; 0 if no rate was served. */
   readonly rate: number;
-  /** Includes `rate`, and shows how certain that figure is. */
+  /** The range in which the capacity lies. It contains `rate`, and a wider range means a less certain result. */
   readonly range: CapacityRange;
   readonly maxP99Ms: number;
   readonly bottleneck: Bottleneck;
@@ -70,8 +73,9 @@ const warmUpTimes = { minMs: 6_000, factor: 1.5, maxMs: 60_000 } as const;
 /** The least warm-up for each instance on a machine. Code that V8 compiles later would use up its small quota. */
 const responsesPerInstance = 800;
 /**
- * V8 goes on optimizing an instance until it has used about this much CPU time. The last gains are too slow to show in the
- * noisy throughput of a warm-up, but together they can raise the capacity by half.
+ * V8 keeps optimizing an instance's code until the instance has used about this much CPU time. The late optimizations
+ * raise the throughput too gradually to stand out from the noise of a warm-up, but together they can add 50 % to the
+ * capacity.
  */
 const optimizedAfterCpuMs = 20_000;
 /** Of the estimate. A probe above the capacity costs more time than one below, since the shop must calm down after it. */
@@ -192,8 +196,8 @@ export async function findCapacity(
   const { connections: _connections, ...estimateTimes } = estimate;
   const throughput = await estimateThroughput(async () => {
     const { load } = await run({ ...estimateTimes, ...closedLoopOf(plan) });
-    // `rates.answered` leaves out the requests in flight at the end.
-    // In a slow shop, these requests are a large share of the load.
+    // Compute the rate from the number of all responses. `rates.answered` would leave out the requests that were in
+    // flight at the end, which are a large share of the load in a slow shop.
     const judged = judgeProbe((load.total.latency.count * 1_000) / estimate.durationMs, load, maxP99Ms);
     if (judged.verdict === 'failing') await recover();
     return judged;

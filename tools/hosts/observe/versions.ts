@@ -6,7 +6,7 @@ import type { Pulse } from '#contract/console/pulse.js';
 type Instance = Pick<Pulse, 'name' | 'version' | 'canaryPercent'>;
 
 const pollMs = 2_000;
-/** A report does not wait longer than this for the versions of a shop that is broken. */
+/** The timeout for the last read of the versions, after the load, so that a broken shop cannot hold up the report. */
 const lastReadMs = 3_000;
 
 /** The versions that each instance has run during a load, in their order. */
@@ -45,15 +45,18 @@ export async function withVersions<Result>(
   work: () => Promise<Result>,
 ): Promise<[Result, string | undefined]> {
   const log = new VersionLog();
-  /** Returns false without a control plane. Asking every process is too costly to repeat during a measurement. */
+  /**
+   * Adds the current versions to the log, and returns true if polling should continue. Returns false if the shop has no
+   * control plane: every process must then be asked separately, which is too costly to repeat during a measurement.
+   */
   const read = async (): Promise<boolean> => {
-    // `control` throws without an admin token.
+    // The getter `shop.control` throws if there is no admin token, so read it here, where `tryRead` catches the error.
     const { members, processes } = shop.control;
     const view = await members.find();
     log.add(view?.members ?? (await processes.list()).flatMap(({ pulse }) => pulse ?? []));
     return view !== undefined;
   };
-  // The shop may be down on purpose, so a failed read only leaves a gap.
+  // The shop may be down on purpose, so ignore a failed read and keep polling.
   const tryRead = (): Promise<boolean> => read().catch(() => true);
   const ended = new AbortController();
   const poll = async (): Promise<void> => {

@@ -17,13 +17,14 @@ export interface ObserverPlan {
  * responses late, and would report its own delay as latency of the shop.
  */
 export class Observer {
-  // In its own session, since Linux divides CPU time between sessions first.
+  // `detached` gives the observer its own session (setsid). Linux divides CPU time between sessions first, so the
+  // observer does not have to share its CPU time with the busy processes of this session.
   private readonly child = new ForkedProcess('The observer of the lab', program, [], {
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     detached: true,
   });
 
-  /** Resolves when the observer has opened its account. */
+  /** Sends the plan to the observer's process, and resolves when that process has created its customer account. */
   async prepare(plan: ObserverPlan): Promise<void> {
     await this.child.ask<'ready'>(plan);
   }

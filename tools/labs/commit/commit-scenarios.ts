@@ -1,7 +1,10 @@
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import { commitScenarios as simulatedScenarios } from '#simulator/commit/scenarios.js';
 
-/** `isolation` needs more than one order. A simulation in the console has only one, so `isolation` needs a real shop. */
+/**
+ * The simulator's scenarios, plus `isolation`. That scenario runs only against a real shop, because it needs several
+ * orders, and a simulation in the console has only one order.
+ */
 export const scenarioNames = [...simulatedScenarios, 'isolation'] as const;
 export type ScenarioName = (typeof scenarioNames)[number];
 

@@ -3,8 +3,9 @@ import { ForkedProcess } from '#hosts/forked-process.js';
 import type { LabHost } from '#hosts/lab-host.js';
 
 /**
- * Starts a process that ends with the lab.
- * @param program a file of this folder @param plan its argument, as JSON
+ * Starts a child process that is killed when the lab ends.
+ * @param program the name of a file in this folder
+ * @param plan passed to the program as JSON, in its only command-line argument
  */
 export function startProcess(host: Pick<LabHost, 'defer'>, program: string, plan: object): ForkedProcess {
   const file = join(import.meta.dirname, program);

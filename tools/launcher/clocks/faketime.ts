@@ -80,7 +80,10 @@ export async function prepareFaketime(progress: Progress): Promise<FaketimeEnvir
   return { service: await tryOnNode(library), postgres };
 }
 
-/** @returns the variables with which this library works in Node @throws Failure if it does not shift Node's clock */
+/**
+ * Tests the library in a Node process, and returns the environment variables with which it works there.
+ * @throws Failure if the library does not shift Node's clock
+ */
 export async function tryOnNode(library: string): Promise<Environment> {
   const environment = environmentFor(library);
   const env = { ...environment, FAKETIME: `+${trialOffsetMs / 1_000}` };

@@ -120,8 +120,8 @@ async function dropDatabase(databases: GuardedDatabases, name: string): Promise<
 }
 
 /**
- * Drops the shop's schemas from a database that is kept. Undoing a step must not wait for a client that has locked the
- * tables, so locked tables are left in place, and the next step tries again.
+ * Drops the shop's schemas from a database that is kept. Undoing a step of `evolve` calls this, and must not wait for a
+ * client that has locked the tables. So locked tables are left in place, and the next step tries again.
  * @returns a sentence with the reason, if the schemas were kept too
  */
 async function removeShopTables(databases: GuardedDatabases, name: string): Promise<string[]> {
@@ -136,8 +136,8 @@ async function removeShopTables(databases: GuardedDatabases, name: string): Prom
 
 /**
  * Deletes a cluster if it is empty.
- * @returns the reason why the cluster was kept; no reason if the running stage uses the cluster, or if the cluster
- *   still has a database of the shop
+ * @returns a sentence with the reason if the cluster was kept. The list is empty if the cluster was deleted, and also
+ *   if it was kept because the running stage uses it or because it still has a database of the shop.
  */
 async function deleteEmptyCluster(databases: GuardedDatabases, cluster: string): Promise<string[]> {
   const stored = databases.stored.filter((name) => databases.clusterOf(name) === cluster);
@@ -152,8 +152,8 @@ async function deleteEmptyCluster(databases: GuardedDatabases, cluster: string):
     const { kept } = await deleteGuarded({ kind, folder, original });
     if (kept.length > 0) return kept;
   }
-  // Remove the cluster record before the data. If an interruption left the record without the data, the next start
-  // would wait for a promotion.
+  // Remove the cluster record (the file that names the primary) before the data. If an interruption left the record
+  // without the data, the next start would wait for a replica to be promoted.
   rmSync(record, { force: true });
   removeServerFolder(original);
   return [];

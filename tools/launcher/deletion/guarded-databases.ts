@@ -19,8 +19,9 @@ export interface ClusterFiles {
 }
 
 /**
- * The guard's access to the databases of a state folder. `ShopDatabases` implements it, and explains the members. The
- * guard cannot import that class, because the code that starts servers calls the guard too.
+ * The deletion guard's access to a shop's databases. The class `ShopDatabases` implements this interface, and documents
+ * its members. The guard cannot import that class without an import cycle, because the class starts servers, and the
+ * code that starts servers calls the guard.
  */
 export interface GuardedDatabases {
   readonly known: readonly string[];

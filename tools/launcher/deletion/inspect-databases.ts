@@ -6,7 +6,7 @@ import { writeBlockedAs } from '#database/evolve/write-block.js';
 import { clusterDatabase } from '#database/postgres/replication-names.js';
 import { serverOf, type GuardedDatabases } from './guarded-databases.js';
 
-/** The sessions of a process that has just been stopped end within this time. */
+/** How long to wait for a database's sessions to end. The sessions of a process that has just stopped can linger. */
 const sessionEndTimeoutMs = 3_000;
 
 /** SQL fragment that selects the sessions of clients and of logical replication, except the launcher's own sessions. */
@@ -14,7 +14,7 @@ const otherSessions = `
   FROM pg_stat_activity
   WHERE backend_type IN ('client backend', 'walsender') AND application_name <> current_setting('application_name')`;
 
-/** The tables of the database failover. */
+/** The tables that Tristate creates for database failover. They are no reason to keep a cluster. */
 const failoverTables = ['public.lease', 'public.epochs', 'tristate.epochs'];
 
 /**
@@ -41,7 +41,7 @@ export interface InspectedDatabase {
   readonly services: readonly string[];
   /** Open sessions and prepared transactions. Not read if a service uses the database. */
   readonly sessions: readonly string[];
-  /** Rows in tables that are not the shop's, for example `shipments in shipping`. */
+  /** The tables that have rows and do not belong to the shop, each as `TABLE in DATABASE`. */
   readonly otherRows: readonly string[];
   /** Objects that the user has created, for example `view public.sales in shop`. */
   readonly ownObjects: readonly string[];
@@ -56,8 +56,9 @@ export interface Inspection {
 
 /**
  * Inspects the named databases for reasons to keep them.
- * @param acceptsMoved if true, the rows of a read-only source database do not count as unique data if another database
- *   has them too. The primaries of all other databases must then be running.
+ * @param acceptsMoved concerns a database that `evolve` has copied and then made read-only. If true, its rows do not
+ *   count as unique data if a writable database has them too. The primaries of all other databases must then be
+ *   running.
  */
 export async function inspectDatabases(
   databases: GuardedDatabases,
@@ -83,17 +84,18 @@ export async function inspectDatabases(
       ownObjects: await databases.findOwnObjects([name]),
     });
   }
-  // The shop's tables in a target contain only copied rows, because its write block rejects all other writes to them.
-  // So these rows are not unique data. The write block does not cover other tables, which `otherRows` reports.
+  // `copies` are the databases into which `evolve` is still copying. Their shop tables contain only copied rows,
+  // because `evolve` blocks all other writes to these tables. So these rows are not unique data. Writes to other tables
+  // are not blocked, and `otherRows` reports those tables.
   const written = used.filter((one) => one.isOfShop && ![...copies, ...moved].includes(one.database));
   const uniqueData = [...written.map((one) => one.description), ...(await findUnmoved(databases, moved))];
   return { uniqueData, databases: inspected };
 }
 
 /**
- * True if the database has the three marks that every release of Tristate leaves: a password file, an owner role with
- * the database's name, and revoked rights of PUBLIC. A database that was restored from a dump lacks the third mark, so
- * a write block installed by `evolve` is accepted instead.
+ * True if the database has the three properties that every release of Tristate gives it: a password file, an owner role
+ * with the database's name, and revoked privileges of PUBLIC. A restore from a dump loses the third property, so a
+ * database that `evolve` has made read-only (`isWriteBlocked`) needs only the first two.
  */
 async function isCreatedByTristate(
   databases: GuardedDatabases,

@@ -60,7 +60,10 @@ function isCopyOf(folder: string, original: string): boolean {
   return identifier === readSystemIdentifier(original);
 }
 
-/** `initdb` writes this random number at the beginning of the control file, and every clone inherits it. */
+/**
+ * Reads the identifier of a PostgreSQL cluster. `initdb` generates it and writes it at the beginning of the control
+ * file, and every clone of the server inherits it.
+ */
 function readSystemIdentifier(folder: string): string | undefined {
   const path = join(folder, 'global/pg_control');
   return existsSync(path) ? readFileSync(path).toString('hex', 0, 8) : undefined;

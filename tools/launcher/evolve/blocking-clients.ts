@@ -49,8 +49,9 @@ export function describeTransactions(
 ): string {
   const { site, current } = databases.shop;
   const list = `these open transactions:\n  ${open.map(({ description }) => description).join('\n  ')}`;
-  // Only the coordinator of stage 10 may commit or abort a branch of an order, and psql cannot reach a cluster that the
-  // running stage lacks. In both cases, suggest starting the stage that has the database instead of a manual rollback.
+  // Two kinds of transaction cannot be rolled back by hand: a branch of an order's distributed transaction, which only
+  // the coordinator of stage 10 may commit or abort, and a prepared transaction in a cluster that the current stage
+  // does not run, which psql cannot reach. For both, suggest starting the stage that uses the database.
   const unreachable = open.filter(
     ({ isPrepared, isBranch, database }) =>
       (isBranch || (isPrepared && !databases.isPlanned(cluster))) &&

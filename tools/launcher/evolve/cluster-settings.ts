@@ -41,8 +41,8 @@ export async function applyClusterSettings(
       const wanted = settings[name];
       if (wanted === undefined) return;
       const cluster = failover.of(stage.plan.clusters.length > 1 ? name : undefined);
-      // Set the mode even if it is unchanged. This rewrites the cluster's record file, which the failover service of an
-      // undone step may have changed.
+      // Set the failover mode even if it is unchanged, because this rewrites the cluster's record file. If a step of
+      // `evolve` was undone, the next stage's failover service may have left its own settings in that file.
       await cluster.setMode(wanted.failover);
       if (synchronous === wanted.synchronous) return;
       await cluster.setSynchronous(wanted.synchronous);

@@ -107,8 +107,8 @@ export class DatabaseWatch {
       const blockingAtMs = transaction.isBlocking ? nowMs : (before?.blockingAtMs ?? -Infinity);
       return { ...transaction, firstSeenAtMs: before?.firstSeenAtMs ?? nowMs, blockingAtMs };
     });
-    // The query returns a transaction that has not written only while that transaction blocks a statement. Keep it for
-    // `blockerMemoryMs` longer, so that an error can still name it.
+    // `findOpenTransactions` lists a transaction without writes only while it blocks a statement. Remember such a
+    // transaction for another `blockerMemoryMs`, so that an error message can still name it.
     const recent = this.transactions.filter(
       (one) =>
         !one.hasWritten &&

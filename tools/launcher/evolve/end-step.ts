@@ -1,6 +1,6 @@
 /**
- * Cleans up the step that is recorded in `evolve.json`. This code runs after the step's last phase, when the step is
- * undone, and at the first start after a crash.
+ * Cleans up the step of `evolve` (a move from one stage to the next) that is recorded in `evolve.json`. This code runs
+ * after the step's last phase, when the step is undone, and at the first start after a crash.
  */
 import { rmSync } from 'node:fs';
 import pg from 'pg';
@@ -64,7 +64,8 @@ async function complete(databases: ShopDatabases, { moves, to }: RecordedStep): 
     await removeWriteBlocks(connections, targets);
     await dropPublications(connections, sources);
     if ((await writeBlockedAs(connections, 'source', sources)).length === sources.length) return;
-    // A source is still writable, which only the method `unfenced` allows after the switch. Make it read-only now.
+    // A source database is still writable after the switch. This happens only with the evolve method `unfenced`, which
+    // deliberately does not block the writes. Make the source databases read-only.
     const plan = await planCopy(connections, moves);
     await lockSources(connections, plan, lockTimeoutMs);
     await blockSourceWrites(connections, plan, to);

@@ -22,12 +22,13 @@ export interface RecordedStep {
   /** The databases that the step creates besides its targets, such as the coordinator's. */
   readonly addedDatabases?: readonly string[];
   /**
-   * The names of the clusters that have no cluster record yet, because they have never had replicas. Undoing the step
-   * deletes the record and the replicas that the step has added to these clusters.
+   * The names of the clusters that had never had replicas before this step, and therefore had no cluster record file.
+   * Undoing the step deletes the record and the replicas that the step has added to these clusters.
    */
   readonly grownClusters?: readonly string[];
   /**
-   * The user's `max_slot_wal_keep_size` of each cluster. The copy overrides this setting, and the clean-up restores it.
+   * Maps each cluster to the `max_slot_wal_keep_size` that the user has set. The step lifts this limit while it copies
+   * the data, and its clean-up restores the limit.
    */
   readonly slotLimits?: Readonly<Record<string, string>>;
 }
@@ -42,11 +43,11 @@ export interface RecordedRun {
    */
   readonly states: readonly StageState[];
   /**
-   * The values that the user has given to `up` and to earlier runs. They are used to plan a further run. A stage is
-   * never started from them, but from `states`.
+   * The chart values that the user has given to `up` and to earlier runs of `evolve`. They are used only to plan a
+   * later run. A stage is started from `states`, never from these values.
    */
   readonly earlier: OwnValues;
-  /** The values that the user has given to this run. */
+  /** The chart values that the user has given to this run of `evolve`. */
   readonly ahead?: OwnValues | undefined;
   /** The options with which the `evolve` command restarts the shop if the launcher crashes. */
   readonly restart?: DetachedOptions | undefined;
@@ -74,8 +75,8 @@ export interface EvolveRecord {
   /** The current or interrupted run. It is removed only after the run has been cleaned up completely. */
   readonly run?: RecordedRun | undefined;
   /**
-   * The databases whose data has moved to a later stage. This list is only used for messages. Whether a database may be
-   * deleted is decided by the write block in the database itself.
+   * The databases whose data has moved to a later stage. This list is only used for messages. To decide whether a
+   * database may be deleted, the launcher checks in the database itself that `evolve` has made it read-only.
    */
   readonly readOnly: readonly string[];
   /** The stage to which `evolve` has most recently switched. */
@@ -83,8 +84,9 @@ export interface EvolveRecord {
   /** The groups of databases in this state folder. The most recently used group comes first. */
   readonly data?: readonly RecordedData[];
   /**
-   * True if a step has suspended automatic promotions in the store of its next stage. The store keeps that setting even
-   * if the step is undone, so the next start that uses the store must restore the cluster settings.
+   * True if a step has turned off automatic promotions in the key-value store that the next stage's failover service
+   * uses. The store keeps that setting even if the step is undone, so the next start of a stage that uses the store
+   * must restore the cluster settings.
    */
   readonly isSuspendedInStore?: boolean | undefined;
 }

@@ -75,7 +75,7 @@ export function Screen() {
   useEffect(() => setParameters({ talk: name, step: String(index + 1) }), [name, index]);
   // A failure to load the recorded measurements is ignored: the speaker notes then omit the lines that quote them.
   useEffect(() => void loadRecording().catch(() => undefined), []);
-  // The counter keeps running, whatever the projector shows.
+  // Keep the simulated visitors buying, so that the counter of confirmed orders rises whatever the projector shows.
   useTraffic(name === 'growth' && index > 0 && isOperator.value);
   const open = (): void => {
     goTo(index);

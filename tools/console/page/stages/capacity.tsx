@@ -63,8 +63,9 @@ export function Measured({ rows, stage }: RowsProps & { readonly stage: number }
       {steps.length === 1 && <span class="muted">{t.limitedBy(t.limiter(cell.limiter))}</span>}
     </span>
   );
-  // Each number of database clusters gets a paragraph. The `no-batching` variant shares the paragraph of its stage, and
-  // shows only the sale workload, because batching of orders does not affect browsing.
+  // A stage may have been measured with different numbers of database clusters. Each such layout gets a paragraph. The
+  // `no-batching` variant shares the paragraph of its stage, and shows only the sale workload, because batching of
+  // orders does not affect browsing.
   const layouts = steps.filter(({ variant }) => variant !== 'no-batching');
   return (
     <div class="measured">

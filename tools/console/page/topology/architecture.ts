@@ -27,8 +27,10 @@ export const watched: Readonly<Record<string, readonly string[]>> = {
 export const isNamedCluster = (service: string): boolean => service.endsWith('-postgres');
 
 /**
- * @param known the links that the services have declared, and all others that have carried a call
- * @param cut the links that an operator has cut, which may have no line otherwise
+ * Returns the links between the running services, for the topology diagram.
+ * @param known the pairs of services that the shop reports: declared connections, and any other pair with a call
+ * @param cut the pairs of services that an operator has cut apart. Such a pair gets a line even if it has no other
+ *   link.
  */
 export function linksOf(
   services: readonly string[],

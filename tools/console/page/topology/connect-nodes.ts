@@ -14,7 +14,10 @@ export interface Ribbon {
   readonly trunk: string;
   /** The line that is drawn. */
   readonly path: string;
-  /** Place for the number of calls, or for the cross of a broken link. Undefined if there is no room between the processes. */
+  /**
+   * The position of the ribbon's label: the call rate, or the × of a broken link. Undefined if the ribbon has no label,
+   * for example because there is no room between the boxes.
+   */
   readonly label: Point | undefined;
   /** The ways of the calls, by the names of both instances, in the order of `services`. */
   readonly curves: ReadonlyMap<string, Curve>;
@@ -70,9 +73,9 @@ export function connectNodes(
 }
 
 /**
- * Returns the links to draw between the parts.
- * @param parts sets of adjacent instances of one service that have the same broken links, by column and then from top
- *   to bottom
+ * Returns the links to draw between the given groups of instances.
+ * @param parts groups of adjacent instances of one service that are cut off from the same processes. They are sorted by
+ *   column, and then from top to bottom.
  */
 function linkParts(parts: readonly Group[], links: readonly ServiceLink[], isBroken: IsBroken): GroupLink[] {
   return parts.flatMap((from, index) =>
@@ -115,7 +118,7 @@ function wayOf(start: PlacedNode, end: PlacedNode, route: Route): readonly Point
   return [departure, { x: first.x, y: startY }, ...corners, { x: last.x, y: endY }, arrival];
 }
 
-/** Returns a free place on the curve, and adds the label's box to `taken`. */
+/** Returns a point on the curve at which the label overlaps no box in `taken`, and adds the label's box to `taken`. */
 function placeLabel(
   curve: Curve | undefined,
   width: number,

@@ -31,7 +31,7 @@ export function splitGroup(group: Group, keyOf: (node: PlacedNode) => string): G
   });
 }
 
-/** Returns the runs of neighbours that have the same key. */
+/** Splits the list into sublists of consecutive nodes that have the same key. */
 function splitWhere(nodes: readonly PlacedNode[], keyOf: (node: PlacedNode) => string): Group['nodes'][] {
   const runs: Group['nodes'][] = [];
   for (const node of nodes) {

@@ -56,7 +56,10 @@ const settings = {
   undrain: [{ act: 'undrain' }, ''],
 } as const satisfies Record<NodeAction['act'], unknown>;
 
-/** The actions for a process or server. Only services can be slow, fail, or be drained. */
+/**
+ * Returns the actions that the operator is offered for a process or server. Only instances of a service can be slowed
+ * down, made to fail requests, or drained.
+ */
 export function actionsOn(node: ShopNode, circumstances: Circumstances): NodeAction[] {
   const { name, kind, service, draining = false } = node;
   const actions: NodeAction['act'][] = ['kill', 'keepDown', 'pause'];

@@ -59,7 +59,7 @@ const nameWidth = { letter: 0.44, padding: 1.2 };
 const maxBoxGrowth = 1.4;
 const boxHeight = { min: 2.3, max: 2.95 };
 const titleHeight = 1.05;
-/** Width that the lines between all columns need together. */
+/** The minimum total width of the gaps between the columns, in which the connecting lines run. */
 const minLinesWidth = 8;
 const maxColumnGap = 13;
 const groupGap = { min: 0.8, max: 2.2 };
@@ -145,7 +145,7 @@ function newStack(service: string, all: readonly NamedNode[], prefersRows: boole
   const nodes = all.filter((node) => node.service === service);
   const isRow = prefersRows && nodes.length > 1;
   const isCluster = service.endsWith('postgres') && nodes.length > 1;
-  // The servers of a cluster need the width for the message about an expired lease.
+  // The boxes of a PostgreSQL cluster's servers are wider, so that the message about an expired lease fits in.
   const minWidth = isCluster ? rowWidth.cluster : isRow ? rowWidth.other : Math.max(...nodes.map(minWidthOf));
   return { nodes, isRow, minWidth, title: isRow || isCluster ? titleHeight : 0 };
 }

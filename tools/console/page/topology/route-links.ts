@@ -38,7 +38,10 @@ const minLaneGap = 0.3;
 const portMargin = 0.45;
 const portDistance = 0.6;
 const widthBehindLastColumn = 1.5;
-/** The cost of two overlapping lines, where a crossing costs 1. Overlapping lines are worse, since they look like one. */
+/**
+ * The penalty for two lines that overlap, compared with a penalty of 1 for two lines that cross. An overlap is worse,
+ * because the two lines look like a single line.
+ */
 const overlapCost = 10;
 /**
  * A line crosses a column through a gap between two frames. When choosing the gap, its distance from the line's start
@@ -170,7 +173,8 @@ function trackOf(
   const order = sortBy(all, (pins) =>
     all.reduce((total, other) => total + costOf(pins, other, rem) - costOf(other, pins, rem), 0),
   );
-  // Vertical segments whose y ranges do not overlap share an x position (a track). Fewer tracks can be further apart.
+  // Vertical segments whose y ranges do not overlap share an x position (a track). This needs fewer tracks, which
+  // leaves more space between them.
   const tracks = new Map<Pins | undefined, number>();
   for (const pins of order) {
     const beside = order.filter(

@@ -24,7 +24,8 @@ export function findBrokenLinks(
   sides: ReadonlyMap<string, string>,
   faults: readonly ActiveFault[],
 ): IsBroken {
-  // A cut without `from` isolates its process from all other processes.
+  // A cut separates the process `where` from the processes in `from`. If `from` is absent, the cut separates that
+  // process from all other processes.
   const cuts = (name: string, other: string): boolean =>
     faults.some(
       (fault) => isCut(fault) && fault.where === name && (fault.from?.includes(other) ?? other !== visitors),

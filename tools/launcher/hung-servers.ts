@@ -8,8 +8,8 @@ import type { ServerActions } from './server-actions.js';
 import type { ShopParts } from './shop-parts.js';
 
 /**
- * A server is killed when one more probe than this has failed, which means that it has accepted no connection for 12 s.
- * By then, the failover service has replaced a hung primary if it can.
+ * The number of consecutive failed probes that is tolerated. A server is killed after the sixth failure, when it has
+ * accepted no connection for 12 s. By then, the failover service has replaced a hung primary if it can.
  */
 const maxFailedProbes = 5;
 

@@ -21,9 +21,11 @@ interface ProcessStatus {
   readonly memoryBytes: number;
   /** Of a coordinator with its term, a database failover, a member of the store, or a PostgreSQL server. */
   readonly role?: string;
-  /** Only of a service that responds. */
+  /** The version that the process reports. Set only for a service instance that responds. */
   readonly version?: string | undefined;
-  /** Only of a canary: the share of its service's requests that all canaries get together. */
+  /**
+   * Set only for a canary instance: the percentage of the service's requests that go to its canary instances in total.
+   */
   readonly canaryPercent?: number | undefined;
   /** With clock faults: how far its wall clock is ahead of this machine's, as the process reports it. */
   readonly clockOffsetMs?: number;

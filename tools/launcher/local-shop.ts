@@ -52,7 +52,7 @@ export interface LocalShopOptions extends ShopValuesOptions {
   readonly run?: OwnRun;
   /** Lets `evolve` use the method that loses orders. Only for the own shop of an experiment. */
   readonly allowsUnfenced?: boolean;
-  /** Variables that select unsafe behaviour, such as a lease by the wall clock. Only for the own shop of an experiment. */
+  /** Environment variables for unsafe behaviour, such as wall-clock leases. Only for an experiment's temporary shop. */
   readonly environment?: Readonly<Record<string, string>>;
   /** Starts services and PostgreSQL with libfaketime. */
   readonly clockFaults?: boolean;
@@ -178,7 +178,7 @@ export class LocalShop {
     return (this.parts?.current.values ?? this.values).stage.number;
   }
 
-  /** The options that start the serving stage again as it runs now, also after `evolve`. */
+  /** The options that would restart the shop with its current stage and values, including changes made by `evolve`. */
   get currentOptions(): LocalShopOptions {
     const own = this.evolver?.own ?? this.options.own;
     return { ...atOtherStage(this.options, this.stage), own, complete: this.parts?.current.values };

@@ -28,8 +28,9 @@ export function treeMemoryBytes(rootPid: number, all: readonly ProcessEntry[]): 
 }
 
 /**
- * Like `treeMemoryBytes`, but without mapped files such as program code, where the system can tell them apart. A
- * process shares those pages with every program that maps the same file, so its share changes when other programs run.
+ * Like `treeMemoryBytes`, but excludes memory-mapped files such as program code, if the operating system reports them
+ * separately. The pages of such a file are divided among all processes that map it, so the amount that is attributed to
+ * one process changes when unrelated programs run.
  */
 export function treeDataBytes(rootPid: number, all: readonly ProcessEntry[]): number {
   const files = processTree(rootPid, all).map(({ pid }) => proportionalBytes(pid, 'Pss_File') ?? 0);

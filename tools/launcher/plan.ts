@@ -22,7 +22,9 @@ export interface PlannedService extends ServiceDatabase {
   readonly httpPort: number;
   /** Port for calls of other services over gRPC or the RPC. Absent if there are none. */
   readonly callPort: number | undefined;
-  /** Only of a canary: the share of its service's requests that all canaries get together. */
+  /**
+   * Set only for a canary instance: the percentage of the service's requests that go to its canary instances in total.
+   */
   readonly canaryPercent?: number;
 }
 

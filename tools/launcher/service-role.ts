@@ -20,7 +20,10 @@ export async function storeRole(port: number): Promise<string | undefined> {
   return page === '' ? undefined : (JSON.parse(page) as { role: string }).role;
 }
 
-/** Returns the version of a service, and its share if it is a canary. Both are absent without a response. */
+/**
+ * Asks the instance at `port` for its version and, if it is a canary, for the percentage of requests that canaries get.
+ * Both are absent if the instance does not respond.
+ */
 export async function readRelease(port: number): Promise<Pick<Pulse, 'version' | 'canaryPercent'>> {
   const page = await read(port, '/pulse');
   const { version, canaryPercent } = page.startsWith('{')

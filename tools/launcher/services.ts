@@ -75,7 +75,10 @@ export function planService(service: PlannedService, context: ServicesContext): 
   };
 }
 
-/** Returns the `program` of the values that an instance runs, or else the name of its service. */
+/**
+ * Returns the program that an instance runs. For a canary instance, `canary.program` takes precedence over the
+ * service's `program`. If neither is set, it returns the service's name, which stands for the built-in program.
+ */
 function programOfInstance({ service, canaryPercent }: PlannedService, { services }: Values): string {
   const { program, canary } = services[service] ?? {};
   return (canaryPercent !== undefined && canary?.program) || program || service;
@@ -136,7 +139,10 @@ function serviceEnvironment(service: PlannedService, context: ServicesContext): 
   };
 }
 
-/** The version of an instance. Without a control plane, a caller also needs the addresses of the canaries that it calls. */
+/**
+ * Returns the environment variables that tell an instance which version it runs, and whether it is a canary. If the
+ * shop has no control plane, they also list the addresses of the canaries of the services that the instance calls.
+ */
 function releaseSettings(
   instance: PlannedService,
   { values, services }: ServicesContext,
@@ -213,7 +219,7 @@ function controlPlane({ services }: Values): ServiceName {
 }
 
 function topology({ values, services }: ServicesContext, url: string): string {
-  // The control plane learns of canaries from their heartbeats.
+  // If the shop has a control plane, omit the canaries, because the control plane discovers them by their heartbeats.
   const listed = controlPlane(values) === 'control-plane' ? splitCanaries(services).stable : services;
   return JSON.stringify({
     stage: values.stage.number,

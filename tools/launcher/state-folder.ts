@@ -188,7 +188,7 @@ export function readOrMakeSecret(path: string): string {
   return readFileSync(path, 'utf8').trim();
 }
 
-/** Deletes the files of the shop that `deleteData` leaves, and then the folder if it is empty. */
+/** Deletes the shop's files that remain in the state folder after `deleteData`, and then the folder if it is empty. */
 export function deleteStateFolder(state: StateFolder): void {
   const records = readdirSync(state.path).filter(
     (name) => /^cluster-.+\.json$/.test(name) && isRecord(state, name),

@@ -14,7 +14,10 @@ export class SwitchableShop {
   /** The shop that was ready last. */
   private ready: LocalShop;
   private readonly firstOptions: LocalShopOptions;
-  /** A stage that has run here starts again with the same values, which `evolve` may have chosen. */
+  /**
+   * Maps each stage that has run in this launcher to its options. When the shop returns to such a stage, it gets the
+   * same values again, including those that `evolve` has chosen.
+   */
   private readonly optionsByStage = new Map<number, LocalShopOptions>();
   private shop: LocalShop;
   private consoleUrl: string | undefined;

@@ -78,7 +78,7 @@ export function chooseValues(
   );
   const placed = withoutInstances(merged as unknown as Values, leftOut);
   if (leftOut.length > 0) notices.push(`Stage ${placed.stage.number} runs without ${leftOut.join(', ')}.`);
-  // A canary does not follow the shop to a stage that lacks its service.
+  // When the shop changes to a stage that does not run a service, turn off that service's canary too.
   const orphans =
     stageWins && unknown.length === 0
       ? servicesWithCanary(placed).filter((name) => placed.services[name]?.replicas === 0)
@@ -118,7 +118,10 @@ export function chooseValues(
   return { values: { ...adjusted, postgres: { ...adjusted.postgres, patience: slowPatience } }, notices };
 }
 
-/** @param names of services, or `NAME.canary` for the canary of a service */
+/**
+ * Returns the values with `replicas` set to 0 for each of `names`.
+ * @param names service names, or `NAME.canary` for the canary of a service
+ */
 function withoutInstances(values: Values, names: readonly string[]): Values {
   const stopped = names.map((name) => mappingOf(`services.${name}.replicas`, 0));
   return stopped.reduce(overlay, { ...values }) as unknown as Values;

@@ -9,12 +9,21 @@ const maxFailedPercent = 1;
 /** In a short probe, a queue that grows for ever could still be within the bound. A share of the elapsed time. */
 const maxLatencyGrowth = 0.05;
 
-/** The factor between two probes. It is squared with each step after the second in one direction. */
+/**
+ * The ratio between the rates of two consecutive probes. While the search keeps moving in one direction, the first two
+ * steps use this ratio, and each further step squares the previous ratio, up to `maxStride`.
+ */
 const stride = 1.1;
 const maxStride = 3;
-/** The probes that decide the result are bisected until they are within this factor of their neighbours. */
+/**
+ * The precision of the search. It adds probes until the highest served rate, the next failed rate above it, and the
+ * rates that confirm these two each differ from the neighbouring rate by at most this factor.
+ */
 const resolution = 1.13;
-/** A result far below this share of the estimate is checked by a probe there: a vacuum can spoil several probes in a row. */
+/**
+ * If the highest served rate is far below this fraction of the estimated capacity, the search probes again at this
+ * fraction of the estimate. The low result may be wrong, because a PostgreSQL vacuum can spoil several probes in a row.
+ */
 const recheckShare = 0.85;
 export const maxProbes = 10;
 
@@ -29,7 +38,7 @@ export interface Probe {
   readonly verdict: 'served' | 'failing' | 'slow' | 'queueing';
 }
 
-/** The rates between which the probes place the capacity, in requests per second. */
+/** The lower and the upper bound of the capacity according to the probes, in requests per second. */
 export interface CapacityRange {
   /** 0 if no rate was served. */
   readonly min: number;
@@ -71,9 +80,9 @@ export function isWarmingUp(responsesPerSecond: readonly number[]): boolean {
 const maxEstimates = 3;
 
 /**
- * Returns the throughput at which the search starts. On a small machine, one garbage collection can stall a shop for most of
- * a short closed loop, and a search that starts far too low may never reach the capacity. So a closed loop with slow or
- * failed requests is repeated, and the highest throughput counts.
+ * Returns the rate at which the search starts: the throughput of a short closed-loop load. On a small machine, one
+ * garbage collection can stall the shop for most of that load, and a search that starts far too low may never reach the
+ * capacity. So the load is repeated if it had slow or failed requests, and the highest throughput is used.
  */
 export async function estimateThroughput(
   runClosedLoop: () => Promise<Pick<Probe, 'rate' | 'verdict'>>,
@@ -128,7 +137,11 @@ export function nextRate(estimate: number, probes: readonly Tried[], maxRate: nu
 /** Returns the factor of the next step, after this many steps in the same direction. */
 const strideAfter = (steps: number): number => Math.min(maxStride, stride ** (2 ** Math.max(0, steps - 1)));
 
-/** Strides away from the estimate until the capacity is enclosed, bisects, and then confirms both ends of the range. */
+/**
+ * Returns the rates that still need a probe, the most urgent first. The search moves away from the estimate in growing
+ * steps until it has both a served rate and a higher failed rate. It then bisects between them, and finally confirms
+ * each end of the range with a second probe.
+ */
 function missingRates(estimate: number, probes: readonly Tried[]): number[] {
   const { served, unserved } = boundsOf(probes);
   if (unserved === undefined) {
@@ -137,8 +150,8 @@ function missingRates(estimate: number, probes: readonly Tried[]): number[] {
     return [served ? Math.ceil(served.rate * strideAfter(servedInARow - 1)) : estimate];
   }
   if (served === undefined) {
-    // An overloaded shop answers about as many requests as it can serve. But a stall also lowers that throughput, so the
-    // first jumps are limited.
+    // No rate was served yet, so go down. The throughput of an overloaded shop is close to its capacity, which makes it
+    // a good next rate. But a temporary stall also lowers the throughput, so limit how far the first steps go down.
     const achieved = Math.max(unserved.answered, unserved.rate / strideAfter(probes.length + 1));
     return [Math.floor(Math.min(achieved, unserved.rate / strideAfter(probes.length - 1)))];
   }

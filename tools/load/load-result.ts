@@ -19,7 +19,10 @@ export interface LoadCounts {
   outcomes: OutcomeCounts;
   /** Retried after an idle connection was closed. */
   retries: number;
-  /** Attempts that their client has repeated, by reason. Hedges count under `hedgeReason`. */
+  /**
+   * Maps the reason of a failure to the number of retries that it has caused. The key `hedgeReason` has the number of
+   * hedges, which are second attempts sent while the first attempt is still in flight.
+   */
   repeated: Record<string, number>;
   hedges: HedgeCounts;
   /** Latencies of expected responses, from the scheduled start, in microseconds. */
@@ -88,7 +91,7 @@ export function errorCount({ errors }: Pick<LoadCounts, 'errors'>): number {
   return Object.values(errors).reduce((sum, count) => sum + count, 0);
 }
 
-/** First attempts, and the retries and hedges of clients. */
+/** Returns the total number of attempts: the first attempt of each request, plus all retries and hedges. */
 export function attemptCount({ due, repeated }: Pick<LoadCounts, 'due' | 'repeated'>): number {
   return Object.values(repeated).reduce((sum, count) => sum + count, due);
 }

@@ -20,7 +20,10 @@ import type { WorkerMessage } from './worker-message.js';
 
 const sweepIntervalMs = 50;
 const reportIntervalMs = 500;
-/** A user of a closed loop has one request at a time, but each attempt that has lost to its hedge still holds a connection. */
+/**
+ * The connection limit for each user of a closed loop with hedging. A user sends one request at a time, but the slower
+ * attempt of a hedged request is not cancelled, and keeps its connection while the user sends further requests.
+ */
 const maxConnectionsPerUser = 16;
 
 class LoadWorker {

@@ -11,7 +11,7 @@ import type { RetryKey } from './retry-policy.js';
 import { isRejection, type ResponseHead } from './wire/response-reader.js';
 import type { LossKind, TimedRequest } from './wire/timed-request.js';
 
-/** The outcomes of the hedged attempts. `repeated` counts how many were sent. */
+/** Counts the outcomes of hedges. The number of hedges that were sent is in `repeated`, under the key `hedgeReason`. */
 export type HedgeCounts = {
   /** Hedges whose response ended their request. */
   won: number;

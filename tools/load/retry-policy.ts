@@ -11,13 +11,17 @@ export interface RetryPolicy {
   /** Whether a client first waits as long as Retry-After says. */
   readonly obeysRetryAfter: boolean;
   /**
-   * If the first attempt has no response after this time, a second attempt is sent beside it. This hedge counts as one
-   * of `attempts`, and needs `budget` as a retry does. Undefined: no hedging.
+   * If the first attempt has no response after this time, a second attempt, the hedge, is sent while the first stays in
+   * flight. Like a retry, the hedge counts towards `attempts` and is charged to `budget`. If undefined, no hedges are
+   * sent.
    */
   readonly hedgeMs?: number | undefined;
 }
 
-/** The reason under which a hedge is counted, beside the failures after which attempts were repeated. */
+/**
+ * Repeated attempts are counted by the failure that caused them. A hedge follows no failure, so it is counted under
+ * this key.
+ */
 export const hedgeReason = 'hedge';
 
 /** Returns the reason why a policy could never send its hedge, or undefined if it can. */

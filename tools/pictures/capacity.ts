@@ -30,7 +30,10 @@ export function formatCapacity({ rate, range }: Pick<CapacityReport, 'rate' | 'r
   return `${text} (between ${formatFigure(range.min, 'count')} and ${formatFigure(range.max, 'count')})`;
 }
 
-/** Returns the median capacity of a stage, in a range that covers the rates of all its shops and the range of their searches. */
+/**
+ * Returns the median capacity of a stage, with a range of uncertainty. The stage may have been measured on several
+ * shops. The range covers the result of each shop, and also the median lower and upper bounds of the capacity searches.
+ */
 export function spreadOf({ rate, range = rate }: CapacityCell): CapacityCell['rate'] {
   return { median: rate.median, min: Math.min(rate.min, range.min), max: Math.max(rate.max, range.max) };
 }

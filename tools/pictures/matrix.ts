@@ -10,8 +10,9 @@ export function changeAt({ id, cells }: MatrixRow, index: number): 'cured' | 'ea
   if (cell === undefined || before?.stage !== cell.stage - 1) return undefined;
   const [from, to] = [ranks[before.rating], ranks[cell.rating]];
   if (from === undefined || to === undefined || from === to) return undefined;
-  // The rush is close to the capacity of a shop with a cache. So the same shop can pass one run and fail the next, and a
-  // later failure does not show that the step to that stage has caused it.
+  // The load of the scenario `rush` is close to the capacity of a shop with a cache, so the same shop can pass one run
+  // and fail the next. A worse rating than at the previous stage may therefore be chance, and is not reported as
+  // `broken`.
   if (to < from) return id === 'rush' ? undefined : 'broken';
   return cell.rating === 'good' ? 'cured' : 'eased';
 }

@@ -30,7 +30,10 @@ export function maxRateOf(compared: readonly TimeSeries[]): number {
 const subtract = (counts: readonly number[], part: readonly number[]): number[] =>
   counts.map((count, bin) => count - (part[bin] ?? 0));
 
-/** Requests per second by their outcome. Lost and damaged orders are no successes. Only this plot names the steps. */
+/**
+ * Draws the requests per second, stacked by outcome. Confirmed orders that were later lost, or that break an invariant
+ * (`damaged`), do not count as successes. This is the only plot that labels the steps of the experiment.
+ */
 export function drawOutcomes(series: TimeSeries, maxRate: number, title: string): Shape {
   const { outcomes, lost = [], damaged = [] } = series;
   const layers = [

@@ -14,7 +14,10 @@ export const warningWords = {
     (orders === 0 ? '' : ` It affects ${orders} ${orders === 1 ? 'order' : 'orders'}.`),
 };
 
-/** Returns the doubts and broken invariants of all trials, also where no expectation asks for them. */
+/**
+ * Returns the warnings of all trials: the reasons to distrust a measurement (`doubts`), and the broken invariants. They
+ * are listed even if none of the experiment's expectations checks them.
+ */
 export function listWarnings(
   { variants, rounds, verdict }: Pick<ExperimentReport, 'variants' | 'rounds' | 'verdict'>,
   words = warningWords,
@@ -25,7 +28,7 @@ export function listWarnings(
   const ofTrials = variants.flatMap(({ name, trials }) =>
     trials.flatMap((trial, index) => {
       const where = [...(variants.length > 1 ? [name] : []), ...(rounds > 1 ? [words.round(index + 1)] : [])];
-      // One sentence for the whole report replaces the doubts that a busy machine causes in each trial.
+      // Omit the doubts that a busy machine has caused in this trial. `words.busy` reports them once for all trials.
       const doubts = trial.doubts.filter(
         ({ code }) => !isBusy(trial) || (code !== 'starved' && code !== 'load-late'),
       );
@@ -41,7 +44,7 @@ export function listTrialWarnings(
   { doubts, invariants }: Pick<TrialReport, 'doubts' | 'invariants'>,
   words = warningWords,
 ): string[] {
-  // The recorded matrix of an earlier release has only the text of each broken invariant.
+  // Results that an earlier release has recorded lack `violations`, and have only a text for each broken invariant.
   const broken =
     invariants?.violations?.map((one) => words.broken(one.name) + words.values(shorten(one))) ??
     invariants?.broken.map((text) => words.broken(text.replace(/ \(found: .*/s, ''))) ??
@@ -49,7 +52,10 @@ export function listTrialWarnings(
   return [...doubts.map(words.doubt), ...broken];
 }
 
-/** Groups the digits of sums and adds their difference. Of a list of exceptions, keeps only the first example. */
+/**
+ * Makes a violation easier to read. If the expected and the actual value are integers, it adds thousands separators and
+ * appends their difference. If the actual value lists several offending cases, it keeps only the first case.
+ */
 function shorten(violation: Violation): Violation {
   const { expected, actual } = violation;
   const [wanted, found] = [Number(expected), Number(actual)];

@@ -77,7 +77,7 @@ export class Evolver {
   private run: EvolveRun | undefined;
   private request: EvolveRequest | undefined;
   private watch: DatabaseWatch | undefined;
-  /** The values that the user has given to `up`, and to every run that has completed at least one step. */
+  /** The chart values that the user has passed to `up`, or to any run that has completed at least one step. */
   own: OwnValues;
   private beganAtMs = 0;
   private cancelling = new AbortController();
@@ -176,8 +176,8 @@ export class Evolver {
   }
 
   /**
-   * Attaches a new `evolve` command to the run in progress, if it asks for the same stage and the command that followed
-   * the run has exited. Refuses every other request.
+   * Lets a new `evolve` command show the progress of the current run. This is allowed only if the new command asks for
+   * the same stage, and the previous command that showed the progress has exited. Refuses every other request.
    */
   private join({ to, follower, dryRun }: EvolveRequest): EvolveReply {
     const { request } = this;
@@ -197,8 +197,9 @@ export class Evolver {
   }
 
   /**
-   * Refuses a request while `evolve` is busy. The checks of another request and a deletion soon end by themselves, so
-   * that refusal is marked as temporary, and the command retries instead of failing.
+   * Refuses a request while `evolve` is busy. If no run is in progress, `evolve` is only checking another request or
+   * deleting old databases. Both end soon, so the refusal is then marked as temporary, and the command retries instead
+   * of failing.
    * @param ofRun the reason to give if a run is in progress
    */
   private refuseAsBusy(ofRun: string): Refusal {

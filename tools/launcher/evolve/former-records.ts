@@ -1,4 +1,7 @@
-/** Converts the interrupted runs of earlier releases, which did not record complete states. */
+/**
+ * Converts the record of an interrupted run that an earlier release has written to `evolve.json`. Those releases did
+ * not record the complete state of each stage.
+ */
 import { sharedCluster } from '#contract/database/cluster-names.js';
 import { chartFolder } from '../repository.js';
 import type { StateFolder } from '../state-folder.js';
@@ -10,7 +13,7 @@ import { readStageState, type ClusterSettings } from './stage-state.js';
 
 /** A run as 0.3.0 and 0.4.0 have recorded it. 0.3.0 has neither `clusters` nor `values`. */
 export interface FormerRun extends Omit<RecordedRun, 'states' | 'earlier'> {
-  /** True if automatic promotions were enabled before the run, which has suspended them. */
+  /** True if the run has suspended the automatic promotion of replicas, which must therefore be enabled again. */
   readonly resumesFailover: boolean;
   /** The clusters whose promotions the run may have suspended. Defaults to the shared cluster. */
   readonly clusters?: readonly string[];

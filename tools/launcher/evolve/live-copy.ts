@@ -42,7 +42,10 @@ type Progress = true | string;
 export class LiveCopy {
   /** Connections that never hold a transaction open, so their queries see the latest commits. */
   readonly connections: Connections;
-  /** One connection to each replica. The replica's port takes the place of the database name. */
+  /**
+   * One connection to each replica. `Connections` is normally keyed by database name, but here the key is the replica's
+   * port.
+   */
   private readonly replicas: Connections;
 
   /** @param next the stage whose servers have the targets */

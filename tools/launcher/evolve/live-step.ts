@@ -15,8 +15,8 @@ import { Late, untilAborted, type Report } from './waits.js';
  */
 const maxPauseMs = 1_200;
 /**
- * How long to wait, after keep-alive was turned off, before nginx is first reloaded. Clients drop their idle
- * connections in this time. A reload would reset those connections.
+ * The minimum time between turning off HTTP keep-alive and the first reload of nginx. It lets clients close their idle
+ * connections, which a reload would reset.
  */
 const keepAliveEndMs = 1_000;
 /**
@@ -37,7 +37,10 @@ const firstOrdersMs = 1_500;
 export class LiveStep implements StepMethod {
   private readonly liveCopy: LiveCopy;
   private readonly beganAtMs = performance.now();
-  /** True once nginx runs without its overload limits. Otherwise it would mistake the held requests for overload. */
+  /**
+   * True once nginx runs without its overload limits. With the limits, nginx would mistake the requests that are held
+   * during a pause for overload.
+   */
   private isUnlimited = false;
   /**
    * Reloads nginx with an already validated configuration that routes to the new processes. `pause` sets this function,
@@ -65,8 +68,9 @@ export class LiveStep implements StepMethod {
   }
 
   /**
-   * Compares all rows of the sources and the targets. They can only be equal in snapshots of the same state, so the
-   * snapshots are taken during a short pause. The slow comparison then runs while the shop serves traffic again.
+   * Compares all rows of the sources and the targets. While the shop writes, the targets lag behind the sources, so a
+   * snapshot of each database is taken during a short pause. The slow comparison then reads these snapshots while the
+   * shop serves traffic again.
    */
   async compare(report: Report): Promise<void> {
     const { databases, plan } = this.work;
@@ -110,7 +114,8 @@ export class LiveStep implements StepMethod {
   async open(): Promise<void> {
     const { work, turnFrontDoor } = this;
     this.turnFrontDoor = undefined;
-    // When `open` is retried, the locks on the targets are gone, so use the slower path that does not need them.
+    // The fast path relies on the locks that were taken on the targets before the switch. When `open` is retried, these
+    // locks are gone, so use the slower `openNextSide`, which does not need them.
     if (turnFrontDoor === undefined) await work.openNextSide();
     else {
       await openTargets(work.holder, work.plan.targets);

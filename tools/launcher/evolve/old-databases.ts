@@ -25,8 +25,9 @@ export function deleteOldCommand({ path }: StateFolder): string {
 }
 
 /**
- * Returns the databases whose data has moved to a later stage. Running servers are asked for their write blocks. For
- * stopped servers, `evolve.json` is trusted.
+ * Returns the databases whose data has moved to a later stage. On a running server, such a database is recognized by
+ * its write block, the trigger with which `evolve` has made it read-only. For stopped servers, `evolve.json` is
+ * trusted.
  */
 export async function findOldDatabases(shop: ShopParts): Promise<string[]> {
   const databases = new ShopDatabases(shop);
@@ -37,7 +38,8 @@ export async function findOldDatabases(shop: ShopParts): Promise<string[]> {
 }
 
 /**
- * Deletes the databases whose data has moved, or renames the databases that the request sets aside.
+ * Deletes the databases whose data has moved. If the request has `setAside`, it only renames the databases listed
+ * there.
  * @throws Failure with advice for the user, before anything is deleted
  */
 export async function deleteOldDatabases(

@@ -10,7 +10,9 @@ import { readEvolveRecord, updateEvolveRecord, type RecordedData } from './evolv
 import { ShopDatabases } from './shop-databases.js';
 import { differencesFromStage, setOptionsOf } from './stage-values.js';
 
-/** Stages 1 to 7, stages 8 and 9, and stage 10 each share a group of databases. These are the groups' first stages. */
+/**
+ * The first stage of each group of stages that use the same databases. The groups are 1 to 7, 8 and 9, and 10 alone.
+ */
 const firstStages = [1, 8, 10];
 
 /** Returns the names of the databases that contain a stage's accounts, products and orders. */
@@ -55,8 +57,8 @@ export function recordOpenedData(state: StateFolder, values: Values, upOptions: 
 }
 
 /**
- * Returns the new `data` list of `evolve.json` after a switch. The new stage's databases come first, and the groups
- * whose data has moved point to them with `movedTo`.
+ * Returns the new `data` list of `evolve.json` after a switch. Each entry is a group of databases. The new stage's
+ * entry comes first. In each entry whose data has moved to the new stage, `movedTo` names that stage's first database.
  */
 export function withMovedData(
   data: readonly RecordedData[],

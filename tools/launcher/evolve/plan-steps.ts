@@ -79,8 +79,9 @@ function refuseUnmovedDatabases(from: Values, to: Values, { at, options }: Given
 }
 
 /**
- * Adjusts the next stage's values to what a step cannot change. Running PostgreSQL replicas keep their number, and a
- * running Redis keeps its settings. If the databases do not move, they keep their shards and their layout.
+ * Returns the next stage's values, but keeps the running values that a step cannot change: the number of PostgreSQL
+ * replicas if there are any, and the settings of a running Redis. If the databases do not move, the number of shards
+ * and the layout are kept too.
  */
 function withRunningServers(next: Values, running: Values): Values {
   const { postgres, redis, services } = running;

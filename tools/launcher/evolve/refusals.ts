@@ -77,7 +77,8 @@ export function refuseUnfinishedRun({ site: { state, runOptions } }: ShopParts):
 export function refuseExternalServers({ site, current: { values } }: ShopParts): void {
   if (site.external === undefined) return;
   const plain = readValues(chartFolder, values.stage.number);
-  // If only Redis is external, the launcher has the data, and needs the shop's other values to find it.
+  // Choose the values for the suggested command. If only Redis is external, the shop's data is on the launcher's own
+  // PostgreSQL servers. The command must then keep all values except those of Redis, or it would not find that data.
   const own = site.external.hasDatabase ? plain : { ...values, redis: plain.redis };
   throw new Failure(
     'A shop with --external cannot evolve. The chart can: see docs/kubernetes.md. To evolve a shop on servers of the launcher instead:\n' +

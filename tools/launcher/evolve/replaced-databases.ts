@@ -46,9 +46,9 @@ export function replaceDatabases(databases: ShopDatabases, step: PlannedStep): P
       refuseObstacles(databases, step, inspection);
     const clusters = databases.clustersOf(names).filter((cluster) => !isReused(cluster));
     const { kept } = await deleteGuarded({ kind: 'unused', databases, names, clusters, onInspected });
-    // If the deletion guard keeps a database because a user's view depends on an unfinished copy in it, the guard
-    // cannot drop that copy either. The database then still has the write block of a target, and the step must be
-    // refused.
+    // A kept database may contain the unfinished copy of an earlier run. The deletion guard cannot drop that copy if a
+    // user's view depends on it. The database then still has the write block that the earlier run has put on its
+    // targets, and the step must be refused.
     const left = await databases.existing(
       names.filter((name) => databases.isRunning(databases.clusterOf(name))),
     );
@@ -76,9 +76,10 @@ async function refuseObstacles(
 }
 
 /**
- * Returns the databases that the step must replace: its targets, the coordinator's log and leftover order shards if the
- * step moves the orders, and databases that are in a cluster of a different `postgres.layout`. A target is included
- * even if a running user-added service uses it.
+ * Returns the databases that the step must replace:
+ * - its targets, even if a running user-added service uses one of them;
+ * - if the step moves the orders: the coordinator's log, and leftover order shards;
+ * - databases of the next stage that are in the wrong cluster, because they come from another `postgres.layout`.
  */
 function findReplaced(databases: ShopDatabases, { from, to, moves }: PlannedStep): string[] {
   const misplaced = clustersOf(to).flatMap(({ name, databases: names }) =>
@@ -95,8 +96,9 @@ function findReplaced(databases: ShopDatabases, { from, to, moves }: PlannedStep
 }
 
 /**
- * Describes what prevents replacing the databases, for example `customers' data of its own: orders in orders`. Returns
- * undefined if nothing does.
+ * Describes what prevents replacing the databases: customer data that would be lost, objects that the user has created,
+ * or databases that Tristate has not created. The text completes the sentence "Stage N has ...". Returns undefined if
+ * there is no obstacle.
  */
 function describeObstacle({ from, to, moves }: PlannedStep, inspection: Inspection): string | undefined {
   const ofAddedServices = [from, to].flatMap(addedServices).map(([, { database }]) => database);

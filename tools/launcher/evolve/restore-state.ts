@@ -28,7 +28,8 @@ export interface RecoveredOptions<Options> {
 
 /**
  * Returns the options with which the shop starts, and changes nothing. After an interrupted `evolve`, these options
- * select the stage and the values recorded in `evolve.json`, because no other configuration is known to find the data.
+ * select the stage and the values recorded in `evolve.json`, because with any other configuration the shop might look
+ * for its data in the wrong databases.
  */
 export function recoverOptions<Options extends ShopValuesOptions>(
   asked: Options,

@@ -224,7 +224,8 @@ export class ShopDatabases implements GuardedDatabases {
   }
 
   /**
-   * Describes the tables with customer data, for example `orders in shop_order_1`. Empty if the databases are unused.
+   * Describes each table that contains customer data, by its content and its database. For example, `payments in shop`
+   * means that the database `shop` contains payments. Returns an empty list if the databases are unused.
    */
   async findCustomerData(databases: readonly string[]): Promise<string[]> {
     return (await this.findUsedTables(databases)).map(({ description }) => description);
@@ -259,8 +260,8 @@ export class ShopDatabases implements GuardedDatabases {
   private portOf(cluster: string): number {
     const primary = this.primaryOf(cluster);
     const { current, site } = this.shop;
-    // Fall back to the port in the stage's plan, because a standalone server is renamed when it gets replicas. Its port
-    // stays the same.
+    // The supervisor may not know the primary by this name, because a standalone server is renamed when it gets
+    // replicas. The server keeps its port, so fall back to the port in the stage's plan.
     const port =
       site.supervisor.planned().find(({ name }) => name === primary)?.port ??
       current.plan.clusters.find(({ name }) => name === cluster)?.port;

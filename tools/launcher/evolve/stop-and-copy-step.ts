@@ -48,7 +48,10 @@ export class StopAndCopyStep implements StepMethod {
     report('all rows are equal');
   }
 
-  /** Only checks that no order is half done. The source tables are already locked, since the phase `copy`. */
+  /**
+   * Only checks that no PENDING order is left that the next stage's coordinator would have no record of. It takes no
+   * locks, because the phase `copy` has already locked the source tables.
+   */
   fence(): Promise<void> {
     return this.work.requireSettledOrders();
   }

@@ -28,7 +28,10 @@ export function inspectFolder(folder: string): FolderState {
   };
 }
 
-/** Moves folders of one data folder into a new folder beside them. @returns the new folder */
+/**
+ * Moves `folders`, which must all be in the same data folder, into a new subfolder `aside-*` of that data folder.
+ * @returns the path of the new subfolder
+ */
 export function moveAside(folders: readonly string[]): string {
   const aside = mkdtempSync(join(dirname(folders[0] ?? ''), 'aside-'));
   for (const folder of folders) renameSync(folder, join(aside, basename(folder)));

@@ -13,19 +13,25 @@ import type { OwnValues } from '../values/own-values.js';
 import { noticesWithoutEffect } from '../values/without-effect.js';
 import { planRelease, rollOut } from './roll-out.js';
 
-/** The state of `evolve`, which also replaces processes. Only one of the two may run at a time. */
+/**
+ * The state that releases share with `evolve`. Both replace processes, so a release and `evolve` must not run at the
+ * same time.
+ */
 interface SharedWithEvolve {
   isBusy: boolean;
   /** The user's values, which apply again when the shop changes its stage. */
   own: OwnValues;
 }
 
-/** The values that can change in a running shop. */
+/** Matches the paths of the chart values that a release can change in a running shop. */
 const releasedValue = /^services\.[^.]+\.(program|image|canary(\..+)?)$/;
 
 /** Starts, promotes and rolls back versions of services in a running shop. */
 export class Releaser {
-  /** The programs that the latest promotion has replaced, by service. Null stands for the shop's own program. */
+  /**
+   * Maps a service to the program that it ran before its program was last replaced, for example by promoting a canary.
+   * A rollback returns to that program. Null stands for the service's built-in program.
+   */
   private readonly formerPrograms = new Map<string, string | null>();
 
   /** @param onChange called when the processes of the shop have changed */
@@ -35,7 +41,10 @@ export class Releaser {
     private readonly onChange: () => void,
   ) {}
 
-  /** Resolves when all instances run as requested, or when a release that did not start has been undone. */
+  /**
+   * Resolves when all instances run as requested. If the rollout fails, it resolves with a refusal once the former
+   * version runs again.
+   */
   async perform(request: ReleaseRequest): Promise<ReleaseReply | Refusal> {
     const { evolver } = this;
     if (evolver.isBusy)
@@ -83,7 +92,7 @@ export class Releaser {
     }
   }
 
-  /** Returns the values that a request sets. A null removes a value. */
+  /** Returns the chart values that the request changes. A key that is set to null is removed from the shop's values. */
   private changeOf(request: ReleaseRequest): Mapping {
     if (request.action === 'start') return request.values;
     const { action, service } = request;
@@ -111,7 +120,10 @@ export class Releaser {
     );
   }
 
-  /** Returns the change that takes a service back to its former program, or nothing if it has had no other. */
+  /**
+   * Returns the change of values that rolls a service back to its former program, as a list with one entry. The list is
+   * empty if the service has no former program.
+   */
   private returnOf(name: string): (readonly [string, Mapping])[] {
     const isReplaced = isBuiltIn(name) && Boolean(this.shop.current.values.services[name].program);
     const program = this.formerPrograms.get(name) ?? (isReplaced ? null : undefined);
@@ -121,7 +133,10 @@ export class Releaser {
 
 const serviceOfPath = (path: string): string => path.split('.')[1] ?? '';
 
-/** Returns the checked values after a change. @throws Failure if the running shop cannot take the change */
+/**
+ * Applies `change` to the current values, and returns the validated result.
+ * @throws Failure if the change cannot be applied to a running shop
+ */
 function withChange(current: Values, change: Mapping, paths: readonly string[]): Values {
   const others = paths.filter((path) => !releasedValue.test(path));
   if (paths.length === 0 || others.length > 0)

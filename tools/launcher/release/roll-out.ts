@@ -13,11 +13,17 @@ import { watchers } from '../services.js';
 import type { ShopParts } from '../shop-parts.js';
 import type { Values } from '../topology.js';
 
-/** Longer than a service needs to leave the traffic and to finish its requests. */
+/** Longer than a stopping instance needs to be taken out of load balancing and to finish its requests. */
 const stopTimeoutMs = 10_500;
-/** Longer than the 30 s for which the control plane holds back an instance that has crashed repeatedly. */
+/**
+ * How long to wait until the control plane lists a started instance as alive. It exceeds the 30 s for which the control
+ * plane keeps traffic away from an instance that has crashed repeatedly.
+ */
 const joinTimeoutMs = 45_000;
-/** nginx follows the members within half a second, so a member of this age gets requests. */
+/**
+ * An instance that the control plane has listed as alive for this long receives requests, because nginx picks up
+ * changes of that list within half a second.
+ */
 const inTrafficAfterMs = 1_000;
 
 /** Returns the plan for new values. Running instances keep their ports, and new canaries get free ports. */
@@ -36,14 +42,16 @@ export async function planRelease(shop: ShopParts, values: Values): Promise<Plan
 
 /**
  * Starts the new instances of `next`, then replaces the instances whose program or environment differs, and finally
- * stops the instances that `next` lacks. It changes one instance at a time, so the others keep serving. It compares with
- * the processes that exist, so a second call with the former stage undoes a rollout that has failed midway.
+ * stops the instances that `next` lacks. It changes one instance at a time, so the others keep serving. It compares
+ * `next` with the processes that actually exist. So if a rollout fails midway, a second call with the former stage as
+ * `next` undoes it.
  */
 export async function rollOut(shop: ShopParts, next: PlannedStage): Promise<void> {
   const { supervisor } = shop.site;
   const { services } = next.plan;
   const leaving = shop.current.plan.services.filter(({ name }) => !services.some((one) => one.name === name));
-  // A release never changes the watchers, which are the only services that need the variables of the store.
+  // Pass no environment variables for connecting to the store. Only the `watchers` (the control plane and the failover
+  // service) need them, and a release never changes these two services.
   const plans = shop
     .planServices(next, {})
     .filter((_, index) => !watchers.has(services[index]?.service ?? ''));
@@ -51,8 +59,8 @@ export async function rollOut(shop: ShopParts, next: PlannedStage): Promise<void
     supervisor
       .planned()
       .some((one) => one.name === plan.name && !isDeepStrictEqual(commandOf(one), commandOf(plan)));
-  // The leaving instances stay in the plan until they have stopped, so that they serve meanwhile, and so that a
-  // rollout after a failure finds them.
+  // Keep the instances that `next` lacks in the plan until they have stopped. They then keep serving during the
+  // rollout, and if the rollout fails, the call that undoes it still finds them.
   shop.current = { ...next, plan: { ...next.plan, services: [...services, ...leaving] } };
   for (const plan of [...plans.filter(({ name }) => !supervisor.has(name)), ...plans.filter(isOutdated)]) {
     if (supervisor.has(plan.name)) await stop(shop, plan.name);

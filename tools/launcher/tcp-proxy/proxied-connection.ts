@@ -5,8 +5,9 @@ import { separates, unnamedReplica, type Separation } from './separation.js';
 /** A fault of the network of one process, or of a group. */
 export interface NetworkFault extends Separation {
   /**
-   * The time that each round trip gains. It delays all that the process sends, or with `from`, each direction of
-   * these links by half. Undefined: a cut in both directions.
+   * The latency that is added to each round trip. Without `from`, everything that the process sends is delayed by this
+   * time. With `from`, only the links to the listed processes are delayed, by half of this time in each direction. If
+   * undefined, the fault blocks the traffic in both directions instead of delaying it.
    */
   readonly delayMs: number | undefined;
   /** Whether it has held a connection, or delayed data. */

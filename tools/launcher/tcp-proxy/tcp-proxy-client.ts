@@ -49,7 +49,10 @@ export class TcpProxyClient {
     await Promise.all(proxies.map(({ name }) => this.change(name, state, ttlMs)));
   }
 
-  /** Delays the links of a process, or without `delayMs` breaks them. @returns the id of the fault */
+  /**
+   * Adds latency to the network links of a process. If `delayMs` is undefined, it cuts these links instead.
+   * @returns the id of the fault
+   */
   async addFault(
     process: string,
     forMs: number,

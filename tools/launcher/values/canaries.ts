@@ -15,7 +15,10 @@ export function servicesWithCanary({ services }: Services): ServiceName[] {
   return Object.keys(services).filter((name) => canaryOf(services[name]) !== undefined);
 }
 
-/** Returns an error for each canary that names only an image. On this machine it would run the stable version. */
+/**
+ * Returns an error for each canary that has an `image` but no `program`. The launcher cannot run images, so such a
+ * canary would run the stable version.
+ */
 export function canariesWithoutProgram({ services }: Services): string[] {
   return servicesWithCanary({ services })
     .filter((name) => !services[name]?.canary?.program)
@@ -25,7 +28,10 @@ export function canariesWithoutProgram({ services }: Services): string[] {
     );
 }
 
-/** Canaries that cannot run, each with its fix. _canaries.tpl has the same checks. */
+/**
+ * Returns an error message, with its fix, for each canary that cannot run. The chart's _canaries.tpl has the same
+ * checks.
+ */
 export function ofCanaries({ services }: Services): string[] {
   return servicesWithCanary({ services }).flatMap((name) => {
     const key = `services.${name}.canary`;

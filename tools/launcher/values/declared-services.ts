@@ -38,7 +38,7 @@ export function programOf(service: ServiceName, { services }: Services): string 
   return fileOfProgram(services[service]?.program || service);
 }
 
-/** Returns the file that Node runs for a `program` of the values. */
+/** Returns the JavaScript file that Node runs for the chart value `services.NAME.program`. */
 export function fileOfProgram(program: string): string {
   if (/\.[cm]?js$/.test(program)) return resolve(repositoryRoot, program);
   return join(repositoryRoot, 'dist/bundle/services', basename(program), 'main.js');

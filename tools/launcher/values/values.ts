@@ -134,7 +134,10 @@ export interface CanaryValues {
 }
 
 export interface ServiceValues extends Declaration {
-  /** The folder with its main.ts, or a JavaScript file. Absent: the shop's own program for this service. */
+  /**
+   * The code that the service runs: a folder that contains a main.ts, or a JavaScript file. If absent, the service runs
+   * its built-in program.
+   */
   readonly program?: string;
   readonly canary?: CanaryValues;
   readonly replicas: number;

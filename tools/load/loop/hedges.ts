@@ -27,7 +27,7 @@ interface Race {
  * shop from executing it.
  */
 export class Hedges {
-  /** By the number of the request. */
+  /** Maps the number of a request to the race between its attempts. */
   private readonly races = new Map<number, Race>();
 
   constructor(
@@ -38,17 +38,18 @@ export class Hedges {
     private readonly pacer: Pick<Pacer, 'now'>,
   ) {}
 
-  /** Starts the delay for a first attempt. Retries and the requests of the warm-up are not hedged. */
+  /** Starts the timer that sends a hedge after `delayMs`. Retries and the requests of the warm-up are not hedged. */
   sent(attempt: TimedRequest): void {
     if (attempt.dueMs < 0 || attempt.isRetry || attempt.earlier.length > 0) return;
-    // Node runs timers before it reads sockets. After a pause of this process, the response may be waiting to be read.
+    // Node runs timers before it reads sockets, so after a stall of this process, the response may have arrived but be
+    // unread. `setImmediate` lets Node read it first, which avoids a needless hedge.
     const timer = setTimeout(() => setImmediate(() => this.hedge(attempt)), this.delayMs);
     this.races.set(attempt.number, { timer });
   }
 
   /**
-   * Takes the result of an attempt. Returns the request if it now has to be recorded or retried with this result, and
-   * undefined if the other attempt decides the request.
+   * Called when an attempt has ended. Returns the request if the caller must record or retry it with this result.
+   * Returns undefined if the other attempt has already ended the request, or if its result must be awaited.
    */
   ended(attempt: TimedRequest, end: ResponseHead | LossKind): TimedRequest | undefined {
     const race = this.races.get(attempt.number);
@@ -68,7 +69,7 @@ export class Hedges {
     }
     if (firstEnd === undefined && !result.isFinal) return undefined;
     if (result.isFinal && attempt.earlier.length > 0) this.recorder.hedged(attempt, 'won');
-    // The other attempt may still have an effect if it is in flight.
+    // If the other attempt is still in flight, its outcome counts as unknown, because the shop may yet execute it.
     const other = { reason: hedgeReason, isUnknown: firstEnd?.isUnknown ?? true, retriedAtMs: hedgedAtMs };
     return { ...attempt, earlier: [other], notBeforeMs: firstEnd?.notBeforeMs };
   }

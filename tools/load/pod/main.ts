@@ -14,6 +14,7 @@ createServer((sender) => {
   sender.on('error', () => undefined).on('close', () => process.exit(0));
   sender.resume();
 }).listen(Number(process.argv[2] ?? lifelinePort), '127.0.0.1');
-// The first process of a container has no default action for signals. An evicted pod warns its sender and keeps
-// running, so that the command can start another pod before this load ends.
+// Process 1 of a container ignores SIGTERM unless it has a handler. When Kubernetes evicts the pod, notify the sender
+// (the process that generates the load) and keep running. The command that runs the load test can then start another
+// pod before this pod's load ends.
 process.on('SIGTERM', () => (connected === undefined ? process.exit(0) : connected.write('evicted\n')));

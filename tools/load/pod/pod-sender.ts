@@ -59,7 +59,8 @@ export class PodSender {
       plan: { ...plan, beginsAtEpochMs: plan.beginsAtEpochMs + this.clockOffsetMs },
     });
     const check = (message: WorkerMessage): void => {
-      // A sender that does not know hedging would silently send the load without it.
+      // A pod with an older image would silently ignore `hedgeMs`. Such a pod is recognized by reports without
+      // `hedges`.
       const lacksHedges = message.kind === 'seconds' && message.seconds.some(({ hedges }) => !hedges);
       if (lacksHedges && plan.retry?.hedgeMs !== undefined)
         throw new Failure(`The image of the pod ${this.pod} is too old for hedging. Upgrade the release.`);

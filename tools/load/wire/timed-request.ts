@@ -14,9 +14,15 @@ export interface TimedRequest {
   readonly takenUpMs: number;
   /** Start of this attempt, from which its timeout counts. For the first attempt it is `dueMs`. */
   readonly startMs: number;
-  /** The attempts that the client has repeated, and the other attempt of a hedged pair. */
+  /**
+   * The earlier attempts of this request, which the client has retried. If the request was hedged, the list also
+   * contains the attempt that ran in parallel.
+   */
   readonly earlier: readonly FailedAttempt[];
-  /** The time until which the other attempt of a hedged pair was told to wait by Retry-After. */
+  /**
+   * The earliest time for a retry of a hedged request, according to the Retry-After header in the response to the
+   * parallel attempt.
+   */
   readonly notBeforeMs?: number | undefined;
   /** Time of writing to a connection; NaN before. */
   sentMs: number;
@@ -25,7 +31,7 @@ export interface TimedRequest {
 }
 
 export interface FailedAttempt {
-  /** From `describeFailure()`, or `hedgeReason`. */
+  /** Why a further attempt was sent: a text from `describeFailure()`, or `hedgeReason` for a hedged request. */
   readonly reason: string;
   /** Whether it may have had its effect. */
   readonly isUnknown: boolean;

@@ -59,7 +59,10 @@ type FailureTest = (reason: string, request: Request) => boolean;
 /** The ways in which a slow machine can have affected a request. */
 interface Suspicions {
   readonly keptUp: boolean;
-  /** True if the request timed out or was shed, and no action of the experiment's timeline can have caused that. */
+  /**
+   * True if the request was shed or timed out. A timeout does not count if the shop kept up with the load, and a step
+   * of the experiment was blocking requests at that time.
+   */
   readonly isUnanswered: FailureTest;
   /**
    * True if a slow machine may have caused the failure. Besides the cases of `isUnanswered`, this covers an error while

@@ -55,7 +55,10 @@ export function evidenceOfRounds(figure: Figure, trials: readonly TrialReport[])
   return { toHold: cover('toHold'), toFail: cover('toFail') };
 }
 
-/** Returns the ranges of the ratio `own / other`. 0 / 0 counts as 1, because the two values are equal. */
+/**
+ * Returns the evidence for the ratio `own / other`, by dividing each of its two intervals. 0 / 0 counts as 1, because
+ * the two values are equal.
+ */
 export function divide(own: Evidence, other: Evidence): Evidence {
   // Round away floating-point errors, so that a ratio that is exactly at an expectation's bound does not exceed it.
   const quotient = (part: number, all: number): number =>

@@ -65,8 +65,8 @@ export interface CapacityStep {
 }
 
 /**
- * Returns the change in capacity from the previous configuration to `own`. Returns undefined if the previous stage was
- * not measured, or if either measurement is marked as doubtful.
+ * Returns the change in capacity from the preceding step of the ladder (a stage, or a variant of a stage) to `own`.
+ * Returns undefined if a stage between the two steps was not measured, or if either measurement is marked as doubtful.
  */
 export function stepTo(row: CapacityRow, own: CapacityCell): CapacityStep | undefined {
   const { stage, rate, doubts } = own;

@@ -3,7 +3,10 @@ import { escapeHtml } from './escape-html.js';
 type SvgTag = 'svg' | 'g' | 'rect' | 'path' | 'circle' | 'text' | 'title';
 type TableTag = 'table' | 'thead' | 'tbody' | 'tr' | 'th' | 'td' | 'b' | 'a' | 'button';
 
-/** An element of an SVG picture or an HTML table. The console renders it as DOM elements, and reports as markup text. */
+/**
+ * An element of an SVG picture or an HTML table. The console turns a shape into DOM elements, and a report file
+ * contains the shape as markup text.
+ */
 export interface Shape {
   readonly tag: SvgTag | TableTag;
   readonly attributes: Readonly<Record<string, string | number>>;

@@ -15,7 +15,7 @@ export interface BusinessSql {
   readonly names: { readonly apply: string; readonly try: string };
   /** The table whose rows the branches compete for, its primary key, and the columns that `verdict` reads. */
   readonly locked: { readonly table: string; readonly key: string; readonly columns: string };
-  /** The column that refers to this primary key in `items`, `reservations` and `ledger`. */
+  /** The column of `items`, `reservations` and `ledger` that refers to the primary key of the `locked` table. */
   readonly foreignKey: string;
   /** The table in which `try` stores its reservations, by gid and branch. */
   readonly reservations: string;

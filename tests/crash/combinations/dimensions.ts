@@ -135,8 +135,8 @@ const requirements: readonly Requirement[] = [
 const knownTuples = new Map<string, string[]>();
 
 /**
- * Returns the required tuples that a combination covers, such as `0: stage=8 layout=shared`. The number is the index of
- * the requirement.
+ * Returns one tuple for each entry of `requirements` that applies to the combination. A tuple has the entry's index and
+ * the combination's values in the entry's dimensions, such as `0: stage=8 layout=shared`.
  */
 export function tuplesOf(combination: Combination): string[] {
   const key = Object.values(combination).join();

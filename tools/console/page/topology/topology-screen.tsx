@@ -27,7 +27,7 @@ import { isExported } from '../shell/exported.js';
 
 /** Below this width in rem, the processes are a list. */
 const minPictureWidth = 42;
-/** Minimum width in rem of the areas for controls and faults, above and below the box of the simulated visitors. */
+/** Minimum width in rem of the picture's two left corners, which hold the controls and the list of faults. */
 const minCornerWidth = 12;
 const maxAnnounced = 2;
 

@@ -77,7 +77,7 @@ test.each(['strong', 'read-your-writes', 'monotonic', 'causal'] as const)(
     expect(report.violations).toBeGreaterThan(0);
     expect(report.staleAgeMs.max).toBeGreaterThan(0);
     expect(report.findings[0]).toMatchObject({ server: 'replica' });
-    expect(conclude(report)[0]).toMatch(new RegExp(`^✗ [\\d,]+ reads violated the guarantee of ${level}`));
+    expect(conclude(report)[0]).toMatch(new RegExp(`^✗ [\\d,]+ reads? violated the guarantee of ${level}`));
   },
 );
 

@@ -1,3 +1,4 @@
+import { chmodSync } from 'node:fs';
 import { afterEach, expect, jest } from '@jest/globals';
 import { placeOrder } from './place-order.js';
 import { isRunning, TestShop } from './shop.js';
@@ -24,6 +25,8 @@ export function useLaunchedShops(): LaunchedShops {
   return {
     create: async (folderPrefix) => {
       const shop = await TestShop.create(1, { folderPrefix, hasConsole: true });
+      // With a private state folder, a run as root also tests the databases' fallback location, /var/lib/tristate.
+      chmodSync(shop.stateFolder, 0o700);
       shops.push(shop);
       return shop;
     },

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, jest } from '@jest/globals';
@@ -94,6 +94,9 @@ export class TestShop {
 
   static async create(stage: number, options: TestShopOptions = {}): Promise<TestShop> {
     const stateFolder = mkdtempSync(path.join(tmpdir(), options.folderPrefix ?? 'tristate-test-'));
+    // If the tests run as root, PostgreSQL runs as another user. If that user could not enter the state folder, the
+    // launcher would keep the databases in /var/lib/tristate, outside the folder of the test run.
+    chmodSync(stateFolder, 0o755);
     return new TestShop(stage, await findFreePort(), stateFolder, options);
   }
 

@@ -42,8 +42,9 @@ describe.each(
   const evolving = useEvolvingShop(7);
 
   it('is completed by the same command', async () => {
-    await evolving.evolve('--to', '8', '--fault', `evolve.${phase}.after=${action}`);
-    expect(await evolving.writableSides()).toEqual(['shop_account']);
+    const run = await evolving.evolve('--to', '8', '--fault', `evolve.${phase}.after=${action}`);
+    // The run's error is part of the comparison, so that a failure shows why the run ended before the switch.
+    expect([await evolving.writableSides(), run.error]).toEqual([['shop_account'], run.error]);
     expect(await evolving.evolve('--to', '8')).toMatchObject({ state: 'done', stage: 8 });
     await expectWhole(evolving, 8, 'shop_account');
     expect(await evolving.customers.audit()).toEqual(correctBooks);

@@ -5,7 +5,7 @@ import path from 'node:path';
 
 const remover = path.join(import.meta.dirname, 'remove/main.js');
 const memoryFolder = '/dev/shm';
-/** The tests store up to 3 GiB. Linux gives the folder half of the memory, so this limit asks for 16 GiB of memory. */
+/** Room for two shops and the builds of all releases. Linux gives the folder half of the memory by default. */
 const minFreeBytes = 7 * 2 ** 30;
 
 /**

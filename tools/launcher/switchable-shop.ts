@@ -16,7 +16,7 @@ export class SwitchableShop {
   private readonly firstOptions: LocalShopOptions;
   /**
    * Maps each stage that has run in this launcher to its options. When the shop returns to such a stage, it gets the
-   * same values again, including those that `evolve` has chosen.
+   * same values again, including the values that `evolve` has chosen.
    */
   private readonly optionsByStage = new Map<number, LocalShopOptions>();
   private shop: LocalShop;

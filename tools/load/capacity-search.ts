@@ -17,7 +17,7 @@ const stride = 1.1;
 const maxStride = 3;
 /**
  * The precision of the search. It adds probes until the highest served rate, the next failed rate above it, and the
- * rates that confirm these two each differ from the neighbouring rate by at most this factor.
+ * rates that confirm both rates each differ from the neighbouring rate by at most this factor.
  */
 const resolution = 1.13;
 /**

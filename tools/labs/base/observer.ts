@@ -18,7 +18,7 @@ export interface ObserverPlan {
  */
 export class Observer {
   // `detached` gives the observer its own session (setsid). Linux divides CPU time between sessions first, so the
-  // observer does not have to share its CPU time with the busy processes of this session.
+  // observer does not have to share its CPU time with the lab's busy processes.
   private readonly child = new ForkedProcess('The observer of the lab', program, [], {
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     detached: true,

@@ -78,7 +78,7 @@ export function refuseExternalServers({ site, current: { values } }: ShopParts):
   if (site.external === undefined) return;
   const plain = readValues(chartFolder, values.stage.number);
   // Choose the values for the suggested command. If only Redis is external, the shop's data is on the launcher's own
-  // PostgreSQL servers. The command must then keep all values except those of Redis, or it would not find that data.
+  // PostgreSQL servers. The command must then keep all values except the Redis values, to find that data.
   const own = site.external.hasDatabase ? plain : { ...values, redis: plain.redis };
   throw new Failure(
     'A shop with --external cannot evolve. The chart can: see docs/kubernetes.md. To evolve a shop on servers of the launcher instead:\n' +

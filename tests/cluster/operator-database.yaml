@@ -21,7 +21,8 @@ data:
       until pg_basebackup --pgdata "$PGDATA" --write-recovery-conf --host shop-db-rw --username replicator; do sleep 1; done
       exec postgres "$@"
     fi
-    initdb --username postgres --auth trust
+    # The encoding and the locale are the operator's defaults. Without them, initdb would take both from the image.
+    initdb --username postgres --auth trust --encoding UTF8 --locale C
     printf '%s\n' 'local all all trust' 'hostssl replication replicator all trust' 'hostssl all all all scram-sha-256' \
       > "$PGDATA/pg_hba.conf"
     pg_ctl start --wait --options "-c listen_addresses='' -c unix_socket_directories=/tmp"

@@ -1,5 +1,5 @@
 import { createHmac, randomUUID } from 'node:crypto';
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import { publicKeyOf, signingKeyOf } from '#contract/key-files.js';
 import { SessionPositions } from '#database/consistency/session-positions.js';
 import { SessionTokens } from '#database/consistency/session-token.js';
@@ -22,6 +22,14 @@ describe('bearer tokens', () => {
   it('identify their account', () => {
     expect(tokens.verify(tokens.issue(principal))).toEqual(principal);
     expect(tokens.verify(forge(hs256, claims))).toEqual(principal);
+  });
+
+  it("cause no warning of the JWT library in a service's log", () => {
+    const emitWarning = jest.spyOn(process, 'emitWarning');
+    const both = new Tokens(key, publicKeyOf(signingKeyOf(key)));
+    expect(both.verify(both.issue(principal))).toEqual(principal);
+    expect(emitWarning.mock.calls).toEqual([]);
+    emitWarning.mockRestore();
   });
 
   it('can be verified with the public key, but not signed', () => {

@@ -38,8 +38,6 @@ function newCheck(key: string, algorithm: 'EdDSA' | 'HS256'): Check {
     requiredClaims: ['sub', 'exp'],
     // Orders reuse few tokens. A cached result is still checked for expiry.
     cache: 1000,
-    // The default is a hash, which takes ten times as long, and hides nothing: this process receives the tokens.
-    cacheKeyBuilder: (token) => token,
   }) as Check;
 }
 

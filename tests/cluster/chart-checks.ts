@@ -86,8 +86,12 @@ export class ChartChecks {
         { installation: false, release },
       ]),
       ["the developer's tutorial needs at most 3 GiB", () => this.followTutorial(), { installation: false }],
-      ['a second sync of the rendered chart replaces no pod', () => this.sync()],
-      ['a PostgreSQL like that of CloudNativePG keeps the data', () => useOperatorDatabase()],
+      ['a second sync of the rendered chart replaces no pod', () => this.sync(), { installation: false }],
+      [
+        'a PostgreSQL like that of CloudNativePG keeps the data',
+        () => this.uninstall().then(useOperatorDatabase),
+        { installation: false },
+      ],
     ];
   }
 

@@ -60,6 +60,7 @@ function saveImages(engine: Engine, file: string, releases: readonly string[]): 
 }
 
 async function start(folder: string): Promise<Cluster> {
+  const kubeconfig = path.join(folder, 'kubeconfig');
   const logFile = path.join(folder, 'start.log');
   const log = openSync(logFile, 'w');
   const script = path.join(root, 'tests/cluster/start.sh');
@@ -72,10 +73,11 @@ async function start(folder: string): Promise<Cluster> {
     watcher.kill('SIGKILL');
     cluster.kill('SIGKILL');
     await ended;
+    // The kernel removes the cluster's interface only after a delay, during which the next run could not start.
+    if (existsSync(kubeconfig)) works('ip', ['link', 'delete', 'tristate0']);
     const groups = ['/sys/fs/cgroup', '-depth', '-type', 'd', '-path', '*/tristate-cluster*'];
     works('find', [...groups, '-exec', 'rmdir', '{}', ';']);
   };
-  const kubeconfig = path.join(folder, 'kubeconfig');
   try {
     await waitUntil(
       'a cluster with ready nodes',

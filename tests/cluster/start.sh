@@ -19,6 +19,10 @@ readonly nodes=2
 pods_of() { echo "198.19.$1.0/24"; }
 
 start_cluster() {
+  if ip link show tristate0 &> /dev/null; then
+    echo 'The interface tristate0 exists: another test cluster is running, or was killed a moment ago. Try again later.'
+    exit 1
+  fi
   join_group
   # The other processes connect their network to this one.
   exec 9</proc/self/ns/net

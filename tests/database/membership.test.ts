@@ -24,14 +24,16 @@ const callers = (): Callers =>
   new Callers({ order: hashOfKey(keys.order), account: hashOfKey(keys.account) });
 const deadlineMs = 10_000;
 jest.setTimeout(4 * deadlineMs);
-const warmUpMs = 500;
 const silent = createLogger({ name: 'test', service: 'control-plane', logLevel: 'silent' });
 
 class ControlPlaneForTest {
   readonly members: ServiceMembers;
   private readonly server = new GrpcServer('control-plane', callers(), newMetricsForTest(), silent);
 
-  constructor(private readonly port: number) {
+  constructor(
+    private readonly port: number,
+    warmUpMs = 500,
+  ) {
     this.members = new ServiceMembers({
       heartbeat: defaultMembership,
       warmUpMs,
@@ -231,5 +233,32 @@ describe('the stream of heartbeats', () => {
     await waitUntil('a new epoch', deadlineMs, () => member.view.current() !== known || undefined);
     expect(member.view.members('order').map(({ slowStartShare }) => slowStartShare)).toEqual([1, 1]);
     expect(other.view.current()?.epoch).toBe(controlPlane.members.epoch);
+  });
+
+  it('moves the traffic to a restarted instance while a restarted control plane is still warming up', async () => {
+    const { view } = join(keys.account, 'account-1');
+    const [first, second] = [join(keys.order, 'order-1'), join(keys.order, 'order-2')];
+    const serving = (): string[] => view.members('order').map(({ name }) => name);
+    const waitUntilServing = (...names: string[]): Promise<true> =>
+      waitUntil(
+        `the traffic goes to ${names.join()}`,
+        deadlineMs,
+        () => isDeepStrictEqual(serving().sort(), names) || undefined,
+        () => `it goes to ${serving().join()}`,
+      );
+    await waitUntilServing('order-1', 'order-2');
+
+    // A rolling update replaces the control plane at the same time as the second instance of each service.
+    Object.assign(second.heartbeat, { leaving: true });
+    await waitUntilServing('order-1');
+    await controlPlane.stop();
+    second.die();
+    controlPlane = await new ControlPlaneForTest(port, Number.POSITIVE_INFINITY).start();
+    join(keys.order, 'order-2', { incarnation: 2 });
+    await waitUntilServing('order-1', 'order-2');
+
+    Object.assign(first.heartbeat, { leaving: true });
+    await waitUntilServing('order-2');
+    expect(controlPlane.members.view().settled).toBe(false);
   });
 });

@@ -67,11 +67,25 @@ export function fromWire(told: WireView): View {
  * members stay. Traffic therefore continues without the control plane.
  */
 export function acceptView(known: View | undefined, told: View): View | undefined {
-  if (!told.settled) return known;
-  if (known === undefined) return told;
+  if (known === undefined) return told.settled ? told : undefined;
   const isOlder = told.epoch < known.epoch || (told.epoch === known.epoch && told.version <= known.version);
   if (isOlder) return known;
+  if (!told.settled) return withStateChanges(known, told.members);
   const present = new Set(told.members.map(({ service }) => service));
   const kept = known.members.filter(({ service }) => !present.has(service));
   return kept.length === 0 ? told : { ...told, members: [...told.members, ...kept] };
+}
+
+/**
+ * Updates the known view with the members that have connected to a new control plane so far, and removes no member.
+ *
+ * A rolling update depends on this. The second instance of a service restarts together with the control plane, so the
+ * known view may exclude that instance. The first instance may then stop before the new view is complete.
+ */
+function withStateChanges(known: View, connected: readonly MemberView[]): View {
+  const members = new Map(known.members.map((member) => [member.name, member]));
+  const changed = connected.filter(({ name, state }) => members.get(name)?.state !== state);
+  if (changed.length === 0) return known;
+  for (const member of changed) members.set(member.name, member);
+  return { ...known, members: [...members.values()] };
 }

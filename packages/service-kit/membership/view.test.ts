@@ -56,6 +56,35 @@ describe('a received view', () => {
     expect(acceptView(undefined, view([], { settled: false }))).toBeUndefined();
   });
 
+  describe('from a control plane that is warming up', () => {
+    const warmingUp = { epoch: 6, version: 1, settled: false };
+    const statesOf = (accepted: View | undefined): string[] =>
+      (accepted?.members ?? []).map(({ name, state }) => `${name} ${state}`);
+
+    test.each([
+      ['had left', []],
+      ['was leaving', [member('order-2', { state: 'leaving' })]],
+      ['was dead', [member('order-2', { state: 'dead' })]],
+    ])('brings back a member that %s, and keeps the members that have not connected yet', (_, before) => {
+      const accepted = acceptView(view([member('order-1'), ...before]), view([member('order-2')], warmingUp));
+      expect(statesOf(accepted)).toEqual(['order-1 alive', 'order-2 alive']);
+    });
+
+    test('reports a leaving member, but changes no setting and does not block the complete view', () => {
+      const told = view([member('order-1', { state: 'leaving' })], { ...warmingUp, shedding: 'off' });
+      const accepted = acceptView(known, told);
+      expect(statesOf(accepted)).toEqual(['order-1 leaving', 'order-2 alive', 'account-1 alive']);
+      expect({ ...accepted, members: known.members }).toEqual(known);
+      const complete = view(known.members, { epoch: 6, version: 2 });
+      expect(acceptView(accepted, complete)).toBe(complete);
+    });
+
+    test('is ignored if no member has changed its state, or if it arrives late', () => {
+      expect(acceptView(known, view([member('order-1', { weight: 50 })], warmingUp))).toBe(known);
+      expect(acceptView(known, view([member('order-3')], { version: 2, settled: false }))).toBe(known);
+    });
+  });
+
   test('never removes all members of a service', () => {
     const told = view([member('order-2')], { version: 4 });
     expect(namesOf(acceptView(known, told))).toEqual(['order-2', 'account-1']);

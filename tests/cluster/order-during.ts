@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { asksForRetry, describeReply } from '../customer/connection.js';
 import { TestCustomer } from '../customer/test-customer.js';
 
 /**
@@ -17,7 +18,8 @@ export function openCustomer(url: string): Promise<TestCustomer> {
 /**
  * Places orders one at a time before, during and after `work`. Unlike `watchDuring`, it also works with former
  * releases, and the customer can check exact balances across several steps.
- * @returns a summary with the number of confirmed orders and the longest gap between two confirmations
+ * @returns a summary with the number of confirmed orders, the longest gap between two confirmations, and the responses
+ * that made the customer retry
  */
 export async function orderDuring(customer: TestCustomer, work: () => Promise<unknown>): Promise<string> {
   const first = customer.deals.length;
@@ -32,5 +34,7 @@ export async function orderDuring(customer: TestCustomer, work: () => Promise<un
   assert.equal((await customer.order()).status, 'CONFIRMED', 'the order after the work');
   assert.deepEqual(customer.internalErrors, []);
   const stopSeconds = (customer.writeGapMs(first) / 1_000).toFixed(1);
-  return `${customer.confirmed.length} orders kept, longest stop ${stopSeconds} s`;
+  const answers = customer.deals.slice(first).flatMap((deal) => deal.answers);
+  const retried = [...new Set(answers.filter(asksForRetry).map(describeReply))].join(', ');
+  return `${customer.confirmed.length} orders kept, longest stop ${stopSeconds} s (retried: ${retried || 'nothing'})`;
 }

@@ -19,7 +19,7 @@ export function openCustomer(url: string): Promise<TestCustomer> {
  * Places orders one at a time before, during and after `work`. Unlike `watchDuring`, it also works with former
  * releases, and the customer can check exact balances across several steps.
  * @returns a summary with the number of confirmed orders, the longest gap between two confirmations, and the responses
- * that made the customer retry
+ * that made the customer retry an order. Retried reads are not listed, although they also lengthen the gap.
  */
 export async function orderDuring(customer: TestCustomer, work: () => Promise<unknown>): Promise<string> {
   const first = customer.deals.length;

@@ -13,7 +13,7 @@ export class ServerForTest {
 
   async start(): Promise<void> {
     const { plan } = this;
-    await plan.beforeStart?.('first');
+    await plan.beforeStart?.('first', new AbortController().signal);
     const { uid, gid } = plan.user ?? {};
     const child = spawn(plan.command, plan.args, {
       cwd: plan.workingFolder,

@@ -1,6 +1,8 @@
+import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { getPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { afterAll, beforeAll, afterEach, describe, expect, test } from '@jest/globals';
 
 import { waitFor } from '#client/wait-for.js';
@@ -47,6 +49,24 @@ describe('ProcessSupervisor', () => {
     expect(lines).toEqual(['! sleeper ended (SIGKILL), and restarts now']);
     await supervisor.stop(['sleeper'], 5_000);
     expect(running).toEqual([]);
+  });
+});
+
+describe('a process that is stopped while its start is prepared', () => {
+  test('cancels the preparation, waits for its end, and never starts', async () => {
+    const events: string[] = [];
+    const onChange = (): number => events.push('started');
+    const supervisor = new ProcessSupervisor(folder, { onChange, onLine: () => undefined });
+    const beforeStart = async (_reason: string, stopped: AbortSignal): Promise<void> => {
+      await once(stopped, 'abort');
+      await setImmediate();
+      events.push('preparation ended');
+    };
+    const start = supervisor.start([{ ...newPlanForTest(sleeper), beforeStart }]);
+    await supervisor.remove(['sleeper'], 60_000);
+    events.push('removed');
+    await expect(start).rejects.toThrow('Stopped while starting.');
+    expect(events).toEqual(['preparation ended', 'removed']);
   });
 });
 

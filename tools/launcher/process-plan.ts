@@ -25,8 +25,11 @@ export interface ProcessPlan {
   readonly isAlive?: () => Promise<boolean>;
   /** No other process waits for this one. */
   readonly isOptional?: boolean;
-  /** Removes remains of a killed process. Resolves when the new one may start. */
-  readonly beforeStart?: (reason: StartReason) => Promise<void>;
+  /**
+   * Removes remains of a killed process. Resolves when the new process may start.
+   * @param stopped aborts if the process is stopped meanwhile. The stop then waits for this function to return.
+   */
+  readonly beforeStart?: (reason: StartReason, stopped: AbortSignal) => Promise<void>;
   /** Frees what an ended process still holds. A stop waits for it, and it must not reject. */
   readonly afterEnd?: () => Promise<void>;
   /** Receives the messages of the process, which then has a channel to the launcher. */

@@ -19,7 +19,10 @@ export type { ProcessPlan, StartReason };
 
 interface Supervised extends Pick<UnreadyProcess, 'step' | 'logPath' | 'logOffset'> {
   plan: ProcessPlan;
-  isStopping: boolean;
+  /** Aborted once the process is asked to stop. The process is never started again after that. */
+  readonly stopping: AbortController;
+  /** The latest call of `plan.beforeStart`. */
+  prepared?: Promise<void> | undefined;
   end: UnreadyProcess['end'];
   child: ChildProcess | undefined;
   running: RunningProcess | undefined;
@@ -125,7 +128,7 @@ export class ProcessSupervisor {
   replace(name: string): void {
     const entry = this.supervised.get(name);
     const pid = entry?.child?.pid;
-    if (!entry || pid === undefined || entry.isReplaced || entry.isStopping) return;
+    if (!entry || pid === undefined || entry.isReplaced || entry.stopping.signal.aborted) return;
     entry.isReplaced = true;
     killGroup(pid);
   }
@@ -207,7 +210,7 @@ export class ProcessSupervisor {
   killAll(): void {
     this.close();
     for (const entry of this.supervised.values()) {
-      entry.isStopping = true;
+      entry.stopping.abort();
       if (entry.child?.pid !== undefined) killGroup(entry.child.pid);
     }
   }
@@ -225,7 +228,7 @@ export class ProcessSupervisor {
       wasReady: false,
       failedStarts: 0,
       quickDeaths: 0,
-      isStopping: false,
+      stopping: new AbortController(),
       isReplaced: false,
       isKilled: false,
       holds: new Set(),
@@ -247,7 +250,7 @@ export class ProcessSupervisor {
       async () => {
         if (entry.fault !== undefined) throw entry.fault;
         if (entry.failedStarts >= plan.startAttempts) return 'failed';
-        if (entry.isStopping) return 'stopped';
+        if (entry.stopping.signal.aborted) return 'stopped';
         blockage.poll();
         return entry.child !== undefined && (await plan.isReady()) && 'ready';
       },
@@ -272,11 +275,12 @@ export class ProcessSupervisor {
     do {
       while (entry.holds.size > 0) await Promise.all(entry.holds);
       while (!this.closed && this.events.mayStart?.() === false) await delay(firstBackoffMs);
-      if (this.closed) return;
-      await plan.beforeStart?.(reason);
+      if (this.closed || entry.stopping.signal.aborted) return;
+      entry.prepared = plan.beforeStart?.(reason, entry.stopping.signal);
+      await entry.prepared;
     } while (entry.holds.size > 0);
     entry.isKilled = false;
-    if (this.closed || entry.isStopping) return;
+    if (this.closed || entry.stopping.signal.aborted) return;
     const log = openLog(entry.logPath);
     const child = spawn(plan.command, plan.args, {
       cwd: plan.workingFolder,
@@ -318,7 +322,7 @@ export class ProcessSupervisor {
     }
     entry.cleanedUp = plan.afterEnd?.();
     this.events.onChange(this.running());
-    if (entry.isStopping) return;
+    if (entry.stopping.signal.aborted) return;
     if (entry.isReplaced) {
       entry.isReplaced = false;
       this.events.onLine(`! ${plan.name} restarts in a new role`);
@@ -341,7 +345,7 @@ export class ProcessSupervisor {
     const started = delay(delayMs).then(() => this.spawn(entry, reason));
     started.catch((error: unknown) => {
       const { name } = entry.plan;
-      if (this.closed || entry.isStopping) return;
+      if (this.closed || entry.stopping.signal.aborted) return;
       const nextMs = restartDelayMs(++entry.quickDeaths);
       this.events.onLine(`! cannot start ${name}: ${String(error)}`);
       this.restart(entry, reason, nextMs);
@@ -350,9 +354,15 @@ export class ProcessSupervisor {
 
   private async stopOne(name: string, timeoutMs: number, signal?: NodeJS.Signals): Promise<void> {
     const entry = this.supervised.get(name);
-    if (entry !== undefined) entry.isStopping = true;
-    const pid = entry?.child?.pid;
-    if (!entry || pid === undefined) return;
+    if (entry === undefined) return;
+    entry.stopping.abort();
+    const pid = entry.child?.pid;
+    if (pid === undefined) {
+      // Wait for a running `beforeStart`, such as the clone of a replica. Otherwise the clone could create its data
+      // folder after the caller has deleted the replica's files and its replication slot.
+      await Promise.race([Promise.allSettled([entry.prepared]), delay(timeoutMs, undefined, { ref: false })]);
+      return;
+    }
     entry.child?.kill(signal ?? entry.plan.stopSignal);
     await Promise.race([entry.ended, delay(timeoutMs, undefined, { ref: false })]);
     if (entry.child === undefined) return;

@@ -1,4 +1,6 @@
+import { readdirSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
+import { dataFolderOf, findStateFolder } from '#launcher/state-folder.js';
 import { phasesOf } from '#protocols/evolve/phases.js';
 import { correctBooks, useEvolvingShop, type EvolvingShop } from '../../e2e/evolving-shop.js';
 import { waitUntil } from '../../e2e/wait-until.js';
@@ -54,12 +56,25 @@ describe.each(
 describe('other steps', () => {
   const evolving = useEvolvingShop(4);
 
-  it('undoes the step at Ctrl-C', async () => {
-    const run = evolving.evolve('--to', '5');
-    const cloning = () => evolving.sql('postgres', 'SELECT FROM pg_replication_slots');
-    await waitUntil('the first replica', 120_000, async () => (await cloning())[0]);
-    evolving.command.kill('SIGINT');
-    expect(await run).toMatchObject({ exitCode: 1, state: 'failed', error: 'Cancelled.' });
+  it('undoes the step at Ctrl-C, and cancels the clones of its replicas', async () => {
+    const backends = (condition: string) =>
+      evolving.sql('postgres', `SELECT pid FROM pg_stat_activity WHERE ${condition}`);
+    const countClones = async () => (await backends(`application_name = 'clone'`)).length;
+    // A clone begins with a checkpoint, so a paused checkpointer keeps both clones running until after the undo.
+    const [checkpointer] = await backends(`backend_type = 'checkpointer'`);
+    process.kill(Number(checkpointer.pid), 'SIGSTOP');
+    try {
+      const run = evolving.evolve('--to', '5');
+      await waitUntil('both clones', 120_000, async () => (await countClones()) === 2 || undefined);
+      evolving.command.kill('SIGINT');
+      expect(await run).toMatchObject({ exitCode: 1, state: 'failed', error: 'Cancelled.' });
+    } finally {
+      process.kill(Number(checkpointer.pid), 'SIGCONT');
+    }
+    await waitUntil('the end of the clones', 120_000, async () => (await countClones()) === 0 || undefined);
+    // The next run would start a leftover replica, although the undo has dropped its replication slot.
+    const folders = readdirSync(dataFolderOf(findStateFolder(evolving.shop.stateFolder)!));
+    expect(folders.filter((name) => name.startsWith('postgres-'))).toEqual(['postgres-1']);
     await expectWhole(evolving, 4, 'shop');
   });
 

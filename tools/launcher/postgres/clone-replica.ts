@@ -23,6 +23,8 @@ export interface Clone {
   /** Number of the clone request. */
   readonly cloneOrder: number;
   readonly folders: DataFolders;
+  /** Cancels the clone. The replica then keeps its old data, if it has any. */
+  readonly stopped: AbortSignal;
 }
 
 /**
@@ -31,12 +33,19 @@ export interface Clone {
  * @returns the folder to which the old data was moved instead, if it was no copy of this primary
  */
 export async function cloneReplica(clone: Clone): Promise<string | undefined> {
-  const { client, primary, replica, replicaFolder, folders } = clone;
+  const { client, primary, replica, replicaFolder, folders, stopped } = clone;
   const { user } = folders;
   const unfinished = `${replicaFolder}.unfinished`;
   await deleteGuarded({ kind: 'unfinished', folder: unfinished });
+  stopped.throwIfAborted();
   await renewSlot(client, slotOf(replica));
-  await takeBaseBackup(primary, unfinished, folders);
+  try {
+    await takeBaseBackup(primary, unfinished, folders, stopped);
+    stopped.throwIfAborted();
+  } catch (error) {
+    await deleteGuarded({ kind: 'unfinished', folder: unfinished });
+    throw error;
+  }
   // The settings of the primary's role, such as its synchronous replicas, do not apply to the copy.
   rmSync(join(unfinished, settingsFile), { force: true });
   writeServerFile(join(unfinished, standbyFile), '', user);
@@ -51,7 +60,12 @@ export async function cloneReplica(clone: Clone): Promise<string | undefined> {
  * The replica fetches the WAL from its slot. It flushes the copy to disk at its first start, because the copied
  * control file records an unclean shutdown.
  */
-async function takeBaseBackup(primary: Address, to: string, folders: DataFolders): Promise<void> {
+async function takeBaseBackup(
+  primary: Address,
+  to: string,
+  folders: DataFolders,
+  stopped: AbortSignal,
+): Promise<void> {
   const { postgres, dataFolder, user } = folders;
   const args = [
     `--dbname=${primaryConninfo('clone', primary)} connect_timeout=5`,
@@ -62,11 +76,16 @@ async function takeBaseBackup(primary: Address, to: string, folders: DataFolders
     '--no-manifest',
     '--no-password',
   ];
-  await promisify(execFile)(join(postgres.folder, 'bin/pg_basebackup'), args, {
+  stopped.throwIfAborted();
+  const backup = promisify(execFile)(join(postgres.folder, 'bin/pg_basebackup'), args, {
     cwd: dataFolder,
     env: serverEnvironment(folders),
     ...(user && { uid: user.uid, gid: user.gid }),
   });
+  // The `signal` option of execFile would reject at once, while pg_basebackup may still be writing to the folder.
+  const kill = (): boolean => backup.child.kill('SIGKILL');
+  stopped.addEventListener('abort', kill);
+  await backup.finally(() => stopped.removeEventListener('abort', kill));
 }
 
 const duplicateObject = '42710';

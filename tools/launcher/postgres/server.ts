@@ -5,7 +5,7 @@ import { waitFor } from '#client/wait-for.js';
 import type { DataFolders } from '../data-folder.js';
 import { isGone, listProcesses, workingFolder } from '../process-table.js';
 import { postgresAnswers } from '../readiness.js';
-import type { ProcessPlan, StartReason } from '../process-supervisor.js';
+import type { ProcessPlan } from '../process-supervisor.js';
 import { passwordFileName } from './roles.js';
 import { serverFolder } from './server-folder.js';
 import { removeSegment, segmentOf, type Segment } from './shared-memory.js';
@@ -26,7 +26,7 @@ export interface ServerPlan extends ServerSettings {
   readonly port: number;
   readonly startAttempts?: number;
   /** Prepares the data folder for the role of the server, before every start. */
-  readonly prepare?: (reason: StartReason) => Promise<void>;
+  readonly prepare?: ProcessPlan['beforeStart'];
 }
 
 /**
@@ -103,9 +103,9 @@ export function planServer(folders: DataFolders, plan: ServerPlan): ProcessPlan 
       return answers;
     },
     afterEnd: () => removeSegment(segmentOf(folder) ?? segment),
-    beforeStart: async (reason) => {
+    beforeStart: async (reason, stopped) => {
       await clearPredecessor(folder, reason === 'replaced' ? 0 : predecessorTimeoutMs);
-      await plan.prepare?.(reason);
+      await plan.prepare?.(reason, stopped);
       adjustSettingsFiles(folder, plan.alone);
     },
   };

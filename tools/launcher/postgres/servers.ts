@@ -62,7 +62,7 @@ export class Servers {
 
   plan({ name: member, port }: Pick<PlannedMember, 'name' | 'port'>): ProcessPlan {
     const { folders, settings } = this.options;
-    const prepare = (reason: StartReason): Promise<void> => this.prepare(member, reason);
+    const prepare: ProcessPlan['beforeStart'] = (reason, stopped) => this.prepare(member, reason, stopped);
     // A server that ends repeatedly is cloned, so the number of attempts is unlimited.
     const startAttempts = Number.POSITIVE_INFINITY;
     return planServer(folders, {
@@ -155,10 +155,10 @@ export class Servers {
     return !isCutOff(primary) && (failovers().length === 0 || !failovers().every(isCutOff));
   }
 
-  private async prepare(member: string, reason: StartReason): Promise<void> {
+  private async prepare(member: string, reason: StartReason, stopped: AbortSignal): Promise<void> {
     const sinceMs = performance.now();
     let waiting = false;
-    while (!this.isClosed) {
+    while (!this.isClosed && !stopped.aborted) {
       const record = this.readRecord();
       const decision = decideStart({
         member,
@@ -175,7 +175,7 @@ export class Servers {
         this.follow(member, record);
         return;
       }
-      if (decision === 'clone' && (await this.clone(member, record))) {
+      if (decision === 'clone' && (await this.clone(member, record, stopped))) {
         this.follow(member, this.readRecord());
         return;
       }
@@ -188,7 +188,7 @@ export class Servers {
   }
 
   /** Returns whether the clone is complete. There is none while the primary rejects writes, or is cut off. */
-  private async clone(member: string, record: ClusterRecord): Promise<boolean> {
+  private async clone(member: string, record: ClusterRecord, stopped: AbortSignal): Promise<boolean> {
     const { state, folders, onLine } = this.options;
     const primary = this.options.members.find(({ name }) => name === record.primary);
     if (primary === undefined || this.options.areSeparated?.(member, primary.name) === true) return false;
@@ -203,6 +203,7 @@ export class Servers {
           replicaFolder: this.folderOf(member),
           cloneOrder: record.cloneOrders[member] ?? 0,
           folders,
+          stopped,
         });
         if (aside !== undefined)
           onLine(`! ${member} was no copy of ${primary.name}. Its data is kept in ${aside}.`);
@@ -211,6 +212,7 @@ export class Servers {
       onLine(`  ${member} has been cloned from ${primary.name}`);
       return true;
     } catch (error) {
+      if (stopped.aborted) return false;
       this.complain(member, `cannot be cloned yet: ${messageOf(error)}`);
       await delay(failedCloneDelayMs);
       return false;

@@ -9,7 +9,7 @@ function message(type: string, body: string): Buffer {
   return bytes;
 }
 const passwordRequest = message('R', '\0\0\0\x0aSCRAM-SHA-256\0\0');
-const rejection = (state: string) => message('E', `SFATAL\0C${state}\0Mrejected\0\0`);
+const rejection = (state: string, text = 'rejected') => message('E', `SFATAL\0C${state}\0M${text}\0\0`);
 
 describe('a connection watch', () => {
   const server = createServer((socket) => {
@@ -43,6 +43,11 @@ describe('a connection watch', () => {
     expect(await refusesAfter(...thrice('57P03'))).toBe(false);
     expect(await refusesAfter(passwordRequest, ...thrice('57P03'))).toBe(true);
     expect(await refusesAfter(passwordRequest)).toBe(false);
+  });
+
+  it('reports a smart shutdown that began before the first probe', async () => {
+    const shuttingDown = rejection('57P03', 'the database system is shutting down');
+    expect(await refusesAfter(shuttingDown, shuttingDown, shuttingDown)).toBe(true);
   });
 
   it('does not report a server with too many connections', async () => {

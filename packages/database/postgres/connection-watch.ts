@@ -52,7 +52,7 @@ export class ConnectionWatch {
       sqlState.tooManyConnections,
       // A server that has never accepted a probe may still be in a long crash recovery. That must not count as a
       // failure, because a restart would begin the recovery again.
-      ...(this.hasAccepted ? [] : [sqlState.cannotConnectNow]),
+      ...(this.hasAccepted || isShuttingDown(error) ? [] : [sqlState.cannotConnectNow]),
       ...(this.options.toleratedStates ?? []),
     ];
     if (error === undefined || tolerated.some((state) => hasSqlState(error, state)))
@@ -86,4 +86,12 @@ export class ConnectionWatch {
       socket.destroy();
     }
   }
+}
+
+/**
+ * A shutdown has the same SQLSTATE as a recovery, so only the message tells them apart. The message is in English,
+ * because the launcher and the chart create their servers with `--no-locale`.
+ */
+function isShuttingDown(error: unknown): boolean {
+  return error instanceof Error && error.message === 'the database system is shutting down';
 }

@@ -1,22 +1,55 @@
 import { expect, test } from '@jest/globals';
 import { afterFailoverMs, InDoubtScanner } from './in-doubt-scanner.js';
 
-test('an overdue branch of 3PC gives the coordinator time after a failover, and then decides alone', async () => {
-  let nowMs = 0;
-  let enterEpoch;
+/** Returns a scanner whose database always reports one overdue 3PC branch, which was prepared at `preparedAtMs`. */
+function newScanner({ preparedAtMs = -3_000, firstConnectionAtMs = -60_000 } = {}) {
+  const state = { nowMs: 0, firstConnectionAtMs, isDatabaseDown: false, enterEpoch: undefined };
   const decidedAtMs = [];
+  const overdue = () => ({ kind: 'three-phase', gid: 'a', branch: 0, ageMs: state.nowMs - preparedAtMs });
   const scanner = new InDoubtScanner({
     database: {
-      members: { onEpoch: (listener) => (enterEpoch = listener) },
-      run: () => Promise.resolve([{ kind: 'three-phase', gid: 'overdue', branch: 0 }]),
+      members: { onEpoch: (listener) => (state.enterEpoch = listener) },
+      run: () => (state.isDatabaseDown ? Promise.reject(new Error('down')) : Promise.resolve([overdue()])),
     },
     handlers: [{ schema: 'account' }],
-    threePhase: { decideAlone: () => void decidedAtMs.push(nowMs) },
-    clock: { nowMs: () => nowMs },
+    threePhase: { decideAlone: () => void decidedAtMs.push(state.nowMs) },
+    firstConnectionAtMs: () => state.firstConnectionAtMs,
+    clock: { nowMs: () => state.nowMs },
   });
-  await scanner.scan();
-  nowMs = 1_000;
-  enterEpoch(2);
-  for (nowMs of [1_000, 999 + afterFailoverMs, 1_000 + afterFailoverMs]) await scanner.scan();
+  const scanAt = async (...timesMs) => {
+    for (state.nowMs of timesMs) await scanner.scan();
+  };
+  return { state, decidedAtMs, scanAt };
+}
+
+test('an overdue branch of 3PC gives the coordinator time after a failover, and then decides alone', async () => {
+  const { state, decidedAtMs, scanAt } = newScanner();
+  await scanAt(0);
+  state.nowMs = 1_000;
+  state.enterEpoch(2);
+  await scanAt(1_000, 999 + afterFailoverMs, 1_000 + afterFailoverMs);
   expect(decidedAtMs).toEqual([0, 1_000 + afterFailoverMs]);
+});
+
+test('an overdue branch of 3PC gives the coordinator time after a database outage without a failover', async () => {
+  const { state, decidedAtMs, scanAt } = newScanner();
+  state.isDatabaseDown = true;
+  await expect(scanAt(1_000)).rejects.toThrow('down');
+  state.isDatabaseDown = false;
+  await scanAt(1_500, 999 + afterFailoverMs, 1_000 + afterFailoverMs);
+  expect(decidedAtMs).toEqual([1_000 + afterFailoverMs]);
+});
+
+test('a branch of 3PC from before a restart waits until a coordinator has connected and has had time', async () => {
+  const { state, decidedAtMs, scanAt } = newScanner({ firstConnectionAtMs: Infinity });
+  await scanAt(0, 600_000);
+  state.firstConnectionAtMs = 600_000;
+  await scanAt(600_000, 599_999 + afterFailoverMs, 600_000 + afterFailoverMs);
+  expect(decidedAtMs).toEqual([600_000 + afterFailoverMs]);
+});
+
+test('a branch of 3PC that was prepared just after a restart decides alone after its usual timeout', async () => {
+  const { decidedAtMs, scanAt } = newScanner({ firstConnectionAtMs: 0, preparedAtMs: 1 });
+  await scanAt(3_001);
+  expect(decidedAtMs).toEqual([3_001]);
 });

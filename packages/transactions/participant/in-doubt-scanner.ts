@@ -20,8 +20,9 @@ const betweenLooksMs = 500;
 /** Time that a branch may be prepared (2PC) or tried (TCC) before the participant asks the coordinator. */
 const inDoubtAfterMs = 3_000;
 /**
- * Time after a failover of the database in which no branch of 3PC decides alone. All their timeouts have expired during
- * the outage, in which the coordinator could not act either. It needs a new term, and for that a synchronous replica.
+ * How long 3PC branches wait for the coordinator after a database outage or a restart, instead of deciding alone. Their
+ * timeouts have expired while no message could take effect, so the timeouts say nothing about the coordinator. After a
+ * failover, the coordinator first needs a new term, and for that a synchronous replica.
  */
 export const afterFailoverMs = 15_000;
 /** Maximum number of branches for each scan. */
@@ -37,6 +38,8 @@ export interface InDoubtScannerParts {
   readonly threePhase: ThreePhaseBranches;
   readonly terms: Terms;
   readonly sendToCoordinators: Tell;
+  /** When a coordinator first connected to this process, by `clock`. Infinity until then. */
+  readonly firstConnectionAtMs: () => number;
   readonly trace: Trace;
   readonly logger: Log;
   readonly clock: Clock;
@@ -49,6 +52,8 @@ interface Waiting {
   readonly branch: number | null;
   /** The highest term known to any instance of the service. Of `clock`: the database's epoch milliseconds. */
   readonly term: number | null;
+  /** For the kind `three-phase`, the time since the branch was prepared. */
+  readonly ageMs: number | null;
 }
 
 /**
@@ -74,7 +79,7 @@ export class InDoubtScanner {
     parts.database.members.onEpoch(() => this.waitForCoordinator());
   }
 
-  /** Call this when a failover, of any cluster, has kept the coordinator's messages from taking effect. */
+  /** Call this when an outage, of any cluster, has kept the coordinator's messages from taking effect. */
   waitForCoordinator(): void {
     this.decidesAloneFromMs = this.parts.clock.nowMs() + afterFailoverMs;
   }
@@ -95,15 +100,31 @@ export class InDoubtScanner {
   /** Scans once. */
   async scan(): Promise<void> {
     const sentAtMs = this.parts.clock.nowMs();
-    const waiting = await this.parts.database.run(this.find, []);
+    const waiting = await this.parts.database.run(this.find, []).catch((error: unknown) => {
+      // A database that restarts without a failover keeps its epoch, so the failed query is the only sign of the outage.
+      this.waitForCoordinator();
+      throw error;
+    });
     this.watchClock(waiting, sentAtMs);
-    for (const { kind, gid, branch, term } of waiting) {
+    for (const { kind, gid, branch, term, ageMs } of waiting) {
       if (kind === 'term') this.parts.terms.learn(term ?? 0);
       else if (kind === 'clock') continue;
+      else if (kind === 'three-phase' && this.mayHaveMissedMessages(ageMs ?? 0)) continue;
       else if (kind === 'batch') {
         for (const key of branchesOfBatch(gid ?? '')) await this.resolveBranch('prepared', key);
       } else if (gid !== null && branch !== null) await this.resolveBranch(kind, { gid, branch });
     }
+  }
+
+  /**
+   * True if a 3PC branch of this age was prepared before any coordinator had connected to this process, for example
+   * before a crash, and the coordinator has not yet had time to repeat its messages. The coordinator may have sent
+   * pre-commit while this process was down, so an abort by timeout could contradict the other branches. If no
+   * coordinator connects, the branch blocks: 3PC cannot recover from a failure of all its processes without waiting.
+   */
+  private mayHaveMissedMessages(ageMs: number): boolean {
+    const connectedForMs = this.parts.clock.nowMs() - this.parts.firstConnectionAtMs();
+    return connectedForMs < Math.min(ageMs, afterFailoverMs);
   }
 
   /** After a jump of the database's clock, the ages of the waiting branches are wrong. So their timeouts begin again. */
@@ -182,7 +203,7 @@ function findWaiting(handlers: InDoubtScannerParts['handlers']): Statement<Waiti
       ? ''
       : `
       UNION ALL (
-        SELECT DISTINCT 'tried', gid::text, branch::int, NULL::bigint FROM ${reservations}
+        SELECT DISTINCT 'tried', gid::text, branch::int, NULL::bigint, NULL::bigint FROM ${reservations}
         WHERE ${olderThan('at', inDoubtAfterMs)} LIMIT ${maxBranches}
       )`,
   );
@@ -197,7 +218,8 @@ function findWaiting(handlers: InDoubtScannerParts['handlers']): Statement<Waiti
         WHERE database = current_database()
           AND gid ~ '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/[0-9]{1,3}(/3pc)?$'
       ), waiting AS (
-        SELECT CASE WHEN three_phase THEN 'three-phase' ELSE 'prepared' END AS kind, prepared.gid, prepared.branch
+        SELECT CASE WHEN three_phase THEN 'three-phase' ELSE 'prepared' END AS kind, prepared.gid, prepared.branch,
+               (extract(epoch FROM now() - prepared.at) * 1000)::bigint AS age_ms
         FROM prepared LEFT JOIN ${schema}.three_phase AS marker
           ON three_phase AND marker.gid = prepared.gid::uuid AND marker.branch = prepared.branch
         WHERE CASE
@@ -209,13 +231,13 @@ function findWaiting(handlers: InDoubtScannerParts['handlers']): Statement<Waiti
         END
         LIMIT ${maxBranches}
       )
-      SELECT kind, gid, branch, NULL::bigint AS term FROM waiting
+      SELECT kind, gid, branch, NULL::bigint AS term, age_ms AS "ageMs" FROM waiting
       UNION ALL (
-        SELECT 'batch', name, NULL, NULL FROM ${preparedBatches(schema)}
+        SELECT 'batch', name, NULL, NULL, NULL FROM ${preparedBatches(schema)}
         WHERE ${olderThan('prepared', inDoubtAfterMs)}
         LIMIT ${maxBranches}
       )
-      UNION ALL SELECT 'clock', NULL, NULL, (extract(epoch FROM now()) * 1000)::bigint
-      UNION ALL SELECT 'term', NULL, NULL, term FROM ${schema}.participant_term${tried.join('')}`,
+      UNION ALL SELECT 'clock', NULL, NULL, (extract(epoch FROM now()) * 1000)::bigint, NULL
+      UNION ALL SELECT 'term', NULL, NULL, term, NULL FROM ${schema}.participant_term${tried.join('')}`,
   };
 }

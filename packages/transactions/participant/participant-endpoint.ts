@@ -34,6 +34,7 @@ export async function serveParticipant(
   });
   const exchange: ParticipantServer['exchange'] = (stream) => {
     endpoint.accept(stream);
+    participant.noteCoordinatorConnected();
     endpoint.push(BranchReply.create({ actions: participant.actions }));
   };
   const implementation: ParticipantServer = { exchange, execute };

@@ -75,6 +75,7 @@ export class Participant {
   private readonly running = new Set<string>();
   private terms: Terms | undefined;
   private inDoubtScanner: InDoubtScanner | undefined;
+  private firstConnectionAtMs: number | undefined;
 
   constructor(private readonly options: ParticipantOptions) {
     this.clock = options.clock ?? systemClock;
@@ -113,11 +114,17 @@ export class Participant {
       threePhase,
       terms,
       sendToCoordinators,
+      firstConnectionAtMs: () => this.firstConnectionAtMs ?? Infinity,
       trace,
       logger,
       clock,
     });
     this.inDoubtScanner.start();
+  }
+
+  /** Call this when a coordinator opens a stream. Before the first connection, no 3PC branch decides by timeout. */
+  noteCoordinatorConnected(): void {
+    this.firstConnectionAtMs ??= this.clock.nowMs();
   }
 
   async stop(): Promise<void> {
@@ -145,6 +152,7 @@ export class Participant {
 
   /** Handles one message. Returns no reply if there is no response, and several if a fault repeats it. */
   async handle(request: BranchRequest): Promise<readonly BranchReply[]> {
+    this.noteCoordinatorConnected();
     if (request.phase === WirePhase.WAIT) {
       this.inDoubtScanner?.waitForCoordinator();
       return noReplies;

@@ -13,7 +13,12 @@ export function findWaiting(database: ParticipantDatabase, nowMs: number): objec
   for (const { gid, name, sinceMs } of prepared.values()) {
     const isThreePhase = name.endsWith('/3pc');
     if (!isWaitingPrepared({ name, sinceMs }, markers.get(gid), nowMs)) continue;
-    rows.push({ kind: isThreePhase ? 'three-phase' : 'prepared', gid: gidOf(gid), branch });
+    rows.push({
+      kind: isThreePhase ? 'three-phase' : 'prepared',
+      gid: gidOf(gid),
+      branch,
+      ageMs: nowMs - sinceMs,
+    });
   }
   for (const gid of tried) {
     const fence = fences.get(gid);

@@ -300,7 +300,8 @@ export class AccountDatabase implements TransactionalTables<Work> {
     const prepared = [...this.prepared].flatMap(([name, { sinceMs }]) => {
       const [gid, branch, threePhase] = name.split('/');
       if (!isWaitingPrepared({ name, sinceMs }, this.get('marker', `${gid}/${branch}`), nowMs)) return [];
-      return { kind: threePhase === undefined ? 'prepared' : 'three-phase', gid, branch: Number(branch) };
+      const kind = threePhase === undefined ? 'prepared' : 'three-phase';
+      return { kind, gid, branch: Number(branch), ageMs: nowMs - sinceMs };
     });
     const tried = this.all('branch').filter(({ isTried, atMs }) => isTried && isInDoubt(atMs, nowMs));
     return [...prepared, ...tried.map(({ gid, branch }) => ({ kind: 'tried', gid, branch }))];

@@ -23,10 +23,16 @@ export async function startWatch() {
   const child = spawn(process.execPath, args, { cwd: root });
   const output = text(child.stdout);
   const ended = once(child, 'close');
+  const errorLines: string[] = [];
   const running = new Promise((resolve) =>
-    createInterface({ input: child.stderr }).on('line', (line) => line === 'running' && resolve(true)),
+    createInterface({ input: child.stderr }).on('line', (line) =>
+      line === 'running' ? resolve(true) : errorLines.push(line),
+    ),
   );
-  if ((await Promise.race([running, ended])) !== true) assert.fail(`The command never ran: ${await output}`);
+  if ((await Promise.race([running, ended])) !== true)
+    assert.fail(
+      `The command never ran (exit code ${child.exitCode}): ${await output}${errorLines.join('\n')}`,
+    );
   return { child, output, ended };
 }
 

@@ -36,5 +36,5 @@ export async function orderDuring(customer: TestCustomer, work: () => Promise<un
   const stopSeconds = (customer.writeGapMs(first) / 1_000).toFixed(1);
   const answers = customer.deals.slice(first).flatMap((deal) => deal.answers);
   const retried = [...new Set(answers.filter(asksForRetry).map(describeReply))].join(', ');
-  return `${customer.confirmed.length} orders kept, longest stop ${stopSeconds} s (retried: ${retried || 'nothing'})`;
+  return `${customer.confirmed.length} orders kept, longest stop ${stopSeconds} s (orders retried after: ${retried || 'nothing'})`;
 }

@@ -79,8 +79,9 @@ export function acceptView(known: View | undefined, told: View): View | undefine
 /**
  * Updates the known view with the members that have connected to a new control plane so far, and removes no member.
  *
- * A rolling update depends on this. The second instance of a service restarts together with the control plane, so the
- * known view may exclude that instance. The first instance may then stop before the new view is complete.
+ * A rolling update restarts the control plane together with the second instance of a service, and then stops the first
+ * instance. Without these updates, callers would not learn in time that the second instance is back, and would have no
+ * instance to call.
  */
 function withStateChanges(known: View, connected: readonly MemberView[]): View {
   const members = new Map(known.members.map((member) => [member.name, member]));

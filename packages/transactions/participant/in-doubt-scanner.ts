@@ -21,8 +21,8 @@ const betweenLooksMs = 500;
 const inDoubtAfterMs = 3_000;
 /**
  * How long 3PC branches wait for the coordinator after a database outage or a restart, instead of deciding alone. Their
- * timeouts have expired while no message could take effect, so the timeouts say nothing about the coordinator. After a
- * failover, the coordinator first needs a new term, and for that a synchronous replica.
+ * timeouts have expired while the participant could not process messages, so the coordinator may well be alive. The
+ * wait is long because a coordinator must store a new term after a failover, and that write may wait for a replica.
  */
 export const afterFailoverMs = 15_000;
 /** Maximum number of branches for each scan. */
@@ -79,7 +79,7 @@ export class InDoubtScanner {
     parts.database.members.onEpoch(() => this.waitForCoordinator());
   }
 
-  /** Call this when an outage, of any cluster, has kept the coordinator's messages from taking effect. */
+  /** Postpones all decisions by timeout. Call this after an outage of this service's or the coordinator's database. */
   waitForCoordinator(): void {
     this.decidesAloneFromMs = this.parts.clock.nowMs() + afterFailoverMs;
   }

@@ -72,7 +72,7 @@ describe('other steps', () => {
       process.kill(Number(checkpointer.pid), 'SIGCONT');
     }
     await waitUntil('the end of the clones', 120_000, async () => (await countClones()) === 0 || undefined);
-    // The next run would start a leftover replica, although the undo has dropped its replication slot.
+    // If a replica's folder remained, the next `evolve` would start that replica without its replication slot.
     const folders = readdirSync(dataFolderOf(findStateFolder(evolving.shop.stateFolder)!));
     expect(folders.filter((name) => name.startsWith('postgres-'))).toEqual(['postgres-1']);
     await expectWhole(evolving, 4, 'shop');

@@ -54,6 +54,11 @@ describe('a shop with lost, late and repeated messages, crashes, pauses and part
     expect(violation).toBeUndefined();
   });
 
+  it('repairs a transaction again if a failover has lost the record of its repair', async () => {
+    const { violation } = await inOwnTurn(() => runSchedule({ protocol: '3pc', seed: 10_702, without: [] }));
+    expect(violation).toBeUndefined();
+  });
+
   it('without a protocol money is lost', async () => {
     expect((await run({ protocol: 'none', schedules: 500 })).broken).toBeGreaterThan(0);
   });

@@ -44,15 +44,20 @@ export function operateRepairs(
   faults: FaultPlan,
   isQuiet: () => boolean,
 ): void {
+  const isRepaired = (): boolean => shop.divergences().length === 0;
+  const deliverLateMessages = (): void => {
+    world.heal();
+    world.run(world.nowMs + healingMs, isQuiet);
+  };
   world.disturb(faults);
   for (let round = 0; round < maxRepairs; round++) {
     if (round === faultyRepairs) world.heal();
-    const open = shop.divergences();
-    if (open.length === 0) break;
-    for (const gid of open) shop.repair(gid);
-    world.run(world.nowMs + repairEveryMs, () => shop.divergences().length === 0);
+    for (const gid of shop.divergences()) shop.repair(gid);
+    world.run(world.nowMs + repairEveryMs, isRepaired);
+    if (!isRepaired()) continue;
+    deliverLateMessages();
+    // A failover may have lost a `repaired` record that no replica had. The operator then asks for the repair again.
+    if (isRepaired()) return;
   }
-  // Late messages of the repairs arrive.
-  world.heal();
-  world.run(world.nowMs + healingMs, isQuiet);
+  deliverLateMessages();
 }

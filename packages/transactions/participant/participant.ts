@@ -152,6 +152,7 @@ export class Participant {
 
   /** Handles one message. Returns no reply if there is no response, and several if a fault repeats it. */
   async handle(request: BranchRequest): Promise<readonly BranchReply[]> {
+    // A message also proves a connection. This matters where messages arrive without a stream, as in the simulation.
     this.noteCoordinatorConnected();
     if (request.phase === WirePhase.WAIT) {
       this.inDoubtScanner?.waitForCoordinator();

@@ -86,7 +86,9 @@ export class CoordinatedShopForTest {
       await this.startParticipant('account'),
       await this.startParticipant('order'),
     ];
-    if (this.moreOfAccount.length > 0) await this.serve('account', account, [debitAccount]);
+    // The two instances need separate pools: they prepare different SQL under the same statement name.
+    if (this.moreOfAccount.length > 0)
+      await this.serve('account', this.postgres.connectAgain(account), [debitAccount]);
     for (const [service, [database, handlers]] of Object.entries(added))
       await this.serve(service, database, handlers);
     const orders = new PostgresOrders(order);

@@ -45,7 +45,7 @@ const sharedServer = 'TRISTATE_TEST_POSTGRES';
 
 /** Databases on a real PostgreSQL server, each for a single suite. */
 export class PostgresForTest {
-  private readonly databases: Database[] = [];
+  private readonly databases = new Map<Database, DatabaseConfig>();
   protected readonly state: StateFolder;
 
   constructor(protected readonly server: Server) {
@@ -74,12 +74,19 @@ export class PostgresForTest {
   /** `remove` closes the connections. */
   connect(config: DatabaseConfig, metrics = newMetricsForTest()): Database {
     const database = new Database(config, 'test', metrics, silent);
-    this.databases.push(database);
+    this.databases.set(database, config);
     return database;
   }
 
+  /** A second connection pool for the same database, as a second instance of a service has. */
+  connectAgain(database: Database): Database {
+    const config = this.databases.get(database);
+    if (config === undefined) throw new Error('this database was not opened by this PostgresForTest');
+    return this.connect(config);
+  }
+
   async remove(): Promise<void> {
-    await Promise.all(this.databases.map((database) => database.close()));
+    await Promise.all([...this.databases.keys()].map((database) => database.close()));
   }
 
   protected config(database: string, role: string, poolSize = 8): DatabaseConfig {

@@ -1,8 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { connect, type ClientHttp2Session } from 'node:http2';
-import { createServer, type AddressInfo, type Socket } from 'node:net';
-import { Duplex, pipeline } from 'node:stream';
+import { connect as connectHttp2, type ClientHttp2Session, type Http2Stream } from 'node:http2';
+import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Failure } from '#client/failure.js';
 import type { Kubectl } from './kubectl.js';
@@ -13,17 +12,28 @@ const terminatedExitCode = 143;
 /** Bytes on their way from the pod. HTTP/2 allows 64 KiB by default, too few for a slow API server. */
 const windowBytes = 4 * 1024 * 1024;
 
-/** Runs in the pod, and opens a connection for each stream. Takes the port. */
+/**
+ * Runs in the pod. It serves HTTP/2 on its standard input and output, and opens a connection to the given port for each
+ * stream. The bytes pass through a loopback connection, for the reason given at `newSocketPair`.
+ */
 const podSide = `
-const { createServer } = require('node:http2');
-const { connect } = require('node:net');
-const { Duplex, pipeline } = require('node:stream');
-const server = createServer();
+const http2 = require('node:http2');
+const { connect, createServer } = require('node:net');
+const { pipeline } = require('node:stream');
+${relay.toString()}
+const server = http2.createServer();
 server.on('stream', (stream) => {
   stream.respond();
-  pipeline(stream, connect(Number(process.argv[1]), '127.0.0.1'), stream, () => undefined);
+  relay(connect(Number(process.argv[1]), '127.0.0.1'), stream);
 });
-server.emit('connection', Duplex.from({ readable: process.stdin, writable: process.stdout }));
+const loopback = createServer({ noDelay: true }, (socket) => {
+  loopback.close();
+  server.emit('connection', socket);
+});
+loopback.listen(0, '127.0.0.1', () => {
+  const socket = connect({ port: loopback.address().port, host: '127.0.0.1', noDelay: true });
+  pipeline(process.stdin, socket, process.stdout, () => process.exit());
+});
 process.stdin.once('close', () => process.exit());`;
 
 /**
@@ -74,7 +84,7 @@ export class PodTunnel {
       await delay(restartPauseMs, undefined, { ref: false });
       session = await this.session;
     }
-    pipeline(socket, session.request({ ':method': 'POST' }), socket, () => undefined);
+    if (!socket.destroyed) relay(socket, session.request({ ':method': 'POST' }));
   }
 
   /** Tries again until a pod is ready. */
@@ -89,26 +99,57 @@ export class PodTunnel {
   private async start(): Promise<ClientHttp2Session> {
     const command = ['node', '--eval', podSide, String(this.port)];
     const args = ['exec', '--stdin', `service/${this.service}`, '--', ...command];
-    const child = spawn('kubectl', this.kubectl.arguments(args), { stdio: 'pipe' });
+    const [ownEnd, kubectlEnd] = await newSocketPair();
+    const child = spawn('kubectl', this.kubectl.arguments(args), { stdio: [kubectlEnd, kubectlEnd, 'pipe'] });
+    // kubectl has its own copy of the socket. Without this process's copy, the connection closes when kubectl exits.
+    kubectlEnd.destroy();
     this.child = child;
     let errors = '';
-    child.stderr.on('data', (text: Buffer) => (errors += text.toString()));
-    const duplex = Duplex.from({ readable: child.stdout, writable: child.stdin });
-    const session = connect('http://pod', { createConnection: () => duplex });
+    const stderr = child.stderr as Socket;
+    stderr.on('data', (text: Buffer) => (errors += text.toString()));
+    const session = connectHttp2('http://pod', { createConnection: () => ownEnd });
     session.on('error', () => undefined).setTimeout(startTimeoutMs, () => child.kill());
+    session.once('close', () => child.kill());
     const ended = once(child, 'close').then(() => {
       throw new Failure(
         `Cannot reach the service ${this.service}: ${errors.trim() || 'the cluster does not respond'}`,
       );
     });
-    await Promise.race([once(session, 'remoteSettings'), ended]);
+    await Promise.race([new Promise((ready) => session.once('remoteSettings', ready)), ended]);
     session.setTimeout(0);
     session.setLocalWindowSize(windowBytes);
     session.once('close', () => {
       if (!this.isClosed) this.session = this.restart();
     });
-    child.unref();
-    for (const stream of [child.stdin, child.stdout, child.stderr]) (stream as Socket).unref();
+    for (const handle of [child, stderr, session]) handle.unref();
     return session;
   }
+}
+
+/**
+ * Copies bytes in both directions. If the socket is reset, the stream ends normally and its remaining bytes are
+ * discarded. An HTTP/2 server takes a burst of stream resets for an attack, and closes the whole session.
+ *
+ * The source text of this function also runs in the pod, so the function must not use anything else in this file.
+ */
+function relay(socket: Socket, stream: Http2Stream): void {
+  socket.pipe(stream).pipe(socket);
+  socket.once('close', () => stream.unpipe(socket).end().resume());
+  for (const side of [socket, stream]) side.on('error', () => undefined);
+  stream.once('close', () => (stream.readableEnded ? socket.destroySoon() : socket.destroy()));
+}
+
+/**
+ * Both ends of a new loopback connection. The second end is paused, so that a child process can take it over.
+ *
+ * Node's HTTP/2 needs a real socket. It wraps any other stream, such as the pipes of a child process, in an adapter
+ * that can crash the process with ERR_INTERNAL_ASSERTION.
+ */
+async function newSocketPair(): Promise<[Socket, Socket]> {
+  const server = createServer({ pauseOnConnect: true, noDelay: true }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const first = connect({ port: (server.address() as AddressInfo).port, host: '127.0.0.1', noDelay: true });
+  const [[second]] = await Promise.all([once(server, 'connection'), once(first, 'connect')]);
+  server.close();
+  return [first, second as Socket];
 }

@@ -101,7 +101,7 @@ export class PodTunnel {
     const args = ['exec', '--stdin', `service/${this.service}`, '--', ...command];
     const [ownEnd, kubectlEnd] = await newSocketPair();
     const child = spawn('kubectl', this.kubectl.arguments(args), { stdio: [kubectlEnd, kubectlEnd, 'pipe'] });
-    // kubectl has its own copy of the socket. Without this process's copy, the connection closes when kubectl exits.
+    // kubectl has inherited the socket. Close our copy, so that the connection closes when kubectl exits.
     kubectlEnd.destroy();
     this.child = child;
     let errors = '';
@@ -127,8 +127,8 @@ export class PodTunnel {
 }
 
 /**
- * Copies bytes in both directions. If the socket is reset, the stream ends normally and its remaining bytes are
- * discarded. An HTTP/2 server takes a burst of stream resets for an attack, and closes the whole session.
+ * Copies bytes in both directions. When the socket is reset, this function ends the stream and discards its remaining
+ * bytes. It does not reset the stream, because an HTTP/2 server closes the whole session after too many stream resets.
  *
  * The source text of this function also runs in the pod, so the function must not use anything else in this file.
  */

@@ -22,7 +22,7 @@ export async function main(args: readonly string[]): Promise<void> {
     .option('--volumes-on-disk', 'keep the volumes of the new cluster on disk, instead of in memory')
     .addHelpText(
       'after',
-      `\nAll checks take about 40 minutes. A pattern such as "layout" runs a part of them alone.
+      `\nAll checks take 40 to 80 minutes on two cores. A pattern such as "layout" runs a part of them alone.
 Without a context, it starts a cluster of two nodes, and removes it afterwards. This needs root on Debian, and
 installs what is missing from Debian and conda-forge.`,
     )

@@ -1,5 +1,6 @@
 import { spawn, execFileSync } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
 
 /**
@@ -36,6 +37,7 @@ const podSchema = z.object({
   metadata: z.object({ uid: z.string(), namespace: z.string(), labels: labelsSchema.default({}) }),
   status: z.object({ podIP: z.string().optional() }),
 });
+const eventSchema = z.object({ type: z.string(), object: z.unknown() });
 
 type Selector = z.infer<typeof selectorSchema>;
 type Policy = z.infer<typeof policySchema>;
@@ -44,25 +46,49 @@ type Pod = z.infer<typeof podSchema>;
 const pods = new Map<string, Pod>();
 const policies = new Map<string, Policy>();
 const collectMs = 50;
+/** Shorter than the API server's default of 30 to 60 minutes, so that even a short test run restarts its watches. */
+const watchSeconds = 180;
 let timer: NodeJS.Timeout | undefined;
 
-/** Keeps the map equal to the objects in the cluster. */
-function watch<T extends { metadata: { uid: string } }>(
-  kind: string,
+/**
+ * Keeps the map equal to the objects in the cluster. The API server ends every watch after a while, so this function
+ * lists the objects and watches them again and again.
+ */
+async function watch<T extends { metadata: { uid: string } }>(
+  apiPath: string,
   schema: z.ZodType<T>,
   known: Map<string, T>,
-): void {
-  const format = 'jsonpath={.type} {.object}{"\\n"}';
-  const args = ['get', kind, '--all-namespaces', '--watch', '--output-watch-events', '--output', format];
-  const kubectl = spawn('kubectl', args, { stdio: ['ignore', 'pipe', 'inherit'] });
-  kubectl.once('exit', () => process.exit(1));
-  createInterface(kubectl.stdout).on('line', (line) => {
-    const [type = ''] = line.split(' ', 1);
-    const object = schema.parse(JSON.parse(line.slice(type.length)));
-    if (type === 'DELETED') known.delete(object.metadata.uid);
-    else known.set(object.metadata.uid, object);
-    timer ??= setTimeout(apply, collectMs);
+): Promise<never> {
+  const listSchema = z.object({
+    metadata: z.object({ resourceVersion: z.string() }),
+    items: z.array(schema),
   });
+  for (;;) {
+    await delay(collectMs);
+    let listed = '';
+    for await (const line of get(apiPath)) listed += line;
+    if (listed === '') continue;
+    const { metadata, items } = listSchema.parse(JSON.parse(listed));
+    known.clear();
+    for (const item of items) known.set(item.metadata.uid, item);
+    timer ??= setTimeout(apply, collectMs);
+    const query = `watch=1&timeoutSeconds=${watchSeconds}&resourceVersion=${metadata.resourceVersion}`;
+    for await (const line of get(`${apiPath}?${query}`)) {
+      const event = eventSchema.parse(JSON.parse(line));
+      // The API server ends the watch after this event.
+      if (event.type === 'ERROR') continue;
+      const object = schema.parse(event.object);
+      if (event.type === 'DELETED') known.delete(object.metadata.uid);
+      else known.set(object.metadata.uid, object);
+      timer ??= setTimeout(apply, collectMs);
+    }
+  }
+}
+
+/** The lines of the API server's response. If the request fails, there are no lines, and kubectl logs the reason. */
+function get(apiPath: string): AsyncIterable<string> {
+  const kubectl = spawn('kubectl', ['get', '--raw', apiPath], { stdio: ['ignore', 'pipe', 'inherit'] });
+  return createInterface(kubectl.stdout);
 }
 
 function apply(): void {
@@ -121,5 +147,7 @@ function selects({ matchLabels, matchExpressions }: Selector, { metadata: { labe
 execFileSync('iptables-restore', ['--noflush'], {
   input: '*filter\n:POLICIES -\n-I FORWARD -j POLICIES\nCOMMIT\n',
 });
-watch('networkpolicies', policySchema, policies);
-watch('pods', podSchema, pods);
+await Promise.all([
+  watch('/apis/networking.k8s.io/v1/networkpolicies', policySchema, policies),
+  watch('/api/v1/pods', podSchema, pods),
+]);

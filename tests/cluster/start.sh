@@ -193,7 +193,13 @@ END
 join_group() {
   local hierarchy=/sys/fs/cgroup
   make_group /tristate-cluster/machines
-  [[ -e $hierarchy/cgroup.controllers ]] || hierarchy+=/memory
+  # An interrupted run of tutorial-check.ts leaves its memory limit on the group. Remove that limit.
+  if [[ -e $hierarchy/cgroup.controllers ]]; then
+    echo max > "$hierarchy/tristate-cluster/memory.max"
+  else
+    hierarchy+=/memory
+    echo -1 > "$hierarchy/tristate-cluster/memory.limit_in_bytes"
+  fi
   echo $$ > "$hierarchy/tristate-cluster/machines/cgroup.procs"
 }
 

@@ -149,7 +149,8 @@ async function newSocketPair(): Promise<[Socket, Socket]> {
   const server = createServer({ pauseOnConnect: true, noDelay: true }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const first = connect({ port: (server.address() as AddressInfo).port, host: '127.0.0.1', noDelay: true });
-  const [[second]] = await Promise.all([once(server, 'connection'), once(first, 'connect')]);
+  const accepted = new Promise<Socket>((resolve) => server.once('connection', resolve));
+  const [second] = await Promise.all([accepted, once(first, 'connect')]);
   server.close();
-  return [first, second as Socket];
+  return [first, second];
 }

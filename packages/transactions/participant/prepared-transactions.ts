@@ -26,6 +26,12 @@ export interface Ballot {
  */
 const suspiciousWaitMs = 200;
 
+/**
+ * While another connection commits or rolls back a prepared transaction, PostgreSQL rejects a second command for that
+ * transaction as "busy". The second command is repeated after each of these pauses, until the first has finished.
+ */
+const busyPausesMs = [10, 50, 250, 1_000];
+
 const findPrepared: Statement<unknown> = {
   name: 'find-prepared',
   text: 'SELECT 1 FROM pg_prepared_xacts WHERE gid = $1 AND database = current_database()',
@@ -142,13 +148,16 @@ export class PreparedTransactions {
     return (await this.database.run(findPrepared, [name])).length > 0;
   }
 
-  private async end(metric: string, command: string): Promise<boolean> {
+  private async end(metric: string, command: string, attempt = 0): Promise<boolean> {
     try {
       await this.database.command(metric, command);
       return true;
     } catch (error) {
       if (hasSqlState(error, sqlState.undefinedObject)) return false;
-      throw error;
+      const pauseMs = busyPausesMs[attempt];
+      if (pauseMs === undefined || !hasSqlState(error, sqlState.objectNotInPrerequisiteState)) throw error;
+      await new Promise<void>((resolve) => void this.clock.after(pauseMs, resolve));
+      return this.end(metric, command, attempt + 1);
     }
   }
 

@@ -85,7 +85,7 @@ export class ChartChecks {
         () => this.upgradeRelease(release),
         { installation: false, release },
       ]),
-      ["the developer's tutorial needs at most 4 GiB", () => this.followTutorial(), { installation: false }],
+      ["the developer's tutorial needs at most 3 GiB", () => this.followTutorial(), { installation: false }],
       ['a second sync of the rendered chart replaces no pod', () => this.sync(), { installation: false }],
       [
         'a PostgreSQL like that of CloudNativePG keeps the data',

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { commandsOf } from '../docs/shell-commands.js';
 import { namespace, run } from './commands.js';
 
-const limitBytes = 4 * 2 ** 30;
+const limitBytes = 3 * 2 ** 30;
 /** The control group of start.sh, with the control plane, both nodes and all pods. */
 const versions = [
   { group: '/sys/fs/cgroup/memory/tristate-cluster', limit: 'memory.limit_in_bytes', none: '-1' },

@@ -2,7 +2,7 @@ import type { ProtocolName } from '#contract/choices.js';
 import { commitProtocols } from '#protocols/commit/catalogue.js';
 import type { Session, Statement } from '#database/postgres/sql.js';
 import { hasSqlState, sqlState } from '#database/postgres/sql-state.js';
-import { systemClock, type Clock } from '../runtime/clock.js';
+import { sleep, systemClock, type Clock } from '../runtime/clock.js';
 import type { BranchDatabase } from './branch-database.js';
 import { done, doneBefore, type Answer } from './branch-message.js';
 import { only, type ApplyResult, type BranchHandler, type BranchWork } from './branch-handler.js';
@@ -156,7 +156,7 @@ export class PreparedTransactions {
       if (hasSqlState(error, sqlState.undefinedObject)) return false;
       const pauseMs = busyPausesMs[attempt];
       if (pauseMs === undefined || !hasSqlState(error, sqlState.objectNotInPrerequisiteState)) throw error;
-      await new Promise<void>((resolve) => void this.clock.after(pauseMs, resolve));
+      await sleep(this.clock, pauseMs);
       return this.end(metric, command, attempt + 1);
     }
   }

@@ -20,3 +20,8 @@ export const systemClock: Clock = {
 
 /** For code whose deadlines travel to other processes: its time is in epoch milliseconds. */
 export const wallClock: Clock = { ...systemClock, nowMs: () => Date.now() };
+
+/** Resolves after the delay has passed on `clock`, so that a simulated process sleeps in virtual time. */
+export function sleep(clock: Clock, delayMs: number): Promise<void> {
+  return new Promise((resolve) => void clock.after(delayMs, resolve));
+}

@@ -7,7 +7,7 @@ import type { What } from '#protocols/trace/protocol-event.js';
 import type { Trace } from '#service-kit/trace/trace.js';
 import type { Branch } from '../branches/branch.js';
 import { endsWithOrder } from '../branches/legacy-branches.js';
-import { systemClock, type Clock } from './clock.js';
+import { sleep, systemClock, type Clock } from './clock.js';
 import type { Count, Durations, Level, Log } from './observers.js';
 import { RecentTransactions } from './recent-transactions.js';
 
@@ -307,7 +307,7 @@ export class TransactionRuntime {
       } catch (error) {
         if (!(error instanceof InjectedFault)) throw error;
         logger.warn({ err: error }, 'the transaction log cannot be written; trying again');
-        await new Promise<void>((resolve) => this.clock.after(failedWriteRetryMs, resolve));
+        await sleep(this.clock, failedWriteRetryMs);
       }
     }
   }

@@ -2,7 +2,7 @@ import { batching } from '#service-kit/config/batching.js';
 import { unauditedInitiator } from '#transactions/branches/branch.js';
 import { fromLogged, toLogged, type LoggedBranch } from '#transactions/branches/formats.js';
 import { allGids } from '#transactions/retention/gid-range.js';
-import { systemClock, type Clock } from '#transactions/runtime/clock.js';
+import { sleep, systemClock, type Clock } from '#transactions/runtime/clock.js';
 import type { Count, Log } from '#transactions/runtime/observers.js';
 import { anyRow, type Sql, type Statement } from '#database/postgres/sql.js';
 import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
@@ -332,7 +332,7 @@ export class GroupCommitLog implements CoordinatorLog {
         return true;
       } catch (error) {
         logger.error({ err: error, records: group.length }, 'cannot write the transaction log; retrying');
-        await new Promise<void>((resolve) => this.clock.after(delayMs, resolve));
+        await sleep(this.clock, delayMs);
       }
     }
   }

@@ -1,4 +1,4 @@
-import { systemClock, type Clock } from '#transactions/runtime/clock.js';
+import { sleep, systemClock, type Clock } from '#transactions/runtime/clock.js';
 import type { Count, Log } from '#transactions/runtime/observers.js';
 import { RecentTransactions } from '#transactions/runtime/recent-transactions.js';
 import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
@@ -150,7 +150,7 @@ export class InDoubt {
           { err: error, gid },
           'cannot read the decision about a branch that decided alone; retrying',
         );
-        await new Promise<void>((resolve) => clock.after(readAgainMs, resolve));
+        await sleep(clock, readAgainMs);
       }
     }
   }

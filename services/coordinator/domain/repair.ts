@@ -1,6 +1,6 @@
 import { commitProtocols } from '#protocols/commit/catalogue.js';
 import { undoneCode, type RepairPhase } from '#transactions/participant/branch-message.js';
-import { systemClock, type Clock } from '#transactions/runtime/clock.js';
+import { sleep, systemClock, type Clock } from '#transactions/runtime/clock.js';
 import type { Log } from '#transactions/runtime/observers.js';
 import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
 import type { Trace } from '#service-kit/trace/trace.js';
@@ -105,7 +105,7 @@ export class Repairs {
     const { log, isOpen, logger } = this.parts;
     // Wait for an open transaction to end, because a divergence is logged only then.
     for (let pause = 0; pause < maxPausesForEnd && isOpen(gid); pause += 1)
-      await new Promise<void>((resolve) => this.clock.after(askAgainMs, resolve));
+      await sleep(this.clock, askAgainMs);
     const found = await log.read(gid);
     const { records = [], repair } = found ?? {};
     // Only the begin record lists the branches. If the log has lost that record, use the initiator's list.

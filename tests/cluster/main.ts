@@ -19,7 +19,11 @@ export async function main(args: readonly string[]): Promise<void> {
     .option('--context <name>', 'context of kubectl, whose nodes have the image tristate:0.5.0')
     .option('--list', 'print the names of the checks that would run, and start nothing')
     .option('--keep', 'keep the new cluster until Ctrl-C, instead of any check')
-    .option('--volumes-on-disk', 'keep the volumes of the new cluster on disk, instead of in memory')
+    .option(
+      '--volumes-in-memory',
+      'for a slow disk; the volumes then count towards the 3 GiB of the tutorial',
+    )
+    .option('--volumes-on-disk', 'keep the volumes of the new cluster on disk, which is the default')
     .addHelpText(
       'after',
       `\nAll checks take 40 to 80 minutes on two cores. A pattern such as "layout" runs a part of them alone.
@@ -35,12 +39,12 @@ interface Options {
   readonly context?: string;
   readonly keep?: boolean;
   readonly list?: boolean;
-  readonly volumesOnDisk?: boolean;
+  readonly volumesInMemory?: boolean;
 }
 
 async function testCluster(
   pattern = '',
-  { context, keep = false, list = false, volumesOnDisk }: Options,
+  { context, keep = false, list = false, volumesInMemory }: Options,
 ): Promise<void> {
   const checks = new ChartChecks(context === undefined);
   const [install, ...others] = checks.all();
@@ -56,7 +60,7 @@ async function testCluster(
   // A killed run has left its files.
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true, mode: 0o700 });
-  if (volumesOnDisk === true) writeFileSync(path.join(folder, 'volumes-on-disk'), '');
+  if (volumesInMemory === true) writeFileSync(path.join(folder, 'volumes-in-memory'), '');
   const releases = keep ? [] : chosen.flatMap(([, , needs]) => needs?.release ?? []);
   const cluster =
     context === undefined ? await startCluster(folder, releases) : existingCluster(folder, context);

@@ -107,9 +107,9 @@ run_node() {
   mount --bind "$folder" /run/cluster
   mount --bind "$folder/node-$node/log" /var/log
   mount --bind "$folder/node-$node/lib" /var/lib
-  # By default the volumes of all pods are in memory, since a busy disk would delay the store and the databases.
+  # The volumes of all pods are on disk, as on kind and minikube, unless the run has --volumes-in-memory.
   mkdir -p /var/lib/kubelet
-  [[ -e /run/cluster/volumes-on-disk ]] || mount -t tmpfs tmpfs /var/lib/kubelet
+  [[ ! -e /run/cluster/volumes-in-memory ]] || mount -t tmpfs tmpfs /var/lib/kubelet
   cd /run/cluster
   # kubelet would change these settings of the kernel.
   for setting in vm/overcommit_memory=1 vm/panic_on_oom=0 kernel/panic=10 kernel/panic_on_oops=1 \

@@ -87,7 +87,8 @@ it('keeps an open connection, and accepts new ones, while 1,600 others are reset
   const port = await openTunnel();
   const watcher = connect(port, '127.0.0.1');
   await ping(watcher);
-  // 20 clients reset 80 connections each, which exceeds the 1,000 stream resets that Node's HTTP/2 server allows.
+  // 20 clients reset 80 connections each. If the tunnel sent a stream reset for each of these connections, it would
+  // exceed the 1,000 stream resets that Node's HTTP/2 server allows.
   const resetConnections = async () => {
     for (let count = 0; count < 80; count++) {
       const socket = connect(port, '127.0.0.1').on('error', () => undefined);

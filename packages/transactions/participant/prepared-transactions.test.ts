@@ -3,7 +3,7 @@ import { PreparedTransactions } from './prepared-transactions.js';
 
 const [busy, missing] = ['55000', '42704'];
 
-/** A database that fails with these SQL states, one for each command, and then succeeds. */
+/** `PreparedTransactions` on a fake database that fails with these SQL states, one for each command, then succeeds. */
 function newTransactions(codes) {
   const command = async () => {
     const code = codes.shift();

@@ -28,7 +28,7 @@ const suspiciousWaitMs = 200;
 
 /**
  * While another connection commits or rolls back a prepared transaction, PostgreSQL rejects a second command for that
- * transaction as "busy". The second command is repeated after each of these pauses, until the first has finished.
+ * transaction as "busy". The second command is repeated after each of these pauses, and fails if it is still rejected.
  */
 const busyPausesMs = [10, 50, 250, 1_000];
 

@@ -47,5 +47,5 @@ test('a reply in pieces is one echo, and a closed connection has no reply', asyn
     else for (const byte of bytes) socket.write(Buffer.of(byte));
   });
   expect(await client.open(1)).toMatchObject({ echoes: 1, wrong: 0, missing: 0 });
-  expect(await client.echo(1, 1)).toMatchObject({ echoes: 0, wrong: 0, missing: 1 });
+  expect(await client.echo(0, 1)).toMatchObject({ echoes: 0, wrong: 0, missing: 1 });
 });

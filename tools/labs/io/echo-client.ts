@@ -43,7 +43,8 @@ export class EchoClient {
     const tally = new Tally();
     const idle = [...this.connections];
     const echoOneByOne = async (): Promise<void> => {
-      while (tally.ms < ms) {
+      // Each sender sends at least one message, even if a pause of this process has used up the time already.
+      do {
         const index = Math.floor(Math.random() * idle.length);
         const connection = idle[index];
         const last = idle.pop();
@@ -53,7 +54,7 @@ export class EchoClient {
         tally.add(outcome);
         // A late reply would be taken for that to the next message.
         if (outcome !== 'missing') idle.push(connection);
-      }
+      } while (tally.ms < ms);
     };
     await this.within(ms + maxReplyMs, Array.from({ length: Math.min(inFlight, idle.length) }, echoOneByOne));
     return tally.count();

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { engineFolder } from '../containers/engine.js';
 import { run } from '../containers/run.js';
 import { Steps } from '../containers/steps.js';
@@ -19,9 +19,11 @@ export async function main(args: readonly string[]): Promise<void> {
     .option('--context <name>', 'context of kubectl, whose nodes have the image tristate:0.5.0')
     .option('--list', 'print the names of the checks that would run, and start nothing')
     .option('--keep', 'keep the new cluster until Ctrl-C, instead of any check')
-    .option(
-      '--volumes-in-memory',
-      'for a slow disk; the volumes then count towards the 3 GiB of the tutorial',
+    .addOption(
+      new Option(
+        '--volumes-in-memory',
+        'for a slow disk; the volumes then count towards the 3 GiB of the tutorial, whose check may fail',
+      ).conflicts('volumesOnDisk'),
     )
     .option('--volumes-on-disk', 'keep the volumes of the new cluster on disk, which is the default')
     .addHelpText(

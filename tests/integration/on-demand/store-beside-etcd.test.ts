@@ -206,6 +206,7 @@ function plain({ code, output, errors }: CommandResult, address: string, names: 
     .replace(/remaining\(\d+s\)/, 'remaining(N)')
     .replace(/"ts":[^,]+|"took":[\d.]+|took = [\d.µm]+s|[\d.]+ ?[kM]?B\b/g, 'N')
     .replace(/(?<=ETCD_INITIAL_CLUSTER=").*(?=")/, (members) => members.split(',').sort().join(','))
-    .replace(/\b[0-9a-f]{15,16}\b/g, 'ID')
+    .replace(/\b[0-9a-f]{12,16}\b/g, 'ID')
+    .replace(/ +ID\b/g, ' ID') // etcdctl pads a random ID of fewer than 16 digits with spaces.
     .replace(/(?:^.*, (?:started|unstarted), .*\n)+/gm, (members) => members.split('\n').sort().join('\n'));
 }

@@ -64,9 +64,12 @@ export function describeFaults(shop: () => TestShop): void {
     return z.object({ id: z.string() }).parse(answer.body).id;
   };
   /** 201 without a delay of the decision, otherwise 202. */
-  const order = async (correlationId?: string): Promise<{ answer: Answer; customer: Customer }> => {
+  const order = async (
+    correlationId?: string,
+    productIndex = 0,
+  ): Promise<{ answer: Answer; customer: Customer }> => {
     const customer = await Customer.open(shop().url);
-    const [product] = await plentifulProducts(customer);
+    const product = (await plentifulProducts(customer))[productIndex];
     const answer = await customer.call('POST', '/api/orders', {
       body: { items: [{ sku: product.sku, quantity: 1 }], protocol: '2pc' },
       headers: {
@@ -128,7 +131,8 @@ export function describeFaults(shop: () => TestShop): void {
   it('affects only one request, and ends after its time to live', async () => {
     const id = await add({ ...FAULT, ttlMs: 8_000, correlationId: 'only-me' });
     expect(await statusOfAnOrder('only-me')).toBe(202);
-    expect(await statusOfAnOrder('somebody-else')).toBe(201);
+    // The delayed order still locks the stock of its product, so this order buys a different product.
+    expect((await order('somebody-else', 1)).answer.status).toBe(201);
     await waitUntil('the fault has ended', DEADLINE_MS, async () => {
       return (await list()).faults.length === 0 || undefined;
     });

@@ -56,7 +56,8 @@ export function operateRepairs(
     world.run(world.nowMs + repairEveryMs, isRepaired);
     if (!isRepaired()) continue;
     deliverLateMessages();
-    // A failover may have lost a `repaired` record that no replica had. The operator then asks for the repair again.
+    // Check again, because a failover may have lost a `repaired` record that no replica had. If so, the next round
+    // repeats the repair.
     if (isRepaired()) return;
   }
   deliverLateMessages();

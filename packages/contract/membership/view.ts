@@ -77,10 +77,11 @@ export function acceptView(known: View | undefined, told: View): View | undefine
 }
 
 /**
- * Updates the known view with the members that have connected to a new control plane so far, and removes no member.
+ * Merges a partial member list into the known view, and removes no member. The list is partial after the control plane
+ * has restarted, because the members reconnect one by one.
  *
- * A rolling update restarts the control plane together with the second instance of a service, and then stops the first
- * instance. Without these updates, callers would not learn in time that the second instance is back, and would have no
+ * Callers cannot wait for the complete list. Take a service with the instances A and B. A rolling update restarts B
+ * together with the control plane, and then stops A. A caller that had not yet learned that B is back would have no
  * instance to call.
  */
 function withStateChanges(known: View, connected: readonly MemberView[]): View {

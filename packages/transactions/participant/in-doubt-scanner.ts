@@ -20,9 +20,12 @@ const betweenLooksMs = 500;
 /** Time that a branch may be prepared (2PC) or tried (TCC) before the participant asks the coordinator. */
 const inDoubtAfterMs = 3_000;
 /**
- * How long 3PC branches wait for the coordinator after a database outage or a restart, instead of deciding alone. Their
- * timeouts have expired while the participant could not process messages, so the coordinator may well be alive. The
- * wait is long because a coordinator must store a new term after a failover, and that write may wait for a replica.
+ * How long 3PC branches wait for the coordinator, instead of deciding alone, after this process has restarted or after
+ * an outage of the participant's or the coordinator's database. A timeout that expired during such an outage does not
+ * show that the coordinator has failed.
+ *
+ * The wait is long enough for a failover of the coordinator's database. After a failover, the coordinator must store a
+ * new term (its leadership number) before it continues, and that write may have to wait for a replica.
  */
 export const afterFailoverMs = 15_000;
 /** Maximum number of branches for each scan. */
@@ -79,7 +82,10 @@ export class InDoubtScanner {
     parts.database.members.onEpoch(() => this.waitForCoordinator());
   }
 
-  /** Postpones all decisions by timeout. Call this after an outage of this service's or the coordinator's database. */
+  /**
+   * Keeps 3PC branches whose timeout has expired from deciding alone, for `afterFailoverMs`. Call this after an outage
+   * of this service's or the coordinator's database.
+   */
   waitForCoordinator(): void {
     this.decidesAloneFromMs = this.parts.clock.nowMs() + afterFailoverMs;
   }

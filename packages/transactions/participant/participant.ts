@@ -152,7 +152,8 @@ export class Participant {
 
   /** Handles one message. Returns no reply if there is no response, and several if a fault repeats it. */
   async handle(request: BranchRequest): Promise<readonly BranchReply[]> {
-    // A message also proves a connection. This matters where messages arrive without a stream, as in the simulation.
+    // A coordinator normally counts as connected when it opens its stream to this participant. The simulation opens
+    // no streams, so a coordinator's first message counts too.
     this.noteCoordinatorConnected();
     if (request.phase === WirePhase.WAIT) {
       this.inDoubtScanner?.waitForCoordinator();

@@ -144,6 +144,18 @@ describe.each(releases.slice(1))('a rolling upgrade from %s', (commit) => {
 const stateOf = (shop: TestShop): StateFolder => findStateFolder(shop.stateFolder) as StateFolder;
 const runOf = (shop: TestShop): RunRecord => readRunRecord(stateOf(shop)) as RunRecord;
 
+/**
+ * The larger part of this run's port range, below or above the console's default port. The release c4cd0cb could
+ * otherwise assign the console's port to a service, which then fails to start.
+ */
+function portsBesideConsole(shop: TestShop): string {
+  const [first, last] = process.env['TRISTATE_PORTS']!.split('-').map(Number);
+  const consolePort = shop.port + 10;
+  return consolePort - first > last - consolePort
+    ? `${first}-${Math.min(consolePort - 1, last)}`
+    : `${consolePort + 1}-${last}`;
+}
+
 /** Starts a shop of the release in `folder`, and removes it after `use`. */
 async function withFormerShop(
   folder: string,
@@ -154,7 +166,7 @@ async function withFormerShop(
   try {
     // Only options that every release has.
     const args = ['up', '--detach', '--stage', '10', '--port', `${shop.port}`, '--state', shop.stateFolder];
-    const { exitCode, stderr } = await tristate(args, program);
+    const { exitCode, stderr } = await tristate(args, program, { TRISTATE_PORTS: portsBesideConsole(shop) });
     if (exitCode !== 0) throw new Error(stderr);
     await use(shop, program);
   } finally {

@@ -56,6 +56,8 @@ async function openSession(consoleUrl: string, session: NewSession): Promise<Cal
       const headers = { 'content-type': 'application/json', authorization: `Bearer ${token}` };
       const content = body === undefined ? {} : { body: JSON.stringify(body) };
       const response = await fetch(new URL(path, consoleUrl), { method, headers, ...content });
+      if (!response.ok)
+        assert.fail(`${method} ${path} returned ${response.status}: ${await response.text()}`);
       return response.json();
     };
   const { token } = (await callAs('')('POST', '/api/session', session)) as { token: string };

@@ -7,7 +7,7 @@ permissions: { contents: read }
 jobs:
   all:
     runs-on: ubuntu-24.04
-    timeout-minutes: 300
+    timeout-minutes: 360
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         # The tests of upgrades build the earlier releases from their commits.

@@ -85,6 +85,11 @@ export class PostgresForTest {
     return this.connect(config);
   }
 
+  /** Runs `work` in a superuser's session. */
+  asSuperuser<T>(work: (client: pg.Client) => Promise<T>, database?: string): Promise<T> {
+    return asSuperuser(this.state, this.server.port, work, database);
+  }
+
   async remove(): Promise<void> {
     await Promise.all([...this.databases.keys()].map((database) => database.close()));
   }
@@ -109,11 +114,6 @@ export class OwnPostgresForTest extends PostgresForTest {
 
   start(): Promise<void> {
     return this.process.start();
-  }
-
-  /** Runs `work` in a superuser's session. */
-  asSuperuser<T>(work: (client: pg.Client) => Promise<T>): Promise<T> {
-    return asSuperuser(this.state, this.server.port, work);
   }
 
   kill(): Promise<void> {

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type pg from 'pg';
 import { requiredSettings } from '../postgres/session-settings.js';
+import { hasSqlState, sqlState } from '../postgres/sql-state.js';
 
 /** Opens a connection to a database, on the primary of its cluster. */
 export type Connect = (database: string) => Promise<pg.Client>;
@@ -9,6 +10,8 @@ export type Connect = (database: string) => Promise<pg.Client>;
 export const lockTimeoutMs = 10_000;
 /** How long `close` waits. A frozen server never confirms that a session has ended. */
 const closeTimeoutMs = 1_000;
+/** How many times a query is attempted if PostgreSQL keeps aborting it to resolve a deadlock. */
+const maxDeadlockAttempts = 10;
 
 /**
  * The settings that all sessions require, plus the settings for copying data. The source and target databases can have
@@ -35,6 +38,7 @@ export class Connections {
 
   /**
    * Runs a query. If `values` is omitted, `text` may contain several statements, but their rows are then not returned.
+   * Outside of an explicit transaction, the query is retried after a deadlock, so `text` must not commit halfway.
    */
   async query<Row extends pg.QueryResultRow>(
     database: string,
@@ -43,7 +47,7 @@ export class Connections {
   ): Promise<Row[]> {
     const client = this.clients.get(database) ?? this.open(database);
     this.clients.set(database, client);
-    return (await (await client).query<Row>(text, values)).rows;
+    return queryWithDeadlockRetry<Row>(await client, text, values);
   }
 
   /** Runs SQL in all these databases concurrently. */
@@ -67,6 +71,31 @@ export class Connections {
     const client = await this.connect(database);
     await client.query(applySettings, [JSON.stringify(sessionSettings)]);
     return client;
+  }
+}
+
+/**
+ * A statement that locks several tables, such as TRUNCATE, can deadlock with a service's background job that reads the
+ * same tables in another order. Such a query is retried, unless it belongs to an explicit transaction: the deadlock has
+ * then aborted the whole transaction, which only the caller can repeat.
+ */
+async function queryWithDeadlockRetry<Row extends pg.QueryResultRow>(
+  client: pg.Client,
+  text: string,
+  values?: unknown[],
+): Promise<Row[]> {
+  const isOutsideTransaction = (): boolean => client.getTransactionStatus() === 'I';
+  for (let attempt = 1; ; attempt += 1) {
+    const mayRetry = attempt < maxDeadlockAttempts && isOutsideTransaction();
+    try {
+      return (await client.query<Row>(text, values)).rows;
+    } catch (error) {
+      if (!mayRetry || !hasSqlState(error, sqlState.deadlockDetected)) throw error;
+      // `text` may have begun a transaction. The driver reports an error before it has read the new transaction status,
+      // so run an empty query to wait for that status.
+      await client.query('');
+      if (!isOutsideTransaction()) throw error;
+    }
   }
 }
 

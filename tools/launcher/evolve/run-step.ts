@@ -4,6 +4,7 @@ import { errorCode } from '#client/error-code.js';
 import { Failure } from '#client/failure.js';
 import { waitingPrefix, type EvolveStepView } from '#contract/evolve.js';
 import { isBlocked } from '#database/evolve/open-transactions.js';
+import { hasSqlState, sqlState } from '#database/postgres/sql-state.js';
 import { evolvePhases, type EvolveFailpoint, type EvolvePhase } from '#protocols/evolve/phases.js';
 import { begin, step, type StepEffect, type StepEvent, type StepState } from '#protocols/evolve/step.js';
 import type { DatabaseWatch } from './database-watch.js';
@@ -88,6 +89,8 @@ async function execute(effect: StepEffect, parts: StepParts): Promise<void> {
 function describeFailure(error: unknown, { phase }: StepState, watch: DatabaseWatch): string {
   const open = watch.blockers.length > 0 ? watch.blockers : watch.longTransactions;
   const list = open.map((one) => `\n  ${one}`).join('');
+  if (hasSqlState(error, sqlState.deadlockDetected))
+    return `The phase ${phase} has ended in a deadlock. The log of PostgreSQL names the statements.`;
   if (isBlocked(error))
     return `The phase ${phase} has waited too long for ${list === '' ? 'a lock.' : `a transaction:${list}`}`;
   if (error instanceof Failure)

@@ -3,16 +3,7 @@ import TestRunner from 'jest-runner';
 
 import { projects } from './projects.mjs';
 
-/**
- * These suites send twelve 2PC orders for one product at once, and all twelve must vote within the coordinator's
- * timeout. While another shop uses the CPU, the last orders can miss that timeout.
- */
-const needsIdleMachine = /contract\.stage-10[^/]*$/;
-
-function laneOf({ path, context }) {
-  if (needsIdleMachine.test(path)) return 'last';
-  return projects.find(({ name }) => name === context.config.displayName.name).lane;
-}
+const laneOf = ({ context }) => projects.find(({ name }) => name === context.config.displayName.name).lane;
 
 /**
  * Keeps the suites from starving each other on two cores. Each lane runs one suite at a time, except `pair`:

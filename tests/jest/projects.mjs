@@ -54,5 +54,14 @@ export const projects = [
     folders: ['tests/simulation', 'tests/mutations', 'tests/releases'],
   },
   { name: 'load', script: 'test:system', lane: 'last', folders: ['tests/load'] },
+  // The contract tests of stage 10 send twelve 2PC orders for one product at once, and all twelve orders must vote within
+  // the coordinator's timeout. If another shop used the CPU at the same time, the last orders could miss that timeout.
+  {
+    name: 'stage-10',
+    script: 'test:system',
+    lane: 'last',
+    folders: ['tests/stage-10'],
+    setUp: 'install-browser.js',
+  },
   { name: 'lint', script: 'lint', lane: 'pair', folders: ['tests/tidy', 'tests/docs'] },
 ];

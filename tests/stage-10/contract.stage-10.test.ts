@@ -1,13 +1,13 @@
 import { describe, expect, it } from '@jest/globals';
 import { describeConsole } from '../console/describe-console.js';
-import { describeAnyText } from './any-text.js';
-import { describeBadRequests } from './bad-requests.js';
-import { describeConsistency } from './consistency.js';
-import { asAsked, describeContract, everyProtocol, type Shop } from './contract.js';
-import { placeOrder } from './place-order.js';
-import { useShop } from './shop.js';
-import { describeSettings } from './settings.js';
-import { Customer, plentifulProducts, ShopClient } from './shop-client.js';
+import { describeAnyText } from '../e2e/any-text.js';
+import { describeBadRequests } from '../e2e/bad-requests.js';
+import { describeConsistency } from '../e2e/consistency.js';
+import { asAsked, describeContract, everyProtocol, type Shop } from '../e2e/contract.js';
+import { placeOrder } from '../e2e/place-order.js';
+import { useShop } from '../e2e/shop.js';
+import { describeSettings } from '../e2e/settings.js';
+import { Customer, plentifulProducts, ShopClient } from '../e2e/shop-client.js';
 
 describe('stage 10, services', () => {
   const shop = useShop(10);

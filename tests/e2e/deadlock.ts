@@ -16,8 +16,11 @@ export function causeDeadlock(
   return withSession(async (opponent) => {
     await opponent.query(`SET deadlock_timeout = '10min'; BEGIN; LOCK ${third} IN ROW EXCLUSIVE MODE`);
     let locked: Promise<unknown> | undefined;
-    // PostgreSQL checks for a deadlock only once per wait, so the victim must request the lock that completes the
-    // deadlock. This connection holds the victim at the second table until the opponent waits for the first table.
+    // A query checks for a deadlock once, shortly after it starts to wait, and is aborted if it finds a deadlock. So the
+    // victim must be the last to start waiting:
+    // 1. The victim locks the first table, and waits for the second table, which `delaying` has locked.
+    // 2. `opponent`, which has locked the third table, starts to wait for the first table.
+    // 3. `delaying` disconnects. The victim locks the second table, and waits for the third table.
     await withSession(async (delaying) => {
       const awaitWaitingLock = (table: string, modePattern: string) => {
         const waiting = `SELECT FROM pg_locks WHERE relation = $1::regclass AND mode ~ $2 AND NOT granted

@@ -54,8 +54,8 @@ export const projects = [
     folders: ['tests/simulation', 'tests/mutations', 'tests/releases'],
   },
   { name: 'load', script: 'test:system', lane: 'last', folders: ['tests/load'] },
-  // The contract tests of stage 10 send twelve 2PC orders for one product at once, and all twelve orders must vote within
-  // the coordinator's timeout. If another shop used the CPU at the same time, the last orders could miss that timeout.
+  // These suites run last, with no other suite in parallel. They send twelve 2PC orders for one product at once, and on
+  // a busy CPU some of these orders would miss the coordinator's vote timeout.
   {
     name: 'stage-10',
     script: 'test:system',

@@ -80,9 +80,9 @@ export function acceptView(known: View | undefined, told: View): View | undefine
  * Merges a partial member list into the known view, and removes no member. The list is partial after the control plane
  * has restarted, because the members reconnect one by one.
  *
- * Callers cannot wait for the complete list. Take a service with the instances A and B. A rolling update restarts B
- * together with the control plane, and then stops A. A caller that had not yet learned that B is back would have no
- * instance to call.
+ * The clients of a service must use the partial list, instead of waiting for the complete list. Take a service with the
+ * instances A and B. A rolling update restarts B together with the control plane, and then stops A. A client that had
+ * not yet learned that B is back would have no instance to call.
  */
 function withStateChanges(known: View, connected: readonly MemberView[]): View {
   const members = new Map(known.members.map((member) => [member.name, member]));

@@ -38,7 +38,8 @@ export class Connections {
 
   /**
    * Runs a query. If `values` is omitted, `text` may contain several statements, but their rows are then not returned.
-   * Outside of an explicit transaction, the query is retried after a deadlock, so `text` must not commit halfway.
+   * Outside of an explicit transaction, all of `text` is run again after a deadlock. So `text` must not contain a
+   * COMMIT that is followed by more statements.
    */
   async query<Row extends pg.QueryResultRow>(
     database: string,

@@ -145,8 +145,8 @@ const stateOf = (shop: TestShop): StateFolder => findStateFolder(shop.stateFolde
 const runOf = (shop: TestShop): RunRecord => readRunRecord(stateOf(shop)) as RunRecord;
 
 /**
- * The larger part of this run's port range, below or above the console's default port. The release c4cd0cb could
- * otherwise assign the console's port to a service, which then fails to start.
+ * Splits this run's port range in two at the console's default port, and returns the larger range. This keeps the
+ * launcher of the old release c4cd0cb from assigning the console's port to a service, which would then fail to start.
  */
 function portsBesideConsole(shop: TestShop): string {
   const [first, last] = process.env['TRISTATE_PORTS']!.split('-').map(Number);

@@ -19,9 +19,12 @@ it('finishes although PostgreSQL aborts its copy and its pause because of deadlo
   const run = await running;
   expect(run.error).toBeUndefined();
   expect(run).toMatchObject({ state: 'done', stage: 8, invariants: { ok: true } });
-  const deadlocked = 'SELECT datname FROM pg_stat_database WHERE deadlocks > 0';
+  const deadlocked = 'SELECT datname, deadlocks FROM pg_stat_database WHERE deadlocks > 0';
   expect(await evolving.sql('postgres', deadlocked)).toEqual(
-    expect.arrayContaining([{ datname: 'shop' }, { datname: 'shop_account' }]),
+    expect.arrayContaining([
+      { datname: 'shop', deadlocks: '1' },
+      { datname: 'shop_account', deadlocks: expect.any(String) },
+    ]),
   );
   expect(await evolving.customers.audit()).toEqual(correctBooks);
 });

@@ -23,6 +23,10 @@ const repeatMs = 250;
 const doneForMs = 1_000;
 /** Interval of attempts to write the record. */
 const rewriteMs = 250;
+/** An observation, a renewal or a timer that is this late is a sign of an overloaded machine. */
+const overloadDelayMs = 250;
+/** Urgent observations pause for this multiple of their own duration, so that they cannot saturate a slow server. */
+const restFactor = 4;
 
 interface FailoverControllerOptions {
   readonly members: readonly Member[];
@@ -36,6 +40,8 @@ interface FailoverControllerOptions {
   /** Runs slower by the factor `patience`. */
   readonly nowMs: () => number;
   readonly patience: number;
+  /** If true, a silent primary gets more time after signs of an overload. Default: false. */
+  readonly toleratesOverload?: boolean;
   readonly logger: Logger;
 }
 
@@ -58,6 +64,7 @@ export class FailoverController {
   private stopped = false;
   private writing: Promise<void> | undefined;
   private rewriteAtMs = 0;
+  private overloadedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(private readonly options: FailoverControllerOptions) {
     const { record, nowMs, patience, logger } = options;
@@ -71,6 +78,8 @@ export class FailoverController {
       },
       renewed: ({ epoch }: { epoch: number }, { askedAtMs }: { askedAtMs: number }) => {
         this.failover.renewed(epoch, askedAtMs);
+        // The reading comes from the previous renewal, which is normally at most two intervals old.
+        this.noteDelay(nowMs() - askedAtMs - 2 * timings.renewMs);
         if (epoch === this.record.epoch && this.record.phase !== 'failing-over')
           this.trouble = { sinceMs: nowMs(), why: 'the primary was lost' };
       },
@@ -189,6 +198,7 @@ export class FailoverController {
 
   private decide(): void {
     const nowMs = this.options.nowMs();
+    if (this.options.toleratesOverload === true) this.failover.overloaded(this.overloadedAtMs);
     const canWrite = this.writing === undefined && nowMs >= this.rewriteAtMs;
     const decision = canWrite ? this.failover.decide(nowMs) : undefined;
     if (decision === undefined) {
@@ -291,11 +301,16 @@ export class FailoverController {
       const observation = await member.observe();
       const latestAtMs = this.observations.get(member.name)?.askedAtMs ?? Number.NEGATIVE_INFINITY;
       if (this.stopped || observation.askedAtMs < latestAtMs) return;
+      const tookMs = this.options.nowMs() - observation.askedAtMs;
+      this.noteDelay(tookMs);
       this.observations.set(member.name, observation);
       this.failover.heard(observation);
       if (this.isActive) member.probeConnections();
       this.tick();
-      pauseMs = this.pauseMs(this.calmLookMs(member), urgentLookMs);
+      pauseMs = this.pauseMs(
+        this.calmLookMs(member),
+        Math.min(lookMs, Math.max(urgentLookMs, restFactor * tookMs)),
+      );
     } catch (error) {
       this.options.logger.debug({ err: error, member: member.name }, 'a member does not respond');
     }
@@ -328,6 +343,15 @@ export class FailoverController {
   private schedule(name: string, work: () => void, delayMs: number): void {
     if (this.stopped) return;
     clearTimeout(this.timers.get(name));
-    this.timers.set(name, setTimeout(work, delayMs));
+    const dueAtMs = performance.now() + delayMs;
+    const run = (): void => {
+      this.noteDelay(performance.now() - dueAtMs);
+      work();
+    };
+    this.timers.set(name, setTimeout(run, delayMs));
+  }
+
+  private noteDelay(delayMs: number): void {
+    if (delayMs >= overloadDelayMs) this.overloadedAtMs = this.options.nowMs();
   }
 }

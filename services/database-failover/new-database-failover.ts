@@ -62,6 +62,7 @@ export function newDatabaseFailover(
           ...instance,
           store: new StoreClient(store, (sentence, { details }) => logger.warn({ details }, sentence)),
           logger,
+          patience: Math.max(settings.patience, settings.nodePatience ?? 1),
           clusters: [...membersByCluster.keys()],
           began: (latest, cluster) =>
             named(cluster)?.takeOver(latest === undefined ? undefined : parseClusterRecord(latest)),
@@ -147,6 +148,7 @@ function watchCluster({
     counted: counted.countersOf(name),
     nowMs,
     patience,
+    toleratesOverload: (settings.nodePatience ?? 1) > 1,
     logger,
   });
   const takeOver = (stored: ClusterRecord | undefined): void => {

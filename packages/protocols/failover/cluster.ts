@@ -112,6 +112,8 @@ export const timings = {
   completeMs: 3_000,
   /** Time in which a primary that responds again must renew its lease. */
   returnMs: 1_500,
+  /** Time for which a sign of an overload counts. It is also the limit by which such signs can delay a promotion. */
+  overloadMs: 15_000,
   /** Time after the lease until the state is reported as one without a replica to promote. */
   stuckMs: 2_000,
   /** Time without a response after which a promotion continues with another replica. */

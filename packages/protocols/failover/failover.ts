@@ -43,6 +43,7 @@ export class Failover<M extends Memory> {
    * moment, so `mayContinue` must not let the old primary continue.
    */
   private hasChosenSuccessor = false;
+  private overloadedUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(
     private readonly members: readonly string[],
@@ -72,6 +73,11 @@ export class Failover<M extends Memory> {
     else if (!isObservedWithoutGap || !this.primarySinceMs.has(seen.name))
       this.primarySinceMs.set(seen.name, seen.askedAtMs);
     this.seen.set(seen.name, seen);
+  }
+
+  /** Reports the time of the latest sign that a machine is overloaded, such as a slow response. */
+  overloaded(atMs: number): void {
+    this.overloadedUntilMs = atMs + timings.overloadMs;
   }
 
   /** Confirms that the state is on disk. */
@@ -150,7 +156,8 @@ export class Failover<M extends Memory> {
     if (this.current.phase === 'failing-over') return this.goOn(primary, nowMs);
     if (this.command !== undefined || this.mustGiveWay(nowMs))
       return isOver ? this.replace(nowMs) : act([], false);
-    if (!isOver || this.mayReturn(primary, nowMs)) return this.care(primary, nowMs);
+    if (!isOver || this.mayReturn(primary, nowMs) || this.mayBeStarved(nowMs))
+      return this.care(primary, nowMs);
     return this.current.mode === 'cold' ? act([], false) : this.replace(nowMs);
   }
 
@@ -162,6 +169,7 @@ export class Failover<M extends Memory> {
   private mustGiveWay(nowMs: number): boolean {
     const { current: memory, members, seen } = this;
     if (memory.mode === 'cold' || seen.get(memory.primary)?.refusesConnections !== true) return false;
+    if (this.mayBeStarved(nowMs)) return false;
     const ifLeaseWereOver = { memory, members, seen, leaseOverAtMs: Number.NEGATIVE_INFINITY, nowMs };
     return choosePrimary({ ...ifLeaseWereOver, command: undefined }).kind === 'chosen';
   }
@@ -174,6 +182,18 @@ export class Failover<M extends Memory> {
     if (primary === undefined || primary.recovering) return false;
     const sinceMs = Math.max(this.lease.overAtMs, this.primarySinceMs.get(primary.name) ?? nowMs);
     return this.current.mode === 'cold' || nowMs < sinceMs + timings.returnMs;
+  }
+
+  /**
+   * True if an overload can explain the primary's silence. A crash closes the connections of the replicas, so a crashed
+   * primary is replaced without this delay. Waiting is always safe, because the lease expires regardless.
+   */
+  private mayBeStarved(nowMs: number): boolean {
+    if (nowMs >= Math.min(this.overloadedUntilMs, this.lease.overAtMs + timings.overloadMs)) return false;
+    const { primary } = this.current;
+    return this.fresh(nowMs).some(({ name, recovering, streaming, follows }) =>
+      name === primary ? !recovering : streaming && follows === primary,
+    );
   }
 
   /** Continues a promotion, including one from before a restart of the database failover. */

@@ -31,9 +31,15 @@ export class Leadership {
     return nowMs >= this.promisedUntilMs;
   }
 
-  /** The store has confirmed the lease, or all others have promised. @param askedAtMs sending time of the request */
-  confirmed(askedAtMs: number): void {
-    this.activeUntilMs = Math.max(this.activeUntilMs, askedAtMs + leadershipTimings.leaseMs);
+  /**
+   * The store has confirmed the lease, or all others have promised.
+   *
+   * @param askedAtMs sending time of the request
+   * @param durationMs duration of the store's lease. A promise always has the default duration, because the promising
+   * instance may have other settings.
+   */
+  confirmed(askedAtMs: number, durationMs: number = leadershipTimings.leaseMs): void {
+    this.activeUntilMs = Math.max(this.activeUntilMs, askedAtMs + durationMs);
   }
 
   lost(): void {

@@ -13,23 +13,16 @@ import {
   readYourWritesStrategies,
   remoteTransports,
   synchronousModes,
-  type FailoverMode,
   type ProtocolName,
   type RemoteTransport,
-  type SynchronousMode,
 } from '#contract/choices.js';
 import type { PlannedCanaries } from '#contract/canaries.js';
 import { topologySchema, type Topology } from '#contract/control/schemas.js';
 import { cacheProtectionNames, type CacheProtection } from '#contract/control/settings.js';
 import type { Declarations } from '#contract/declarations.js';
 import type { ServiceName } from '#contract/service-names.js';
-import type {
-  Address,
-  ConsistencyConfig,
-  ContextConfigs,
-  DatabaseConfig,
-  DatabaseMember,
-} from '#database/config.js';
+import type { Address, ConsistencyConfig, ContextConfigs, DatabaseConfig } from '#database/config.js';
+import type { DatabaseFailoverConfig } from './database-failover-config.js';
 import { clusterName, contextsSchema, databaseUrl, readDatabases, serversSchema } from './database-config.js';
 import type { StoreAccess } from '../store/store-client.js';
 import {
@@ -158,21 +151,7 @@ export interface RedisConfig {
   readonly caFile?: string | undefined;
 }
 
-export interface DatabaseFailoverConfig {
-  /** File with the epoch and its primary, which the database failover writes. */
-  readonly recordPath: string;
-  /**
-   * Addresses at which replicas reach each member as the primary; empty if they are the members' own
-   * addresses.
-   */
-  readonly replicationMembers: readonly DatabaseMember[];
-  readonly synchronous: SynchronousMode;
-  readonly failover: FailoverMode;
-  /** Factor from 1 to 3 for the primary's lease of 2.5 s, and for the timeouts derived from it. */
-  readonly patience: number;
-  /** Unsafe, for experiments: the lease ends by the primary's wall clock. */
-  readonly hasWallClockLease?: boolean;
-}
+export type { DatabaseFailoverConfig };
 
 const peers = z.string().transform((text, context) => {
   const map = new Map<ServiceName, string[]>();
@@ -212,6 +191,7 @@ const environmentSchema = z.object({
   TRISTATE_DATABASE_FAILOVER: z.enum(failoverModes).default('hot'),
   TRISTATE_DATABASE_LEASE: z.enum(['monotonic', 'wall-clock']).default('monotonic'),
   TRISTATE_DATABASE_PATIENCE: z.coerce.number().min(1).max(3).default(1),
+  TRISTATE_NODE_PATIENCE: z.coerce.number().min(1).max(10).default(1),
   TRISTATE_REPLICATION_MEMBERS: members.default([]),
   TRISTATE_CLUSTER_RECORD: z.string().min(1).optional(),
   TRISTATE_CONSISTENCY_DEFAULT: z.enum(consistencyLevels).default('read-your-writes'),
@@ -380,6 +360,7 @@ function databaseFailoverConfig(env: z.infer<typeof environmentSchema>): Databas
     failover: env.TRISTATE_DATABASE_FAILOVER,
     ...(env.TRISTATE_DATABASE_LEASE === 'wall-clock' && { hasWallClockLease: true }),
     patience: env.TRISTATE_DATABASE_PATIENCE,
+    nodePatience: env.TRISTATE_NODE_PATIENCE,
   };
 }
 

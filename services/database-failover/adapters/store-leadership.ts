@@ -10,21 +10,25 @@ import { Leadership, leadershipTimings } from '#protocols/failover/leadership.js
 import type { Logger } from '#service-kit/logging/logger.js';
 import type { StoreClient } from '#service-kit/store/store-client.js';
 
-const requestMs = 400;
+const baseRequestMs = 400;
 /**
- * The store counts as unavailable after this time without a response. Both instances must notice an outage well within
+ * The store counts as unavailable if a response is late by this time. Both instances must notice an outage well within
  * a lease, so neither waits for its request to time out.
  */
-const silenceMs = leadershipTimings.renewMs + 150;
+const maxLateMs = 150;
 /** Interval of requests for promises. The other instance refuses until it has noticed the outage too. */
 const promiseIntervalMs = 100;
-const leaseSeconds = leadershipTimings.leaseMs / 1_000;
 
 export interface LeadershipOptions {
   readonly store: StoreClient;
   /** HTTP address of this instance, HOST:PORT. */
   readonly address: string;
   readonly logger: Logger;
+  /**
+   * Factor for the lease, the interval of its renewals, and the timeout of each request. Default: 1. A larger factor
+   * tolerates a slower store, but delays the takeover after a crash of this instance.
+   */
+  readonly patience?: number;
   /** Whether every other instance has promised not to act for one lease. */
   readonly askOthers: () => Promise<boolean>;
   /** The clusters whose records the store keeps. Default: the shared one. */
@@ -68,8 +72,16 @@ export class StoreLeadership {
   /** Exists as long as the lease of its holder. The value is the holder's HTTP address. */
   private readonly leadershipKey: Buffer;
   private readonly clusters: readonly string[];
+  private readonly leaseMs: number;
+  private readonly renewMs: number;
+  private readonly requestMs: number;
 
   constructor(private readonly options: LeadershipOptions) {
+    // The store's leases last whole seconds.
+    const patience = Math.ceil(options.patience ?? 1);
+    this.leaseMs = leadershipTimings.leaseMs * patience;
+    this.renewMs = leadershipTimings.renewMs * patience;
+    this.requestMs = baseRequestMs * patience;
     this.folder = `${options.store.prefix}database-failover`;
     this.leadershipKey = Buffer.from(`${this.folder}/leadership`);
     this.clusters = options.clusters ?? [sharedCluster];
@@ -92,10 +104,13 @@ export class StoreLeadership {
 
   start(): void {
     const turn = async (): Promise<void> => {
+      const startedAtMs = performance.now();
       await this.turn().catch((error: unknown) =>
         this.options.logger.warn({ err: error }, 'the leadership could not be checked'),
       );
-      if (!this.isStopped) this.timer = setTimeout(() => void turn(), leadershipTimings.renewMs);
+      // After a failure, try the next member of the store soon, however long the lease is.
+      const pauseMs = this.storeRespondedAtMs >= startedAtMs ? this.renewMs : leadershipTimings.renewMs;
+      if (!this.isStopped) this.timer = setTimeout(() => void turn(), pauseMs);
     };
     void turn();
     this.promiseTimer = setInterval(() => {
@@ -116,7 +131,7 @@ export class StoreLeadership {
     if (held !== undefined) {
       const value = { key: this.leadershipKey, rangeEnd: Buffer.alloc(0), prevKv: false };
       const success = [{ request: { $case: 'requestDeleteRange' as const, value } }];
-      await store.transact({ compare: [this.isHolder(held.session)], success, failure: [] }, requestMs);
+      await store.transact({ compare: [this.isHolder(held.session)], success, failure: [] }, this.requestMs);
     }
     store.close();
   }
@@ -137,7 +152,7 @@ export class StoreLeadership {
         success: [{ request: { $case: 'requestPut', value: put } }],
         failure: [],
       },
-      requestMs,
+      this.requestMs,
     );
     if (result.outcome === 'success' && result.reply.succeeded) {
       this.recordRevisions.set(cluster, result.reply.header?.revision ?? 0n);
@@ -152,13 +167,15 @@ export class StoreLeadership {
   }
 
   private get reachesStore(): boolean {
-    return performance.now() - this.storeRespondedAtMs < silenceMs;
+    return performance.now() - this.storeRespondedAtMs < this.renewMs + maxLateMs;
   }
 
   /** Keeps this instance active while the store is unavailable. */
   private async askForPromises(): Promise<void> {
     if (this.reachesStore || !this.isActive()) return;
     const askedAtMs = performance.now();
+    // A promise is useless while the store's lease would outlast it.
+    if (this.leadership.isActive(askedAtMs + leadershipTimings.leaseMs)) return;
     if (await this.options.askOthers()) this.leadership.confirmed(askedAtMs);
   }
 
@@ -166,7 +183,7 @@ export class StoreLeadership {
     const askedAtMs = performance.now();
     const answer = await this.hold();
     if (answer !== 'no response') this.storeRespondedAtMs = performance.now();
-    if (answer === 'held') this.leadership.confirmed(askedAtMs);
+    if (answer === 'held') this.leadership.confirmed(askedAtMs, this.leaseMs);
     else if (answer === 'not held') this.lose();
     if (!this.leadership.isActive(performance.now())) this.hasBegun = false;
     // After an interruption the lease may still be there, and this instance begins again.
@@ -183,14 +200,14 @@ export class StoreLeadership {
   private async hold(): Promise<Answer> {
     const { store } = this.options;
     if (this.held !== undefined) {
-      const result = await store.keepAlive(this.held.lease, requestMs);
+      const result = await store.keepAlive(this.held.lease, this.requestMs);
       if (result.outcome === 'timeout') return 'no response';
       return result.outcome === 'success' && result.reply.TTL > 0n ? 'held' : 'not held';
     }
     const { followedRevision } = this;
     this.followedRevision = undefined;
     if (followedRevision !== undefined) {
-      const result = await store.revision(requestMs);
+      const result = await store.revision(this.requestMs);
       if (result.outcome === 'timeout') return 'no response';
       if (result.outcome === 'success' && result.reply === followedRevision) {
         this.followedRevision = followedRevision;
@@ -210,7 +227,8 @@ export class StoreLeadership {
     }
     if (holder.lease === this.attempted) {
       this.held = { lease: holder.lease, session: holder.createRevision };
-      return 'held';
+      // This lease was granted in an earlier turn, and may be about to expire. Only a renewal proves its duration.
+      return this.hold();
     }
     this.activeAddress = holder.value.toString();
     for (const [cluster, record] of records)
@@ -221,7 +239,7 @@ export class StoreLeadership {
 
   private async take(): Promise<Answer> {
     const { store, address, logger } = this.options;
-    const granted = await store.grant(leaseSeconds, requestMs);
+    const granted = await store.grant(this.leaseMs / 1_000, this.requestMs);
     if (granted.outcome !== 'success') return granted.outcome === 'timeout' ? 'no response' : 'not held';
     const lease = granted.reply.ID;
     this.attempted = lease;
@@ -232,7 +250,7 @@ export class StoreLeadership {
     });
     const result = await store.transact(
       { compare: [absent], success: [{ request: { $case: 'requestPut', value: put } }], failure: [] },
-      requestMs,
+      this.requestMs,
     );
     if (result.outcome === 'timeout') return 'no response';
     if (result.outcome === 'failure' || !result.reply.succeeded) return 'not held';
@@ -274,7 +292,7 @@ export class StoreLeadership {
   /** Undefined without a response. */
   private async read(): Promise<StoredKeys | undefined> {
     const range = { key: Buffer.from(`${this.folder}/`), rangeEnd: Buffer.from(`${this.folder}0`) };
-    const result = await this.options.store.range(range, requestMs);
+    const result = await this.options.store.range(range, this.requestMs);
     if (result.outcome !== 'success') return undefined;
     const find = (key: Buffer): KeyValue | undefined => result.reply.kvs.find((one) => one.key.equals(key));
     return {

@@ -18,7 +18,7 @@ import { judge, lagMsOf, leaseStateOf, type Judgement, type ServerStatus } from 
 import { endOfEpoch } from './timelines.js';
 import { waitForStart } from './wait-for-start.js';
 
-/** Interval of the probes while requests read replicas, or while writes wait for a replica. */
+/** Interval of the probes of the primary, and of the replicas while requests read them. */
 const beatMs = 250;
 /** Interval for the replicas at other times. A lost connection reports a crash at once. */
 const idleBeatMs = 1_000;
@@ -185,7 +185,7 @@ export class ClusterMonitor implements PrimarySource, Members {
   private goOnBeating(): void {
     this.beat();
     if (this.refusal() !== undefined) this.pauseMs = urgentBeatMs;
-    else this.pauseMs = this.isRead || this.synchronous !== 'none' ? beatMs : idleBeatMs;
+    else this.pauseMs = this.isRead ? beatMs : idleBeatMs;
     this.isRead = false;
     this.beatAfter(untilSharedBeatMs(Date.now(), this.pauseMs));
   }

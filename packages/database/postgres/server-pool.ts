@@ -4,6 +4,7 @@ import type { Logger } from 'pino';
 import type { DatabaseMetrics } from '../database-metrics.js';
 import { newPool } from './connect.js';
 import { connectionOptions } from './connection-options.js';
+import { paceConnections } from './pace-connections.js';
 import { queryPair } from './query-pair.js';
 import type { ServerKind } from './session-settings.js';
 import { SilentConnections, socketOf } from './silent-connections.js';
@@ -90,6 +91,7 @@ export class ServerPool {
         idle_in_transaction_session_timeout: idleInTransactionTimeoutMs,
       },
     });
+    paceConnections(this.pool);
     const silent = new SilentConnections(this.busy, maxSilenceMs, (connections) =>
       logger.warn({ server, connections }, 'the database does not respond; its connections are replaced'),
     );

@@ -3,7 +3,7 @@ import { LeaseWatch } from '#protocols/failover/lease-watch.js';
 import type { DatabaseMember } from '../config.js';
 import { newClient } from './connect.js';
 import { connectionOptions } from './connection-options.js';
-import { cancelText } from './long-waits.js';
+import { LongWaitCheck } from './long-waits.js';
 import { parseLsn } from './position.js';
 import { destroySocket } from './server-pool.js';
 import type { Lease, ProbedPosition, ServerStatus } from './server-status.js';
@@ -16,6 +16,13 @@ const answerTimeoutMs = 2_000;
  * time on abandoned connections.
  */
 const connectTimeoutMs = { first: 1_000, max: 8_000 };
+/**
+ * Probes are frequent while no server accepts writes, which would prolong an overload. So the interval between two
+ * attempts is at least this multiple of the first attempt's duration, up to `maxRestMs`.
+ */
+const restFactor = 10;
+/** The limit for queries is below the regular interval, on which the lease depends. */
+const maxRestMs = { query: 150, failedConnection: 1_000 };
 const undefinedTable = '42P01';
 /** Positions of a primary that are remembered: about two minutes. A replica with a larger lag has no known bound. */
 const maxPositions = 512;
@@ -67,7 +74,9 @@ export class ServerProbe {
   private isConnected = false;
   private connectTimeoutMs = connectTimeoutMs.first;
   private closed = false;
+  private restsUntilMs = Number.NEGATIVE_INFINITY;
   private readonly watch = new LeaseWatch();
+  private readonly longWaits = new LongWaitCheck();
   private readonly positions: ProbedPosition[] = [];
   private latestLease: Lease | undefined;
   /** Whether a database failover of an earlier release has renewed the lease, without counting. */
@@ -75,9 +84,9 @@ export class ServerProbe {
 
   constructor(private readonly parts: ServerProbeParts) {}
 
-  /** Sends a probe, unless one is in flight. */
+  /** Sends a probe, unless a probe is in flight, or the previous attempt was slow and recent. */
   beat(): void {
-    if (this.closed) return;
+    if (this.closed || performance.now() < this.restsUntilMs) return;
     if (this.client === undefined) {
       void this.connect();
       return;
@@ -107,9 +116,11 @@ export class ServerProbe {
     this.askedAtMs = undefined;
     client.on('error', () => this.drop(client, 'silent'));
     client.on('end', () => this.drop(client, 'silent'));
+    const startedAtMs = performance.now();
     try {
       await client.connect();
     } catch (error) {
+      this.rest(startedAtMs, maxRestMs.failedConnection);
       if (isTimeout(error)) this.connectTimeoutMs = Math.min(2 * this.connectTimeoutMs, connectTimeoutMs.max);
       this.drop(client, isRefusal(error) ? 'refused' : 'silent');
       return;
@@ -130,10 +141,11 @@ export class ServerProbe {
         values: [this.parts.knownEpoch()],
       });
       if (this.client !== client) return;
+      this.rest(sentAtMs, maxRestMs.query);
       const [row] = rows;
       if (row !== undefined) this.reportStatus(row, sentAtMs);
       if (row?.in_recovery === false && row.epoch !== null && row.synchronous !== 'none')
-        await client.query(cancelText);
+        await this.longWaits.runIfDue(client);
     } catch (error) {
       if (this.client !== client) return;
       // A server that responds with an error may, for example, have no lease yet.
@@ -142,6 +154,10 @@ export class ServerProbe {
       else this.drop(client, 'silent');
     }
     if (this.client === client) this.askedAtMs = undefined;
+  }
+
+  private rest(startedAtMs: number, maxMs: number): void {
+    this.restsUntilMs = startedAtMs + Math.min(maxMs, restFactor * (performance.now() - startedAtMs));
   }
 
   /** The response may have arrived while this process was busy. It is read before this callback runs. */
@@ -194,8 +210,10 @@ export class ServerProbe {
     this.isConnected = false;
     destroySocket(client);
     this.parts.lost(why);
+    if (!wasConnected) return;
     // A new connection shows at once whether the server is up.
-    if (wasConnected) setImmediate(() => this.beat());
+    this.restsUntilMs = Number.NEGATIVE_INFINITY;
+    setImmediate(() => this.beat());
   }
 }
 

@@ -8,6 +8,7 @@ import { renderFrontDoor, type FrontDoor } from '#nginx/front-door.js';
 import { servicesUnderPressure } from '#nginx/limits.js';
 import { PressureFiles } from '#nginx/pressure-files.js';
 import { followView } from '#nginx/upstreams-of-view.js';
+import { RefreshSchedule } from './domain/refresh-schedule.js';
 import { withAddresses } from './domain/with-addresses.js';
 import { ConfigurationFile } from './adapters/configuration-file.js';
 import { Names } from './adapters/names.js';
@@ -36,8 +37,10 @@ async function follow(config: FrontDoorConfig): Promise<void> {
   };
   let view: View | undefined;
   let inForce = '';
+  let watcher: ViewWatcher | undefined;
+  const schedule = new RefreshSchedule();
   if (config.controlPlane !== undefined && !config.once) {
-    const watcher = new ViewWatcher({
+    watcher = new ViewWatcher({
       ...config.controlPlane,
       // The latest view stays in use while the control plane is unavailable.
       onView: (told) => {
@@ -59,7 +62,8 @@ async function follow(config: FrontDoorConfig): Promise<void> {
     }
     pressure.update(servicesUnderPressure(door));
     if (config.once) return;
-    await delay(lookEveryMs);
+    do await delay(lookEveryMs);
+    while (!schedule.takeTurn(watcher?.currentStamp, performance.now()));
   }
 }
 

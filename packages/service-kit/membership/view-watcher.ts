@@ -22,13 +22,20 @@ interface WatcherOptions {
 export class ViewWatcher {
   private readonly ending = new AbortController();
   private known = '';
+  private isConnected = false;
 
   constructor(private readonly options: WatcherOptions) {}
+
+  /** Epoch and version of the latest view, or undefined if the latest request has failed. */
+  get currentStamp(): string | undefined {
+    return this.isConnected ? this.known : undefined;
+  }
 
   async run(): Promise<void> {
     const { signal } = this.ending;
     while (!signal.aborted) {
       const view = await this.fetchView();
+      this.isConnected = view !== undefined;
       if (view === undefined) await delay(retryMs, undefined, { signal }).catch(() => undefined);
       else {
         this.known = `${view.epoch}.${view.version}`;

@@ -252,7 +252,7 @@ machines:
   # auto: the kernel's quota where it is allowed.
   method: auto
 
-# Only the chart uses the values below; the local launcher ignores them.
+# Only the chart uses the values below, except that the local launcher also reads `monitoring`.
 
 image:
   repository: tristate
@@ -304,18 +304,23 @@ pods:
   # removal.
   preStopSeconds: 5
   terminationGracePeriodSeconds: 30
+  # Tolerance for nodes that starting pods or a build can saturate, from 1 to 10. It is the lease of the active database
+  # failover in seconds, and a factor for the store's timeouts. Above 1, a primary that is slow but connected also gets
+  # more time. The price: if the active database failover crashes, orders pause for about `patience` minus 1 seconds.
+  patience: 4
   # User and group ids. fixed: those of the images. platform: none, so that the platform assigns them. auto: platform on
   # OpenShift, unless the release already runs with fixed ids.
   userIds: auto
   # Timing of the probes, as in Kubernetes. A pod that does not respond to `liveness` is restarted. null or
-  # {enabled: false} removes a probe.
+  # {enabled: false} removes a probe. The limits are long, because a restart makes an overloaded node even slower.
   probes:
-    startup: { periodSeconds: 2, timeoutSeconds: 3, failureThreshold: 90 }
-    liveness: { periodSeconds: 10, timeoutSeconds: 3, failureThreshold: 3 }
+    startup: { periodSeconds: 2, timeoutSeconds: 3, failureThreshold: 300 }
+    liveness: { periodSeconds: 10, timeoutSeconds: 10, failureThreshold: 6 }
     readiness: { periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 3 }
   # Other settings for single workloads, for example {redis: {nodeSelector: {disk: ssd}}}.
   overrides:
     # A replica copies all data before its first start. A restart of a busy server costs more than patience.
+    # With replicas, the readiness probe runs at most every 10 s, unless its periodSeconds is set here.
     postgres:
       probes:
         startup: { failureThreshold: 300 }

@@ -36,6 +36,8 @@ readonly clone_after_seconds=3
 # Status of `read_record`.
 readonly record_is_lost=2
 export PGPASSFILE=$scratch/replicator.pgpass PGCONNECT_TIMEOUT=3 LC_ALL=C TZ=UTC
+# Prefer the programs beside `postgres` to Debian's Perl wrappers in /usr/bin, which need far more CPU time.
+PATH=$(dirname "$(command -v postgres)"):$PATH
 
 server=''
 stopping=''
@@ -74,9 +76,9 @@ executed_order() { cat "$folder/clone-order" 2>/dev/null || echo 0; }
 ask_failover() {
   timeout "$1" bash -c '
     exec 3<>"/dev/tcp/${1%:*}/${1##*:}" || exit 1
-    printf "%s /control/database/%s HTTP/1.0\r\nAuthorization: Bearer %s\r\n" "$3" "$4" "$(cat "$2")" >&3
+    printf "%s /control/database/%s HTTP/1.0\r\nAuthorization: Bearer %s\r\n" "$3" "$4" "$(<"$2")" >&3
     printf "Content-Type: application/json\r\nContent-Length: %s\r\n\r\n%s" "${#5}" "$5" >&3
-    cat <&3' _ "$DATABASE_FAILOVER" "$admin_token" "$2" "$3" "${4-}" 2>/dev/null | tr -d '\r'
+    exec tr -d "\r" <&3' _ "$DATABASE_FAILOVER" "$admin_token" "$2" "$3" "${4-}" 2>/dev/null
 }
 
 # Succeeds if there is a valid record. An epoch older than the known one means that the database failover has
@@ -97,8 +99,8 @@ read_record() {
     esac
   done <<<"$answer"
   [[ $epoch =~ ^[0-9]+$ && $clone_order =~ ^[0-9]+$ && -n $primary && -n $mode ]] || return 1
-  local known
-  known=$(cat "$volume/epoch" 2>/dev/null || echo 0)
+  local known=0
+  [ ! -s "$volume/epoch" ] || read -r known <"$volume/epoch"
   if ((epoch < known)); then
     complain "the database failover reports epoch $epoch after epoch $known: it has lost its record"
     return "$record_is_lost"
@@ -333,8 +335,8 @@ run_server() {
       say 'accepts no new connections, and is killed'
       kill -KILL "$server"
     fi
-    # A signal interrupts this wait.
-    sleep 2 &
+    # Each round starts several programs, so rounds are rarer while the server works. A signal interrupts this wait.
+    sleep $((failed_probes > 0 || SECONDS - began < long_life_seconds ? 2 : 4)) &
     wait -n "$server" $!
   done
   wait "$server"

@@ -165,6 +165,7 @@ Environment of a process, in the order of tools/launcher/services.ts; a test com
 {{- $plain = append $plain (list "TRISTATE_DATABASE_SYNCHRONOUS" $values.postgres.synchronous) -}}
 {{- $plain = append $plain (list "TRISTATE_DATABASE_FAILOVER" $values.postgres.failover) -}}
 {{- $plain = append $plain (list "TRISTATE_DATABASE_PATIENCE" ($values.postgres.patience | toString)) -}}
+{{- $plain = append $plain (list "TRISTATE_NODE_PATIENCE" ($values.pods.patience | toString)) -}}
 {{- end -}}
 {{- range $plain }}
 - name: {{ index . 0 }}

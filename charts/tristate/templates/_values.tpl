@@ -33,6 +33,11 @@ no order among them.
 {{- $_ := set $settings (printf "%s-canary" $service) (mergeOverwrite (deepCopy (get $settings $service)) (get $pods.overrides (printf "%s-canary" $service) | default dict)) -}}
 {{- end -}}
 {{- end -}}
+{{- /* An exec probe is expensive, and no traffic depends on the readiness of a server with replicas. */ -}}
+{{- if and (include "tristate.isReplicated" .) (not (dig "postgres" "probes" "readiness" "periodSeconds" 0 $pods.overrides)) -}}
+{{- $period := max 10 (dig "probes" "readiness" "periodSeconds" 0 $settings.postgres) -}}
+{{- $_ := set $settings "postgres" (mergeOverwrite (deepCopy $settings.postgres) (dict "probes" (dict "readiness" (dict "periodSeconds" $period)))) -}}
+{{- end -}}
 {{- range $component := without (keys .clusters) "postgres" -}}
 {{- $_ := set $settings $component (mergeOverwrite (deepCopy $settings.postgres) (get $pods.overrides $component | default dict)) -}}
 {{- end -}}

@@ -70,6 +70,7 @@ spec:
           ports:
             - name: http
               containerPort: 8080
+          {{- include "tristate.probe" (list $context "startup" "httpGet: { path: /healthz, port: http }") | nindent 10 }}
           {{- include "tristate.probe" (list $context "liveness" "httpGet: { path: /healthz, port: http }") | nindent 10 }}
           {{- include "tristate.probe" (list $context "readiness" "httpGet: { path: /healthz, port: http }") | nindent 10 }}
           lifecycle:

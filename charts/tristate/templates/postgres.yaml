@@ -110,11 +110,19 @@ spec:
           ports:
             - name: postgres
               containerPort: 5432
+          {{- /*
+          The pg_isready on the PATH is a Perl wrapper, which needs seven times the CPU time of the program beside `postgres`.
+          A single server keeps the wrapper, because a changed pod restarts, and loses its data if it has no volume.
+          */}}
+          {{- $isReady := "exec: { command: [pg_isready, -q, -h, /tmp] }" }}
+          {{- if include "tristate.isReplicated" . }}
+          {{- $isReady = `exec: { command: [sh, -c, 'server=$(command -v postgres); PATH=${server%/*}:$PATH; exec pg_isready -q -h /tmp'] }` }}
+          {{- end }}
           # Cloning a replica takes time, and a primary may wait for the promotion of another server.
-          {{- include "tristate.probe" (list $context "startup" "exec: { command: [pg_isready, -q, -h, /tmp] }") | nindent 10 }}
+          {{- include "tristate.probe" (list $context "startup" $isReady) | nindent 10 }}
           # Restarts a server only if it runs and does not respond.
           {{- include "tristate.probe" (list $context "liveness" "tcpSocket: { port: postgres }") | nindent 10 }}
-          {{- include "tristate.probe" (list $context "readiness" "exec: { command: [pg_isready, -q, -h, /tmp] }") | nindent 10 }}
+          {{- include "tristate.probe" (list $context "readiness" $isReady) | nindent 10 }}
           {{- if include "tristate.isReplicated" . }}
           # A planned stop hands over first, so that less time passes without a primary than after a crash.
           lifecycle:

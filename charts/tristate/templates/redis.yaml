@@ -68,8 +68,10 @@ spec:
           ports:
             - name: redis
               containerPort: 6379
+          {{- include "tristate.probe" (list $context "startup" "tcpSocket: { port: redis }") | nindent 10 }}
           {{- include "tristate.probe" (list $context "liveness" "tcpSocket: { port: redis }") | nindent 10 }}
-          {{- include "tristate.probe" (list $context "readiness" "exec: { command: [redis-cli, ping] }") | nindent 10 }}
+          # This Redis loads no data, so it is ready once it listens. An exec probe would cost more CPU than Redis itself.
+          {{- include "tristate.probe" (list $context "readiness" "tcpSocket: { port: redis }") | nindent 10 }}
           resources:
             {{- include "tristate.machineResources" (dict "root" $ "machine" "redis" "resources" .Values.resources.redis) | nindent 12 }}
           securityContext:

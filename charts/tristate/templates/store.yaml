@@ -73,7 +73,7 @@ spec:
             - --password-file=/run/tristate/secrets/admin-token
             - --max-mb=64
             - --keep-revisions=1000
-            - --election-ms={{ mulf 300 .Values.postgres.patience | int }}
+            - --election-ms={{ mulf 300 (maxf .Values.postgres.patience .Values.pods.patience) | int }}
             - --log-level={{ .Values.log.level }}
           env:
             - name: NODE_ENV

@@ -120,6 +120,25 @@ describe('a primary, its replicas and two instances of the database failover wit
     expect(found).toBe(true);
   });
 
+  it("keeps its invariants with the chart's patience on a machine that always seems overloaded", () => {
+    class Overloaded extends Failover<Memory> {
+      override decide(nowMs: number): Decision<Memory> {
+        this.overloaded(nowMs);
+        return super.decide(nowMs);
+      }
+    }
+    let promotions = 0;
+    for (const seed of seeds) {
+      const newFailover: FailoverRun['newFailover'] = (...args) => new Overloaded(...args);
+      const run = { seed, synchronous: 'flush', faults: true, storeLeaseMs: 4_000, newFailover } as const;
+      const outcome = runFailover(run);
+      expect(tellOf(run, outcome)).toBe('');
+      expect(outcome.lost).toBe(0);
+      promotions += outcome.promotions;
+    }
+    expect(promotions).toBeGreaterThan(0);
+  });
+
   it('never replaces a primary because of slow responses', () => {
     for (const seed of seeds.slice(0, 10)) {
       const { promotions, broken } = runFailover({ seed, synchronous: 'none', faults: false });

@@ -137,6 +137,36 @@ describe('a failover', () => {
     });
   });
 
+  describe('after a sign of an overload', () => {
+    beforeEach(() => {
+      watched.pass(1_000);
+      watched.failover.overloaded(watched.nowMs);
+    });
+
+    test.each<[string, Partial<Seen> | undefined]>([
+      ['is silent', undefined],
+      ['responds, but cannot write its lease', {}],
+      ['accepts no new connections', { refusesConnections: true }],
+    ])('waits for a connected primary that %s, but not for ever', (_, state) => {
+      watched.says('a', state);
+      expect(watched.pass(timings.overloadMs - 100, false)).toMatchObject({ kind: 'act', renew: true });
+      watched.failover.overloaded(Number.POSITIVE_INFINITY);
+      expect(watched.pass(2 * leaseMs, false)).toMatchObject({ memory: { epoch: 2 } });
+    });
+
+    test('replaces a crashed primary as soon as its lease is over', () => {
+      watched.says('a', undefined);
+      for (const name of ['b', 'c']) watched.says(name, { streaming: false });
+      expect(watched.pass(leaseMs + marginMs, false)).toMatchObject({ memory: { epoch: 2 } });
+    });
+
+    test('does not delay a hand-over', () => {
+      watched.failover.order(undefined, watched.nowMs);
+      watched.says('a', { readOnly: true });
+      expect(watched.pass(leaseMs + marginMs)).toMatchObject({ why: 'by command' });
+    });
+  });
+
   test('does not happen if the primary is silent for less than its lease', () => {
     watched.pass(1_000);
     watched.says('a', undefined);

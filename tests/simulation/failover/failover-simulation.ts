@@ -19,6 +19,8 @@ export interface FailoverRun {
   readonly recordLostAfterMs?: number;
   /** Default: counted. */
   readonly leaseRule?: LeaseRule;
+  /** Duration of the active instance's lease in the store. Default: as long as a promise. */
+  readonly storeLeaseMs?: number;
   /** Faulty implementation, for tests that must find its bug. */
   readonly newFailover?: FailoverWorld['newFailover'];
   readonly newLeadership?: (nowMs: number) => Leadership;
@@ -94,7 +96,7 @@ class FailoverSimulation {
       acknowledged: (id: number) => void this.acknowledged.add(id),
     };
     this.services = ['order', 'account'].map((name) => new SimulatedService(name, world));
-    this.store = new SimulatedStore(this.disk, now);
+    this.store = new SimulatedStore(this.disk, now, options.storeLeaseMs);
     this.instances = ['failover-1', 'failover-2'].map((name) => this.newInstance(name));
   }
 

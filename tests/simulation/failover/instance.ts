@@ -75,7 +75,7 @@ export class SimulatedInstance {
       mail,
       () => (this.reachesStore ? store.hold(this.name, mayTake) : undefined),
       (answer) => {
-        if (answer === 'held') this.leadership.confirmed(askedAtMs);
+        if (answer === 'held') this.leadership.confirmed(askedAtMs, store.leaseMs);
         else if (answer === 'not held') this.leadership.lost();
         else if (this.isActive) this.askForPromises();
       },

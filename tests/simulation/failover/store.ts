@@ -10,6 +10,7 @@ export class SimulatedStore {
   constructor(
     private readonly disk: { memory: Memory },
     private readonly nowMs: () => number,
+    readonly leaseMs: number = leadershipTimings.leaseMs,
   ) {}
 
   /** Renews the lease of the holder, or takes a free one. */
@@ -17,7 +18,7 @@ export class SimulatedStore {
     if (this.nowMs() >= this.expiresAtMs) this.holder = undefined;
     if (this.holder === undefined && mayTake) this.holder = instance;
     if (this.holder !== instance) return 'not held';
-    this.expiresAtMs = this.nowMs() + leadershipTimings.leaseMs;
+    this.expiresAtMs = this.nowMs() + this.leaseMs;
     return 'held';
   }
 
@@ -31,6 +32,6 @@ export class SimulatedStore {
   /** After an election in the store, each lease begins again. */
   returns(): void {
     this.isAvailable = true;
-    this.expiresAtMs = this.nowMs() + leadershipTimings.leaseMs;
+    this.expiresAtMs = this.nowMs() + this.leaseMs;
   }
 }

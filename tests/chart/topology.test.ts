@@ -89,6 +89,8 @@ const localOnly = [
 const podOnly = [
   // A store on one machine listens on loopback, and needs no login.
   'TRISTATE_STORE_PASSWORD_FILE',
+  // Only pods share a node's CPU by their small requests. The golden files have the value.
+  'TRISTATE_NODE_PATIENCE',
   'POD_INDEX',
   'POD_NAME',
   'POD_IP',

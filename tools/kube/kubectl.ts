@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import type { z } from 'zod';
 import { errorCode } from '#client/error-code.js';
 import { Failure } from '#client/failure.js';
+import { explainKubectlError } from './kubectl-errors.js';
 
 /** A cluster may respond slowly, but not for so long. A command that waits has its own limit. */
 const timeoutMs = 30_000;
@@ -24,7 +25,7 @@ export class Kubectl {
       const options = { timeout: limitMs, maxBuffer: maxOutputBytes };
       const { stdin } = execFile('kubectl', this.arguments(args), options, (error, stdout, stderr) => {
         if (error === null) resolve(stdout);
-        else reject(failureOf(error, args[0] ?? '', stderr, limitMs));
+        else reject(failureOf(error, args[0] ?? '', stderr, limitMs, this.namespace));
       });
       // The callback reports a kubectl that has ended early.
       stdin?.on('error', () => undefined).end(input);
@@ -39,12 +40,15 @@ export class Kubectl {
   }
 }
 
-function failureOf(error: Error, verb: string, stderr: string, limitMs: number): Failure {
+function failureOf(error: Error, verb: string, stderr: string, limitMs: number, namespace?: string): Failure {
   if (errorCode(error) === 'ENOENT')
     return new Failure(
       'kubectl is missing. Install it, and select your cluster: kubectl config use-context NAME.',
     );
   const { killed = false } = error as { killed?: boolean };
   const reason = killed ? `the cluster has not responded for ${limitMs / 1_000} s` : stderr.trim();
-  return new Failure(`\`kubectl ${verb}\` failed: ${reason || error.message}`, { cause: error });
+  return new Failure(
+    `\`kubectl ${verb}\` failed: ${explainKubectlError(reason, namespace) || error.message}`,
+    { cause: error },
+  );
 }

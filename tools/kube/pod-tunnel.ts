@@ -4,6 +4,7 @@ import { connect as connectHttp2, type ClientHttp2Session, type Http2Stream } fr
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Failure } from '#client/failure.js';
+import { explainKubectlError } from './kubectl-errors.js';
 import type { Kubectl } from './kubectl.js';
 
 const startTimeoutMs = 20_000;
@@ -111,8 +112,9 @@ export class PodTunnel {
     session.on('error', () => undefined).setTimeout(startTimeoutMs, () => child.kill());
     session.once('close', () => child.kill());
     const ended = once(child, 'close').then(() => {
+      const explain = (text: string): string => explainKubectlError(text, this.kubectl.namespace);
       throw new Failure(
-        `Cannot reach the service ${this.service}: ${errors.trim() || 'the cluster does not respond'}`,
+        `Cannot reach the service ${this.service}: ${explain(errors) || explain('the cluster does not respond')}`,
       );
     });
     await Promise.race([new Promise((ready) => session.once('remoteSettings', ready)), ended]);

@@ -1,4 +1,5 @@
 import { Failure } from '#client/failure.js';
+import { explainKubectlError } from '#kube/kubectl-errors.js';
 import { LoadJob } from '#kube/load-job.js';
 import type { Release } from '#kube/release.js';
 import type { LoadPlan } from '#load/load-plan.js';
@@ -26,6 +27,7 @@ export function loadInCluster(
 ): typeof runLoad {
   if (!Number.isInteger(pods) || pods < 1 || pods > maxPods)
     throw new Failure(`A load in the cluster needs 1 to ${maxPods} pods.`);
+  const explain = (errors: string): string => explainKubectlError(errors, release.address.split('/')[0]);
   return async (asked: LoadPlan, options?: RunOptions): Promise<LoadResult> => {
     const signal = options?.signal;
     const job = await LoadJob.describe(release.address);
@@ -43,7 +45,7 @@ export function loadInCluster(
         job.create(pods, asked.warmUpMs + asked.durationMs + maxRequestMs(asked.timeoutMs, asked.retry)),
       );
       for (const pod of await job.waitForPods(pods, signal))
-        senders.push(new PodSender(pod, job.exec(pod, senderCommand), options?.onEviction));
+        senders.push(new PodSender(pod, job.exec(pod, senderCommand), options?.onEviction, explain));
       await Promise.all(senders.map((sender) => sender.prepare(job.shopUrl)));
       const start: StartWorker = (plan, onMessage) => {
         const sender = senders[plan.worker];

@@ -27,6 +27,8 @@ export class PodSender {
     private readonly pod: string,
     private readonly exec: ChildProcessWithoutNullStreams,
     private readonly onEviction?: () => void,
+    /** Turns the error output of `exec` into a message for the user. */
+    private readonly explain = (errors: string): string => errors.trim(),
   ) {
     this.lines = createInterface({ input: exec.stdout })[Symbol.asyncIterator]();
     this.closed = new Promise((resolve) => exec.once('close', () => resolve()));
@@ -100,7 +102,7 @@ export class PodSender {
       // The output has ended, perhaps within a line.
       this.close();
       await this.closed;
-      const reason = this.errors.trim() || 'the connection to it has ended';
+      const reason = this.explain(this.errors) || 'the connection to it has ended';
       throw new Failure(`The load of the pod ${this.pod} ended early: ${reason}`);
     }
   }

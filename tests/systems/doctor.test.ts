@@ -107,12 +107,12 @@ describe('a new state folder', () => {
 });
 
 describe('with --kube', () => {
-  const node = (name: string, spec = {}): object => ({
-    metadata: { name },
+  const node = (name: string, spec = {}, bootID = name, labels = {}): object => ({
+    metadata: { name, labels },
     spec,
     status: {
       allocatable: { cpu: '2', memory: '4194304Ki', pods: '110' },
-      nodeInfo: { kubeletVersion: 'v1.34.0' },
+      nodeInfo: { kubeletVersion: 'v1.34.0', bootID },
     },
   });
   const containers = (cpu: string, memory = '290Mi'): object[] => [
@@ -152,6 +152,32 @@ describe('with --kube', () => {
       'cluster CPU': expect.stringMatching(/^550m free.*helm install/),
       'cluster memory': expect.stringMatching(/^0\.9 GiB free/),
     });
+  });
+
+  it('counts a machine once, however many nodes it runs', () => {
+    const pods = [pod({ containers: containers('1500m', '3Gi') })];
+    imitateCluster([node('one'), node('two')], pods);
+    expect(problems('doctor --kube')).toEqual({});
+    write('bin/docker', '#!/bin/sh\necho /one 0 0; echo /two 0 0');
+    imitateCluster(
+      ['one', 'two'].map((name) => node(name, { providerID: `kind://docker/kind/${name}` }, 'same')),
+      pods,
+    );
+    expect(problems('doctor --kube')).toEqual({
+      'cluster CPU': expect.stringMatching(/^500m free \(Kubernetes assumes 2500m.*will start/),
+      'cluster memory': expect.stringMatching(/^1\.0 GiB free \(Kubernetes assumes 5\.0 GiB/),
+    });
+  });
+
+  it("respects the limits of minikube's container, if Docker runs it", () => {
+    imitateCluster([node('one', {}, 'boot', { 'minikube.k8s.io/name': 'one' })], [ofKind]);
+    write('bin/docker', `#!/bin/sh\necho "/$5" 1500000000 ${2 ** 30}`);
+    expect(problems('doctor --kube')).toEqual({
+      'cluster CPU': expect.stringMatching(/^550m free/),
+      'cluster memory': expect.stringMatching(/^0\.7 GiB free/),
+    });
+    write('bin/docker', '#!/bin/sh\necho No such container >&2; exit 1');
+    expect(problems('doctor --kube')).toEqual({});
   });
 
   it('judges the values that will be installed', async () => {

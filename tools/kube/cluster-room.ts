@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { Kubectl } from './kubectl.js';
+import { nodeOriginSchema, readContainerLimits } from './node-containers.js';
 
 /** Bounds of the default installation. A test compares them with the rendered chart. */
 export const chartNeeds = { version: '1.30', milliCpus: 900, memoryBytes: 1.6 * 2 ** 30, pods: 25 } as const;
@@ -15,6 +16,8 @@ export interface ClusterRoom {
   readonly versions: readonly string[];
   /** The total resources of those nodes, less the requests of their pods. */
   readonly free: Resources;
+  /** What the machines behind the nodes have left. It is less than `free` if nodes share a machine or have limits. */
+  readonly freeOnMachines: Resources;
   /** The total resource requests of the shop's own pods, including pending pods. */
   readonly installed: Resources;
 }
@@ -29,13 +32,15 @@ function readQuantity(text: string): number {
 const quantities = z.record(z.string(), z.coerce.string().transform(readQuantity)).default({});
 const resources = z.object({ requests: quantities }).optional();
 const containers = z.array(z.object({ resources, restartPolicy: z.string().optional() })).default([]);
-const nodeSchema = z.object({
-  metadata: z.object({ name: z.string() }),
-  spec: z.object({
+const nodeSchema = nodeOriginSchema.extend({
+  spec: nodeOriginSchema.shape.spec.extend({
     unschedulable: z.boolean().default(false),
     taints: z.array(z.object({ effect: z.string() })).default([]),
   }),
-  status: z.object({ allocatable: quantities, nodeInfo: z.object({ kubeletVersion: z.string() }) }),
+  status: z.object({
+    allocatable: quantities,
+    nodeInfo: z.object({ kubeletVersion: z.string(), bootID: z.string().default('') }),
+  }),
 });
 export const podSpecSchema = z.object({
   nodeName: z.string().optional(),
@@ -50,6 +55,7 @@ const podSchema = z.object({
   status: z.object({ phase: z.string() }),
 });
 
+type Node = z.output<typeof nodeSchema>;
 type Pod = z.output<typeof podSchema>;
 type PodSpec = Pod['spec'];
 
@@ -68,16 +74,36 @@ export async function readClusterRoom(release: string | undefined): Promise<Clus
   const pods = allPods.items.filter(({ status }) => !['Succeeded', 'Failed'].includes(status.phase));
   const others = pods.filter((pod) => names.has(pod.spec.nodeName ?? '') && !isOfShop(pod, release));
   const used = sumRequests(others.map(({ spec }) => spec));
-  const capacity = (name: string): number => sum(nodes.map(({ status }) => status.allocatable[name] ?? 0));
+  const lessUsed = (capacity: (name: 'cpu' | 'memory') => number): Resources => ({
+    milliCpus: Math.max(0, Math.round(capacity('cpu') * 1_000) - used.milliCpus),
+    memoryBytes: Math.max(0, capacity('memory') - used.memoryBytes),
+    pods: sum(allocatable(nodes, 'pods')) - used.pods,
+  });
+  const limits = await readContainerLimits(nodes);
+  // A node in a container reports the size of its whole machine, whatever the container's limit is.
+  const capacityOf = (machine: readonly Node[], name: 'cpu' | 'memory'): number =>
+    Math.min(
+      Math.max(...allocatable(machine, name)),
+      sum(machine.map(({ metadata }) => limits.get(metadata.name)?.[name] ?? Infinity)),
+    );
   return {
     versions: nodes.map(({ status }) => status.nodeInfo.kubeletVersion.replace(/^v/, '')),
-    free: {
-      milliCpus: Math.max(0, Math.round(capacity('cpu') * 1_000) - used.milliCpus),
-      memoryBytes: Math.max(0, capacity('memory') - used.memoryBytes),
-      pods: capacity('pods') - used.pods,
-    },
+    free: lessUsed((name) => sum(allocatable(nodes, name))),
+    freeOnMachines: lessUsed((name) =>
+      sum(groupByMachine(nodes).map((machine) => capacityOf(machine, name))),
+    ),
     installed: sumRequests(pods.filter((pod) => isOfShop(pod, release)).map(({ spec }) => spec)),
   };
+}
+
+function allocatable(nodes: readonly Node[], name: string): number[] {
+  return nodes.map(({ status }) => status.allocatable[name] ?? 0);
+}
+
+/** Nodes that run on the same kernel report the same boot id. */
+function groupByMachine(nodes: readonly Node[]): Node[][] {
+  const machineOf = ({ metadata, status }: Node): string => status.nodeInfo.bootID || metadata.name;
+  return [...new Set(nodes.map(machineOf))].map((id) => nodes.filter((node) => machineOf(node) === id));
 }
 
 export function sumRequests(pods: readonly PodSpec[]): Resources {

@@ -2,7 +2,7 @@ import { Failure } from '#client/failure.js';
 import { findProgram } from '#bootstrap/find-program.mjs';
 import { readChartNeeds } from '#kube/chart-needs.js';
 import { chartNeeds, readClusterRoom, type ClusterRoom, type Resources } from '#kube/cluster-room.js';
-import { failed, gibibytes, isAtLeast, passed, type Check } from './check.js';
+import { failed, gibibytes, isAtLeast, passed, warned, type Check } from './check.js';
 import { shellWord } from '#bootstrap/shell-word.mjs';
 import { chartFolder } from '#launcher/repository.js';
 import { findOverlay, type ValuesChoice } from '#launcher/topology.js';
@@ -31,7 +31,10 @@ export async function checkCluster(
   }
 }
 
-function judgeRoom({ versions, free, installed }: ClusterRoom, chosen: Resources | undefined): Check[] {
+function judgeRoom(
+  { versions, free, freeOnMachines, installed }: ClusterRoom,
+  chosen: Resources | undefined,
+): Check[] {
   if (versions.length === 0)
     return [
       failed(
@@ -50,10 +53,18 @@ function judgeRoom({ versions, free, installed }: ClusterRoom, chosen: Resources
   };
   const compare = (name: string, resource: keyof typeof free, show: (amount: number) => string): Check => {
     const [who, needs] = whatMustFit(resource);
-    const found = `${show(free[resource])} free; ${who} ${show(needs[resource])}`;
-    return free[resource] >= needs[resource]
+    const [real, assumed] = [show(freeOnMachines[resource]), show(free[resource])];
+    const note = real === assumed ? '' : ` (Kubernetes assumes ${assumed}, because the nodes are containers)`;
+    const found = `${real} free${note}; ${who} ${show(needs[resource])}`;
+    if (free[resource] < needs[resource])
+      return failed(name, `${found}. Enlarge the cluster, or install stage 1.`, smallest);
+    return freeOnMachines[resource] >= needs[resource]
       ? passed(name, found)
-      : failed(name, `${found}. Enlarge the cluster, or install stage 1.`, smallest);
+      : warned(
+          name,
+          `${found}. The pods will start, but may run short. Give Docker or minikube more, or install stage 1.`,
+          smallest,
+        );
   };
   return [
     old === undefined

@@ -52,7 +52,6 @@ export interface ContinuousLoadOptions {
  */
 export class ContinuousLoad {
   private readonly senders: Sender[] = [];
-  private readonly runs: Promise<unknown>[] = [];
   private readonly tally = new LoadTally();
   private readonly stopping = new AbortController();
   private beginsAtEpochMs: number | undefined;
@@ -86,8 +85,8 @@ export class ContinuousLoad {
     const senders = this.senders.filter(({ fromMs }) => fromMs < durationMs);
     const endOf = (index: number): number => senders[index + 1]?.fromMs ?? durationMs;
     await Promise.all(senders.map((sender, index) => this.retire(sender, endOf(index))));
+    // Kubernetes needs several seconds to remove a sender's Job. The command's cleanup waits for that.
     this.stop();
-    await Promise.allSettled(this.runs);
     const requests = senders.flatMap((sender, index) =>
       sender.requests.filter(({ dueMs }) => dueMs < endOf(index)).sort((a, b) => a.dueMs - b.dueMs),
     );
@@ -156,7 +155,7 @@ export class ContinuousLoad {
       };
       const plan = { ...this.plan, warmUpMs, durationMs: senderDurationMs };
       const run = this.options.send(plan, { signal, onStart, onMessage, onEviction: setState('evicted') });
-      this.runs.push(run.catch(reject).finally(setState('ended')));
+      void run.catch(reject).finally(setState('ended'));
     });
   }
 

@@ -6,6 +6,7 @@ import type {
   TrialPhase,
   TrialReport,
 } from '#contract/console/experiment.js';
+import { sampleCpu } from '#hosts/observe/cpu-use.js';
 import { withAnswer } from './answer.js';
 import { withCommandFailure } from './command-failure.js';
 import type { Experiment, Variant } from './file/experiment.js';
@@ -50,7 +51,8 @@ export async function runExperiment(
     command,
     settleMs: checksInvariants ? settleMs.forInvariants : settleMs.usual,
   };
-  const warning = await warnOfBusyMachine();
+  const cpu = await (shops.probeCpu ?? sampleCpu)();
+  const warning = warnOfBusyMachine(cpu);
   if (warning !== undefined) emit({ kind: 'notice', text: warning });
   await shops.prepare?.();
   const order = orderOfTrials(experiment.variants, rounds);
@@ -60,7 +62,8 @@ export async function runExperiment(
     emit({ kind: 'trial', number: done.length + 1, of: order.length, variant: variant.name, round });
     if (done.length === 0) search = await measureReference(experiment, shops, emit);
     const resolved = search === undefined ? variant : withCapacity(source, variant, search.capacity.rate);
-    const { report: trial, stage } = await runTrialIn(shops, resolved, options);
+    const recentCpu = done.length === 0 && search === undefined ? cpu : undefined;
+    const { report: trial, stage } = await runTrialIn(shops, resolved, { ...options, recentCpu });
     const inherited = variant.load.ofCapacity === undefined ? [] : (search?.doubts ?? []);
     // A starved trial says so itself.
     const doubts = trial.doubts.some(({ code }) => code === 'starved')

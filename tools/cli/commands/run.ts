@@ -16,6 +16,9 @@ import { OwnShops } from '#experiments/shop/own-shops.js';
 import { UnreadableFile } from '#input/text-file.js';
 import { withCleanup, type Cleanup } from '#hosts/cleanup.js';
 import { loadInCluster } from '#hosts/load/load-in-cluster.js';
+import { sampleCpu } from '#hosts/observe/cpu-use.js';
+import { newNodeCpuMeter } from '#kube/node-containers.js';
+import { findStateFolder } from '#launcher/state-folder.js';
 import { findShop } from '../find-shop.js';
 import { openHost } from '../open-host.js';
 import { addShopOptions, printJson, type ShopOptions } from '../options.js';
@@ -179,8 +182,14 @@ async function perform(
 async function openRunningShop(options: RunOptions, cleanup: Cleanup): Promise<ShopProvider> {
   const { release } = options;
   const target = release?.address ?? (await findShop(options)).url;
-  const host = await openHost(options, cleanup);
-  return new GivenShop(target, host, release && ((pods) => loadInCluster(release, pods, cleanup)));
+  const [host, measureCluster] = await Promise.all([
+    openHost(options, cleanup),
+    release && newNodeCpuMeter(),
+  ]);
+  const state = options.url === undefined ? findStateFolder(options.state) : undefined;
+  return new GivenShop(target, host, release && ((pods) => loadInCluster(release, pods, cleanup)), () =>
+    sampleCpu(state, measureCluster),
+  );
 }
 
 function describeCheck({ source, variants, rounds }: Experiment, { json, events }: RunOptions): void {

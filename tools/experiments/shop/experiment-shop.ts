@@ -1,5 +1,6 @@
 import type { Target } from '#hosts/disturbance.js';
 import type { LabHost } from '#hosts/lab-host.js';
+import type { CpuUse } from '#hosts/observe/cpu-use.js';
 import type { StateFolder } from '#launcher/state-folder.js';
 import type { runLoad } from '#load/run-load.js';
 import type { Experiment, Variant } from '../file/experiment.js';
@@ -26,12 +27,15 @@ export interface ExperimentShop {
   readonly state: StateFolder | undefined;
   /** Sends the load from pods of the shop's cluster. */
   readonly loadInCluster?: (pods: number) => typeof runLoad;
+  /** Only for a shop that runs already, whose machine is measured before and after the load instead of during it. */
+  readonly probeCpu?: () => Promise<CpuUse>;
 }
 
 /** Provides the shop of each trial. */
 export interface ShopProvider {
   /** Names a shop that runs already. */
   readonly target: string | undefined;
+  readonly probeCpu?: ExperimentShop['probeCpu'];
   /** Adds to the source of the experiment what its shops lack. Starts and changes nothing. @returns notices */
   check(experiment: Experiment): Promise<string[]>;
   /** Installs what the checked experiment needs on this machine. @throws Failure if that is impossible */

@@ -1,5 +1,6 @@
 import type { Target } from '#hosts/disturbance.js';
 import type { LabHost } from '#hosts/lab-host.js';
+import { sampleCpu, type CpuUse } from '#hosts/observe/cpu-use.js';
 import { leavesOf } from '#launcher/values/mapping.js';
 import type { Experiment, Variant } from '../file/experiment.js';
 import { checkOffers } from './check-offer.js';
@@ -11,6 +12,7 @@ export class GivenShop implements ShopProvider {
     readonly target: string,
     private readonly host: LabHost,
     private readonly loadInCluster?: ExperimentShop['loadInCluster'],
+    readonly probeCpu: () => Promise<CpuUse> = sampleCpu,
   ) {}
 
   async check(experiment: Experiment): Promise<string[]> {
@@ -46,9 +48,16 @@ export class GivenShop implements ShopProvider {
   }
 
   async open(): Promise<ExperimentShop> {
-    const { host, loadInCluster } = this;
+    const { host, loadInCluster, probeCpu } = this;
     const { stage } = await host.control.topology();
-    return { host, stage, otherUrls: [], state: undefined, ...(loadInCluster && { loadInCluster }) };
+    return {
+      host,
+      stage,
+      otherUrls: [],
+      state: undefined,
+      probeCpu,
+      ...(loadInCluster && { loadInCluster }),
+    };
   }
 
   /** The shop belongs to the user, so the next trial only waits until it has recovered. */

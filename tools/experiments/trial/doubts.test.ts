@@ -1,7 +1,8 @@
 import { expect, test } from '@jest/globals';
+import { withCluster } from '#hosts/observe/cpu-use.js';
 import { newCounts } from '#load/load-result.js';
 import { Histogram } from '#protocols/histogram.js';
-import { doubtsOfLoad } from './doubts.js';
+import { doubtsOfLoad, warnOfBusyMachine } from './doubts.js';
 
 const quiet = { cores: 2, idle: 1.5, loadTester: 0.1, shop: { monolith: 0.4 }, others: 0 };
 const starved = { ...quiet, idle: 0, others: 1.5 };
@@ -23,4 +24,16 @@ test.each([
   takeUpDelay.record(lateMs * 1_000);
   if (responses > 0) total.latency.record(1_000);
   expect(doubtsOfLoad({ takeUpDelay, total }, cpu).map(({ code }) => code)).toEqual(codes);
+});
+
+test.each([
+  ['an idle cluster', 1.1, 1, undefined, ['load-late']],
+  ['a cluster that fills the machine', 2, 2.1, undefined, ['load-late']],
+  ['a build beside the cluster', 2, 0.8, '1.2', ['starved', 'load-late']],
+])('other programs and the doubts of a late load, with %s', (_, busy, cluster, others, codes) => {
+  const use = withCluster({ cores: 2, idle: 2 - busy, loadTester: 0, shop: {}, others: busy }, cluster);
+  expect(warnOfBusyMachine(use)?.match(/take (\S+)/)[1]).toBe(others);
+  const load = { takeUpDelay: new Histogram(), total: newCounts() };
+  load.takeUpDelay.record(300_000);
+  expect(doubtsOfLoad(load, [], [use, use]).map(({ code }) => code)).toEqual(codes);
 });

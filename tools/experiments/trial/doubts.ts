@@ -1,4 +1,3 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import type { Doubt } from '#contract/console/experiment.js';
 import { isMachineFull } from '#contract/machines.js';
 import type { LoadClock } from '#hosts/load/beside-load.js';
@@ -28,32 +27,27 @@ export async function watchCpu({ state }: ExperimentShop, clock: LoadClock): Pro
   return samples;
 }
 
-/** A shop of the user may run on this machine, and would look like another program. So it is measured at rest. */
-export async function probeCpu({ state }: ExperimentShop): Promise<CpuUse[]> {
-  if (state !== undefined) return [];
-  const takeUse = newCpuMeter(undefined);
-  await delay(sampleMs);
-  return [takeUse()];
-}
-
-/** Returns a warning if other programs leave a shop too little CPU time. Call it before the first shop starts. */
-export async function warnOfBusyMachine(): Promise<string | undefined> {
-  const takeUse = newCpuMeter(undefined);
-  await delay(sampleMs);
-  const use = takeUse();
-  if (!isStarved({ ...use, idle: use.idle - coresOfTrial })) return undefined;
+/** Returns a warning if other programs leave a shop too little CPU time. @param use measured before the first trial */
+export function warnOfBusyMachine(use: CpuUse): string | undefined {
+  const available = Object.values(use.shop).reduce((sum, cores) => sum + cores, use.idle);
+  if (!isStarved({ ...use, idle: available - coresOfTrial })) return undefined;
   return (
     `This machine is busy: other programs take ${use.others.toFixed(1)} of its ${use.cores} cores. ` +
     'Counts and shares can still be decided, but expectations on times may end as undecided.'
   );
 }
 
-/** Reasons to distrust the figures. An overload that the load itself causes is none: it is the result. */
+/**
+ * Reasons to distrust the figures. An overload that the load itself causes is none: it is the result.
+ *
+ * @param cpuAtRest measured before and after the load, so it cannot show such an overload
+ */
 export function doubtsOfLoad(
   { takeUpDelay, total }: Pick<LoadResult, 'takeUpDelay' | 'total'>,
   cpu: readonly CpuUse[],
+  cpuAtRest: readonly CpuUse[] = [],
 ): Doubt[] {
-  const starved = doubtsOfMachine(cpu);
+  const starved = doubtsOfMachine([...cpu, ...cpuAtRest]);
   const isOverloaded = cpu.some(
     (use) =>
       isFull(use) ||

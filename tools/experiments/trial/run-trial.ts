@@ -2,7 +2,7 @@ import type { TrialReport } from '#contract/console/experiment.js';
 import { describeMachines } from '#contract/machines.js';
 import { besideLoad } from '#hosts/load/beside-load.js';
 import { warmUp } from '#hosts/load/find-capacity.js';
-import type { CpuUse } from '#hosts/observe/cpu-use.js';
+import { isStarved, type CpuUse } from '#hosts/observe/cpu-use.js';
 import { withVersions } from '#hosts/observe/versions.js';
 import { findLiveRun } from '#launcher/run-record.js';
 import type { LoadResult } from '#load/load-result.js';
@@ -18,7 +18,7 @@ import { observeCommand, reconnect, shopIsGone } from './beside-command.js';
 import { searchCapacity } from './capacity.js';
 import { assessDamage } from './damage.js';
 import { watchDatabaseWork } from './database-work.js';
-import { doubtsOfLoad, probeCpu, watchCpu } from './doubts.js';
+import { doubtsOfLoad, watchCpu } from './doubts.js';
 import { findHitOrder } from './hit-order.js';
 import { estimateForIdleMachine } from './idle-estimates.js';
 import { listChargedKeys } from './own-database.js';
@@ -28,6 +28,8 @@ import { runTimeline, type TimelineResult } from './timeline.js';
 export interface TrialOptions extends SetUpOptions {
   /** The time after the load that pending orders get for their end. */
   readonly settleMs: number;
+  /** A result of `probeCpu` that is recent enough to serve for this trial. */
+  readonly recentCpu?: CpuUse | undefined;
 }
 
 export interface Trial {
@@ -64,7 +66,7 @@ export async function runTrial(
     report('load', 'warm-up');
     await warmUp(host, prepared.plan, { state });
   }
-  const cpuBefore = await probeCpu(shop);
+  const cpuBefore = shop.probeCpu && (options.recentCpu ?? (await shop.probeCpu()));
   const [{ timeline, cpu, ...underLoad }, versions] = await withVersions<UnderLoad>(host, () =>
     command === undefined
       ? observe(shop, variant, prepared, options)
@@ -89,9 +91,10 @@ export async function runTrial(
     capacity: search?.capacity.rate,
   };
   const lowerBounds = figures.filter((figure) => isLowerBound(figure, seen)).map(keyOf);
-  const allCpu = [...cpuBefore, ...cpu, ...(await probeCpu(shop))];
+  // The machine counts as starved only if both probes say so.
+  const cpuAfter = cpuBefore && isStarved(cpuBefore) ? await shop.probeCpu?.() : undefined;
   const doubts = [
-    ...doubtsOfLoad(seen.load, allCpu),
+    ...doubtsOfLoad(seen.load, cpu, cpuBefore && cpuAfter ? [cpuBefore, cpuAfter] : []),
     ...timeline.doubts,
     ...(isShopGone ? [shopIsGone] : []),
     ...(search?.doubts ?? []),

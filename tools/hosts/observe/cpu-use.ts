@@ -1,4 +1,5 @@
 import { cpus } from 'node:os';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { MachineLoad, MachineLoads, ShopMachines } from '#contract/machines.js';
 import { includesEndedChildren, listCpuTimes, type CpuTime } from '#launcher/cpu-times.js';
 import { findLiveRun } from '#launcher/run-record.js';
@@ -38,6 +39,7 @@ const maxIdleWhenFull = 0.1;
 const minOthersWhenStarved = 0.3;
 /** Ends the search for an ancestor, also if a reused pid has made a cycle. */
 const maxDepth = 32;
+const minSampleMs = 1_000;
 
 export const isFull = ({ idle, cores }: CpuUse): boolean => idle < maxIdleWhenFull * cores;
 
@@ -57,6 +59,25 @@ export function newCpuMeter(state: StateFolder | undefined): () => CpuUse {
     last = read(state);
     return useBetween(before, last);
   };
+}
+
+/**
+ * Measures for at least a second. The processes of the shop in `state` do not count as other programs, and neither do
+ * the cores that `measureCluster` reports.
+ */
+export async function sampleCpu(
+  state?: StateFolder,
+  measureCluster?: () => Promise<number>,
+): Promise<CpuUse> {
+  const takeUse = newCpuMeter(state);
+  const [clusterCores = 0] = await Promise.all([measureCluster?.(), delay(minSampleMs)]);
+  return withCluster(takeUse(), clusterCores);
+}
+
+/** Counts the cores of a cluster on this machine for the shop, instead of for other programs. */
+export function withCluster(use: CpuUse, clusterCores: number): CpuUse {
+  const cluster = Math.min(clusterCores, use.others);
+  return { ...use, shop: { ...use.shop, cluster }, others: use.others - cluster };
 }
 
 function read(state: StateFolder | undefined): CpuReading {

@@ -269,3 +269,6 @@ export interface FileProblem {
   readonly column: number;
   readonly message: string;
 }
+
+// Released in 0.4.0, so added services may import this.
+export type { TimeSeries as Course };

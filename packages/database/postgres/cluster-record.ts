@@ -81,3 +81,6 @@ export function writeClusterRecord(path: string, record: ClusterRecord): void {
   }
   renameSync(temporary, path);
 }
+
+// Released in 0.4.0, so added services may import this.
+export type Promotion = z.infer<typeof promotionSchema>;

@@ -75,3 +75,6 @@ async function isUpToDate(client: pg.Client, table: string, directory: string): 
   const files = await readdir(`${projectRoot}${directory}`);
   return files.every((file) => applied.has(basename(file, '.sql')));
 }
+
+// Released in 0.4.0, so added services may import this.
+export { advisoryLock } from './schema-change.js';

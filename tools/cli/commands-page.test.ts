@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from '@jest/globals';
-import type { Command } from 'commander';
+import { Help, type Command } from 'commander';
 import { expectGenerated } from '../../tests/run/expect-generated.js';
 import { newProgram } from './main.js';
 import { repositoryRoot } from '#launcher/repository.js';
@@ -21,28 +21,32 @@ function renderCommands(program: Command): string {
   const aliases: string[] = [];
   for (const top of program.commands)
     for (const command of withSubcommands(top)) {
-      // A command has a summary only if it is an alias of a lab. Aliases are listed separately, and get no table row.
+      // A command has a summary only if it is an alias of a lab. Aliases are listed separately, and get no section.
       if (command.summary() !== '') aliases.push(`- \`${nameOf(command)}\` is ${command.summary()}.`);
-      else groups.set(top.helpGroup(), [...(groups.get(top.helpGroup()) ?? []), rowOf(command)]);
+      else groups.set(top.helpGroup(), [...(groups.get(top.helpGroup()) ?? []), sectionOf(command)]);
     }
   const tables = [...groups].map(
-    ([title, rows]) =>
-      `## ${title.replace(/:$/, '')}\n\n| command | purpose | options |\n|---|---|---|\n${rows.join('\n')}`,
+    ([title, sections]) => `## ${title.replace(/:$/, '')}\n\n${sections.join('\n\n')}`,
   );
   return [...tables, `## Other names\n\n${aliases.join('\n')}`].join('\n\n');
 }
 
-function rowOf(command: Command): string {
+function sectionOf(command: Command): string {
   const operands = command.registeredArguments.map((one) =>
     one.required ? one.name().toUpperCase() : `[${one.name().toUpperCase()}]`,
   );
   const options = command.options
     .filter(({ hidden, long }) => !hidden && !commonFlags.has(long))
-    .map(({ long }) => `\`${long}\``);
-  return `| \`${[nameOf(command), ...operands].join(' ')}\` | ${command.description()} | ${options.join(', ')} |`;
+    .map((option) => [`\`${option.flags}\``, new Help().optionDescription(option)])
+    .map(
+      (cells) =>
+        `| ${cells.map((cell) => cell.replaceAll('|', '\\|').replaceAll(/\s+/g, ' ')).join(' | ')} |`,
+    );
+  const table = options.length === 0 ? '' : `\n\n| option | meaning |\n|---|---|\n${options.join('\n')}`;
+  return `### \`${[nameOf(command), ...operands].join(' ')}\`\n\n${command.description()}${table}`;
 }
 
-/** A command that only groups other commands needs no row. */
+/** A command that only groups other commands needs no section. */
 function withSubcommands(command: Command): Command[] {
   const isGroup = command.commands.length > 0 && command.options.length === 0;
   return [...(isGroup ? [] : [command]), ...command.commands.flatMap(withSubcommands)];

@@ -45,6 +45,15 @@ describe('command line', () => {
   });
 });
 
+test('--help begins with three commands, and omits the other names of labs', () => {
+  let help = '';
+  newProgram()
+    .configureOutput({ writeOut: (text) => (help += text) })
+    .outputHelp();
+  expect(help).toMatch(/^Start here:\n( {2}npx tristate .*\n){3}\nUsage/);
+  expect(help).not.toMatch(/^ {2}(drill|consistency)/m);
+});
+
 describe('wholeNumber', () => {
   test('accepts only whole numbers between its bounds', () => {
     const parse = wholeNumber(1, 65535);

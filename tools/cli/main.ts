@@ -1,4 +1,4 @@
-import { Command, CommanderError, Option } from 'commander';
+import { Command, CommanderError, Help, Option } from 'commander';
 
 import { addBalance } from './commands/balance.js';
 import { addConsistency } from './commands/consistency.js';
@@ -64,10 +64,22 @@ const commandGroups = {
   'Be a customer:': [addOrder, addTransfer],
   'Look inside:': [addVerify, addTransaction, addDatabase, addMembers, addStore],
   'Break and tune:': [addProcess, addFault, addSettings, addBalance],
-  'Measure and compare:': [addLoad, addLab, addRun, addEvolution],
-  'Other names of labs:': [addDrill, addConsistency],
+  'Measure and compare:': [addLoad, addLab, addRun, addEvolution, addDrill, addConsistency],
   'Set up:': [addDoctor, addSecrets],
 };
+
+/** Other names of labs. They work, but `--help` omits them. */
+const unlisted = new Set(['drill', 'consistency']);
+
+const firstSteps = `Start here:
+  npx tristate up --detach       start the shop and its web console
+  npx tristate order --explain   place an order, and draw its messages
+  npx tristate lab               list the demonstrations
+`;
+
+const similarCommands = `
+load only sends requests, lab shows a prepared topic, and run answers the question of an experiment file.
+evolve takes your shop to a later stage, while evolution compares the stages in shops of its own.`;
 
 export function newProgram(): Command {
   const program = new Command('tristate')
@@ -88,7 +100,11 @@ export function newProgram(): Command {
     program.commandsGroup(heading);
     for (const add of commands) add(program);
   }
-  program.helpCommand(true);
+  program.helpCommand(true).addHelpText('before', firstSteps).addHelpText('after', similarCommands);
+  program.configureHelp({
+    visibleCommands: (parent) =>
+      new Help().visibleCommands(parent).filter((one) => !unlisted.has(one.name())),
+  });
   acceptAnySpelling(program);
   return program;
 }

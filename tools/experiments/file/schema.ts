@@ -139,17 +139,25 @@ const load = section({
 });
 
 const settings = section({
-  cache: section(each(cacheProtectionNames, flag), 'protection').optional(),
-  overload: section({ enabled: flag }).optional(),
+  cache: section(each(cacheProtectionNames, flag), 'protection')
+    .optional()
+    .describe('Switches each protection of the cache on or off.'),
+  overload: section({ enabled: flag }).optional().describe('Switches load shedding on or off.'),
 }).describe('Settings of the running shop, as in `tristate settings`.');
 
 const balance = withShortForm(
   section({
-    frontDoor: strategy.optional(),
-    grpc: choice('strategy', balancing.clientStrategies).optional(),
-    adaptive: flag.optional(),
-    eject: flag.optional(),
-    weights: named(wholeNumber(balancing.minWeight, balancing.maxWeight)).optional(),
+    frontDoor: strategy.optional().describe('Balancing strategy of nginx.'),
+    grpc: choice('strategy', balancing.clientStrategies)
+      .optional()
+      .describe('Balancing strategy of calls between services.'),
+    adaptive: flag.optional().describe('Whether weights follow the load of the instances.'),
+    eject: flag
+      .optional()
+      .describe('Whether an instance that fails requests leaves the traffic for a while.'),
+    weights: named(wholeNumber(balancing.minWeight, balancing.maxWeight))
+      .optional()
+      .describe('The weight of each instance, by its name.'),
   }),
   strategy,
   (input) => (typeof input === 'string' ? { frontDoor: input } : input),
@@ -234,14 +242,16 @@ const qualifiers = {
     .describe('Counts only requests due then.'),
 };
 
-const figure = withShortForm(section({ figure: figureName, ...qualifiers }), figureName, (input) =>
-  typeof input === 'string' ? { figure: input } : input,
+const figure = withShortForm(
+  section({ figure: figureName.describe('The figure to show.'), ...qualifiers }),
+  figureName,
+  (input) => (typeof input === 'string' ? { figure: input } : input),
 );
 
 const bound = scalar('a number, a share or a duration', String).optional();
 const expectation = section({
   invariants: choice('state', ['hold', 'broken']).optional().describe('Whether money and stock add up.'),
-  figure: figureName.optional(),
+  figure: figureName.optional().describe('The figure to check.'),
   ...qualifiers,
   variant: oneOrMore(name, limits.maxVariants).optional().describe('Default: every variant.'),
   min: bound.describe('Every round has at least this value.'),
@@ -254,8 +264,8 @@ const expectation = section({
 });
 
 const parts = {
-  shop: shop.optional(),
-  load: load.optional(),
+  shop: shop.optional().describe('The architecture under test.'),
+  load: load.optional().describe('The requests of the customers.'),
   settings: settings.optional(),
   balance: balance.optional(),
   timeline: list(step, limits.maxSteps).optional().describe('Faults and changes during the load.'),

@@ -1,6 +1,14 @@
 // Jest runs the compiled files in dist/: what is tested is what ships, and no transformer stands between.
-// Needs NODE_OPTIONS=--experimental-vm-modules, which the npm scripts set.
+import { spawnSync } from 'node:child_process';
+import vm from 'node:vm';
+
 import { projects } from './tests/jest/projects.mjs';
+
+// `npx jest` and editors start Jest without a build and without --experimental-vm-modules. `npm test` provides both.
+if (vm.SourceTextModule === undefined && /\bjest(\.js)?$/.test(process.argv[1])) {
+  const args = [`${import.meta.dirname}/bootstrap/test.mjs`, ...process.argv.slice(2)];
+  process.exit(spawnSync(process.execPath, args, { stdio: 'inherit' }).status ?? 1);
+}
 
 /** Suites that take minutes and find little that others miss. `npm run test:all` runs them, and so does a path. */
 const onDemand = process.env.TRISTATE_TESTS === 'all' ? [] : ['/on-demand/'];
@@ -15,6 +23,8 @@ export default {
   testTimeout: 120_000,
   // A worker with a large heap needs more than Jest's half second to exit.
   workerGracefulExitTimeout: 5_000,
+  // V8 needs no transformer, and the source maps lead its counts back to the TypeScript files.
+  coverageProvider: 'v8',
   projects: projects.map(({ name, folders, setUp = 'start.js', tearDown }) => ({
     displayName: name,
     rootDir: import.meta.dirname,
@@ -23,6 +33,11 @@ export default {
     testPathIgnorePatterns: ['/node_modules/', '<rootDir>/dist/image/', ...onDemand],
     testEnvironment: '<rootDir>/tests/jest/environment.mjs',
     transform: {},
+    coveragePathIgnorePatterns: [
+      '/node_modules/',
+      '<rootDir>/(bootstrap|tests|dist/tests|dist/generated)/',
+      '-for-test',
+    ],
     // Of this checkout alone.
     cacheDirectory: '<rootDir>/node_modules/.cache/jest',
     globalSetup: `<rootDir>/dist/tests/run/${setUp}`,

@@ -1,9 +1,10 @@
 // `npm test`: the quick suites, or any suite whose path matches a pattern.
 import { quietReport, runJest, selectSuites, setUpTests } from './jest.mjs';
+import { namesPath, toBuiltTest } from './test-paths.mjs';
 
 await setUpTests();
-const args = process.argv.slice(2);
-const hasPath = args.some((arg, index) => !arg.startsWith('-') && args[index - 1] !== '-t');
+const args = process.argv.slice(2).map(toBuiltTest);
+const hasPath = namesPath(args);
 // A test that is asked for by its path runs, also when it is one on demand.
 if (hasPath) process.env.TRISTATE_TESTS = 'all';
 const suites = hasPath ? [] : await selectSuites('test');

@@ -9,6 +9,7 @@ import { requireNode } from './node-version.mjs';
 
 requireNode();
 const { listFiles, root } = await import('./folders.mjs');
+const { prepareInspector } = await import('./inspect.mjs');
 const { newProgress } = await import('./progress.mjs');
 const { tell } = await import('./run-command.mjs');
 const { setUp } = await import('./set-up.mjs');
@@ -19,13 +20,17 @@ const READY_TIMEOUT_MS = 20_000;
 const QUIET_MS = 150;
 
 const progress = newProgress();
-const args = process.argv.slice(2);
 await setUp(progress, { verbose: true }).catch(tell);
 await ensureSystemParts(progress).catch(tell);
 // Needs a package, which the set-up has just installed.
 const { BUNDLES } = await import('./bundle.mjs');
 
-const shop = spawn(process.execPath, [join(root, 'bootstrap/cli.mjs'), 'up', ...args], { stdio: 'inherit' });
+const { args, env } = await prepareInspector(process.argv.slice(2), progress).catch(tell);
+const shop = spawn(
+  process.execPath,
+  ['--enable-source-maps', join(root, 'bootstrap/cli.mjs'), 'up', ...args],
+  { stdio: 'inherit', env: { ...process.env, ...env } },
+);
 // The terminal's Ctrl-C reaches the shop by itself; this process lives until it has stopped.
 process.on('SIGINT', () => undefined);
 for (const name of ['SIGTERM', 'SIGHUP']) process.on(name, () => shop.kill(name));

@@ -4,6 +4,7 @@ import type { PlannedCanaries } from '#contract/canaries.js';
 import type { RemoteTransport } from '#contract/choices.js';
 import { standardProductCount } from '#contract/inventory/products.js';
 
+import { inspectorArguments, programArguments } from './debugging.js';
 import { nodeEnvironment } from './node-environment.js';
 import { otelEnvironment } from './otel-environment.js';
 import { splitCanaries } from '#protocols/balancing/target.js';
@@ -61,7 +62,8 @@ export function planService(service: PlannedService, context: ServicesContext): 
       `--max-semi-space-size=${node.maxSemiSpaceMb}`,
       // A start fits into this size. While the heap grows to it, V8 would collect all of it three times.
       '--initial-old-space-size=48',
-      fileOfProgram(programOfInstance(service, context.values)),
+      ...inspectorArguments(service, context.services, process.env['TRISTATE_INSPECT']),
+      ...programArguments(fileOfProgram(programOfInstance(service, context.values))),
     ],
     environment: serviceEnvironment(service, context),
     workingFolder: context.state.path,

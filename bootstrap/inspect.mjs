@@ -1,0 +1,57 @@
+// The option `--inspect SERVICE[:PORT]` of `npm run dev`.
+import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { createServer } from 'node:net';
+import { join } from 'node:path';
+
+import { root } from './folders.mjs';
+import { Failure } from './run-command.mjs';
+
+/**
+ * Checks the option, and prints the address of each inspector.
+ * @param {string[]} typed the arguments of `npm run dev`
+ * @returns {Promise<{ args: string[], env?: object }>} the arguments and further variables for `tristate up`
+ */
+export async function prepareInspector(typed, progress) {
+  const words = typed.flatMap((word) => (word.startsWith('--inspect=') ? word.split('=') : word));
+  const index = words.indexOf('--inspect');
+  if (index < 0) return { args: typed };
+  const args = words.toSpliced(index, 2);
+  const [, service, firstPort = '9229'] = /^(\w[\w-]*)(?::(\d+))?$/.exec(words[index + 1] ?? '') ?? [];
+  if (service === undefined || Number(firstPort) < 1024 || args.includes('--inspect'))
+    throw new Failure(
+      'Name one service, and optionally a port from 1024: --inspect order, or --inspect order:9300.',
+    );
+  const ports = Array.from(
+    { length: countInstances(service, args) },
+    (_, offset) => Number(firstPort) + offset,
+  );
+  for (const port of ports) await requireFreePort(port, service);
+  progress.line(
+    `Attach a debugger to each instance of ${service}: ${ports.map((port) => `127.0.0.1:${port}`).join(', ')}`,
+  );
+  return { args, env: { TRISTATE_INSPECT: `${service}:${firstPort}` } };
+}
+
+function countInstances(service, args) {
+  const dryRun = [join(root, 'bootstrap/cli.mjs'), 'up', '--dry-run', '--json', ...args];
+  const { stdout, stderr } = spawnSync(process.execPath, dryRun, { encoding: 'utf8' });
+  const { values, error } = stdout.startsWith('{') ? JSON.parse(stdout) : { error: stdout + stderr };
+  if (values === undefined) throw new Failure(error);
+  const running = Object.keys(values.services).filter((name) => values.services[name].replicas > 0);
+  if (!running.includes(service))
+    throw new Failure(`This shop does not run ${service}. Inspect one of: ${running.join(', ')}.`);
+  const { replicas, canary } = values.services[service];
+  return replicas + (canary?.replicas ?? 0);
+}
+
+/** If the port is taken, Node only logs that, and runs without its inspector. */
+async function requireFreePort(port, service) {
+  const server = createServer();
+  try {
+    await once(server.listen(port, '127.0.0.1'), 'listening');
+    await once(server.close(), 'close');
+  } catch {
+    throw new Failure(`The inspector cannot use port ${port}. Choose another: --inspect ${service}:PORT.`);
+  }
+}

@@ -1,0 +1,36 @@
+import { existsSync, readdirSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+
+import type { PlannedService } from './plan.js';
+import { repositoryRoot } from './repository.js';
+import { fileOfProgram } from './values/declared-services.js';
+
+/**
+ * Returns Node's last arguments for a service. If the launcher runs with source maps, the service does too, and starts
+ * from its modules: the source map of a whole bundle is so large that the first stack trace would stall the process.
+ */
+export function programArguments(bundle: string): string[] {
+  if (!process.sourceMapsEnabled) return [bundle];
+  const main = ['dist/services', 'dist/examples']
+    .map((folder) => join(repositoryRoot, folder))
+    // An installed package has only the bundles.
+    .filter((folder) => existsSync(folder))
+    .flatMap((folder) =>
+      readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((file) => join(folder, file)),
+    )
+    .find((file) => basename(file) === 'main.js' && fileOfProgram(dirname(file)) === bundle);
+  return main === undefined ? [bundle] : ['--enable-source-maps', main];
+}
+
+/** @param inspected `SERVICE:PORT`. Further instances of that service get the following ports. */
+export function inspectorArguments(
+  instance: PlannedService,
+  all: readonly PlannedService[],
+  inspected = '',
+): string[] {
+  const [wanted, firstPort] = inspected.split(':');
+  const index = all
+    .filter(({ service }) => service === wanted)
+    .findIndex(({ name }) => name === instance.name);
+  return index < 0 ? [] : [`--inspect=127.0.0.1:${Number(firstPort ?? process.debugPort) + index}`];
+}

@@ -1,0 +1,106 @@
+interface PodSpec {
+  containers: { image: string }[];
+}
+
+interface Metadata {
+  name: string;
+  uid: string;
+  labels: Record<string, string>;
+  generation?: number;
+  deletionTimestamp?: string;
+  ownerReferences?: { kind: string }[];
+}
+
+interface Workload {
+  kind: 'StatefulSet' | 'Deployment';
+  metadata: Metadata;
+  spec: { replicas: number; template: { spec: PodSpec } };
+  status: { observedGeneration?: number; updatedReplicas?: number; updateRevision?: string };
+}
+
+interface Pod {
+  kind: 'Pod';
+  metadata: Metadata;
+  spec: PodSpec;
+  status: {
+    phase: string;
+    conditions?: { type: string; status: string }[];
+    initContainerStatuses?: ContainerStatus[];
+    containerStatuses?: ContainerStatus[];
+  };
+}
+
+interface ContainerStatus {
+  restartCount: number;
+  state: { waiting?: { reason?: string }; terminated?: { exitCode: number; reason?: string } };
+}
+
+export type KubernetesObject = Workload | Pod;
+
+export interface PodState {
+  readonly name: string;
+  readonly uid: string;
+  readonly component: string;
+  readonly images: string;
+  readonly restarts: number;
+  /** Why a container does not run, in the words of Kubernetes. */
+  readonly problem: string | undefined;
+  /** An `outdated` pod will be replaced or removed. A `stuck` pod is outdated too, but can block its own replacement. */
+  readonly state: 'ready' | 'starting' | 'outdated' | 'stuck';
+}
+
+const componentOf = ({ metadata }: KubernetesObject): string =>
+  metadata.labels['app.kubernetes.io/component'] ?? '';
+const imagesOf = ({ containers }: PodSpec): string => containers.map(({ image }) => image).join(' ');
+const isObserved = ({ metadata, status }: Workload): boolean =>
+  status.observedGeneration === metadata.generation;
+
+/** Returns the state of each pod, and the components whose pods are not all ready in the wanted version. */
+export function rolloutState(objects: readonly KubernetesObject[]): {
+  pods: PodState[];
+  unfinished: string[];
+} {
+  const workloads = objects.filter((object) => object.kind !== 'Pod');
+  const pods = objects
+    .filter((object) => object.kind === 'Pod')
+    .filter(({ metadata }) => metadata.ownerReferences?.some(({ kind }) => kind !== 'Job'))
+    .filter(({ status }) => !['Failed', 'Succeeded'].includes(status.phase))
+    .map((pod) =>
+      podState(
+        pod,
+        workloads.find((workload) => componentOf(workload) === componentOf(pod)),
+      ),
+    );
+  const isComplete = (workload: Workload): boolean =>
+    isObserved(workload) &&
+    (workload.status.updatedReplicas ?? 0) === workload.spec.replicas &&
+    pods.filter(({ component }) => component === componentOf(workload)).length === workload.spec.replicas;
+  const unfinished = new Set([
+    ...workloads.filter((workload) => !isComplete(workload)).map(componentOf),
+    ...pods.filter(({ state }) => state !== 'ready').map(({ component }) => component),
+  ]);
+  return { pods, unfinished: [...unfinished] };
+}
+
+function podState(pod: Pod, workload: Workload | undefined): PodState {
+  const { metadata, status } = pod;
+  const containers = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
+  const restarts = Math.max(0, ...containers.map(({ restartCount }) => restartCount));
+  const problem = containers
+    .map(({ state }) => (state.waiting ?? state.terminated)?.reason ?? '')
+    .find((reason) => /BackOff|Err|Invalid|OOM/.test(reason));
+  const [component, images] = [componentOf(pod), imagesOf(pod.spec)];
+  const facts = { name: metadata.name, uid: metadata.uid, component, images, restarts, problem };
+  if (!workload || !isObserved(workload) || metadata.deletionTimestamp)
+    return { ...facts, state: 'outdated' };
+  const isReady = status.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True');
+  const hasRevision = metadata.labels['controller-revision-hash'] === workload.status.updateRevision;
+  if (hasRevision && images === imagesOf(workload.spec.template.spec))
+    return { ...facts, state: isReady ? 'ready' : 'starting' };
+  // Without volumes, a pod takes its data with it. So PostgreSQL is deleted only if it has never run, and the keepers of
+  // the failover's record only if they cannot run.
+  const hasRun = status.phase !== 'Pending' || restarts > 0;
+  const keepsRecord = ['store', 'database-failover'].includes(component) && problem === undefined;
+  const hasData = hasRun && (/(^|-)postgres$/.test(component) || keepsRecord);
+  return { ...facts, state: workload.kind === 'StatefulSet' && !isReady && !hasData ? 'stuck' : 'outdated' };
+}

@@ -1,0 +1,83 @@
+// The chart values that choose each service's version. A change maps the path of a value to the value; null removes it.
+import { Failure } from '#client/failure.js';
+import { canaryDefaults } from '#contract/canaries.js';
+import { isBuiltIn } from '#contract/service-names.js';
+import { canaryOf } from '#launcher/values/canaries.js';
+import { mergeValues, valueAt, type Mapping } from '#launcher/values/mapping.js';
+import type { ServiceValues } from '#launcher/values/values.js';
+import { isOfWorkingTree, repository } from './image.js';
+
+export const servicesOf = (values: Mapping): Record<string, ServiceValues> =>
+  (mergeValues({}, values)['services'] ?? {}) as Record<string, ServiceValues>;
+
+/** Gives all services the new image, and ends the canaries and promotions of earlier working trees. */
+export function replaceAll(installed: Mapping, tag: string): Mapping {
+  const change: Mapping = { 'image.repository': repository, 'image.tag': tag };
+  for (const [name, { image, canary }] of Object.entries(servicesOf(installed))) {
+    if (isOfWorkingTree(image)) change[`services.${name}.image`] = null;
+    if (isOfWorkingTree(canary?.image)) change[`services.${name}.canary`] = null;
+  }
+  return change;
+}
+
+/** Sets all values of the canary, because Helm would reuse what an earlier canary has left. */
+export function startCanary(installed: Mapping, name: string, tag: string): Mapping {
+  const { replicas, percent } = canaryOf(servicesOf(installed)[name]) ?? canaryDefaults;
+  return under(`services.${name}.canary`, { image: `${repository}:${tag}`, program: '', replicas, percent });
+}
+
+export function promote(installed: Mapping, name: string): Mapping {
+  const canary = canaryOf(servicesOf(installed)[name]);
+  if (canary === undefined)
+    throw new Failure(`${name} has no canary to promote. Start a canary with --canary ${name}.`);
+  const { image, program } = canary;
+  return under(`services.${name}`, { ...(image && { image }), ...(program && { program }), canary: null });
+}
+
+/** Returns a service to the version before its promotion. @param history the values of each revision, oldest first */
+export function undoPromotion(history: readonly Mapping[], name: string): Mapping {
+  const revisions = history.flatMap((values) => servicesOf(values)[name] ?? (isBuiltIn(name) ? {} : []));
+  const found = revisions.map(({ image, program }: Partial<ServiceValues>) => ({
+    image: image || null,
+    program: program || null,
+  }));
+  // Helm keeps ten revisions, so the history may no longer reach back to the original version.
+  const versions: typeof found = [
+    { image: null, program: isBuiltIn(name) ? null : (found[0]?.program ?? null) },
+  ];
+  for (const version of found) {
+    const index = versions.findIndex(
+      ({ image, program }) => image === version.image && program === version.program,
+    );
+    // A return to an earlier version drops the later versions, so that a second rollback goes further back.
+    if (index >= 0) versions.length = index + 1;
+    else versions.push(version);
+  }
+  const former = versions.at(-2);
+  if (former === undefined)
+    throw new Failure(`${name} has no canary or promoted version, so there is nothing to roll back.`);
+  return under(`services.${name}`, former);
+}
+
+/** Returns a sentence for each canary that has ended or runs, and for each service with a version of its own. */
+export function describeVersions(before: Mapping, after: Mapping): string[] {
+  const names = Object.keys({ ...servicesOf(before), ...servicesOf(after) });
+  const describe = (...parts: unknown[]): string => parts.filter(Boolean).join(' of ');
+  return names.flatMap((name) => {
+    const service = servicesOf(after)[name];
+    const canary = canaryOf(service);
+    const version = describe(isBuiltIn(name) && service?.program, service?.image);
+    const lines = [];
+    if (version) lines.push(`${name} runs a version of its own: ${version}.`);
+    else if (valueAt(before, `services.${name}.image`)) lines.push(`${name} runs the shop's image again.`);
+    if (canary)
+      lines.push(
+        `The canary of ${name} runs ${describe(canary.program, canary.image)}, and gets ${canary.percent} % of its requests.`,
+      );
+    else if (canaryOf(servicesOf(before)[name])) lines.push(`The canary of ${name} is removed.`);
+    return lines;
+  });
+}
+
+const under = (path: string, values: Mapping): Mapping =>
+  Object.fromEntries(Object.entries(values).map(([key, value]) => [`${path}.${key}`, value]));

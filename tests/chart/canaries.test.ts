@@ -1,8 +1,9 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { chooseValues } from '#launcher/topology.js';
 import { workloadsOf } from './pods.js';
-import { objectsOf, render, template } from './render.js';
-import { chartFolder } from './tools.js';
+import { helm, objectsOf, render, template } from './render.js';
+import { chartFolder, root } from './tools.js';
 
 const wrong = '../../examples/releases/wrong.yaml';
 const keyOf = ({ kind, metadata }) => `${kind} ${metadata.name}`;
@@ -39,6 +40,17 @@ describe('a canary in the chart', () => {
       expect(objects(wrong, set)).toEqual(objects(undefined));
     },
   );
+
+  it('runs the new image by the documented options, whatever an earlier canary has left', () => {
+    const page = readFileSync(`${root}/docs/design/releases.md`, 'utf8');
+    const start = /as a canary \| `--set (\S+)`/.exec(page)[1].replace('IMAGE', 'shop:next');
+    const leftOver = ['-f', `${chartFolder}/${wrong}`, '--set', 'services.account.canary.replicas=0'];
+    const { output } = helm('template', 'tristate', chartFolder, ...leftOver, '--set', start);
+    const canary = workloadsOf(objectsOf(output)).find(({ component }) => component === 'account-canary');
+    expect(canary?.pod.containers).toMatchObject([
+      { image: 'shop:next', args: expect.arrayContaining(['dist/bundle/services/account/main.js']) },
+    ]);
+  });
 
   it('runs the program of the shop again if `program` is empty', () => {
     expect(objects(undefined, 'services.account.program=""')).toEqual(objects(undefined));

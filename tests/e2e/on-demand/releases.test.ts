@@ -91,6 +91,14 @@ describe.each([
     expect((await shop().verify()).ok).toBe(true);
   });
 
+  it('starts with a new program after its removal by replicas=0', async () => {
+    expect(await run('release', 'start', ...shipped('wrong'))).not.toContain('No effect');
+    await run('release', 'start', '--set', 'services.account.canary.replicas=0');
+    await run('release', 'start', '--set', 'services.account.canary.program=examples/releases/slow');
+    expect(await releases('account')).toEqual({ ...stable, 'account-canary-1': 'slow' });
+    await run('release', 'rollback');
+  });
+
   it.each(['canary.program', 'program'])('is removed again if its %s crashes at the start', async (key) => {
     const program = join(shop().stateFolder, 'crash.js');
     writeFileSync(program, 'throw new Error("my own bug");');

@@ -24,8 +24,8 @@ test('a release is a canary with 10 % of the traffic, unless the step says other
   ];
   const stable = { canary: null, program: null };
   expect((await check(9, steps)).map((action) => toReleaseRequest(action).values.services)).toEqual([
-    { account: { canary: { program: 'examples/releases/wrong', replicas: 1, percent: 10 } } },
-    { order: { canary: { program: 'examples/releases/failing', replicas: 1, percent: 25 } } },
+    { account: { canary: { program: 'examples/releases/wrong', image: '', replicas: 1, percent: 10 } } },
+    { order: { canary: { program: 'examples/releases/failing', image: '', replicas: 1, percent: 25 } } },
     { account: { canary: null, program: 'examples/releases/slow' } },
     { order: stable, account: stable },
   ]);

@@ -11,6 +11,7 @@ import { servicesWithCanary } from '../values/canaries.js';
 import { leavesOf, mergeValues, overlay, type Mapping } from '../values/mapping.js';
 import type { OwnValues } from '../values/own-values.js';
 import { noticesWithoutEffect } from '../values/without-effect.js';
+import { renewCanaries } from './renew-canaries.js';
 import { planRelease, rollOut } from './roll-out.js';
 
 /**
@@ -94,7 +95,7 @@ export class Releaser {
 
   /** Returns the chart values that the request changes. A key that is set to null is removed from the shop's values. */
   private changeOf(request: ReleaseRequest): Mapping {
-    if (request.action === 'start') return request.values;
+    if (request.action === 'start') return renewCanaries(this.shop.current.values, request.values);
     const { action, service } = request;
     const { values } = this.shop.current;
     const isAsked = (name: string): boolean => service === undefined || name === service;

@@ -49,7 +49,13 @@ const localValues: readonly (readonly [RegExp, Obstacle])[] = [
     (values, path) => needsService(path.split('.')[1] ?? '')(values, path),
   ],
   [/^services\.[\w-]+\.canary(\.(program|replicas|percent))?$/, none],
-  [/^services\.[\w-]+\.canary\.image$/, () => 'this machine runs programs instead of images'],
+  [
+    /^services\.[\w-]+\.canary\.image$/,
+    ({ services }, path) =>
+      services[path.split('.')[1] ?? '']?.canary?.image
+        ? 'this machine runs programs instead of images'
+        : undefined,
+  ],
   [/^services\.[\w-]+\.(program|database|databasePoolSize|calls|participant|orderBranch)$/, none],
   [/^services\.[\w-]+\.routes$/, needsNginx],
   [/^(transport|balancing\.grpc)$/, needsCalls],

@@ -7,8 +7,10 @@ import { mergeValues, valueAt, type Mapping } from '#launcher/values/mapping.js'
 import type { ServiceValues } from '#launcher/values/values.js';
 import { isOfWorkingTree, repository } from './image.js';
 
-export const servicesOf = (values: Mapping): Record<string, ServiceValues> =>
-  (mergeValues({}, values)['services'] ?? {}) as Record<string, ServiceValues>;
+type Service = ServiceValues & { readonly image?: string };
+
+export const servicesOf = (values: Mapping): Record<string, Service> =>
+  (mergeValues({}, values)['services'] ?? {}) as Record<string, Service>;
 
 /** Gives all services the new image, and ends the canaries and promotions of earlier working trees. */
 export function replaceAll(installed: Mapping, tag: string): Mapping {
@@ -37,7 +39,7 @@ export function promote(installed: Mapping, name: string): Mapping {
 /** Returns a service to the version before its promotion. @param history the values of each revision, oldest first */
 export function undoPromotion(history: readonly Mapping[], name: string): Mapping {
   const revisions = history.flatMap((values) => servicesOf(values)[name] ?? (isBuiltIn(name) ? {} : []));
-  const found = revisions.map(({ image, program }: Partial<ServiceValues>) => ({
+  const found = revisions.map(({ image, program }: Partial<Service>) => ({
     image: image || null,
     program: program || null,
   }));

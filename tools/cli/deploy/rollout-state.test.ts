@@ -1,0 +1,52 @@
+import { describe, expect, it } from '@jest/globals';
+import { rolloutState } from './rollout-state.js';
+
+/** Returns a StatefulSet that wants one pod in the version `new`, and its pod. */
+function objectsOf(component, { version = 'new', reason = '', phase = 'Running', generation = 2 } = {}) {
+  const labels = { 'app.kubernetes.io/component': component, 'controller-revision-hash': version };
+  return [
+    {
+      kind: 'StatefulSet',
+      metadata: { labels, generation },
+      spec: { replicas: 1, template: { spec: { containers: [{ image: 'new' }] } } },
+      status: { observedGeneration: 2, updatedReplicas: 1, updateRevision: 'new' },
+    },
+    {
+      kind: 'Pod',
+      metadata: { labels, ownerReferences: [{ kind: 'StatefulSet' }] },
+      spec: { containers: [{ image: version }] },
+      status: {
+        phase,
+        conditions: [{ type: 'Ready', status: reason ? 'False' : 'True' }],
+        containerStatuses: [{ restartCount: 0, state: reason ? { waiting: { reason } } : {} }],
+      },
+    },
+  ];
+}
+
+describe('a rollout', () => {
+  const crashing = { version: 'old', reason: 'CrashLoopBackOff' };
+
+  it.each([
+    ['account', {}, 'ready'],
+    ['account', { reason: 'CrashLoopBackOff' }, 'starting'],
+    ['account', { version: 'old' }, 'outdated'],
+    ['account', { generation: 3 }, 'outdated'],
+    ['account', crashing, 'stuck'],
+    ['store', crashing, 'stuck'],
+    ['store', { version: 'old', reason: 'ContainerCreating' }, 'outdated'],
+    ['postgres', crashing, 'outdated'],
+    ['account-postgres', crashing, 'outdated'],
+    ['postgres', { version: 'old', reason: 'ImagePullBackOff', phase: 'Pending' }, 'stuck'],
+  ])('calls a pod of %s with %j %s', (component, pod, state) => {
+    expect(rolloutState(objectsOf(component, pod))).toMatchObject({
+      pods: [{ state }],
+      unfinished: state === 'ready' ? [] : [component],
+    });
+  });
+
+  it('waits for a missing pod, and for the pod of a removed canary', () => {
+    for (const object of objectsOf('account-canary'))
+      expect(rolloutState([object]).unfinished).toEqual(['account-canary']);
+  });
+});

@@ -116,6 +116,14 @@ describe('npm run deploy', () => {
     expect(deploy([], replies).calls).toMatch(new RegExp(`^${command}[^]*^helm upgrade`, 'm'));
   });
 
+  it('builds incrementally only if Docker has buildx', () => {
+    expect(deploy(['--dry-run'], { 'docker buildx': 'exit 1' }).stdout).toContain('$ docker build --tag');
+    const [, file] = /--file (\S+)/.exec(deploy(['--dry-run'], { 'docker buildx': 'echo v0.20' }).stdout);
+    expect(readFileSync(join(root, file), 'utf8')).toMatch(
+      /^RUN --mount=.* \/image$[^]*^COPY --from=build \/image /m,
+    );
+  });
+
   it('uses the mirrors, but does not rename the image of a PostgreSQL that may run', () => {
     const { calls } = deploy([], {}, { env: { TRISTATE_MIRROR: 'm.example/', TRISTATE_NPM_MIRROR: 'url' } });
     expect(calls).toContain('--build-arg TRISTATE_MIRROR --build-arg TRISTATE_NPM_MIRROR');

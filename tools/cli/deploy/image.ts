@@ -1,6 +1,8 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { hashFiles } from '#bootstrap/folders.mjs';
 import { Failure } from '#client/failure.js';
-import { chartFolder } from '#launcher/repository.js';
+import { chartFolder, repositoryRoot } from '#launcher/repository.js';
 import { defaultStage, plainValues } from '#launcher/topology.js';
 import { valueAt, type Mapping } from '#launcher/values/mapping.js';
 import { nodesWithout, type Cluster } from './clusters.js';
@@ -20,6 +22,8 @@ export async function deliverImage(shell: Shell, cluster: Cluster, values: Mappi
   // Docker takes the values from the environment, so a password in a mirror's URL is not printed.
   const mirrors = ['TRISTATE_MIRROR', 'TRISTATE_NPM_MIRROR'].filter((name) => process.env[name]);
   const options = mirrors.flatMap((name) => ['--build-arg', name]);
+  if (process.env['DOCKER_BUILDKIT'] !== '0' && (await shell.tryRead(['docker', 'buildx', 'version'])))
+    options.push('--file', writeIncrementalDockerfile());
   // In Docker's containerd store, an attestation turns the image into an index, which kind can fail to import.
   process.env['BUILDX_NO_DEFAULT_ATTESTATIONS'] = '1';
   await shell.run('build the image', ['docker', 'build', ...options, '--tag', built, '.']);
@@ -40,6 +44,24 @@ export async function deliverImage(shell: Shell, cluster: Cluster, values: Mappi
   }
   shell.progress.line(`✓ each node has ${image}`);
   return tag;
+}
+
+/**
+ * Writes a copy of the Dockerfile that keeps the build's output in BuildKit's cache, so that the next build compiles only
+ * the changed files. The Dockerfile itself has no such mounts, because Docker without buildx rejects them.
+ */
+function writeIncrementalDockerfile(): string {
+  const file = 'dist/incremental.Dockerfile';
+  const mount = (folder: string): string =>
+    `--mount=type=cache,id=tristate-${folder},target=/app/${folder},sharing=locked`;
+  const text = readFileSync(join(repositoryRoot, 'Dockerfile'), 'utf8')
+    .replace(
+      /^RUN (.*bootstrap\/image\.mjs)/m,
+      `RUN ${mount('dist')} ${mount('generated')} $1 && mv dist/image /image`,
+    )
+    .replace('--from=build /app/dist/image', '--from=build /image');
+  writeFileSync(join(repositoryRoot, file), text);
+  return file;
 }
 
 async function readTag(shell: Shell, image: string): Promise<string> {

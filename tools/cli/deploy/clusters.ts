@@ -1,3 +1,6 @@
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { repositoryRoot } from '#launcher/repository.js';
 import { linesOf, type Shell, type Words } from './shell.js';
 
 /** A cluster on this machine. */
@@ -7,7 +10,7 @@ export interface Cluster {
   /** Each call of kubectl and Helm names this context, so the current context never matters. */
   readonly context: string;
   readonly createCommand: Words;
-  loadCommand(image: string): Words;
+  load(image: string): Promise<void>;
   exists(): Promise<boolean>;
   /** Starts stopped or paused nodes, and restores a lost context. */
   resume(): Promise<void>;
@@ -26,7 +29,7 @@ export function kindCluster(shell: Shell, name: string): Cluster {
     name,
     context,
     createCommand: kind('create', 'cluster', '--config', 'deploy/kind/cluster.yaml'),
-    loadCommand: (image) => kind('load', 'docker-image', image),
+    load: (image) => shell.run('load the image', kind('load', 'docker-image', image)),
     exists: async () => linesOf(await shell.read(['kind', 'get', 'clusters'])).includes(name),
     async resume() {
       for (const node of await listContainers()) {
@@ -52,7 +55,16 @@ export function minikubeCluster(shell: Shell, name: string): Cluster {
     context: name,
     // Calico enforces the chart's NetworkPolicies with each container runtime.
     createCommand: minikube('start', '--cni', 'calico', '--memory', '4g', '--cpus', '2'),
-    loadCommand: (image) => minikube('image', 'load', image),
+    // Given a name instead of an archive, minikube would first compress each new image into its own cache.
+    async load(image) {
+      const archive = `dist/image-for-${name}.tar`;
+      try {
+        await shell.run('save the image', ['docker', 'save', '--output', archive, image]);
+        await shell.run('load the image', minikube('image', 'load', archive));
+      } finally {
+        if (!shell.isDryRun) rmSync(join(repositoryRoot, archive), { force: true });
+      }
+    },
     async exists() {
       const command = ['minikube', 'profile', 'list', '--light'];
       const { valid } = await shell.readJson<{ valid?: { Name: string }[] }>(command);

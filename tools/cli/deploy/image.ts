@@ -33,7 +33,7 @@ export async function deliverImage(shell: Shell, cluster: Cluster, values: Mappi
   const image = `${registry ? `${registry}/` : ''}${repository}:${tag}`;
   await shell.run('tag it by its content', ['docker', 'tag', built, image]);
   if (shell.isDryRun || (await nodesWithout(cluster, image)).length > 0) {
-    await shell.run('load the image', cluster.loadCommand(image));
+    await cluster.load(image);
     if (shell.isDryRun) return tag;
     // minikube exits with 0 even if it could not load the image.
     const lacking = await nodesWithout(cluster, image);

@@ -4,7 +4,8 @@ import { ofRelease, type HelmRelease } from './helm-release.js';
 import { rolloutState, type KubernetesObject, type PodState } from './rollout-state.js';
 import type { Shell } from './shell.js';
 
-const pollIntervalMs = 2_000;
+/** Each poll costs kubectl almost half a second of CPU time, which the starting pods need. */
+const pollIntervalMs = 4_000;
 const timeoutMinutes = 15;
 /** After its first problem, a pod has this many restarts and this much time to become ready. */
 const maxRestarts = 3;

@@ -34,9 +34,11 @@ jobs:
       fail-fast: false
       matrix: { runner: [ubuntu-24.04, ubuntu-24.04-arm] }
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 60
+    timeout-minutes: 150
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        # The checks of upgrades build the earlier releases from their commits.
+        with: { fetch-depth: 0 }
       - uses: actions/setup-node@48b55a011bda9f5d6aeb4c2d9c7362e8dae4041e # v6.4.0
         with: { node-version: 24, cache: npm }
       - uses: azure/setup-helm@dda3372f752e03dde6b3237bc9431cdc2f7a02a2 # v5.0.0
@@ -51,4 +53,4 @@ jobs:
           config: deploy/kind/two-workers.yaml
       - run: docker build --tag tristate:0.5.0 .
       - run: kind load docker-image tristate:0.5.0 --name tristate
-      - run: npm run test:cluster -- --context kind-tristate
+      - run: npm run test:cluster -- --context kind-tristate --disposable

@@ -2,41 +2,28 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { z } from 'zod';
 import { chartFolder } from '../chart/tools.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { scaleUpAndDown } from './autoscaling-check.js';
+import { CalmChecks } from './calm-checks.js';
+import { skippedOnForeignNodes, type Check, type Target } from './check.js';
 import { helm, kubectl, namespace, run, tristate } from './commands.js';
 import { buildFormerRelease, formerReleases } from './former-release.js';
 import { layoutChecks } from './layout-checks.js';
 import { loadChecks } from './load-checks.js';
+import { provideImage } from './local-cluster.js';
 import { loseRecordWhileServersAreDown } from './lost-record-check.js';
 import { useOperatorDatabase } from './operator-database.js';
 import { openCustomer, orderDuring } from './order-during.js';
-import { allReady, describePods, ofShop, pods, replaced } from './pods.js';
-import { followTutorial } from './tutorial-check.js';
-import { watchDuring } from './watch-during.js';
+import { checkPersistence } from './persistence-check.js';
+import { allReady, ofShop, pods, replaced } from './pods.js';
+import { deletePrimary, drainPrimary, findPrimary } from './primary.js';
+import { withoutProbeKills } from './probe-kills.js';
+import { findUrl, installRelease, uninstall } from './release.js';
+import { maxFailed, watchDuring } from './watch-during.js';
 
 const deadlineMs = 300_000;
-/**
- * Share of the requests that may fail. Reads have no excuse, but orders wait for a new primary, for about a
- * second after a planned stop, and for up to five seconds after a crash.
- */
-const maxFailed = { planned: 0.1, crash: 0.25 };
 const crash = ['--protocol', '2pc', '--fault', 'coordinator.decision.after-log=crash'];
-
-const nodesSchema = z.object({
-  items: z.array(
-    z.object({ spec: z.object({ taints: z.array(z.object({ effect: z.string() })).default([]) }) }),
-  ),
-});
-const databaseSchema = z.object({ primary: z.string().nullable() });
-
-type Check = [
-  name: string,
-  check: () => Promise<string | void>,
-  needs?: { installation: false; release?: string },
-];
 
 const upgrade = (chart: string, ...args: string[]): Promise<string> =>
   helm('upgrade', 'shop', chart, '--reset-then-reuse-values', '--wait', '--timeout', '10m', ...args);
@@ -45,10 +32,7 @@ const rollback = (): Promise<string> => helm('rollback', 'shop', '--wait', '--ti
 
 /** The chart in a namespace of its own, where Pod Security `restricted` is enforced. */
 export class ChartChecks {
-  private url = '';
-
-  /** @param isOwnCluster false: its nodes lack the images of former releases, and have their own memory limits */
-  constructor(private readonly isOwnCluster: boolean) {}
+  constructor(private readonly target: Target) {}
 
   all(): [Check, ...Check[]] {
     return [
@@ -61,13 +45,14 @@ export class ChartChecks {
       ['a new version of the chart replaces no pod', () => this.changeVersion()],
       ['a stopped primary is replaced', () => this.replacePrimary()],
       ['a killed primary is replaced', () => this.killPrimary()],
-      ['the node of the primary is drained', () => this.drain()],
+      ['the node of the primary is drained', () => drainPrimary()],
       ['services restart one after the other', () => this.restartServices()],
       ['all databases are lost', () => this.loseDatabases()],
       ['stages 8 and 4 replace stage 10 in turn, and are rolled back', () => this.changeStages()],
       ['new database passwords are used without a restart', () => this.changePasswords()],
       ['all invariants hold', () => tristate('verify').then(() => undefined)],
-      ['only volumes remain of a removed release', () => this.uninstall()],
+      ['only volumes remain of a removed release', () => uninstall()],
+      ...new CalmChecks(this.target).all(),
       ['an order of stage 4 is carried to stages 8 and 10', () => this.evolve(), { installation: false }],
       [
         'a lost failover record is restored from stopped servers',
@@ -75,7 +60,7 @@ export class ChartChecks {
         { installation: false },
       ],
       ...layoutChecks({
-        install: (...options) => this.uninstall().then(() => this.installRelease(chartFolder, ...options)),
+        install: (...options) => uninstall().then(() => installRelease(chartFolder, ...options)),
         upgrade: (...options) => upgrade(chartFolder, ...options),
         underLoad: (work) => this.underLoad(work, maxFailed.crash),
       }).map(([name, check]): Check => [name, check, { installation: false }]),
@@ -83,59 +68,28 @@ export class ChartChecks {
       ...formerReleases.map((release): Check => [
         `orders of ${release} survive the upgrade`,
         () => this.upgradeRelease(release),
-        { installation: false, release },
+        { installation: false },
       ]),
-      ["the developer's tutorial needs at most 3 GiB", () => this.followTutorial(), { installation: false }],
+      [
+        'persistence: data survives deleted pods and a new installation',
+        checkPersistence,
+        { installation: false },
+      ],
       ['a second sync of the rendered chart replaces no pod', () => this.sync(), { installation: false }],
       [
         'a PostgreSQL like that of CloudNativePG keeps the data',
-        () => this.uninstall().then(useOperatorDatabase),
+        () => uninstall().then(useOperatorDatabase),
         { installation: false },
       ],
     ];
   }
 
-  logs(): Promise<string> {
-    return describePods();
-  }
-
-  async remove(): Promise<void> {
-    await run('kubectl', 'delete', 'namespace', namespace, '--ignore-not-found');
-  }
-
-  async createNamespace(): Promise<void> {
-    await this.remove();
-    await run('kubectl', 'create', 'namespace', namespace);
-    await run('kubectl', 'label', 'namespace', namespace, 'pod-security.kubernetes.io/enforce=restricted');
-  }
-
-  private async install(): Promise<string> {
-    const seconds = await this.installRelease(chartFolder);
-    await helm('test', 'shop');
-    return `${(await pods()).length} pods are ready after ${seconds} s`;
-  }
-
-  /** @returns the seconds until all pods are ready */
-  private async installRelease(chart: string, ...options: string[]): Promise<number> {
-    // A forwarded port would end with the pod of the front door.
-    const values = ['--set', 'exposure.serviceType=NodePort', ...options];
-    const startedAtMs = performance.now();
-    await helm('install', 'shop', chart, ...values, '--wait', '--timeout', '10m');
-    const seconds = Math.round((performance.now() - startedAtMs) / 1_000);
-    const host = await kubectl(
-      'get',
-      'nodes',
-      '--output',
-      'jsonpath={.items[0].status.addresses[0].address}',
-    );
-    const port = await kubectl(
-      'get',
-      'service/shop-tristate',
-      '--output',
-      'jsonpath={.spec.ports[0].nodePort}',
-    );
-    this.url = `http://${host}:${port}`;
-    return seconds;
+  private install(): Promise<string> {
+    return withoutProbeKills(async () => {
+      const seconds = await installRelease(chartFolder);
+      await helm('test', 'shop');
+      return `${(await pods()).length} pods are ready after ${seconds} s`;
+    });
   }
 
   /** Needs a network that enforces NetworkPolicies. */
@@ -206,22 +160,6 @@ export class ChartChecks {
     return this.underLoad(() => deletePrimary('--grace-period', '0', '--force'), maxFailed.crash);
   }
 
-  private async drain(): Promise<string> {
-    if ((await countWorkers()) < 2) return 'skipped, because no other node can run the pods';
-    const primary = await findPrimary();
-    const node = (await pods('postgres')).find(({ metadata }) => metadata.name.endsWith(primary))?.spec
-      .nodeName;
-    assert.ok(node !== undefined);
-    try {
-      return await this.underLoad(async () => {
-        await run('kubectl', 'drain', node, '--ignore-daemonsets', '--delete-emptydir-data');
-        await allReady();
-      });
-    } finally {
-      await run('kubectl', 'uncordon', node);
-    }
-  }
-
   private async restartServices(): Promise<void> {
     await tristate('drill', 'rolling-restart', '--rounds', '3', '--rate', '50');
   }
@@ -258,27 +196,11 @@ export class ChartChecks {
     }
   }
 
-  private async uninstall(): Promise<void> {
-    await helm('uninstall', 'shop', '--wait', '--ignore-not-found');
-    const objects = ['all,secrets,configmaps,networkpolicies', '--selector', ofShop];
-    let left = '';
-    // Helm does not wait for the pods of a StatefulSet.
-    await waitUntil(
-      'an empty namespace',
-      deadlineMs,
-      async () => {
-        left = await kubectl('get', ...objects, '--output', 'name');
-        return left === '' ? true : undefined;
-      },
-      () => left,
-    );
-  }
-
   /** In a release of its own, since the later stages must have no data yet. */
   private async evolve(): Promise<string> {
-    await this.uninstall();
-    await this.installRelease(chartFolder, ...overlayOf('04-load-balancer'), '--set', 'evolve.enabled=true');
-    const customer = await openCustomer(this.url);
+    await uninstall();
+    await installRelease(chartFolder, ...overlayOf('04-load-balancer'), '--set', 'evolve.enabled=true');
+    const customer = await openCustomer(await findUrl());
     const figures: string[] = [];
     for (const stage of ['08-database-split', '10-services']) {
       const stop = await orderDuring(customer, () => upgrade(chartFolder, ...overlayOf(stage)));
@@ -286,15 +208,15 @@ export class ChartChecks {
       await tristate('verify');
       figures.push(`to ${stage}, ${stop}`);
     }
-    await this.uninstall();
+    await uninstall();
     return figures.join('; ');
   }
 
   /** At a stage without a store, which would keep the record. */
   private async loseRecord(): Promise<void> {
-    await this.uninstall();
-    await this.installRelease(chartFolder, ...overlayOf('05-read-write-split'));
-    const customer = await openCustomer(this.url);
+    await uninstall();
+    await installRelease(chartFolder, ...overlayOf('05-read-write-split'));
+    const customer = await openCustomer(await findUrl());
     // The promotion begins a later epoch than that of a new record.
     await orderDuring(customer, () => deletePrimary());
     await loseRecordWhileServersAreDown();
@@ -304,19 +226,22 @@ export class ChartChecks {
   }
 
   private async autoscale(): Promise<string> {
-    await this.uninstall();
-    await this.installRelease(chartFolder, '--set', 'autoscaling.enabled=true');
+    await uninstall();
+    await installRelease(chartFolder, '--set', 'autoscaling.enabled=true');
     return this.underLoad(scaleUpAndDown);
   }
 
   private async upgradeRelease(release: string): Promise<string> {
-    if (!this.isOwnCluster) return 'skipped, because the nodes lack its image';
-    await this.uninstall();
-    const formerChart = path.join(buildFormerRelease(release), 'charts/tristate');
+    const { kindCluster } = this.target;
+    if (kindCluster === undefined) return skippedOnForeignNodes;
+    await uninstall();
+    const checkout = buildFormerRelease(release);
+    await provideImage(kindCluster, `tristate:${release}`, checkout);
+    const formerChart = path.join(checkout, 'charts/tristate');
     // The nodes have only the current image of nginx.
     const images = `image.tag=${release},images.nginx=nginx:1.30`;
-    await this.installRelease(formerChart, '--set-string', images);
-    const customer = await openCustomer(this.url);
+    await installRelease(formerChart, '--set-string', images);
+    const customer = await openCustomer(await findUrl());
     const stop = await orderDuring(customer, () =>
       upgrade(chartFolder, '--set', 'image.tag=').then(allReady),
     );
@@ -326,15 +251,9 @@ export class ChartChecks {
     return stop;
   }
 
-  private async followTutorial(): Promise<string> {
-    if (!this.isOwnCluster) return 'skipped, because the memory of this cluster is not limited';
-    await this.uninstall();
-    return followTutorial();
-  }
-
   /** As Argo CD does, with the Secrets and values of docs/kubernetes.md. */
   private async sync(): Promise<void> {
-    await this.uninstall();
+    await uninstall();
     const secrets = 'node bootstrap/tristate.mjs secrets --release shop';
     await run('bash', '-c', `${secrets} | kubectl create --namespace ${namespace} --filename -`);
     const values = '--set secrets.existingKeys=shop-keys,secrets.existingDatabase=shop-database';
@@ -360,13 +279,6 @@ export class ChartChecks {
   }
 }
 
-async function deletePrimary(...options: string[]): Promise<void> {
-  const primary = await findPrimary();
-  await kubectl('delete', 'pod', `shop-tristate-${primary}`, ...options);
-  await allReady();
-  assert.notEqual(await findPrimary(), primary);
-}
-
 /** Kubernetes needs up to two minutes to bring a changed Secret to a pod. */
 async function hasPassword(pod: string, password: string): Promise<true | undefined> {
   const search = ['grep', '--recursive', '--quiet', password, '/run/tristate/database'];
@@ -374,17 +286,4 @@ async function hasPassword(pod: string, password: string): Promise<true | undefi
     () => true,
     () => undefined,
   );
-}
-
-async function countWorkers(): Promise<number> {
-  const { items } = nodesSchema.parse(JSON.parse(await run('kubectl', 'get', 'nodes', '--output', 'json')));
-  return items.filter(({ spec }) => spec.taints.every(({ effect }) => effect !== 'NoSchedule')).length;
-}
-
-/** None is known while a replica is promoted. */
-function findPrimary(): Promise<string> {
-  return waitUntil('a primary', deadlineMs, async () => {
-    const database = databaseSchema.parse(JSON.parse(await tristate('database', '--json')));
-    return database.primary ?? undefined;
-  });
 }

@@ -20,3 +20,9 @@ export const helm = (...args: string[]): Promise<string> => run('helm', '--names
 
 export const tristate = (...args: string[]): Promise<string> =>
   run(process.execPath, 'bootstrap/tristate.mjs', '--kube', `${namespace}/shop`, ...args);
+
+export const linesOf = (output: string): string[] => output.split('\n').filter((line) => line !== '');
+
+/** @param startedAtMs a value of `performance.now()` */
+export const secondsSince = (startedAtMs: number, nowMs = performance.now()): number =>
+  Math.round((nowMs - startedAtMs) / 1_000);

@@ -6,9 +6,12 @@ import { TestCustomer } from '../customer/test-customer.js';
  * Creates a test customer whose audit skips the stock, because the `work` that is passed to `orderDuring` may order the
  * same products.
  */
-export function openCustomer(url: string): Promise<TestCustomer> {
+export function openCustomer(
+  url: string | (() => string),
+  { usesSession = true } = {},
+): Promise<TestCustomer> {
   return TestCustomer.open(url, {
-    usesSession: true,
+    usesSession,
     checksStock: false,
     answerTimeoutMs: 15_000,
     deadlineMs: 300_000,

@@ -1,11 +1,11 @@
 import { z } from 'zod';
-import { kubectl } from './commands.js';
+import { kubectl, namespace, run } from './commands.js';
 
 export const ofShop = 'app.kubernetes.io/instance=shop';
 
 const containerSchema = z.object({ name: z.string(), ready: z.boolean(), restartCount: z.int() });
 const podSchema = z.object({
-  metadata: z.object({ name: z.string(), uid: z.string() }),
+  metadata: z.object({ name: z.string(), uid: z.string(), labels: z.record(z.string(), z.string()) }),
   spec: z.object({ nodeName: z.string().default('') }),
   status: z.object({ containerStatuses: z.array(containerSchema).default([]) }),
 });
@@ -13,9 +13,19 @@ const podsSchema = z.object({ items: z.array(podSchema) });
 
 type Pod = z.infer<typeof podSchema>;
 
-export async function pods(component?: string): Promise<readonly Pod[]> {
+export async function pods(component?: string, inNamespace = namespace): Promise<readonly Pod[]> {
   const selector = component === undefined ? ofShop : `${ofShop},app.kubernetes.io/component=${component}`;
-  const text = await kubectl('get', 'pods', '--selector', selector, '--output', 'json');
+  const text = await run(
+    'kubectl',
+    'get',
+    'pods',
+    '--namespace',
+    inNamespace,
+    '--selector',
+    selector,
+    '--output',
+    'json',
+  );
   return podsSchema.parse(JSON.parse(text)).items;
 }
 
@@ -23,6 +33,18 @@ export async function pods(component?: string): Promise<readonly Pod[]> {
 export async function replaced(before: readonly Pod[]): Promise<string[]> {
   const present = new Set((await pods()).map(({ metadata }) => metadata.uid));
   return before.filter(({ metadata }) => !present.has(metadata.uid)).map(({ metadata }) => metadata.name);
+}
+
+/** The number of restarts of each container. The key changes when Kubernetes replaces the pod. */
+export function countRestarts(all: readonly Pod[]): Record<string, number> {
+  return Object.fromEntries(
+    all.flatMap(({ metadata, status }) =>
+      status.containerStatuses.map(({ name, restartCount }) => [
+        `${metadata.name}/${name} ${metadata.uid}`,
+        restartCount,
+      ]),
+    ),
+  );
 }
 
 /** Deleted pods may still be listed, or have no successor yet. */
@@ -34,19 +56,17 @@ export async function allReady(): Promise<void> {
 }
 
 /** For a failed check: the pods, the warnings, and the last log lines of each container that is not ready. */
-export async function describePods(): Promise<string> {
+export async function describePods(inNamespace = namespace): Promise<string> {
+  const ask = (...args: string[]): Promise<string> => run('kubectl', '--namespace', inNamespace, ...args);
   const parts = [
-    await kubectl('get', 'pods', '--output', 'wide'),
-    await kubectl('get', 'events', '--field-selector', 'type=Warning'),
+    await ask('get', 'pods', '--output', 'wide'),
+    await ask('get', 'events', '--field-selector', 'type=Warning'),
   ];
-  for (const { metadata, status } of await pods())
+  for (const { metadata, status } of await pods(undefined, inNamespace))
     for (const { name, restartCount } of status.containerStatuses.filter(({ ready }) => !ready)) {
       const options = ['--container', name, '--tail', '30', `--previous=${restartCount > 0}`];
       // A container that has not started has no log.
-      parts.push(
-        `${metadata.name}, ${name}:\n`,
-        await kubectl('logs', metadata.name, ...options).catch(String),
-      );
+      parts.push(`${metadata.name}, ${name}:\n`, await ask('logs', metadata.name, ...options).catch(String));
     }
   return parts.join('');
 }

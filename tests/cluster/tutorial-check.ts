@@ -1,17 +1,18 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
 import { commandsOf } from '../docs/shell-commands.js';
-import { namespace, run } from './commands.js';
+import type { Target, Tool } from './check.js';
+import { inCheckoutCopy, runLine } from './checkout-copy.js';
+import { linesOf, run, secondsSince } from './commands.js';
+import { clusterName } from './local-cluster.js';
 
-const limitBytes = 3 * 2 ** 30;
-/** The control group of start.sh, with the control plane, both nodes and all pods. */
-const versions = [
-  { group: '/sys/fs/cgroup/memory/tristate-cluster', limit: 'memory.limit_in_bytes', none: '-1' },
-  { group: '/sys/fs/cgroup/tristate-cluster', limit: 'memory.max', none: 'max' },
-];
+const limitBytes = String(3 * 2 ** 30);
+const pollMs = 2_000;
 
 /** The results that the tutorial promises, in the order of its commands. All other commands must succeed. */
 const lessons = [
+  { command: /^npm run deploy/, exitCode: 0, output: /CONFIRMED.*The shop is open/s },
   { command: /after-log=crash/, exitCode: 0, output: /☠ crash.*takes over.*CONFIRMED/s },
   { command: /run watch .* kill primary/, exitCode: 0, output: /No confirmed order was lost/ },
   { command: /run watch .*replicas=3/, exitCode: 0, output: /No confirmed order was lost/ },
@@ -26,42 +27,59 @@ const lessons = [
   { command: / verify$/, exitCode: 1, output: /transaction repair/ },
   { command: /repair --all/, exitCode: 0, output: /^\S+ +committed$/m },
   { command: / verify$/, exitCode: 0, output: /All invariants hold/ },
+  { command: /run watch .*--canary account/, exitCode: 0, output: /No confirmed order was lost/ },
+  { command: /^kubectl logs/, exitCode: 0, output: /my debit/ },
+  { command: /--promote account/, exitCode: 0, output: /CONFIRMED/ },
 ];
 
-/** Runs the commands of docs/tutorials/developer.md that follow the creation of the cluster. */
-export async function followTutorial(): Promise<string> {
-  const memory = versions.find(({ group, limit }) => existsSync(`${group}/${limit}`));
-  if (memory === undefined) return 'skipped, because the memory of this cluster cannot be limited';
-  const commands = (commandsOf('developer') as string[])
-    .filter((line) => /^(helm|kubectl|npx) /.test(line))
-    .map((line) =>
-      line
-        .replaceAll('--namespace shop', `--namespace ${namespace}`)
-        .replaceAll('shop/shop', `${namespace}/shop`),
-    );
+/** Runs all commands of docs/tutorials/developer.md, from the creation of the cluster to its removal. */
+export async function followTutorial({ tool }: Target): Promise<string> {
+  if (tool === undefined) return 'skipped, because the tutorial creates a cluster of its own';
+  const commands = commandsFor(tool);
   const killsBefore = countKills();
-  writeFileSync(`${memory.group}/${memory.limit}`, String(limitBytes));
-  try {
-    await runCommands(commands);
-  } finally {
-    writeFileSync(`${memory.group}/${memory.limit}`, memory.none);
-  }
+  await inCheckoutCopy((folder) => runCommands(commands, folder, tool));
   assert.equal(countKills(), killsBefore, 'the kernel has killed a process for lack of memory');
-  return `${commands.length} commands, and no process was killed for lack of memory`;
+  return `${commands.length} commands on ${tool}, and no process was killed for lack of memory`;
 }
 
-async function runCommands(commands: readonly string[]): Promise<void> {
+/** The first and the last step have a command for each tool. In between, a user of minikube adds `--minikube`. */
+function commandsFor(tool: Tool): string[] {
+  const all = commandsOf('developer') as string[];
+  if (tool === 'kind') return all.filter((line) => !line.includes('minikube'));
+  return all
+    .slice(all.findIndex((line) => line.includes('--minikube')))
+    .filter((line) => !line.startsWith('kind '))
+    .map((line) => line.replace(/npm run deploy -- (?!--minikube)/, '$&--minikube '));
+}
+
+async function runCommands(commands: readonly string[], folder: string, tool: Tool): Promise<void> {
   const open = [...lessons];
-  for (const command of commands) {
+  for (const [index, command] of commands.entries()) {
     const lesson = open[0]?.command.test(command) ? open.shift() : undefined;
-    const { code, stdout } = await run('bash', '-c', `${command} 2>&1`).then(
-      (output) => ({ code: 0, stdout: output }),
-      (error: { code: number; stdout: string }) => error,
-    );
-    assert.equal(code, lesson?.exitCode ?? 0, `${command}\n${stdout}`);
-    if (lesson !== undefined) assert.match(stdout, lesson.output, `${command}\n${stdout}`);
+    const startedAtMs = performance.now();
+    const running = runLine(folder, command);
+    const lacksLimit = index === 0 && !(await limitNewNode(tool, running));
+    const { exitCode, output } = await running;
+    assert.equal(exitCode, lesson?.exitCode ?? 0, `${command}\n${output}`);
+    assert.ok(!lacksLimit, 'the first command must create a node whose memory can be limited');
+    if (lesson !== undefined) assert.match(output, lesson.output, `${command}\n${output}`);
+    process.stdout.write(`  ${secondsSince(startedAtMs)} s: ${command}\n`);
   }
   assert.deepEqual(open, [], 'the tutorial has no command for these lessons');
+}
+
+/**
+ * Limits the memory of the node, with its control plane and all pods, as soon as `creation` has started it.
+ * @returns whether the node has the limit
+ */
+async function limitNewNode(tool: Tool, creation: Promise<unknown>): Promise<boolean> {
+  const node = tool === 'kind' ? `${clusterName}-control-plane` : clusterName;
+  while (!linesOf(await run('docker', 'ps', '--format', '{{.Names}}')).includes(node)) {
+    const hasEnded = await Promise.race([creation.then(() => true), delay(pollMs, false)]);
+    if (hasEnded) return false;
+  }
+  await run('docker', 'update', '--memory', limitBytes, '--memory-swap', limitBytes, node);
+  return (await run('docker', 'inspect', '--format', '{{.HostConfig.Memory}}', node)).trim() === limitBytes;
 }
 
 function countKills(): number {

@@ -7,6 +7,12 @@ import type { ExperimentReport } from '#contract/console/experiment.js';
 import { root } from '../chart/tools.js';
 import { namespace } from './commands.js';
 
+/**
+ * Share of the requests that may fail. Reads have no excuse, but orders wait for a new primary, for about a
+ * second after a planned stop, and for up to five seconds after a crash.
+ */
+export const maxFailed = { planned: 0.1, crash: 0.25 };
+
 /** Starts `tristate run watch` with a command that lasts until its input is closed. Resolves once that command runs. */
 export async function startWatch() {
   const command = ['sh', '-c', 'echo running; cat'];
@@ -40,10 +46,15 @@ export async function startWatch() {
  * Does `work` under the load of `tristate run watch`, whose customers do not retry.
  *
  * @param maxFailedShare the share of requests, from 0 to 1, that may fail
- * @returns a summary with the numbers of failed requests and confirmed orders
+ * @param outagesSeconds gets the longest time without a confirmed order appended, also if the run then fails
+ * @returns a summary with that time, and the numbers of failed requests and confirmed orders
  * @throws Error if a larger share fails, if an order is lost, rejected or left pending, or if an invariant is broken
  */
-export async function watchDuring(work: () => Promise<unknown>, maxFailedShare: number): Promise<string> {
+export async function watchDuring(
+  work: () => Promise<unknown>,
+  maxFailedShare: number,
+  outagesSeconds: number[] = [],
+): Promise<string> {
   const { child, output, ended } = await startWatch();
   try {
     await work();
@@ -55,14 +66,20 @@ export async function watchDuring(work: () => Promise<unknown>, maxFailedShare: 
   const trial = report.variants?.[0]?.trials[0];
   assert.ok(trial !== undefined, report.error);
   const { figures, failures = {}, course } = trial;
-  assert.equal(child.exitCode, 0, JSON.stringify([report.expectations, trial.doubts]));
+  const outageSeconds = Number(figures['outage (order)'] ?? Number.NaN) / 1_000;
+  outagesSeconds.push(outageSeconds);
+  const summary = `${figures['failed-requests']} of ${figures['requests']} requests failed, longest time without an order ${outageSeconds.toFixed(1)} s`;
+  assert.equal(child.exitCode, 0, `${summary}: ${JSON.stringify([report.expectations, trial.doubts])}`);
   assert.equal(figures['half-done-orders'], 0);
   assert.ok(Number(figures['confirmed-orders']) > 0);
   const gaps = course.marks.filter(({ verb }) => verb === 'no-load');
-  assert.deepEqual(gaps, [], 'the load must outlast the eviction of its pod');
+  assert.deepEqual(gaps, [], `${summary}, but the load must outlast the eviction of its pod`);
   const unexpected = Object.keys(failures).filter((reason) => /^(4\d\d|500)/.test(reason));
-  assert.deepEqual(unexpected, [], 'rejections and internal errors');
-  const summary = `${figures['failed-requests']} of ${figures['requests']} requests failed`;
+  assert.deepEqual(
+    unexpected,
+    [],
+    `${summary}, with rejections or internal errors: ${unexpected.join(', ')}`,
+  );
   assert.ok(
     Number(figures['failed-requests']) <= Number(figures['requests']) * maxFailedShare,
     `${summary}, above ${maxFailedShare * 100} %: ${JSON.stringify(failures)}`,

@@ -73,7 +73,7 @@ async function startEngine(): Promise<Engine | string> {
 }
 
 /** Removes the containers of a killed run, which the engine has started again. */
-function removeLeftContainers(environment: Record<string, string>): void {
+export function removeLeftContainers(environment: Record<string, string>): void {
   const list = (...args: string[]): string[] => run('docker', args, environment).split('\n').filter(Boolean);
   const containers = list('ps', '--all', '--quiet');
   if (containers.length > 0) run('docker', ['rm', '--force', ...containers], environment);

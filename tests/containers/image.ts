@@ -51,7 +51,11 @@ export function writeOutputContext(context: string, checkout = root): string {
 }
 
 /** Packs the output of the last build into the image, without building it again. */
-export function buildFromOutput({ environment }: Engine, image: string, checkout = root): void {
+export function buildFromOutput(
+  { environment }: Pick<Engine, 'environment'>,
+  image: string,
+  checkout = root,
+): void {
   const context = mkdtempSync(path.join(tmpdir(), 'tristate-image-'));
   try {
     writeOutputContext(context, checkout);

@@ -1,10 +1,9 @@
-import { spawn, execFileSync } from 'node:child_process';
-import { createInterface } from 'node:readline';
-import { setTimeout as delay } from 'node:timers/promises';
+import { execFileSync } from 'node:child_process';
 import { z } from 'zod';
+import { watch } from '../watch-objects.js';
 
 /**
- * Enforces the NetworkPolicies of the test cluster on one node, with a chain of iptables for each pod. Started by start.sh.
+ * Enforces the NetworkPolicies of the test cluster on a stand-in node, with a chain of iptables for each pod.
  *
  * It knows what the chart uses: peers by the labels of pods in the same namespace, and numeric ports. Anything else ends it,
  * so that no test relies on a rule without an effect.
@@ -37,7 +36,6 @@ const podSchema = z.object({
   metadata: z.object({ uid: z.string(), namespace: z.string(), labels: labelsSchema.default({}) }),
   status: z.object({ podIP: z.string().optional() }),
 });
-const eventSchema = z.object({ type: z.string(), object: z.unknown() });
 
 type Selector = z.infer<typeof selectorSchema>;
 type Policy = z.infer<typeof policySchema>;
@@ -46,49 +44,10 @@ type Pod = z.infer<typeof podSchema>;
 const pods = new Map<string, Pod>();
 const policies = new Map<string, Policy>();
 const collectMs = 50;
-/** Shorter than the API server's default of 30 to 60 minutes, so that even a short test run restarts its watches. */
-const watchSeconds = 180;
 let timer: NodeJS.Timeout | undefined;
 
-/**
- * Keeps the map equal to the objects in the cluster. The API server ends every watch after a while, so this function
- * lists the objects and watches them again and again.
- */
-async function watch<T extends { metadata: { uid: string } }>(
-  apiPath: string,
-  schema: z.ZodType<T>,
-  known: Map<string, T>,
-): Promise<never> {
-  const listSchema = z.object({
-    metadata: z.object({ resourceVersion: z.string() }),
-    items: z.array(schema),
-  });
-  for (;;) {
-    await delay(collectMs);
-    let listed = '';
-    for await (const line of get(apiPath)) listed += line;
-    if (listed === '') continue;
-    const { metadata, items } = listSchema.parse(JSON.parse(listed));
-    known.clear();
-    for (const item of items) known.set(item.metadata.uid, item);
-    timer ??= setTimeout(apply, collectMs);
-    const query = `watch=1&timeoutSeconds=${watchSeconds}&resourceVersion=${metadata.resourceVersion}`;
-    for await (const line of get(`${apiPath}?${query}`)) {
-      const event = eventSchema.parse(JSON.parse(line));
-      // The API server ends the watch after this event.
-      if (event.type === 'ERROR') continue;
-      const object = schema.parse(event.object);
-      if (event.type === 'DELETED') known.delete(object.metadata.uid);
-      else known.set(object.metadata.uid, object);
-      timer ??= setTimeout(apply, collectMs);
-    }
-  }
-}
-
-/** The lines of the API server's response. If the request fails, there are no lines, and kubectl logs the reason. */
-function get(apiPath: string): AsyncIterable<string> {
-  const kubectl = spawn('kubectl', ['get', '--raw', apiPath], { stdio: ['ignore', 'pipe', 'inherit'] });
-  return createInterface(kubectl.stdout);
+function applySoon(): void {
+  timer ??= setTimeout(apply, collectMs);
 }
 
 function apply(): void {
@@ -148,6 +107,6 @@ execFileSync('iptables-restore', ['--noflush'], {
   input: '*filter\n:POLICIES -\n-I FORWARD -j POLICIES\nCOMMIT\n',
 });
 await Promise.all([
-  watch('/apis/networking.k8s.io/v1/networkpolicies', policySchema, policies),
-  watch('/api/v1/pods', podSchema, pods),
+  watch('/apis/networking.k8s.io/v1/networkpolicies', policySchema, policies, applySoon),
+  watch('/api/v1/pods', podSchema, pods, applySoon),
 ]);

@@ -42,7 +42,7 @@ export function findObstacle(): string | undefined {
 /** Runs `work` while a Docker engine with all base and node images runs in a network without a way out. */
 export async function withClosedEngine(onlyStandIns: boolean, work: () => Promise<void>): Promise<void> {
   const lock = lockCache();
-  downloadPrograms();
+  downloadPrograms(lock);
   const npmServer = [
     process.execPath,
     path.join(root, 'dist/tests/cluster/npm-server/main.js'),
@@ -86,6 +86,7 @@ function lockCache(): number {
 function fillRunFolder(): void {
   rmSync(runFolder, { recursive: true, force: true });
   cpSync(path.join(root, 'tests/cluster/engine'), runFolder, { recursive: true });
+  mkdirSync(path.join(runFolder, 'tmp'));
   const settings = path.join(runFolder, 'home/.docker');
   mkdirSync(settings, { recursive: true });
   symlinkSync(

@@ -21,13 +21,14 @@ export function unlessCached(name: string, version: string, work: () => void): v
   writeFileSync(stamp, version);
 }
 
-export function downloadPrograms(): void {
+/** @param lock the descriptor of the cache's lock, which a download keeps if it outlives an interrupted test */
+export function downloadPrograms(lock: number): void {
   requireProgram('mmdebstrap');
   requireProgram('ip', 'iproute2');
   requireProgram('ps', 'procps');
   const parts = ['programs', 'engine', 'node', 'nodejs', 'servers'];
   execFileSync(path.join(root, 'tests/cluster/engine/download.sh'), [cacheFolder, ...parts], {
-    stdio: 'inherit',
+    stdio: ['ignore', 'inherit', 'inherit', lock],
   });
 }
 

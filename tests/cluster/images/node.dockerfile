@@ -41,3 +41,5 @@ RUN useradd --create-home --shell /bin/bash --password '*' docker \
  && echo 'docker ALL=(ALL) NOPASSWD:ALL' >> /etc/sudoers \
  && echo 'PubkeyAcceptedAlgorithms +ssh-rsa' >> /etc/ssh/sshd_config \
  && ln -s /usr/local/bin/crictl /usr/bin/crictl
+# minikube switches this setting off, unless its line has no spaces.
+RUN sed -i 's/restrict_oom_score_adj = /restrict_oom_score_adj=/' /etc/containerd/config.toml

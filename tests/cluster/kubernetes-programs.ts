@@ -7,7 +7,8 @@ const version = '1.34';
 const folder = path.join(engineFolder, `kubernetes-${version}`);
 const packages = [
   ...['server', 'node', 'client'].map((part) => `kubernetes-${part}=${version}`),
-  ...['kubernetes-helm', 'etcd'],
+  'kubernetes-helm',
+  'etcd',
 ];
 const installMs = 600_000;
 

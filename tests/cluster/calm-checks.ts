@@ -40,7 +40,7 @@ export class CalmChecks {
     ];
   }
 
-  /** @param check may add its main figure to those of its earlier runs */
+  /** @param check may add its main figure to the figures of its earlier runs */
   private onRelease(name: string, check: (figures: number[]) => Promise<string>, unit = 's'): Check {
     const figures: number[] = [];
     const installAndCheck = async (): Promise<string> => {

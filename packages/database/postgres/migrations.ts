@@ -71,6 +71,11 @@ async function hasTable(client: pg.Client, table: string): Promise<boolean> {
 async function isUpToDate(client: pg.Client, table: string, directory: string): Promise<boolean> {
   if (!(await hasTable(client, table))) return false;
   const { rows } = await client.query<{ name: string }>(`SELECT name FROM ${table}`);
+  return listsAllFiles(rows, directory);
+}
+
+/** True if the rows of a migrations table name every file of `directory`. */
+export async function listsAllFiles(rows: readonly { name: string }[], directory: string): Promise<boolean> {
   const applied = new Set(rows.map(({ name }) => name));
   const files = await readdir(`${projectRoot}${directory}`);
   return files.every((file) => applied.has(basename(file, '.sql')));

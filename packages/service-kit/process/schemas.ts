@@ -4,7 +4,7 @@ import type { ContextDatabases } from '#database/contexts/context-databases.js';
 import type { Logger } from '../logging/logger.js';
 import { Problem } from '#contract/errors/problem.js';
 import type { Database, Statement } from '#database/postgres/database.js';
-import { migrate } from '#database/postgres/migrations.js';
+import { listsAllFiles, migrate } from '#database/postgres/migrations.js';
 
 /**
  * A schema with the folder of its migrations, from the project's root. A context has a schema of the same
@@ -57,7 +57,9 @@ export class Schemas {
   async bringUpToDate(): Promise<void> {
     await this.migrateAll();
     this.database.members.onEpoch(() => {
-      this.latest = this.latest.then(() => this.migrateAgain());
+      this.latest = this.latest.then(async () => {
+        if (!(await this.areUpToDate().catch(() => false))) await this.migrateAgain();
+      });
     });
   }
 
@@ -80,6 +82,20 @@ export class Schemas {
       this.isMigrating = false;
     });
     throw new Problem('upstream-unavailable', `The database lacks ${missing}`);
+  }
+
+  /** Uses the pool, because the sessions that `migrate` opens would compete with the first orders on a new primary. */
+  private async areUpToDate(): Promise<boolean> {
+    await this.database.start();
+    for (const { schema, directory, table = 'migrations' } of this.schemas) {
+      const applied: Statement<{ name: string }> = {
+        name: `applied-${schema}.${table}`,
+        text: `SELECT name FROM ${schema}.${table}`,
+        writersOf: acknowledgesNothing,
+      };
+      if (!(await listsAllFiles(await this.database.run(applied, []), directory))) return false;
+    }
+    return true;
   }
 
   private async migrateAll(): Promise<void> {

@@ -300,6 +300,10 @@ pods:
   topologySpread: true
   # true: the drain of a node evicts at most one instance of a service at a time.
   disruptionBudget: true
+  # true: a drain evicts only one pod of the whole shop at a time, so that a small cluster keeps selling. The drain then
+  # takes minutes, and waits while any pod is not ready. Applies only to the bundled PostgreSQL with replicas, and without
+  # persistence.
+  drainOneAtATime: true
   # Time between the request to stop a pod and SIGTERM. Requests still arrive until all clients know of the
   # removal.
   preStopSeconds: 5

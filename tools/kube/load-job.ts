@@ -33,7 +33,8 @@ const podsSchema = z.object({ items: z.array(podSchema) });
 type Pod = z.infer<typeof podSchema>;
 
 const startTimeoutMs = 120_000;
-const pollMs = 500;
+/** Each poll starts kubectl, which competes with the pods of a local cluster for the CPU. */
+const pollMs = 1_500;
 /** For the connections to the pods, and for the last results. */
 const marginMs = 120_000;
 const deleteTimeoutMs = 60_000;

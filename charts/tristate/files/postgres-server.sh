@@ -33,6 +33,8 @@ readonly long_life_seconds=10
 readonly hung_seconds=20 hung_probes=3
 # Recovery of the shop after a promotion has priority: a clone would compete for disk and CPU.
 readonly clone_after_seconds=3
+# The same for work that no write waits for: the clone of a second replica, and the check of the roles.
+readonly spare_work_after_seconds=8
 # Status of `read_record`.
 readonly record_is_lost=2
 export PGPASSFILE=$scratch/replicator.pgpass PGCONNECT_TIMEOUT=3 LC_ALL=C TZ=UTC
@@ -219,14 +221,18 @@ SQL
 
 # Prepares the data folder for the recorded role. Succeeds if the server may start.
 prepare() {
-  local since=$SECONDS
+  local since=$SECONDS clone_at=0
   while [ -z "$stopping" ]; do
     if read_record; then
+      if ((epoch > 1 && clone_at == 0)) && [[ $MEMBER != "$primary" && $MEMBERS == *,*,* ]]; then
+        clone_at=$((SECONDS + spare_work_after_seconds))
+      fi
       if [ "$MEMBER" = "$primary" ]; then
         prepare_primary "$since" && return
       elif ! has_data || ! is_standby || ((clone_order > $(executed_order))) ||
         ((quick_deaths >= quick_deaths_before_clone)); then
-        if has_data && ! is_standby && ((SECONDS - since < clone_after_seconds)); then
+        if { has_data && ! is_standby && ((SECONDS - since < clone_after_seconds)); } ||
+          ((SECONDS < clone_at)); then
           sleep 1
           continue
         fi
@@ -299,7 +305,9 @@ keep_roles() {
     wait "$roles" && made_source=$tried_source
     roles=''
   fi
-  if [ -z "$roles" ] && [ "$current" != "$made_source" ] && ! is_standby; then
+  if is_standby; then
+    roles_at=$((SECONDS + spare_work_after_seconds))
+  elif [ -z "$roles" ] && [ "$current" != "$made_source" ] && ((SECONDS >= roles_at)); then
     tried_source=$current
     create_roles &
     roles=$!
@@ -320,7 +328,7 @@ is_hung() {
 }
 
 run_server() {
-  local began=$SECONDS roles='' known_source='' tried_source='' made_source=''
+  local began=$SECONDS roles='' roles_at=0 known_source='' tried_source='' made_source=''
   local has_accepted='' working_at=$SECONDS failed_probes=0
   postgres -D "$folder" "$@" &
   server=$!

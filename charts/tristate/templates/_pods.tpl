@@ -95,6 +95,19 @@ podAntiAffinity:
 {{- end -}}
 {{- end -}}
 
+{{/*
+What a disruption budget covers: the whole `release`, a `workload`, or `none`. Kubernetes cannot evict a pod that has two
+budgets. A pod that is bound to its node, by a volume or by postgres.placement, stays Pending after its eviction, and
+would use up the release's budget for good. Takes $.
+*/}}
+{{- define "tristate.budgetScope" -}}
+{{- $canMove := and (not .Values.persistence.enabled) (ne .Values.postgres.placement "beside") -}}
+{{- if not .Values.pods.disruptionBudget -}}none
+{{- else if and .Values.pods.drainOneAtATime $canMove (include "tristate.isReplicated" .) -}}release
+{{- else -}}workload
+{{- end -}}
+{{- end -}}
+
 {{/* Volume for temporary files. */}}
 {{- define "tristate.scratch" -}}
 emptyDir:

@@ -33,6 +33,8 @@ no order among them.
 {{- $_ := set $settings (printf "%s-canary" $service) (mergeOverwrite (deepCopy (get $settings $service)) (get $pods.overrides (printf "%s-canary" $service) | default dict)) -}}
 {{- end -}}
 {{- end -}}
+{{- /* An evicted pod of a load test ends by itself once its successor has started, which is slow on a busy node. */ -}}
+{{- $_ := set $settings "load" (set (deepCopy $settings.load) "terminationGracePeriodSeconds" (max 120 $pods.terminationGracePeriodSeconds)) -}}
 {{- /* An exec probe is expensive, and no traffic depends on the readiness of a server with replicas. */ -}}
 {{- if and (include "tristate.isReplicated" .) (not (dig "postgres" "probes" "readiness" "periodSeconds" 0 $pods.overrides)) -}}
 {{- $period := max 10 (dig "probes" "readiness" "periodSeconds" 0 $settings.postgres) -}}

@@ -92,7 +92,7 @@ spec:
           {{- include "tristate.scratch" . | nindent 10 }}
         - name: scratch
           {{- include "tristate.scratch" . | nindent 10 }}
-{{- if and .Values.pods.disruptionBudget (gt (int .Values.frontDoor.replicas) 1) }}
+{{- if and (eq (include "tristate.budgetScope" $) "workload") (gt (int .Values.frontDoor.replicas) 1) }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

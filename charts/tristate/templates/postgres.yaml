@@ -191,7 +191,7 @@ spec:
           requests:
             storage: {{ .Values.persistence.size | quote }}
   {{- end }}
-{{- if and .Values.pods.disruptionBudget (gt (int .Values.postgres.replicas) 0) }}
+{{- if and (eq (include "tristate.budgetScope" $) "workload") (gt (int .Values.postgres.replicas) 0) }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -196,7 +196,7 @@ spec:
           {{- end }}
 {{- end }}
 {{- /* A canary needs no budget: the stable instances take its requests, and a broken canary must not block a drain. */}}
-{{- if and $root.Values.pods.disruptionBudget (not $isCanary) (gt (int $values.replicas) 1) }}
+{{- if and (eq (include "tristate.budgetScope" $root) "workload") (not $isCanary) (gt (int $values.replicas) 1) }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

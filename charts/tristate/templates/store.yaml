@@ -130,7 +130,7 @@ spec:
           requests:
             storage: {{ .Values.persistence.storeSize | quote }}
   {{- end }}
-{{- if and .Values.pods.disruptionBudget (gt (int .Values.store.replicas) 1) }}
+{{- if and (eq (include "tristate.budgetScope" $) "workload") (gt (int .Values.store.replicas) 1) }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

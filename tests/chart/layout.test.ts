@@ -37,7 +37,7 @@ function renderOver(installed, file, ...sets) {
 const upgrade = (from, to) => renderOver(objectsOf(render(...from)), ...to);
 
 describe('the layout separate', () => {
-  const objects = objectsOf(render('ci/separate-clusters-values.yaml'));
+  const objects = objectsOf(render('ci/separate-clusters-values.yaml', 'pods.drainOneAtATime=false'));
   const databases = ['account', 'coordinator', 'inventory', 'orders'];
 
   it.each(databases)('gives the database %s a cluster, with its own policy and budget', (database) => {

@@ -53,6 +53,21 @@ describe('migrations', () => {
     expect(rare).toEqual([{ available: 3 }]);
   });
 
+  it('run again in a new epoch if the promoted replica lacks them', async () => {
+    const database = await postgres.open('promoted', []);
+    const directory = 'tests/crash/combinations/notes/migrations';
+    const onEpoch = jest.spyOn(database.members, 'onEpoch');
+    await new Schemas(database, [{ schema: 'notes', directory }], pino({ level: 'silent' })).bringUpToDate();
+    const applied = { name: 'applied', text: 'SELECT name FROM notes.migrations' };
+    const before = await database.run(applied, []);
+    const emptyTable =
+      'CREATE TABLE notes.migrations (id serial PRIMARY KEY, name varchar(255), run_on timestamp)';
+    await database.command('lose', `DROP SCHEMA notes CASCADE; CREATE SCHEMA notes; ${emptyTable}`);
+    for (const [listener] of onEpoch.mock.calls) listener(2);
+    await waitUntil('the migration', 30_000, async () => (await database.run(applied, []))[0]);
+    expect(await database.run(applied, [])).toEqual(before);
+  });
+
   it('run again after the server has lost its data, and the process is not ready until then', async () => {
     const database = await postgres.open('emptied', ['inventory']);
     const directory = 'services/inventory/adapters/migrations';

@@ -4,7 +4,7 @@ import { join, relative, resolve } from 'node:path';
 import { root } from './folders.mjs';
 
 /**
- * Jest runs the build, so this turns the path of a test's source into that of its output. Other arguments stay.
+ * Jest runs the build, so this maps a test's source path to its compiled path. Other arguments stay.
  * @param {string} argument a path, or a regular expression as editors pass it
  */
 export function toBuiltTest(argument) {

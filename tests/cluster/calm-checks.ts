@@ -14,7 +14,7 @@ import { maxFailed, watchDuring } from './watch-during.js';
 /** The time after which the start of the pods no longer shows in kubelet's counters. */
 const settleMs = 20_000;
 
-/** What a developer's machine does to a release with the values of the tutorial. The checks share one installation. */
+/** Disturbs a release with the tutorial's values, as a developer's machine does. The checks share one installation. */
 export class CalmChecks {
   private isInstalled = false;
 

@@ -16,7 +16,7 @@ export interface ClusterRoom {
   readonly versions: readonly string[];
   /** The total resources of those nodes, less the requests of their pods. */
   readonly free: Resources;
-  /** What the machines behind the nodes have left. It is less than `free` if nodes share a machine or have limits. */
+  /** The free resources of the machines behind the nodes. Less than `free` if nodes share a machine or have limits. */
   readonly freeOnMachines: Resources;
   /** The total resource requests of the shop's own pods, including pending pods. */
   readonly installed: Resources;

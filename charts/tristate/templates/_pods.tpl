@@ -96,7 +96,7 @@ podAntiAffinity:
 {{- end -}}
 
 {{/*
-What a disruption budget covers: the whole `release`, a `workload`, or `none`. Kubernetes cannot evict a pod that has two
+The scope of a disruption budget: the whole `release`, a `workload`, or `none`. Kubernetes cannot evict a pod that has two
 budgets. A pod that is bound to its node, by a volume or by postgres.placement, stays Pending after its eviction, and
 would use up the release's budget for good. Takes $.
 */}}

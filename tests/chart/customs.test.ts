@@ -113,7 +113,7 @@ describe('a key left blank', () => {
       pods.flatMap(containersOf).find((one) => one.name === name),
     );
     expect([redis.readinessProbe, redis.resources.limits]).toEqual([undefined, undefined]);
-    expect(postgres.readinessProbe).toMatchObject({ timeoutSeconds: 5, periodSeconds: 3 });
+    expect(postgres.readinessProbe).toMatchObject({ timeoutSeconds: 5, periodSeconds: 10 });
   });
 });
 
@@ -125,7 +125,7 @@ it('numbers stay quantities, and become texts where Kubernetes wants texts', () 
     extraEnv: [{ name: 'RETRIES', value: 3 }],
     image: { tag: 20260101 },
   };
-  const rendered = accepted(values, '--set', 'postgres.patience=1.5');
+  const rendered = accepted(values, '--set', 'postgres.patience=1.5,pods.patience=1');
   const pods = podsOf(rendered);
   const order = pods.flatMap(containersOf).find(({ name }) => name === 'order');
   expect(order).toMatchObject({ image: 'tristate:20260101', resources: values.resources.service });

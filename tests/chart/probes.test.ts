@@ -26,8 +26,9 @@ it('a single PostgreSQL server keeps its released probes, since a restart withou
   });
 });
 
-it('servers with replicas are probed rarely, unless their own values say otherwise', () => {
+it('servers with replicas are probed rarely, unless the values say otherwise', () => {
   expect(postgresOf().readinessProbe.periodSeconds).toBe(10);
   const own = postgresOf(undefined, 'pods.overrides.postgres.probes.readiness.periodSeconds=2');
   expect(own.readinessProbe.periodSeconds).toBe(2);
+  expect(postgresOf(undefined, 'pods.probes.readiness.periodSeconds=5').readinessProbe.periodSeconds).toBe(5);
 });

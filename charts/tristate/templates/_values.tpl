@@ -36,9 +36,9 @@ no order among them.
 {{- /* An evicted pod of a load test ends by itself once its successor has started, which is slow on a busy node. */ -}}
 {{- $_ := set $settings "load" (set (deepCopy $settings.load) "terminationGracePeriodSeconds" (max 120 $pods.terminationGracePeriodSeconds)) -}}
 {{- /* An exec probe is expensive, and no traffic depends on the readiness of a server with replicas. */ -}}
-{{- if and (include "tristate.isReplicated" .) (not (dig "postgres" "probes" "readiness" "periodSeconds" 0 $pods.overrides)) -}}
-{{- $period := max 10 (dig "probes" "readiness" "periodSeconds" 0 $settings.postgres) -}}
-{{- $_ := set $settings "postgres" (mergeOverwrite (deepCopy $settings.postgres) (dict "probes" (dict "readiness" (dict "periodSeconds" $period)))) -}}
+{{- $hasDefaultPeriod := eq (dig "probes" "readiness" "periodSeconds" 0 $pods | int) (int $defaults.values.pods.probes.readiness.periodSeconds) -}}
+{{- if and (include "tristate.isReplicated" .) $hasDefaultPeriod (not (dig "postgres" "probes" "readiness" "periodSeconds" 0 $pods.overrides)) -}}
+{{- $_ := set $settings "postgres" (mergeOverwrite (deepCopy $settings.postgres) (dict "probes" (dict "readiness" (dict "periodSeconds" 10)))) -}}
 {{- end -}}
 {{- range $component := without (keys .clusters) "postgres" -}}
 {{- $_ := set $settings $component (mergeOverwrite (deepCopy $settings.postgres) (get $pods.overrides $component | default dict)) -}}

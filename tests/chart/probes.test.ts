@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { workloadsOf } from './pods.js';
-import { objectsOf, render } from './render.js';
+import { ChartCopy, objectsOf, render } from './render.js';
 
 const containersOf = (file?: string, ...sets: string[]) =>
   workloadsOf(objectsOf(render(file, ...sets))).flatMap(({ pod }) => pod.containers);
@@ -31,4 +31,24 @@ it('servers with replicas are probed rarely, unless the values say otherwise', (
   const own = postgresOf(undefined, 'pods.overrides.postgres.probes.readiness.periodSeconds=2');
   expect(own.readinessProbe.periodSeconds).toBe(2);
   expect(postgresOf(undefined, 'pods.probes.readiness.periodSeconds=5').readinessProbe.periodSeconds).toBe(5);
+});
+
+it.each([
+  [
+    'the released probes',
+    ['secrets.existingKeys="keys"', 'secrets.existingDatabase="database"'],
+    'pg_isready',
+  ],
+  ['the cheap probes', [], 'sh'],
+])('an upgrade leaves installed servers %s, and so does not restart them', (_, sets, program) => {
+  const installed = postgresOf(undefined, ...sets);
+  expect(installed.readinessProbe.exec.command[0]).toBe(program);
+  const copy = new ChartCopy();
+  try {
+    copy.install(...objectsOf(render(undefined, ...sets)));
+    const upgraded = workloadsOf(objectsOf(copy.template().output));
+    expect(upgraded.find(({ component }) => component === 'postgres')?.pod.containers).toEqual([installed]);
+  } finally {
+    copy.remove();
+  }
 });

@@ -112,10 +112,9 @@ spec:
               containerPort: 5432
           {{- /*
           The pg_isready on the PATH is a Perl wrapper, which needs seven times the CPU time of the program beside `postgres`.
-          A single server keeps the wrapper, because a changed pod restarts, and loses its data if it has no volume.
           */}}
           {{- $isReady := "exec: { command: [pg_isready, -q, -h, /tmp] }" }}
-          {{- if include "tristate.isReplicated" . }}
+          {{- if include "tristate.hasCheapPostgresProbes" . }}
           {{- $isReady = `exec: { command: [sh, -c, 'server=$(command -v postgres); PATH=${server%/*}:$PATH; exec pg_isready -q -h /tmp'] }` }}
           {{- end }}
           # Cloning a replica takes time, and a primary may wait for the promotion of another server.

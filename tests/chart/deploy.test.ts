@@ -80,6 +80,7 @@ describe('npm run deploy', () => {
     [/^Helm 3.9.4 is too old/, 1, [], { 'helm version': 'echo v3.9.4' }, {}],
     [/^Helm 4.0.0 is too old/, 1, [], { 'helm version': 'echo v4.0.0' }, {}],
     [/synchronous/, 1, ['--cluster', 'new', '--set', 'postgres.synchronous=yes'], {}, {}],
+    [/^Cannot read .*nope.yaml: there is no such file.$/, 1, ['--values', 'nope.yaml'], {}, {}],
     [/^No shop runs/, 1, ['--cluster', 'new', '--canary', 'account'], {}, {}],
     [/^acount cannot have a canary/, 1, ['--canary', 'acount'], {}, {}],
     [/cannot be used with/, 2, ['--canary', 'order', '--promote', 'order'], {}, {}],

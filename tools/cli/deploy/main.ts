@@ -1,5 +1,6 @@
 import { Failure } from '#client/failure.js';
 import { isBuiltIn } from '#contract/service-names.js';
+import { UnreadableFile } from '#input/text-file.js';
 import { chartFolder } from '#launcher/repository.js';
 import { canaryOf } from '#launcher/values/canaries.js';
 import { mergeValues, valueAt, type Mapping } from '#launcher/values/mapping.js';
@@ -18,7 +19,9 @@ import { waitForPods } from './wait-for-pods.js';
 /** `npm run deploy`: from the working tree to a confirmed order on kind or minikube. */
 export async function main(args: readonly string[]): Promise<void> {
   const options = readOptions(args);
-  const given = (await readOwnValues(options, readSchema(chartFolder))).values;
+  const { values: given } = await readOwnValues(options, readSchema(chartFolder)).catch((cause: unknown) => {
+    throw cause instanceof UnreadableFile ? new Failure(cause.message, { cause }) : cause;
+  });
   // Variables such as HELM_KUBEAPISERVER would win over the context.
   for (const name of Object.keys(process.env)) if (name.startsWith('HELM_KUBE')) delete process.env[name];
   const shell = new Shell(options.dryRun === true);
@@ -132,7 +135,7 @@ async function finishRollout(shell: Shell, release: HelmRelease, tag: string): P
   if (tag === unknownTag) return values;
   const count = pods.filter(({ images }) => images.includes(`:${tag}`)).length;
   if (count === 0) throw new Failure(`No pod runs ${tag}: your values choose another image, or no replicas.`);
-  shell.progress.line(`✓ ${tag} runs in ${count} of ${pods.length} pods`);
+  shell.progress.line(`✓ all ${pods.length} pods are ready, ${count} of them with ${tag}`);
   return values;
 }
 

@@ -74,10 +74,7 @@ export async function watchDuring(
   assert.ok(Number(figures['confirmed-orders']) > 0);
   const gaps = course.marks.filter(({ verb }) => verb === 'no-load');
   assert.deepEqual(gaps, [], `${summary}, but the load must outlast the eviction of its pod`);
-  // An order whose deadline passes before it is stored gets 429, and has no effect. Like a 503, it counts as failed.
-  const unexpected = Object.keys(failures).filter(
-    (reason) => /^(4\d\d|500)/.test(reason) && reason !== '429 too-many-orders',
-  );
+  const unexpected = Object.keys(failures).filter((reason) => /^(4\d\d|500)/.test(reason));
   assert.deepEqual(
     unexpected,
     [],

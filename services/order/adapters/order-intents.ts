@@ -31,12 +31,14 @@ const otherConnections = 2;
  */
 export class OrderIntents implements Intents<PricedOrder, Order, NotStored> {
   private readonly inserts: BatchQueue<Waiting, 'added' | NotStored>;
+  /** The number of batches that have failed because the database was unavailable. */
+  private unavailableBatches = 0;
 
   constructor(
     private readonly database: BranchDatabase,
     clock: Clock,
   ) {
-    this.inserts = new BatchQueue((waiting) => insertInTime(database, waiting, clock.nowMs()), {
+    this.inserts = new BatchQueue((waiting) => this.insert(waiting, clock.nowMs()), {
       clock,
       maxItems: 256,
       maxConcurrent: Math.max(1, database.poolSize - otherConnections),
@@ -46,8 +48,24 @@ export class OrderIntents implements Intents<PricedOrder, Order, NotStored> {
   }
 
   async add(order: PricedOrder, deadlineAtMs: number): Promise<Order | NotStored> {
+    const { unavailableBatches } = this;
     const inserted = await this.inserts.add({ order, deadlineAtMs });
+    // The order has waited behind batches for a lost primary. `late` would tell the client that it sends too many orders.
+    if (inserted === 'late' && this.unavailableBatches > unavailableBatches)
+      throw new Problem('no-primary', 'The database was unavailable. Nothing was written: retry.');
     return inserted === 'added' ? order : inserted;
+  }
+
+  private async insert(
+    waiting: readonly Waiting[],
+    nowMs: number,
+  ): Promise<readonly ('added' | NotStored)[]> {
+    try {
+      return await insertInTime(this.database, waiting, nowMs);
+    } catch (error) {
+      if (error instanceof Problem) this.unavailableBatches += 1;
+      throw error;
+    }
   }
 
   transactionOf(order: Order): Pick<TransactionRequest, 'protocol' | 'branches'> {

@@ -309,8 +309,8 @@ pods:
   preStopSeconds: 5
   terminationGracePeriodSeconds: 30
   # Tolerance for nodes that starting pods or a build can saturate, from 1 to 10. It is the lease of the active database
-  # failover in seconds, and a factor for the store's timeouts. Above 1, a primary that is slow but connected also gets
-  # more time. The price: if the active database failover crashes, orders pause for about `patience` minus 1 seconds.
+  # failover in seconds, and a factor for the store's timeouts. Above 1, a slow primary or coordinator also gets more
+  # time. The price: if the active database failover crashes, orders pause for about `patience` minus 1 seconds.
   patience: 4
   # User and group ids. fixed: those of the images. platform: none, so that the platform assigns them. auto: platform on
   # OpenShift, unless the release already runs with fixed ids.

@@ -65,6 +65,7 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
       sql: this.database,
       processName: config.name,
       patience: config.patience,
+      nodePatience: config.nodePatience ?? 1,
       firstTerm: () => firstTermOf(this.database.members.epoch),
       callbacks: this.coordinator,
       failpoints,

@@ -90,13 +90,18 @@ describe('the leadership of the coordinators', () => {
       },
       [hours],
     );
-  const newCandidate = (processName: string, failpoints: Failpoints = noFailpoints): Candidate => {
+  const newCandidate = (
+    processName: string,
+    failpoints: Failpoints = noFailpoints,
+    nodePatience = 1,
+  ): Candidate => {
     const sql = new PausableSql(database);
     const left: number[] = [];
     let entered = 0;
     const leadership = new Leadership({
       sql,
       processName,
+      nodePatience,
       firstTerm: () => firstTermOf(epoch),
       callbacks: {
         enter: (term) => {
@@ -124,6 +129,34 @@ describe('the leadership of the coordinators', () => {
     protocol: '2pc',
     branches: [],
     correlationId: 'a-request',
+  });
+
+  describe('with a tolerance for saturated nodes', () => {
+    async function watchPausedCoordinator(): Promise<Candidate> {
+      const [one, standby] = [newCandidate('one'), newCandidate('other', noFailpoints, 4)];
+      await one.leadership.start();
+      await one.sql.pause();
+      await standby.leadership.start();
+      return standby;
+    }
+
+    it('passes to a standby whose own rounds are late only after four leases', async () => {
+      const standby = await watchPausedCoordinator();
+      advanceClock(4 * leaseMs);
+      await standby.sql.nextRound();
+      expect(standby.leadership.activeTerm).toBeUndefined();
+      advanceClock(1);
+      await active(standby);
+    });
+
+    it('passes to a standby whose own rounds are on time after one lease', async () => {
+      const standby = await watchPausedCoordinator();
+      for (let third = 0; third < 3; third += 1) {
+        advanceClock(leaseMs / 3 + 1);
+        await standby.sql.nextRound();
+      }
+      expect(await active(standby)).toBeGreaterThan(0);
+    });
   });
 
   it('is granted to the first coordinator, which keeps it by renewals', async () => {

@@ -167,6 +167,9 @@ Environment of a process, in the order of tools/launcher/services.ts; a test com
 {{- $plain = append $plain (list "TRISTATE_DATABASE_PATIENCE" ($values.postgres.patience | toString)) -}}
 {{- $plain = append $plain (list "TRISTATE_NODE_PATIENCE" ($values.pods.patience | toString)) -}}
 {{- end -}}
+{{- if eq .service "coordinator" -}}
+{{- $plain = append $plain (list "TRISTATE_NODE_PATIENCE" ($values.pods.patience | toString)) -}}
+{{- end -}}
 {{- range $plain }}
 - name: {{ index . 0 }}
   value: {{ index . 1 | quote }}

@@ -104,6 +104,8 @@ export abstract class ProcessConfig {
   abstract readonly logLevel: string;
   /** Factor from 1 to 3 for the lease of a coordinator. */
   abstract readonly patience: number;
+  /** Factor from 1 to 10 for the wait of a standby coordinator on a saturated node. */
+  abstract readonly nodePatience?: number;
 }
 
 export const passwordCosts = ['full', 'low'] as const;
@@ -336,6 +338,7 @@ export function readProcessConfig(
     passwordCost: env.TRISTATE_PASSWORD_COST,
     logLevel: env.TRISTATE_LOG_LEVEL,
     patience: env.TRISTATE_DATABASE_PATIENCE,
+    nodePatience: env.TRISTATE_NODE_PATIENCE,
   });
 }
 

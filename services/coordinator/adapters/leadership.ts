@@ -15,6 +15,8 @@ const retryDelayMs = 50;
 export const leaseMs = 1_200;
 /** Interval at which the active coordinator renews its lease, and a standby checks it. */
 export const renewMs = 250;
+/** After a round that has ended more than `renewMs` late, the node counts as saturated for this long. */
+const saturationMs = 15_000;
 
 interface LeaseRow {
   /** The process name of the active coordinator, or null if that coordinator has released the lease. */
@@ -111,6 +113,11 @@ interface LeadershipParts {
   readonly logger: Log;
   /** Multiplies the duration of the lease, for slow machines. Default: 1. */
   readonly patience?: number;
+  /**
+   * Multiplies the standby's wait while the node is saturated. The active coordinator is then probably just slow, and a
+   * takeover would abort its transactions and add the work of a recovery. Default: 1.
+   */
+  readonly nodePatience?: number;
   /** Default: the system clock. */
   readonly clock?: Clock;
 }
@@ -137,6 +144,8 @@ export class Leadership {
    * `catchUpWith`, which clears it.
    */
   private reportedTerm: number | undefined;
+  private roundDueAtMs = Infinity;
+  private saturatedUntilMs = -Infinity;
   private cancelRound = (): void => undefined;
   private cancelExpiry = (): void => undefined;
   private stopped = false;
@@ -212,9 +221,17 @@ export class Leadership {
         this.parts.logger.warn({ err: error }, 'cannot read the lease of the active coordinator');
     }
     if (this.stopped) return;
-    this.cancelRound = this.clock.after(this.pauseMs(), () => {
+    this.noteLateRound();
+    const pauseMs = this.pauseMs();
+    this.roundDueAtMs = this.clock.nowMs() + pauseMs;
+    this.cancelRound = this.clock.after(pauseMs, () => {
       this.round = this.oneRound();
     });
+  }
+
+  private noteLateRound(): void {
+    const nowMs = this.clock.nowMs();
+    if (nowMs - this.roundDueAtMs > renewMs) this.saturatedUntilMs = nowMs + saturationMs;
   }
 
   private pauseMs(): number {
@@ -256,7 +273,9 @@ export class Leadership {
     if (holder === null || (holder === this.parts.processName && !looksFresh)) return true;
     const nowMs = this.clock.nowMs();
     if (this.watched?.renewal !== renewal) this.watched = { renewal, overAtMs: nowMs + this.leaseMs };
-    return nowMs > this.watched.overAtMs;
+    this.noteLateRound();
+    const extraLeases = nowMs < this.saturatedUntilMs ? (this.parts.nodePatience ?? 1) - 1 : 0;
+    return nowMs > this.watched.overAtMs + extraLeases * leaseMs;
   }
 
   private async catchUpWith(term: number): Promise<void> {

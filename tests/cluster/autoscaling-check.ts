@@ -1,9 +1,7 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import { waitUntil } from '../e2e/wait-until.js';
-import { kubectl, tristate } from './commands.js';
+import { kubectl, pollLater, tristate } from './commands.js';
 
 const deadlineMs = 300_000;
-const pollMs = 1_000;
 const services = ['order', 'inventory'];
 
 /**
@@ -35,10 +33,13 @@ async function limitInstances(count: number): Promise<void> {
 /** The metric shows that the instance has got requests from nginx, or branches from the coordinator. */
 async function waitForMetric(instance: string, metric: RegExp): Promise<void> {
   const script = `fetch('http://127.0.0.1:8080/metrics').then((response) => response.text()).then(console.log)`;
+  // The script would take CPU time from the pod while it starts.
+  for (const state of ['create', 'condition=Ready'])
+    await kubectl('wait', `pod/shop-tristate-${instance}`, '--for', state, '--timeout', '5m');
   await waitUntil(`work for ${instance}`, deadlineMs, async () => {
     const text = await kubectl('exec', `shop-tristate-${instance}`, '--', 'node', '--eval', script).catch(
       () => '',
     );
-    return metric.test(text) || delay(pollMs, undefined);
+    return metric.test(text) || pollLater();
   });
 }

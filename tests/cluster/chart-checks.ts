@@ -7,7 +7,7 @@ import { waitUntil } from '../e2e/wait-until.js';
 import { scaleUpAndDown } from './autoscaling-check.js';
 import { CalmChecks } from './calm-checks.js';
 import { skippedOnForeignNodes, type Check, type Target } from './check.js';
-import { helm, kubectl, namespace, run, tristate } from './commands.js';
+import { helm, kubectl, namespace, pollLater, run, tristate } from './commands.js';
 import { buildFormerRelease, formerReleases } from './former-release.js';
 import { layoutChecks } from './layout-checks.js';
 import { loadChecks } from './load-checks.js';
@@ -128,7 +128,7 @@ export class ChartChecks {
     assert.match(story, /☠ crash.*takes over.*CONFIRMED/s);
     await waitUntil('the restart of the container', deadlineMs, async () => {
       const restarts = (await pods('coordinator')).flatMap(({ status }) => status.containerStatuses);
-      return restarts.some(({ restartCount }) => restartCount > 0) ? true : undefined;
+      return restarts.some(({ restartCount }) => restartCount > 0) || pollLater();
     });
   }
 
@@ -282,8 +282,5 @@ export class ChartChecks {
 /** Kubernetes needs up to two minutes to bring a changed Secret to a pod. */
 async function hasPassword(pod: string, password: string): Promise<true | undefined> {
   const search = ['grep', '--recursive', '--quiet', password, '/run/tristate/database'];
-  return kubectl('exec', pod, '--', ...search).then(
-    () => true,
-    () => undefined,
-  );
+  return kubectl('exec', pod, '--', ...search).then(() => true, pollLater);
 }

@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process';
+import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { root } from '../chart/tools.js';
 
@@ -6,6 +7,7 @@ import { root } from '../chart/tools.js';
 export const namespace = 'tristate-test';
 
 const maxOutputBytes = 64 * 1024 * 1024;
+const pollMs = 3_000;
 const execute = promisify(execFile);
 
 export async function run(command: string, ...args: string[]): Promise<string> {
@@ -20,6 +22,9 @@ export const helm = (...args: string[]): Promise<string> => run('helm', '--names
 
 export const tristate = (...args: string[]): Promise<string> =>
   run(process.execPath, 'bootstrap/tristate.mjs', '--kube', `${namespace}/shop`, ...args);
+
+/** Resolves to undefined, so that `waitUntil` asks again. Without a pause, starting programs would starve the pods. */
+export const pollLater = (): Promise<undefined> => delay(pollMs, undefined);
 
 export const linesOf = (output: string): string[] => output.split('\n').filter((line) => line !== '');
 

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { z } from 'zod';
 import { chartFolder } from '../chart/tools.js';
 import { waitUntil } from '../e2e/wait-until.js';
-import { helm, tristate } from './commands.js';
+import { helm, pollLater, tristate } from './commands.js';
 import { allReady, pods, replaced } from './pods.js';
 
 const deadlineMs = 300_000;
@@ -71,6 +71,6 @@ async function failOverAlone(cluster: string, verb: Verb): Promise<void> {
 function waitForPrimaries(former?: string | null): Promise<z.infer<typeof clusterSchema>[]> {
   return waitUntil('a primary in each cluster', deadlineMs, async () => {
     const { clusters } = clustersSchema.parse(JSON.parse(await tristate('database', '--json')));
-    return clusters.every(({ primary }) => primary !== null && primary !== former) ? clusters : undefined;
+    return clusters.every(({ primary }) => primary !== null && primary !== former) ? clusters : pollLater();
   });
 }

@@ -1,7 +1,9 @@
 import { z } from 'zod';
-import { kubectl, namespace, run } from './commands.js';
+import { kubectl, linesOf, namespace, run } from './commands.js';
 
 export const ofShop = 'app.kubernetes.io/instance=shop';
+
+const maxWarnings = 30;
 
 const containerSchema = z.object({ name: z.string(), ready: z.boolean(), restartCount: z.int() });
 const podSchema = z.object({
@@ -49,18 +51,19 @@ export function countRestarts(all: readonly Pod[]): Record<string, number> {
 
 /** Deleted pods may still be listed, or have no successor yet. */
 export async function allReady(): Promise<void> {
-  for (const workload of (await kubectl('get', 'statefulsets,deployments', '--output', 'name'))
-    .trim()
-    .split('\n'))
-    await kubectl('rollout', 'status', workload, '--timeout', '5m');
+  const workloads = linesOf(await kubectl('get', 'statefulsets,deployments', '--output', 'name'));
+  await kubectl('rollout', 'status', ...workloads, '--timeout', '5m');
 }
 
-/** For a failed check: the pods, the warnings, and the last log lines of each container that is not ready. */
+/** For a failed check: the pods, the latest warnings, and the last log lines of each container that is not ready. */
 export async function describePods(inNamespace = namespace): Promise<string> {
   const ask = (...args: string[]): Promise<string> => run('kubectl', '--namespace', inNamespace, ...args);
+  const warnings = await ask('events', '--types', 'Warning');
   const parts = [
     await ask('get', 'pods', '--output', 'wide'),
-    await ask('get', 'events', '--field-selector', 'type=Warning'),
+    ...linesOf(warnings)
+      .slice(-maxWarnings)
+      .map((line) => `${line}\n`),
   ];
   for (const { metadata, status } of await pods(undefined, inNamespace))
     for (const { name, restartCount } of status.containerStatuses.filter(({ ready }) => !ready)) {

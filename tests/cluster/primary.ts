@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { z } from 'zod';
 import { waitUntil } from '../e2e/wait-until.js';
-import { kubectl, run, tristate } from './commands.js';
+import { kubectl, pollLater, run, tristate } from './commands.js';
 import { allReady, pods } from './pods.js';
 import { withoutProbeKills } from './probe-kills.js';
 import { maxFailed, watchDuring } from './watch-during.js';
@@ -22,7 +22,7 @@ const databaseSchema = z.object({ primary: z.string().nullable() });
 export function findPrimary(former?: string): Promise<string> {
   return waitUntil('a primary', deadlineMs, async () => {
     const { primary } = databaseSchema.parse(JSON.parse(await tristate('database', '--json')));
-    return primary === null || primary === former ? undefined : primary;
+    return primary === null || primary === former ? pollLater() : primary;
   });
 }
 

@@ -1,9 +1,10 @@
 import { execFileSync } from 'node:child_process';
+import { hostname } from 'node:os';
 import { z } from 'zod';
 import { watch } from '../watch-objects.js';
 
 /**
- * Enforces the NetworkPolicies of the test cluster on a stand-in node, with a chain of iptables for each pod.
+ * Enforces the NetworkPolicies of the test cluster on a stand-in node, with a chain of iptables for each of its pods.
  *
  * It knows what the chart uses: peers by the labels of pods in the same namespace, and numeric ports. Anything else ends it,
  * so that no test relies on a rule without an effect.
@@ -34,6 +35,7 @@ const policySchema = z.object({
 });
 const podSchema = z.object({
   metadata: z.object({ uid: z.string(), namespace: z.string(), labels: labelsSchema.default({}) }),
+  spec: z.object({ nodeName: z.string().optional() }),
   status: z.object({ podIP: z.string().optional() }),
 });
 
@@ -45,6 +47,7 @@ const pods = new Map<string, Pod>();
 const policies = new Map<string, Policy>();
 const collectMs = 50;
 let timer: NodeJS.Timeout | undefined;
+let appliedTable = '';
 
 function applySoon(): void {
   timer ??= setTimeout(apply, collectMs);
@@ -56,7 +59,7 @@ function apply(): void {
   const jumps = ['-A POLICIES -m conntrack --ctstate ESTABLISHED,RELATED -j RETURN'];
   for (const pod of pods.values()) {
     const { podIP } = pod.status;
-    if (podIP === undefined) continue;
+    if (podIP === undefined || pod.spec.nodeName !== hostname()) continue;
     const own = [...policies.values()].filter(
       ({ metadata, spec }) => metadata.namespace === pod.metadata.namespace && selects(spec.podSelector, pod),
     );
@@ -75,7 +78,10 @@ function apply(): void {
   const names = chains.filter((line) => line.startsWith(':'));
   const rules = chains.filter((line) => !line.startsWith(':'));
   const table = ['*filter', ':POLICIES -', ...names, ...jumps, ...rules, 'COMMIT', ''].join('\n');
+  // Most events change only the status of a pod.
+  if (table === appliedTable) return;
   execFileSync('iptables-restore', ['--noflush', '--wait'], { input: table });
+  appliedTable = table;
 }
 
 function rulesOf({ metadata, spec }: Policy, type: 'Ingress' | 'Egress', chain: string): string[] {

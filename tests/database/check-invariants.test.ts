@@ -86,6 +86,7 @@ describe('the invariants', () => {
 
   const money = 'balances and confirmed orders add up to the opening balances';
   const entries = 'account: balances and entries add up to the opening balances';
+  const balances = 'account: the balance of each account is what its entries and transfers say';
   const oneDebit = 'every CONFIRMED order has exactly one debit of its total, and every debit such an order';
   const items = 'every CONFIRMED order took exactly its items, and everything taken has such an order';
   const stock = 'inventory: available, reserved and sold add up to the initial stock';
@@ -146,7 +147,25 @@ describe('the invariants', () => {
     await doctor(
       'UPDATE account.accounts SET balance_minor = balance_minor - 1 WHERE opening_balance_minor = 10000',
     );
-    expect(await brokenInvariants()).toEqual([money, entries]);
+    expect(await brokenInvariants()).toEqual([money, entries, balances]);
+  });
+
+  it('see money that was taken from the wrong account', async () => {
+    await doctor(
+      'UPDATE account.accounts SET balance_minor = balance_minor + CASE opening_balance_minor WHEN 1 THEN -1 ELSE 1 END',
+    );
+    expect(await brokenInvariants()).toEqual([balances]);
+  });
+
+  it('see wrong totals on which all services agree', async () => {
+    await doctor(`UPDATE orders.orders SET items = jsonb_set(items, '{0,priceMinor}', '7')`);
+    expect((await checkInvariants(newBooks(), 0)).laws.filter(({ ok }) => !ok)).toMatchObject([
+      {
+        name: 'order: the total of every CONFIRMED order is the sum of its items',
+        orders: 2,
+        gids: expect.arrayContaining([gid]),
+      },
+    ]);
   });
 
   it('see an order that was debited twice', async () => {

@@ -201,7 +201,14 @@ describe('verify', () => {
   ])('names a transfer with %s', async (_, damage) => {
     const { id } = await start(newTransfer('saga'));
     await query(damage);
-    expect(await brokenInvariants()).toMatchObject([{ name: moved, actual: expect.stringContaining(id) }]);
+    // Without its branches, nothing explains the balances either.
+    const ofBalances = damage.includes('account.branches')
+      ? [{ actual: expect.stringContaining('is off by') }]
+      : [];
+    expect(await brokenInvariants()).toMatchObject([
+      { name: moved, actual: expect.stringContaining(id) },
+      ...ofBalances,
+    ]);
   });
 
   it('finds the money that a transfer without a protocol has lost', async () => {

@@ -7,6 +7,8 @@ const rules: Readonly<Record<string, string | undefined>> = {
     '每个 CONFIRMED 订单恰好取走其商品，取走的商品都有这样的订单',
   'balances and entries add up to the opening balances': '余额加上扣款记录等于期初余额',
   'what is held of each account is what its holds say': '每个账户的冻结金额等于其冻结记录之和',
+  'the balance of each account is what its entries and transfers say': '每个账户的余额与其扣款记录和转账相符',
+  'the total of every CONFIRMED order is the sum of its items': '每个 CONFIRMED 订单的总价等于其商品金额之和',
   'no hold is left undecided for more than 10 s': '没有冻结超过 10 秒未决',
   'no transaction is left prepared for more than 5 s': '没有事务停留在已准备状态超过 5 秒',
   'available, reserved and sold add up to the initial stock': '可售、预留和已售之和等于初始库存',

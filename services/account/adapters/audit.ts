@@ -15,6 +15,7 @@ import {
   checkUndecided,
   type AuditSource,
   type BookQuery,
+  type Invariant,
 } from '#transactions/audit/audit.js';
 import { readPage } from '#transactions/audit/book-pages.js';
 import { readBuckets, readEntries } from '#transactions/audit/buckets.js';
@@ -98,6 +99,18 @@ const holds: Statement<{ accounts: number; wrong: number; forgotten: number }> =
     FROM account.accounts LEFT JOIN promised USING (id)`,
 };
 
+/** Finds money that was taken from the wrong account, which leaves the sum of all balances right. */
+const balanceInvariant: Invariant = {
+  name: 'the balance of each account is what its entries and transfers say',
+  violations: `
+    SELECT id || ' is off by ' || sum(amount_minor) FROM (
+      SELECT id, balance_minor - opening_balance_minor AS amount_minor FROM account.accounts
+      UNION ALL SELECT account_id, CASE kind WHEN 'debit' THEN amount_minor ELSE -amount_minor END FROM account.entries
+      UNION ALL SELECT account_id, -amount_minor FROM ${movements} WHERE NOT is_tried
+    ) AS change
+    GROUP BY id HAVING sum(amount_minor) <> 0 ORDER BY id DESC`,
+};
+
 export class AccountAudit implements AuditSource {
   readonly records: InitiatorRecords;
   private readonly database: Sql;
@@ -108,11 +121,12 @@ export class AccountAudit implements AuditSource {
   }
 
   async summarize(request?: SummarizeRequest): Promise<SummarizeReply> {
-    const [[sums], [held], buckets, prepared, ...ofTransfers] = await Promise.all([
+    const [[sums], [held], buckets, prepared, ofBalances, ...ofTransfers] = await Promise.all([
       this.database.run(totals, []),
       this.database.run(holds, []),
       request?.withoutBuckets === true ? [] : readBuckets(this.database, moneyBook),
       checkPrepared(this.database),
+      checkInvariant(this.database, balanceInvariant, 'account-balance-invariant'),
       ...transferInvariants.map((one, index) =>
         checkInvariant(this.database, one, `transfer-invariant-${index + 1}`),
       ),
@@ -132,7 +146,14 @@ export class AccountAudit implements AuditSource {
       actual: wrong === 0 ? `${accounts} accounts` : `not for ${wrong} of them`,
     };
     return {
-      laws: [invariant, holdsInvariant, checkUndecided('hold', forgotten), prepared, ...ofTransfers],
+      laws: [
+        invariant,
+        holdsInvariant,
+        checkUndecided('hold', forgotten),
+        prepared,
+        ...ofTransfers,
+        ofBalances,
+      ],
       buckets,
       pendingGids: [],
       totals: [

@@ -56,6 +56,10 @@ const skusWhere = (condition: string): string => `
     array_to_string((array_agg(sku ORDER BY sku COLLATE "C") FILTER (WHERE ${condition}))[:${maxNamedSkus}], ', ') ||
     coalesce(' and ' || nullif(greatest(count(*) FILTER (WHERE ${condition}) - ${maxNamedSkus}, 0), 0) || ' more', '')`;
 
+/** Names the products for which two quantities differ. The sum of the differences shows whether the damage grows. */
+const skusWithDifferent = (one: string, other: string): string =>
+  `${skusWhere(`${one} <> ${other}`)} || ' (off by ' || sum(abs(${one} - ${other})) || ')'`;
+
 /** The sums are materialized. Otherwise PostgreSQL may read all movements once for each product. */
 const wrongSkus: Statement<SkuRow> = {
   name: 'inventory-invariants',
@@ -67,9 +71,9 @@ const wrongSkus: Statement<SkuRow> = {
       SELECT sku, sum(quantity) AS quantity FROM inventory.reservations GROUP BY sku
     )
     SELECT count(*)::int AS checked,
-           ${skusWhere('available + reserved + sold <> initial')} AS wrong,
-           ${skusWhere('sold <> coalesce(moved.quantity, 0)')} AS sold,
-           ${skusWhere('reserved <> coalesce(aside.quantity, 0)')} AS reserved,
+           ${skusWithDifferent('available + reserved + sold', 'initial')} AS wrong,
+           ${skusWithDifferent('sold', 'coalesce(moved.quantity, 0)')} AS sold,
+           ${skusWithDifferent('reserved', 'coalesce(aside.quantity, 0)')} AS reserved,
            (SELECT count(DISTINCT gid)::int FROM inventory.reservations
             WHERE at < now() - interval '${undecidedAfterSeconds} seconds') AS forgotten
     FROM inventory.products LEFT JOIN moved USING (sku) LEFT JOIN aside USING (sku)`,

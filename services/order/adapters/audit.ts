@@ -9,6 +9,7 @@ import {
   type SummarizeRequest,
 } from '#generated/tristate/audit/v1/audit.js';
 import {
+  maxListedViolations,
   nameLiteral,
   statementName,
   pendingContent,
@@ -76,6 +77,21 @@ const confirmed: Statement<{ total: number }> = {
   text: `SELECT coalesce(sum(total_minor), 0)::bigint AS total FROM orders.orders WHERE status = 'CONFIRMED'`,
 };
 
+const costOf = (item: string): string =>
+  `(${item} ->> 'quantity')::numeric * (${item} ->> 'priceMinor')::numeric`;
+
+/** The newest orders come first. Most orders have one item, and need no subquery. */
+const wrongTotals: Statement<{ ids: string[] | null; count: number }> = {
+  name: 'order-wrong-totals',
+  text: `
+    SELECT (array_agg(id::text ORDER BY id DESC))[:${maxListedViolations}] AS ids, count(*)::int AS count
+    FROM orders.orders
+    WHERE status = 'CONFIRMED' AND total_minor IS DISTINCT FROM CASE jsonb_array_length(items)
+      WHEN 1 THEN ${costOf('items -> 0')}
+      ELSE (SELECT coalesce(sum(${costOf('item')}), 0) FROM jsonb_array_elements(items) AS item)
+    END`,
+};
+
 const pricedOrder: Statement<Order> = {
   name: 'order-to-repair',
   text: `
@@ -95,12 +111,13 @@ export class OrderAudit implements AuditSource {
   }
 
   async summarize(request?: SummarizeRequest): Promise<SummarizeReply> {
-    const [open, money, stock, sums, prepared] = await Promise.all([
+    const [open, money, stock, sums, prepared, ofTotals] = await Promise.all([
       this.ofAll((shard) => shard.run(pending, [])),
       request?.withoutBuckets === true ? [] : this.ofAll((shard) => readBuckets(shard, moneyBook)),
       request?.withoutBuckets === true ? [] : this.ofAll((shard) => readBuckets(shard, stockBook)),
       this.ofAll((shard) => shard.run(confirmed, [])),
       checkPrepared(...this.shards),
+      this.checkTotals(),
     ]);
     const lost = open.filter((order) => order.lost).map(({ id }) => id);
     const invariant = {
@@ -111,7 +128,7 @@ export class OrderAudit implements AuditSource {
       ...(lost.length > 0 && { orders: lost.length }),
     };
     return {
-      laws: [invariant, prepared],
+      laws: [invariant, prepared, ofTotals],
       buckets: mergeBuckets([...money, ...stock]),
       pendingGids: open.map(({ id }) => id),
       totals: [{ name: 'confirmed', value: sums.reduce((sum, { total }) => sum + total, 0) }],
@@ -134,6 +151,20 @@ export class OrderAudit implements AuditSource {
     const query = book === Book.STOCK ? stockBook : moneyBook;
     const found = await this.ofAll(async (shard) => (await readEntries(shard, query, prefixes)).entries);
     return { entries: found };
+  }
+
+  /** The account service debits any total that it is given, so the comparison of the books cannot find a wrong total. */
+  private async checkTotals(): Promise<SummarizeReply['laws'][number]> {
+    const found = await this.ofAll((shard) => shard.run(wrongTotals, []));
+    const ids = found.flatMap((shard) => shard.ids ?? []);
+    const orders = found.reduce((sum, { count }) => sum + count, 0);
+    return {
+      name: 'the total of every CONFIRMED order is the sum of its items',
+      ok: orders === 0,
+      expected: '0 exceptions',
+      actual: `${orders} exceptions${orders === 0 ? '' : `: ${ids.slice(0, 5).join(', ')}`}`,
+      ...(orders > 0 && { orders, gids: ids.join(' ') }),
+    };
   }
 
   private async ofAll<Row>(read: (shard: Sql) => Promise<Row[]>): Promise<Row[]> {

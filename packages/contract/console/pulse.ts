@@ -20,6 +20,18 @@ export type NodeState = (typeof nodeStates)[number];
 export const leaseStates = ['valid', 'expired'] as const;
 export type LeaseState = (typeof leaseStates)[number];
 
+/** The work of a process for customers: requests of the public API, and branches of transactions. */
+const workSchema = z.object({
+  requests: countSchema,
+  /** Requests that ended with an error of the process. Rejections and shed load do not count. */
+  failures: countSchema,
+  /** Requests that placed an order, or executed or refused a branch of an order. */
+  orders: countSchema,
+  /** Sum of the durations of all requests. */
+  durationMs: z.number(),
+});
+export type Work = z.infer<typeof workSchema>;
+
 /**
  * Response of `GET /pulse`, which every process of the shop serves. All counters begin at the start of the
  * process, so that a lost response loses no data.
@@ -42,6 +54,8 @@ export const pulseSchema = z.object({
   requests: countsSchema,
   /** Sum of the durations of these requests. */
   requestsMs: z.number(),
+  /** Absent in version 0.5.0 and earlier. */
+  work: workSchema.optional(),
   /**
    * Calls of this process for requests, by the name or address of the process or server that was called.
    * Heartbeats, polls and the calls of the console are not included.

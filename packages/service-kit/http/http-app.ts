@@ -15,7 +15,7 @@ import type { Admission } from '../overload/admission.js';
 import type { ContextDatabases } from '#database/contexts/context-databases.js';
 import { admitRequests } from './admission-hooks.js';
 import { workTally } from '../traffic/work-tally.js';
-import { countRequests } from './count-requests.js';
+import { countRequests, countWork } from './count-requests.js';
 import { requireDeclaredRoutes } from './declared-routes.js';
 import { disturbRequest, isWorkForCustomers } from './disturb-request.js';
 import type { Gate } from './gate.js';
@@ -115,6 +115,7 @@ function observeRequests(
     };
     metrics.httpServer.observe(labels, reply.elapsedTime / 1000);
     if (isWorkForCustomers(request) && !shedReplies.has(reply)) workTally.countStatus(reply.statusCode);
+    if (!shedReplies.has(reply)) countWork(request, reply, metrics.traffic);
     next();
   });
 }

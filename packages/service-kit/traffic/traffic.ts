@@ -3,6 +3,7 @@ import {
   type LeaseState,
   type NodeState,
   type Pulse,
+  type Work,
 } from '#contract/console/pulse.js';
 import { currentScope } from '../logging/correlation.js';
 
@@ -28,6 +29,7 @@ export class Traffic {
   inFlight = 0;
   private readonly requests: Tally = [0, 0, 0];
   private requestsMs = 0;
+  private readonly work: Work = { requests: 0, failures: 0, orders: 0, durationMs: 0 };
   private readonly calls = new Map<string, Tally>();
   private readonly servers = new Map<string, NodeState>();
   private readonly leases = new Map<string, LeaseState>();
@@ -75,6 +77,14 @@ export class Traffic {
     }
   }
 
+  /** Counts a request of the public API, or a message about a branch. `tristate run watch` compares versions by them. */
+  countWork(result: 'order' | 'failure' | 'other', durationMs: number): void {
+    this.work.requests += 1;
+    this.work.durationMs += durationMs;
+    if (result === 'order') this.work.orders += 1;
+    if (result === 'failure') this.work.failures += 1;
+  }
+
   noteServer(name: string, state: NodeState): void {
     this.servers.set(name, state);
   }
@@ -101,6 +111,7 @@ export class Traffic {
       inFlight: this.inFlight,
       requests: this.requests,
       requestsMs: Math.round(this.requestsMs),
+      work: { ...this.work, durationMs: Math.round(this.work.durationMs) },
       calls: Object.fromEntries(this.calls),
       servers: Object.fromEntries(this.servers),
       ...(this.leases.size > 0 && { leases: Object.fromEntries(this.leases) }),

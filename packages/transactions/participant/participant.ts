@@ -10,6 +10,7 @@ import { messageCopies } from '#service-kit/faults/message-copies.js';
 import { systemClock, type Clock } from '../runtime/clock.js';
 import type { Count, Durations, Log } from '../runtime/observers.js';
 import type { Trace } from '#service-kit/trace/trace.js';
+import type { Traffic } from '#service-kit/traffic/traffic.js';
 import type { BranchDatabase } from './branch-database.js';
 import {
   decisions,
@@ -35,6 +36,7 @@ export interface ParticipantOptions {
     readonly branches: Durations;
     readonly messagesRejected: Count;
     readonly setsDivided: Count;
+    readonly traffic?: Pick<Traffic, 'countWork'>;
   };
   readonly logger: Log;
   readonly failpoints: Failpoints;
@@ -62,6 +64,11 @@ const visible = new Set<ParticipantPhase>([
 
 /** Phases that end a branch of a committed transaction. */
 const committing = new Set<ParticipantPhase>(['apply', 'confirm', 'commit', 'do-commit']);
+
+/** Phases that begin a branch. */
+const beginning = new Set<ParticipantPhase>(['apply', 'try', 'prepare', 'can-commit']);
+/** The branches of transfers are no orders, and the order service counts an order when it answers the customer. */
+const uncountedActions = new Set(['withdraw', 'deposit', 'confirmOrder']);
 
 /**
  * A service's side of every commit protocol. It carries out each message and responds. After an error it does
@@ -198,6 +205,9 @@ export class Participant {
       this.running.delete(message);
       const seconds = (this.clock.nowMs() - startedMs) / 1_000;
       this.options.metrics.branches.observe({ action, phase, result }, seconds);
+      const isOrder = beginning.has(phase) && task.initiator === undefined && !uncountedActions.has(action);
+      const work = result === 'none' ? 'failure' : isOrder ? 'order' : 'other';
+      this.options.metrics.traffic?.countWork(work, seconds * 1_000);
     }
   }
 

@@ -8,6 +8,8 @@ import type { CommandEnd } from '#contract/console/experiment.js';
 import type { UserCommand } from '#experiments/trial/set-up.js';
 import type { Cleanup } from '#hosts/cleanup.js';
 import { Release } from '#kube/release.js';
+import { userEnvironment } from '#launcher/postgres/client-variables.js';
+import { maskSecrets } from './mask-secrets.js';
 import { openHost } from './open-host.js';
 import type { ShopOptions } from './options.js';
 
@@ -26,14 +28,18 @@ export function newUserCommand(
   output: NodeJS.WriteStream,
   cleanup: Cleanup,
 ): UserCommand {
-  requireProgram(program);
-  const line = [program, ...args].map(shellWord).join(' ');
+  requireProgram(program, args);
+  const line = maskSecrets([program, ...args])
+    .map(shellWord)
+    .join(' ');
   return {
     line,
     run: async () => {
       output.write(`\n$ ${line}\n`);
       const end = await runProgram(program, args, output, cleanup);
-      output.write(`\n${end.exitCode === 0 ? '✓' : '✗'} the command has ended; the load continues briefly\n`);
+      output.write(
+        `\n${end.exitCode === 0 ? '✓' : '✗'} the command has ended; the load continues until there is a verdict\n`,
+      );
       return end;
     },
     reopenHost: async () => {
@@ -48,14 +54,22 @@ export function newUserCommand(
 }
 
 /** Throws if `program` is not an executable, so that a mistyped command fails before the load starts. */
-function requireProgram(program: string): void {
+function requireProgram(program: string, args: readonly string[]): void {
   const isPath = program.includes('/');
   const folders = isPath ? ['/'] : (process.env['PATH'] ?? '').split(delimiter);
   if (program !== '' && findProgram(isPath ? resolve(program) : program, folders) !== undefined) return;
-  const hint = /[\s|&;<>=]/.test(program)
-    ? ` The command runs without a shell. For pipes and variables, write: -- sh -c ${shellWord(program)}`
-    : '';
-  throw new Failure(`Cannot run "${program}": no executable program has this name.${hint}`);
+  // The message also goes into the reports. A single word with blanks is masked like the script of `sh -c`.
+  const [, name = '', ...rest] = maskSecrets([args.length === 0 ? '-c' : '', program, ...args]);
+  const advice =
+    /^\w+=/.test(program) && args.length > 0
+      ? ['env', name, ...rest]
+      : ['sh', '-c', [name, ...rest.map(shellWord)].join(' ')];
+  const isOnlyVariable = /^\w+=\S*$/.test(program) && args.length === 0;
+  const hint =
+    /[\s|&;<>=]/.test(program) && !isOnlyVariable
+      ? ` The command runs without a shell. For pipes and variables, write: -- ${advice.map(shellWord).join(' ')}`
+      : '';
+  throw new Failure(`Cannot run "${name}": no executable program has this name.${hint}`);
 }
 
 /**
@@ -71,7 +85,11 @@ function runProgram(
   // After an interrupt the promise stays pending, so that the experiment does not go on during its cleanup.
   return new Promise((end) => {
     if (cleanup.isInterrupted) return;
-    const child = spawn(program, args, { stdio: ['inherit', output, 'inherit'], detached: true });
+    const child = spawn(program, args, {
+      stdio: ['inherit', output, 'inherit'],
+      detached: true,
+      env: userEnvironment(),
+    });
     let killed: Promise<void> | undefined;
     cleanup.interruption.addEventListener('abort', () => void (killed = killGroup(child.pid)));
     cleanup.defer(() => killed);

@@ -78,7 +78,7 @@ const defaultTimeoutMs = 30_000;
 /** On a busy machine a password hash takes many seconds, and several attempts may end in a timeout. */
 const defaultSetUpTimeoutMs = 120_000;
 /** Sufficient for all orders of a run. */
-const defaultBalanceMinor = 100_000_000_000;
+export const defaultBalanceMinor = 100_000_000_000;
 
 export interface SessionOptions {
   /** For a call with all its retries; 30 seconds by default. */

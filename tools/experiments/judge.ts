@@ -13,6 +13,7 @@ import { divide, evidenceOf, evidenceOfRounds, hadTime, type Evidence } from './
 import type { Expectation, Experiment } from './file/experiment.js';
 import { definitionOf } from './figures/catalogue.js';
 import { keyOf, labelOf, type Figure } from './figures/figure.js';
+import { booksCheckText } from './verdict/command-audit.js';
 
 interface Finding extends Pick<ExpectationReport, 'verdict' | 'observed'> {
   /** The explanation that is appended to `observed` if the verdict is undecided although all trials are reliable. */
@@ -26,7 +27,7 @@ export function judge(
 ): Pick<ExperimentReport, 'figures' | 'expectations' | 'verdict'> {
   const trialsOf = (name: string): readonly TrialReport[] =>
     variants.find((one) => one.name === name)?.trials ?? [];
-  const checked = expectations.flatMap((expectation) =>
+  const ofFile = expectations.flatMap((expectation) =>
     expectation.variants.map((variant) => ({
       text: describe(expectation),
       line: source.lineOf(expectation.path),
@@ -35,6 +36,18 @@ export function judge(
       ...findFailedRounds(expectation, trialsOf(variant)),
     })),
   );
+  // The customers would notice the damage that such a file expects.
+  const expectsDamage = expectations.some((one) =>
+    one.kind === 'invariants'
+      ? !one.hold
+      : one.kind === 'bounds' && one.figure.figure === 'lost-orders' && one.max !== 0,
+  );
+  const ofCommand = variants.flatMap(({ name, trials: [trial] }) =>
+    (trial?.command?.checks ?? [])
+      .filter(({ text }) => !(expectsDamage && text === booksCheckText))
+      .map((one) => ({ ...one, line: source.lineOf([]), variant: name })),
+  );
+  const checked = [...ofFile, ...ofCommand];
   const has = (verdict: ExperimentVerdict): boolean => checked.some((one) => one.verdict === verdict);
   const trials = variants.flatMap((variant) => variant.trials);
   // Without expectations, the figures themselves are the result. They include latencies, which any disturbance can
@@ -152,13 +165,11 @@ const deadlineInvariant = / for more than [\d.]+ s\b/;
 function checkInvariantsOfRound(shouldHold: boolean, trial: TrialReport): ExperimentVerdict {
   const { invariants, doubts, idleEstimates } = trial;
   if (invariants === null) return 'undecided';
-  if (
-    !invariants.ok &&
-    !hadTime(trial) &&
-    invariants.broken.every((invariant) => deadlineInvariant.test(invariant))
-  )
+  const isOk =
+    invariants.ok || (shouldHold && invariants.earlier !== undefined && invariants.broken.length === 0);
+  if (!isOk && !hadTime(trial) && invariants.broken.every((invariant) => deadlineInvariant.test(invariant)))
     return 'undecided';
-  if (invariants.ok === shouldHold) return isTested(trial) ? 'holds' : 'undecided';
+  if (isOk === shouldHold) return isTested(trial) ? 'holds' : 'undecided';
   // An unexpectedly broken invariant fails even a doubtful trial. If an invariant was expected to break but has held, a
   // slow machine may be the reason, so the trial fails only if it has no doubts or ran on schedule.
   return shouldHold || doubts.length === 0 || idleEstimates?.wasOnSchedule === true ? 'fails' : 'undecided';
@@ -169,7 +180,10 @@ function checkInvariants(shouldHold: boolean, trials: readonly TrialReport[]): F
   if (verdict !== 'fails' && trials.some(({ invariants }) => invariants === null))
     return { verdict, observed: 'the shop did not respond to the check' };
   const [broken] = trials.flatMap(({ invariants }) => invariants?.broken ?? []);
-  if (broken === undefined) return { verdict, observed: 'all hold' };
+  const hasEarlierDamage = trials.some(
+    ({ invariants }) => invariants?.earlier !== undefined && !invariants.ok,
+  );
+  if (broken === undefined) return { verdict, observed: hasEarlierDamage ? 'no new violation' : 'all hold' };
   return {
     verdict,
     observed: !shouldHold && verdict === 'fails' ? 'all hold in a round' : `broken: ${broken}`,

@@ -43,6 +43,9 @@ const figures: Readonly<Record<string, string>> = {
 
 const phrases: readonly (readonly [english: string | RegExp, chinese: string])[] = [
   ['the invariants hold', '不变量成立'],
+  ["the customers' books agree with the shop", '顾客的账目与商店一致'],
+  ['the shop serves after the command', '商店在命令之后正常服务'],
+  ['every version has handled enough orders', '每个版本都处理了足够的订单'],
   ['an invariant is broken', '有不变量被破坏'],
   ['all hold in a round', '有一轮全部成立'],
   ['all hold', '全部成立'],

@@ -1,5 +1,7 @@
 import type { Doubt, ExperimentReport, TrialReport, Violation } from '#contract/console/experiment.js';
 
+const maxShownDifferences = 3;
+
 /** The wording of the warnings. The console has a Chinese version. */
 export const warningWords = {
   busy: (busy: number, trials: number, isUndecided: boolean): string =>
@@ -41,7 +43,7 @@ export function listWarnings(
 }
 
 export function listTrialWarnings(
-  { doubts, invariants }: Pick<TrialReport, 'doubts' | 'invariants'>,
+  { doubts, invariants, command }: Pick<TrialReport, 'doubts' | 'invariants' | 'command'>,
   words = warningWords,
 ): string[] {
   // Results that an earlier release has recorded lack `violations`, and have only a text for each broken invariant.
@@ -49,7 +51,12 @@ export function listTrialWarnings(
     invariants?.violations?.map((one) => words.broken(one.name) + words.values(shorten(one))) ??
     invariants?.broken.map((text) => words.broken(text.replace(/ \(found: .*/s, ''))) ??
     [];
-  return [...doubts.map(words.doubt), ...broken];
+  const differences = (command?.differences ?? []).slice(0, maxShownDifferences);
+  return [
+    ...doubts.map(words.doubt),
+    ...broken,
+    ...differences.map(({ text }) => `Customers' books: ${text}.`),
+  ];
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { ProtocolEvent } from '#protocols/trace/protocol-event.js';
-import type { Counts } from './pulse.js';
+import type { Counts, Work } from './pulse.js';
 
 /** The result of `tristate run`. */
 export interface ExperimentReport {
@@ -72,6 +72,11 @@ export interface TrialReport {
     readonly violations?: readonly Violation[];
     /** The number of orders on which the services disagree. An order that violates several invariants counts once. */
     readonly damagedOrders?: number;
+    /**
+     * Set only if invariants were broken before a command. `broken`, `violations` and `damagedOrders` then describe only
+     * the new damage, whereas `ok` describes the whole shop.
+     */
+    readonly earlier?: { readonly broken: readonly string[]; readonly damagedOrders: number };
   } | null;
   /** Reasons why the figures may not answer the question. */
   readonly doubts: readonly Doubt[];
@@ -102,6 +107,28 @@ export interface CommandReport extends CommandEnd {
   readonly toMs: number;
   /** An invariant was broken before the load began, so the command may not be the cause. */
   readonly wasBrokenBefore?: true;
+  /** The checks that every command gets. They are also listed among the report's `expectations`. */
+  readonly checks?: readonly CommandCheck[];
+  /** The first 20 differences between the customers' own books and the shop. */
+  readonly differences?: readonly Difference[];
+  readonly versions?: readonly VersionReport[];
+}
+
+export type CommandCheck = Pick<ExpectationReport, 'text' | 'verdict' | 'observed'>;
+
+export interface Difference {
+  readonly text: string;
+  readonly orderId?: string | undefined;
+}
+
+/** The work of one version of a service during the load, for all customers, as its instances have counted it. */
+export interface VersionReport extends Omit<Work, 'durationMs'> {
+  readonly service: string;
+  readonly version: string;
+  /** null without a request. */
+  readonly meanLatencyMs: number | null;
+  /** The damaged orders in which this version took part, among the latest 200 that the processes still remember. */
+  readonly damagedOrders: number;
 }
 
 export interface Violation {

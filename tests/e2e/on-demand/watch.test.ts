@@ -1,6 +1,7 @@
 // `tristate run watch -- COMMAND` on a local shop. The last tests destroy the shop.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
@@ -13,7 +14,9 @@ const shop = useShop(2);
 const tristateLine = (...args) => [process.execPath, cliPath, ...args].map(shellWord).join(' ');
 
 function start(script, options = ['--state', shop().stateFolder]) {
-  return spawn(process.execPath, [cliPath, 'run', 'watch', '--json', ...options, '--', 'sh', '-c', script]);
+  return spawn(process.execPath, [cliPath, 'run', 'watch', '--json', ...options, '--', 'sh', '-c', script], {
+    env: { ...process.env, PGHOST: 'of-the-user' },
+  });
 }
 
 async function watch(script, options) {
@@ -40,7 +43,19 @@ it('marks the command, passes the input to it, and keeps its output out of the J
   expect(toMs - fromMs).toBeGreaterThanOrEqual(1_000);
   expect(trial.course.durationMs).toBeGreaterThan(toMs);
   expect(Math.abs(trial.figures.requests - trial.course.durationMs / 50)).toBeLessThanOrEqual(1);
+  expect(trial.command.checks.map(({ verdict }) => verdict)).toEqual(['holds', 'holds', 'holds']);
+  expect(trial.command.versions).toMatchObject([{ service: 'monolith', failures: 0, damagedOrders: 0 }]);
   expect(exitCode).toBe(0);
+});
+
+it("gives the command the user's environment, and replaces the former report before it runs", async () => {
+  const html = path.join(shop().stateFolder, 'report.html');
+  writeFileSync(html, 'the former report');
+  const script = `echo $PGHOST; grep -o 'has no verdict' ${shellWord(html)}; true --password hunter2`;
+  const { stderr, report } = await watch(script, ['--state', shop().stateFolder, '--html', html]);
+  expect(stderr).toContain('of-the-user\nhas no verdict\n');
+  expect(readFileSync(html, 'utf8')).toContain('<h2>Versions</h2>');
+  expect(readFileSync(html, 'utf8') + JSON.stringify(report)).not.toContain('hunter2');
 });
 
 it.each([

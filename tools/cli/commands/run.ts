@@ -1,3 +1,4 @@
+import { lstatSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { Option, type Command } from 'commander';
 import { newProgress } from '#bootstrap/progress.mjs';
@@ -23,7 +24,7 @@ import { findShop } from '../find-shop.js';
 import { openHost } from '../open-host.js';
 import { addShopOptions, printJson, type ShopOptions } from '../options.js';
 import { prepareOutputFiles, writeOutputFile } from '../output-files.js';
-import { renderExperiment } from '../reports/experiment-html.js';
+import { renderExperiment, renderUnfinishedExperiment } from '../reports/experiment-html.js';
 import { renderJunit, renderUnfinishedJunit } from '../reports/experiment-junit.js';
 import { showPhases, showProgress } from '../reports/experiment-progress.js';
 import { describeExperiment } from '../reports/experiment-text.js';
@@ -55,8 +56,8 @@ const help = `
 An experiment starts shops of its own, with new data, and leaves your shop alone. With --state, --url or --kube it uses
 that shop, and "shop:" in the file is a precondition. docs/experiments.md describes the file.
 
-A command after -- runs once under the load, without a shell, and the load ends a few seconds after it. The experiment
-then always uses your running shop.
+A command after -- runs once under the load, without a shell, on your running shop. The load then continues until the
+shop serves and every version has handled enough orders, for at most 3 minutes.
 
 Exit code 0: the expectations hold. 1: one does not. 2: the file is invalid, the command failed, or the run is
 undecided. Lost orders and broken invariants give 1 even if the command failed.
@@ -125,8 +126,18 @@ async function run(
     // Exit code 1 would claim that an expectation has failed.
     process.exitCode = exitCodes.undecided;
     const message = reportError(error, options);
-    if (canWrite && junit !== undefined) writeOutputFile(junit, renderUnfinishedJunit(argument, message));
+    if (canWrite) writeUnfinishedReports(options, argument, message);
   }
+}
+
+/** Replaces the reports, because a reader or a CI server would otherwise find no report, or that of an earlier run. */
+function writeUnfinishedReports(
+  { html, junit }: Partial<Record<'html' | 'junit', string | undefined>>,
+  name: string,
+  message: string,
+): void {
+  if (junit !== undefined) writeOutputFile(junit, renderUnfinishedJunit(name, message));
+  if (html !== undefined) writeOutputFile(html, renderUnfinishedExperiment(name, message));
 }
 
 /**
@@ -152,9 +163,7 @@ async function perform(
   cleanup.onInterrupt(() => {
     const when = 'before the experiment had a verdict';
     tellInterrupted(when);
-    // A CI server would otherwise find no report, or that of an earlier run.
-    if (options.junit !== undefined)
-      writeOutputFile(options.junit, renderUnfinishedJunit(experiment.source.name, `Interrupted ${when}.`));
+    writeUnfinishedReports(options, experiment.source.name, `Interrupted ${when}.`);
   });
   // With --json or --events, stdout must contain only JSON, so the output of the user's command goes to stderr.
   const output = options.json || options.events ? process.stderr : process.stdout;
@@ -170,6 +179,11 @@ async function perform(
     describeCheck(experiment, options);
     return undefined;
   }
+  // A killed run cannot replace the former reports, so replace them now. A pipe or a device must get only one report.
+  const [html, junit] = [options.html, options.junit].map((file) =>
+    file !== undefined && lstatSync(file, { throwIfNoEntry: false })?.isFile() ? file : undefined,
+  );
+  writeUnfinishedReports({ html, junit }, experiment.source.name, 'The run has not ended, or was killed.');
   let report: ExperimentReport | undefined;
   try {
     report = await runExperiment(experiment, shops, emit, command);

@@ -11,6 +11,7 @@ import { notableRounds } from '#pictures/notable-rounds.js';
 import { renderPlot, renderReportPage } from '#pictures/report-page.js';
 import { listWarnings } from '#pictures/warning-text.js';
 import { drawDiagram } from '#protocols/trace/diagram/diagram.js';
+import { listVersionRows, versionsHeader, versionsNote } from './command-text.js';
 import {
   describeObserved,
   describeVerdict,
@@ -49,6 +50,7 @@ h3 span { color: var(--muted); font-weight: 400; }
 .variants:not(.single) figure { display: grid; align-self: stretch; align-content: space-between; }
 .variants article, pre { padding: 0.8rem 1rem; background: var(--card); border: 1.5px solid var(--rule); border-radius: 0.9rem; }
 .variants.single { grid-template-columns: repeat(auto-fit, minmax(min(30rem, 100%), 1fr)); }
+.versions :is(th, td):not(:first-child) { text-align: right; }
 .failures { margin-top: 0.6rem; }
 .failures :is(th, td) { white-space: normal; }
 .failures :is(th, td):not(:first-child) { padding: 0.35rem 0 0.35rem 0.8rem; text-align: right; }
@@ -71,12 +73,32 @@ export function renderExperiment(report: ExperimentReport): string {
     '</header>',
     ...listWarnings(report).map((text) => `<p class="doubt">${escapeHtml(text)}</p>`),
     renderFigures(report),
+    ...renderVersions(report),
     ...renderRounds(report),
     renderChecks(report),
     ...renderOrders(report),
     `<h2>The file</h2><p class="muted">${escapeHtml(file.name)}</p><pre>${escapeHtml(file.text)}</pre>`,
     `<footer class="muted">${escapeHtml(describeRecording(report))}</footer>`,
   ]);
+}
+
+/** For a file that is invalid, or a run that has ended early. */
+export function renderUnfinishedExperiment(name: string, error: string): string {
+  return renderReportPage(name, style, [
+    `<h1>${escapeHtml(name)}</h1><p class="verdict undecided">? The run has no verdict.</p>`,
+    `<pre>${escapeHtml(error)}</pre>`,
+  ]);
+}
+
+function renderVersions(report: ExperimentReport): string[] {
+  const row = (tag: string, cells: readonly string[]): string =>
+    `<tr>${cells.map((cell) => `<${tag}>${escapeHtml(cell)}</${tag}>`).join('')}</tr>`;
+  const rows = listVersionRows(report).map((cells) => row('td', cells));
+  if (rows.length === 0) return [];
+  return [
+    `<h2>Versions</h2><div class="wide"><table class="versions"><thead>${row('th', versionsHeader)}</thead>`,
+    `<tbody>${rows.join('\n')}</tbody></table></div><p class="legend">${versionsNote}</p>`,
+  ];
 }
 
 function describeRecording({ recordedAt, version, machine, target }: ExperimentReport): string {

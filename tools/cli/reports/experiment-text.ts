@@ -12,7 +12,7 @@ import { formatFigure, formatSpread } from '#pictures/figure-text.js';
 import { listWarnings } from '#pictures/warning-text.js';
 import { wrap } from '#protocols/trace/diagram/wrap.js';
 import { alignColumns, renderTable } from '../text-table.js';
-import { listCommandNotes, listGaps } from './command-text.js';
+import { listCommandNotes, listGaps, listVersionRows, versionsHeader, versionsNote } from './command-text.js';
 
 export const verdictSigns: Readonly<Record<ExperimentVerdict, string>> = {
   holds: '✓',
@@ -29,11 +29,13 @@ export function describeExperiment(report: ExperimentReport): string {
     `${verdictSigns[one.verdict]} ${variants.length > 1 ? `${one.variant}: ` : ''}${one.text}`,
     describeObserved(one, report),
   ]);
+  const versions = listVersionRows(report);
   const parts = [
     [question, `${verdictSigns[report.verdict]} ${answer}`],
     about?.split('\n').flatMap((paragraph) => wrap(paragraph, aboutWidth)) ?? [],
     listWarnings(report).map((text) => `! ${text}`),
     [...describeFigures(report), ...listNotes(report)],
+    versions.length === 0 ? [] : [renderTable(versionsHeader, versions), '', versionsNote],
     describeFailures(report),
     alignColumns(checked),
     [`${verdictSigns[report.verdict]} ${describeVerdict(report)}`],

@@ -1,7 +1,7 @@
 import type { CustomerSession } from '#client/customer-session.js';
 import type { Cluster } from '#client/database-client.js';
 import { waitFor } from '#client/wait-for.js';
-import { orderPageSchema } from '#contract/order/schemas.js';
+import { orderPageSchema, type Order } from '#contract/order/schemas.js';
 import { watchCompleteness } from '#hosts/observe/completeness.js';
 import { inspectShop, type ShopStatus } from '#launcher/inspect-shop.js';
 import { treeDataBytes } from '#launcher/memory.js';
@@ -71,7 +71,11 @@ export async function readSettledOrders(
     async () => {
       for (const customer of customers.filter(isOpen)) {
         const orders = await listOrders(customer).catch(() => undefined);
-        if (orders !== undefined) latest.set(customer, orders);
+        if (orders !== undefined)
+          latest.set(
+            customer,
+            orders.map(({ id, status }) => [id, status]),
+          );
       }
       return !customers.some(isOpen);
     },
@@ -80,13 +84,13 @@ export async function readSettledOrders(
   return latest.size === customers.length ? new Map([...latest.values()].flat()) : undefined;
 }
 
-async function listOrders(customer: CustomerSession): Promise<[id: string, status: string][]> {
-  const orders: [string, string][] = [];
+export async function listOrders(customer: CustomerSession): Promise<Order[]> {
+  const orders: Order[] = [];
   for (let page = 1; ; page++) {
     const path = `/api/orders?page=${page}&pageSize=${pageSize}`;
     const answer = await customer.call({ method: 'GET', path, headers: { 'x-consistency': 'strong' } });
     const { items } = orderPageSchema.parse(answer.kind === 'answer' ? answer.body : undefined);
-    orders.push(...items.map(({ id, status }): [string, string] => [id, status]));
+    orders.push(...items);
     if (items.length < pageSize) return orders;
   }
 }

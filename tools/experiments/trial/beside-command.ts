@@ -5,43 +5,54 @@ import type { CommandReport, Doubt, StepMark } from '#contract/console/experimen
 import type { LabHost } from '#hosts/lab-host.js';
 import { LoadClock } from '#hosts/load/beside-load.js';
 import { ContinuousLoad } from '#hosts/load/continuous-load.js';
-import type { LoadPlan } from '#load/load-plan.js';
 import type { LoadResult } from '#load/load-result.js';
 import { runLoad } from '#load/run-load.js';
 import { authorizationLines } from '#load/shop-visitors.js';
 import type { Variant } from '../file/experiment.js';
 import { limits } from '../file/schema.js';
 import type { ExperimentShop } from '../shop/experiment-shop.js';
+import { CommandAudit } from '../verdict/command-audit.js';
 import type { SetUp, SetUpOptions, UserCommand } from './set-up.js';
 import { runTimeline, type TimelineResult } from './timeline.js';
 
 /** The load is measured for this time before the command, so that there are orders that the command could lose. */
 const beforeCommandMs = 3_000;
-/** After the command, the load continues for `min`, and for up to `max` while the shop is down. */
-const afterCommandMs = { min: 5_000, max: 30_000 } as const;
-/** How long the invariant check before the load waits for other customers' running transactions to finish. */
-const settleBeforeMs = 5_000;
-const recentMs = 2_000;
 const pollMs = 500;
 const loginTimeoutMs = 5_000;
 const reconnectTimeoutMs = 60_000;
 
-/** Runs the user's command once, beside the load and the timeline. The load ends a few seconds after the command. */
+/** The shop and the customers' sessions after the command. */
+interface Reconnected {
+  readonly shop: ExperimentShop;
+  readonly customers: readonly CustomerSession[];
+}
+
+export interface AfterCommand {
+  readonly audit: CommandAudit;
+  /** Undefined if the shop has stayed unreachable. */
+  readonly current: Reconnected | undefined;
+}
+
+interface CommandRun {
+  readonly load: LoadResult;
+  readonly timeline: TimelineResult;
+  readonly command: CommandReport;
+  readonly cpu: [];
+  readonly afterCommand: AfterCommand;
+}
+
+/** Runs the user's command once, beside the load and the timeline. The load continues until there is a verdict. */
 export async function observeCommand(
   shop: ExperimentShop,
-  { steps, load: { pods = 1, rate } }: Variant,
+  { steps, load: { pods = 1, rate, protocol } }: Variant,
   { plan, customers, adjustments, targets }: SetUp,
   { command, figures, report }: SetUpOptions & { readonly command: UserCommand },
-): Promise<{ load: LoadResult; timeline: TimelineResult; command: CommandReport; cpu: [] }> {
-  const before = await shop.host.control.invariants(settleBeforeMs).catch(() => undefined);
+): Promise<CommandRun> {
+  const audit = await CommandAudit.begin(shop.host);
   // In Kubernetes, always send the load from a Job inside the cluster. The tunnel that `--kube` opens from this machine
   // depends on one nginx pod, which the command may replace. The tunnel's failures would then count against the shop.
   const send = shop.loadInCluster?.(pods) ?? runLoad;
-  const logIn = async (): Promise<string[] | 'accounts-are-gone'> => {
-    const sessions = await logInAgain(shop.host, customers);
-    return sessions.length < customers.length ? 'accounts-are-gone' : authorizationLines(sessions);
-  };
-  const load = new ContinuousLoad(plan, { send, logIn });
+  const load = new ContinuousLoad(plan, { send, logIn: () => renewTokens(shop.host, customers) });
   shop.host.defer(() => load.stop());
   report('load', `${rate} requests a second${shop.loadInCluster ? ', from a Job in the cluster' : ''}`);
   const clock = new LoadClock(await load.start(), plan.durationMs, load.stopped);
@@ -51,16 +62,23 @@ export async function observeCommand(
   const running = command.run().then((end) => ({ ...end, toMs: Math.round(clock.nowMs) }));
   // Limit the duration of the load, because each request is kept in memory until the figures are computed.
   const maxLoadMs = Math.min(limits.maxTotalMs, (limits.maxRequests / rate) * 1_000);
-  const endedInTime = await Promise.race([running, clock.until(maxLoadMs).then(() => undefined)]);
+  const ending = Promise.race([running, clock.until(maxLoadMs).then(() => undefined)]);
+  await audit.follow(shop.host, clock, ending);
+  const endedInTime = await ending;
+  let current: Reconnected | undefined;
   if (endedInTime !== undefined) {
     const needsWholeDuration = steps.length > 0 || figures.some(({ during }) => during !== undefined);
-    await clock.until(Math.max(clock.nowMs + afterCommandMs.min, needsWholeDuration ? plan.durationMs : 0));
-    const timeoutMs = afterCommandMs.max - afterCommandMs.min;
-    await waitFor(() => isServing(load, plan), { timeoutMs, intervalMs: pollMs });
+    await clock.until(needsWholeDuration ? plan.durationMs : 0);
+    const span = { fromMs, toMs: clock.nowMs };
+    current = await reconnect(shop, customers, command);
+    const tell = (progress: string): void => report('load', progress);
+    if (current !== undefined)
+      await audit.runProbation(current.shop.host, { load, clock, command: span, protocol, tell });
   }
   const { marks, doubts, ...rest } = await timeline;
   const { load: result, gaps } = await load.finish();
   const ended = await running;
+  if (endedInTime === undefined) current = await reconnect(shop, customers, command);
   const markOf = (verb: string, label: string, span: { fromMs: number; toMs: number }): StepMark => ({
     verb,
     label,
@@ -72,7 +90,13 @@ export async function observeCommand(
   return {
     load: result,
     cpu: [],
-    command: { line: command.line, fromMs, ...ended, ...(before?.ok === false && { wasBrokenBefore: true }) },
+    afterCommand: { audit, current },
+    command: {
+      line: command.line,
+      fromMs,
+      ...ended,
+      ...(audit.before?.ok === false && { wasBrokenBefore: true }),
+    },
     timeline: {
       ...rest,
       marks: [
@@ -85,17 +109,12 @@ export async function observeCommand(
   };
 }
 
-/**
- * True if the shop serves again: each scenario that was requested within the last `recentMs` got at least one response
- * with an expected status and a known outcome.
- */
-function isServing(load: ContinuousLoad, { kinds }: LoadPlan): boolean {
-  const recent = load.recentRequests(recentMs);
-  const served = recent.filter(
-    ({ kind, status = 0, outcome }) => outcome !== 'timeout' && kinds[kind]?.expected.includes(status),
-  );
-  const servedKinds = new Set(served.map(({ kind }) => kind));
-  return recent.length > 0 && recent.every(({ kind }) => servedKinds.has(kind));
+async function renewTokens(
+  host: LabHost,
+  customers: readonly CustomerSession[],
+): Promise<string[] | 'accounts-are-gone'> {
+  const sessions = await logInAgain(host, customers);
+  return sessions.length < customers.length ? 'accounts-are-gone' : authorizationLines(sessions);
 }
 
 function loadEndedFirst(limitMs: number): Doubt {
@@ -128,7 +147,7 @@ async function logInAgain(
 
 export const shopIsGone: Doubt = {
   code: 'command',
-  text: `The shop did not come back within ${reconnectTimeoutMs / 1_000} s after the load, so its orders could not be checked.`,
+  text: `The shop did not come back within ${reconnectTimeoutMs / 1_000} s after the command, so its orders could not be checked.`,
 };
 
 /**
@@ -137,11 +156,11 @@ export const shopIsGone: Doubt = {
  *
  * @returns undefined if the shop stays unreachable
  */
-export function reconnect(
+function reconnect(
   shop: ExperimentShop,
   formerCustomers: readonly CustomerSession[],
   command: UserCommand,
-): Promise<{ shop: ExperimentShop; customers: readonly CustomerSession[] } | undefined> {
+): Promise<Reconnected | undefined> {
   const attempt = async (): ReturnType<typeof reconnect> => {
     const host = await command.reopenHost();
     if (!host.can.has('shop')) return undefined;

@@ -1,4 +1,4 @@
-import type { ControlClient } from '#client/control-client.js';
+import type { ControlClient, Verdict } from '#client/control-client.js';
 import type { TrialReport } from '#contract/console/experiment.js';
 import { maxRequestedGids } from '#contract/control/schemas.js';
 import { checkInvariants } from '#hosts/observe/invariants.js';
@@ -6,29 +6,46 @@ import type { Observation } from '../figures/observation.js';
 
 type Damage = Pick<TrialReport, 'invariants'> & Pick<Observation, 'damagedOrderIds'>;
 
+type InvariantResult = Verdict['laws'][number];
+
+/** Checks the invariants, with the ids of all violating transactions. Undefined if the shop does not respond. */
+export async function readViolations(control: ControlClient, waitMs?: number): Promise<Verdict | undefined> {
+  const verdict = await checkInvariants(control, undefined, waitMs);
+  // An invariant can list the ids of the transactions that violate it. Ask for the complete lists only if a list was
+  // truncated, because shops of earlier releases reject the parameter that sets the length.
+  const isTruncated = verdict?.laws.some(
+    ({ gids, orders = 0 }) => gids !== undefined && gids.length < orders,
+  );
+  return isTruncated === true ? checkInvariants(control, maxRequestedGids, waitMs) : verdict;
+}
+
 /**
  * Checks the invariants after a trial, and collects the ids of all orders that violate them.
  *
  * @param ownOrders the orders of the trial's customers, by id
+ * @param before the invariants before the trial. Their violations are reported apart, and do not count as damage.
  */
 export async function assessDamage(
   control: ControlClient,
   ownOrders: Observation['orders'],
+  before?: Verdict,
 ): Promise<Damage> {
-  let verdict = await checkInvariants(control);
-  // An invariant can list the ids of the transactions that violate it. Ask for the complete lists only if a list was
-  // truncated, because shops of earlier releases reject the parameter that sets the length.
-  if (verdict?.laws.some(({ gids, orders = 0 }) => gids !== undefined && gids.length < orders) === true)
-    verdict = await checkInvariants(control, maxRequestedGids);
+  const earlier = before?.laws.filter(({ ok }) => !ok) ?? [];
+  // The usual check waits for violations to disappear, which earlier damage never does.
+  let verdict = earlier.length > 0 ? await readViolations(control, 0) : undefined;
+  if (verdict === undefined || listNewViolations(verdict, earlier).length > 0)
+    verdict = await readViolations(control);
   if (verdict === undefined) return { invariants: null };
-  const broken = verdict.laws.filter(({ ok }) => !ok);
+  const broken = listNewViolations(verdict, earlier);
   // If an invariant reports no order count, its ids may also belong to other transactions, such as transfers. In that
   // case, keep only the ids of this trial's orders.
-  const damagedOrderIds = new Set(
-    broken.flatMap(({ gids = [], orders }) =>
-      orders === undefined ? gids.filter((gid) => ownOrders?.has(gid)) : gids,
-    ),
-  );
+  const orderIdsOf = (violated: readonly InvariantResult[]): Set<string> =>
+    new Set(
+      violated.flatMap(({ gids = [], orders }) =>
+        orders === undefined ? gids.filter((gid) => ownOrders?.has(gid)) : gids,
+      ),
+    );
+  const damagedOrderIds = orderIdsOf(broken);
   return {
     damagedOrderIds,
     invariants: {
@@ -37,6 +54,37 @@ export async function assessDamage(
       broken: broken.map(({ name, actual }) => `${name} (found: ${actual})`),
       violations: broken.map(({ name, expected, actual, orders }) => ({ name, expected, actual, orders })),
       damagedOrders: damagedOrderIds.size,
+      ...(earlier.length > 0 && {
+        earlier: { broken: earlier.map(({ name }) => name), damagedOrders: orderIdsOf(earlier).size },
+      }),
     },
   };
+}
+
+/** Returns the invariants whose violation is new or has grown, without the transactions that violated them earlier. */
+function listNewViolations({ laws }: Verdict, earlier: readonly InvariantResult[]): InvariantResult[] {
+  return laws.flatMap((result) => {
+    if (result.ok) return [];
+    const former = earlier.find(({ name }) => name === result.name);
+    if (former === undefined) return result;
+    if (result.gids === undefined) return extentOf(result) <= extentOf(former) ? [] : result;
+    const known = new Set(former.gids);
+    const gids = result.gids.filter((gid) => !known.has(gid));
+    if (gids.length > 0) return { ...result, gids, orders: result.orders && gids.length };
+    // The list of transactions may be truncated.
+    return (result.orders ?? extentOf(result)) > (former.orders ?? extentOf(former))
+      ? { ...result, gids }
+      : [];
+  });
+}
+
+/**
+ * Returns how far an invariant is from holding: the difference of two sums, or the number of exceptions plus the amounts
+ * by which they are off. NaN if the text has no such number, so that the violation counts as new.
+ */
+function extentOf({ expected, actual }: InvariantResult): number {
+  const difference = Math.abs(Number(actual) - Number(expected));
+  const numbers = actual.match(/^\d+|(?<=off by -?)\d+|\d+(?= of them)/g);
+  if (!Number.isNaN(difference) || numbers === null) return difference;
+  return numbers.reduce((sum, number) => sum + Number(number), 0);
 }

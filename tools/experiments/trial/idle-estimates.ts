@@ -7,7 +7,7 @@ import type { Action, Step } from '../file/experiment.js';
 import type { TakenStep } from './timeline.js';
 
 /** A response that takes longer than this, without an injected delay, shows that the machine was slow. */
-const slowResponseMs = 200;
+export const slowResponseMs = 200;
 /** The machine kept up with the load if at most this share of the requests before the first fault was slow. */
 const maxSlowShare = 0.1;
 /** A figure gets no estimate if less than this share of its requests was answered. */
@@ -28,8 +28,8 @@ const startingVerbs = ['restart', 'evolve', 'release'];
 const slownessDoubts: ReadonlySet<Doubt['code']> = new Set(['starved', 'load-late', 'step-late'] as const);
 
 /** The failures that a lack of CPU time can cause, as `describeFailure` writes them. */
-const timedOut = /^(timeout|not-sent|202|504|409 (participant-unavailable|aborted-alone))/;
-const shed = /^(429|503 overloaded|hedge)/;
+export const timedOut = /^(timeout|not-sent|202|504|409 (participant-unavailable|aborted-alone))/;
+export const shed = /^(429|503 overloaded|hedge)/;
 /** The failures that a lack of CPU time cannot cause, unless they match one of the patterns above. */
 const deliberate = /^(4\d\d|503 injected-failure)/;
 

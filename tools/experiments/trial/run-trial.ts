@@ -1,4 +1,4 @@
-import type { TrialReport } from '#contract/console/experiment.js';
+import type { CommandReport, TrialReport } from '#contract/console/experiment.js';
 import { describeMachines } from '#contract/machines.js';
 import { besideLoad } from '#hosts/load/beside-load.js';
 import { warmUp } from '#hosts/load/find-capacity.js';
@@ -14,7 +14,7 @@ import { keyOf } from '../figures/figure.js';
 import type { Observation } from '../figures/observation.js';
 import type { ExperimentShop, ShopProvider } from '../shop/experiment-shop.js';
 import { awaitRecovery, measureSize, readSettledOrders } from './aftermath.js';
-import { observeCommand, reconnect, shopIsGone } from './beside-command.js';
+import { observeCommand, shopIsGone, type AfterCommand } from './beside-command.js';
 import { searchCapacity } from './capacity.js';
 import { assessDamage } from './damage.js';
 import { watchDatabaseWork } from './database-work.js';
@@ -67,18 +67,19 @@ export async function runTrial(
     await warmUp(host, prepared.plan, { state });
   }
   const cpuBefore = shop.probeCpu && (options.recentCpu ?? (await shop.probeCpu()));
-  const [{ timeline, cpu, ...underLoad }, versions] = await withVersions<UnderLoad>(host, () =>
+  const [{ timeline, cpu, afterCommand, ...underLoad }, versions] = await withVersions<UnderLoad>(host, () =>
     command === undefined
       ? observe(shop, variant, prepared, options)
       : observeCommand(shop, variant, prepared, { ...options, command }),
   );
   const size = await measureSize(shop);
   report('settle', '');
-  const { orders, order, invariants, damagedOrderIds, isShopGone } = await settle(
+  const { orders, order, invariants, damagedOrderIds, isShopGone, findings } = await settle(
     shop,
     prepared,
     { ...underLoad, marks: timeline.marks },
     options,
+    afterCommand,
   );
   const chargedKeys = needs(figures, 'keys') ? await listChargedKeys(shop, prepared.customers) : undefined;
   const seen = {
@@ -115,30 +116,46 @@ export async function runTrial(
       doubts,
       ...(idleEstimates && { idleEstimates }),
       ...(order !== undefined && { order }),
-      ...(underLoad.command && { command: underLoad.command }),
+      ...(underLoad.command && { command: { ...underLoad.command, ...findings } }),
     },
   };
 }
 
 type Aftermath = Pick<Observation, 'orders' | 'damagedOrderIds'> &
-  Pick<TrialReport, 'invariants'> & { readonly order?: TrialReport['order']; readonly isShopGone?: true };
+  Pick<TrialReport, 'invariants'> & {
+    readonly order?: TrialReport['order'];
+    readonly isShopGone?: true;
+    readonly findings?: Partial<CommandReport>;
+  };
 
 /** Waits until the shop has recovered and its orders have ended. Then checks the orders and the invariants. */
 async function settle(
   formerShop: ExperimentShop,
   { customers: formerCustomers, adjustments }: SetUp,
-  seen: Observation,
-  { command, settleMs }: TrialOptions,
+  seen: Observation & { readonly load: LoadResult },
+  { settleMs }: TrialOptions,
+  afterCommand: AfterCommand | undefined,
 ): Promise<Aftermath> {
   const former = { shop: formerShop, customers: formerCustomers };
-  const current = command === undefined ? former : await reconnect(formerShop, formerCustomers, command);
+  const current = afterCommand === undefined ? former : afterCommand.current;
   if (current === undefined) return { invariants: null, isShopGone: true };
   const { shop, customers } = current;
-  await awaitRecovery(shop);
+  // After a command, the load has already waited for the shop to serve. A full recovery can take another minute, while
+  // a replica is rebuilt, or until the control plane forgets a removed instance.
+  if (afterCommand === undefined) await awaitRecovery(shop);
   await adjustments.restore();
   const orders = await readSettledOrders(customers, settleMs);
   const order = await findHitOrder(shop.host.control, { ...seen, orders }, seen.marks ?? []);
-  return { orders, order, ...(await assessDamage(shop.host.control, orders)) };
+  const damage = await assessDamage(shop.host.control, orders, afterCommand?.audit.before);
+  if (afterCommand === undefined) return { orders, order, ...damage };
+  const { audit } = afterCommand;
+  const { damagedOrderIds, ...findings } = await audit.conclude(
+    shop.host,
+    seen.load,
+    customers,
+    damage.damagedOrderIds,
+  );
+  return { orders, order, ...damage, findings, ...(damagedOrderIds.size > 0 && { damagedOrderIds }) };
 }
 
 type UnderLoad = Pick<Observation, 'ownReads' | 'database'> &
@@ -146,6 +163,7 @@ type UnderLoad = Pick<Observation, 'ownReads' | 'database'> &
     readonly load: LoadResult;
     readonly timeline: TimelineResult;
     readonly cpu: readonly CpuUse[];
+    readonly afterCommand?: AfterCommand;
   };
 
 /** Runs the load, and beside it the timeline and the observers that the figures need. */

@@ -79,6 +79,17 @@ export class ContinuousLoad {
     return requests.slice(requests.findLastIndex(({ doneMs }) => doneMs < sinceMs) + 1);
   }
 
+  /** The requests that have ended so far. */
+  get measured(): Pick<LoadResult, 'plan' | 'requests'> {
+    return { plan: this.plan, requests: this.senders.flatMap(({ requests }) => requests) };
+  }
+
+  /** Waits for the outcome of each request that is in flight now. The load continues. */
+  async catchUp(): Promise<void> {
+    const sender = this.senders.at(-1);
+    if (sender !== undefined) await this.awaitReports(sender, this.nowMs);
+  }
+
   /** Ends the measurement now. Waits for the outcome of each request that is in flight. */
   async finish(): Promise<{ readonly load: LoadResult; readonly gaps: LoadGap[] }> {
     const durationMs = Math.round(this.nowMs);
@@ -161,10 +172,14 @@ export class ContinuousLoad {
 
   /** Stops a sender once it has reported every request that was due before `toMs`. */
   private async retire(sender: Sender, toMs: number): Promise<void> {
+    await this.awaitReports(sender, toMs);
+    sender.stopping.abort();
+  }
+
+  private async awaitReports(sender: Sender, toMs: number): Promise<void> {
     const timeoutMs = toMs - this.nowMs + maxRequestMs(this.plan.timeoutMs, this.plan.retry) + reportDelayMs;
     const isDone = (): boolean => sender.state === 'ended' || hasAllBefore(sender.requests, toMs);
     await waitFor(isDone, { timeoutMs, intervalMs: pollMs });
-    sender.stopping.abort();
   }
 }
 

@@ -10,9 +10,10 @@ export type InvariantsVerdict = Verdict<'invariants', { readonly laws: Invariant
 export async function checkInvariants(
   control: ControlClient,
   maxGids?: number,
+  waitMs = settleMs,
 ): Promise<Invariants | undefined> {
   try {
-    return await control.invariants(settleMs, maxGids);
+    return await control.invariants(waitMs, maxGids);
   } catch (error) {
     if (error instanceof Failure) return undefined;
     throw error;

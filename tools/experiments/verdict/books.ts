@@ -1,0 +1,97 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { defaultBalanceMinor, type CustomerSession, type NewOrder } from '#client/customer-session.js';
+import { isPlentiful, type Product } from '#client/products.js';
+import { accountSchema } from '#contract/account/schemas.js';
+import type { Difference } from '#contract/console/experiment.js';
+import type { Order } from '#contract/order/schemas.js';
+import type { LoadResult } from '#load/load-result.js';
+import { newPicker } from '#load/schedule/request-mix.js';
+import { listOrders } from '../trial/aftermath.js';
+
+export const strong = { 'x-consistency': 'strong' } as const;
+/** The last orders of the load can end between the reading of the orders and the reading of the balance. */
+const maxReadings = 5;
+const readingPauseMs = 500;
+
+const describeItems = (items: NewOrder['items']): string =>
+  items
+    .map(({ sku, quantity }) => `${quantity} × ${sku}`)
+    .sort()
+    .join(', ');
+
+/** Says how an order differs from what its customer has asked for. Undefined if it does not. */
+export function compareOrder(asked: NewOrder, { id, status, items, totalMinor }: Order): string | undefined {
+  const [wanted, found] = [describeItems(asked.items), describeItems(items)];
+  if (found !== wanted) return `order ${id} has ${found}, but its customer asked for ${wanted}`;
+  const sumMinor = items.reduce((sum, { quantity, priceMinor = 0 }) => sum + quantity * priceMinor, 0);
+  const isRight = totalMinor === sumMinor || (totalMinor === null && status !== 'CONFIRMED');
+  return isRight ? undefined : `order ${id} has a total of ${totalMinor}, but its items cost ${sumMinor}`;
+}
+
+/**
+ * Compares the requests of the load with the orders and balances of its customers. The load tester keeps no bodies, but
+ * the seed and the number of a request determine its body.
+ *
+ * @param catalogues the products before and after the load
+ * @returns undefined if the shop does not show a customer's orders or balance
+ */
+export async function auditLoad(
+  { plan, requests }: Pick<LoadResult, 'plan' | 'requests'>,
+  customers: readonly CustomerSession[],
+  catalogues: readonly (readonly Product[])[],
+): Promise<Difference[] | undefined> {
+  const statements = await Promise.all(customers.map(readStatement));
+  if (!statements.every((statement) => statement !== undefined)) return undefined;
+  const differences = statements.flatMap(({ difference }) => difference ?? []);
+  const listed = new Map(
+    statements.flatMap(({ orders }, payer) => orders.map((order) => [order.id, { order, payer }])),
+  );
+  const pick = newPicker({ weights: plan.kinds.map(({ weight }) => weight), clients: 1 }, plan.seed);
+  const isInStock = ({ sku }: { readonly sku: string }): boolean =>
+    catalogues.every((products) => products.some((product) => product.sku === sku && isPlentiful(product)));
+  const answered = new Set<string>();
+  for (const { number, kind, client, code, orderId = '' } of requests) {
+    const { bodies = [] } = plan.kinds[kind] ?? {};
+    const body = bodies[Math.floor(pick(number).choice * bodies.length)];
+    if (body === undefined) continue;
+    const asked = JSON.parse(body) as NewOrder;
+    if (code === 'out-of-stock' && asked.items.every(isInStock))
+      differences.push({ text: `${describeItems(asked.items)} was refused, although it is in stock` });
+    const found = listed.get(orderId);
+    if (found === undefined) continue;
+    let text = compareOrder(asked, found.order);
+    if (answered.has(orderId)) text = `two purchases got the same order ${orderId}`;
+    if (customers.length === plan.clients && found.payer !== client)
+      text = `order ${orderId} is listed for another customer`;
+    if (text !== undefined) differences.push({ text, orderId });
+    answered.add(orderId);
+  }
+  return differences;
+}
+
+interface Statement {
+  readonly orders: readonly Order[];
+  readonly difference?: Difference;
+}
+
+/** Reads a customer's orders, and compares the balance with them. A pending order may or may not be paid. */
+async function readStatement(customer: CustomerSession): Promise<Statement | undefined> {
+  const read = async (): Promise<Statement> => {
+    const [id, orders] = [await customer.accountId(), await listOrders(customer)];
+    const answer = await customer.call({ method: 'GET', path: `/api/accounts/${id}`, headers: strong });
+    const paid =
+      defaultBalanceMinor - accountSchema.parse(answer.kind === 'answer' && answer.body).balanceMinor;
+    const totalOf = (wanted: Order['status']): number =>
+      orders.reduce((sum, { status, totalMinor }) => sum + (status === wanted ? (totalMinor ?? 0) : 0), 0);
+    const owed = totalOf('CONFIRMED');
+    if (paid >= owed && paid <= owed + totalOf('PENDING')) return { orders };
+    return { orders, difference: { text: `account ${id} has paid ${paid} for orders that cost ${owed}` } };
+  };
+  let statement: Statement | undefined;
+  for (let reading = 1; reading <= maxReadings; reading++) {
+    statement = (await read().catch(() => undefined)) ?? statement;
+    if (statement !== undefined && statement.difference === undefined) break;
+    await delay(readingPauseMs);
+  }
+  return statement;
+}

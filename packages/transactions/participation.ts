@@ -9,6 +9,7 @@ import { BranchBook } from './audit/branch-book.js';
 import { Participant } from './participant/participant.js';
 import { serveParticipant, serveSingleBranches } from './participant/participant-endpoint.js';
 import { requirePreparedTransactions } from './participant/prepared-transactions.js';
+import { rehearseRepair } from './participant/rehearse-repair.js';
 
 export interface Participation extends Extension {
   readonly participant: Participant;
@@ -33,6 +34,7 @@ export async function participation(parts: ProcessParts): Promise<Participation>
     );
   const participant = new Participant({ service, database, metrics, logger, failpoints, trace });
   const audit = new Audit();
+  participant.guardRepairs((sql) => audit.findDoubts(sql));
   return {
     participant,
     audit,
@@ -49,6 +51,7 @@ export async function participation(parts: ProcessParts): Promise<Participation>
       serveAudit(
         serviceServer,
         audit.sources().get(service) ?? new BranchBook(database, schema, audit.invariants),
+        (request) => rehearseRepair({ service, participant, sql: database }, request),
       );
       if (config.peers.has('coordinator')) await serveParticipant(serviceServer, participant, logger);
       else serveSingleBranches(serviceServer, { database, participant, trace });

@@ -1,6 +1,6 @@
 import { contradictionCode, type Phase } from '#protocols/commit/messages.js';
 import { abortedAloneCode } from '#protocols/commit/three-phase-commit/participant.js';
-import { isRepairPhase } from '#transactions/participant/branch-message.js';
+import { decisions, isRepairPhase } from '#transactions/participant/branch-message.js';
 import type { Failpoints } from '#service-kit/faults/failpoints.js';
 import type { Clock } from '#transactions/runtime/clock.js';
 import type { Count, Durations, Level, Log } from '#transactions/runtime/observers.js';
@@ -51,22 +51,25 @@ export function openTerm({ number, log, connect, depose, maxOpen, ...parts }: Te
     correlationOf: (gid) => runtime.correlationOf(gid),
     rejected: (gid, branch, phase, code, knownTerm) => {
       if (code === 'old-term') depose('a participant knows a later term', knownTerm);
-      // Other rejections are left to the protocol's retries. A contradiction, in which the message conflicts with the
-      // branch's stored state, is permanent, so it must be handled here.
-      if (code !== contradictionCode) return;
-      if (isRepairPhase(phase)) repairs.receive(gid, branch, phase, 'refused');
-      else if (phase !== undefined) contradicted(gid, branch, phase);
+      if (phase === undefined) return;
+      if (isRepairPhase(phase)) {
+        if (code === contradictionCode) repairs.receive(gid, branch, phase, 'refused');
+        if (code === 'unproven') repairs.receive(gid, branch, phase, code);
+        return;
+      }
+      // Other rejections are left to the protocol's retries. These two are permanent: the message conflicts with the
+      // branch's stored state, or a failover or a faulty release has lost the branch after its vote.
+      const isLost = code === 'unknown-transaction' && decisions.has(phase);
+      if (code === contradictionCode || isLost) contradicted(gid, branch, phase);
     },
     inDoubt: (inquiry) => void inDoubt.answer(inquiry),
     decidedAlone: (inquiry, outcome) => void inDoubt.decidedAlone(inquiry, outcome),
   });
   const contradicted = (gid: string, branch: number, phase: Phase): void => {
-    const mayBeLost = parts.hasOwnCluster === true;
-    if (mayBeLost && (phase === 'cancel' || phase === 'abort'))
-      return runtime.endCommittedBranch(gid, branch, phase);
-    // In these two phases of 3PC, a contradiction means that a failover of the participant's cluster may have lost the
-    // branch's vote. Treat the branch as if it had aborted by timeout.
-    const hasLostVote = mayBeLost && (phase === 'pre-commit' || phase === 'do-commit');
+    if (phase === 'cancel' || phase === 'abort') return runtime.endCommittedBranch(gid, branch, phase);
+    // In these two phases of 3PC, a contradiction means that the participant has lost the branch's vote.
+    // Treat the branch as if it had aborted by timeout.
+    const hasLostVote = phase === 'pre-commit' || phase === 'do-commit';
     runtime.receive(gid, {
       type: 'refused',
       branch,

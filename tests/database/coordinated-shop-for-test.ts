@@ -14,7 +14,7 @@ import { systemClock } from '#transactions/runtime/clock.js';
 import { Trace } from '#service-kit/trace/trace.js';
 import { debitAccount } from '#services/account/adapters/debit-account.js';
 import { ParticipantChannels } from '#services/coordinator/adapters/participant-channels.js';
-import { GroupCommitLog } from '#services/coordinator/adapters/transaction-log.js';
+import { GroupCommitLog, readLogOnDisk } from '#services/coordinator/adapters/transaction-log.js';
 import { serveCoordinator } from '#services/coordinator/api/coordinator.grpc.js';
 import { ActiveCoordinator } from '#services/coordinator/domain/active-coordinator.js';
 import { openTerm } from '#services/coordinator/open-term.js';
@@ -34,8 +34,10 @@ import {
 } from '../integration/postgres-for-test.js';
 import { newServerForTest } from '../integration/transports-for-test.js';
 
-const keys = { order: 'o'.repeat(32), coordinator: 'c'.repeat(32) };
-const callers = new Callers({ order: hashOfKey(keys.order), coordinator: hashOfKey(keys.coordinator) });
+const keys = { order: 'o'.repeat(32), coordinator: 'c'.repeat(32), 'control-plane': 'p'.repeat(32) };
+const callers = new Callers(
+  Object.fromEntries(Object.entries(keys).map(([name, key]) => [name, hashOfKey(key)])),
+);
 
 /** Failpoints at which a test holds or drops messages, so that the order of events does not depend on time. */
 class Gates implements Failpoints {
@@ -70,7 +72,11 @@ export class CoordinatedShopForTest {
     metrics: newMetricsForTest(),
     logger,
   };
-  private readonly addresses = new Map<string, string[]>();
+  /** Called for each instance of a participant before it listens. */
+  extend = (_instance: { service: string; participant; server; sql: Database }): void => undefined;
+  /** The addresses of the instances that count as canaries, by service. */
+  readonly canaries = {};
+  readonly addresses = new Map<string, string[]>();
   private readonly closing: (() => unknown)[] = [];
 
   /** @param moreOfAccount further handlers of the account service. A second instance lacks them, as in an upgrade. */
@@ -143,10 +149,11 @@ export class CoordinatedShopForTest {
     return database;
   }
 
-  private async serve(service: string, database: Database, handlers: readonly BranchHandler[]) {
+  async serve(service: string, database: Database, handlers: readonly BranchHandler[]) {
     const participant = newBareParticipantForTest(database, { service, failpoints: this.gates });
     for (const handler of handlers) participant.register(handler);
     const server = newServerForTest('grpc', service, callers);
+    this.extend({ service, participant, server, sql: database });
     await serveParticipant(server, participant, logger);
     await this.listen(service, server);
     this.closing.push(() => participant.stop());
@@ -190,7 +197,7 @@ export class CoordinatedShopForTest {
       coordinator,
       epoch: () => 0,
       retire: nothing,
-      readLog: async () => undefined,
+      readLog: (gid) => readLogOnDisk(sql, gid),
     }).resume();
     await this.listen('coordinator', server);
     this.closing.push(
@@ -207,11 +214,11 @@ export class CoordinatedShopForTest {
     this.closing.push(() => server.close());
   }
 
-  private clientsOf(service: keyof typeof keys): GrpcClients {
+  clientsOf(service: keyof typeof keys): GrpcClients {
     return new GrpcClients(
       keys[service],
       this.parts.metrics,
-      new KnownCallees(this.addresses, 'round-robin'),
+      new KnownCallees(this.addresses, 'round-robin', this.canaries),
       service,
     );
   }

@@ -2,11 +2,13 @@ import { z } from 'zod';
 
 import { repairSchema, transactionSchema } from '#contract/control/fault-schemas.js';
 import { topologySchema, verdictSchema, type Topology } from '#contract/control/schemas.js';
+import { problemSchema } from '#contract/errors/problem-schema.js';
 import type { Product } from '#contract/inventory/products.js';
 import { cacheStateSchema } from '#contract/inventory/schemas.js';
 import { AdminCalls } from './admin-calls.js';
 import { BalancingClient } from './balancing-client.js';
 import { DatabaseClient } from './database-client.js';
+import { Failure } from './failure.js';
 import { FaultsClient } from './faults-client.js';
 import type { Call, FrontDoorClient } from './front-door-client.js';
 import { MembersClient } from './members-client.js';
@@ -17,7 +19,7 @@ export type RecordedTransaction = z.infer<typeof transactionSchema>;
 export type Repair = z.infer<typeof repairSchema>;
 export type Verdict = z.infer<typeof verdictSchema>;
 
-const repairTimeoutMs = 30_000;
+const repairTimeoutMs = 60_000;
 
 /** An operator's access to a running shop: /control with the admin token. */
 export class ControlClient {
@@ -83,9 +85,13 @@ export class ControlClient {
     return this.admin.request(call, transactionSchema, `The transaction ${gid} could not be read`);
   }
 
-  repair(gid: string): Promise<Repair> {
+  /** @throws Failure with the code `repair-refused`, whose message says what a person has to decide */
+  async repair(gid: string, isDryRun = false): Promise<Repair> {
     const path = `/control/transactions/${encodeURIComponent(gid)}/repair`;
-    const call = { method: 'POST', path, timeoutMs: repairTimeoutMs } as const;
-    return this.admin.request(call, repairSchema, `The transaction ${gid} could not be repaired`);
+    const call = { method: isDryRun ? 'GET' : 'POST', path, timeoutMs: repairTimeoutMs };
+    const failure = `The transaction ${gid} could not be ${isDryRun ? 'examined' : 'repaired'}`;
+    const answer = await this.admin.request(call, repairSchema.or(problemSchema), failure, [409]);
+    if ('code' in answer) throw new Failure(answer.detail ?? answer.title, { code: answer.code });
+    return answer;
   }
 }

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { Failure } from './failure.js';
 import { repairAll } from './repair-all.js';
 
 /** Returns a fake shop with `count` damaged transactions. Each invariant check reports at most 1,000 of them. */
@@ -9,9 +10,9 @@ function newShop(count, beyondRepair = []) {
     const gids = [...damaged].slice(0, 1_000);
     return { ok, laws: [{ name: 'every order is paid', ok, expected: '', actual: '', gids }] };
   };
-  const repair = async (gid) => {
+  const repair = async (gid, isDryRun) => {
     if (beyondRepair.includes(gid)) return { gid, result: 'nothing-to-repair', detail: '' };
-    damaged.delete(gid);
+    if (!isDryRun) damaged.delete(gid);
     return { gid, result: 'committed', detail: '' };
   };
   return { damaged, invariants, repair };
@@ -28,4 +29,22 @@ test('tries each transaction once, and names the invariants that stay violated',
   const { repairs, violated } = await repairAll(shop);
   expect(repairs.map(({ gid }) => gid)).toEqual(['gid-0', 'gid-1', 'gid-2']);
   expect(violated).toEqual(['every order is paid']);
+});
+
+test('a dry run reports each repair, and leaves the damage', async () => {
+  const shop = newShop(3);
+  const { repairs } = await repairAll(shop, { isDryRun: true });
+  expect([repairs.length, shop.damaged.size]).toEqual([3, 3]);
+});
+
+test.each([
+  [['upstream-unavailable', undefined], 'committed'],
+  [['upstream-unavailable', 'upstream-unavailable', 'upstream-unavailable'], 'failed'],
+  [['repair-refused'], 'refused'],
+  [['unknown-transaction'], 'failed'],
+])('with two retries, the failures %j end as %s', async (codes, result) => {
+  const shop = newShop(1);
+  const failures = codes.map((code) => new Failure('why', { code }));
+  const repair = (gid) => (failures.length > 0 ? Promise.reject(failures.shift()) : shop.repair(gid));
+  expect((await repairAll({ ...shop, repair }, { pausesMs: [0, 0] })).repairs).toMatchObject([{ result }]);
 });

@@ -119,6 +119,19 @@ const transactionPaths: PathItems = {
     },
   },
   '/control/transactions/{gid}/repair': {
+    get: {
+      summary: 'Show what a repair would do, without changing anything',
+      admin: true,
+      parameters: [gidParameter],
+      answers: { 200: { description: 'Result that the repair would have now', schema: repairSchema } },
+      problems: [
+        ...admin,
+        'validation-failed',
+        'unknown-transaction',
+        'repair-refused',
+        'upstream-unavailable',
+      ],
+    },
     post: {
       summary: 'Repair a transaction whose branches have different outcomes',
       admin: true,
@@ -129,7 +142,14 @@ const transactionPaths: PathItems = {
           schema: repairSchema,
         },
       },
-      problems: [...admin, 'validation-failed', 'unknown-transaction', 'upstream-unavailable'],
+      problems: [
+        ...admin,
+        'validation-failed',
+        'unknown-transaction',
+        'repair-refused',
+        'repair-incomplete',
+        'upstream-unavailable',
+      ],
     },
   },
 };

@@ -113,6 +113,12 @@ export const errorCodes = {
     grpc: 'ABORTED',
     title: 'A service lost contact with the coordinator and aborted its branch',
   },
+  'repair-refused': {
+    http: 409,
+    grpc: 'FAILED_PRECONDITION',
+    title: 'The repair has changed nothing, because a person has to decide',
+  },
+  'repair-incomplete': { http: 409, grpc: 'ABORTED', title: 'The books still differ after the repair' },
   'undone-by-repair': {
     http: 409,
     grpc: 'ABORTED',

@@ -1,6 +1,7 @@
 /** SQLSTATEs that the protocols distinguish (PostgreSQL 18, appendix A). */
 export const sqlState = {
   uniqueViolation: '23505',
+  checkViolation: '23514',
   invalidAuthorization: '28000',
   invalidPassword: '28P01',
   undefinedTable: '42P01',

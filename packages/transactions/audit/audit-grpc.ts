@@ -7,9 +7,12 @@ import {
   type ReadIntentRequest,
   type ReadPageReply,
   type ReadPageRequest,
+  type RehearseRepairReply,
+  type RehearseRepairRequest,
   type SummarizeReply,
   type SummarizeRequest,
 } from '#generated/tristate/audit/v1/audit.js';
+import { Problem } from '#contract/errors/problem.js';
 import type { ServiceName } from '#contract/service-names.js';
 import { unary } from '#service-kit/grpc/unary-handler.js';
 import type { ServiceClients } from '#service-kit/calls/service-clients.js';
@@ -19,13 +22,18 @@ import type { WorkingRecords } from '../retention/working-records.js';
 import type { AuditSource, OwnBooks } from './audit.js';
 
 /** Serves the books of this process to the other services. */
-export function serveAudit(server: ServiceServer, source: OwnBooks): void {
+export function serveAudit(
+  server: ServiceServer,
+  source: OwnBooks,
+  rehearseRepair: Required<AuditSource>['rehearseRepair'] = () => Promise.reject(new Problem('not-found')),
+): void {
   const implementation: AuditServer = {
     summarize: unary<SummarizeRequest, SummarizeReply>((request) => source.summarize(request)),
     readPage: unary<ReadPageRequest, ReadPageReply>((request) => source.readPage(request)),
     readIntent: unary<ReadIntentRequest, ReadIntentReply>(
       async ({ gid }) => (await source.readIntent?.(gid)) ?? { isMismatched: false },
     ),
+    rehearseRepair: unary(rehearseRepair),
     listEntries: unary<ListEntriesRequest, ListEntriesReply>(({ book, prefixes }) =>
       source.listEntries(book, prefixes),
     ),
@@ -37,11 +45,13 @@ export function serveAudit(server: ServiceServer, source: OwnBooks): void {
 /** The books of another service. */
 export class RemoteAuditSource implements AuditSource {
   readonly records: WorkingRecords;
-  private readonly ask: AskRecords;
 
-  constructor(service: ServiceName, clients: ServiceClients) {
-    this.records = remoteRecords(service, clients);
-    this.ask = askerOf(service, clients);
+  constructor(
+    service: ServiceName,
+    clients: ServiceClients,
+    private readonly ask: AskRecords = askerOf(service, clients),
+  ) {
+    this.records = remoteRecords(service, clients, ask);
   }
 
   summarize(request: SummarizeRequest = { withoutBuckets: false }): Promise<SummarizeReply> {
@@ -50,6 +60,10 @@ export class RemoteAuditSource implements AuditSource {
 
   readIntent(gid: string): Promise<ReadIntentReply> {
     return this.ask(AuditService.readIntent, { gid });
+  }
+
+  rehearseRepair(request: RehearseRepairRequest): Promise<RehearseRepairReply> {
+    return this.ask(AuditService.rehearseRepair, request);
   }
 
   readPage(request: ReadPageRequest): Promise<ReadPageReply> {

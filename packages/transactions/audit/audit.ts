@@ -6,6 +6,8 @@ import type {
   ReadIntentReply,
   ReadPageReply,
   ReadPageRequest,
+  RehearseRepairReply,
+  RehearseRepairRequest,
   SummarizeReply,
   SummarizeRequest,
 } from '#generated/tristate/audit/v1/audit.js';
@@ -21,6 +23,7 @@ export interface AuditSource {
   readPage(request: ReadPageRequest): Promise<ReadPageReply>;
   /** Only a service that begins transactions needs it, in stages with a coordinator. */
   readIntent?(gid: string): Promise<ReadIntentReply>;
+  rehearseRepair?(request: RehearseRepairRequest): Promise<RehearseRepairReply>;
 }
 
 /** Books in this process. Only operators and version 0.1 list their entries. */
@@ -46,6 +49,18 @@ export class Audit {
 
   addInvariant(invariant: Invariant): void {
     this.invariants.push(invariant);
+  }
+
+  /** Returns a sentence for each violated invariant that no repair mends. The data then differs from the branches. */
+  async findDoubts(sql: Sql): Promise<string[]> {
+    const doubts: string[] = [];
+    for (const [index, invariant] of this.invariants.entries()) {
+      if (invariant.namesTransactions === true) continue;
+      const { ok, name, actual } = await checkInvariant(sql, invariant, `repair-invariant-${index + 1}`);
+      if (!ok)
+        doubts.push(`"${name}" has ${actual}. Decide which data is right, correct it, and repair again`);
+    }
+    return doubts;
   }
 
   register(service: string, source: OwnBooks): void {

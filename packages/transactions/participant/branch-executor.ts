@@ -13,6 +13,7 @@ import {
   decisions,
   done,
   invalid,
+  isRepairPhase,
   type Answer,
   type ParticipantPhase,
 } from './branch-message.js';
@@ -20,12 +21,15 @@ import {
   applyResultOf,
   only,
   type ApplyResult,
+  type BranchGoal,
   type BranchHandler,
   type BranchKey,
   type BranchWork,
   type Cancellation,
   type Change,
 } from './branch-handler.js';
+import { BranchRepairs, type BranchRepair } from './branch-repairs.js';
+import { LostWork } from './fence.js';
 import type { Handlers } from './handlers.js';
 import { PreparedTransactions } from './prepared-transactions.js';
 import { ThreePhaseBranches } from './three-phase-branches.js';
@@ -69,6 +73,8 @@ export interface Task {
   readonly attempt: number;
   /** Cause of the abort. */
   readonly code: string;
+  /** True if a repair must judge the branch by its books. Coordinators up to version 0.5 rely on the fence. */
+  readonly checksBooks?: boolean | undefined;
 }
 
 /**
@@ -77,6 +83,7 @@ export interface Task {
  */
 export class BranchExecutor {
   readonly threePhase: ThreePhaseBranches;
+  readonly repairs: BranchRepairs;
   private readonly prepared: PreparedTransactions;
   private readonly work: Semaphore;
   private readonly votes: VoteTurns;
@@ -101,16 +108,38 @@ export class BranchExecutor {
     this.answers = { prepare: new AnswerGroups(clock), commit: new AnswerGroups(clock) };
     this.prepared = new PreparedTransactions(database, clock, (handler) => handlers.hasSibling(handler));
     this.threePhase = new ThreePhaseBranches(database, this.prepared);
+    this.repairs = new BranchRepairs(database);
   }
 
   /** Throws if the outcome is unknown. */
   async perform(task: Task): Promise<Answer> {
-    const answer = await this.performPhase(task);
+    if (task.checksBooks === true && isRepairPhase(task.phase)) return this.repair(task);
+    let answer: Answer;
+    try {
+      answer = await this.performPhase(task);
+    } catch (error) {
+      if (error instanceof LostWork) return invalid('contradiction');
+      throw error;
+    }
     // This database has no record of the branch, because a failover or a faulty release has lost it. So the repair's
     // `redo` executes the branch like a new one.
     if (task.phase === 'redo' && answer.type === 'invalid' && answer.code === 'unknown-transaction')
       return applied('applied', await this.queuesOf(task.handler).apply.add(workOf(task)));
     return policyOf(this.database).failsOverAlone ? this.afterLoss(answer) : answer;
+  }
+
+  rehearse(handler: BranchHandler, goal: BranchGoal): Promise<BranchRepair> {
+    return this.work.use(() => this.repairs.run(handler, goal, true));
+  }
+
+  private async repair(task: Task): Promise<Answer> {
+    const { handler, initiator, phase } = task;
+    if (initiator !== undefined) await this.noteInitiator(task);
+    const goal = { ...workOf(task), initiator, isWanted: phase === 'redo' };
+    const { difference, doubts, refusal } = await this.work.use(() => this.repairs.run(handler, goal, false));
+    if (doubts.length > 0) return invalid('unproven');
+    if (refusal !== undefined) return { type: 'refused', code: refusal };
+    return done(goal.isWanted ? 'redone' : 'cancelled', difference !== undefined);
   }
 
   /**

@@ -40,6 +40,25 @@ export interface Cancellation extends BranchKey {
   readonly code: string;
 }
 
+/** A branch as a repair must leave it. */
+export interface BranchGoal<Payload = unknown> extends BranchWork<Payload> {
+  /** True if exactly the work of the payload must be done, and false if no work may remain. */
+  readonly isWanted: boolean;
+  /** Undefined for orders and transfers. */
+  readonly initiator?: string | undefined;
+}
+
+/** The books of a branch, compared with their goal. The methods use the database transaction of the inspection. */
+export interface Inspection {
+  /** The change that the books need, for the operator; undefined if they are right. */
+  readonly difference: string | undefined;
+  /** Returns a sentence for each sign of work without a record. A repair could do such work a second time. */
+  findDoubts(): Promise<string[]>;
+  /** Makes the change, or returns the code of a refusal, after which the caller rolls back. */
+  correct(): Promise<string | undefined>;
+  committed?(): void;
+}
+
 /**
  * Runs one action of a service. `defineHandler` builds a handler from business SQL. A batching handler implements this
  * interface itself: each change is one statement, which writes both the data and the fences (the rows that record each
@@ -78,6 +97,8 @@ export interface BranchHandler<Payload = unknown> {
   redo(sql: Sql, branch: BranchWork<Payload>): Promise<ApplyResult>;
   /** Repair: takes the work back even after a commit or a confirm. No later message, not even `redo`, does it again. */
   undo(sql: Sql, branch: BranchKey): Promise<Change>;
+  /** Repair: reads the recorded work. Without this method, a repair believes the fence. */
+  inspect?(sql: Sql, goal: BranchGoal<Payload>): Promise<Inspection>;
   /** State of the fence; undefined if the branch is unknown. */
   find(sql: Sql, branch: BranchKey): Promise<FenceState | undefined>;
   /**

@@ -91,6 +91,8 @@ function isIndex(value: number, end: number): boolean {
 export type InvalidCode =
   | 'old-term'
   | 'invalid-message'
+  /** A repair has found books that do not prove what has happened. */
+  | 'unproven'
   /** A decision for a branch that was never prepared or tried here. */
   | 'unknown-transaction'
   /** The participant has carried out the opposite decision. A correct coordinator never sends both. */

@@ -44,6 +44,25 @@ export class BranchRows<Payload> {
     await this.run(sql, 'book-branch', text, work, [this.action, JSON.stringify(work.payload), isTried]);
   }
 
+  async find(
+    sql: Sql,
+    key: BranchKey,
+  ): Promise<{ action: string; payload: Payload; isTried: boolean } | undefined> {
+    const text = `
+      SELECT action, is_tried AS "isTried",
+             CASE jsonb_typeof(payload) WHEN 'object' THEN payload - '$correctedFrom' ELSE payload END AS payload
+      FROM ${this.schema}.branches WHERE ${ofBranch}`;
+    return (await sql.run<never>({ name: `${this.schema}-find-branch`, text }, [key.gid, key.branch]))[0];
+  }
+
+  /** Keeps the wrong payload that a repair has replaced, as a field of the entry's payload. */
+  async noteCorrection(sql: Sql, key: BranchKey, wrong: Payload): Promise<void> {
+    const text = `
+      UPDATE ${this.schema}.branches SET payload = payload || jsonb_build_object('$correctedFrom', $3::jsonb)
+      WHERE ${ofBranch} AND jsonb_typeof(payload) = 'object'`;
+    await this.run(sql, 'note-correction', text, key, [JSON.stringify(wrong)]);
+  }
+
   /** Marks a tried branch as done, and returns its payload. */
   complete(sql: Sql, key: BranchKey): Promise<Payload> {
     return this.changeEntry(

@@ -1,14 +1,17 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Sql } from '#database/postgres/sql.js';
 import type { Action } from '../branches/branch.js';
 import type { BranchDatabase } from './branch-database.js';
 import {
   applyResultOf,
   type ApplyResult,
+  type BranchGoal,
   type BranchHandler,
   type BranchKey,
   type BranchWork,
   type Change,
   type FenceState,
+  type Inspection,
 } from './branch-handler.js';
 import { undoneCode } from './branch-message.js';
 import { BranchRows } from './branch-rows.js';
@@ -39,6 +42,8 @@ export interface HandlerDefinition<Payload> {
   };
   /** Called after a change is visible to other transactions, for example to invalidate a cache. It must not throw. */
   readonly changed?: (payload: Payload) => void;
+  /** Returns a sentence for each row of this payload that the recorded branches do not explain. A repair then refuses. */
+  readonly findUnexplained?: (sql: Sql, payload: Payload) => Promise<string[]>;
 }
 
 class Refusal {
@@ -65,6 +70,7 @@ export function defineHandler<Payload>(definition: HandlerDefinition<Payload>): 
     cancel: eachOf((sql, key) => steps.cancel(sql, key)),
     redo: (sql, branch) => inTransaction(sql, (own) => steps.redo(own, branch)),
     undo: (sql, key) => inTransaction(sql, (own) => steps.undo(own, key)),
+    inspect: (sql, goal) => steps.inspect(sql, goal),
     forbid: (sql, key) => steps.fence.forbid(sql, key),
     find: (sql, key) => steps.fence.find(sql, key),
     ...(changed !== undefined && { changed }),
@@ -130,6 +136,58 @@ class FencedSteps<Payload> {
     if (fence === undefined || fence.state === 'refused') return { fence, fresh: false };
     if (fence.state !== 'cancelled') await this.takeBack(sql, key, fence);
     return this.rows.setFence(sql, key, { state: 'refused', code: undoneCode });
+  }
+
+  async inspect(sql: Sql, goal: BranchGoal<Payload>): Promise<Inspection> {
+    const { action, findUnexplained, changed } = this.steps;
+    const row = await this.rows.find(sql, goal);
+    const isOwn = row?.action === action.name;
+    const isRight = goal.isWanted
+      ? isOwn && !row.isTried && this.isSame(row.payload, goal.payload)
+      : row === undefined;
+    const found =
+      row === undefined ? 'nothing' : `${row.isTried ? 'reserved ' : ''}${JSON.stringify(row.payload)}`;
+    const right = goal.isWanted ? JSON.stringify(goal.payload) : 'nothing';
+    return {
+      difference: isRight ? undefined : `${action.name} from ${found} to ${right}`,
+      findDoubts: async () => {
+        if (row !== undefined && !isOwn)
+          return [`${row.action} was done instead of ${action.name}. Decide whether to settle it by hand`];
+        const doubts: string[] = [];
+        for (const { payload } of isOwn && !isRight ? [goal, row] : [goal])
+          doubts.push(...((await findUnexplained?.(sql, payload)) ?? []));
+        return doubts;
+      },
+      correct: () => this.correct(sql, goal),
+      committed: () => isOwn && changed?.(row.payload),
+    };
+  }
+
+  /** Takes back the recorded work, whatever the fence says, and then does the wanted work. */
+  private async correct(sql: Sql, goal: BranchGoal<Payload>): Promise<string | undefined> {
+    await this.fence.forbid(sql, goal);
+    const fence = await this.rows.lockFence(sql, goal);
+    if (goal.isWanted && fence?.state === 'refused' && fence.code === undoneCode) return undoneCode;
+    const row = await this.rows.find(sql, goal);
+    if (row !== undefined) await this.takeBack(sql, goal, { state: row.isTried ? 'tried' : 'applied' });
+    await this.rows.setFence(
+      sql,
+      goal,
+      goal.isWanted ? { state: 'confirmed' } : { state: 'refused', code: undoneCode },
+    );
+    if (!goal.isWanted) return undefined;
+    const result = await this.work(sql, goal, 'applied');
+    if (result.result === 'refused') return result.code;
+    if (row !== undefined && !this.isSame(row.payload, goal.payload))
+      await this.rows.noteCorrection(sql, goal, row.payload);
+    return undefined;
+  }
+
+  /** An earlier version of the action's schema may have stored the payload with other defaults, so it is parsed again. */
+  private isSame(stored: Payload, wanted: Payload): boolean {
+    const asJson = (value: unknown): unknown => JSON.parse(JSON.stringify(value ?? null));
+    const readings = [stored, this.steps.action.payload.safeParse(stored).data];
+    return readings.some((reading) => isDeepStrictEqual(asJson(reading), asJson(wanted)));
   }
 
   private async work(sql: Sql, work: BranchWork<Payload>, state: 'applied' | 'tried'): Promise<ApplyResult> {

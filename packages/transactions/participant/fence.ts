@@ -23,6 +23,9 @@ export interface BatchRow {
   code: string | null;
 }
 
+/** The fence of a branch reports work that the books do not have, so no retry can decide the branch. */
+export class LostWork extends Error {}
+
 /** Maximum number of attempts, if the rows to change became visible while the statement ran. */
 const maxAttempts = 3;
 
@@ -125,7 +128,7 @@ export class Fence {
       });
       open = open.filter((branch) => !changes.has(branch));
     }
-    if (open.length > 0) throw new Error('The books do not hold what the fence says');
+    if (open.length > 0) throw new LostWork('The books do not hold what the fence says');
     return branches.map((branch) => changes.get(branch) as Change);
   }
 

@@ -21,7 +21,8 @@ import {
   type InvalidCode,
   type ParticipantPhase,
 } from './branch-message.js';
-import type { BranchHandler } from './branch-handler.js';
+import type { BranchGoal, BranchHandler } from './branch-handler.js';
+import type { BranchRepair, BranchRepairs } from './branch-repairs.js';
 import { BranchExecutor, type Task } from './branch-executor.js';
 import { Handlers } from './handlers.js';
 import { InDoubtScanner, type Tell } from './in-doubt-scanner.js';
@@ -155,6 +156,16 @@ export class Participant {
     const handler = this.handlers.get(action);
     if (handler === undefined) throw new Error(`This participant has no action ${action}`);
     return handler;
+  }
+
+  /** No repair changes a branch while `findDoubts` returns a doubt. */
+  guardRepairs(findDoubts: BranchRepairs['findServiceDoubts']): void {
+    this.executor.repairs.findServiceDoubts = findDoubts;
+  }
+
+  /** Repairs a branch, and rolls the repair back. */
+  rehearse(handler: BranchHandler, goal: BranchGoal): Promise<BranchRepair> {
+    return this.executor.rehearse(handler, goal);
   }
 
   /** Handles one message. Returns no reply if there is no response, and several if a fault repeats it. */
@@ -301,6 +312,7 @@ export class Participant {
       payload,
       attempt,
       code,
+      checksBooks: request.checksBooks,
     };
   }
 

@@ -44,8 +44,11 @@ export function askerOf(service: ServiceName, clients: ServiceClients): AskRecor
 }
 
 /** The working records of another service. Any instance can respond, also a coordinator in standby. */
-export function remoteRecords(service: ServiceName, clients: ServiceClients): WorkingRecords {
-  const ask = askerOf(service, clients);
+export function remoteRecords(
+  service: ServiceName,
+  clients: ServiceClients,
+  ask = askerOf(service, clients),
+): WorkingRecords {
   return {
     closeGids: (request) => ask(RetentionService.closeGids, request),
     readProgress: (request) => ask(RetentionService.readProgress, request),

@@ -34,21 +34,20 @@ import {
   transferInvariants,
   transferTables,
 } from '../transfers/adapters/transfer-books.js';
+import { accountLedger } from './ledger.js';
 
 /**
  * Amounts that transactions have debited and not refunded. It also shows a second debit of the same
- * transaction.
+ * transaction, and a refund of another amount.
  */
 const moneyBook: BookQuery = {
   book: Book.MONEY,
   name: 'account-money',
   gids: 'SELECT gid FROM account.entries',
   text: `
-    SELECT gid, string_agg(content, ',') AS content, sum(amount_minor)::bigint AS amount_minor
-    FROM (
-      SELECT gid, min(account_id || ':' || amount_minor) AS content, min(amount_minor) AS amount_minor
-      FROM account.entries GROUP BY gid, branch HAVING every(kind = 'debit')
-    ) AS debit
+    SELECT gid, string_agg(account_id || ':' || amount_minor * times, ',') AS content,
+           sum(amount_minor * times)::bigint AS amount_minor
+    FROM (${accountLedger.standing}) AS debit
     GROUP BY gid`,
 };
 
@@ -56,13 +55,9 @@ const books = {
   schema: 'account',
   ofOrders: moneyBook,
   completed: `
-    SELECT gid, branch FROM account.entries GROUP BY gid, branch HAVING every(kind = 'debit')
+    SELECT gid, branch FROM (${accountLedger.standing}) AS debit
     UNION ALL ${completedBranches('account')}`,
 };
-
-/** A refund counts with the amount of its debit, so that a refund of another amount is found. */
-const refundedDebit = `
-    SELECT amount_minor FROM account.entries WHERE gid = entry.gid AND branch = entry.branch AND kind = 'debit'`;
 
 /** Money that has left a sender and not reached the receiver yet. After the end of its transfer, it counts as lost. */
 const inTransit = `
@@ -78,7 +73,7 @@ const totals: Statement<{ opening: number; balances: number; taken: number }> = 
   name: 'account-totals',
   text: `
     SELECT coalesce(sum(opening_balance_minor), 0)::bigint AS opening, coalesce(sum(balance_minor), 0)::bigint AS balances,
-           (SELECT coalesce(sum(CASE kind WHEN 'debit' THEN amount_minor ELSE -(${refundedDebit}) END), 0)::bigint
+           (SELECT coalesce(sum(CASE kind WHEN 'debit' THEN amount_minor ELSE -amount_minor END), 0)::bigint
             FROM account.entries AS entry) + (${inTransit}) + (${takenByAdded}) AS taken
     FROM account.accounts`,
 };
@@ -172,8 +167,11 @@ export class AccountAudit implements AuditSource {
     const transfers = new PostgresTransfers(this.database);
     const isMismatched = (await this.database.run(mismatchOfOne, [gid])).length > 0;
     const transfer = await transfers.byId(gid);
+    // A local transfer keeps its locks, and so has its branches in the order of 2PC.
+    const executed =
+      transfer?.protocol === 'local' ? { ...transfer, askedProtocol: '2pc' as const } : transfer;
     return {
-      intent: transfer && toWireIntent(transfer.status, transfers.transactionOf(transfer)),
+      intent: executed && toWireIntent(executed.status, transfers.transactionOf(executed)),
       isMismatched,
     };
   }

@@ -2,6 +2,7 @@ import { debitAccountAction, type DebitAccount } from '#contract/order/actions.j
 import { only, type BranchHandler } from '#transactions/participant/branch-handler.js';
 import { Fence } from '#transactions/participant/fence.js';
 import { cancel, confirm, debit, hold, redo, undo } from './account-statements.js';
+import { accountLedger } from './ledger.js';
 
 const fence = new Fence('account');
 
@@ -17,6 +18,8 @@ export const debitAccount: BranchHandler<DebitAccount> = {
   forbid: (sql, key) => fence.forbid(sql, key),
   redo: (sql, branch) => only(fence.runFenced(sql, [branch], redo, valuesOf)),
   undo: (sql, branch) => fence.undo(sql, branch, undo),
+  inspect: (sql, goal) =>
+    accountLedger.inspect(sql, goal, [{ key: goal.payload.accountId, amount: goal.payload.amountMinor }]),
   find: (sql, key) => fence.find(sql, key),
 };
 

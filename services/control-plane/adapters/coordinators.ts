@@ -1,11 +1,12 @@
+import { Problem } from '#contract/errors/problem.js';
 import {
   CoordinatorService,
   RepairReply_Result as WireResult,
   type ReadLogReply,
-  type RepairReply,
 } from '#generated/tristate/coordinator/v1/coordinator.js';
 import type { Intent } from '#generated/tristate/transaction/v1/transaction.js';
-import type { CallResult, ServiceClients } from '#service-kit/calls/service-clients.js';
+import type { ServiceClients } from '#service-kit/calls/service-clients.js';
+import type { Repaired, RepairingCoordinator } from '../domain/repair-transaction.js';
 
 /** Record of the transaction log. */
 export interface LoggedRecord {
@@ -21,10 +22,6 @@ export interface TransactionLogView {
   readonly records: readonly LoggedRecord[];
 }
 
-export type Repaired =
-  | { result: 'committed' | 'undone' | 'nothing-to-repair'; detail: string }
-  | { result: 'unknown-transaction' | 'unavailable' };
-
 const readLogMs = 1_500;
 const repairMs = 10_000;
 
@@ -35,7 +32,7 @@ const resultOfWire = new Map<WireResult, 'committed' | 'undone' | 'nothing-to-re
 ]);
 
 /** Calls to all coordinators. Only they know which one is active. */
-export class Coordinators {
+export class Coordinators implements RepairingCoordinator {
   constructor(
     private readonly clients: ServiceClients,
     private readonly addresses: readonly string[],
@@ -57,20 +54,38 @@ export class Coordinators {
     return Promise.any(answers).catch(() => undefined);
   }
 
-  /** Asks one coordinator after the other, since only the active one accepts the request. */
-  async repair(gid: string, mismatch?: Intent): Promise<Repaired> {
-    for (const address of this.addresses) {
-      const repaired = toRepaired(
-        await this.clients.ask(
-          { address },
-          CoordinatorService.repair,
-          { gid, mismatch },
-          Date.now() + repairMs,
-        ),
+  async readForRepair(gid: string): Promise<ReadLogReply> {
+    const answers = this.addresses.map(async (address) => {
+      const answer = await this.clients.ask(
+        { address },
+        CoordinatorService.readLog,
+        { gid },
+        Date.now() + repairMs,
       );
-      if (repaired.result !== 'unavailable') return repaired;
+      if (answer.outcome !== 'success') throw new Error(answer.outcome);
+      if (answer.reply.protocol !== '' && answer.reply.begun === undefined)
+        throw new Error('earlier version');
+      return answer.reply;
+    });
+    return Promise.any(answers).catch(() => {
+      throw new Problem('upstream-unavailable', 'No coordinator of this version responds: retry');
+    });
+  }
+
+  /** Asks one coordinator after the other, since only the active one accepts the request. */
+  async repair(gid: string, mismatch: Intent): Promise<Repaired['result']> {
+    const request = { gid, mismatch, isRehearsed: true };
+    for (const address of this.addresses) {
+      const answer = await this.clients.ask(
+        { address },
+        CoordinatorService.repair,
+        request,
+        Date.now() + repairMs,
+      );
+      const result = answer.outcome === 'success' ? resultOfWire.get(answer.reply.result) : undefined;
+      if (result !== undefined) return result;
     }
-    return { result: 'unavailable' };
+    throw new Problem('upstream-unavailable', 'No coordinator has finished the repair yet: retry');
   }
 }
 
@@ -79,14 +94,4 @@ function toView({ protocol, records }: ReadLogReply): TransactionLogView {
     protocol,
     records: records.map(({ kind, detail, term, loggedAtMs }) => ({ kind, detail, term, loggedAtMs })),
   };
-}
-
-function toRepaired(answer: CallResult<RepairReply>): Repaired {
-  if (answer.outcome === 'success') {
-    const { result: wire, detail } = answer.reply;
-    const result = resultOfWire.get(wire);
-    return result === undefined ? { result: 'unavailable' } : { result, detail };
-  }
-  const unknown = answer.outcome === 'failure' && answer.code === 'unknown-transaction';
-  return { result: unknown ? 'unknown-transaction' : 'unavailable' };
 }

@@ -1,11 +1,13 @@
 import { Body, Controller, Get, HttpCode, Inject, Param, Post, UseGuards } from '@nestjs/common';
 import type { z } from 'zod';
 import { Problem } from '#contract/errors/problem.js';
+import { ServiceClients } from '#service-kit/calls/service-clients.js';
 import { AdminGuard } from '#service-kit/http/admin-guard.js';
 import { ProcessControl } from '../process-control.js';
 import { BOOKS } from './control.controller.js';
 import type { Books } from '../domain/check-invariants.js';
-import { findMismatch } from '../domain/find-mismatch.js';
+import { stableBooks } from '../adapters/stable-books.js';
+import { RepairTransaction } from '../domain/repair-transaction.js';
 import { inCausalOrder } from '../domain/transaction-events.js';
 import { outcomeOf, protocolOf } from '../domain/transaction-view.js';
 import { gidSchema, newTraceSchema } from '#contract/control/fault-schemas.js';
@@ -17,6 +19,7 @@ export class TransactionsController {
   constructor(
     private readonly control: ProcessControl,
     @Inject(BOOKS) private readonly books: () => Books,
+    private readonly clients: ServiceClients,
   ) {}
 
   /** Events of this request are reported at once from now on. So they survive a crash of their processes. */
@@ -49,18 +52,24 @@ export class TransactionsController {
   @Post('transactions/:gid/repair')
   @HttpCode(200)
   async repair(@Param('gid', { schema: gidSchema }) gid: string): Promise<object> {
-    const { coordinators } = this.control;
-    const mismatch = coordinators.exist ? await findMismatch(this.books(), gid) : undefined;
-    const repaired = await coordinators.repair(gid, mismatch);
-    if (repaired.result === 'unknown-transaction' && mismatch !== undefined)
-      throw new Problem(
-        'unknown-transaction',
-        'Neither the log nor the service that began the transaction has its branches',
-      );
-    if (repaired.result === 'unknown-transaction') throw new Problem('unknown-transaction');
-    if (repaired.result === 'unavailable')
-      throw new Problem('upstream-unavailable', 'No active coordinator responds: retry');
+    const repaired = await this.repairOf(gid).run(false);
     this.control.audit.add('admin', 'transaction-repaired', { gid, ...repaired });
     return { gid, ...repaired };
+  }
+
+  /** The dry run has its own method, because an earlier release would ignore a parameter of the POST, and repair. */
+  @Get('transactions/:gid/repair')
+  async rehearse(@Param('gid', { schema: gidSchema }) gid: string): Promise<object> {
+    return { gid, ...(await this.repairOf(gid).run(true)) };
+  }
+
+  private repairOf(gid: string): RepairTransaction {
+    const { coordinators } = this.control;
+    if (!coordinators.exist)
+      throw new Problem(
+        'repair-refused',
+        'A repair needs the coordinator. Evolve to stage 10, and repair there.',
+      );
+    return new RepairTransaction(stableBooks(this.books(), this.clients), coordinators, gid);
   }
 }

@@ -130,7 +130,7 @@ export class ParticipantChannels implements BranchSender {
     return messageCopies(hit).then((copies) => this.write(message, copies));
   }
 
-  /** Sends a `redo` or `undo` message to repair a diverged branch. These messages belong to no commit protocol. */
+  /** Sends a `redo` or `undo` message to a stable instance. A canary may have the bug that caused the damage. */
   sendRepair(
     { gid, branches, correlationId }: Transaction,
     branch: number,
@@ -139,9 +139,12 @@ export class ParticipantChannels implements BranchSender {
   ): void {
     const action = branches[branch];
     if (action === undefined) return;
-    const channel = this.choose(action, gid);
+    const able = (this.ofService.get(action.participant)?.stable ?? []).filter(
+      (one) => one.isOpen && (isLegacy(action) || this.actions.get(one)?.includes(action.action) === true),
+    );
+    const channel = able[Math.floor(Math.random() * able.length)];
     const message = { gid, branch, phase, attempt: 2, code, correlationId };
-    channel?.write(this.request(message, action, channel));
+    channel?.write({ ...this.request(message, action, channel), checksBooks: true });
   }
 
   /**

@@ -11,7 +11,7 @@ import type {
   CoordinatorLog,
   LoggedOutcome,
   LoggedTransaction,
-  RecordOnDisk,
+  LogOnDisk,
 } from '../domain/active-coordinator.js';
 
 interface LogRow {
@@ -367,18 +367,15 @@ function toTransaction(rows: readonly LogRow[]): LoggedTransaction | undefined {
 }
 
 /** Returns the records that any term has written for a transaction, or undefined if there are none. */
-export async function readLogOnDisk(
-  sql: Sql,
-  gid: string,
-): Promise<{ protocol: string; records: RecordOnDisk[] } | undefined> {
+export async function readLogOnDisk(sql: Sql, gid: string): Promise<LogOnDisk | undefined> {
   const rows = await sql.run(readHistory, [gid]);
   if (rows.length === 0) return undefined;
-  const protocol = rows.find(({ kind }) => kind === 'begin')?.body?.protocol ?? '';
+  const { protocol = '', branches = [] } = rows.find(({ kind }) => kind === 'begin')?.body ?? {};
   const records = rows.map(({ kind, body, term, logged_at: loggedAt }) => {
     const detail = body?.code ?? body?.repair ?? body?.diverged?.join(', ') ?? '';
     return { kind, detail, term, loggedAtMs: loggedAt.getTime() };
   });
-  return { protocol, records };
+  return { protocol, branches: branches.map(fromLogged), records };
 }
 
 function bodyOf({ protocol, branches, correlationId }: Transaction, record: LogRecord): string | null {

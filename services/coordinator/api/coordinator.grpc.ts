@@ -11,7 +11,7 @@ import {
   type RepairRequest,
 } from '#generated/tristate/coordinator/v1/coordinator.js';
 import { gidPattern, maxBranchesPerTransaction as maxBranches } from '#transactions/branches/branch.js';
-import { fromWire, protocolOfWire } from '#transactions/branches/formats.js';
+import { fromWire, protocolOfWire, toWireIntent } from '#transactions/branches/formats.js';
 import type { Failpoints } from '#service-kit/faults/failpoints.js';
 import { messageCopies } from '#service-kit/faults/message-copies.js';
 import { Problem } from '#contract/errors/problem.js';
@@ -22,7 +22,7 @@ import type { Logger } from '#service-kit/logging/logger.js';
 import type { Log } from '#transactions/runtime/observers.js';
 import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
 import type { Trace } from '#service-kit/trace/trace.js';
-import type { ActiveCoordinator, Execution, RecordOnDisk } from '../domain/active-coordinator.js';
+import type { ActiveCoordinator, Execution, LogOnDisk } from '../domain/active-coordinator.js';
 import type { BranchPositions } from '../domain/branch-positions.js';
 import type { Mismatch } from '../domain/repair.js';
 import { runInSpan, tracer } from '#service-kit/spans/tracer.js';
@@ -41,7 +41,7 @@ interface ServerParts {
   /** Collects the WAL positions of the branches. Only needed if each database has its own cluster. */
   readonly positions?: BranchPositions | undefined;
   /** Reads a transaction's records from the database, which also works on a standby. */
-  readonly readLog: (gid: string) => Promise<{ protocol: string; records: RecordOnDisk[] } | undefined>;
+  readonly readLog: (gid: string) => Promise<LogOnDisk | undefined>;
   /** Releases the lease, so that a standby takes over. Called when this process begins to shut down. */
   readonly retire: () => void;
   readonly failpoints: Failpoints;
@@ -150,7 +150,8 @@ async function execute(
 
 async function readLog(parts: ServerParts, { gid }: ReadLogRequest): Promise<ReadLogReply> {
   requireGid(gid);
-  return (await parts.readLog(gid)) ?? { protocol: '', records: [] };
+  const { protocol = '', branches = [], records = [] } = (await parts.readLog(gid)) ?? {};
+  return { protocol, records, ...(protocol !== '' && { begun: toWireIntent('', { protocol, branches }) }) };
 }
 
 const wireRepair = {
@@ -159,9 +160,12 @@ const wireRepair = {
   'nothing-to-repair': WireRepair.NOTHING_TO_REPAIR,
 } as const;
 
-async function repair({ coordinator }: ServerParts, { gid, mismatch }: RepairRequest): Promise<RepairReply> {
+async function repair(
+  { coordinator }: ServerParts,
+  { gid, mismatch, isRehearsed }: RepairRequest,
+): Promise<RepairReply> {
   requireGid(gid);
-  const result = await coordinator.repair(gid, mismatch && toMismatch(gid, mismatch));
+  const result = await coordinator.repair(gid, mismatch && { ...toMismatch(gid, mismatch), isRehearsed });
   if (result === 'standby')
     throw new Problem(
       'upstream-unavailable',

@@ -37,6 +37,13 @@ export interface RecordOnDisk {
   readonly loggedAtMs: number;
 }
 
+export interface LogOnDisk {
+  /** Empty without a begin record, as is `branches`. */
+  readonly protocol: Transaction['protocol'] | '';
+  readonly branches: readonly Branch[];
+  readonly records: RecordOnDisk[];
+}
+
 /**
  * The outcome of a transaction according to the log. `presumed` means that the abort was logged without a begin record,
  * for example in reply to a branch in doubt. The other branches have then not been told about the abort.

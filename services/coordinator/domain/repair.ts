@@ -22,6 +22,8 @@ export interface Mismatch {
   readonly isConfirmed: boolean;
   /** The transaction with its branches, or undefined if the initiator has lost its record of it. */
   readonly transaction: Transaction | undefined;
+  /** True if the caller has compared both fields with the log and the books. They then take precedence over the log. */
+  readonly isRehearsed?: boolean | undefined;
 }
 
 /** Sends a repair message to a branch. Delivery is not guaranteed, so the repair retries. */
@@ -39,7 +41,7 @@ interface RepairParts {
   readonly clock?: Clock;
 }
 
-type RepairAnswer = 'done' | 'refused';
+type RepairAnswer = 'done' | 'refused' | 'unproven';
 
 /** A repair message that has been sent, and has not been answered yet. */
 interface Asking {
@@ -110,13 +112,14 @@ export class Repairs {
     const { records = [], repair } = found ?? {};
     // Only the begin record lists the branches. If the log has lost that record, use the initiator's list.
     const isComplete = records.some(({ kind }) => kind === 'begin');
-    const transaction = (isComplete ? undefined : mismatch?.transaction) ?? found?.transaction;
+    const followsLog = mismatch?.isRehearsed !== true;
+    const transaction = (isComplete && followsLog ? undefined : mismatch?.transaction) ?? found?.transaction;
     if (transaction === undefined || (mismatch !== undefined && transaction.branches.length === 0))
       return 'unknown-transaction';
     const isDiverged = repair !== 'repaired' && records.some(({ kind }) => kind === 'diverged');
     const isLost = mismatch !== undefined && commitProtocols[transaction.protocol].recovers;
     if (isOpen(gid) || !(isDiverged || isLost)) return 'nothing-to-repair';
-    const isCommitted = isDiverged && decisionOf(records)?.outcome === 'committed';
+    const isCommitted = followsLog && isDiverged && decisionOf(records)?.outcome === 'committed';
     const goesForward = isLost
       ? mismatch.transaction !== undefined && (isCommitted || mismatch.isConfirmed)
       : isCommitted;
@@ -170,6 +173,10 @@ export class Repairs {
       });
       cancel();
       this.asking.delete(gid);
+      if (answer === 'unproven')
+        throw new Error(
+          `The repair has stopped: the books of branch ${branch} do not prove what has happened`,
+        );
       if (answer !== undefined) return answer;
     }
     throw new Error(`The repair has stopped: branch ${branch} does not respond to ${phase}`);

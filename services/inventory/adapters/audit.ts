@@ -20,6 +20,7 @@ import { participantBook } from '#transactions/audit/participant-book.js';
 import type { Database, Statement } from '#database/postgres/database.js';
 import { fencedTables } from '#transactions/retention/participant-tables.js';
 import { PostgresRecords } from '#transactions/retention/postgres-records.js';
+import { stockLedger } from './ledger.js';
 
 /** Stock that transactions have taken and not returned. */
 const stockBook: BookQuery = {
@@ -27,18 +28,15 @@ const stockBook: BookQuery = {
   name: 'inventory-stock',
   gids: 'SELECT gid FROM inventory.movements',
   text: `
-    SELECT gid, string_agg(sku || '*' || quantity, ',' ORDER BY sku COLLATE "C") AS content, 0::bigint AS amount_minor
-    FROM (
-      SELECT gid, sku, min(quantity) AS quantity
-      FROM inventory.movements GROUP BY gid, branch, sku HAVING every(kind = 'taken')
-    ) AS taken
+    SELECT gid, string_agg(sku || '*' || quantity * times, ',' ORDER BY sku COLLATE "C") AS content, 0::bigint AS amount_minor
+    FROM (${stockLedger.standing}) AS taken
     GROUP BY gid`,
 };
 
 const books = {
   schema: 'inventory',
   ofOrders: stockBook,
-  completed: `SELECT gid, branch FROM inventory.movements GROUP BY gid, branch HAVING every(kind = 'taken')`,
+  completed: `SELECT DISTINCT gid, branch FROM (${stockLedger.standing}) AS taken`,
 };
 
 interface SkuRow {

@@ -1,6 +1,7 @@
 import { reserveStockAction, type ReserveStock } from '#contract/order/actions.js';
 import { only, type BranchHandler } from '#transactions/participant/branch-handler.js';
 import { Fence } from '#transactions/participant/fence.js';
+import { stockLedger } from './ledger.js';
 import { cancel, confirm, putAside, redo, take, undo } from './stock-statements.js';
 
 const fence = new Fence('inventory');
@@ -21,6 +22,10 @@ export function reserveStock(changed: (skus: readonly string[]) => void): Branch
     forbid: (sql, branch) => fence.forbid(sql, branch),
     redo: (sql, branch) => only(fence.runFenced(sql, [branch], redo, valuesOf)),
     undo: (sql, branch) => fence.undo(sql, branch, undo),
+    inspect: (sql, goal) => {
+      const items = goal.payload.items.map(({ sku, quantity }) => ({ key: sku, amount: quantity }));
+      return stockLedger.inspect(sql, goal, items, changed);
+    },
     find: (sql, branch) => fence.find(sql, branch),
     changed: ({ items }) => changed(items.map(({ sku }) => sku)),
   };

@@ -142,9 +142,11 @@ export class OrderAudit implements AuditSource {
 
   async readIntent(gid: string): Promise<ReadIntentReply> {
     const [order] = await this.ofAll((shard) => shard.run(pricedOrder, [gid]));
-    if (order === undefined || !isCoordinated(order.protocol)) return { isMismatched: false };
-    const transaction = { protocol: order.protocol, branches: branchesOf(order) };
-    return { intent: toWireIntent(order.status, transaction), isMismatched: false };
+    if (order === undefined) return { isMismatched: false };
+    // An order of an earlier stage has applied its branches one after the other, as a saga does.
+    const protocol = isCoordinated(order.protocol) ? order.protocol : 'saga';
+    const intent = toWireIntent(order.status, { protocol, branches: branchesOf(order) });
+    return { intent, isMismatched: false, doubt: doubtAbout(order) };
   }
 
   async listEntries(book: Book, prefixes: readonly string[]): Promise<ListEntriesReply> {
@@ -170,4 +172,11 @@ export class OrderAudit implements AuditSource {
   private async ofAll<Row>(read: (shard: Sql) => Promise<Row[]>): Promise<Row[]> {
     return (await Promise.all(this.shards.map(read))).flat();
   }
+}
+
+/** A repair must not make money and stock follow an order that is itself wrong. */
+function doubtAbout({ status, items, totalMinor }: Order): string | undefined {
+  const sumMinor = items.reduce((sum, { quantity, priceMinor = 0 }) => sum + quantity * priceMinor, 0);
+  if (status !== 'CONFIRMED' || sumMinor === totalMinor) return undefined;
+  return `The order's total is ${totalMinor}, but its items cost ${sumMinor}. Decide what the customer owes, correct the order, and repair again`;
 }

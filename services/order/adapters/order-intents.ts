@@ -1,5 +1,4 @@
 import { Problem } from '#contract/errors/problem.js';
-import { policyOf } from '#database/layout-policy.js';
 import type { Sql } from '#database/postgres/sql.js';
 import { isRefusal, type Outcome } from '#protocols/commit/messages.js';
 import type { TransactionRequest } from '#transactions/client/coordinator-client.js';
@@ -60,8 +59,8 @@ export class OrderIntents implements Intents<PricedOrder, Order, NotStored> {
   async end(order: Order, outcome: Outcome, isResumed: boolean): Promise<Order | undefined> {
     const { database } = this;
     const ownBranch = (): BranchKey => ({ gid: order.id, branch: branchesOf(order).length - 1 });
-    // A failover of this cluster alone may have lost the work of the own branch, after the transaction had ended.
-    const mayBeLost = isResumed && policyOf(database).failsOverAlone;
+    // A failover of this cluster alone, or a faulty release, may have lost the work of the own branch.
+    const mayBeLost = isResumed;
     if (outcome.outcome === 'committed') {
       if (mayBeLost) await confirmOrder.confirm(database, [ownBranch()]);
       return { ...order, status: 'CONFIRMED' };

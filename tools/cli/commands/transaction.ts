@@ -2,13 +2,19 @@ import type { Command } from 'commander';
 
 import type { ControlClient } from '#client/control-client.js';
 import { plainName } from '#input/names.js';
-import { repairAll } from '#client/repair-all.js';
+import { repairAll, repairOne, type RepairOutcome } from '#client/repair-all.js';
 import { findShop } from '../find-shop.js';
 import { addShopOptions, allOptions, printJson, type ShopOptions } from '../options.js';
 import { drawDiagram } from '#protocols/trace/diagram/diagram.js';
+import { noTransactionNamed } from '../reports/advise-repair.js';
 import { describeHolds, describeMissing } from '../reports/describe-verdict.js';
 import { hasColour } from '../status-line.js';
 import { holdsOf } from '#protocols/trace/measure.js';
+
+interface RepairFlags extends ShopOptions {
+  readonly all?: true;
+  readonly dryRun?: true;
+}
 
 export function addTransaction(program: Command): void {
   const transaction = addShopOptions(
@@ -20,9 +26,12 @@ export function addTransaction(program: Command): void {
   addShopOptions(
     transaction
       .command('repair')
-      .description('give a diverged transaction one outcome in all branches')
+      .description(
+        'make all branches of a transaction match its outcome; exit code 1 if a person has to decide',
+      )
       .argument('[gid]', 'id of the order', plainName)
-      .option('--all', 'repair each transaction that verify names; exit code 1 if a violation remains'),
+      .option('--all', 'repair each transaction that verify names; exit code 1 if a violation remains')
+      .option('--dry-run', 'show what the repair would do, and change nothing'),
   ).action(repair);
 }
 
@@ -48,27 +57,34 @@ async function show(gid: string, options: ShopOptions): Promise<void> {
 }
 
 async function repair(gid: string | undefined, _: unknown, command: Command): Promise<void> {
-  const options = allOptions<ShopOptions & { readonly all?: true }>(command);
+  const options = allOptions<RepairFlags>(command);
   if ((gid === undefined) === (options.all === undefined))
     command.error('error: give the id of an order, or --all');
   const { control } = await findShop(options);
   if (gid === undefined) return repairEverything(control, options);
-  const { result, detail } = await control.repair(gid);
-  if (options.json) printJson({ gid, result, detail });
-  else process.stdout.write(`${result}${detail === undefined || detail === '' ? '' : `: ${detail}`}\n`);
+  const { json, dryRun } = options;
+  const outcome = await repairOne(control, gid, { isDryRun: dryRun });
+  if (json) printJson({ ...outcome, dryRun });
+  else process.stdout.write(`${describeRepair(outcome, options)}\n`);
+  process.exitCode = outcome.result === 'refused' ? 1 : 0;
 }
 
-async function repairEverything(control: ControlClient, { json }: ShopOptions): Promise<void> {
-  const { repairs, violated } = await repairAll(control);
-  const lines = repairs.map(
-    ({ gid, result, detail }) => `${gid}  ${result}${detail === '' ? '' : `: ${detail}`}`,
-  );
+/** The changes get lines of their own, so that the first line has only the result. */
+function describeRepair({ result, detail }: RepairOutcome, { dryRun }: RepairFlags): string {
+  if (result === 'refused' || result === 'failed') return `${result}: ${detail}`;
+  const changes = detail === '' ? [] : detail.split('; ');
+  return [dryRun && result !== 'nothing-to-repair' ? `would be ${result}` : result, ...changes].join('\n  ');
+}
+
+async function repairEverything(control: ControlClient, options: RepairFlags): Promise<void> {
+  const { json, dryRun } = options;
+  const { repairs, violated } = await repairAll(control, { isDryRun: dryRun });
+  const lines = repairs.map((outcome) => `${outcome.gid}  ${describeRepair(outcome, options)}`);
+  if (lines.length === 0) lines.push(violated.length === 0 ? 'nothing-to-repair' : noTransactionNamed);
   const remaining = violated.map((name) => `Still violated: ${name}`);
   const advice = violated.length === 0 ? [] : ['For the details: npx tristate verify'];
-  if (json) printJson({ repairs, violated });
-  else
-    process.stdout.write(
-      `${[lines.join('\n') || 'nothing-to-repair', ...remaining, ...advice].join('\n')}\n`,
-    );
-  process.exitCode = violated.length > 0 || repairs.some(({ result }) => result === 'failed') ? 1 : 0;
+  if (json) printJson({ repairs, violated, dryRun });
+  else process.stdout.write(`${[...lines, ...remaining, ...advice].join('\n')}\n`);
+  const hasFailed = repairs.some(({ result }) => result === 'failed' || result === 'refused');
+  process.exitCode = violated.length > 0 || hasFailed ? 1 : 0;
 }

@@ -33,7 +33,7 @@ async function verify(options: VerifyOptions): Promise<void> {
   const report = await control.invariants(Math.round(options.wait * 1_000)).catch(explainUnknown);
   if (options.json) printJson(report);
   else {
-    const advice = report.ok ? [] : adviseRepair(report, await hasCoordinator(control));
+    const advice = report.ok ? [] : await adviseRepair(report, control, await hasCoordinator(control));
     process.stdout.write(`${[...listInvariants(report), ...advice].join('\n')}\n`);
   }
   process.exitCode = report.ok ? 0 : 1;

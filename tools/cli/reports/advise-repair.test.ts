@@ -1,36 +1,59 @@
 import { expect, test } from '@jest/globals';
-import { adviseRepair } from './advise-repair.js';
+import { Failure } from '#client/failure.js';
+import { adviseRepair, noTransactionNamed } from './advise-repair.js';
 
 const gid = '019b5512-0000-7000-8000-000000000001';
+const refusedGid = '019b5512-0000-7000-8000-00000000000f';
+const control = {
+  async repair(asked, isDryRun) {
+    if (!isDryRun) throw new Error('Advice must change nothing');
+    if (asked === refusedGid) throw new Failure('Decide it.', { code: 'repair-refused' });
+    return { gid: asked, result: 'committed', detail: '' };
+  },
+};
 const advise = (...found: string[]) =>
-  adviseRepair({ laws: found.map((actual) => ({ name: '', ok: false, expected: '', actual })) });
+  adviseRepair({ laws: found.map((actual) => ({ name: '', ok: false, expected: '', actual })) }, control);
 
-test('a diverged order gets one command, and a PENDING one gets none', () => {
-  const lines = advise(
+test('a diverged order gets one command, and a PENDING one gets none', async () => {
+  const lines = await advise(
     `1 exceptions: ${gid} was taken without a confirmed order`,
     `1 exceptions: ${gid} is confirmed but nothing was taken`,
   );
   expect(lines.filter((line) => line.includes('npx'))).toEqual([`  npx tristate transaction repair ${gid}`]);
-  expect(advise(`1: ${gid}`)).toEqual([]);
+  expect(await advise(`1: ${gid}`)).toEqual(['', noTransactionNamed]);
 });
 
-test('each of many orders is named, and they get one command', () => {
+test('each of many orders is named, and they get one command', async () => {
   const gids = Array.from({ length: 7 }, (_, index) => `${gid.slice(0, -1)}${index}`);
-  const lines = adviseRepair({ laws: [{ name: '', ok: false, expected: '', actual: '7 exceptions', gids }] });
+  const lines = await adviseRepair(
+    { laws: [{ name: '', ok: false, expected: '', actual: '7 exceptions', gids }] },
+    control,
+  );
   expect(lines.filter((line) => line.startsWith('  '))).toEqual(
     [...gids, 'npx tristate transaction repair --all'].map((line) => `  ${line}`),
   );
 });
 
-test('a stage without a coordinator gets no repair command', () => {
+test('a stage without a coordinator gets no repair command', async () => {
   const laws = [{ name: '', ok: false, expected: '', actual: '1 exceptions', gids: [gid] }];
-  const text = adviseRepair({ laws }, false).join('\n');
+  const text = (await adviseRepair({ laws }, control, false)).join('\n');
   expect(text).toContain('no coordinator');
   expect(text).not.toContain('transaction repair');
 });
 
-test('a truncated list says how many orders there are', () => {
+test('a truncated list says how many orders there are', async () => {
   const gids = Array.from({ length: 7 }, (_, index) => `${gid.slice(0, -1)}${index}`);
-  const lines = adviseRepair({ laws: [{ name: '', ok: false, expected: '', actual: '', gids, orders: 90 }] });
+  const lines = await adviseRepair(
+    { laws: [{ name: '', ok: false, expected: '', actual: '', gids, orders: 90 }] },
+    control,
+  );
   expect(lines).toContain('The services disagree about at least 90 transactions. These are 7 of them:');
+});
+
+test('an order that the repair would refuse gets the reason instead of a command', async () => {
+  const lines = await advise(...[gid, refusedGid].map((id) => `${id} is confirmed but nothing was taken`));
+  expect(lines.filter((line) => line.startsWith('  '))).toEqual([
+    `  ${refusedGid}  Decide it.`,
+    `  npx tristate transaction repair ${gid}`,
+  ]);
 });

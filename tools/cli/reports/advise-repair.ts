@@ -1,13 +1,22 @@
-import type { Verdict } from '#client/control-client.js';
-import { violatingGids } from '#client/repair-all.js';
+import type { ControlClient, Verdict } from '#client/control-client.js';
+import { repairEach, violatingGids } from '#client/repair-all.js';
 
 /** More transactions get one command for all. */
 const maxCommands = 5;
+/** Each dry run reads the books, so only the oldest and the newest transactions are examined. */
+const maxExamined = 8;
 
-/** Returns advice on how to repair the orders that a verdict reports. A repair needs a coordinator. */
-export function adviseRepair(verdict: Pick<Verdict, 'laws'>, hasCoordinator = true): string[] {
+export const noTransactionNamed =
+  'No violation names a transaction, so no repair applies. If a violation lasts, decide which record is right, and correct the data by hand.';
+
+/** Returns advice on the transactions that a verdict reports. It advises a repair only if a dry run has succeeded. */
+export async function adviseRepair(
+  verdict: Pick<Verdict, 'laws'>,
+  control: Pick<ControlClient, 'repair'>,
+  hasCoordinator = true,
+): Promise<string[]> {
   const gids = violatingGids(verdict);
-  if (gids.length === 0) return [];
+  if (gids.length === 0) return ['', noTransactionNamed];
   const isLong = gids.length > maxCommands;
   const largestCount = Math.max(
     ...verdict.laws.map((invariant) => (invariant.gids && invariant.orders) ?? 0),
@@ -23,12 +32,27 @@ export function adviseRepair(verdict: Pick<Verdict, 'laws'>, hasCoordinator = tr
       '',
       'This stage has no coordinator, so no command can repair an order. A PENDING order continues when its customer',
       'repeats the request with the same Idempotency-Key, and `evolve` ends all PENDING orders on its way to stage 10.',
+      'At stage 10, verify again: orders of this stage can be repaired there.',
     ];
-  return [
-    ...list,
-    '',
-    'If the branches of an order have diverged, a repair gives them one outcome:',
-    ...(isLong ? ['--all'] : gids).map((what) => `  npx tristate transaction repair ${what}`),
-    'Then verify again. Orders without a commit protocol cannot be repaired.',
-  ];
+  const sample = gids.toSpliced(maxExamined / 2, gids.length - maxExamined);
+  const outcomes = await repairEach(control, sample, { isDryRun: true, pausesMs: [] });
+  const repairable = outcomes.filter(({ result }) => result === 'committed' || result === 'undone');
+  const obstacles = outcomes
+    .filter((outcome) => !repairable.includes(outcome))
+    .map(
+      ({ gid, detail }) => `  ${gid}  ${detail || 'Its branches agree, so a repair would change nothing.'}`,
+    );
+  const commands = isLong ? ['--all'] : repairable.map(({ gid }) => gid);
+  const lines = [...list];
+  if (obstacles.length > 0)
+    lines.push('', 'A dry run has found no repair for these transactions:', ...obstacles);
+  if (repairable.length > 0)
+    lines.push(
+      '',
+      'A repair gives the branches of a transaction one outcome. Add --dry-run to see its changes first:',
+      ...commands.map((what) => `  npx tristate transaction repair ${what}`),
+    );
+  else if (gids.length > sample.length)
+    lines.push('To examine the others: npx tristate transaction repair --all --dry-run');
+  return lines;
 }

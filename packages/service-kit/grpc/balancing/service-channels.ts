@@ -1,4 +1,5 @@
 import { Chooser } from '#protocols/balancing/chooser.js';
+import { splitCanaries } from '#protocols/balancing/target.js';
 import { batching } from '../../config/batching.js';
 import type { Metrics } from '../../metrics/metrics.js';
 import type { CallOutcome } from '../../traffic/traffic.js';
@@ -54,6 +55,14 @@ export class ServiceChannels<Channel extends ServedChannel> {
 
   get all(): readonly Channel[] {
     return [...this.channels.values()];
+  }
+
+  /** The streams to the instances that may get requests, and are no canaries. */
+  get stable(): readonly Channel[] {
+    const { callees, service } = this.parts;
+    return splitCanaries(callees.targets(service)).stable.flatMap(
+      ({ address }) => this.channels.get(address) ?? [],
+    );
   }
 
   /**

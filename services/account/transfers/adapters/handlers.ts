@@ -1,6 +1,8 @@
 import { maxAmountMinor } from '#contract/account/schemas.js';
+import type { Sql } from '#database/postgres/sql.js';
 import { undoneCode } from '#transactions/participant/branch-message.js';
 import { defineHandler, refuse, type Step } from '#transactions/participant/define-handler.js';
+import { accountLedger } from '../../adapters/ledger.js';
 import { depositAction, withdrawAction, type Movement } from '../domain/branches.js';
 
 /** Changes the account $1 by the amount $2. */
@@ -32,12 +34,16 @@ function ifCovered(step: Step<Movement>): Step<Movement> {
   };
 }
 
+const findUnexplained = (sql: Sql, { accountId }: Movement): Promise<string[]> =>
+  accountLedger.findUnexplained(sql, [accountId]);
+
 export const withdraw = defineHandler({
   action: withdrawAction,
   schema: 'account',
   apply: ifCovered(subtract),
   compensate: add,
   tcc: { try: ifCovered(hold), confirm: takeHeld, cancel: release },
+  findUnexplained,
 });
 
 /** The engine's row of a tried deposit is its reservation of room below the maximum. */
@@ -59,9 +65,10 @@ function ifRoom(step: Step<Movement>): Step<Movement> {
   };
 }
 
+/** A repair corrects a wrong deposit by `compensate` and `apply`, so this removes the code that `compensate` sets. */
 const markCredited = {
   name: 'transfer-mark-credited',
-  text: 'UPDATE account.transfers SET is_credited = true WHERE id = $1',
+  text: `UPDATE account.transfers SET is_credited = true, code = nullif(code, '${undoneCode}') WHERE id = $1`,
 };
 const markUndone = {
   name: 'transfer-mark-undone',
@@ -84,4 +91,5 @@ export const deposit = defineHandler({
     await sql.run(markUndone, [key.gid]);
   },
   tcc: { try: ifRoom(nothing), confirm: credit, cancel: nothing },
+  findUnexplained,
 });

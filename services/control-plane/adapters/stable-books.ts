@@ -1,0 +1,28 @@
+import { Problem } from '#contract/errors/problem.js';
+import { splitCanaries } from '#protocols/balancing/target.js';
+import type { ServiceClients } from '#service-kit/calls/service-clients.js';
+import { RemoteAuditSource } from '#transactions/audit/audit-grpc.js';
+import { recordsDeadlineMs } from '#transactions/retention/working-records.js';
+import type { Books } from '../domain/check-invariants.js';
+
+/** The books of all services, as their stable instances report them. A repair trusts no canary. */
+export function stableBooks({ added = [] }: Pick<Books, 'added'>, clients: ServiceClients): Books {
+  const sourceOf = (service: string): RemoteAuditSource =>
+    new RemoteAuditSource(service, clients, async (method, request) => {
+      for (const { address } of splitCanaries(clients.callees.targets(service)).stable) {
+        const result = await clients.ask({ address }, method, request, Date.now() + recordsDeadlineMs);
+        if (result.outcome === 'success') return result.reply;
+      }
+      const causes = 'It is down, busy, or of version 0.5.0 or earlier';
+      throw new Problem(
+        'upstream-unavailable',
+        `No stable instance of ${service} reports its books. ${causes}`,
+      );
+    });
+  return {
+    account: sourceOf('account'),
+    inventory: sourceOf('inventory'),
+    order: sourceOf('order'),
+    added: added.map((books) => ({ ...books, source: sourceOf(books.service) })),
+  };
+}

@@ -122,7 +122,7 @@ const unrecorded =
       minor,
     );
 
-async function order(protocol = 'saga', added = undefined) {
+async function order(protocol = 'saga', added?: Record<string, string>) {
   const idempotencyKey = randomUUID();
   await shop.place(customer, sku, protocol, { idempotencyKey }, added);
   rollBack();

@@ -44,7 +44,10 @@ test.each([
   [['unknown-transaction'], 'failed'],
 ])('with two retries, the failures %j end as %s', async (codes, result) => {
   const shop = newShop(1);
-  const failures = codes.map((code) => new Failure('why', { code }));
-  const repair = (gid) => (failures.length > 0 ? Promise.reject(failures.shift()) : shop.repair(gid));
+  let attempts = 0;
+  const repair = async (gid) => {
+    if (codes.length > attempts) throw new Failure('why', { code: codes[attempts++] });
+    return shop.repair(gid);
+  };
   expect((await repairAll({ ...shop, repair }, { pausesMs: [0, 0] })).repairs).toMatchObject([{ result }]);
 });

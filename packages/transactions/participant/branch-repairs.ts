@@ -98,8 +98,10 @@ async function inspect(sql: Sql, handler: BranchHandler, goal: BranchGoal): Prom
       : `${handler.action.name} from ${state ?? 'nothing'} to ${goal.isWanted ? 'applied' : 'nothing'}`,
     findDoubts: () => Promise.resolve([]),
     async correct() {
-      if (!goal.isWanted) return void (await handler.undo(sql, goal));
-      if (state === 'tried') return void (await handler.confirm(sql, [goal]));
+      if (!goal.isWanted || state === 'tried') {
+        await (goal.isWanted ? handler.confirm(sql, [goal]) : handler.undo(sql, goal));
+        return undefined;
+      }
       const result = await (state === undefined ? only(handler.apply(sql, [goal])) : handler.redo(sql, goal));
       return result.result === 'refused' ? result.code : undefined;
     },

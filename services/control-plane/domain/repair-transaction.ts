@@ -7,7 +7,7 @@ import { readEvidence, sourcesOf, type Evidence } from './repair-evidence.js';
 
 export interface Repaired {
   readonly result: 'committed' | 'undone' | 'nothing-to-repair';
-  /** The changes of the books. */
+  /** The changes of the books, and any unexplained totals in a service that needed no change. */
   readonly detail: string;
 }
 
@@ -78,9 +78,10 @@ export class RepairTransaction {
   private async execute(intent: Intent, planned: Repaired): Promise<Repaired> {
     const result = await this.coordinator.repair(this.gid, intent);
     if (result === 'nothing-to-repair') throw stillOpen();
-    const { differences } = await this.rehearse(intent, result === 'committed');
+    const { differences, doubts } = await this.rehearse(intent, result === 'committed');
+    const changes = result === planned.result && planned.detail !== '' ? [planned.detail] : [];
     if (differences.length === 0 && !(await this.readEnded()).differs)
-      return result === planned.result ? planned : { result, detail: '' };
+      return { result, detail: [...changes, ...doubts].join('; ') };
     throw new Problem(
       'repair-incomplete',
       ['The books still differ after the repair', ...differences].join('; '),

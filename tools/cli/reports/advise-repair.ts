@@ -35,7 +35,7 @@ export async function adviseRepair(
       'At stage 10, verify again: orders of this stage can be repaired there.',
     ];
   const sample = gids.toSpliced(maxExamined / 2, gids.length - maxExamined);
-  const outcomes = await repairEach(control, sample, { isDryRun: true, pausesMs: [] });
+  const outcomes = await repairEach(control, sample, { isDryRun: true, pausesMs: [500, 2_000] });
   const repairable = outcomes.filter(({ result }) => result === 'committed' || result === 'undone');
   const obstacles = outcomes
     .filter((outcome) => !repairable.includes(outcome))

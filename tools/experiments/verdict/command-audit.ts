@@ -21,6 +21,8 @@ const pollMs = { duringCommand: 3_000, afterCommand: 1_000 } as const;
 const progressIntervalMs = 15_000;
 /** A canary gets only a share of the orders, so more shoppers shorten the wait. */
 const shopperPairs = { usual: 1, withCandidate: 3 } as const;
+/** A request of the load that takes this long is close to the deadline of an order. */
+const strainedLatencyMs = 1_500;
 const maxListedDifferences = 20;
 
 interface ProbationOptions {
@@ -66,13 +68,15 @@ export class CommandAudit {
     { load, clock, command, protocol, tell }: ProbationOptions,
   ): Promise<void> {
     const probation = new Probation(command);
-    const shoppers = new TestShoppers(protocol, () => clock.nowMs);
+    const isStrained = (): boolean =>
+      load.recentRequests(strainedLatencyMs).some(({ dueMs, doneMs }) => doneMs - dueMs > strainedLatencyMs);
+    const shoppers = new TestShoppers(protocol, () => clock.nowMs, isStrained);
     host.defer(() => void shoppers.stop());
     const shelf = new Shelf(this.catalogue);
     const rule = async (): Promise<Ruling> => {
       const versions = (await this.versions.read(host.control)) ? this.versions.running : undefined;
-      const { incidents, hasShopped } = shoppers;
-      return probation.rule({ nowMs: clock.nowMs, load: load.measured, versions, incidents, hasShopped });
+      const { incidents, purchases } = shoppers;
+      return probation.rule({ nowMs: clock.nowMs, load: load.measured, versions, incidents, purchases });
     };
     let toldAtMs = command.toMs;
     do {

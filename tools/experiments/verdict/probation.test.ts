@@ -13,7 +13,13 @@ function instance(name, orders, { failures = 0, ...more } = {}) {
 const canary = (orders, more) => instance('account-canary-1', orders, { canaryPercent: 10, ...more });
 
 /** Simulates a load second by second. The command ends at second 0. Returns both verdicts and the last second. */
-function run({ failureAt = () => false, canaryAt = () => [], stableRate = 10, readMs = 5 }) {
+function run({
+  failureAt = () => false,
+  canaryAt = () => [],
+  stableRate = 10,
+  readMs = 5,
+  purchaseRate = 50,
+}) {
   const probation = new Probation({ fromMs: 0, toMs: 0 });
   const work = new VersionWork();
   work.add([instance('account-1', 0)]);
@@ -33,7 +39,7 @@ function run({ failureAt = () => false, canaryAt = () => [], stableRate = 10, re
       load: { plan, requests },
       incidents: [],
       versions: work.running,
-      hasShopped: true,
+      purchases: purchaseRate * second,
     });
     if (isFinal) return `${checks.map(({ verdict }) => verdict).join(', ')} at ${second}`;
   }
@@ -56,6 +62,11 @@ test.each([
   ],
   ['a healthy canary', 'holds, holds at 20', { canaryAt: (at) => canary(5 * at) }],
   ['a canary with a small share', 'holds, holds at 80', { canaryAt: (at) => canary(at / 4) }],
+  [
+    'a canary that only the load has reached',
+    'holds, undecided at 180',
+    { canaryAt: (at) => canary(5 * at), purchaseRate: 0.1 },
+  ],
   ['a canary without orders', 'holds, undecided at 180', { canaryAt: () => canary(0) }],
   [
     'a canary with all orders',
@@ -64,7 +75,7 @@ test.each([
   ],
   [
     'a canary that rarely fails',
-    'fails, undecided at 60',
+    'fails, undecided at 15',
     { canaryAt: (at) => canary(5 * at), failureAt: every(15, error) },
   ],
   [
@@ -74,7 +85,7 @@ test.each([
   ],
   [
     'a canary that keeps crashing',
-    'fails, undecided at 60',
+    'fails, undecided at 10',
     { canaryAt: (at) => canary(at % 10, { startedAtMs: Math.floor(at / 10) }) },
   ],
   ['a canary that vanishes', 'holds, undecided at 180', { canaryAt: (at) => (at < 2 ? canary(at) : []) }],

@@ -19,8 +19,8 @@ export interface Reading {
   readonly incidents: readonly Incident[];
   /** The versions that run now. Undefined if the shop does not list them. */
   readonly versions: readonly Version[] | undefined;
-  /** True once a test shopper has made each kind of purchase. */
-  readonly hasShopped: boolean;
+  /** The number of orders that the test shoppers have placed and checked. */
+  readonly purchases: number;
 }
 
 export interface Ruling {
@@ -37,6 +37,14 @@ export const minCalmMs = 5_000;
 const lasting = { failures: 3, spanMs: 10_000 } as const;
 /** Each version needs `min` orders. A canary or a new version needs `wanted` orders during the first `wantedForMs`. */
 const orders = { min: 20, wanted: 100, wantedForMs: 60_000 } as const;
+/**
+ * The load orders only single pieces, so each version also needs its share of the test shoppers' orders. The number
+ * falls from `wanted` to `min` within `overMs`, so that a slow shop gets a verdict too.
+ */
+const purchasesNeeded = {
+  ofCandidate: { wanted: 60, min: 5, overMs: 120_000 },
+  ofOthers: { wanted: 20, min: 3, overMs: 20_000 },
+} as const;
 /** Failures that come at intervals count as ended only after a calm of this many times their longest interval. */
 const calmPerInterval = 3;
 
@@ -88,7 +96,16 @@ export class Probation {
       verdict: 'holds',
       observed: `for the last ${seconds(nowMs - calmSinceMs)}`,
     };
-    if (keepsFailing) {
+    const defect = findDefect(
+      after.filter(({ reason, dueMs }) => dueMs >= toMs && !reasonsBefore.has(reason)),
+      versions,
+    );
+    // A canary that the command has removed can still serve for some seconds.
+    const isCondemned =
+      defect !== undefined && (versions.some(({ isNew }) => isNew) || nowMs >= toMs + settleMs);
+    if (defect !== undefined)
+      serving = { verdict: 'fails', observed: `“${defect.reason}” with a new version` };
+    else if (keepsFailing) {
       const fresh = late.find(({ reason }) => !reasonsBefore.has(reason));
       const observed = `${late.length} failures more than ${seconds(settleMs)} after the command, such as “${(fresh ?? late[0])?.reason}”`;
       serving = fresh
@@ -107,7 +124,7 @@ export class Probation {
         ...this.checkOrders(reading, calmSinceMs, wantsMore),
       });
     const hasPassed = checks.every(({ verdict }) => verdict === 'holds');
-    return { checks, isFinal: hasPassed || keepsFailing || nowMs - toMs >= maxProbationMs };
+    return { checks, isFinal: hasPassed || isCondemned || keepsFailing || nowMs - toMs >= maxProbationMs };
   }
 
   /** Records the counters. Retries can hide a candidate's errors and crashes from the customers, but they count. */
@@ -143,7 +160,7 @@ export class Probation {
   }
 
   private checkOrders(
-    { versions, hasShopped }: Reading,
+    { versions, purchases, nowMs }: Reading,
     sinceMs: number,
     wantsMore: boolean,
   ): Omit<CommandCheck, 'text'> {
@@ -167,7 +184,12 @@ export class Probation {
         return undecided(`${nameOf(version)} has handled ${handled} of ${needed} orders in a row`);
       fewest = Math.min(fewest, handled);
     }
-    if (!hasShopped) return undecided('the test shoppers have not made each kind of purchase');
+    const { wanted, min, overMs } = purchasesNeeded[versions.some(isCandidate) ? 'ofCandidate' : 'ofOthers'];
+    const percent = Math.min(100, ...versions.flatMap(({ canaryPercent }) => canaryPercent ?? []));
+    const ofVersion = Math.max(min, wanted * (1 - (nowMs - this.command.toMs) / overMs));
+    const needed = Math.ceil((ofVersion * 100) / Math.max(1, percent));
+    if (purchases < needed)
+      return undecided(`the test shoppers have placed ${purchases} of ${needed} orders`);
     return {
       verdict: 'holds',
       observed: fewest === Infinity ? 'each service has one version' : `at least ${fewest} each`,
@@ -176,6 +198,14 @@ export class Probation {
 }
 
 const seconds = (ms: number): string => `${Math.round(ms / 1_000)} s`;
+
+/** Returns a failure that no calm period makes up for: an internal error beside a candidate, or a new version's crash. */
+function findDefect(incidents: readonly Incident[], versions: readonly Version[]): Incident | undefined {
+  const crashes = versions.filter(({ isNew }) => isNew).map((version) => `restart of ${nameOf(version)}`);
+  return incidents.find(
+    ({ reason }) => crashes.includes(reason) || (reason.startsWith('500') && versions.some(isCandidate)),
+  );
+}
 
 /** Returns a scenario of which less than half of the requests since `sinceMs` have succeeded. */
 function findUnserved({ requests, plan }: Observation['load'], sinceMs: number): string | undefined {

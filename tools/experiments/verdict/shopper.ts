@@ -76,7 +76,7 @@ export class Shopper {
   }
 
   /** Places an order, and checks its content, its outcome, the balance and the stock. */
-  async buy(asked: NewOrder): Promise<void> {
+  async buy(asked: NewOrder): Promise<Order> {
     const known = asked.items.filter(({ sku }) => sku !== absentSku);
     const lines = await Promise.all(
       known.map(async (item) => ({ ...item, offer: await this.lookUp(item.sku) })),
@@ -99,7 +99,7 @@ export class Shopper {
         'insufficient-funds': totalMinor > this.balanceMinor,
       });
     await this.book('order', order, -totalMinor);
-    if (status !== 'CONFIRMED') return;
+    if (status !== 'CONFIRMED') return order;
     for (const [index, { sku, quantity, offer }] of lines.entries()) {
       const paidMinor = items.find((item) => item.sku === sku)?.priceMinor;
       if (index > 0 && paidMinor === offer.priceMinor) continue;
@@ -112,6 +112,7 @@ export class Shopper {
       const disagreement = shelf.compare(offer, quantity, after);
       if (disagreement !== undefined) throw new WrongBooks(disagreement);
     }
+    return order;
   }
 
   /** Sends a transfer twice with one idempotency key, and checks both balances. */

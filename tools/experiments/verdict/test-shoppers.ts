@@ -6,6 +6,7 @@ import { Failure } from '#client/failure.js';
 import type { FrontDoorClient } from '#client/front-door-client.js';
 import { isPlentiful, listProducts, preferAvailable, type Product } from '#client/products.js';
 import type { Difference } from '#contract/console/experiment.js';
+import type { Order } from '#contract/order/schemas.js';
 import type { Incident } from './probation.js';
 import { absentSku, Shopper, WrongBooks, type Visit } from './shopper.js';
 
@@ -13,11 +14,12 @@ import { absentSku, Shopper, WrongBooks, type Visit } from './shopper.js';
 const productsPerShopper = 12;
 const maxQuantity = 1_000;
 const restartPauseMs = 1_000;
+const strainPauseMs = 1_000;
 
 /** Returns the first 200 products, which include the sold-out product of the standard catalogue. */
 export const readCatalogue = (shop: FrontDoorClient): Promise<Product[]> => listProducts(shop, 2);
 
-type Step = (protocol: string | undefined) => Promise<void>;
+type Step = (protocol: string | undefined) => Promise<Order | void>;
 
 /** Returns one round of purchases. It takes the paths that the load never takes, since that orders single pieces. */
 function planRound(
@@ -73,16 +75,18 @@ function sample<T>(all: readonly T[], count: number): T[] {
 export class TestShoppers {
   readonly incidents: Incident[] = [];
   readonly differences: Difference[] = [];
-  /** True once a pair has completed a round. */
-  hasShopped = false;
+  /** The number of orders that the shoppers have placed and checked. */
+  purchases = 0;
   private readonly stopping = new AbortController();
   private readonly pairs: Promise<void>[] = [];
-  private readonly steps = new Set<Promise<void>>();
+  private readonly steps = new Set<Promise<unknown>>();
 
   /** @param protocol the commit protocol of the load; undefined for the shop's default */
   constructor(
     private readonly protocol: string | undefined,
     private readonly nowMs: () => number,
+    /** True while the shop barely keeps up with the load. The shoppers then pause before each step. */
+    private readonly isStrained: () => boolean,
   ) {}
 
   /** Starts further pairs until there are `count`. */
@@ -126,16 +130,21 @@ export class TestShoppers {
     const skus = sample(offered, productsPerShopper).map(({ sku }) => sku);
     const scarce = products.findLast(({ sku, available }) => available < maxQuantity && !skus.includes(sku));
     const [rich, poor] = [await Shopper.open(visit), await Shopper.open(visit, 1)];
+    const { protocol } = await rich.buy({
+      items: skus.slice(0, 1).map((sku) => ({ sku, quantity: 2 })),
+      protocol: this.protocol,
+    });
+    // Without a protocol, each refused purchase would damage the shop.
     // 3PC is left out, because a busy machine can make it diverge. It runs the same handlers as 2PC.
-    const protocols = [this.protocol, 'tcc', 'saga', '2pc'];
+    const protocols = [protocol === 'none' ? 'saga' : this.protocol, 'tcc', 'saga', '2pc'];
     for (let round = randomInt(protocols.length); ; round++) {
       for (const [index, step] of planRound(rich, poor, skus, scarce).entries()) {
+        if (this.isStrained()) await delay(strainPauseMs);
         if (visit.stopped.aborted) return;
         const running = step(protocols[(round + index) % protocols.length]);
         this.steps.add(running);
-        await running.finally(() => this.steps.delete(running));
+        if ((await running.finally(() => this.steps.delete(running))) !== undefined) this.purchases += 1;
       }
-      this.hasShopped = true;
     }
   }
 }

@@ -98,7 +98,7 @@ export class CommandAudit {
       }
       if (clock.nowMs - toldAtMs < progressIntervalMs) continue;
       toldAtMs = clock.nowMs;
-      tell(`continues, because ${this.checks.findLast(({ verdict }) => verdict !== 'holds')?.observed}`);
+      tell(`no verdict yet: ${this.checks.find(({ verdict }) => verdict !== 'holds')?.observed}`);
     } while (await clock.until(clock.nowMs + pollMs.afterCommand));
     await shoppers.stop();
     this.differences = shoppers.differences;

@@ -67,6 +67,20 @@ test.each([
     'holds, undecided at 180',
     { canaryAt: (at) => canary(5 * at), purchaseRate: 0.1 },
   ],
+  [
+    'a canary beside pending orders on a busy machine',
+    'holds, holds at 20',
+    {
+      canaryAt: (at) => canary(5 * at),
+      failureAt: every(2, { outcome: 'timeout', status: 202 }),
+      readMs: 500,
+    },
+  ],
+  [
+    'a canary that may hang on a busy machine',
+    'undecided, undecided at 180',
+    { canaryAt: (at) => canary(5 * at), failureAt: every(2, timeout), readMs: 500 },
+  ],
   ['a canary without orders', 'holds, undecided at 180', { canaryAt: () => canary(0) }],
   [
     'a canary with all orders',

@@ -50,6 +50,7 @@ const calmPerInterval = 3;
 
 /** The load cannot tell whether these rejections are right. The customers' books check them. */
 const ordinaryRejection = /^409 (out-of-stock|price-changed)/;
+const unanswered = /^(timeout|504)/;
 /** A busy machine does not cause these failures. */
 const bug = /^(500|503 injected|40[0-5]|422|wrong|restart)/;
 
@@ -112,7 +113,10 @@ export class Probation {
         ? { verdict: 'fails', observed }
         : { verdict: 'undecided', observed: `${observed}, as before the command` };
     } else if (!isCalm && after.length > 0)
-      serving = { verdict: 'undecided', observed: `“${after.at(-1)?.reason}” shortly before the end` };
+      serving = {
+        verdict: 'undecided',
+        observed: `the last failure, “${after.at(-1)?.reason}”, is only ${seconds(nowMs - calmSinceMs)} old`,
+      };
     else if (!isCalm || unserved !== undefined)
       serving = { verdict: 'undecided', observed: `too few ${unserved ?? 'recent'} requests succeeded` };
 
@@ -152,7 +156,8 @@ export class Probation {
     const wasSlow = ({ dueMs, doneMs }: Incident): boolean =>
       slowSeconds.some((second) => second >= dueMs / 1_000 - 2 && second <= doneMs / 1_000);
     const isOverload = (reason: string): boolean =>
-      shed.test(reason) || (timedOut.test(reason) && !versions.some(isCandidate));
+      shed.test(reason) ||
+      (timedOut.test(reason) && !(unanswered.test(reason) && versions.some(isCandidate)));
     return [...ofLoad, ...incidents, ...this.hiddenIncidents]
       .map((incident) => ({ ...incident, isExcused: !bug.test(incident.reason) && wasSlow(incident) }))
       .filter(({ reason, isExcused }) => !(isExcused && isOverload(reason)))

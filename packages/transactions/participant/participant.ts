@@ -10,6 +10,7 @@ import { messageCopies } from '#service-kit/faults/message-copies.js';
 import { systemClock, type Clock } from '../runtime/clock.js';
 import type { Count, Durations, Log } from '../runtime/observers.js';
 import type { Trace } from '#service-kit/trace/trace.js';
+import type { Traffic } from '#service-kit/traffic/traffic.js';
 import type { BranchDatabase } from './branch-database.js';
 import {
   decisions,
@@ -20,7 +21,8 @@ import {
   type InvalidCode,
   type ParticipantPhase,
 } from './branch-message.js';
-import type { BranchHandler } from './branch-handler.js';
+import type { BranchGoal, BranchHandler } from './branch-handler.js';
+import type { BranchRepair, BranchRepairs } from './branch-repairs.js';
 import { BranchExecutor, type Task } from './branch-executor.js';
 import { Handlers } from './handlers.js';
 import { InDoubtScanner, type Tell } from './in-doubt-scanner.js';
@@ -35,6 +37,7 @@ export interface ParticipantOptions {
     readonly branches: Durations;
     readonly messagesRejected: Count;
     readonly setsDivided: Count;
+    readonly traffic?: Pick<Traffic, 'countWork'>;
   };
   readonly logger: Log;
   readonly failpoints: Failpoints;
@@ -62,6 +65,11 @@ const visible = new Set<ParticipantPhase>([
 
 /** Phases that end a branch of a committed transaction. */
 const committing = new Set<ParticipantPhase>(['apply', 'confirm', 'commit', 'do-commit']);
+
+/** Phases that begin a branch. */
+const beginning = new Set<ParticipantPhase>(['apply', 'try', 'prepare', 'can-commit']);
+/** The branches of transfers are no orders, and the order service counts an order when it answers the customer. */
+const uncountedActions = new Set(['withdraw', 'deposit', 'confirmOrder']);
 
 /**
  * A service's side of every commit protocol. It carries out each message and responds. After an error it does
@@ -150,6 +158,16 @@ export class Participant {
     return handler;
   }
 
+  /** No repair changes a branch while `findDoubts` returns a doubt. */
+  guardRepairs(findDoubts: BranchRepairs['findServiceDoubts']): void {
+    this.executor.repairs.findServiceDoubts = findDoubts;
+  }
+
+  /** Repairs a branch, and rolls the repair back. */
+  rehearse(handler: BranchHandler, goal: BranchGoal): Promise<BranchRepair> {
+    return this.executor.rehearse(handler, goal);
+  }
+
   /** Handles one message. Returns no reply if there is no response, and several if a fault repeats it. */
   async handle(request: BranchRequest): Promise<readonly BranchReply[]> {
     // A coordinator normally counts as connected when it opens its stream to this participant. The simulation opens
@@ -198,6 +216,9 @@ export class Participant {
       this.running.delete(message);
       const seconds = (this.clock.nowMs() - startedMs) / 1_000;
       this.options.metrics.branches.observe({ action, phase, result }, seconds);
+      const isOrder = beginning.has(phase) && task.initiator === undefined && !uncountedActions.has(action);
+      const work = result === 'none' ? 'failure' : isOrder ? 'order' : 'other';
+      this.options.metrics.traffic?.countWork(work, seconds * 1_000);
     }
   }
 
@@ -291,6 +312,7 @@ export class Participant {
       payload,
       attempt,
       code,
+      checksBooks: request.checksBooks,
     };
   }
 

@@ -20,6 +20,7 @@ import { participantBook } from '#transactions/audit/participant-book.js';
 import type { Database, Statement } from '#database/postgres/database.js';
 import { fencedTables } from '#transactions/retention/participant-tables.js';
 import { PostgresRecords } from '#transactions/retention/postgres-records.js';
+import { stockLedger } from './ledger.js';
 
 /** Stock that transactions have taken and not returned. */
 const stockBook: BookQuery = {
@@ -27,18 +28,15 @@ const stockBook: BookQuery = {
   name: 'inventory-stock',
   gids: 'SELECT gid FROM inventory.movements',
   text: `
-    SELECT gid, string_agg(sku || '*' || quantity, ',' ORDER BY sku COLLATE "C") AS content, 0::bigint AS amount_minor
-    FROM (
-      SELECT gid, sku, min(quantity) AS quantity
-      FROM inventory.movements GROUP BY gid, branch, sku HAVING every(kind = 'taken')
-    ) AS taken
+    SELECT gid, string_agg(sku || '*' || quantity * times, ',' ORDER BY sku COLLATE "C") AS content, 0::bigint AS amount_minor
+    FROM (${stockLedger.standing}) AS taken
     GROUP BY gid`,
 };
 
 const books = {
   schema: 'inventory',
   ofOrders: stockBook,
-  completed: `SELECT gid, branch FROM inventory.movements GROUP BY gid, branch HAVING every(kind = 'taken')`,
+  completed: `SELECT DISTINCT gid, branch FROM (${stockLedger.standing}) AS taken`,
 };
 
 interface SkuRow {
@@ -56,6 +54,10 @@ const skusWhere = (condition: string): string => `
     array_to_string((array_agg(sku ORDER BY sku COLLATE "C") FILTER (WHERE ${condition}))[:${maxNamedSkus}], ', ') ||
     coalesce(' and ' || nullif(greatest(count(*) FILTER (WHERE ${condition}) - ${maxNamedSkus}, 0), 0) || ' more', '')`;
 
+/** Names the products for which two quantities differ. The sum of the differences shows whether the damage grows. */
+const skusWithDifferent = (one: string, other: string): string =>
+  `${skusWhere(`${one} <> ${other}`)} || ' (off by ' || sum(abs(${one} - ${other})) || ')'`;
+
 /** The sums are materialized. Otherwise PostgreSQL may read all movements once for each product. */
 const wrongSkus: Statement<SkuRow> = {
   name: 'inventory-invariants',
@@ -67,9 +69,9 @@ const wrongSkus: Statement<SkuRow> = {
       SELECT sku, sum(quantity) AS quantity FROM inventory.reservations GROUP BY sku
     )
     SELECT count(*)::int AS checked,
-           ${skusWhere('available + reserved + sold <> initial')} AS wrong,
-           ${skusWhere('sold <> coalesce(moved.quantity, 0)')} AS sold,
-           ${skusWhere('reserved <> coalesce(aside.quantity, 0)')} AS reserved,
+           ${skusWithDifferent('available + reserved + sold', 'initial')} AS wrong,
+           ${skusWithDifferent('sold', 'coalesce(moved.quantity, 0)')} AS sold,
+           ${skusWithDifferent('reserved', 'coalesce(aside.quantity, 0)')} AS reserved,
            (SELECT count(DISTINCT gid)::int FROM inventory.reservations
             WHERE at < now() - interval '${undecidedAfterSeconds} seconds') AS forgotten
     FROM inventory.products LEFT JOIN moved USING (sku) LEFT JOIN aside USING (sku)`,

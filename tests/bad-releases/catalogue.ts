@@ -1,0 +1,272 @@
+/**
+ * Twenty bugs and three harmless changes. A language model derived them from the code of the services, before it had
+ * read the checks. Never remove or soften a bug because `watch` misses it.
+ */
+import { randomUUID } from 'node:crypto';
+import { debitAccountAction, reserveStockAction } from '#contract/order/actions.js';
+import * as money from '#services/account/adapters/account-statements.js';
+import { debitAccount } from '#services/account/adapters/debit-account.js';
+import * as stock from '#services/inventory/adapters/stock-statements.js';
+import { confirmOrder } from '#services/order/adapters/confirm-order.js';
+import { CoordinatedExecution } from '#services/order/adapters/coordinated-execution.js';
+import { PlaceOrder } from '#services/order/domain/place-order.js';
+import { PriceList } from '#services/order/domain/price-list.js';
+import type { ApplyResult } from '#transactions/participant/branch-handler.js';
+import { editPayloads, editSql, wrap, type Release } from './release.js';
+
+export const releases: readonly Release[] = [
+  // A payment fee of 2 % is debited, but no order shows it.
+  {
+    name: 'debit-adds-fee',
+    service: 'account',
+    protocol: 'saga',
+    change: () =>
+      editPayloads(debitAccountAction, (payload) => ({
+        ...payload,
+        amountMinor: Math.ceil(payload.amountMinor * 1.02),
+      })),
+  },
+  // The amount is converted from cents, although the balance is in cents.
+  {
+    name: 'debit-in-major-units',
+    service: 'account',
+    protocol: 'tcc',
+    change: () =>
+      editPayloads(debitAccountAction, (payload) => ({
+        ...payload,
+        amountMinor: Math.round(payload.amountMinor / 100),
+      })),
+  },
+  // The ledger is right, but the balance grows.
+  {
+    name: 'debit-has-wrong-sign',
+    service: 'account',
+    protocol: '2pc',
+    change: () =>
+      editSql(money.debit, 'balance_minor - total.amount_minor', 'balance_minor + total.amount_minor'),
+  },
+  // A filter for free orders is inverted: the balance is right, but the ledger has no entry.
+  {
+    name: 'debit-skips-ledger',
+    service: 'account',
+    protocol: '3pc',
+    change: () =>
+      editSql(
+        money.debit,
+        "'debit', account_id, amount_minor FROM accepted",
+        "'debit', account_id, amount_minor FROM accepted WHERE amount_minor = 0",
+      ),
+  },
+  // A variable outlives its request.
+  {
+    name: 'debit-hits-previous-customer',
+    service: 'account',
+    protocol: 'saga',
+    change: () => {
+      let previous: string | undefined;
+      editPayloads(debitAccountAction, (payload) => {
+        const accountId = previous ?? payload.accountId;
+        previous = payload.accountId;
+        return { ...payload, accountId };
+      });
+    },
+  },
+  // The money is debited, and also stays held.
+  {
+    name: 'confirm-keeps-hold',
+    service: 'account',
+    protocol: 'tcc',
+    change: () => editSql(money.confirm, ', held_minor = held_minor - total.amount_minor', ''),
+  },
+  // Customers who have enough money are refused.
+  {
+    name: 'funds-check-inverted',
+    service: 'account',
+    protocol: '2pc',
+    change: () =>
+      editSql(money.debit, 'WHEN available_minor < amount_minor', 'WHEN available_minor > amount_minor'),
+  },
+  // The size of a pack defaults to two.
+  {
+    name: 'stock-taken-twice',
+    service: 'inventory',
+    protocol: '3pc',
+    change: () =>
+      editPayloads(reserveStockAction, ({ items }) => ({
+        items: items.map((item) => ({ ...item, quantity: item.quantity * 2 })),
+      })),
+  },
+  // Orders with one item are right.
+  {
+    name: 'stock-takes-first-item-only',
+    service: 'inventory',
+    protocol: 'saga',
+    change: () => editPayloads(reserveStockAction, ({ items }) => ({ items: items.slice(0, 1) })),
+  },
+  // Items count as sold, and can be sold again.
+  {
+    name: 'stock-stays-available',
+    service: 'inventory',
+    protocol: '2pc',
+    change: () => editSql(stock.take, 'available = available - total.quantity, ', ''),
+  },
+  // Sold items count as reserved for ever, so the three counters still add up.
+  {
+    name: 'confirm-keeps-reservation',
+    service: 'inventory',
+    protocol: 'tcc',
+    change: () =>
+      editSql(
+        stock.confirm,
+        'reserved = reserved - total.quantity, sold = sold + total.quantity',
+        'sold = sold',
+      ),
+  },
+  // The compensation was copied from TCC. Only an order that is rejected after it took its stock shows this.
+  {
+    name: 'compensation-keeps-stock',
+    service: 'inventory',
+    protocol: 'saga',
+    change: () => editSql(stock.cancel, 'UNION ALL SELECT sku, quantity, 0, quantity FROM reversed', ''),
+  },
+  // The code was released without its migration.
+  {
+    name: 'stock-needs-missing-column',
+    service: 'inventory',
+    protocol: '3pc',
+    change: () =>
+      editSql(
+        stock.take,
+        'sold = sold + total.quantity',
+        'sold = sold + total.quantity, last_sold_at = now()',
+      ),
+  },
+  // Orders for one piece of each product are right.
+  {
+    name: 'total-ignores-quantity',
+    service: 'order',
+    protocol: '2pc',
+    change: () =>
+      wrap(CoordinatedExecution.prototype, 'place', (place, order, deadlineAtMs) =>
+        place(
+          { ...order, totalMinor: order.items.reduce((sum, item) => sum + item.priceMinor, 0) },
+          deadlineAtMs,
+        ),
+      ),
+  },
+  // All services agree on an order that the customer has not placed.
+  {
+    name: 'quantity-off-by-one',
+    service: 'order',
+    protocol: 'tcc',
+    change: () =>
+      wrap(PlaceOrder.prototype, 'place', (place, request, deadlineAtMs) =>
+        place(
+          { ...request, items: request.items.map((item) => ({ ...item, quantity: item.quantity + 1 })) },
+          deadlineAtMs,
+        ),
+      ),
+  },
+  // A shadow request, meant to compare two code paths, places a real order.
+  {
+    name: 'order-placed-twice',
+    service: 'order',
+    protocol: 'saga',
+    change: () =>
+      wrap(PlaceOrder.prototype, 'place', async (place, request, deadlineAtMs) => {
+        const shadow = { ...request, idempotencyKey: randomUUID() };
+        const [placed] = await Promise.all([place(request, deadlineAtMs), place(shadow, deadlineAtMs)]);
+        return placed;
+      }),
+  },
+  // Inventory rejects each order, because its prices differ from the catalogue.
+  {
+    name: 'prices-include-tax',
+    service: 'order',
+    protocol: '3pc',
+    change: () =>
+      wrap(PriceList.prototype, 'quote', async (quote, skus, deadlineAtMs) => {
+        const prices = await quote(skus, deadlineAtMs);
+        if (prices === 'unavailable') return prices;
+        return new Map([...prices].map(([sku, price]) => [sku, price && Math.round(price * 1.19)]));
+      }),
+  },
+  // The wrong statement ends the order: it is paid and has its stock, but is stored as REJECTED.
+  {
+    name: 'confirm-rejects-order',
+    service: 'order',
+    protocol: 'saga',
+    change: () => {
+      confirmOrder.apply = async (sql, branches) => {
+        await confirmOrder.cancel(
+          sql,
+          branches.map((branch) => ({ ...branch, code: 'cancelled' })),
+        );
+        return branches.map(() => ({ result: 'applied', fresh: true }));
+      };
+    },
+  },
+  // The customer gets a confirmation, and nothing is stored.
+  {
+    name: 'dry-run-left-on',
+    service: 'order',
+    protocol: '2pc',
+    change: () =>
+      wrap(CoordinatedExecution.prototype, 'place', () => Promise.resolve({ outcome: 'committed' })),
+  },
+  // Every third order is executed, and then answered with status 500.
+  {
+    name: 'receipt-fails-after-commit',
+    service: 'order',
+    protocol: 'tcc',
+    change: () => {
+      let count = 0;
+      wrap(PlaceOrder.prototype, 'place', async (place, request, deadlineAtMs) => {
+        const placed = await place(request, deadlineAtMs);
+        count += 1;
+        if (count % 3 === 0) throw new Error('The receipt has no template');
+        return placed;
+      });
+    },
+  },
+  // An order lists its items by sku.
+  {
+    name: 'items-sorted',
+    service: 'order',
+    protocol: 'saga',
+    isHarmless: true,
+    change: () =>
+      wrap(PlaceOrder.prototype, 'place', (place, request, deadlineAtMs) =>
+        place(
+          { ...request, items: request.items.toSorted((one, other) => one.sku.localeCompare(other.sku)) },
+          deadlineAtMs,
+        ),
+      ),
+  },
+  // The same assignments in another order.
+  {
+    name: 'stock-statement-reordered',
+    service: 'inventory',
+    protocol: '2pc',
+    isHarmless: true,
+    change: () =>
+      editSql(
+        stock.take,
+        'available = available - total.quantity, sold = sold + total.quantity',
+        'sold = sold + total.quantity, available = available - total.quantity',
+      ),
+  },
+  // Each branch of a batch gets a statement of its own.
+  {
+    name: 'holds-one-by-one',
+    service: 'account',
+    protocol: 'tcc',
+    isHarmless: true,
+    change: () =>
+      wrap(debitAccount, 'try', async (hold, sql, branches) => {
+        const results: ApplyResult[] = [];
+        for (const branch of branches) results.push(...(await hold(sql, [branch])));
+        return results;
+      }),
+  },
+];

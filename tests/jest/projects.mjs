@@ -51,7 +51,7 @@ export const projects = [
     name: 'checks',
     script: 'test:system',
     lane: 'background',
-    folders: ['tests/simulation', 'tests/mutations', 'tests/releases'],
+    folders: ['tests/simulation', 'tests/mutations', 'tests/releases', 'tests/bad-releases'],
   },
   { name: 'load', script: 'test:system', lane: 'last', folders: ['tests/load'] },
   // These suites run last, with no other suite in parallel. They send twelve 2PC orders for one product at once, and on

@@ -1,0 +1,69 @@
+import { Failure } from '#client/failure.js';
+import { waitFor } from '#client/wait-for.js';
+import type { CliResult } from '../e2e/shop.js';
+import { judgeRepair, judgeWatch, type RepairResult, type WatchResult } from './judge.js';
+import type { Programs } from './programs.js';
+import type { Release } from './release.js';
+import { SmallShop } from './small-shop.js';
+import { isAtRest, readTruth, type Truth } from './truth.js';
+
+/** The output of a command, the truth after it, and what that says about the command. */
+type Judged<Result> = CliResult & { readonly truth: Truth; readonly result: Result };
+
+export interface Outcome {
+  readonly release: Release;
+  readonly watch: Judged<WatchResult>;
+  readonly repair?: Judged<RepairResult>;
+}
+
+/** A large share gives the canary enough orders in a short load. */
+const canaryPercent = 50;
+/** What is still in flight after this time counts as damage. */
+const restTimeoutMs = 60_000;
+
+/** Tries one release after the other. Releases with the same protocol share a shop, whose data is reset for each. */
+export async function* tryReleases(
+  programs: Programs,
+  releases: readonly Release[],
+  { repairs = true } = {},
+): AsyncGenerator<Outcome> {
+  let shop: SmallShop | undefined;
+  try {
+    for (const release of releases.toSorted((one, other) => one.protocol.localeCompare(other.protocol))) {
+      if (shop?.protocol !== release.protocol || !(await isAtRest(shop)) || !(await shop.reset())) {
+        await shop?.remove();
+        shop = new SmallShop(programs, release.protocol);
+        await shop.start();
+      }
+      const watch = await watchAndRollBack(shop, release);
+      yield { release, watch, ...(repairs && { repair: await repair(shop, watch.truth) }) };
+    }
+  } finally {
+    await shop?.remove();
+  }
+}
+
+async function watchAndRollBack(shop: SmallShop, release: Release): Promise<Judged<WatchResult>> {
+  const canary = `services.${release.service}.canary`;
+  const values = `${canary}.program=${shop.programs.writeCanary(release)},${canary}.percent=${canaryPercent}`;
+  const output = await shop.run(['run', 'watch', '--json'], ['release', 'start', '--set', values]);
+  // A crash of `watch` also has the exit code 1, and must not count as a verdict.
+  if (JSON.parse(output.stdout || '{}').variants?.[0].trials[0].command.exitCode !== 0)
+    throw new Failure(
+      `${release.name} was not released under \`watch\`:\n${output.stderr}${output.stdout.slice(0, 500)}`,
+    );
+  await shop.require(['release', 'rollback', release.service]);
+  const truth = await truthAtRest(shop);
+  return { result: judgeWatch(output.exitCode, release.isHarmless === true, truth), truth, ...output };
+}
+
+async function repair(shop: SmallShop, before: Truth): Promise<Judged<RepairResult>> {
+  const output = await shop.run(['transaction', 'repair', '--all']);
+  const truth = await truthAtRest(shop);
+  return { result: judgeRepair(output.exitCode, before, truth), truth, ...output };
+}
+
+async function truthAtRest(shop: SmallShop): Promise<Truth> {
+  await waitFor(() => isAtRest(shop), { timeoutMs: restTimeoutMs, intervalMs: 1_000 });
+  return readTruth(shop);
+}

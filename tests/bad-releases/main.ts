@@ -14,6 +14,7 @@ import { tryReleases, type Outcome } from './try-releases.js';
 interface Options {
   readonly file?: string;
   readonly commit?: string;
+  readonly rate?: number;
   readonly repair: boolean;
   readonly results: string;
 }
@@ -35,6 +36,7 @@ export function main(args: readonly string[]): Promise<void> {
     .argument('[names...]', 'releases, services or protocols; the whole catalogue by default')
     .option('--file <module>', 'another catalogue: JavaScript in the form of tests/bad-releases/catalogue.ts')
     .option('--commit <commit>', 'test this commit instead of the working tree')
+    .option('--rate <number>', 'requests a second, for a slow machine; by default those of `watch`', Number)
     .option('--no-repair', 'judge only the verdict')
     .option('--results <folder>', 'gets the outputs and sums of each release', 'dist/.bad-releases')
     .exitOverride()
@@ -42,8 +44,9 @@ export function main(args: readonly string[]): Promise<void> {
   return runProgram(program, args);
 }
 
-async function run(names: readonly string[], { file, commit, repair, results }: Options): Promise<void> {
+async function run(names: readonly string[], { file, commit, rate, repair, results }: Options): Promise<void> {
   if (file !== undefined && !existsSync(file)) throw new Failure(`The file ${file} does not exist.`);
+  if (rate !== undefined && !(rate > 0)) throw new Failure('--rate must be a positive number.');
   mkdirSync(results, { recursive: true });
   makeOwnFolder();
   // Imported late, so that its default folder lies in the folder of this run.
@@ -54,8 +57,9 @@ async function run(names: readonly string[], { file, commit, repair, results }: 
   const programs = new Programs(checkout, file);
   try {
     const releases = choose(names, await programs.listReleases());
+    const experiment = rate === undefined ? 'watch' : programs.writeWatch(rate);
     let passed = 0;
-    for await (const outcome of tryReleases(programs, releases, { repairs: repair })) {
+    for await (const outcome of tryReleases(programs, releases, { repairs: repair, experiment })) {
       writeFileSync(join(results, `${outcome.release.name}.json`), JSON.stringify(outcome, null, 2));
       process.stdout.write(`${isRight(outcome) ? '✓' : '✗'} ${describe(outcome)}\n`);
       if (isRight(outcome)) passed += 1;

@@ -1,4 +1,4 @@
-import { copyFileSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { buildSync } from 'esbuild';
@@ -87,6 +87,14 @@ export class Programs {
         banner: { js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);" },
       });
     return this.write(name, [`import { start } from './${canaryBundle}';`, `await start('${name}');`]);
+  }
+
+  /** Returns the path of a copy of the experiment `watch` with another number of requests a second. */
+  writeWatch(rate: number): string {
+    const path = join(this.folder, 'watch.yaml');
+    const shipped = readFileSync(join(this.checkout, 'experiments/watch.yaml'), 'utf8');
+    writeFileSync(path, shipped.replace(/\brate: \d+/, `rate: ${rate}`));
+    return path;
   }
 
   remove(): void {

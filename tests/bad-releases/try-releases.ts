@@ -25,7 +25,7 @@ const restTimeoutMs = 60_000;
 export async function* tryReleases(
   programs: Programs,
   releases: readonly Release[],
-  { repairs = true } = {},
+  { repairs = true, experiment = 'watch' } = {},
 ): AsyncGenerator<Outcome> {
   let shop: SmallShop | undefined;
   try {
@@ -35,7 +35,7 @@ export async function* tryReleases(
         shop = new SmallShop(programs, release.protocol);
         await shop.start();
       }
-      const watch = await watchAndRollBack(shop, release);
+      const watch = await watchAndRollBack(shop, release, experiment);
       yield { release, watch, ...(repairs && { repair: await repair(shop, watch.truth) }) };
     }
   } finally {
@@ -43,10 +43,10 @@ export async function* tryReleases(
   }
 }
 
-async function watchAndRollBack(shop: SmallShop, release: Release): Promise<Judged<WatchResult>> {
+async function watchAndRollBack(shop: SmallShop, release: Release, experiment: string): Promise<Judged<WatchResult>> {
   const canary = `services.${release.service}.canary`;
   const values = `${canary}.program=${shop.programs.writeCanary(release)},${canary}.percent=${canaryPercent}`;
-  const output = await shop.run(['run', 'watch', '--json'], ['release', 'start', '--set', values]);
+  const output = await shop.run(['run', experiment, '--json'], ['release', 'start', '--set', values]);
   // A crash of `watch` also has the exit code 1, and must not count as a verdict.
   if (JSON.parse(output.stdout || '{}').variants?.[0].trials[0].command.exitCode !== 0)
     throw new Failure(

@@ -44,7 +44,10 @@ export function main(args: readonly string[]): Promise<void> {
   return runProgram(program, args);
 }
 
-async function run(names: readonly string[], { file, commit, rate, repair, results }: Options): Promise<void> {
+async function run(
+  names: readonly string[],
+  { file, commit, rate, repair, results }: Options,
+): Promise<void> {
   if (file !== undefined && !existsSync(file)) throw new Failure(`The file ${file} does not exist.`);
   if (rate !== undefined && !(rate > 0)) throw new Failure('--rate must be a positive number.');
   mkdirSync(results, { recursive: true });

@@ -1,5 +1,6 @@
 /** What a release has really done, from sums that share no code with the checks of the product. */
 import { hash } from 'node:crypto';
+import type { OrderRequest } from './record-requests.js';
 import type { SmallShop } from './small-shop.js';
 
 /** Maps a subject, such as `balance ACCOUNT`, to its actual value minus its correct value. Zeros are left out. */
@@ -90,7 +91,7 @@ export async function readTruth(shop: SmallShop): Promise<Truth> {
       JSON.stringify(await shop.query(database, `SELECT * FROM ${name} AS one ORDER BY one::text`)),
     );
   }
-  const values = [JSON.stringify(shop.readRequests()), ...contents];
+  const values = [JSON.stringify(withoutReusedKeys(shop.readRequests())), ...contents];
   const rows = await shop.query<{ part: string; subject: string; amount: number }>('orders', sums, values);
   const partOf = (name: string): Differences =>
     Object.fromEntries(
@@ -102,6 +103,14 @@ export async function readTruth(shop: SmallShop): Promise<Truth> {
     orders: partOf('orders'),
     checksum: hash('sha256', contents.join()),
   };
+}
+
+/** A shop is right to refuse a different request under a used key, so that request says nothing about the order. */
+function withoutReusedKeys(requests: readonly OrderRequest[]): OrderRequest[] {
+  const firstBodies = new Map(requests.toReversed().map(({ key, body }) => [key, body]));
+  return requests.filter(
+    ({ key, body, status }) => body === firstBodies.get(key) || [201, 500].includes(status),
+  );
 }
 
 /** True if no transaction is in flight. */

@@ -43,7 +43,11 @@ export async function* tryReleases(
   }
 }
 
-async function watchAndRollBack(shop: SmallShop, release: Release, experiment: string): Promise<Judged<WatchResult>> {
+async function watchAndRollBack(
+  shop: SmallShop,
+  release: Release,
+  experiment: string,
+): Promise<Judged<WatchResult>> {
   const canary = `services.${release.service}.canary`;
   const values = `${canary}.program=${shop.programs.writeCanary(release)},${canary}.percent=${canaryPercent}`;
   const output = await shop.run(['run', experiment, '--json'], ['release', 'start', '--set', values]);

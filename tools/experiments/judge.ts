@@ -13,7 +13,7 @@ import { divide, evidenceOf, evidenceOfRounds, hadTime, type Evidence } from './
 import type { Expectation, Experiment } from './file/experiment.js';
 import { definitionOf } from './figures/catalogue.js';
 import { keyOf, labelOf, type Figure } from './figures/figure.js';
-import { booksCheckText } from './verdict/command-audit.js';
+import { booksCheckText } from './trial/verdict/command-audit.js';
 
 interface Finding extends Pick<ExpectationReport, 'verdict' | 'observed'> {
   /** The explanation that is appended to `observed` if the verdict is undecided although all trials are reliable. */

@@ -11,7 +11,7 @@ import { authorizationLines } from '#load/shop-visitors.js';
 import type { Variant } from '../file/experiment.js';
 import { limits } from '../file/schema.js';
 import type { ExperimentShop } from '../shop/experiment-shop.js';
-import { CommandAudit } from '../verdict/command-audit.js';
+import { CommandAudit } from './verdict/command-audit.js';
 import type { SetUp, SetUpOptions, UserCommand } from './set-up.js';
 import { runTimeline, type TimelineResult } from './timeline.js';
 

@@ -6,7 +6,7 @@ import type { Difference } from '#contract/console/experiment.js';
 import type { Order } from '#contract/order/schemas.js';
 import type { LoadResult } from '#load/load-result.js';
 import { newPicker } from '#load/schedule/request-mix.js';
-import { listOrders } from '../trial/aftermath.js';
+import { listOrders } from '../aftermath.js';
 
 export const strong = { 'x-consistency': 'strong' } as const;
 /** The last orders of the load can end between the reading of the orders and the reading of the balance. */

@@ -1,7 +1,7 @@
 import type { CommandCheck } from '#contract/console/experiment.js';
 import { describeFailure } from '#load/request-outcome.js';
-import type { Observation, Request } from '../figures/observation.js';
-import { shed, slowResponseMs, timedOut } from '../trial/idle-estimates.js';
+import type { Observation, Request } from '../../figures/observation.js';
+import { shed, slowResponseMs, timedOut } from '../idle-estimates.js';
 import { nameOf, type Version } from './version-work.js';
 
 /** A failed request, or a failure that the shop has hidden from its customers. Times are those of the load. */

@@ -7,7 +7,7 @@ import type { LabHost } from '#hosts/lab-host.js';
 import type { LoadClock } from '#hosts/load/beside-load.js';
 import type { ContinuousLoad } from '#hosts/load/continuous-load.js';
 import type { LoadResult } from '#load/load-result.js';
-import { readViolations } from '../trial/damage.js';
+import { readViolations } from '../damage.js';
 import { auditLoad } from './books.js';
 import { isCandidate, minCalmMs, Probation, type Ruling } from './probation.js';
 import { Shelf } from './shelf.js';

@@ -18,7 +18,7 @@ import { runTimeline, type TimelineResult } from './timeline.js';
 /** The load is measured for this time before the command, so that there are orders that the command could lose. */
 const beforeCommandMs = 3_000;
 const pollMs = 500;
-const loginTimeoutMs = 5_000;
+const loginTimeoutMs = 15_000;
 const reconnectTimeoutMs = 60_000;
 
 /** The shop and the customers' sessions after the command. */
@@ -145,6 +145,23 @@ async function logInAgain(
   return sessions;
 }
 
+/**
+ * False if the shop rejects a token or the first customer's password, or has lost an account. This spares most logins,
+ * whose password hashes a busy shop may not finish in time.
+ */
+async function areSessionsValid(host: LabHost, customers: readonly CustomerSession[]): Promise<boolean> {
+  const isKnown = async (customer: CustomerSession): Promise<boolean> => {
+    const path = `/api/accounts/${await customer.accountId()}`;
+    const answer = await customer.call({ method: 'GET', path, headers: { 'x-consistency': 'strong' } });
+    return answer.kind === 'unknown' || ![400, 401, 404].includes(answer.status);
+  };
+  const known = await Promise.all(customers.map((customer) => isKnown(customer).catch(() => false)));
+  return (
+    !known.includes(false) &&
+    (await logInAgain(host, customers.slice(0, 1)).catch(() => undefined))?.length !== 0
+  );
+}
+
 export const shopIsGone: Doubt = {
   code: 'command',
   text: `The shop did not come back within ${reconnectTimeoutMs / 1_000} s after the command, so its orders could not be checked.`,
@@ -164,7 +181,11 @@ function reconnect(
   const attempt = async (): ReturnType<typeof reconnect> => {
     const host = await command.reopenHost();
     if (!host.can.has('shop')) return undefined;
-    return { shop: { ...shop, host }, customers: await logInAgain(host, formerCustomers) };
+    const isSame = host.shop.url === shop.host.shop.url && (await areSessionsValid(host, formerCustomers));
+    return {
+      shop: { ...shop, host },
+      customers: isSame ? formerCustomers : await logInAgain(host, formerCustomers),
+    };
   };
   return waitFor(() => attempt().catch(() => undefined), {
     timeoutMs: reconnectTimeoutMs,

@@ -202,9 +202,8 @@ describe('verify', () => {
     const { id } = await start(newTransfer('saga'));
     await query(damage);
     // Without its branches, nothing explains the balances either.
-    const ofBalances = damage.includes('account.branches')
-      ? [{ actual: expect.stringContaining('is off by') }]
-      : [];
+    const wrongBalance = { actual: expect.stringContaining('is off by') };
+    const ofBalances = damage.includes('account.branches') ? [wrongBalance] : [];
     expect(await brokenInvariants()).toMatchObject([
       { name: moved, actual: expect.stringContaining(id) },
       ...ofBalances,

@@ -4,7 +4,8 @@ import { VersionWork } from './version-work.js';
 
 const plan = { kinds: [{ name: 'order' }, { name: 'browse' }] };
 const error = { outcome: 'failure', status: 500, code: 'internal' };
-const timeout = { outcome: 'timeout', loss: 'timeout' };
+const overloaded = { ...error, status: 503, code: 'overloaded' };
+const timeout = { outcome: 'timeout', status: undefined, loss: 'timeout' };
 
 function instance(name, orders, { failures = 0, ...more } = {}) {
   const work = { requests: orders, orders: Math.floor(orders), failures, durationMs: 2 * orders };
@@ -18,6 +19,7 @@ function run({
   canaryAt = () => [],
   stableRate = 10,
   readMs = 5,
+  orderMs = 0,
   purchaseRate = 50,
 }) {
   const probation = new Probation({ fromMs: 0, toMs: 0 });
@@ -26,9 +28,9 @@ function run({
   const requests = [];
   for (let second = -3; ; second++) {
     const nowMs = second * 1_000;
-    const success = { kind: 0, outcome: 'success', dueMs: nowMs, doneMs: nowMs };
+    const success = { kind: 0, outcome: 'success', status: 200, dueMs: nowMs, doneMs: nowMs };
     requests.push(
-      success,
+      { ...success, dueMs: nowMs - orderMs },
       { ...success, ...failureAt(second) },
       { ...success, kind: 1, dueMs: nowMs - readMs },
     );
@@ -54,6 +56,8 @@ test.each([
   ['errors as before the command', 'undecided, undecided at 40', { failureAt: () => error }],
   ['timeouts in a fast shop', 'fails, undecided at 40', { failureAt: every(2, timeout) }],
   ['timeouts on a busy machine', 'holds, holds at 5', { failureAt: every(2, timeout), readMs: 500 }],
+  ['shed load beside slow orders', 'holds, holds at 5', { failureAt: every(2, overloaded), orderMs: 500 }],
+  ['shed load in a fast shop', 'fails, undecided at 40', { failureAt: every(2, overloaded) }],
   ['errors on a busy machine', 'fails, undecided at 40', { failureAt: every(2, error), readMs: 500 }],
   [
     'changing prices',

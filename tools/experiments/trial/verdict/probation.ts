@@ -152,9 +152,17 @@ export class Probation {
       .filter(({ outcome }) => outcome !== 'success')
       .map((request) => ({ ...request, reason: describeFailure(request) }))
       .filter(({ reason }) => !ordinaryRejection.test(reason));
-    const slowSeconds = findSlowSeconds(load);
-    const wasSlow = ({ dueMs, doneMs }: Incident): boolean =>
-      slowSeconds.some((second) => second >= dueMs / 1_000 - 2 && second <= doneMs / 1_000);
+    // A hanging instance slows orders too, so only slow reads show a busy machine. But the shop sheds its reads first.
+    const {
+      requests,
+      plan: { kinds },
+    } = load;
+    const reads = requests.filter(({ kind }) => kinds.length === 1 || kinds[kind]?.name !== 'order');
+    const [ofAll, ofReads] = [findSlowSeconds(requests), findSlowSeconds(reads)];
+    const wasSlow = ({ reason, dueMs, doneMs }: Incident): boolean =>
+      (shed.test(reason) ? ofAll : ofReads).some(
+        (second) => second >= dueMs / 1_000 - 2 && second <= doneMs / 1_000,
+      );
     const isOverload = (reason: string): boolean =>
       shed.test(reason) ||
       (timedOut.test(reason) && !(unanswered.test(reason) && versions.some(isCandidate)));
@@ -224,11 +232,9 @@ function findUnserved({ requests, plan }: Observation['load'], sinceMs: number):
   })?.name;
 }
 
-/** Returns the seconds of the load in which a successful read was slow. A load without reads uses its orders. */
-function findSlowSeconds({ requests, plan: { kinds } }: Observation['load']): number[] {
-  const isSlow = ({ kind, outcome, dueMs, doneMs }: Request): boolean =>
-    outcome === 'success' &&
-    doneMs - dueMs > slowResponseMs &&
-    (kinds.length === 1 || kinds[kind]?.name !== 'order');
+/** Returns the seconds of the load in which one of these requests got a slow response. */
+function findSlowSeconds(requests: readonly Request[]): number[] {
+  const isSlow = ({ status = 500, dueMs, doneMs }: Request): boolean =>
+    status < 500 && doneMs - dueMs > slowResponseMs;
   return [...new Set(requests.filter(isSlow).map(({ dueMs }) => Math.floor(dueMs / 1_000)))];
 }

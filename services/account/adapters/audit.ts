@@ -34,7 +34,7 @@ import {
   transferInvariants,
   transferTables,
 } from '../transfers/adapters/transfer-books.js';
-import { accountLedger } from './ledger.js';
+import { accountLedger } from '../transfers/adapters/account-ledger.js';
 
 /**
  * Amounts that transactions have debited and not refunded. It also shows a second debit of the same

@@ -2,7 +2,7 @@ import { debitAccountAction, type DebitAccount } from '#contract/order/actions.j
 import { only, type BranchHandler } from '#transactions/participant/branch-handler.js';
 import { Fence } from '#transactions/participant/fence.js';
 import { cancel, confirm, debit, hold, redo, undo } from './account-statements.js';
-import { accountLedger } from './ledger.js';
+import { accountLedger } from '../transfers/adapters/account-ledger.js';
 
 const fence = new Fence('account');
 

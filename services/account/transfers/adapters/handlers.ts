@@ -2,7 +2,7 @@ import { maxAmountMinor } from '#contract/account/schemas.js';
 import type { Sql } from '#database/postgres/sql.js';
 import { undoneCode } from '#transactions/participant/branch-message.js';
 import { defineHandler, refuse, type Step } from '#transactions/participant/define-handler.js';
-import { accountLedger } from '../../adapters/ledger.js';
+import { accountLedger } from './account-ledger.js';
 import { depositAction, withdrawAction, type Movement } from '../domain/branches.js';
 
 /** Changes the account $1 by the amount $2. */

@@ -1,5 +1,5 @@
 import { Ledger } from '#transactions/participant/ledger.js';
-import { movements } from '../transfers/adapters/transfer-books.js';
+import { movements } from './transfer-books.js';
 
 export const accountLedger = new Ledger({
   schema: 'account',

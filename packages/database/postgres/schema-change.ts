@@ -58,16 +58,39 @@ export async function changeSchema(
     settings: { idle_session_timeout: idleTimeoutMs, idle_in_transaction_session_timeout: idleTimeoutMs },
   };
   const deadlineMs = performance.now() + maxBlockedMs;
+  const blockedTables = new Set<string>();
   for (let pauseMs = backoffMs.first; ; pauseMs = Math.min(2 * pauseMs, backoffMs.max)) {
     // Each attempt has its own session. Between attempts, the advisory lock is free for the other schemas of the database.
-    const wait = await withClient(config, (client) => attempt(client, config, change, logger));
+    const wait = await withClient(config, async (client) => {
+      for (const table of blockedTables) await interruptAutovacuum(client, table);
+      return attempt(client, config, change, logger);
+    });
     if (wait === undefined) return;
+    if (wait.table !== null) blockedTables.add(wait.table);
     const blockage = `${change.name} waits for ${describe(wait)}.`;
     if (performance.now() + pauseMs > deadlineMs) throw new Error(blockage);
     // The launcher shows lines with `isBlocked` to the user.
     logger.warn({ isBlocked: true, retryInMs: pauseMs }, blockage);
     await delay(pauseMs);
   }
+}
+
+/**
+ * PostgreSQL cancels an autovacuum once it has blocked a session for `deadlock_timeout`, which is longer than
+ * `lockTimeoutMs`, and which only a superuser may change. So this waits that long for the vacuum's own kind of lock,
+ * which blocks no read and no write.
+ *
+ * @param table as PostgreSQL has quoted it
+ */
+async function interruptAutovacuum(client: pg.Client, table: string): Promise<void> {
+  const text = `
+    BEGIN;
+    SELECT set_config('lock_timeout', least(setting::bigint + 1000, ${stepTimeoutMs / 2})::text, true)
+    FROM pg_settings WHERE name = 'deadlock_timeout';
+    LOCK TABLE ONLY ${table} IN SHARE UPDATE EXCLUSIVE MODE`;
+  // If the lock has another holder, or the relation cannot be locked, the next attempt reports what still blocks it.
+  await client.query(text).catch(() => undefined);
+  await client.query('ROLLBACK');
 }
 
 interface LockWait {

@@ -26,5 +26,6 @@ describe('a text file', () => {
     expect(() => readTextFile(folder)).toThrow('it is a folder');
     expect(() => readTextFile(path.join(folder, 'missing'))).toThrow('no such file');
     expect(() => readTextFile(save('x'.repeat(2 ** 20 + 1)), 2 ** 20)).toThrow('limit of 1 MiB');
+    expect(() => readTextFile(save('x'.repeat(2 ** 16 + 1)), 2 ** 16)).toThrow('limit of 64 KiB');
   });
 });

@@ -42,7 +42,8 @@ function readAtMost(file: string, maxBytes: number): Buffer {
       chunks.push(Buffer.from(chunk.subarray(0, count)));
       total += count;
     }
-    throw new Error(`it is larger than the limit of ${maxBytes / mebibyte} MiB`);
+    const limit = maxBytes < mebibyte ? `${maxBytes / 1024} KiB` : `${maxBytes / mebibyte} MiB`;
+    throw new Error(`it is larger than the limit of ${limit}`);
   } finally {
     closeSync(descriptor);
   }

@@ -3,11 +3,14 @@ import { Failure } from '#client/failure.js';
 import type { FileProblem } from '#contract/console/experiment.js';
 import { findName } from '#input/names.js';
 import { findTypingMistake, tidyYaml } from '#input/pasted-text.js';
+import { findDeepNesting, requireShallow, tooDeep } from '#launcher/values/nesting.js';
 
 export type Path = readonly PropertyKey[];
 
 export const maxFileBytes = 64 * 1024;
 const maxAliases = 100;
+/** The check stops at this number of problems, because finding the line of each problem searches the file. */
+const maxProblems = 50;
 
 /** A file that cannot run. The message has a line for each problem, in the format of compilers. */
 export class InvalidExperiment extends Failure {
@@ -34,7 +37,10 @@ export class Source {
   ) {
     // Text from a web page has non-breaking spaces, which YAML takes for letters.
     this.tidy = tidyYaml(text.replaceAll('\u00a0', ' '));
-    this.document = parseDocument(this.tidy, { lineCounter: this.lines, prettyErrors: false, merge: true });
+    const deepOffset = findDeepNesting(this.tidy);
+    const options = { lineCounter: this.lines, prettyErrors: false, merge: true };
+    this.document = parseDocument(this.tidy.slice(0, deepOffset), options);
+    if (deepOffset !== undefined) this.addAt(deepOffset, tooDeep);
   }
 
   /** @throws InvalidExperiment if the text is not YAML */
@@ -54,7 +60,9 @@ export class Source {
     this.throwProblems();
     try {
       // The detour through JSON rejects an alias that contains itself.
-      return JSON.parse(JSON.stringify(this.document.toJS({ maxAliasCount: maxAliases }) ?? {}));
+      return requireShallow(
+        JSON.parse(JSON.stringify(this.document.toJS({ maxAliasCount: maxAliases }) ?? {})),
+      );
     } catch (error) {
       const { message } = error as Error;
       const isExpansion = /excessive|circular/i.test(message);
@@ -66,6 +74,7 @@ export class Source {
     }
   }
 
+  /** @throws InvalidExperiment once there are `maxProblems` */
   add(path: Path, message: string): void {
     this.addAt(this.offsetOf(path), message);
   }
@@ -98,6 +107,14 @@ export class Source {
     const printable = message.replace(/\p{Cc}/gu, '\ufffd');
     // Several variants can meet the same problem.
     this.problems.set(`${offset} ${message}`, { line: Math.max(1, line), column: col, message: printable });
+    if (this.problems.size < maxProblems) return;
+    const lastLine = Math.max(...[...this.problems.values()].map((problem) => problem.line));
+    this.problems.set('limit', {
+      line: lastLine,
+      column: 1,
+      message: `stopped after ${maxProblems} problems`,
+    });
+    throw this.toError();
   }
 
   /** The start of the deepest part of the path that the file has. */

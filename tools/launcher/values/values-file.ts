@@ -4,6 +4,7 @@ import { Failure } from '#client/failure.js';
 import { findTypingMistake, tidyYaml } from '#input/pasted-text.js';
 import { readTextFile } from '#input/text-file.js';
 import { isMapping, overlay, type Layer, type Mapping } from './mapping.js';
+import { findDeepNesting, requireShallow, tooDeep } from './nesting.js';
 
 /** Kubernetes cannot store a larger release either. */
 const maxFileBytes = 1024 * 1024;
@@ -19,6 +20,7 @@ export function parseValues(text: string, source: string): Layer {
     start.replaceAll('\u00a0', ' '),
   );
   const tidy = tidyYaml(spaced);
+  if (findDeepNesting(tidy) !== undefined) throw new Failure(`${source} is not valid YAML: ${tooDeep}.`);
   const documents = parseAllDocuments(tidy, {
     version: '1.1',
     uniqueKeys: false,
@@ -39,7 +41,7 @@ function contentOf(document: Document, source: string): Mapping {
     const [error] = document.errors;
     if (error !== undefined) throw error;
     // The detour through JSON copies what aliases share, and rejects an alias that contains itself.
-    content = JSON.parse(JSON.stringify(document.toJS() ?? {}));
+    content = requireShallow(JSON.parse(JSON.stringify(document.toJS() ?? {})));
   } catch (error) {
     throw new Failure(`${source} is not valid YAML: ${(error as Error).message.trimEnd()}`);
   }

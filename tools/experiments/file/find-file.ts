@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { Failure } from '#client/failure.js';
 import { findName } from '#input/names.js';
 import { readTextFile } from '#input/text-file.js';
-import { repositoryRoot } from '#launcher/repository.js';
+import { orShippedFile, repositoryRoot } from '#launcher/repository.js';
 import { unknownWord } from './fields.js';
 import { maxFileBytes, Source } from './source.js';
 
@@ -27,7 +27,7 @@ export function openExperiment(argument: string): Source {
   const isFile = existsSync(argument) && !statSync(argument).isDirectory();
   if (shipped !== undefined && !isFile) return openShipped(shipped);
   if (existsSync(argument) || /[./\\]/.test(argument))
-    return new Source(argument, readTextFile(argument, maxFileBytes));
+    return new Source(argument, readTextFile(orShippedFile(argument), maxFileBytes));
   throw new Failure(
     `There is no such file, and an ${unknownWord('experiment', argument, names)}\n\`tristate run --list\` describes all.`,
   );

@@ -1,8 +1,10 @@
 import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 
+import { orShippedFile, repositoryRoot } from '../repository.js';
 import { withCurrentNames } from './former-values.js';
-import { isMapping, overlay, valueAt, type Mapping } from './mapping.js';
+import { isMapping, leavesOf, mappingOf, overlay, valueAt, type Mapping } from './mapping.js';
 import type { SchemaNode } from './schema.js';
 import { applySet } from './set-option.js';
 import { withSchemaTypes } from './typed-values.js';
@@ -34,7 +36,9 @@ export async function readOwnValues(options: ValuesOptions, schema: SchemaNode):
   let values: Mapping = {};
   for (const file of (options.values ?? []).flatMap((one) => (existsSync(one) ? one : one.split(',')))) {
     const layer =
-      file === '-' ? parseValues(await text(process.stdin), 'standard input') : readValuesFile(file);
+      file === '-'
+        ? parseValues(await text(process.stdin), 'standard input')
+        : readValuesFile(orShippedFile(file));
     sources.push(layer.source);
     values = overlay(values, current(withSchemaTypes(layer.values, schema)));
   }
@@ -53,7 +57,22 @@ export async function readOwnValues(options: ValuesOptions, schema: SchemaNode):
   }
   if (valueAt(values, 'stage.number') !== undefined && values['services'] === undefined)
     notices.add('stage.number only labels the shop. --stage chooses the topology of a stage.');
-  return { values, sources, notices: [...notices] };
+  return { values: withLocatedPrograms(values), sources, notices: [...notices] };
+}
+
+/**
+ * Makes the paths of the user's JavaScript programs absolute, because the launcher has another working folder. A path
+ * that leads to a file of the clone or the package stays as it is.
+ */
+function withLocatedPrograms(values: Mapping): Mapping {
+  let located = values;
+  for (const [key, program] of leavesOf(values)) {
+    if (!/^services\.[^.]+\.(canary\.)?program$/.test(key) || typeof program !== 'string') continue;
+    const [own, shipped] = [resolve(program), resolve(repositoryRoot, program)];
+    if (/\.[cm]?js$/.test(program) && own !== shipped && (existsSync(own) || !existsSync(shipped)))
+      located = overlay(located, mappingOf(key, own));
+  }
+  return located;
 }
 
 function listsOf(values: Mapping): Mapping {

@@ -43,7 +43,7 @@ export function checkValues(values: Mapping, schema: SchemaNode): string[] {
   const validate = validators.get(schema) ?? new Ajv(ajvOptions).compile(schema);
   validators.set(schema, validate);
   if (validate(values)) return [];
-  const errors = validate.errors ?? [];
+  const errors = (validate.errors ?? []).filter((error) => !isAboutLocalPath(error));
   // An entry of `services` with a wrong name gets one sentence, instead of one for each key that it lacks.
   const ofNames = new Map(errors.flatMap((error) => describeServiceName(error, schema)));
   const others = errors.filter(
@@ -53,6 +53,11 @@ export function checkValues(values: Mapping, schema: SchemaNode): string[] {
       !ofNames.has(error.instancePath),
   );
   return [...ofNames.values(), ...others.map((error) => describe(error, schema))];
+}
+
+/** The chart limits the characters of a program's path. On this machine, the user's folders may have any name. */
+function isAboutLocalPath({ keyword, instancePath, data }: ErrorObject): boolean {
+  return keyword === 'pattern' && instancePath.endsWith('/program') && /^\/.*\.[cm]?js$/.test(String(data));
 }
 
 /** @returns the path of the entry with its error, or nothing if the error is not about the name of a service */

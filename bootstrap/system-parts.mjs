@@ -62,6 +62,7 @@ export const onDemandParts = [
   etcd,
   { program: 'etcdctl', apt: 'etcd-client', brew: 'etcd' },
   { program: 'pgbouncer', apt: 'pgbouncer', brew: 'pgbouncer' },
+  { program: 'prometheus', apt: 'prometheus', brew: 'prometheus' },
   { program: 'cc', apt: 'build-essential', brew: 'gcc' },
   patroni,
   ...clockParts,

@@ -446,7 +446,7 @@ monitoring:
     enabled: false
     intervalSeconds: 15
     labels: {}
-  # Alerts: errors, no primary, no coordinator, late replicas, and violated or unchecked invariants.
+  # Alerts: outages, errors, no primary, no coordinator, late replicas, and violated or unchecked invariants.
   prometheusRule:
     enabled: false
     labels: {}

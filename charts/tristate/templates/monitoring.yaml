@@ -1,4 +1,12 @@
 {{- include "tristate.prepareValues" . -}}
+{{- $fullname := include "tristate.fullname" . }}
+{{- /* The operator names each job after its Service. A prefix would also match a release with a longer name. */}}
+{{- $jobs := list }}
+{{- range include "tristate.withCanaries" (dict "root" . "components" (keys .Values.services)) | fromJsonArray }}
+{{- $canary := include "tristate.statefulSetName" (dict "root" $ "service" .) }}
+{{- $jobs = append $jobs (ternary (printf "%s-%s" $fullname .) $canary (hasKey $.Values.services .)) }}
+{{- end }}
+{{- $shop := printf "namespace=%q, job=~%q" .Release.Namespace (join "|" $jobs) }}
 {{- if .Values.monitoring.serviceMonitor.enabled }}
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -21,7 +29,6 @@ spec:
       interval: {{ .Values.monitoring.serviceMonitor.intervalSeconds }}s
 {{- end }}
 {{- if .Values.monitoring.prometheusRule.enabled }}
-{{- $shop := printf "namespace=%q, job=~\"%s-.+\"" .Release.Namespace (include "tristate.fullname" .) }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -33,14 +40,50 @@ spec:
   groups:
     - name: {{ include "tristate.fullname" . }}
       rules:
-        - alert: ShopRequestsFail
-          expr: |
-            sum by (service) (rate(http_server_request_duration_seconds_count{ {{- $shop }}, status=~"5.."}[5m]))
-              > 0.05 * sum by (service) (rate(http_server_request_duration_seconds_count{ {{- $shop -}} }[5m]))
-          for: 5m
+        {{- range $service, $values := .Values.services }}
+        {{- if gt (int $values.replicas) 0 }}
+        - alert: ShopServiceDown
+          expr: absent(up{namespace="{{ $.Release.Namespace }}", job="{{ $fullname }}-{{ $service }}"} == 1)
+          for: 1m
+          labels: { severity: critical, namespace: {{ quote $.Release.Namespace }}, job: {{ $fullname }}-{{ $service }}, service: {{ quote $service }} }
+          annotations:
+            summary: No stable instance of {{ $service }} responds.
+        {{- end }}
+        {{- end }}
+        {{- if .Values.frontDoor.enabled }}
+        - alert: ShopFrontDoorDown
+          # nginx has no metrics. This gauge comes from kube-state-metrics.
+          expr: kube_deployment_status_replicas_available{namespace="{{ .Release.Namespace }}", deployment="{{ $fullname }}-front-door"} == 0
+          for: 1m
           labels: { severity: critical }
           annotations:
-            summary: More than 5 % of the requests to {{ "{{ $labels.service }}" }} fail.
+            summary: No instance of nginx is available.
+        {{- end }}
+        - alert: ShopInstanceDown
+          expr: up{ {{- $shop -}} } == 0
+          for: 5m
+          labels: { severity: warning }
+          annotations:
+            summary: "{{ "{{ $labels.instance }} of {{ $labels.job }}" }} does not respond."
+        - alert: ShopInstanceRestarts
+          # A process cannot count the requests that its crash fails, and may be back before the next scrape.
+          expr: changes(process_start_time_seconds{ {{- $shop -}} }[15m]) >= 3
+          labels: { severity: warning }
+          annotations:
+            summary: "{{ "{{ $labels.process }}" }} keeps restarting."
+        - alert: ShopRequestsFail
+          # Under light traffic, five minutes contain too few requests, so half an hour counts too.
+          expr: |
+            {{- range $window := list "5m" "30m" }}
+            {{ if eq $window "30m" }}or {{ end }}(
+              {{ include "tristate.customerRequests" (dict "shop" $shop "window" $window "result" "failed" "status" "5..") }} >= 2
+            ) > 0.05 * {{ include "tristate.customerRequests" (dict "shop" $shop "window" $window) }}
+            {{- end }}
+            unless {{ include "tristate.customerRequests" (dict "shop" $shop "window" "5m") }} > 200
+          for: 2m
+          labels: { severity: critical }
+          annotations:
+            summary: More than 5 % of the customers' requests to {{ "{{ $labels.service }}" }} fail.
         {{- if include "tristate.isReplicated" . }}
         - alert: ShopHasNoPrimary
           # A process can use several clusters. The name of a member begins with that of its servers.
@@ -53,7 +96,10 @@ spec:
           annotations:
             summary: "{{ "{{ $labels.process }}" }} finds no server of {{ "{{ $labels.servers }}" }} that accepts writes."
         - alert: ShopReplicaLags
-          expr: max by (member) (database_replica_lag_seconds{ {{- $shop -}} }) > {{ div .Values.postgres.maxReplicaLagMs 1000 }}
+          # A promoted replica keeps its last lag.
+          expr: |
+            max by (member) (database_replica_lag_seconds{ {{- $shop -}} }) > {{ divf .Values.postgres.maxReplicaLagMs 1000 }}
+              unless on (member) database_primary{ {{- $shop -}} } == 1
           for: 5m
           labels: { severity: warning }
           annotations:
@@ -95,7 +141,20 @@ metadata:
     {{- include "tristate.labelsWith" (dict "root" . "labels" .Values.monitoring.dashboards.labels) | nindent 4 }}
 data:
   {{- range $path, $content := .Files.Glob "files/dashboards/*.json" }}
-  {{ base $path }}: |
-    {{- $content | toString | nindent 4 }}
+  {{- /* The files select the job of Compose. Shops that share a Grafana need different file names, ids and titles. */}}
+  {{- $owner := printf "%s.%s" $.Release.Namespace $fullname }}
+  {{- $text := $content | toString | replace `job=\"tristate\"` (replace `"` `\"` $shop) }}
+  {{- $text = replace `"uid": "tristate-` (printf `"uid": "tristate-%s-` (sha256sum $owner | trunc 8)) $text }}
+  {{ $owner }}.{{ base $path }}: |
+    {{- replace `"title": "Tristate` (printf `"title": "Tristate %s` $owner) $text | nindent 4 }}
   {{- end }}
+{{- end }}
+
+{{- /*
+PromQL for the number of customers' requests by service. An image of version 0.5.0 or earlier counts only statuses.
+Takes (dict "shop" MATCHERS "window" DURATION), and optionally patterns for "result" and "status".
+*/}}
+{{- define "tristate.customerRequests" -}}
+sum by (service) (increase(customer_requests_total{ {{- .shop }}, result=~"{{ .result | default ".+" }}"}[{{ .window }}])
+{{- "" }} or on (job, instance) increase(http_server_request_duration_seconds_count{ {{- .shop }}, route=~"/api/.*", status=~"{{ .status | default ".+" }}"}[{{ .window }}]))
 {{- end }}

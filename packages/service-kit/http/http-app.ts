@@ -16,6 +16,7 @@ import type { ContextDatabases } from '#database/contexts/context-databases.js';
 import { admitRequests } from './admission-hooks.js';
 import { workTally } from '../traffic/work-tally.js';
 import { countRequests, countWork } from './count-requests.js';
+import { countCustomerResults } from './customer-results.js';
 import { requireDeclaredRoutes } from './declared-routes.js';
 import { disturbRequest, isWorkForCustomers } from './disturb-request.js';
 import type { Gate } from './gate.js';
@@ -68,6 +69,7 @@ export async function createHttpApp(
   requireDeclaredRoutes(fastify, config);
   gate.guard(fastify);
   countRequests(fastify, metrics.traffic);
+  countCustomerResults(fastify, metrics);
   observeRequests(fastify, config, metrics, problems, (request, reply) =>
     beginRequestReads(request, reply, sessions, problems),
   );

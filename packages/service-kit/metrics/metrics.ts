@@ -23,6 +23,11 @@ export class Metrics {
     'route',
     'status',
   ]);
+  readonly customerRequests = this.counter(
+    'customer_requests_total',
+    'Requests to /api, by whether the shop has served or failed them',
+    ['result'],
+  );
   readonly grpcServer = this.histogram('grpc_server_call_duration_seconds', 'gRPC calls answered', [
     'method',
     'code',

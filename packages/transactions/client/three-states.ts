@@ -1,10 +1,11 @@
 import { createParamDecorator, type ExecutionContext } from '@nestjs/common';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { protocolNames, type ProtocolName } from '#contract/choices.js';
-import { isErrorCode } from '#contract/errors/codes.js';
+import { isErrorCode, type ErrorCode } from '#contract/errors/codes.js';
 import { Problem } from '#contract/errors/problem.js';
 import { idempotencyKeySchema } from '#contract/idempotency-key.js';
 import { findName } from '#input/names.js';
+import { failedReplies } from '#service-kit/http/customer-results.js';
 
 /** The HTTP side of a request that begins a transaction. */
 
@@ -33,6 +34,18 @@ export function parseProtocol(asked: string | undefined, fallback: ProtocolName)
   throw new Problem('unknown-protocol', `protocol: ${message}`, { errors: [{ field: 'protocol', message }] });
 }
 
+/** Rejections that the shop causes, rather than the customer's request, balance or the stock. */
+const faultCodes: ReadonlySet<string | undefined> = new Set<ErrorCode>([
+  'participant-unavailable',
+  'unknown-participant',
+  'unknown-action',
+  'invalid-payload',
+  'prepared-transactions-off',
+  'coordinator-restarted',
+  'aborted-alone',
+  'cancelled',
+]);
+
 interface View {
   readonly status: 'PENDING' | 'CONFIRMED' | 'REJECTED';
   readonly code?: string | undefined;
@@ -44,6 +57,7 @@ interface View {
  * @param member name under which the problem contains the view
  */
 export function threeStates(member: string, view: View, reply: FastifyReply): object {
+  if (view.status === 'PENDING' || faultCodes.has(view.code)) failedReplies.add(reply);
   switch (view.status) {
     case 'CONFIRMED':
       void reply.status(201);

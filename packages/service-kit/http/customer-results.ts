@@ -1,0 +1,28 @@
+import type { FastifyInstance, FastifyReply } from 'fastify';
+import type { Metrics } from '../metrics/metrics.js';
+
+/** Replies whose status hides a failure: a transaction has missed its deadline, or a fault has aborted it. */
+export const failedReplies = new WeakSet<FastifyReply>();
+
+/** A connection that closes earlier was cancelled by the customer. The timeouts of nginx are longer. */
+const minTimeoutMs = 1_000;
+
+/** Counts each request of a customer as served or failed, for the alert `ShopRequestsFail`. */
+export function countCustomerResults(fastify: FastifyInstance, { customerRequests }: Metrics): void {
+  // Prometheus sees no increase in the first value of a series, and would miss the first failures.
+  for (const result of ['served', 'failed']) customerRequests.inc({ result }, 0);
+  fastify.addHook('onRequest', ({ url }, reply, next) => {
+    if (!url.startsWith('/api/')) return next();
+    const beganAtMs = performance.now();
+    reply.raw.once('close', () => {
+      const isAnswered = reply.raw.writableFinished;
+      if (isAnswered || performance.now() - beganAtMs >= minTimeoutMs)
+        customerRequests.inc({ result: isAnswered && !isFailure(reply) ? 'served' : 'failed' });
+    });
+    next();
+  });
+}
+
+function isFailure(reply: FastifyReply): boolean {
+  return reply.statusCode >= 500 || reply.statusCode === 429 || failedReplies.has(reply);
+}

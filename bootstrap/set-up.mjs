@@ -84,7 +84,8 @@ function installedMatches(lock) {
 
 function findTypesWork() {
   const generator = JSON.parse(readFileSync(join(root, 'node_modules/ts-proto/package.json'), 'utf8'));
-  const wanted = hashFiles([...listFiles('proto', '.proto'), ...TYPES_TEMPLATES, VALUES], generator.version);
+  const inputs = [...listFiles('proto', '.proto'), ...TYPES_TEMPLATES, VALUES, 'bootstrap/descriptors.mjs'];
+  const wanted = hashFiles(inputs, generator.version);
   if (readStamp(TYPES_STAMP) === wanted) return undefined;
   return async () => {
     // What is removed from proto/ goes from generated/ too; the rest is overwritten in place, for tsc --watch.
@@ -97,6 +98,7 @@ function findTypesWork() {
     for (const template of TYPES_TEMPLATES)
       await runCommand(findBuf(), ['generate', '--template', template], { cwd: root });
     (await import('./declarations.mjs')).writeDeclarations(VALUES, DECLARATIONS);
+    (await import('./descriptors.mjs')).writeDescriptors(findBuf(), 'generated/descriptors.ts');
     writeFileSync(join(root, TYPES_STAMP), wanted);
   };
 }

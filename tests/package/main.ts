@@ -12,6 +12,7 @@ import { Steps } from '../containers/steps.js';
 import { runProgram } from '../run-program.js';
 import { takeOwnPorts } from '../run/own-ports.js';
 import { ways, type Installation, type Way } from './installations.js';
+import { reflect } from '../e2e/reflection.js';
 import { NewUser } from './new-user.js';
 
 /** `npm run test:package`: what a user does after `npm install`, with a package that nobody may write to. */
@@ -88,6 +89,12 @@ async function checkShop(steps: Steps, user: NewUser, { program }: Installation)
   await steps.run('the API is documented', async () => {
     for (const page of ['docs', 'openapi.json'])
       assert.equal((await fetch(`${shop.url}/api/${page}`)).status, 200);
+  });
+  await steps.run('a service lists its gRPC services', async () => {
+    const { grpcPort } = JSON.parse(tristate('status --json')).processes.find(
+      ({ name }) => name === 'order-1',
+    );
+    assert.match(await reflect(grpcPort, 'list'), /tristate\.participant/);
   });
   await steps.run('a visitor orders through the console', () => orderThroughConsole(shop));
   await steps.run('an operator starts a load test through the console', () =>

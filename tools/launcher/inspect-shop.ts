@@ -17,6 +17,8 @@ interface ProcessStatus {
   readonly kind: string;
   readonly pid: number;
   readonly port: number | null;
+  /** Only of a process that serves gRPC. */
+  readonly grpcPort?: number;
   readonly state: 'ready' | 'unready' | 'dead';
   readonly memoryBytes: number;
   /** Of a coordinator with its term, a database failover, a member of the store, or a PostgreSQL server. */
@@ -57,7 +59,12 @@ export async function inspectShop(state: StateFolder, record: RunRecord): Promis
         hasShiftableClock(running) &&
         (running.kind === 'service' || status.state === 'ready');
       const clockOffsetMs = hasClock ? await measureOffsetMs(state, running) : undefined;
-      return { ...status, ...(clockOffsetMs !== undefined && { clockOffsetMs }) };
+      const grpcPort = running.kind === 'store' ? running.port : running.grpcPort;
+      return {
+        ...status,
+        ...(grpcPort !== undefined && { grpcPort }),
+        ...(clockOffsetMs !== undefined && { clockOffsetMs }),
+      };
     }),
   );
   // No order can be completed while no coordinator is active.

@@ -9,6 +9,7 @@ export interface ProcessPlan {
   readonly name: string;
   readonly kind: ProcessKind;
   readonly port: number;
+  readonly grpcPort?: number | undefined;
   readonly command: string;
   readonly args: readonly string[];
   readonly environment: Readonly<Record<string, string>>;

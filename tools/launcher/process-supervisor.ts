@@ -299,7 +299,14 @@ export class ProcessSupervisor {
     entry.running =
       child.pid === undefined || startTime === undefined
         ? undefined
-        : { name: entry.plan.name, kind: plan.kind, port: plan.port, pid: child.pid, startTime };
+        : {
+            name: entry.plan.name,
+            kind: plan.kind,
+            port: plan.port,
+            grpcPort: plan.grpcPort,
+            pid: child.pid,
+            startTime,
+          };
     entry.ended = new Promise((resolve) => {
       child.once('error', () => resolve());
       child.once('exit', () => resolve());

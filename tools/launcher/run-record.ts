@@ -13,6 +13,8 @@ export interface RunningProcess extends ProcessId {
   readonly name: string;
   readonly kind: ProcessKind;
   readonly port: number;
+  /** Only of a service with a gRPC server. */
+  readonly grpcPort?: number | undefined;
   /** Address on which it listens. Absent: 127.0.0.1. */
   readonly host?: string;
 }

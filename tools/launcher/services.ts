@@ -56,6 +56,7 @@ export function planService(service: PlannedService, context: ServicesContext): 
     name: service.name,
     kind: 'service',
     port: service.httpPort,
+    grpcPort: context.values.transport === 'grpc' ? service.callPort : undefined,
     command: process.execPath,
     args: [
       `--max-old-space-size=${node.maxOldSpaceMb}`,

@@ -24,14 +24,16 @@ import type { Logger } from '../logging/logger.js';
 import type { SpanOutcome } from '../logging/span.js';
 import { startTimer, type Metrics } from '../metrics/metrics.js';
 import { HealthService } from './health-service.js';
+import { addReflection, reflectionPaths } from './reflection.js';
 import { callerKey, consistencyKey, correlationIdKey, sessionKey } from './scope-metadata.js';
 
 /**
- * The gRPC server of a process: its services, the standard health service, and the permissions of callers.
+ * The gRPC server of a process: its services, the standard health and reflection services, and the permissions of callers.
  */
 export class GrpcServer implements ServiceServer {
   private readonly server: Server;
   private readonly endpoints: Drainable[] = [];
+  private readonly definitions: ServiceDefinition[] = [];
   private readonly health = new HealthService();
 
   /**
@@ -49,7 +51,8 @@ export class GrpcServer implements ServiceServer {
       interceptors: [requestScope(metrics, sessions), onlyCallers(callers, metrics, logger)],
       'grpc.max_receive_message_length': 1024 * 1024,
     });
-    this.server.addService(HealthDefinition, this.health.implementation);
+    this.add(HealthDefinition, this.health.implementation);
+    addReflection(this.server, this.definitions);
   }
 
   /** @param endpoint ends the service's streams before the server closes */
@@ -59,6 +62,7 @@ export class GrpcServer implements ServiceServer {
     endpoint?: Drainable,
   ): void {
     this.server.addService(definition, implementation);
+    this.definitions.push(definition);
     if (endpoint !== undefined) this.endpoints.push(endpoint);
   }
 
@@ -165,7 +169,8 @@ function onlyCallers(callers: Callers, metrics: Metrics, logger: Logger): Server
         next(
           new ServerListenerBuilder()
             .withOnReceiveMetadata((metadata: Metadata, nextMetadata) => {
-              if (path.startsWith(healthPrefix)) return nextMetadata(metadata);
+              if (path.startsWith(healthPrefix) || reflectionPaths.includes(path))
+                return nextMetadata(metadata);
               const [authorization] = metadata.get('authorization');
               const key = bearerToken(authorization?.toString());
               const caller = key === undefined ? undefined : callers.identify(key);

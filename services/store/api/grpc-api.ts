@@ -30,6 +30,7 @@ import {
   type WatchRequest,
   type WatchResponse,
 } from '#generated/store/rpc.js';
+import { addReflection } from '#service-kit/grpc/reflection.js';
 import { Refusal } from '../domain/refusals.js';
 import type { StoreApi } from './store-api.js';
 import { WatchStream } from './watch-stream.js';
@@ -89,6 +90,14 @@ export class GrpcApi {
     server.addService(AuthService, {
       authenticate: ({ request }, callback) => answer(callback, () => this.api.access.authenticate(request)),
     } satisfies AuthServer);
+    addReflection(server, [
+      KVService,
+      LeaseService,
+      ClusterService,
+      MaintenanceService,
+      WatchService,
+      AuthService,
+    ]);
   }
 
   /** Clients keep these streams open, which would delay the stop of this member. */

@@ -86,7 +86,7 @@ function table(shop: ShopStatus, record: RunRecord): string {
   const { processes, totalMemoryBytes, machines } = shop;
   const { stage, url, phase, launcher } = record;
   const rows = processes.map(
-    ({ name, kind, pid, port, state, memoryBytes, role, clockOffsetMs = 0, ...release }) => [
+    ({ name, kind, pid, port, grpcPort, state, memoryBytes, role, clockOffsetMs = 0, ...release }) => [
       name,
       kind,
       String(pid),
@@ -94,7 +94,13 @@ function table(shop: ShopStatus, record: RunRecord): string {
       state,
       megabytes(memoryBytes),
       describeVersion(release),
-      [role ?? [], clockOffsetMs === 0 ? [] : `clock ${formatOffset(clockOffsetMs)}`].flat().join(', '),
+      [
+        grpcPort === undefined ? [] : `gRPC port ${grpcPort}`,
+        role ?? [],
+        clockOffsetMs === 0 ? [] : `clock ${formatOffset(clockOffsetMs)}`,
+      ]
+        .flat()
+        .join(', '),
     ],
   );
   const lines = [

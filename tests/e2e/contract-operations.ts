@@ -89,6 +89,7 @@ export function describeOperations(shop: () => Shop): void {
     if (moved !== null) page = await guest().get(new URL(moved, `${shop().url}/api/docs`).pathname);
     expect(page.status).toBe(200);
     expect(page.headers.get('content-type')).toMatch(/^text\/html/);
+    expect((await guest().get('/api/docs/')).text).toBe(page.text);
     const base = new URL(moved ?? '/api/docs', `${shop().url}/api/docs`);
     const parts = [...page.text.matchAll(/(?:src|href)="([^"]+)"/g)].map(
       ([, part = '']) => new URL(part, base),

@@ -68,7 +68,11 @@ export const databasePaths: PathItems = {
         },
       ],
       answers: {
-        200: { description: 'Lines of KEY=VALUE: epoch, primary, phase, mode, clone-order, create' },
+        200: {
+          description: 'Lines of KEY=VALUE: epoch, primary, phase, mode, clone-order, create',
+          schema: z.string(),
+          mediaType: 'text/plain',
+        },
       },
       problems: [...admin, 'validation-failed', 'unknown-member'],
     },

@@ -57,7 +57,10 @@ const listedMemberSchema = memberSchema.extend({
 });
 
 /** Response of `GET /control/members`. */
-export const listedMembersSchema = viewSchema.extend({ members: z.array(listedMemberSchema) });
+export const listedMembersSchema = viewSchema.extend({
+  balancing: viewSchema.shape.balancing.extend({ eject: z.boolean().optional() }),
+  members: z.array(listedMemberSchema),
+});
 
 export type ListedMembers = z.infer<typeof listedMembersSchema>;
 export type ListedMember = z.infer<typeof listedMemberSchema>;

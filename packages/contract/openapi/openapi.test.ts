@@ -23,6 +23,7 @@ describe('an operation in the OpenAPI document', () => {
         problems: ['insufficient-funds', 'out-of-stock', 'unknown-sku'],
       },
     },
+    '/api/things': { get: { summary: 'Lists', answers: {}, problems: [] } },
     '/control/things': { get: { summary: 'Lists', admin: true, answers: {}, problems: [] } },
   }) as Document;
   const operation = document.paths['/api/things/{id}']?.['post'];
@@ -30,6 +31,7 @@ describe('an operation in the OpenAPI document', () => {
   it('names the required authentication', () => {
     expect(operation?.['security']).toEqual([{ user: [] }]);
     expect(document.paths['/control/things']?.['get']?.['security']).toEqual([{ admin: [] }]);
+    expect(document.paths['/api/things']?.['get']?.['security']).toEqual([]);
   });
 
   it('requires path parameters, and other parameters only on request', () => {
@@ -54,7 +56,7 @@ describe('an operation in the OpenAPI document', () => {
 
   it('lists each status of its problems once, with all its codes', () => {
     const responses = operation?.['responses'] as Record<string, { description: string }>;
-    expect(Object.keys(responses)).toEqual(['201', '204', '409', '422']);
+    expect(Object.keys(responses)).toEqual(['201', '204', '409', '422', 'default']);
     expect(responses['409']?.description).toMatch(/`insufficient-funds`.*`out-of-stock`/);
   });
 });

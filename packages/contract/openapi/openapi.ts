@@ -21,6 +21,8 @@ export interface Operation {
 interface AnswerDescription {
   readonly description: string;
   readonly schema?: z.ZodType;
+  /** Default: `application/json`. */
+  readonly mediaType?: string;
   /** Descriptions of headers, by name. */
   readonly headers?: Readonly<Record<string, string>>;
 }
@@ -92,8 +94,7 @@ function describe(operation: Operation, components: SchemaComponents): object {
   return {
     summary,
     ...(description === undefined ? {} : { description }),
-    ...(operation.user === true ? { security: [{ user: [] }] } : {}),
-    ...(operation.admin === true ? { security: [{ admin: [] }] } : {}),
+    security: operation.admin ? [{ admin: [] }] : operation.user ? [{ user: [] }] : [],
     parameters: parameters.map(({ required, schema, ...rest }) => ({
       ...rest,
       required: rest.in === 'path' || required === true,
@@ -113,16 +114,18 @@ function describe(operation: Operation, components: SchemaComponents): object {
 
 function describeAnswers(answers: Operation['answers'], components: SchemaComponents): object {
   return Object.fromEntries(
-    Object.entries(answers).map(([status, { description, schema, headers }]) => [
-      status,
-      {
-        description,
-        ...(headers === undefined ? {} : { headers: describeHeaders(headers) }),
-        ...(schema === undefined
-          ? {}
-          : { content: { 'application/json': { schema: components.convert(schema, 'output') } } }),
-      },
-    ]),
+    Object.entries(answers).map(
+      ([status, { description, schema, mediaType = 'application/json', headers }]) => [
+        status,
+        {
+          description,
+          ...(headers === undefined ? {} : { headers: describeHeaders(headers) }),
+          ...(schema === undefined
+            ? {}
+            : { content: { [mediaType]: { schema: components.convert(schema, 'output') } } }),
+        },
+      ],
+    ),
   );
 }
 
@@ -142,13 +145,15 @@ function describeProblems(
     const { http } = errorCodes[code];
     byStatus.set(http, [...(byStatus.get(http) ?? []), code]);
   }
-  return Object.fromEntries(
+  const content = { 'application/problem+json': { schema: components.convert(problemBody, 'output') } };
+  const listed = Object.fromEntries(
     [...byStatus].map(([status, codes]) => [
       status,
       {
         description: codes.map((code) => `\`${code}\`: ${errorCodes[code].title}`).join('; '),
-        content: { 'application/problem+json': { schema: components.convert(problemBody, 'output') } },
+        content,
       },
     ]),
   );
+  return { ...listed, default: { description: 'Any other problem, such as 413, 500, 502 or 504', content } };
 }

@@ -47,6 +47,7 @@ class DocsController {
 
   @Get('docs/:file')
   async asset(@Param('file') file: string, @Res() reply: FastifyReply): Promise<void> {
+    if (file === '') return this.show(reply);
     if (file === 'start.js') {
       await reply.header('Content-Type', 'text/javascript; charset=utf-8').send(start);
       return;

@@ -3,6 +3,7 @@ import { fastify, type FastifyInstance } from 'fastify';
 import { createLogger } from '../logging/logger.js';
 import { acceptJsonBodies, bodyLimitBytes } from './json-body.js';
 import { ProblemFilter, sendProblem } from './problem-filter.js';
+import { validationPipe } from './validation.js';
 
 describe('the body of a request', () => {
   let app: FastifyInstance;
@@ -14,8 +15,8 @@ describe('the body of a request', () => {
     app = fastify({ bodyLimit: bodyLimitBytes, forceCloseConnections: true });
     acceptJsonBodies(app);
     app.setErrorHandler((error, _request, reply) => sendProblem(reply, problems.toProblem(error)));
-    app.post('/', (request) => ({ body: request.body }));
-    app.post('/read', () => ({ read: true }));
+    app.post('/', async ({ body }) => ({ body: await validationPipe().transform(body, { type: 'body' }) }));
+    app.all('/read', () => ({ read: true }));
     url = await app.listen({ host: '127.0.0.1', port: 0 });
   });
   afterAll(() => app.close());
@@ -57,6 +58,21 @@ describe('the body of a request', () => {
     ['hides the key in an escape', '{"\\u005f_proto__":{"admin":true}}'],
   ])('is rejected if it %s', async (_, body) => {
     expect(await post(body)).toEqual([400, expect.objectContaining({ code: 'invalid-json', status: 400 })]);
+  });
+
+  it.each([
+    ['application/json', 400],
+    ['application/x-www-form-urlencoded', 415],
+    ['text/plain', 415],
+  ])('may be empty as %s, unless the route reads it', async (type, status) => {
+    for (const method of ['POST', 'PUT', 'DELETE'])
+      expect((await fetch(`${url}/read`, { method, headers: { 'content-type': type } })).status).toBe(200);
+    expect((await post('', type))[0]).toBe(status);
+    expect((await post('text', type, '/read'))[0]).toBe(status);
+  });
+
+  it('does not hide an unknown route behind its type', async () => {
+    expect((await post('text', 'text/plain', '/unknown'))[0]).toBe(404);
   });
 
   it('may have any depth within the size limit', async () => {

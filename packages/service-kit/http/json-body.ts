@@ -6,9 +6,20 @@ export const bodyLimitBytes = 64 * 1024;
 
 const utf8 = new TextDecoder('utf-8', { fatal: true });
 
-/** Accepts only bodies in JSON and UTF-8. Others are rejected before validation. */
+/**
+ * Accepts only bodies in JSON and UTF-8. Others are rejected before validation.
+ *
+ * Many clients send a content type even without a body. So an empty body is not rejected here: its `Problem` takes the
+ * place of the body, and the validation throws that problem if the route reads a body.
+ */
 export function acceptJsonBodies(fastify: FastifyInstance): void {
   fastify.removeAllContentTypeParsers();
+  fastify.addContentTypeParser('*', ({ headers, is404 }, _stream, done) => {
+    const hasBody = headers['transfer-encoding'] !== undefined || Number(headers['content-length']) > 0;
+    const problem = new Problem('unsupported-media-type');
+    if (hasBody && !is404) done(problem);
+    else done(null, problem);
+  });
   fastify.addContentTypeParser('application/json', { parseAs: 'buffer' }, (_request, body, done) => {
     try {
       done(null, parse(body as Buffer));
@@ -19,7 +30,7 @@ export function acceptJsonBodies(fastify: FastifyInstance): void {
 }
 
 function parse(body: Buffer): unknown {
-  if (body.length === 0) throw new Error('The body is empty');
+  if (body.length === 0) return new Problem('invalid-json', 'The body is empty');
   let text: string;
   try {
     text = utf8.decode(body);

@@ -1,4 +1,4 @@
-import { StandardSchemaValidationPipe } from '@nestjs/common';
+import { StandardSchemaValidationPipe, type ArgumentMetadata } from '@nestjs/common';
 import type { z } from 'zod';
 import { fieldErrorsOf, type Issue } from '#contract/errors/field-errors.js';
 import { Problem } from '#contract/errors/problem.js';
@@ -12,12 +12,18 @@ export function validationPipe(): StandardSchemaValidationPipe {
 
 /** Validates input in the same way as the validation pipe, for user-added services that check it inside the handler. */
 export function validate<Value>(schema: z.ZodType<Value>, input: unknown): Value {
+  if (input instanceof Problem) throw input;
   const parsed = schema.safeParse(input);
   if (!parsed.success) throw validationProblem(parsed.error.issues);
   return parsed.data;
 }
 
 class SchemaPipe extends StandardSchemaValidationPipe {
+  override transform<Value>(value: Value, metadata: ArgumentMetadata): Promise<Value> {
+    // `acceptJsonBodies` puts a problem in the place of an empty body.
+    return value instanceof Problem ? Promise.reject(value) : super.transform(value, metadata);
+  }
+
   /**
    * Leaves the input unchanged. Nest would silently delete the fields `constructor` and `prototype`, so a strict schema
    * could not report them as unknown. The JSON parser has already rejected bodies that could change a prototype.

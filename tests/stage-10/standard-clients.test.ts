@@ -1,0 +1,29 @@
+import { expect, it } from '@jest/globals';
+import { ParticipantService } from '#generated/tristate/participant/v1/participant.js';
+import { callWithoutKey, reflect } from '../e2e/reflection.js';
+import { tristate, useShop } from '../e2e/shop.js';
+import { callEveryOperation, DocumentClient } from './document-client.js';
+
+const shop = useShop(10);
+
+it('the shop describes its gRPC services without a key, at the ports in `status`, and still refuses their calls', async () => {
+  const { stdout } = await tristate(['status', '--state', shop().stateFolder]);
+  const portOf = (name) => new RegExp(`^${name} .*gRPC port (\\d+)`, 'm').exec(stdout)[1];
+  const { path } = ParticipantService.exchange;
+  const service = path.split('/')[1];
+  for (const version of ['v1', 'v1alpha']) {
+    const listed = await reflect(portOf('account-1'), 'list', '', version);
+    expect(listed).toContain(service);
+    expect(listed).not.toMatch(/coordinator|etcd/);
+  }
+  expect(await reflect(portOf('account-1'), 'describe', service)).toContain('BranchRequest');
+  expect(await reflect(portOf('store-1'), 'list')).toContain('etcdserverpb.KV');
+  await expect(callWithoutKey(portOf('account-1'), path)).rejects.toThrow('UNAUTHENTICATED');
+});
+
+it('the shop serves every operation of openapi.json, and each response fits its schema', async () => {
+  const api = new DocumentClient(shop(), await (await fetch(`${shop().url}/api/openapi.json`)).json());
+  await callEveryOperation(api);
+  expect(api.mismatches).toEqual([]);
+  expect([...api.withoutSuccess]).toEqual([]);
+});

@@ -1,4 +1,14 @@
-import { isAlias, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, type Document } from 'yaml';
+import {
+  isAlias,
+  isMap,
+  isNode,
+  isScalar,
+  isSeq,
+  LineCounter,
+  parseDocument,
+  visit,
+  type Document,
+} from 'yaml';
 import { Failure } from '#client/failure.js';
 import type { FileProblem } from '#contract/console/experiment.js';
 import { findName } from '#input/names.js';
@@ -38,7 +48,8 @@ export class Source {
     // Text from a web page has non-breaking spaces, which YAML takes for letters.
     this.tidy = tidyYaml(text.replaceAll('\u00a0', ' '));
     const deepOffset = findDeepNesting(this.tidy);
-    const options = { lineCounter: this.lines, prettyErrors: false, merge: true };
+    // The library's search for repeated keys compares each key with all others.
+    const options = { uniqueKeys: false, lineCounter: this.lines, prettyErrors: false, merge: true };
     this.document = parseDocument(this.tidy.slice(0, deepOffset), options);
     if (deepOffset !== undefined) this.addAt(deepOffset, tooDeep);
   }
@@ -57,6 +68,7 @@ export class Source {
       const hint = isSentence ? '. Put a text in quotes if it begins with { or contains a colon' : '';
       this.addAt(pos[0], `not valid YAML: ${text}${hint}`);
     }
+    this.findRepeatedKeys();
     this.throwProblems();
     try {
       // The detour through JSON rejects an alias that contains itself.
@@ -93,6 +105,18 @@ export class Source {
   /** @throws InvalidExperiment if any problem was added */
   throwProblems(): void {
     if (this.problems.size > 0) throw this.toError();
+  }
+
+  private findRepeatedKeys(): void {
+    visit(this.document, {
+      Map: (_, { items }) => {
+        const seen = new Set<unknown>();
+        for (const key of items.map((item) => item.key).filter(isScalar)) {
+          if (seen.has(key.value)) this.addAt(startOf(key) ?? 0, 'not valid YAML: Map keys must be unique');
+          seen.add(key.value);
+        }
+      },
+    });
   }
 
   private toError(): InvalidExperiment {

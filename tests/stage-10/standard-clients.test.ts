@@ -1,5 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { ParticipantService } from '#generated/tristate/participant/v1/participant.js';
+import { reflectionPaths } from '#service-kit/grpc/reflection.js';
 import { callWithoutKey, reflect } from '../e2e/reflection.js';
 import { tristate, useShop } from '../e2e/shop.js';
 import { callEveryOperation, DocumentClient } from './document-client.js';
@@ -16,6 +17,9 @@ it('the shop describes its gRPC services without a key, at the ports in `status`
     expect(listed).toContain(service);
     expect(listed).not.toMatch(/coordinator|etcd/);
   }
+  await expect(callWithoutKey(portOf('account-1'), reflectionPaths[0], Buffer.of(255))).rejects.toThrow(
+    'no ServerReflectionRequest',
+  );
   expect(await reflect(portOf('account-1'), 'describe', service)).toContain('BranchRequest');
   expect(await reflect(portOf('store-1'), 'list')).toContain('etcdserverpb.KV');
   await expect(callWithoutKey(portOf('account-1'), path)).rejects.toThrow('UNAUTHENTICATED');

@@ -1,48 +1,69 @@
+import { once } from 'node:events';
 import { createRequire } from 'node:module';
-import type { handleBidiStreamingCall, MethodDefinition, Server, ServiceDefinition } from '@grpc/grpc-js';
-import type * as Library from '@grpc/reflection';
-import { descriptors } from '#generated/descriptors.js';
+import { Worker } from 'node:worker_threads';
+import { status, type Server, type ServerDuplexStream, type ServiceDefinition } from '@grpc/grpc-js';
 
+/** Both versions have the same messages. */
 export const reflectionPaths = ['v1', 'v1alpha'].map(
   (version) => `/grpc.reflection.${version}.ServerReflection/ServerReflectionInfo`,
 );
 
-type Handler = handleBidiStreamingCall<unknown, unknown>;
-type Method = MethodDefinition<unknown, unknown> & { readonly handle: Handler };
+/** After this time without a request, the thread ends and returns its memory. */
+const maxIdleMs = 30_000;
 
-/**
- * Lets clients such as grpcurl list and describe `services`. Only the first such call loads the library and reads
- * `services`, so a process pays for reflection neither at its start nor in memory.
- */
+/** Lets clients such as grpcurl list and describe `services`. The list may grow until the server listens. */
 export function addReflection(server: Server, services: readonly ServiceDefinition[]): void {
-  let methods: Record<string, Method> | undefined;
-  for (const path of reflectionPaths) {
-    const method = (): Method => (methods ??= loadMethods(services))[path] as Method;
-    const handle: Handler = (stream) => {
-      method().handle(stream);
-      // The library would buffer responses without limit for a client that does not read them.
-      stream.on('data', () => stream.writableNeedDrain && stream.pause()).on('drain', () => stream.resume());
-    };
-    const serialize = (response: unknown): Buffer => method().responseSerialize(response);
-    server.register(path, handle, serialize, (bytes) => method().requestDeserialize(bytes), 'bidi');
-  }
+  const thread = new ReflectionThread(services);
+  const answer = async (stream: ServerDuplexStream<Buffer, Buffer>): Promise<void> => {
+    try {
+      for await (const request of stream.iterator({ destroyOnReturn: false }))
+        if (!stream.write(await thread.ask(request as Buffer))) await once(stream, 'drain');
+      stream.end();
+    } catch (error) {
+      stream.emit('error', { code: status.INTERNAL, details: String(error) });
+    }
+  };
+  const unchanged = (bytes: Buffer): Buffer => bytes;
+  for (const path of reflectionPaths) server.register(path, answer, unchanged, unchanged, 'bidi');
 }
 
-/** Returns the library's methods by their paths. */
-function loadMethods(services: readonly ServiceDefinition[]): Record<string, Method> {
-  // The library reads .proto files beside its code, so it must stay out of the bundle.
-  const { ReflectionService } = createRequire(import.meta.url)('@grpc/reflection') as typeof Library;
-  const fileDescriptorProtos = descriptors.map((file) => Buffer.from(file, 'base64'));
-  const names = services.map((service) => Object.values(service)[0]?.path.split('/')[1] ?? '');
-  const methods: Record<string, Method> = {};
-  new ReflectionService(
-    { all: { format: 'Protocol Buffer 3 DescriptorProto', type: {}, fileDescriptorProtos } },
-    { services: names },
-  ).addToServer({
-    addService: (service, handlers) => {
-      for (const [name, method] of Object.entries(service))
-        methods[method.path] = { ...method, handle: handlers[name] as Handler };
-    },
-  });
-  return methods;
+/**
+ * Runs `@grpc/reflection` on demand. Loading it needs up to half a second of CPU time, which would slow each start.
+ * Later, on the main thread, it would delay heartbeats and could cost a leader its lease.
+ */
+class ReflectionThread {
+  private worker: Worker | undefined;
+  private idleTimer: NodeJS.Timeout | undefined;
+  private latest: Promise<unknown> = Promise.resolve();
+
+  constructor(private readonly services: readonly ServiceDefinition[]) {}
+
+  /** Requests take turns. Each stream has at most one request waiting. */
+  ask(request: Buffer): Promise<Buffer> {
+    const response = this.latest.then(() => this.exchange(request));
+    this.latest = response.catch(() => undefined);
+    return response;
+  }
+
+  private async exchange(request: Buffer): Promise<Buffer> {
+    clearTimeout(this.idleTimer);
+    const worker = (this.worker ??= this.start());
+    worker.postMessage(request);
+    const [response] = (await once(worker, 'message')) as [Uint8Array | string];
+    worker.unref();
+    this.idleTimer = setTimeout(() => this.stop(), maxIdleMs).unref();
+    if (typeof response === 'string') throw new Error(response);
+    return Buffer.from(response);
+  }
+
+  private start(): Worker {
+    const file = createRequire(import.meta.url).resolve('#service-kit/grpc/reflection-worker.js');
+    const workerData = this.services.map((service) => Object.values(service)[0]?.path.split('/')[1]);
+    return new Worker(file, { workerData, execArgv: [] }).on('error', () => this.stop());
+  }
+
+  private stop(): void {
+    void this.worker?.terminate();
+    this.worker = undefined;
+  }
 }

@@ -9,7 +9,8 @@ export class DocumentClient {
   mismatches = [];
 
   constructor({ url, adminToken }, document) {
-    this.client = createClient({ baseUrl: url });
+    // Several operations reload nginx, which closes idle connections.
+    this.client = createClient({ baseUrl: url, headers: { connection: 'close' } });
     this.tokens = { admin: adminToken };
     this.document = document;
     this.operations = Object.entries(document.paths).flatMap(([path, methods]) =>

@@ -9,7 +9,6 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { ensureChartTools } from '#bootstrap/chart-tools.mjs';
 import { newProgress } from '#bootstrap/progress.mjs';
 import { findFreePorts } from '#launcher/ports.js';
-import { signal } from '#launcher/process-table.js';
 import { answersOk } from '#launcher/readiness.js';
 import { renderMonitoring } from '../../chart/monitoring.js';
 import { patient, useShop } from '../../e2e/shop.js';
@@ -133,11 +132,11 @@ it.each([
 ])('%s fires while %j stand still, and ends afterwards', async (alert, names, labels) => {
   expect(await query(firing(alert, labels))).toEqual([]);
   const paused = (await shop().status()).processes.filter(({ name }) => names.includes(name));
-  for (const { pid } of paused) signal(pid, 'SIGSTOP');
+  for (const { pid } of paused) process.kill(pid, 'SIGSTOP');
   try {
     await until(firing(alert, labels));
   } finally {
-    for (const { pid } of paused) signal(pid, 'SIGCONT');
+    for (const { pid } of paused) process.kill(pid, 'SIGCONT');
   }
   await until(`absent(${firing(alert, labels)})`);
 });

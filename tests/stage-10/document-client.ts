@@ -5,7 +5,7 @@ import { waitUntil } from '../e2e/wait-until.js';
 
 /** A client that knows only the document, and compares each response with it. */
 export class DocumentClient {
-  ajv = new Ajv2020({ strict: false, validateFormats: false, allErrors: true });
+  ajv = new Ajv2020({ strict: false, validateFormats: false, validateSchema: false });
   mismatches = [];
 
   constructor({ url, adminToken }, document) {

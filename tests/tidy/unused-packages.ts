@@ -4,7 +4,6 @@ import type { Finding, SourceFile } from './sources.js';
 /** Packages that no source imports, and what needs them. */
 const USED_WITHOUT_IMPORT: Readonly<Record<string, string>> = {
   '@bufbuild/buf': 'the build runs it',
-  '@bufbuild/protobuf': 'generated/ imports it',
   '@fontsource-variable/inter': 'the build copies its font',
   '@types/node': 'the type check',
   '@types/pg': 'the type check',

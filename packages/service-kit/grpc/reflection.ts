@@ -23,8 +23,9 @@ export function addReflection(server: Server, services: readonly ServiceDefiniti
       stream.emit('error', { code: status.INTERNAL, details: String(error) });
     }
   };
+  const handle = (stream: ServerDuplexStream<Buffer, Buffer>): void => void answer(stream);
   const unchanged = (bytes: Buffer): Buffer => bytes;
-  for (const path of reflectionPaths) server.register(path, answer, unchanged, unchanged, 'bidi');
+  for (const path of reflectionPaths) server.register(path, handle, unchanged, unchanged, 'bidi');
 }
 
 /**

@@ -69,11 +69,13 @@ const sums = `
         WHEN NOT items @> asked OR jsonb_array_length(items) <> jsonb_array_length(asked) THEN 'other-items'
       END
     FROM requests FULL JOIN orders USING (idempotency_key)
-    -- No price changes during a run, and no stock is added.
+    -- No price changes during a run, and no stock is added. A transfer may have arrived after the rejection.
     UNION ALL SELECT 'wrongly-' || code FROM lines JOIN accounts ON accounts.id = account_id
-    GROUP BY lines.id, code, balance_minor HAVING CASE code
+    GROUP BY lines.id, accounts.id, code, balance_minor HAVING CASE code
         WHEN 'price-changed' THEN true
-        WHEN 'insufficient-funds' THEN sum(due_minor) <= balance_minor
+        WHEN 'insufficient-funds' THEN sum(due_minor) <= balance_minor - (
+          SELECT coalesce(sum(amount_minor), 0) FROM transfers WHERE to_account_id = accounts.id AND status = 'CONFIRMED'
+        )
         WHEN 'out-of-stock' THEN bool_and(quantity <= available)
         WHEN 'unknown-sku' THEN bool_and(available IS NOT NULL)
       END

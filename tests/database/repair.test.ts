@@ -230,6 +230,14 @@ describe('a repair is exact', () => {
     expect([await repair(gid), await sums()]).toEqual(['committed', sold]);
   });
 
+  it('beside other orders of the same customer and product', async () => {
+    plant('debitAccount', withAmount(200));
+    plant('reserveStock', skip);
+    const repaired = repair(await order());
+    for (const protocol of [...protocols, ...protocols]) await order(protocol);
+    expect([await repaired, await sums()]).toEqual(['committed', { ...sold, paid: 900, taken: 9 }]);
+  });
+
   it('after a takeover between two branches', async () => {
     plant('debitAccount', withAmount(200));
     plant('reserveStock', skip);
@@ -345,6 +353,16 @@ describe('a repair changes nothing', () => {
     await query(shipping, 'UPDATE shipping.retention SET horizon = $1', uuidv7());
     expect([await attempt(gid), await sums()]).toEqual([refused(/retired/), sold]);
   });
+});
+
+it('an order whose own branch was lost ends when it is resumed', async () => {
+  plant('confirmOrder', skip);
+  const status = async () => (await shop.orders.byKey(customer, 'K')).order.status;
+  await shop.place(customer, sku, 'saga', { idempotencyKey: 'K' });
+  rollBack();
+  expect(await status()).toBe('PENDING');
+  await shop.place(customer, sku, 'saga', { idempotencyKey: 'K' });
+  expect([await status(), await sums()]).toEqual(['CONFIRMED', sold]);
 });
 
 it('a repair does not believe a success that the books do not show', async () => {

@@ -1,6 +1,7 @@
 /**
- * Twenty bugs and three harmless changes. A language model derived them from the code of the services, before it had
- * read the checks. Never remove or soften a bug because `watch` misses it.
+ * Bugs and harmless changes. A language model derived them from the code of the services, before it had
+ * read the checks; only `stored-items-sorted` came later.
+ * Never remove or soften a bug because `watch` misses it.
  */
 import { randomUUID } from 'node:crypto';
 import { debitAccountAction, reserveStockAction } from '#contract/order/actions.js';
@@ -229,16 +230,29 @@ export const releases: readonly Release[] = [
       });
     },
   },
-  // An order lists its items by sku.
+  // Meant to be harmless. But the request's hash changes, so the other version refuses a retry of the same request.
   {
     name: 'items-sorted',
     service: 'order',
     protocol: 'saga',
-    isHarmless: true,
     change: () =>
       wrap(PlaceOrder.prototype, 'place', (place, request, deadlineAtMs) =>
         place(
           { ...request, items: request.items.toSorted((one, other) => one.sku.localeCompare(other.sku)) },
+          deadlineAtMs,
+        ),
+      ),
+  },
+  // An order lists its items by sku, and the request's hash stays the same.
+  {
+    name: 'stored-items-sorted',
+    service: 'order',
+    protocol: 'saga',
+    isHarmless: true,
+    change: () =>
+      wrap(CoordinatedExecution.prototype, 'place', (place, order, deadlineAtMs) =>
+        place(
+          { ...order, items: order.items.toSorted((one, other) => one.sku.localeCompare(other.sku)) },
           deadlineAtMs,
         ),
       ),

@@ -7,6 +7,7 @@ export interface OrderRequest {
   readonly key: string;
   readonly body: string;
   readonly status: number;
+  readonly isKeyRefused: boolean;
 }
 
 /**
@@ -26,7 +27,8 @@ export function recordRequests(file: string): void {
     };
     response.end = (...args: unknown[]): ServerResponse => {
       const key = request.headers['idempotency-key'];
-      appendFileSync(file, `${JSON.stringify({ key, body, status: response.statusCode })}\n`);
+      const isKeyRefused = String(args[0]).includes('idempotency-key-reused');
+      appendFileSync(file, `${JSON.stringify({ key, body, status: response.statusCode, isKeyRefused })}\n`);
       return Reflect.apply(end, response, args) as ServerResponse;
     };
   });

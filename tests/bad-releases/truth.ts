@@ -9,7 +9,7 @@ export type Differences = Readonly<Record<string, number>>;
 export interface Truth {
   /** Where money and stock differ from the confirmed orders at the catalogue's prices. */
   readonly damage: Differences;
-  /** Counts of what the customers have suffered besides. Correct sums do not rule it out. */
+  /** Counts of what the customers have suffered besides. Timeouts are left out, since a busy machine causes them too. */
   readonly complaints: Differences;
   /** The number of orders with each protocol, status and code. */
   readonly orders: Differences;
@@ -36,8 +36,8 @@ const copies = Object.entries(tables).map(
 
 const sums = `
   WITH ${copies.join(', ')}, requests AS (
-    SELECT key AS idempotency_key, nullif(body, '')::jsonb -> 'items' AS asked, status AS answer
-    FROM jsonb_to_recordset($1) AS copy (key text, body text, status int)
+    SELECT key AS idempotency_key, nullif(body, '')::jsonb -> 'items' AS asked, status AS answer, "isKeyRefused"
+    FROM jsonb_to_recordset($1) AS copy (key text, body text, status int, "isKeyRefused" boolean)
   ), lines AS (
     SELECT orders.*, sku, quantity, available, quantity * price_minor AS due_minor
     FROM orders, jsonb_to_recordset(items) AS item (sku text, quantity int) LEFT JOIN products USING (sku)
@@ -63,6 +63,7 @@ const sums = `
   ), complaints (subject) AS (
     SELECT CASE
         WHEN answer = 500 THEN 'status-500'
+        WHEN "isKeyRefused" THEN 'retry-refused'
         WHEN answer IS NULL THEN 'never-ordered'
         WHEN answer = 201 AND status IS DISTINCT FROM 'CONFIRMED' THEN 'false-confirmation'
         WHEN answer IN (409, 422) AND status = 'CONFIRMED' THEN 'false-rejection'

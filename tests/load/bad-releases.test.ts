@@ -10,12 +10,12 @@ const programs = new Programs(repositoryRoot);
 afterAll(() => programs.remove());
 
 it('finds and repairs a wrong debit, and passes a harmless change', async () => {
-  const sample = releases.filter(({ name }) => ['debit-adds-fee', 'items-sorted'].includes(name));
+  const sample = releases.filter(({ name }) => ['debit-adds-fee', 'stored-items-sorted'].includes(name));
   const results = [];
   for await (const { release, watch, repair } of tryReleases(programs, sample))
     results.push([release.name, hasEffect(watch.truth), watch.result, repair?.result]);
   expect(results).toEqual([
     ['debit-adds-fee', true, 'found', 'exact'],
-    ['items-sorted', false, 'passed', 'no-damage'],
+    ['stored-items-sorted', false, 'passed', 'no-damage'],
   ]);
 }, 900_000);

@@ -97,6 +97,7 @@ function isRight({ watch, repair }: Outcome): boolean {
 
 function describe({ release, watch, repair }: Outcome): string {
   const subjects = Object.keys({ ...watch.truth.damage, ...watch.truth.complaints });
-  const effects = [...new Set(subjects.map((subject) => subject.split(' ')[0]))].sort().join(', ') || 'none';
+  const effects =
+    [...new Set(subjects.map((subject) => subject.replace(/ .*/, '')))].sort().join(', ') || 'none';
   return `${release.name} (${release.protocol}): ${watch.result}; repair: ${repair?.result ?? 'not run'}; effects: ${effects}`;
 }

@@ -16,6 +16,9 @@ interface RepairFlags extends ShopOptions {
   readonly dryRun?: true;
 }
 
+const onlyStoredRecords =
+  'The stored records agree. A repair cannot see damage on which they all agree, such as an order that was placed twice.\n';
+
 export function addTransaction(program: Command): void {
   const transaction = addShopOptions(
     program
@@ -66,6 +69,7 @@ async function repair(gid: string | undefined, _: unknown, command: Command): Pr
   const outcome = await repairOne(control, gid, { isDryRun: dryRun });
   if (json) printJson({ ...outcome, dryRun });
   else process.stdout.write(`${describeRepair(outcome, options)}\n`);
+  if (!json && outcome.result === 'nothing-to-repair') process.stderr.write(onlyStoredRecords);
   process.exitCode = outcome.result === 'refused' ? 1 : 0;
 }
 
@@ -85,6 +89,7 @@ async function repairEverything(control: ControlClient, options: RepairFlags): P
   const advice = violated.length === 0 ? [] : ['For the details: npx tristate verify'];
   if (json) printJson({ repairs, violated, dryRun });
   else process.stdout.write(`${[...lines, ...remaining, ...advice].join('\n')}\n`);
+  if (!json && repairs.length === 0 && violated.length === 0) process.stderr.write(onlyStoredRecords);
   const hasFailed = repairs.some(({ result }) => result === 'failed' || result === 'refused');
   process.exitCode = violated.length > 0 || hasFailed ? 1 : 0;
 }

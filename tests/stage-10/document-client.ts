@@ -53,6 +53,7 @@ export class DocumentClient {
 
 export async function callEveryOperation(api) {
   const gid = await actAsCustomer(api);
+  await api.call('postControlTransactionsByGidRepair', { gid });
   const ttlMs = 60_000;
   const unused = { correlationId: 'no-request', ttlMs };
   const fault = await api.call('postControlFaults', {
@@ -71,7 +72,6 @@ export async function callEveryOperation(api) {
   await api.call('putControlSettings', { body: { cache: { jitter: true }, overload: { enabled: true } } });
   await api.call('putControlDatabaseMode', { body: { mode: 'hot' } });
   await api.call('putControlDatabaseSynchronous', { body: { synchronous: 'flush' } });
-  await api.call('postControlTransactionsByGidRepair', { gid });
   const callAll = async (wanted) => {
     for (const { operationId, method, path } of api.operations)
       if (method === wanted && !path.endsWith('{id}'))

@@ -62,7 +62,7 @@ async function show(gid: string, options: ShopOptions): Promise<void> {
 async function repair(gid: string | undefined, _: unknown, command: Command): Promise<void> {
   const options = allOptions<RepairFlags>(command);
   if ((gid === undefined) === (options.all === undefined))
-    command.error('error: give the id of an order, or --all');
+    command.error('error: give either the id of an order or --all');
   const { control } = await findShop(options);
   if (gid === undefined) return repairEverything(control, options);
   const { json, dryRun } = options;

@@ -7,6 +7,7 @@ import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { expect, it } from '@jest/globals';
 import { shellWord } from '#bootstrap/shell-word.mjs';
+import { newTempFolder } from '../../run/temp-folder.js';
 import { cliPath, isRunning, useShop } from '../shop.js';
 import { waitUntil } from '../wait-until.js';
 
@@ -49,7 +50,7 @@ it('marks the command, passes the input to it, and keeps its output out of the J
 });
 
 it("gives the command the user's environment, and replaces the former report before it runs", async () => {
-  const html = path.join(shop().stateFolder, 'report.html');
+  const html = path.join(newTempFolder('watch-'), 'report.html');
   writeFileSync(html, 'the former report');
   const script = `echo $PGHOST; grep -o 'has no verdict' ${shellWord(html)}; true --password hunter2`;
   const { stderr, report } = await watch(script, ['--state', shop().stateFolder, '--html', html]);

@@ -2,7 +2,8 @@ import { createReadStream, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { Controller, Get, Module, Param, Res } from '@nestjs/common';
-import type { FastifyReply } from 'fastify';
+import { HttpAdapterHost } from '@nestjs/core';
+import type { FastifyInstance, FastifyReply } from 'fastify';
 import { Problem } from '#contract/errors/problem.js';
 
 /** Written by the build (services/monolith/write-openapi.ts). */
@@ -47,7 +48,6 @@ class DocsController {
 
   @Get('docs/:file')
   async asset(@Param('file') file: string, @Res() reply: FastifyReply): Promise<void> {
-    if (file === '') return this.show(reply);
     if (file === 'start.js') {
       await reply.header('Content-Type', 'text/javascript; charset=utf-8').send(start);
       return;
@@ -60,4 +60,11 @@ class DocsController {
 
 /** The description of the API, as a page and as a file. */
 @Module({ controllers: [DocsController] })
-export class DocsModule {}
+export class DocsModule {
+  constructor({ httpAdapter }: HttpAdapterHost) {
+    // Nest removes a trailing slash from the path of a controller's route, so this route is Fastify's own.
+    httpAdapter
+      .getInstance<FastifyInstance>()
+      .get('/api/docs/', (_, reply) => reply.header('Content-Type', 'text/html; charset=utf-8').send(page));
+  }
+}

@@ -1,4 +1,4 @@
-/** What a release has really done, from sums that share no code with the checks of the product. */
+/** The real effects of a release, from sums that share no code with the checks of the product. */
 import { hash } from 'node:crypto';
 import type { OrderRequest } from './record-requests.js';
 import type { SmallShop } from './small-shop.js';

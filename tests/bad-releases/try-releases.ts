@@ -18,7 +18,7 @@ export interface Outcome {
 
 /** A large share gives the canary enough orders in a short load. */
 const canaryPercent = 50;
-/** What is still in flight after this time counts as damage. */
+/** Work that is still in flight after this time counts as damage. */
 const restTimeoutMs = 60_000;
 
 /** Tries one release after the other. Releases with the same protocol share a shop, whose data is reset for each. */

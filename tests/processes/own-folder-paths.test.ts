@@ -1,4 +1,4 @@
-/** The user of an installed package works in another folder than that of the package. */
+/** The user of an installed package works outside the package's folder. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -9,7 +9,7 @@ import { allGids } from '#transactions/retention/gid-range.js';
 import { crossChecksOf, type Books } from './check-invariants.js';
 import { findViolations } from './find-violations.js';
 
-/** What the services and the coordinator's log say about a transaction. */
+/** The state of a transaction according to the services and the coordinator's log. */
 export interface Evidence {
   /** True if `verify` finds that the services disagree about it. */
   readonly differs: boolean;

@@ -17,7 +17,7 @@ export interface RepairingCoordinator {
   repair(gid: string, intent: Intent): Promise<Repaired['result']>;
 }
 
-/** What the participants would do to give all branches one outcome. Each text begins with its service. */
+/** The changes that would give all branches one outcome. Each text begins with its service. */
 interface Rehearsal {
   readonly differences: string[];
   readonly doubts: string[];

@@ -130,7 +130,7 @@ async function run(
   }
 }
 
-/** Replaces the reports, because a reader or a CI server would otherwise find no report, or that of an earlier run. */
+/** Replaces the reports, because a reader or a CI server would otherwise find no report, or an outdated report. */
 function writeUnfinishedReports(
   { html, junit }: Partial<Record<'html' | 'junit', string | undefined>>,
   name: string,

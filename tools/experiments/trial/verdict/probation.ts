@@ -4,7 +4,7 @@ import type { Observation, Request } from '../../figures/observation.js';
 import { shed, slowResponseMs, timedOut } from '../idle-estimates.js';
 import { nameOf, type Version } from './version-work.js';
 
-/** A failed request, or a failure that the shop has hidden from its customers. Times are those of the load. */
+/** A failed request, or a failure that the shop has hidden from its customers. Times use the load's clock. */
 export interface Incident {
   /** For a request, the text of `describeFailure`. */
   readonly reason: string;

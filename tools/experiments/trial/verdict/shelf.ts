@@ -9,7 +9,7 @@ export type Offer = Product & { readonly servedBy: string };
  */
 const minDisagreements = { count: 5, share: 0.25 } as const;
 
-/** What the test shoppers remember of the catalogue. */
+/** The test shoppers' record of the catalogue. */
 export class Shelf {
   /** True once one instance has shown two prices for a product. A price that differs then proves nothing. */
   arePricesChanging = false;

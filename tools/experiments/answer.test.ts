@@ -89,6 +89,15 @@ test.each(['{p99} is the p99.', 'Yes: {p99}.'])('the unquoted answer %s gets a h
   );
 });
 
+test('a limit belongs to slow-share, and tells two such figures apart', () => {
+  const read = (text: string) => readExperiment(new Source('x.yaml', `question: q\n${text}`));
+  const { answer } = read(
+    'answer: It is {slow-share over 1s}.\nfigures: [slow-share]\nexpect: [{ figure: slow-share, limit: 1s, max: 1% }]',
+  );
+  expect(answer.en?.[1]).toEqual({ key: 'slow-share over 1s', variant: 'default' });
+  expect(() => read('figures: [{ figure: p99, limit: 1s }]')).toThrow('"limit" belongs to slow-share');
+});
+
 describe('without an answer in the file, the report begins with', () => {
   const rounds = (...values: number[]) => values.map((p99) => newTrialForTest({ p99 }));
   const compared = file('rounds: 2\nfigures: [p99]');
@@ -113,9 +122,9 @@ describe('without an answer in the file, the report begins with', () => {
   });
 
   test('the first figures of a single variant', () => {
-    const only = trials({ 'success-rate': 100, p50: 2, p99: 9 });
+    const only = trials({ 'success-rate': 100, p50: 2, p90: 5, p99: 9 });
     expect(newReportForTest('question: q', { default: only }).answer).toBe(
-      'The experiment measured: success-rate 100 %, p50 2 ms, and p99 9 ms.',
+      'The experiment measured: success-rate 100 %, p50 2 ms, p90 5 ms, and p99 9 ms.',
     );
   });
 });

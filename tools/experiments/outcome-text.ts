@@ -51,7 +51,7 @@ export const outcomeWords = {
 export type OutcomeWords = typeof outcomeWords;
 
 /** If a report has only one variant, its summary sentence lists at most this many figures. */
-const maxListedFigures = 3;
+const maxListedFigures = 4;
 
 /** Returns one sentence that says which expectation failed, why the run is undecided, or which variant won. */
 export function describeOutcome(report: JudgedReport, words: OutcomeWords): string {

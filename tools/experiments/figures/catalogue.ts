@@ -1,7 +1,7 @@
 import type { FigureUnit } from '#contract/console/experiment.js';
-import { percentile } from '#hosts/observe/write-gap.js';
 import { requestOfKey } from '#load/wire/request-writer.js';
 import type { Figure, TimeWindow } from './figure.js';
+import { isExpected, latencyMs, meanLatencyMs, slowPercent } from './latency.js';
 import type { DatabaseWork, Observation, Request } from './observation.js';
 import { hasGaps, isOutageCutOff, outageMs } from './outage.js';
 import { findRecovery, type Recovery } from './recovery.js';
@@ -14,6 +14,7 @@ export interface Selection extends Observation {
   /** How much the shop's counters of SQL statements, reads and messages have increased during `window`. */
   readonly work: DatabaseWork | undefined;
   readonly of: string | undefined;
+  readonly limitMs: number | undefined;
 }
 
 /**
@@ -57,17 +58,6 @@ const percent = (part: number | undefined, all: number | undefined): number | un
 const withOutcome = (requests: readonly Request[], wanted: Request['outcome']): Request[] =>
   requests.filter(({ outcome }) => outcome === wanted);
 const successes = ({ requests }: Selection): number => withOutcome(requests, 'success').length;
-
-export const isExpected = ({ load }: Observation, { kind, status = 0 }: Request): boolean =>
-  load.plan.kinds[kind]?.expected.includes(status) === true;
-
-/** Of the expected responses only, so that a server that rejects fast does not look fast. */
-export function latencyMs(seen: Observation, requests: readonly Request[], rank: number): number | undefined {
-  const times = requests
-    .filter((request) => isExpected(seen, request))
-    .map(({ dueMs, doneMs }) => doneMs - dueMs);
-  return times.length === 0 ? undefined : percentile(times, rank);
-}
 
 const latency = (rank: number): FigureDefinition => ({
   title: `Latency p${rank}`,
@@ -177,7 +167,10 @@ export const catalogue = {
     better: 'higher',
     measure: (seen) => ratio(successes(seen) * 1_000, seen.window.toMs - seen.window.fromMs),
   },
+  'slow-share': { title: 'Slower', ...ofRequests, unit: 'percent', better: 'lower', measure: slowPercent },
+  mean: { ...latency(50), title: 'Mean latency', measure: meanLatencyMs },
   p50: latency(50),
+  p90: latency(90),
   p95: latency(95),
   p99: latency(99),
   // p99.9 needs a large sample. With 3,000 responses, there is a 95 % chance that at least one of them is slower than
@@ -381,7 +374,7 @@ export function select(figure: Figure, seen: Observation): Selection {
   const work = seen.database?.find(
     (one) => one.window.fromMs === window.fromMs && one.window.toMs === window.toMs,
   );
-  return { ...seen, requests, window, work, of: figure.of };
+  return { ...seen, requests, window, work, of: figure.of, limitMs: figure.limit };
 }
 
 export function isLowerBound(figure: Figure, seen: Observation): boolean {

@@ -13,12 +13,17 @@ export interface Figure {
   readonly of?: string | undefined;
   readonly scenario?: readonly Scenario[] | undefined;
   readonly during?: TimeWindow | undefined;
+  /** The latency in milliseconds above which `slow-share` counts a request. */
+  readonly limit?: number | undefined;
 }
 
+export const defaultLimitMs = 100;
+
 /** Names a figure in reports: `share of inventory-2 during 5s-15s`. */
-export function keyOf({ figure, of, scenario, during }: Figure): string {
+export function keyOf({ figure, of, scenario, during, limit }: Figure): string {
   return [
     figure,
+    ...(limit === undefined ? [] : [`over ${formatTime(limit)}`]),
     ...(of === undefined ? [] : [`of ${of}`]),
     ...(scenario === undefined ? [] : [`(${scenario.join(', ')})`]),
     ...(during === undefined ? [] : [`during ${formatTime(during.fromMs)}-${formatTime(during.toMs)}`]),
@@ -26,9 +31,9 @@ export function keyOf({ figure, of, scenario, during }: Figure): string {
 }
 
 /** Names a figure for a reader: `Share of inventory-2, 5 to 15 s`. */
-export function labelOf(title: string, { of, scenario, during }: Figure): string {
+export function labelOf(title: string, { figure, of, scenario, during, limit }: Figure): string {
   const what = [
-    title,
+    figure === 'slow-share' ? `${title} than ${limit ?? defaultLimitMs} ms or failed` : title,
     ...(of === undefined ? [] : [`of ${of}`]),
     ...(scenario === undefined ? [] : [`(${scenario.join(', ')})`]),
   ];

@@ -26,7 +26,7 @@ type Comparison = Omit<Extract<Expectation, { kind: 'below' | 'above' }>, 'kind'
 /** Returns nothing for an expectation with a problem, which is added to the source. */
 export function readExpectation(context: Context, path: Path, written: WrittenExpectation): Expectation[] {
   const { source, variants: all } = context;
-  const { invariants, figure: name, of, scenario, during, variant, ...conditions } = written;
+  const { invariants, figure: name, of, scenario, during, limit, variant, ...conditions } = written;
   const variants = variant?.flatMap((one) => readVariantName(context, [...path, 'variant'], one));
   const common = { path, variants: variants ?? all.map((one) => one.name) };
   if (invariants !== undefined) {
@@ -39,7 +39,7 @@ export function readExpectation(context: Context, path: Path, written: WrittenEx
     source.add(path, 'an expectation needs "invariants: hold", or a figure with min, max, below or above');
     return [];
   }
-  const figure = { figure: name, of, scenario, during };
+  const figure = { figure: name, of, scenario, during, limit };
   const { min, max, below, above, 'relative-to': baseline } = conditions;
   if (Object.keys(conditions).length === 0)
     source.add(path, `the figure ${name} needs min, max, below or above`);
@@ -145,6 +145,8 @@ function* problemsOf(
   if (isShare && of === undefined) yield ['figure', `${name} needs an instance, such as of: inventory-2`];
   if (!isShare && name !== 'success-rate' && name !== 'failure-rate' && of !== undefined)
     yield ['of', `"of" belongs to share, success-rate and failure-rate: narrow ${name} with "scenario"`];
+  if (figure.limit !== undefined && name !== 'slow-share')
+    yield ['limit', `"limit" belongs to slow-share: an expectation bounds ${name} with min or max`];
   const isCounter = source === 'metrics' || source === 'postgres';
   if (scenario !== undefined && source !== 'requests')
     yield ['scenario', `${name} is measured for all scenarios together, so it has no "scenario"`];

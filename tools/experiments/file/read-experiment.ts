@@ -40,7 +40,7 @@ export function readExperiment(source: Source): Experiment {
     );
     return [figure];
   });
-  const all = [...shown, ...expected, ...usualFigures(variants)];
+  const all = [...shown, ...expected, ...usualFigures(variants, [...shown, ...expected])];
   const figures = all.filter(
     (figure, index) => all.findIndex((one) => keyOf(one) === keyOf(figure)) === index,
   );
@@ -77,9 +77,12 @@ function describeIssue({ path, message }: z.core.$ZodIssue): string {
   return /^(must|is) /.test(message) ? `${key} ${message}` : message;
 }
 
-function usualFigures(variants: readonly Variant[]): WrittenFigure[] {
+function usualFigures(variants: readonly Variant[], written: readonly WrittenFigure[]): WrittenFigure[] {
   const hasOrders = variants.some(({ load }) => load.scenario.order !== undefined);
-  const names: FigureName[] = ['success-rate', 'p50', 'p99'];
+  const unlessWritten = (...optional: FigureName[]): FigureName[] =>
+    optional.filter((name) => written.every(({ figure }) => figure !== name));
+  const names: FigureName[] = ['success-rate', 'p50', ...unlessWritten('p90'), 'p99'];
+  names.push(...unlessWritten('mean', 'slow-share'));
   if (hasOrders) names.push('confirmed-orders', 'lost-orders', 'half-done-orders');
   if (variants.some(({ load }) => load.retry !== undefined)) names.push('amplification');
   return names.map((figure) => ({ figure, path: undefined }));

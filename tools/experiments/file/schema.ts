@@ -240,6 +240,9 @@ const qualifiers = {
   during: scalar('a time span such as 5s-15s', readWindow)
     .optional()
     .describe('Counts only requests due then.'),
+  limit: duration(1, limits.maxDurationMs)
+    .optional()
+    .describe('The latency above which slow-share counts a request. Default: 100ms.'),
 };
 
 const figure = withShortForm(

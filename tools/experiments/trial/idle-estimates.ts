@@ -224,6 +224,8 @@ function estimateFigure(
   if (value === null || dependsOnTiming(figure) || !isTested(requests, suspicions)) return undefined;
   if (source === 'processes' || figure.figure === 'requests')
     return { adjusted: value, min: value, max: value };
+  // A busy machine adds slow requests, and may have caused all of them. So only an upper bound can hold.
+  if (figure.figure === 'slow-share') return { adjusted: 0, min: 0, max: null };
   if (isDamage) {
     const adjusted = figure.figure === 'half-done-orders' && !keptUp ? 0 : value;
     // An idle machine might have shown more damage. The measured value is an upper limit only if the steps ran on

@@ -1,5 +1,5 @@
 import { decadesOf, labelledSeconds, latencyPath, type Latency } from './latency-scale.js';
-import type { LoadFigures } from './load-figures.js';
+import type { LoadFigures } from '../labs/load/load-figures.js';
 
 interface ChartProps {
   readonly seconds: LoadFigures['seconds'];

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { LoadFigures } from './load-figures.js';
+import type { LoadFigures } from '../labs/load/load-figures.js';
 import { decadesOf, labelledSeconds, latencyPath } from './latency-scale.js';
 
 /** Only the fields that the chart reads. */

@@ -1,4 +1,4 @@
-import type { LoadFigures } from './load-figures.js';
+import type { LoadFigures } from '../labs/load/load-figures.js';
 
 type Seconds = LoadFigures['seconds'];
 export type Latency = 'p50Ms' | 'p99Ms';

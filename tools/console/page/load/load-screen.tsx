@@ -12,10 +12,10 @@ import { kinds, kindsProblem, latestRunOf, runOf } from '../runs/run-store.js';
 import { count, translations } from '../shell/language.js';
 import { describeProblem } from '../shell/problem-texts.js';
 import { LatencyChart } from './latency-chart.js';
-import { readLoad, type LoadFigures } from './load-figures.js';
-import { loadTexts } from './load-texts.js';
-import { describeReason } from './reason-texts.js';
-import { SecondsTable } from './seconds-table.js';
+import { readLoad, type LoadFigures } from '../labs/load/load-figures.js';
+import { loadTexts } from '../labs/load/load-texts.js';
+import { describeReason } from '../labs/load/reason-texts.js';
+import { SecondsTable } from '../labs/load/seconds-table.js';
 
 const texts = translations(
   {

@@ -1,4 +1,4 @@
-import { translations } from '../shell/language.js';
+import { translations } from '../../shell/language.js';
 
 /** By the kinds of errors of the load tester, and by the codes of rejected orders. */
 const reasons = translations<Readonly<Record<string, string>>>(

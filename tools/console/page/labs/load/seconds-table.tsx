@@ -1,4 +1,4 @@
-import { translations } from '../shell/language.js';
+import { translations } from '../../shell/language.js';
 import type { LoadFigures } from './load-figures.js';
 import { describeReason } from './reason-texts.js';
 

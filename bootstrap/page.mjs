@@ -23,6 +23,26 @@ const commonOptions = {
   logLevel: 'silent',
 };
 
+/** The modules that the page loads on demand. */
+const lazyModule = /(-screen|-simulation|[\\/]ring|save-diagram)\.tsx?$/;
+/** Small modules that several screens share. As chunks of their own, they would cost more than within the shell. */
+const sharedModules = [
+  ...['bars', 'command', 'outcome-mark', 'picture', 'recording', 'strategies-link'].map(
+    (name) => `../parts/${name}.js`,
+  ),
+  '../labs/lab-header.js',
+  '../runs/other-run.js',
+  '../shop/texts.js',
+  '../topology/use-traffic.js',
+  './invariants.js',
+  '#contract/choices.js',
+  '#contract/console/order-causes.js',
+  '#pictures/chinese-invariants.js',
+  '#protocols/commit/messages.js',
+  '#protocols/seeded-random.js',
+  '#protocols/trace/measure.js',
+];
+
 /** An esbuild plugin that rewrites imports to shrink the page that the console's server delivers. */
 const smallerPage = {
   name: 'smaller-page',
@@ -35,7 +55,9 @@ const smallerPage = {
       // groups modules into chunks by the screens that import them. So the shell becomes one chunk, instead of a dozen
       // small chunks that compress badly.
       const shell = `import ${JSON.stringify(join(root, source, 'shell/app.tsx'))};`;
-      return { contents: path.endsWith('-screen.tsx') ? shell + text : text, loader: 'default' };
+      const shared =
+        basename(path) === 'app.tsx' ? sharedModules.map((name) => `import '${name}';`).join('') : '';
+      return { contents: lazyModule.test(path) ? shell + text : text + shared, loader: 'default' };
     }),
 };
 

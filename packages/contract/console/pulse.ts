@@ -54,6 +54,10 @@ export const pulseSchema = z.object({
   requests: countsSchema,
   /** Sum of the durations of these requests. */
   requestsMs: z.number(),
+  /** The `Latencies` of the requests that were answered with a status below 500. Absent in version 0.5.0 and earlier. */
+  latencies: z.object({ counts: z.array(countSchema), sumMs: z.number() }).optional(),
+  /** Calls and messages of other services, over gRPC or the RPC. Absent in version 0.5.0 and earlier. */
+  incomingCalls: z.object({ inFlight: countSchema, ended: countSchema }).optional(),
   /** Absent in version 0.5.0 and earlier. */
   work: workSchema.optional(),
   /**

@@ -3,6 +3,7 @@ import type { ServedStream } from '../calls/service-server.js';
 import { requestFaults } from '../disturbances/request-faults.js';
 import { serveInBatches, type Batch } from './batches.js';
 import { acceptCorrelationId, runInScope } from '../logging/correlation.js';
+import { workTally } from '../traffic/work-tally.js';
 import type { Logger } from '../logging/logger.js';
 
 /** Header of a stream with the name of the serving process. */
@@ -65,6 +66,7 @@ export class StreamEndpoint<Request extends { correlationId: string }, Reply ext
 
   private async answer(stream: ServedStream<Request, Reply>, request: Request): Promise<void> {
     this.inFlight += 1;
+    workTally.beginCall();
     try {
       // `fail` drops a message. So does the end of its stream during a delay, which may be the end of a term.
       if (requestFaults.isActive && !((await requestFaults.admit()) && this.streams.has(stream))) return;
@@ -77,6 +79,7 @@ export class StreamEndpoint<Request extends { correlationId: string }, Reply ext
       this.server.logger.error({ err: error }, 'a message could not be answered');
     } finally {
       this.inFlight -= 1;
+      workTally.endCall();
       if (this.draining && this.inFlight === 0) this.endStreams();
     }
   }

@@ -9,7 +9,9 @@ export function countRequests(fastify: FastifyInstance, traffic: Traffic): void 
       const end = traffic.beginRequest();
       // The caller has left if the response is not finished.
       reply.raw.once('close', () =>
-        end(reply.raw.writableFinished ? outcomeOfStatus(reply.statusCode) : 'timeout'),
+        reply.raw.writableFinished
+          ? end(outcomeOfStatus(reply.statusCode), reply.statusCode < 500)
+          : end('timeout'),
       );
     }
     next();

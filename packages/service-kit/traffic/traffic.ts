@@ -1,3 +1,4 @@
+import { noLatencies, recordLatency } from '#contract/console/latencies.js';
 import {
   observerCorrelationId,
   type LeaseState,
@@ -6,6 +7,7 @@ import {
   type Work,
 } from '#contract/console/pulse.js';
 import { currentScope } from '../logging/correlation.js';
+import { workTally } from './work-tally.js';
 
 export type CallOutcome = 'success' | 'failure' | 'timeout';
 type Tally = [success: number, failure: number, timeout: number];
@@ -29,6 +31,7 @@ export class Traffic {
   inFlight = 0;
   private readonly requests: Tally = [0, 0, 0];
   private requestsMs = 0;
+  private readonly latencies = noLatencies();
   private readonly work: Work = { requests: 0, failures: 0, orders: 0, durationMs: 0 };
   private readonly calls = new Map<string, Tally>();
   private readonly servers = new Map<string, NodeState>();
@@ -46,13 +49,15 @@ export class Traffic {
   }
 
   /** Counts a public request as in flight. @returns the function that ends it */
-  beginRequest(): (outcome: CallOutcome) => void {
+  beginRequest(): (outcome: CallOutcome, isServed?: boolean) => void {
     const beganAtMs = performance.now();
     this.inFlight += 1;
-    return (outcome) => {
+    return (outcome, isServed = outcome === 'success') => {
+      const tookMs = performance.now() - beganAtMs;
       this.inFlight -= 1;
       this.requests[indexOf[outcome]] += 1;
-      this.requestsMs += performance.now() - beganAtMs;
+      this.requestsMs += tookMs;
+      if (isServed) recordLatency(this.latencies, tookMs);
     };
   }
 
@@ -109,8 +114,10 @@ export class Traffic {
       clockMs: Date.now(),
       cpuMs: Math.round((user + system) / 1_000),
       inFlight: this.inFlight,
-      requests: this.requests,
+      requests: [...this.requests],
       requestsMs: Math.round(this.requestsMs),
+      latencies: { ...this.latencies, counts: [...this.latencies.counts] },
+      incomingCalls: { ...workTally.calls },
       work: { ...this.work, durationMs: Math.round(this.work.durationMs) },
       calls: Object.fromEntries(this.calls),
       servers: Object.fromEntries(this.servers),

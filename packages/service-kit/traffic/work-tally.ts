@@ -3,6 +3,8 @@ import type { WorkReport } from '#protocols/balancing/outlier-detector.js';
 
 /** Counts the work for customers between two heartbeats, so that the control plane can find a failing instance. */
 class WorkTally {
+  /** The calls and messages of other services since the start of the process, for the console. */
+  readonly calls = { inFlight: 0, ended: 0 };
   private served = 0;
   private failed = 0;
 
@@ -14,8 +16,18 @@ class WorkTally {
 
   /** Counts the call of another service when it has ended. */
   watch<Reply>(call: Promise<Reply>): Promise<Reply> {
+    this.beginCall();
     call.then(this.countReply, this.countError);
     return call;
+  }
+
+  beginCall(): void {
+    this.calls.inFlight += 1;
+  }
+
+  endCall(): void {
+    this.calls.inFlight -= 1;
+    this.calls.ended += 1;
   }
 
   take(): WorkReport {
@@ -24,9 +36,13 @@ class WorkTally {
     return { served, failed };
   }
 
-  private readonly countReply = (): void => this.countStatus(200);
+  private readonly countReply = (): void => {
+    this.endCall();
+    this.countStatus(200);
+  };
 
   private readonly countError = (error: unknown): void => {
+    this.endCall();
     if (!(error instanceof Problem)) this.countStatus(500);
     else if (error.code !== 'overloaded') this.countStatus(error.httpStatus);
   };

@@ -7,6 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs, promisify } from 'node:util';
 import { newProgress } from '#bootstrap/progress.mjs';
 import { outcomeOf, type Outcome } from '#contract/console/attempt-outcome.js';
+import type { BalancingUpdate } from '#contract/console/balancing.js';
 import {
   betweenStepsMs,
   keptDownProcess,
@@ -23,14 +24,16 @@ import { withCleanup } from '#hosts/cleanup.js';
 import { Launcher, type LauncherOptions } from '#launcher/launcher.js';
 import { findFreePorts } from '#launcher/ports.js';
 import { repositoryRoot } from '#launcher/repository.js';
+import { frontDoorStrategies } from '#protocols/balancing/strategy.js';
 import { ConsoleSession } from './shop/console-session.js';
 
-const usage = `Usage: npm run record-talks [-- --only growth|split-brain] [--port NUMBER]
+const usage = `Usage: npm run record-talks [-- --only growth|split-brain|balancing] [--port NUMBER]
 
 Records real shops under the console's simulated visitors. Stop other programs first.
 
   growth       grows a new shop from stage 1 to stage 10, and plays the talks' steps in it; about four minutes
   split-brain  partitions two shops of stage 5, with the unsafe and the safe lease; about two minutes
+  balancing    slows an instance on the Load screen, and tries each strategy of nginx; about a minute
 
 The talks show these runs when a live one fails, and an exported console shows all of them.
 `;
@@ -49,10 +52,13 @@ export async function main(args: string[]): Promise<void> {
   const options = { port: { type: 'string' }, only: { type: 'string' }, help: { type: 'boolean' } } as const;
   const { only, port = String(await findFreePorts(1)), help } = parseArgs({ args, options }).values;
   if (help === true) return void process.stdout.write(usage);
-  if (only !== undefined && only !== 'growth' && only !== 'split-brain') {
+  if (only !== undefined && !['growth', 'split-brain', 'balancing'].includes(only)) {
     process.exitCode = 2;
-    return void process.stderr.write(`--only must be growth or split-brain, not ${only}.\n`);
+    return void process.stderr.write(`--only must be growth, split-brain or balancing, not ${only}.\n`);
   }
+  if (only === undefined || only === 'balancing')
+    await withShop({ stage: 10, port: Number(port) }, recordBalancing);
+  if (only === 'balancing') return;
   if (only !== 'split-brain') await withShop({ stage: 1, port: Number(port) }, recordGrowth);
   if (only === 'growth') return;
   // `postgres.patience` stretches the primary's lease to 7.5 s, so that an audience sees the partition before a replica
@@ -121,6 +127,26 @@ async function recordGrowth({ session, stateFolder, stopVisitors }: RecordedShop
   save('cap', await runLab(session, 'cap'));
   const invariants = await session.call('GET', '/api/shop/invariants');
   save('shop', { recordedAt, products, orders, invariants, frames, sales });
+}
+
+async function recordBalancing({ session, stopVisitors }: RecordedShop): Promise<void> {
+  stopVisitors();
+  const updates: BalancingUpdate[] = [];
+  await session.follow('/api/balancing/live', (update: BalancingUpdate) => updates.push(update));
+  const show = async (change: object, forMs = phaseMs + 1_250): Promise<void> => {
+    await session.call('POST', '/api/balancing', change);
+    await delay(forMs);
+  };
+  await delay(phaseMs);
+  await show({ load: { scenario: 'hot-sku', rate: 200 } }, warmUpMs);
+  await session.call('DELETE', '/api/balancing');
+  await delay(pollIntervalMs);
+  await show({ load: { scenario: 'hot-sku', rate: 100 } });
+  await show({ fault: { name: 'inventory-2', verb: 'slow', isOn: true } });
+  for (const frontDoor of frontDoorStrategies.slice(1)) await show({ balancing: { frontDoor } });
+  // The history began anew after the warm-up.
+  const first = updates.findLastIndex(({ isComplete }) => isComplete);
+  save('balancing', { recordedAt: new Date().toISOString(), updates: updates.slice(first) });
 }
 
 /**

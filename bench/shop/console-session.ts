@@ -19,7 +19,7 @@ export class ConsoleSession {
   static async open(address: string, adminToken: string): Promise<ConsoleSession> {
     const session = new ConsoleSession(address);
     session.token = (await session.call<{ token: string }>('POST', '/api/session', { adminToken })).token;
-    await session.follow();
+    await session.follow('/api/live', (event: LiveEvent) => session.accept(event));
     return session;
   }
 
@@ -40,19 +40,22 @@ export class ConsoleSession {
     this.stream.abort();
   }
 
-  private async follow(): Promise<void> {
-    const { body } = await this.send('GET', '/api/live');
+  /** Passes on the events of a stream until `close`. */
+  async follow(path: string, onEvent: (event: never) => void): Promise<void> {
+    const { body } = await this.send('GET', path);
     if (body === null) throw new Error('the console sends no events');
     const lines = createInterface({ input: Readable.from(body) });
     // `close` ends the stream with an error.
     lines.on('error', () => undefined);
     lines.on('line', (line) => {
-      if (!line.startsWith('data: ')) return;
-      const event = JSON.parse(line.slice('data: '.length)) as LiveEvent;
-      if (event.kind === 'sales') this.sales = event.sales;
-      if (event.kind === 'faults') this.faults = event.faults;
-      if (event.kind === 'frame') this.moments.push({ frame: event.frame, faults: this.faults });
+      if (line.startsWith('data: ')) onEvent(JSON.parse(line.slice('data: '.length)) as never);
     });
+  }
+
+  private accept(event: LiveEvent): void {
+    if (event.kind === 'sales') this.sales = event.sales;
+    if (event.kind === 'faults') this.faults = event.faults;
+    if (event.kind === 'frame') this.moments.push({ frame: event.frame, faults: this.faults });
   }
 
   private send(method: string, path: string, body?: object): Promise<Response> {

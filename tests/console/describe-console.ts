@@ -4,6 +4,7 @@ import type { OrderCause } from '#contract/console/order-causes.js';
 import type { TestShop } from '../e2e/shop.js';
 import { Customer, orderSchema, plentifulProducts } from '../e2e/shop-client.js';
 import { startBrowser } from './browser.js';
+import { describeLoad } from './describe-load.js';
 import { describeMatrix } from './describe-matrix.js';
 import { describeScreens, type Appearance } from './describe-screens.js';
 import { describeShopping } from './describe-shopping.js';
@@ -30,12 +31,14 @@ interface ConsoleOptions extends Appearance {
   readonly stopped?: string;
   /** False omits the look at each screen, which costs most of the time. */
   readonly hasScreens?: boolean;
+  /** True compares strategies on the Load screen, which needs stage 10. */
+  readonly hasBalancing?: boolean;
 }
 
 /** The web console at one stage, in a real browser. Each stage covers another appearance. */
 export function describeConsole(
   shop: () => ShopWithConsole,
-  { cause, stopped, hasScreens = true, ...appearance }: ConsoleOptions,
+  { cause, stopped, hasScreens = true, hasBalancing = false, ...appearance }: ConsoleOptions,
 ): void {
   describe('the web console', () => {
     let console: RunningConsole | undefined;
@@ -58,6 +61,7 @@ export function describeConsole(
       describe('screens', () => describeScreens(() => underTest, appearance));
       describe('the matrix', () => describeMatrix(() => underTest, appearance));
     }
+    if (hasBalancing) describe('the Load screen', () => describeLoad(() => underTest));
     describe('the shop', () => describeShopping(() => underTest));
     if (stopped !== undefined) {
       describeTopology(() => underTest);

@@ -23,6 +23,7 @@ const screens = [
   '/labs/cap',
   '/labs/commit',
   '/labs/raft',
+  '/labs/load',
   '/load',
   '/talk',
 ];

@@ -77,8 +77,8 @@ describe('every route', () => {
 
   it('never returns the admin token', async () => {
     const headers = { authorization: console.bearer('operator') };
-    // The event stream does not end. The browser tests read it.
-    const reads = routes.filter(({ method, path }) => isRead(method) && path !== '/api/live');
+    // The event streams do not end. The browser tests read them.
+    const reads = routes.filter(({ method, path }) => isRead(method) && !path.endsWith('/live'));
     for (const route of reads) expect((await send(route, { headers })).text).not.toContain(adminTokenForTest);
     const opened = await send(
       { method: 'POST', path: '/api/session' },

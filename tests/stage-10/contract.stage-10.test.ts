@@ -19,7 +19,7 @@ describe('stage 10, services', () => {
   });
   describeContract(contractShop, { protocols: everyProtocol });
 
-  describeConsole(shop, { theme: 'dark', language: 'zh', cause: 'lost-response' });
+  describeConsole(shop, { theme: 'dark', language: 'zh', cause: 'lost-response', hasBalancing: true });
   describeSettings(shop);
   describeConsistency(shop);
 

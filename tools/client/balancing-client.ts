@@ -40,7 +40,8 @@ export async function waitForStrategy(url: string, strategy: string): Promise<bo
   }
 }
 
-async function strategyOf(url: string): Promise<string | undefined> {
+/** Returns the strategy that nginx uses now; undefined without a response. */
+export async function strategyOf(url: string): Promise<string | undefined> {
   try {
     const response = await fetch(new URL('/healthz', url), { signal: AbortSignal.timeout(1_000) });
     await response.arrayBuffer();

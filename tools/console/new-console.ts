@@ -4,6 +4,7 @@ import type { ConsoleCapability, StageSwitch } from '#contract/console/live.js';
 import type { PlannedNode } from '#contract/console/stage-plans.js';
 import type { ConsoleConfig } from '#service-kit/config/console-config.js';
 import type { Logger } from '#service-kit/logging/logger.js';
+import { serveBalancing } from './balancing/balancing-routes.js';
 import { ExperimentFiles } from './runs/experiment-files.js';
 import { serveExperiments } from './runs/experiment-routes.js';
 import { newConsoleServer } from './http/console-server.js';
@@ -87,6 +88,7 @@ export function newConsole(config: ConsoleConfig, logger: Logger, parent: Parent
   const runs = new Runs({ folder: config.runsFolder, commandLine, kinds, hub, shop, launcher, logger });
   serveRuns(app, runs, kinds);
   serveExperiments(app, new ExperimentFiles(commandLine, config.runsFolder), runs);
+  serveBalancing(app, { shop, hub, observer, runs, launcher: launcherClient, logger });
   serveRecording(app);
   const growth: Growth = new Growth({
     launcher: launcherClient,
@@ -102,9 +104,7 @@ export function newConsole(config: ConsoleConfig, logger: Logger, parent: Parent
   servePage(app, config.command);
   observer.start();
   app.addHook('onClose', () => {
-    observer.close();
-    runs.close();
-    growth.close();
+    for (const part of [observer, runs, growth]) part.close();
   });
   return app;
 }

@@ -1,4 +1,4 @@
-import type { FastifyInstance } from 'fastify';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { LiveHub } from './live-hub.js';
 
 const keepAliveMs = 10_000;
@@ -14,17 +14,26 @@ const headers = {
 
 export function serveLive(app: FastifyInstance, hub: LiveHub): void {
   app.get('/api/live', { config: { access: 'visitor' } }, (request, reply) => {
-    reply.hijack();
-    const { raw } = reply;
-    raw.writeHead(200, headers);
-    const unsubscribe = hub.subscribe((event) => void raw.write(`data: ${JSON.stringify(event)}\n\n`));
-    const keepAlive = setInterval(() => {
-      if (raw.writableLength > maxBufferedBytes) raw.destroy();
-      else raw.write(':\n\n');
-    }, keepAliveMs);
-    request.raw.once('close', () => {
-      clearInterval(keepAlive);
-      unsubscribe();
-    });
+    streamEvents(request, reply, (send) => hub.subscribe(send));
+  });
+}
+
+/** Responds with server-sent events. @param subscribe returns the function that ends its subscription */
+export function streamEvents(
+  request: FastifyRequest,
+  reply: FastifyReply,
+  subscribe: (send: (event: object) => void) => () => void,
+): void {
+  reply.hijack();
+  const { raw } = reply;
+  raw.writeHead(200, headers);
+  const unsubscribe = subscribe((event) => void raw.write(`data: ${JSON.stringify(event)}\n\n`));
+  const keepAlive = setInterval(() => {
+    if (raw.writableLength > maxBufferedBytes) raw.destroy();
+    else raw.write(':\n\n');
+  }, keepAliveMs);
+  request.raw.once('close', () => {
+    clearInterval(keepAlive);
+    unsubscribe();
   });
 }

@@ -1,16 +1,23 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Cluster } from '#client/database-client.js';
 import type { FaultList } from '#client/faults-client.js';
-import type { ConsoleCapability, ShopDescription, Surroundings } from '#contract/console/live.js';
+import type {
+  ActiveFault,
+  ConsoleCapability,
+  ShopDescription,
+  Surroundings,
+} from '#contract/console/live.js';
 import type { PlannedNode, StagePlan } from '#contract/console/stage-plans.js';
 import type { Topology } from '#contract/control/schemas.js';
 import type { ListedDisturbance } from '#contract/faults/disturbance.js';
 import type { MachineLoads } from '#contract/machines.js';
+import type { ListedMembers } from '#contract/membership/listed-members.js';
 import type { OrderedPauses } from '../processes/ordered-pauses.js';
 import type { RunningShop } from '../shop/running-shop.js';
 import { listFaults } from './active-faults.js';
 import type { LiveHub } from './live-hub.js';
 import { NamedClusters } from './named-clusters.js';
+import type { Observation } from './observed-process.js';
 import { RecentHits } from './recent-hits.js';
 import { RepeatedRead } from './repeated-read.js';
 import { ServerStates } from './server-states.js';
@@ -26,6 +33,16 @@ const machinesEveryMs = 900;
 const faultsEveryMs = 2_500;
 /** The launcher restarts a process within this time. Then the shop still runs. */
 const endedAfterMs = 5_000;
+
+/** The counters and the faults behind one frame. */
+export interface ShopReading {
+  readonly stage: number;
+  readonly hasNginx: boolean;
+  readonly processes: readonly Observation[];
+  readonly members: ListedMembers | undefined;
+  readonly faults: readonly ActiveFault[];
+  readonly disturbances: readonly ListedDisturbance[];
+}
 
 interface ObserverParts {
   readonly shop: RunningShop;
@@ -48,6 +65,7 @@ interface ObserverParts {
  * 2.5 requests a second, whatever the number of pages.
  */
 export class ShopObserver {
+  onReading: ((reading: ShopReading) => void) | undefined;
   private readonly end = new AbortController();
   private readonly servers = new ServerStates();
   private readonly topology: RepeatedRead<Topology>;
@@ -195,7 +213,17 @@ export class ShopObserver {
     );
     const disturbances = [...ofLauncher, ...ofProcesses];
     const known = { faults: faults ?? [], members, clusters, pauses: pauses.list(), disturbances };
-    this.publishFaults(listFaults(known));
+    const active = listFaults(known);
+    this.publishFaults(active);
+    const { stage } = topology;
+    this.onReading?.({
+      stage,
+      hasNginx: !!nginx,
+      processes: observed,
+      members,
+      faults: active,
+      disturbances,
+    });
   }
 
   private publishFaults(faults: ReturnType<typeof listFaults>): void {

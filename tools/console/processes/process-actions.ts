@@ -51,7 +51,7 @@ export class ProcessActions {
   constructor(private readonly parts: ActionParts) {}
 
   /** @throws ConsoleProblem */
-  async act(name: string, action: ProcessAction): Promise<void> {
+  async act(name: string, action: ProcessAction): Promise<unknown> {
     const { shop, pauses } = this.parts;
     if (action.act === 'drain' || action.act === 'undrain') return this.drain(name, action.act);
     if (action.act === 'slow' || action.act === 'fail') return shop.act(name, action);
@@ -61,7 +61,7 @@ export class ProcessActions {
     const endsItself =
       verb === 'kill' && action.forMs === undefined && !this.isServer(name) && !pauses.has(name);
     if (endsItself && this.launcher === undefined) return shop.act(name, { act: 'kill' });
-    await this.askLauncher(name, { verb, ...fields } as Disturbance);
+    return this.askLauncher(name, { verb, ...fields } as Disturbance);
   }
 
   /** @throws ConsoleProblem */

@@ -16,7 +16,7 @@ const lookTimeoutMs = 200;
  */
 export async function keepCrashedDown(
   instances: readonly Instance[],
-  keepDown: (name: string) => Promise<void>,
+  keepDown: (name: string) => Promise<unknown>,
   timeoutMs: number,
 ): Promise<void> {
   const running = await notEnded(instances);

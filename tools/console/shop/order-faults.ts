@@ -20,7 +20,7 @@ const failpointFaults = {
 export interface FaultParts {
   readonly shop: RunningShop;
   readonly pause: (process: string, forMs: number) => Promise<void>;
-  readonly keepDown: (process: string, forMs: number) => Promise<void>;
+  readonly keepDown: (process: string, forMs: number) => Promise<unknown>;
 }
 
 /** Prepares the fault that the next order meets. */

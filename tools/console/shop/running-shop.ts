@@ -2,8 +2,9 @@ import { ControlClient } from '#client/control-client.js';
 import { Failure } from '#client/failure.js';
 import { describeError, FrontDoorClient } from '#client/front-door-client.js';
 import { DirectProcesses } from '#client/processes-client.js';
-import { observerCorrelationId, type SelfAction } from '#contract/console/pulse.js';
+import { observerCorrelationId, type SelfAction, type SelfReply } from '#contract/console/pulse.js';
 import type { Topology } from '#contract/control/schemas.js';
+import type { ListedDisturbance } from '#contract/faults/disturbance.js';
 import { ConsoleProblem } from '../http/console-problem.js';
 
 /** The shop that the console observes. It may be unavailable, and another stage may replace it. */
@@ -34,12 +35,22 @@ export class RunningShop {
     await Promise.all(disturbed.map(({ name }) => this.act(name, { act: 'heal' })));
   }
 
+  /** Returns the faults `slow` and `fail` of a process. @throws ConsoleProblem if the process does not respond */
+  async listRequestFaults(name: string): Promise<readonly ListedDisturbance[]> {
+    if (this.topology === undefined) throw new ConsoleProblem('shop-unavailable');
+    const named = this.topology.processes.filter((process) => process.name === name);
+    const [process] = await new DirectProcesses(named, this.adminToken).list();
+    if (process !== undefined && process.pulse === undefined)
+      throw new ConsoleProblem('shop-unavailable', `${name} does not respond`);
+    return process?.pulse?.disturbances ?? [];
+  }
+
   /** Makes a process act on itself. */
-  async act(name: string, action: SelfAction): Promise<void> {
+  async act(name: string, action: SelfAction): Promise<SelfReply> {
     const { topology, adminToken } = this;
     if (topology === undefined) throw new ConsoleProblem('shop-unavailable');
     try {
-      await new DirectProcesses(topology.processes, adminToken).act(name, action);
+      return await new DirectProcesses(topology.processes, adminToken).act(name, action);
     } catch (error) {
       const isUnknown = error instanceof Failure && error.code === 'unknown-process';
       throw new ConsoleProblem(isUnknown ? 'unknown-process' : 'shop-unavailable', describeError(error));

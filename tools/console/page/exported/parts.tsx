@@ -22,8 +22,10 @@ import { texts as shopTexts } from '../shop/texts.js';
 import { SalesPanel } from '../stages/grow/sales.js';
 import { durationOf } from '../stages/grow/scene.js';
 import { chosenRun, exportedData, findRecordedOrder, shopRecording, splitBrain } from './recorded-console.js';
+import { loadRecording } from './recorded-load.js';
 import { replaySales } from './replay-sales.js';
 
+export { RecordedLoad } from './recorded-load.js';
 export { RecordingCaption, RecordingChoice } from './topology-parts.js';
 
 const texts = translations(
@@ -36,7 +38,7 @@ const texts = translations(
     orders: 'These are the messages of orders in a real shop.',
     noShop: 'No shop runs behind this file. Each screen says where its data comes from.',
     missing: 'Not in this file',
-    needsShop: 'Experiments and Load need a running shop (npx tristate up), so the file shows the Shop.',
+    needsShop: 'Experiments need a running shop (npx tristate up), so the file shows the Shop.',
     order: 'Recorded order',
     orderNames: {
       confirmed: 'two mugs',
@@ -54,7 +56,7 @@ const texts = translations(
     orders: '这些是真实商店中订单的消息。',
     noShop: '此文件背后没有运行中的商店。每个页面都会说明数据的来源。',
     missing: '不在此文件中',
-    needsShop: '实验和压测需要运行中的商店（npx tristate up），所以这里显示的是商店页面。',
+    needsShop: '实验需要运行中的商店（npx tristate up），所以这里显示的是商店页面。',
     order: '录制的订单',
     orderNames: {
       confirmed: '两个马克杯',
@@ -88,6 +90,7 @@ function describeSource(): [source: string, explanation: string] {
   if (screen === 'talk' || (screen === 'labs' && !subject)) return [t.mixed, t.noShop];
   if (screen === 'labs') return subject === 'cap' ? recorded(cap.startedAtMs) : [t.simulated, t.simulation];
   if (screen === 'orders') return [t.recorded, t.orders];
+  if (screen === 'load') return recorded(loadRecording.recordedAt);
   if (screen === 'stages') return recorded(exportedData.evolution.recordedAt);
   if (screen === 'topology' && chosenRun() !== undefined) return recorded(splitBrain.recordedAt);
   return recorded(screen === 'grow' ? evolve.recordedAt : shopRecording.recordedAt);

@@ -2,6 +2,7 @@ import { useSignal } from '@preact/signals';
 import type { RunKind } from '#contract/console/run-kinds.js';
 import type { RunState } from '#contract/console/runs.js';
 import { RecordingButton, RecordingMark } from '../parts/recording.js';
+import { StrategiesLink } from '../parts/strategies-link.js';
 import { EarlierRuns } from '../runs/earlier-runs.js';
 import { RunControls } from '../runs/run-controls.js';
 import { latestRunOf, runOf } from '../runs/run-store.js';
@@ -26,6 +27,7 @@ export function LabPage({ kind }: { readonly kind: RunKind }) {
       <LabHeader {...t} />
       <RunControls kind={kind} names={t}>
         {hasRecording(kind.id) && <RecordingButton />}
+        {['balancing', 'load'].includes(kind.id) && <StrategiesLink />}
       </RunControls>
       {recorded !== undefined && !isExported && (
         <RecordingMark

@@ -20,6 +20,8 @@ import { heartbeatTexts } from './heartbeat/heartbeat-texts.js';
 import { IoPicture } from './io/io-picture.js';
 import { ioTexts } from './io/io-texts.js';
 import { linearizableTexts } from './linearizable/linearizable-texts.js';
+import { loadTexts } from './load/load-texts.js';
+import { SecondsTable } from './load/seconds-table.js';
 import { NettyPicture } from './netty/netty-picture.js';
 import { nettyTexts } from './netty/netty-texts.js';
 import { RpcPicture } from './rpc/rpc-picture.js';
@@ -66,6 +68,7 @@ const views: Readonly<Record<string, LabView>> = {
     texts: balancingTexts,
     Picture: BalancingPicture,
   },
+  load: { icon: 'M4 38h10l8-26l8 26h14', texts: loadTexts, Picture: SecondsTable },
   cache: {
     icon: 'M24 6l14 5v12c0 9-6 15-14 19c-8-4-14-10-14-19V11z',
     texts: cacheTexts,

@@ -18,7 +18,7 @@ const HeartbeatSimulation = lazy(
 export function Screen() {
   const [, , id] = path.value.split('/');
   if (id === 'heartbeat') return <HeartbeatSimulation />;
-  const labs = kinds.value?.filter((kind) => kind.id !== 'load');
+  const labs = kinds.value;
   if (labs === undefined)
     return (
       <p class="muted">

@@ -1,173 +1,122 @@
-import { useSignal } from '@preact/signals';
-import type { RunKind } from '#contract/console/run-kinds.js';
-import type { RunState } from '#contract/console/runs.js';
-import { Steps } from '../labs/steps.js';
-import { Verdicts } from '../labs/verdicts.js';
-import { Bars } from '../parts/bars.js';
-import { OutcomeMark } from '../parts/outcome-mark.js';
-import { TimeColumns } from '../parts/time-columns.js';
-import { EarlierRuns } from '../runs/earlier-runs.js';
-import { RunControls } from '../runs/run-controls.js';
-import { kinds, kindsProblem, latestRunOf, runOf } from '../runs/run-store.js';
-import { count, translations } from '../shell/language.js';
+import type { ComponentChildren, JSX } from 'preact';
+import type { BalancingUpdate, Period } from '#contract/console/balancing.js';
+import { Command } from '../parts/command.js';
+import { RecordedLoad } from '../shell/exported-parts.js';
+import { Link } from '../shell/link.js';
+import { shop } from '../shell/live.js';
 import { describeProblem } from '../shell/problem-texts.js';
-import { LatencyChart } from './latency-chart.js';
-import { readLoad, type LoadFigures } from '../labs/load/load-figures.js';
-import { loadTexts } from '../labs/load/load-texts.js';
-import { describeReason } from '../labs/load/reason-texts.js';
-import { SecondsTable } from '../labs/load/seconds-table.js';
+import { findBest, findRivals } from './comparison.js';
+import { LoadControls, StrategyControls } from './controls.js';
+import { PeriodsTable } from './periods-table.js';
+import { Picture } from './picture.js';
+import {
+  isLocked,
+  liveView,
+  pendingCalls,
+  problem,
+  savedFile,
+  shownInstances,
+  tour,
+  useUpdates,
+} from './store.js';
+import { percent, texts } from './texts.js';
+import { isExported } from '../shell/exported.js';
 
-const texts = translations(
-  {
-    loading: 'Loading …',
-    chart: 'Latency by second: p99 and p50, on a logarithmic scale',
-    columns: 'Requests by outcome, for each second',
-    earlier: 'compared run',
-    perSecond: 'responses/s',
-    outcomes: { success: 'success', failure: 'failure', timeout: 'timeout' },
-    servedBy: 'Served by',
-    kept: 'schedule kept',
-    missed: (percent: string) => `only ${percent} of the schedule sent`,
-    states: { fault: '', down: 'down', silent: 'silent', responding: '' },
-  },
-  {
-    loading: '加载中……',
-    chart: '每秒延迟：p99 和 p50，对数刻度',
-    columns: '每秒请求的结果',
-    earlier: '对比的运行',
-    perSecond: '响应/秒',
-    outcomes: { success: '成功', failure: '失败', timeout: '超时' },
-    servedBy: '处理者',
-    kept: '按计划发送',
-    missed: (percent: string) => `仅发出计划的 ${percent}`,
-    states: { fault: '', down: '停止', silent: '无响应', responding: '' },
-  },
-);
-
-const outcomes = ['success', 'failure', 'timeout'] as const;
-
-export function Screen() {
-  const kind = kinds.value?.find(({ id }) => id === 'load');
-  if (kind !== undefined) return <Load kind={kind} />;
+export function Screen(): JSX.Element {
+  const t = texts();
+  useUpdates();
+  const view = liveView.value;
   return (
-    <p class="muted">
-      {kindsProblem.value === undefined ? texts().loading : describeProblem(kindsProblem.value)}
-    </p>
-  );
-}
-
-function Load({ kind }: { readonly kind: RunKind }) {
-  const names = loadTexts();
-  const run = latestRunOf('load');
-  const beside = useSignal<string | undefined>(undefined);
-  const figures = readLoad(run?.events ?? []);
-  const other = readLoad(runOf(beside.value)?.events ?? []);
-  return (
-    <div class="lab">
+    <div class="live-load">
       <header>
-        <h1>{names.question}</h1>
-        <p class="muted">{names.explanation}</p>
+        <h1>{t.heading}</h1>
+        {isExported ? <RecordedLoad /> : view && <LoadControls view={view} />}
       </header>
-      <RunControls kind={kind} names={names} />
-      {run?.state === 'running' && figures.seconds.length === 0 && (
-        <Steps codes={kind.steps} run={run} texts={names.steps} />
+      {view === undefined ? (
+        <p class="muted">{t.waiting}</p>
+      ) : (
+        <>
+          <StrategyControls view={view} />
+          <p class="advice">{advise(view)}</p>
+          <Picture view={view} />
+          <PeriodsTable view={view} />
+          {!isExported && (
+            <footer class="muted">
+              <span>{listLimits(view).join(' ') || t.leaving}</span>
+              <Link to="/labs/load">{t.scheduled}</Link>
+            </footer>
+          )}
+        </>
       )}
-      <div class="load">
-        <Charts run={run} figures={figures} other={other} />
-        <Totals figures={figures} isRunning={run?.state === 'running'} />
-      </div>
-      {run !== undefined && <Verdicts run={run} texts={names.verdicts} />}
-      <EarlierRuns kind={kind} latest={run} beside={beside} />
-      {figures.seconds.length > 0 && <SecondsTable seconds={figures.seconds} />}
     </div>
   );
 }
 
-interface ChartsProps {
-  readonly run: RunState | undefined;
-  readonly figures: LoadFigures;
-  readonly other: LoadFigures;
-}
-
-/** Latencies and outcomes on one time axis, with the faults and dead processes of the same time. */
-function Charts({ run, figures: { seconds }, other }: ChartsProps) {
+/** Returns the next step for the operator, or the result of the comparison. */
+function advise(view: BalancingUpdate): ComponentChildren {
   const t = texts();
-  const { duration = 10 } = (run?.events[0]?.['params'] ?? {}) as { duration?: number };
-  const length = Math.max(Math.ceil(duration), other.seconds.length);
-  const max = Math.max(...seconds.map((second) => second?.due ?? 0));
-  return (
-    <section class="load-charts">
-      <p class="legend">
-        <span class="line-p99">p99</span> <span class="line-p50">p50</span>
-        {other.seconds.length > 0 && <span class="line-other">{t.earlier}</span>}
-      </p>
-      <LatencyChart seconds={seconds} other={other.seconds} length={length} label={t.chart} />
-      <TimeColumns
-        columns={seconds.map((second) =>
-          outcomes.map((outcome) => [outcome, second?.outcomes[outcome] ?? 0] as const),
-        )}
-        max={max}
-        width={length}
-        label={t.columns}
-      />
-      <ul class="changes">
-        {run?.changes?.map(({ atMs, what, state }) => (
-          <li key={`${what} ${atMs}`} style={{ left: `${(100 * atMs) / (length * 1_000)}%` }}>
-            {what} {t.states[state]}
-          </li>
-        ))}
-      </ul>
-    </section>
-  );
+  const { control, conditions, hasTraffic } = view;
+  const { strategy, balancing, faults, load } = conditions;
+  if (problem.value)
+    return (
+      <span role="alert">
+        {describeProblem(problem.value.code)} {problem.value.detail}
+      </span>
+    );
+  if (savedFile.value)
+    return (
+      <>
+        {t.saved} <Command text={`npx tristate run ${savedFile.value} --html report.html`} />
+      </>
+    );
+  if (control === 'restoring' || control === 'restore-failed') return t[control];
+  const result = describeResult(view);
+  const explanation = balancing && `${strategy}: ${t.strategies[balancing.frontDoor]}`;
+  if (isExported) return view.periods.at(-1)?.isShort === false ? (result ?? explanation) : explanation;
+  if (isLocked.value) return result ?? t.visitor;
+  if (pendingCalls.value > 0 && tour.value.length === 0) return t.waiting;
+  const restored = control === 'restored' ? `${t.restored} ` : '';
+  // In a container, the console knows only the shop's internal address.
+  const url = shop.value?.where === 'local' ? shop.value.url : '$SHOP_URL';
+  if (!hasTraffic && !load)
+    return (
+      <>
+        {restored}
+        {t.idle} <Command text={`wrk -c8 -d2m ${url}/api/products/MUG-BLU-1`} />
+      </>
+    );
+  if (balancing === undefined) return strategy === undefined ? t.noNginx : t.noControlPlane;
+  if (shownInstances.value.length < 2)
+    return (
+      <>
+        {t.single} <code>/api/products/MUG-BLU-1</code>
+      </>
+    );
+  if (tour.value.length > 0) return explanation;
+  if (faults.some(({ verb }) => verb === 'fail') && !balancing.eject) return t.tryEjection;
+  return restored + (result ?? (faults.length === 0 ? t.makeSlow : t.compare));
 }
 
-const shownInstances = 8;
-const shownReasons = 4;
-
-interface TotalsProps {
-  readonly figures: LoadFigures;
-  readonly isRunning: boolean;
+function describeResult({ periods }: BalancingUpdate): string | undefined {
+  const latest = periods.at(-1);
+  const rivals = latest ? findRivals(latest, periods, shownInstances.value) : [];
+  const best = findBest(rivals);
+  if (best.length === 0) return undefined;
+  const worstOf = (some: Period[]): string =>
+    percent(Math.max(...some.map(({ slow, failed, requests }) => (slow + failed) / requests)));
+  const names = best.map(({ number, conditions }) => `${conditions.strategy} (#${number})`);
+  return texts().best(names.slice(-3).join(', '), worstOf(best), worstOf(rivals));
 }
 
-function Totals({ figures, isRunning }: TotalsProps) {
+/** Lists the reasons why a control is missing or has no effect, and the limits of the figures. */
+function listLimits({ conditions, hasTraffic }: BalancingUpdate): string[] {
   const t = texts();
-  const { seconds, shares, sentShare } = figures;
-  const latest = seconds.findLast((second) => second !== undefined);
-  return (
-    <section class="totals">
-      {latest !== undefined && (
-        <p class="rate">
-          <b>{count(latest.count)}</b> {t.perSecond}
-        </p>
-      )}
-      <ul class="counts">
-        {outcomes.map((outcome) => (
-          <li key={outcome} data-outcome={outcome}>
-            <OutcomeMark outcome={outcome} /> <b>{count(figures.outcomes[outcome])}</b> {t.outcomes[outcome]}
-          </li>
-        ))}
-      </ul>
-      <ul class="reasons muted">
-        {figures.reasons.slice(0, shownReasons).map((reason) => (
-          <li key={reason[0]}>{describeReason(reason)}</li>
-        ))}
-      </ul>
-      {/* A finished run has a verdict about it. */}
-      {isRunning && seconds.length > 0 && (
-        <p>{sentShare >= 0.99 ? `✓ ${t.kept}` : `✗ ${t.missed(`${Math.floor(100 * sentShare)} %`)}`}</p>
-      )}
-      {shares.length > 0 && (
-        <>
-          <h2>{t.servedBy}</h2>
-          <Bars
-            bars={shares.slice(0, shownInstances).map(([name, share]) => ({
-              label: name,
-              value: share,
-              text: `${Math.round(100 * share)} %`,
-            }))}
-          />
-        </>
-      )}
-    </section>
-  );
+  const { load, strategy, balancing, faults } = conditions;
+  return [
+    hasTraffic && !load && t.foreign,
+    !balancing && !hasTraffic && (strategy === undefined ? t.noNginx : t.noControlPlane),
+    balancing && balancing.grpc !== 'round-robin' && load?.scenario === 'hot-sku' && t.grpcNeedsOrders,
+    strategy === 'round-robin' && Object.keys(balancing?.weights ?? {}).length > 0 && t.weightsIgnored,
+    shop.value?.where !== 'local' && faults.some(({ verb }) => verb === 'kill') && t.restarts,
+  ].filter((text) => typeof text === 'string');
 }

@@ -11,7 +11,7 @@ export function OtherRun({ run: { kind, parameters } }: { readonly run: RunSumma
   const screen = kind === 'experiment' ? 'experiments' : 'labs';
   return (
     <>
-      {texts()} <Link to={kind === 'load' ? '/load' : `/${screen}/${name}`}>{name}</Link>
+      {texts()} <Link to={`/${screen}/${name}`}>{name}</Link>
     </>
   );
 }

@@ -35,8 +35,8 @@ export function App() {
   return (
     <>
       <Header />
-      {/* Topology has a place for the faults within its picture. */}
-      {name !== 'topology' && <FaultBar />}
+      {/* Topology and Load show the faults within their pictures. */}
+      {name !== 'topology' && name !== 'load' && <FaultBar />}
       {isExported ? <SourceNote /> : <Notices />}
       <KeyHelp />
       {isBlack.value && parameter('present') !== undefined && (

@@ -30,7 +30,7 @@ export function isActive({ state }: Pick<RunSummary, 'state'>): boolean {
   return state === 'running' || state === 'stopping';
 }
 
-const retryMs = 1_000;
+export const retryMs = 1_000;
 /** The console sends something every 10 s. Without it, the network is interrupted. */
 const maxSilenceMs = 15_000;
 
@@ -42,7 +42,7 @@ export async function followShop(): Promise<never> {
     if (document.hidden) await nextVisibility();
     stream = new AbortController();
     // The console has restarted, or the page is hidden.
-    await readStream(stream).catch(() => undefined);
+    await readStream('/api/live', stream, accept).catch(() => undefined);
     if (document.hidden) continue;
     isConnected.value = false;
     await new Promise((resolve) => setTimeout(resolve, retryMs));
@@ -53,11 +53,16 @@ export function nextVisibility(): Promise<unknown> {
   return new Promise((resolve) => document.addEventListener('visibilitychange', resolve, { once: true }));
 }
 
-async function readStream(stream: AbortController): Promise<void> {
+/** Passes on the server-sent events of `path`, until the stream ends or is silent. */
+export async function readStream(
+  path: string,
+  stream: AbortController,
+  onEvent: (event: never) => void,
+): Promise<void> {
   if (session.value === undefined) await openVisitorSession();
   const headers = { authorization: `Bearer ${session.value?.token}` };
   let silence = setTimeout(() => stream.abort(), maxSilenceMs);
-  const response = await fetch('/api/live', { headers, signal: stream.signal });
+  const response = await fetch(path, { headers, signal: stream.signal });
   if (response.status === 401) return openVisitorSession();
   if (!response.ok || response.body === null) return;
   isConnected.value = true;
@@ -71,7 +76,7 @@ async function readStream(stream: AbortController): Promise<void> {
     const events = (rest + value).split('\n\n');
     rest = events.pop() ?? '';
     for (const text of events)
-      if (text.startsWith('data: ')) accept(JSON.parse(text.slice('data: '.length)) as LiveEvent);
+      if (text.startsWith('data: ')) onEvent(JSON.parse(text.slice('data: '.length)) as never);
   }
 }
 

@@ -1,4 +1,4 @@
-import type { ShopNode } from '#contract/console/live.js';
+import { visitors, type ShopNode } from '#contract/console/live.js';
 import type { Outcome } from '#contract/console/attempt-outcome.js';
 import type { NodeState } from '#contract/console/pulse.js';
 import { busyPercent, isMachineFull } from '#contract/machines.js';
@@ -11,7 +11,7 @@ import type { Box, PlacedNode } from './place-nodes.js';
 import { leadingRoleOf } from './takeovers.js';
 import { describeMachine, describeNode, texts } from './texts.js';
 import { selectedName, sides, takeovers, traffic } from './traffic.js';
-import { recentMean } from './traffic-counts.js';
+import { rateOf, recentMean } from './traffic-counts.js';
 
 /** The states have the marks of the outcomes. */
 export const markOfState = {
@@ -38,13 +38,19 @@ export function NodeButton({ node, place }: NodeButtonProps) {
   const side = sides.value.get(name);
   const latencyMs = recentMean(traffic.value, name, 'latencyMs');
   const cpuPercent = recentMean(traffic.value, name, 'cpuPercent');
+  const rate = rateOf(
+    traffic.value,
+    ({ from, to }) => to === name && (from === 'nginx' || from === visitors),
+  );
   const role = leadingRoleOf(node);
   const isNew = role !== undefined && takeovers.value.some((one) => one.name === name);
   // Nothing else shows these faults, since the process responds.
   const fault = faults.value.find(
     ({ what, where }) => where === name && /^(slow|fail|delay|cut|clock)\b/.test(what),
   );
-  const text = isNew ? texts().newRoles[role] : describeNode(node, { latencyMs, cpuPercent }, fault?.what);
+  const text = isNew
+    ? texts().newRoles[role]
+    : describeNode(node, { latencyMs, cpuPercent, rate }, fault?.what);
   // In `0.4.0+wrong`, the release name is `wrong`. A version without a plus sign has no release name.
   const { version = '', canaryPercent } = node;
   const releaseName = version.split('+')[1];

@@ -23,7 +23,6 @@ export const texts = translations(
     hits: (percent: number) => `${percent} % hits`,
     term: (term: number) =>
       `term ${count(term)}: +1 with each takeover${hasJumped(term) ? ', a million with each new primary' : ''}`,
-    latency: (time: string) => `latency ${time}`,
     roles: {
       primary: 'primary',
       replica: 'replica',
@@ -93,7 +92,6 @@ export const texts = translations(
     hits: (percent: number) => `命中率 ${percent} %`,
     term: (term: number) =>
       `任期 ${count(term)}：每次接管加一${hasJumped(term) ? '，每换一次主库跳增一百万' : ''}`,
-    latency: (time: string) => `耗时 ${time}`,
     roles: {
       primary: '主库',
       replica: '副本',
@@ -152,7 +150,7 @@ export const texts = translations(
  */
 export function describeNode(
   node: ShopNode,
-  { latencyMs, cpuPercent }: Record<'latencyMs' | 'cpuPercent', number | undefined>,
+  { latencyMs, cpuPercent, rate = 0 }: Record<'latencyMs' | 'cpuPercent' | 'rate', number | undefined>,
   fault: string | undefined,
 ): string {
   const t = texts();
@@ -168,7 +166,7 @@ export function describeNode(
   if (role === 'replica' && lagMs !== undefined) return t.lag(duration(lagMs));
   if (role !== undefined) return t.roles[role];
   if (hitPercent !== undefined) return t.hits(hitPercent);
-  if (latencyMs !== undefined) return t.latency(duration(latencyMs));
+  if (latencyMs !== undefined) return `${rate < 1 ? '<1' : count(rate)}/s · ${duration(latencyMs)}`;
   if (machine) return t.cpu(busyPercent(machine));
   return cpuPercent === undefined ? '' : t.cpu(Math.round(cpuPercent));
 }

@@ -2,6 +2,8 @@ import { useMemo, useRef } from 'preact/hooks';
 import { visitors, type Frame } from '#contract/console/live.js';
 import type { Counts } from '#contract/console/pulse.js';
 import { OutcomeMark } from '../parts/outcome-mark.js';
+import { StrategiesLink } from '../parts/strategies-link.js';
+import { parameter } from '../shell/address.js';
 import { RecordingCaption, RecordingChoice } from '../shell/exported-parts.js';
 import { FaultBar } from '../shell/fault-bar.js';
 import { count } from '../shell/language.js';
@@ -138,6 +140,11 @@ function Legend({ nodes }: Pick<Frame, 'nodes'>) {
       <li class="call">{lines.call}</li>
       {nodes.some(({ service }) => service in watched) && <li class="watch">{lines.watch}</li>}
       {nodes.some(({ machine }) => machine) && <li class="gauge">{gauge}</li>}
+      {parameter('present') === undefined && (
+        <li>
+          <StrategiesLink />
+        </li>
+      )}
     </ul>
   );
 }

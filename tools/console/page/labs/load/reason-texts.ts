@@ -3,7 +3,6 @@ import { translations } from '../../shell/language.js';
 /** By the kinds of errors of the load tester, and by the codes of rejected orders. */
 const reasons = translations<Readonly<Record<string, string>>>(
   {
-    expected: 'order rejected, or pending',
     'out-of-stock': 'sold out',
     'insufficient-funds': 'not enough money',
     connect: 'no connection',
@@ -18,7 +17,6 @@ const reasons = translations<Readonly<Record<string, string>>>(
     'status 504': 'instance too slow (504)',
   },
   {
-    expected: '订单被拒绝或未决',
     'out-of-stock': '已售罄',
     'insufficient-funds': '余额不足',
     connect: '无法连接',

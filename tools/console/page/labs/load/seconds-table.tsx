@@ -1,5 +1,6 @@
+import type { LoadEvent } from '#hosts/load/load-events.js';
 import { translations } from '../../shell/language.js';
-import type { LoadFigures } from './load-figures.js';
+import { eventsOf, type PictureProps } from '../lab-view.js';
 import { describeReason } from './reason-texts.js';
 
 const texts = translations(
@@ -24,11 +25,15 @@ const texts = translations(
   },
 );
 
-/** The data of the charts as text, which a screen reader can read. */
-export function SecondsTable({ seconds }: Pick<LoadFigures, 'seconds'>) {
+/** The figures of a scheduled load test. Its report and the Load screen have the plots. */
+export function SecondsTable(props: PictureProps) {
   const t = texts();
+  const seconds: Array<Extract<LoadEvent, { readonly code: 'second' }> | undefined> = [];
+  // A later event for the same second replaces the earlier event.
+  for (const event of eventsOf<LoadEvent>(props)) if (event.code === 'second') seconds[event.second] = event;
+  if (seconds.length === 0) return null;
   return (
-    <details class="seconds">
+    <details class="seconds" open>
       <summary>{t.title}</summary>
       <div class="wide" tabIndex={0} role="region" aria-label={t.title}>
         <table class="figures">

@@ -1,0 +1,86 @@
+import type { z } from 'zod';
+import type { balancingSchema } from '../control/balancing-openapi.js';
+import type { ListedDisturbance } from '../faults/disturbance.js';
+
+/** The console and the page keep one minute of samples, and this many periods. */
+export const historyLimits = { maxSamples: 120, maxPeriods: 50 } as const;
+
+/** The load that the console sends. */
+export interface LiveLoad {
+  readonly scenario: 'hot-sku' | 'order';
+  /** Requests per second. */
+  readonly rate: number;
+}
+
+/** An observed fault. Faults at failpoints and lags of replicas have no `verb`. */
+export interface ObservedFault extends Partial<Omit<ListedDisturbance, 'id' | 'leftMs'>> {
+  readonly name: string;
+  /** For example `slow 200 ms`. */
+  readonly what: string;
+}
+
+/** The observed state of the shop and its load. A change of any field begins a new period. */
+export interface Conditions {
+  readonly stage: number;
+  /** Absent while the console sends no load. The figures then come from the instances. */
+  readonly load?: LiveLoad | undefined;
+  /** The strategy of nginx; absent at stages without nginx. */
+  readonly strategy?: string | undefined;
+  /** Absent without a control plane. `weights` leaves out full weights, and all adaptive weights. */
+  readonly balancing?: z.infer<typeof balancingSchema> | undefined;
+  readonly faults: readonly ObservedFault[];
+}
+
+/** The requests that ended during a sample or a period. */
+export interface Figures {
+  readonly durationMs: number;
+  readonly requests: number;
+  /** Requests with a status of 500 or more, or without a response. They have no latency. */
+  readonly failed: number;
+  /** Requests that were served, but took longer than `slowLimitMs`. */
+  readonly slow: number;
+  /** Absent if no request was served. */
+  readonly meanMs?: number;
+  readonly p90Ms?: number;
+  /** The requests and the calls of other services that each instance has handled, by its name. */
+  readonly handled: Readonly<Record<string, number>>;
+}
+
+/** About half a second of traffic. */
+export interface Sample extends Figures {
+  /** The end of the sample, on a clock that stands still without traffic. */
+  readonly atMs: number;
+}
+
+/** The time between two changes. Its figures leave out the samples next to a change. */
+export interface Period extends Figures {
+  readonly number: number;
+  /** The start of the period, on the clock of the samples. */
+  readonly atMs: number;
+  readonly conditions: Conditions;
+  /** True if the period has too few seconds or requests for a comparison. */
+  readonly isShort: boolean;
+}
+
+export interface BalancedInstance {
+  readonly name: string;
+  readonly service: string;
+  /** Requests, and calls of other services. */
+  readonly inFlight: number;
+  readonly state?: 'down' | 'silent' | 'ejected' | undefined;
+}
+
+/** `restoring` lasts until the console has read the former state back. After `restore-failed` it has given up. */
+export type ControlState = 'untouched' | 'changed' | 'restoring' | 'restored' | 'restore-failed';
+
+/** An event of `GET /api/balancing/live`. */
+export interface BalancingUpdate {
+  readonly conditions: Conditions;
+  readonly instances: readonly BalancedInstance[];
+  readonly control: ControlState;
+  readonly hasTraffic: boolean;
+  /** True if the event has the whole history. Otherwise it has the latest sample and the latest period. */
+  readonly isComplete: boolean;
+  readonly samples: readonly Sample[];
+  readonly periods: readonly Period[];
+}

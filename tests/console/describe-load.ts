@@ -1,0 +1,82 @@
+import { readFileSync } from 'node:fs';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { ControlClient } from '#client/control-client.js';
+import { FrontDoorClient } from '#client/front-door-client.js';
+import { readExperiment } from '#experiments/file/read-experiment.js';
+import { Source } from '#experiments/file/source.js';
+import { waitUntil } from '../e2e/wait-until.js';
+import type { ConsoleUnderTest } from './describe-console.js';
+import { expectReadableEverywhere } from './describe-screens.js';
+import type { WatchedPage } from './watched-page.js';
+
+/** The Load screen at stage 10. The console has no launcher, as in a cluster. Each test continues the test before it. */
+export function describeLoad(underTest: () => ConsoleUnderTest): void {
+  let watched: WatchedPage;
+  let control: ControlClient;
+  const press = (name: string) => watched.page.getByRole('button', { name, exact: true }).last().click();
+  const row = (text: RegExp, state = ':not([data-note=measuring])') =>
+    watched.page.locator(`.periods tr${state}`).filter({ hasText: text }).first();
+  beforeAll(async () => {
+    const { shop, console, openPage } = underTest();
+    control = new ControlClient(new FrontDoorClient(shop.url), shop.adminToken);
+    watched = await openPage(await console.operatorUrl(), { reducedMotion: 'reduce' });
+    await watched.page.getByRole('link', { name: 'Load', exact: true }).click();
+  });
+  afterAll(async () => {
+    await watched.close();
+    await control.balancing.change({ grpc: 'round-robin' });
+  });
+
+  it('finds the strategy that avoids a slow instance', async () => {
+    await press('Slow');
+    await press('Start load');
+    await row(/round-robin.*slow 200 ms: inventory-2/).waitFor();
+    await watched.page.locator('[data-instance=inventory-2] .in-flight i').nth(4).waitFor();
+    await press('least-conn');
+    await row(/least-conn/, '[data-note=best]').waitFor();
+    expect(await watched.page.locator('.advice').innerText()).toContain('Best so far: least-conn');
+  }, 120_000);
+
+  it('saves an experiment with a variant for each period', async () => {
+    const [download] = await Promise.all([
+      watched.page.waitForEvent('download'),
+      press('Save as experiment'),
+    ]);
+    const { variants } = readExperiment(new Source('saved', readFileSync(await download.path(), 'utf8')));
+    expect(variants).toMatchObject(
+      ['round-robin', 'least-conn'].map((frontDoor) => ({
+        load: { rate: 100 },
+        adjustments: [{ change: { frontDoor } }],
+        steps: [{ action: { verb: 'slow', targets: ['inventory-2'], byMs: 200 } }],
+      })),
+    );
+  });
+
+  it("marks a change from elsewhere, and shows another tool's load with the servers' figures", async () => {
+    await control.balancing.change({ grpc: 'ewma' });
+    await watched.page.locator('.change-marks').getByText('gRPC ewma').waitFor();
+    await watched.page.getByLabel('Load', { exact: true }).selectOption('foreign');
+    const shop = new FrontDoorClient(underTest().shop.url);
+    const load = setInterval(() => void shop.call({ method: 'GET', path: '/api/products/MUG-BLU-1' }), 50);
+    await row(/my own tool.*\d ms/, '')
+      .waitFor()
+      .finally(() => clearInterval(load));
+    expect(await watched.page.locator('.track-head').first().innerText()).toContain('in the servers');
+  });
+
+  it('fits 1280 × 720 in both languages', async () => {
+    expect(await watched.look()).toMatchObject({ hiddenWidth: 0, hiddenHeight: 0, overlaps: [] });
+    await press('中文');
+    await expectReadableEverywhere(watched, 'zh');
+    expect((await watched.look()).hiddenHeight).toBe(0);
+  });
+
+  it('takes back its own changes when the tab closes', async () => {
+    await watched.page.close();
+    await waitUntil('the restored shop', 30_000, async () => {
+      const isHealthy = (await control.processes.list()).every(({ pulse }) => pulse && !pulse.disturbances);
+      return (isHealthy && (await control.balancing.read()).frontDoor === 'round-robin') || undefined;
+    });
+    expect((await control.balancing.read()).grpc).toBe('ewma');
+  });
+}

@@ -1,0 +1,65 @@
+import type { FastifyInstance } from 'fastify';
+import { Failure } from '#client/failure.js';
+import type { ExperimentFile } from '#contract/console/experiment-runs.js';
+import { sessionOf } from '../http/access.js';
+import { ConsoleProblem } from '../http/console-problem.js';
+import { parse } from '../http/parse.js';
+import type { LiveHub } from '../live/live-hub.js';
+import { streamEvents } from '../live/live-routes.js';
+import type { ShopObserver } from '../live/shop-observer.js';
+import type { Runs } from '../runs/runs.js';
+import { changeSchema, Controls, type ControlParts } from './controls.js';
+import { toExperimentFile } from './experiment-file.js';
+import { History } from './history.js';
+import { Recorder } from './recorder.js';
+
+interface BalancingParts extends ControlParts {
+  readonly hub: LiveHub;
+  readonly observer: ShopObserver;
+  readonly runs: Runs;
+}
+
+/** The routes of the Load screen. */
+export function serveBalancing(app: FastifyInstance, parts: BalancingParts): void {
+  const { shop, hub, observer, runs, launcher } = parts;
+  const controls = new Controls(parts);
+  const recorder = new Recorder(shop, hub, controls);
+  observer.onReading = (reading) => recorder.record(reading);
+  app.addHook('onClose', () => controls.restore());
+
+  // The system closes this connection even for a killed browser, and a hidden page needs no timer to keep it open.
+  app.get('/api/balancing/live', { config: { access: 'visitor' } }, (request, reply) => {
+    if (sessionOf(request).role === 'operator') request.raw.once('close', controls.hold());
+    streamEvents(request, reply, (send) => recorder.subscribe(send));
+  });
+
+  app.post('/api/balancing', async (request, reply) => {
+    const change = parse(changeSchema, request.body);
+    if (shop.topology === undefined) throw new ConsoleProblem('shop-unavailable');
+    if (change.fault && !shop.topology.processes.some(({ name }) => name === change.fault?.name))
+      throw new ConsoleProblem('unknown-process');
+    if (change.balancing && !shop.has('control-plane'))
+      throw new ConsoleProblem('not-here', 'Only stage 10 has a control plane, which changes the balancing');
+    // A change would spoil a lab or an experiment, but a scheduled load test is a load like any other.
+    if ((await runs.isShopReserved()) && runs.list()[0]?.kind !== 'load')
+      throw new ConsoleProblem('run-in-progress');
+    // The first change after a stop begins a new comparison.
+    if (controls.state === 'restored') recorder.history = new History();
+    await controls.change(change).catch((error: unknown) => {
+      throw error instanceof Failure ? new ConsoleProblem('shop-unavailable', error.message) : error;
+    });
+    await recorder.readSetting();
+    return reply.status(204).send();
+  });
+
+  app.delete('/api/balancing', async () => {
+    await controls.restore();
+    return { control: controls.state };
+  });
+
+  app.get('/api/balancing/experiment', { config: { access: 'visitor' } }, (): ExperimentFile => {
+    if (shop.topology === undefined) throw new ConsoleProblem('shop-unavailable');
+    const text = toExperimentFile(recorder.history.periods, shop.topology, launcher() !== undefined);
+    return { name: 'my-balancing', text };
+  });
+}

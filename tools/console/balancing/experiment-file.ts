@@ -1,0 +1,95 @@
+import { Document, visit } from 'yaml';
+import type { Conditions, ObservedFault, Period } from '#contract/console/balancing.js';
+import type { Topology } from '#contract/control/schemas.js';
+import { servesRequests } from '#contract/faults/serves-requests.js';
+import { median } from '#load/median.js';
+import { ConsoleProblem } from '../http/console-problem.js';
+
+/** The limits of an experiment file. */
+const maxVariants = 12;
+const maxNameLength = 40;
+const secondsRange = { min: 5, max: 30 } as const;
+/** A closed loop such as wrk's slows down with the shop. An open load at its full rate would overload the shop. */
+const maxForeignRate = 200;
+
+/**
+ * Writes an experiment with a variant for each of the latest different periods.
+ *
+ * @param canStayDown false where Docker or Kubernetes starts a killed process again at once
+ */
+export function toExperimentFile(
+  all: readonly Period[],
+  { stage, processes }: Topology,
+  canStayDown: boolean,
+): string {
+  const measured = all.filter(({ requests, conditions }) => requests > 0 && conditions.stage === stage);
+  const byConditions = new Map(measured.map((period) => [JSON.stringify(period.conditions), period]));
+  const periods = measured
+    .filter((period) => [...byConditions.values()].includes(period))
+    .slice(-maxVariants);
+  if (periods.length === 0) throw new ConsoleProblem('not-found', 'No period was measured at this stage');
+  const typicalSeconds = Math.ceil(median(periods.map(({ durationMs }) => durationMs)) / 1_000) + 1;
+  const duration = `${Math.min(secondsRange.max, Math.max(secondsRange.min, typicalSeconds))}s`;
+  const foreignRates = periods
+    .filter(({ conditions }) => conditions.load === undefined)
+    .map(({ requests, durationMs }) => Math.ceil((1_000 * requests) / durationMs));
+  const foreignLoad = { scenario: 'hot-sku', rate: Math.min(maxForeignRate, ...foreignRates) } as const;
+  const toVariant = ({ load = foreignLoad, strategy, balancing, faults }: Conditions): object => ({
+    load: { ...load, strategy: balancing === undefined && canStayDown ? strategy : undefined },
+    balance: balancing,
+    timeline: faults.flatMap((fault) => toSteps(fault, canStayDown ? duration : undefined)),
+  });
+  const instances = processes.filter(
+    ({ name, service }) => servesRequests(service) && !name.includes('-canary-'),
+  );
+  const services: Record<string, { replicas: number }> = {};
+  for (const { service } of instances) (services[service] ??= { replicas: 0 }).replicas += 1;
+  const faults = periods.flatMap(({ conditions }) => conditions.faults);
+  const faulty = instances.filter(({ name }) => faults.some((fault) => fault.name === name));
+  const during = `1s-${duration}`;
+  return toYaml({
+    question: 'Which strategy copes best?',
+    about: [
+      'Each variant repeats a period of the Load screen.',
+      ...(foreignRates.length > 0 ? ['Reads of one product replace the load of your own tool.'] : []),
+      ...(faults.some(({ verb }) => !verb) ? ['Failpoints and lags of replicas are left out.'] : []),
+    ].join(' '),
+    shop: { stage, values: { services } },
+    load: { duration, 'warm-up': '2s' },
+    variants: new Map(periods.map((period) => [nameOf(period), toVariant(period.conditions)])),
+    figures: [
+      ...['mean', 'p90', 'slow-share', 'failure-rate'].map((figure) => ({ figure, during })),
+      ...faulty.map(({ name }) => ({ figure: 'share', of: name, during })),
+    ],
+    expect: [{ invariants: 'hold' }],
+  });
+}
+
+function nameOf({ number, conditions: { strategy = 'no nginx', faults } }: Period): string {
+  const words = [`${number} ${strategy}`, ...faults.flatMap(({ verb }) => verb ?? [])];
+  return words.join(', ').slice(0, maxNameLength);
+}
+
+function toSteps(
+  { name, verb, byMs, share = 1, from, with: group }: ObservedFault,
+  downFor?: string,
+): object[] {
+  if (verb === undefined) return [];
+  const amounts = { by: byMs && `${byMs}ms`, share: share < 1 ? `${100 * share}%` : undefined, from };
+  return [
+    {
+      at: '0s',
+      for: verb === 'kill' ? downFor : undefined,
+      [verb]: group ? [name, ...group] : name,
+      ...amounts,
+    },
+  ];
+}
+
+/** Writes each mapping of plain values in one line, as the shipped files do. */
+function toYaml(content: object): string {
+  const document = new Document(content, { aliasDuplicateObjects: false });
+  const lineKeys = ['at', 'figure', 'replicas', 'rate', 'duration', 'frontDoor'];
+  visit(document, { Map: (_key, node) => void (node.flow = lineKeys.some((key) => node.has(key))) });
+  return document.toString({ lineWidth: 120 });
+}

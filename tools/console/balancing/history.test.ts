@@ -1,0 +1,60 @@
+import { expect, test } from '@jest/globals';
+import { noLatencies, recordLatency } from '#contract/console/latencies.js';
+import { History } from './history.js';
+import { figuresOf, tallyOf } from './tally.js';
+
+function sample(requests, ms) {
+  const latencies = noLatencies();
+  for (let request = 0; request < requests; request++) recordLatency(latencies, ms);
+  return { durationMs: 500, failed: 0, handled: { a: requests }, latencies };
+}
+
+function feed(history, strategy, latenciesMs, { requests = 50, isInForce = true } = {}) {
+  for (const ms of latenciesMs)
+    history.add({ stage: 10, strategy, faults: [] }, sample(requests, ms), isInForce);
+}
+
+test('a period leaves out the samples next to a change, and the samples before nginx follows', () => {
+  const history = new History();
+  feed(history, 'round-robin', [9, 9, 200, 200, 200, 200, 200, 200, 9]);
+  feed(history, 'least-conn', [200, 200, 200], { isInForce: false });
+  feed(history, 'least-conn', [9, 9, 2, 2, 9]);
+  expect(history.periods).toMatchObject([
+    { number: 1, atMs: 0, requests: 300, slow: 300, meanMs: 200, isShort: false },
+    { number: 2, atMs: 4_500, requests: 100, slow: 0, meanMs: 2, isShort: true },
+  ]);
+});
+
+test('a long period with few requests is short, and its rate includes the pauses', () => {
+  const history = new History();
+  for (let second = 0; second < 20; second++)
+    for (const requests of [0, 1]) feed(history, 'weighted', [2], { requests });
+  expect(history.periods).toMatchObject([{ isShort: true, requests: 17, durationMs: 17_000 }]);
+});
+
+test('the picture stands still without traffic, and a period without figures is replaced', () => {
+  const history = new History();
+  feed(history, 'weighted', [2]);
+  feed(history, 'weighted', Array(20).fill(0), { requests: 0 });
+  expect(history.hasTraffic).toBe(false);
+  feed(history, 'ip-hash', [2]);
+  expect(history.periods).toMatchObject([{ number: 1, atMs: 500, conditions: { strategy: 'ip-hash' } }]);
+});
+
+test.each([0.5, 7, 100, 100.1, 203, 5_000])(
+  '%d ms gives a p90 within 5 percent, and an exact slow count',
+  (ms) => {
+    const { p90Ms, slow } = figuresOf(sample(10, ms));
+    expect(Math.abs(p90Ms / ms - 1)).toBeLessThan(0.05);
+    expect(slow).toBe(ms > 100 ? 10 : 0);
+  },
+);
+
+test('an instance counts from its previous reading, or from zero after a restart', () => {
+  const reading = (startedAtMs, served, failed) => ({
+    pulse: { startedAtMs, requests: [served, failed, 0], latencies: sample(served, 4).latencies },
+  });
+  const since = (now) => figuresOf(tallyOf({ name: 'a', before: reading(1, 10, 1), now }));
+  expect(since(reading(1, 15, 3))).toMatchObject({ requests: 7, failed: 2, meanMs: 4, handled: { a: 7 } });
+  expect(since(reading(2, 3, 0))).toMatchObject({ requests: 3, failed: 0 });
+});

@@ -1,0 +1,164 @@
+import type { Conditions } from '#contract/console/balancing.js';
+import { duration, translations } from '../shell/language.js';
+
+export const texts = translations(
+  {
+    heading: 'Which strategy copes best?',
+    load: 'Load',
+    loads: { 'hot-sku': 'product reads', order: 'orders', foreign: 'my own tool' },
+    rate: 'Rate',
+    start: 'Start load',
+    stop: 'Stop and restore',
+    save: 'Save as experiment',
+    scheduled: 'Ramps and spikes ▸',
+    tryAll: 'Try all six',
+    eject: 'ejection',
+    weight: 'weight',
+    service: 'Service',
+    verbs: { slow: 'Slow', fail: 'Fail', kill: 'Kill' },
+    states: { down: 'down', silent: 'silent', ejected: 'ejected' },
+    faults: { slow: 'slow', fail: 'failing', kill: 'down' },
+    inFlight: 'in flight',
+    share: 'of traffic',
+    customers: 'Latency at the customers',
+    servers: 'Latency in the servers',
+    mean: 'mean',
+    failed: 'failed',
+    strategy: 'Strategy',
+    conditions: 'Conditions',
+    time: 'measured',
+    perSecond: 'req/s',
+    healthy: 'no fault',
+    ended: 'ended:',
+    periods: 'Each change begins a new row here.',
+    notes: { best: '★ best', short: 'too short', measuring: 'measuring', oneClient: 'luck: one client' },
+    strategies: {
+      'round-robin': 'Each instance gets the next request in turn, however busy it is.',
+      weighted: 'The instances take turns, as often as their weights say.',
+      'least-conn': 'The instance with the fewest requests in flight gets the next request.',
+      'ip-hash': "The client's address decides, however busy its instance is.",
+      'consistent-hash': "The client's account or address decides, on a hash ring.",
+      'random-two': 'The less busy of two random instances gets the request.',
+    },
+    waiting: 'Waiting for the shop …',
+    idle: 'Press "Start load", or send your own:',
+    makeSlow: 'Now press "Slow" on an instance.',
+    compare: 'Now choose another strategy, or press "Try all six".',
+    tryEjection: 'No strategy avoids an instance that fails fast. Try ejection.',
+    best: (names: string, best: string, worst: string) =>
+      `Best so far: ${names}. ${best} of the requests were slow or failed, against up to ${worst}.`,
+    saved: 'Saved. Repeat it with:',
+    restoring: 'Restoring the shop …',
+    restored: 'The shop is restored.',
+    'restore-failed': 'The shop could not be restored. Press "Stop and restore" again.',
+    foreign: "Your own load: these are the servers' figures, without the network and nginx's own errors.",
+    visitor: 'Only operators can change the shop. Press "Visitor" above.',
+    single: 'This service has one instance, so nothing is balanced. Try the inventory:',
+    noNginx: 'nginx comes with stage 4, and live changes of its strategy with stage 10.',
+    noControlPlane: 'Strategies, weights and ejection change live only with the control plane of stage 10.',
+    restarts: 'Docker or Kubernetes starts a killed instance again.',
+    grpcNeedsOrders: 'Only orders cause gRPC calls.',
+    weightsIgnored: 'round-robin ignores weights.',
+    leaving: 'The shop is restored when you leave this screen, or after ten minutes.',
+  },
+  {
+    heading: '哪种策略应对得最好？',
+    load: '负载',
+    loads: { 'hot-sku': '读取商品', order: '下单', foreign: '自己的工具' },
+    rate: '速率',
+    start: '开始压测',
+    stop: '停止并恢复',
+    save: '保存为实验',
+    scheduled: '渐增与尖峰 ▸',
+    tryAll: '六种全试',
+    eject: '异常剔除',
+    weight: '权重',
+    service: '服务',
+    verbs: { slow: '变慢', fail: '报错', kill: '终止' },
+    states: { down: '已停止', silent: '无响应', ejected: '已剔除' },
+    faults: { slow: '变慢', fail: '报错', kill: '已停止' },
+    inFlight: '处理中',
+    share: '流量占比',
+    customers: '顾客端延迟',
+    servers: '服务端延迟',
+    mean: '平均',
+    failed: '失败',
+    strategy: '策略',
+    conditions: '条件',
+    time: '测量时长',
+    perSecond: '请求/秒',
+    healthy: '无故障',
+    ended: '已结束：',
+    periods: '每次变更都会在这里新增一行。',
+    notes: { best: '★ 最佳', short: '时间太短', measuring: '测量中', oneClient: '单客户端，凭运气' },
+    strategies: {
+      'round-robin': '各实例轮流接收请求，不论忙闲。',
+      weighted: '各实例按权重轮流接收请求。',
+      'least-conn': '处理中请求最少的实例接收下一个请求。',
+      'ip-hash': '由客户端地址决定实例，不论忙闲。',
+      'consistent-hash': '由账户或地址在哈希环上的位置决定实例。',
+      'random-two': '随机选两个实例，由较空闲的接收请求。',
+    },
+    waiting: '正在等待商店……',
+    idle: '点击“开始压测”，或使用自己的工具：',
+    makeSlow: '现在点击某个实例的“变慢”。',
+    compare: '现在换一种策略，或点击“六种全试”。',
+    tryEjection: '任何策略都避不开快速报错的实例。请试试异常剔除。',
+    best: (names: string, best: string, worst: string) =>
+      `目前最佳：${names}。慢请求和失败请求占 ${best}，其他时段最高达 ${worst}。`,
+    saved: '已保存。用以下命令重复：',
+    restoring: '正在恢复商店……',
+    restored: '商店已恢复。',
+    'restore-failed': '未能恢复商店。请再次点击“停止并恢复”。',
+    foreign: '外部负载：数据由服务端测得，不含网络耗时和 nginx 自身的错误。',
+    visitor: '只有操作员可以更改商店。请点击上方的“访客”。',
+    single: '该服务只有一个实例，没有负载均衡。请试试库存服务：',
+    noNginx: '阶段 4 才有 nginx，阶段 10 才能实时更改其策略。',
+    noControlPlane: '实时更改策略、权重和剔除需要阶段 10 的控制平面。',
+    restarts: 'Docker 或 Kubernetes 会重启被终止的实例。',
+    grpcNeedsOrders: '只有下单才会产生 gRPC 调用。',
+    weightsIgnored: 'round-robin 不考虑权重。',
+    leaving: '离开本页或十分钟后，商店会自动恢复。',
+  },
+);
+
+/** A small share never reads as zero. */
+export function percent(share: number): string {
+  return share > 0 && share < 0.01 ? '<1 %' : `${Math.round(100 * share)} %`;
+}
+
+export function latency(ms: number | undefined): string {
+  if (ms === undefined) return '–';
+  return ms < 10 ? `${ms.toFixed(1)} ms` : duration(ms);
+}
+
+/** Lists the faults, the settings that differ from their defaults, and the load. */
+export function describeConditions({ faults, balancing, load }: Conditions): string[] {
+  const t = texts();
+  const words: Record<string, string> = t.faults;
+  const { grpc = 'round-robin', eject, adaptive, weights = {} } = balancing ?? {};
+  return [
+    ...faults.map(({ name, what }) => `${what.replace(/^\w+/, (verb) => words[verb] ?? verb)}: ${name}`),
+    faults.length === 0 && t.healthy,
+    grpc !== 'round-robin' && `gRPC ${grpc}`,
+    eject && t.eject,
+    adaptive && 'adaptive',
+    ...Object.entries(weights).map(([name, weight]) => `${name} ${t.weight} ${weight}`),
+    load?.scenario !== 'hot-sku' && t.loads[load?.scenario ?? 'foreign'],
+  ].filter((text) => typeof text === 'string');
+}
+
+/** Names the difference between two periods, for the mark on the time axis. */
+export function describeChange(before: Conditions | undefined, after: Conditions): string {
+  const list = (conditions?: Conditions): string[] =>
+    conditions
+      ? [
+          conditions.strategy ?? [],
+          describeConditions(conditions),
+          conditions.load ? `${conditions.load.rate}/s` : [],
+        ].flat()
+      : [];
+  const added = list(after).filter((text) => !list(before).includes(text));
+  const removed = list(before).filter((text) => !list(after).includes(text));
+  return (added.length > 0 ? added : removed.map((text) => `${texts().ended} ${text}`)).join(' · ');
+}

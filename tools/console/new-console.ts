@@ -88,14 +88,14 @@ export function newConsole(config: ConsoleConfig, logger: Logger, parent: Parent
   const runs = new Runs({ folder: config.runsFolder, commandLine, kinds, hub, shop, launcher, logger });
   serveRuns(app, runs, kinds);
   serveExperiments(app, new ExperimentFiles(commandLine, config.runsFolder), runs);
-  serveBalancing(app, { shop, hub, observer, runs, launcher: launcherClient, logger });
+  const controls = serveBalancing(app, { shop, hub, observer, runs, launcher: launcherClient, logger });
   serveRecording(app);
   const growth: Growth = new Growth({
     launcher: launcherClient,
     hub,
     onSwitch: () => void observer.readTopology(),
   });
-  serveStages(app, { plans, shop, launcher, runs, growth });
+  serveStages(app, { plans, shop, launcher, runs, growth, controls });
   const servers = (): readonly PlannedNode[] => observer.plannedServers;
   const actions: ProcessActions = new ProcessActions({ shop, pauses, servers, launcher, adminToken });
   serveProcesses(app, actions);

@@ -90,6 +90,7 @@ export class Launcher {
   private async stopParts(): Promise<void> {
     // Without its claim, the state folder belongs to the shop of another launcher.
     if (this.run.isClaimed) await endShopUser(this.state);
+    await this.console?.restoreShop();
     await this.shop.stop();
     await this.console?.stop();
     this.run.release();

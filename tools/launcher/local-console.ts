@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { findOwnCommand } from '#bootstrap/own-command.mjs';
@@ -6,8 +6,10 @@ import type { Progress } from '#bootstrap/progress.mjs';
 import { newConsoleAddress } from '#client/console-address.js';
 import { errorCode } from '#client/error-code.js';
 import { Failure } from '#client/failure.js';
+import { FrontDoorClient } from '#client/front-door-client.js';
 import { onLoopback } from '#client/on-loopback.js';
 import type { MessageToConsole, MessageToLauncher } from '#contract/console/launcher-messages.js';
+import type { OpenedSession } from '#contract/console/session.js';
 import type { OwnRun } from './own-run.js';
 import { findFreePorts, probePort } from './ports.js';
 import { ProcessSupervisor, type ProcessPlan } from './process-supervisor.js';
@@ -43,6 +45,7 @@ const gracefulStopMs = 2_000;
 export class LocalConsole {
   private readonly supervisor: ProcessSupervisor;
   private port = 0;
+  private isRunning = false;
 
   constructor(private readonly parts: ConsoleParts) {
     const { state, progress, run, listen, onStart } = parts;
@@ -51,6 +54,7 @@ export class LocalConsole {
       mayStart: () => run.mayStartProcess(),
       onChange: ([running]) => {
         run.update({ console: running && { ...running, host: listen, url: this.url } });
+        this.isRunning = running !== undefined;
         if (running !== undefined) onStart();
       },
     });
@@ -82,6 +86,24 @@ export class LocalConsole {
       readFileSync(this.parts.state.adminTokenPath, 'utf8').trim(),
       onLoopback(this.url),
     );
+  }
+
+  /** Lets the console take back the changes of its Load screen. The store would keep them for the next start. */
+  async restoreShop(): Promise<void> {
+    const { adminTokenPath } = this.parts.state;
+    // The state folder may have been deleted while the shop ran.
+    if (!this.isRunning || !existsSync(adminTokenPath)) return;
+    const client = new FrontDoorClient(onLoopback(this.url));
+    const body = { adminToken: readFileSync(adminTokenPath, 'utf8').trim() };
+    const session = await client.call({
+      method: 'POST',
+      path: '/api/session',
+      body,
+      timeoutMs: gracefulStopMs,
+    });
+    if (session.kind !== 'answer' || session.status !== 200) return;
+    const { token } = session.body as OpenedSession;
+    await client.call({ method: 'DELETE', path: '/api/balancing', token, timeoutMs: gracefulStopMs });
   }
 
   send(message: MessageToConsole): void {

@@ -20,7 +20,7 @@ interface BalancingParts extends ControlParts {
 }
 
 /** The routes of the Load screen. */
-export function serveBalancing(app: FastifyInstance, parts: BalancingParts): void {
+export function serveBalancing(app: FastifyInstance, parts: BalancingParts): Controls {
   const { shop, hub, observer, runs, launcher } = parts;
   const controls = new Controls(parts);
   const recorder = new Recorder(shop, hub, controls);
@@ -62,4 +62,5 @@ export function serveBalancing(app: FastifyInstance, parts: BalancingParts): voi
     const text = toExperimentFile(recorder.history.periods, shop.topology, launcher() !== undefined);
     return { name: 'my-balancing', text };
   });
+  return controls;
 }

@@ -2,6 +2,7 @@ import type { FastifyInstance } from 'fastify';
 import type { StageSwitch } from '#contract/console/live.js';
 import type { StagePlan } from '#contract/console/stage-plans.js';
 import { newStageSchema } from '#contract/console/stages.js';
+import type { Controls } from '../balancing/controls.js';
 import { ConsoleProblem } from '../http/console-problem.js';
 import { parse } from '../http/parse.js';
 import type { LauncherChannel } from '../launcher/launcher-channel.js';
@@ -15,10 +16,14 @@ interface StageParts {
   readonly launcher: LauncherChannel;
   readonly runs: Runs;
   readonly growth: Growth;
+  readonly controls: Controls;
 }
 
 /** The ten stages, and two ways to another one: replace the running shop, or evolve it. */
-export function serveStages(app: FastifyInstance, { plans, shop, launcher, runs, growth }: StageParts): void {
+export function serveStages(
+  app: FastifyInstance,
+  { plans, shop, launcher, runs, growth, controls }: StageParts,
+): void {
   app.get('/api/stages/plans', { config: { access: 'open' } }, () => plans);
 
   app.post('/api/stages', async (request, reply): Promise<StageSwitch> => {
@@ -29,6 +34,7 @@ export function serveStages(app: FastifyInstance, { plans, shop, launcher, runs,
     if (growth.isRunning) throw new ConsoleProblem('switch-in-progress');
     // The launcher would refuse it too, but as a stage that did not start.
     if (await runs.isShopReserved()) throw new ConsoleProblem('run-in-progress');
+    await controls.restore();
     const change = launcher.switchStage(from, to);
     reply.status(202);
     return change;

@@ -31,7 +31,7 @@ export function describeLoad(underTest: () => ConsoleUnderTest): void {
     await press('Slow');
     await press('Start load');
     await row(/round-robin.*slow 200 ms: inventory-2/).waitFor();
-    await watched.page.locator('[data-instance=inventory-2] .in-flight i').nth(4).waitFor();
+    await watched.page.locator('[data-instance=inventory-2] .queue-dots i').nth(4).waitFor();
     await press('least-conn');
     await row(/least-conn/, '[data-note=best]').waitFor();
     expect(await watched.page.locator('.advice').innerText()).toContain('Best so far: least-conn');

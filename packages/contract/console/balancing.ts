@@ -1,5 +1,4 @@
-import type { z } from 'zod';
-import type { balancingSchema } from '../control/balancing-openapi.js';
+import type { ClientStrategy, FrontDoorStrategy } from '#protocols/balancing/strategy.js';
 import type { ListedDisturbance } from '../faults/disturbance.js';
 
 /** The console and the page keep one minute of samples, and this many periods. */
@@ -19,6 +18,15 @@ export interface ObservedFault extends Partial<Omit<ListedDisturbance, 'id' | 'l
   readonly what: string;
 }
 
+interface ChosenBalancing {
+  readonly frontDoor: FrontDoorStrategy;
+  readonly grpc: ClientStrategy;
+  readonly adaptive: boolean;
+  readonly eject?: boolean | undefined;
+  /** The weights by instance, without full weights and adaptive weights. */
+  readonly weights: Readonly<Record<string, number>>;
+}
+
 /** The observed state of the shop and its load. A change of any field begins a new period. */
 export interface Conditions {
   readonly stage: number;
@@ -26,8 +34,8 @@ export interface Conditions {
   readonly load?: LiveLoad | undefined;
   /** The strategy of nginx; absent at stages without nginx. */
   readonly strategy?: string | undefined;
-  /** Absent without a control plane. `weights` leaves out full weights, and all adaptive weights. */
-  readonly balancing?: z.infer<typeof balancingSchema> | undefined;
+  /** Absent without a control plane. */
+  readonly balancing?: ChosenBalancing | undefined;
   readonly faults: readonly ObservedFault[];
 }
 

@@ -5,7 +5,7 @@ import { RecordedLoad } from '../shell/exported-parts.js';
 import { Link } from '../shell/link.js';
 import { shop } from '../shell/live.js';
 import { describeProblem } from '../shell/problem-texts.js';
-import { findBest, findRivals } from './comparison.js';
+import { countHandled, findBest, findRivals } from './comparison.js';
 import { LoadControls, StrategyControls } from './controls.js';
 import { PeriodsTable } from './periods-table.js';
 import { Picture } from './picture.js';
@@ -93,8 +93,17 @@ function advise(view: BalancingUpdate): ComponentChildren {
       </>
     );
   if (tour.value.length > 0) return explanation;
+  if (hasTwoLoads(view)) return t.twoLoads;
   if (faults.some(({ verb }) => verb === 'fail') && !balancing.eject) return t.tryEjection;
   return restored + (result ?? (faults.length === 0 ? t.makeSlow : t.compare));
+}
+
+/** True if the instances steadily handle more than the console's reads. */
+function hasTwoLoads({ conditions, samples, instances }: BalancingUpdate): boolean {
+  const surplus = samples
+    .slice(-4)
+    .filter((sample) => countHandled([sample], instances) > 1.2 * sample.requests + 10);
+  return conditions.load?.scenario === 'hot-sku' && surplus.length === 4;
 }
 
 function describeResult({ periods }: BalancingUpdate): string | undefined {

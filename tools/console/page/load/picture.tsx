@@ -92,7 +92,7 @@ export function Picture({ view }: ViewProps): JSX.Element {
           </span>
         </p>
       </div>
-      <div class="track latency">
+      <div class="live-track latency">
         {['1 ms', '10 ms', '100 ms', '1 s'].map((text, decade) => (
           <span key={text} style={{ bottom: `${98 * heightOf(10 ** decade)}%` }}>
             {text}
@@ -131,7 +131,7 @@ function Instance({ view, instance }: ViewProps & { readonly instance: BalancedI
       <div class={`track-head ${faults.length > 0 ? 'faulty' : 'healthy'}`} data-instance={name}>
         <p>
           <b>{name}</b>
-          <span class="in-flight">
+          <span class="queue-dots">
             {Array.from({ length: Math.min(maxDots, inFlight) }, (_, dot) => (
               <i key={dot} />
             ))}
@@ -172,7 +172,7 @@ function Instance({ view, instance }: ViewProps & { readonly instance: BalancedI
           </label>
         </fieldset>
       </div>
-      <div class="track">
+      <div class="live-track">
         <span>
           <b>{hasTraffic ? percent(share(...samples.slice(-2))) : '–'}</b> {t.share}
         </span>

@@ -8,7 +8,7 @@ import type { Report, Table } from './report/section.js';
 /**
  * Returns the handler of a benchmark's CLI command. The handler runs `measure`, saves the result, and prints it as text
  * or as JSON.
- * @param name the name of the result file in bench/results. If it is undefined, the result is not saved.
+ * @param name the name of the result file in bench/results/new. If it is undefined, the result is not saved.
  */
 export function benchAction<Options, Result>(
   name: string | undefined,

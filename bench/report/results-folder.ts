@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryRoot } from '#launcher/repository.js';
 import type { Section } from './section.js';
@@ -6,20 +6,27 @@ import type { Section } from './section.js';
 const resultsFolder = join(repositoryRoot, 'bench/results');
 
 /**
- * Stores the result of a benchmark in the repository. It omits every field named `loads` (the detailed load of each
- * machine), because these lists are long and no table reads them.
+ * Stores the result of a benchmark in the subfolder `new`, which git and the tests ignore. It omits every field named
+ * `loads` (the detailed load of each machine), because these lists are long and no table reads them.
  */
-export function saveResult(name: string, result: unknown): string {
-  mkdirSync(resultsFolder, { recursive: true });
-  const path = join(resultsFolder, `${name}.json`);
+export function saveResult(name: string, result: unknown, folder = resultsFolder): string {
+  mkdirSync(join(folder, 'new'), { recursive: true });
+  const path = join(folder, 'new', `${name}.json`);
   const json = JSON.stringify(result, (key, value: unknown) => (key === 'loads' ? undefined : value), 2);
   writeFileSync(path, `${json}\n`);
   return path;
 }
 
+/** Replaces the published results with the new results. @returns the names of their files */
+export function adoptNewResults(folder = resultsFolder): string[] {
+  const names = existsSync(join(folder, 'new')) ? readdirSync(join(folder, 'new')) : [];
+  for (const name of names) renameSync(join(folder, 'new', name), join(folder, name));
+  return names;
+}
+
 /** Undefined if it was never measured. */
-export function readResult<Result>(name: string): Result | undefined {
-  const path = join(resultsFolder, `${name}.json`);
+export function readResult<Result>(name: string, folder = resultsFolder): Result | undefined {
+  const path = join(folder, `${name}.json`);
   return existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as Result) : undefined;
 }
 

@@ -10,7 +10,7 @@ import { dbosTable } from './dbos-report.js';
 import type { Machine } from './machine.js';
 import { evolveTable } from './operation-reports.js';
 import { orderTable } from './order-report.js';
-import { readRecords, readResult } from './results-folder.js';
+import { adoptNewResults, readRecords, readResult } from './results-folder.js';
 import { layoutTable, scalingTable, splitTable } from './scaling-report.js';
 import { originOf, type Section, type Table } from './section.js';
 import { transportTable } from './transport-report.js';
@@ -21,7 +21,10 @@ export function addDocs(program: Command): void {
   program
     .command('docs')
     .description('write the latest results into docs/results.md')
-    .action(() => writeFileSync(resultsPage, renderResultsPage(readSections())));
+    .action(() => {
+      for (const name of adoptNewResults()) process.stdout.write(`Updated bench/results/${name}\n`);
+      writeFileSync(resultsPage, renderResultsPage(readSections()));
+    });
 }
 
 /** Returns the sections in the page's order: the benchmarks, and then the tables that were copied from other commands. */

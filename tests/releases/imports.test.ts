@@ -16,7 +16,7 @@ import {
 import { releases } from './read-surface.js';
 
 /** 0.4.0, 0.5.0 and all later releases. */
-const commits = [...new Set(['0342a919', '97919d07', ...releases.slice(releases.indexOf('0342a919'))])];
+const commits = releases.slice(releases.indexOf('0342a919'));
 
 /** Evaluates an expression for each `path` in Node itself, because Jest has a resolver of its own. */
 function mapInNode(paths, expression) {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { closingLine } from './closing-line.js';
+import { closingLine, skippedLines } from './closing-line.js';
 
 const none = {
   numPassedTests: 0,
@@ -23,4 +23,14 @@ describe('the closing line of a test run', () => {
   it('counts a suite that failed to load as failed', () => {
     expect(closingLine({ ...none, numRuntimeErrorTestSuites: 1 })).toBe('0 passed, 1 failed');
   });
+});
+
+it('names a skipped test, unless -t has omitted it', () => {
+  const testResults = [
+    { fullName: 'run-01 starts', status: 'passed' },
+    { fullName: 'run-01 needs root', status: 'pending' },
+    { fullName: 'run-02 starts', status: 'pending' },
+  ];
+  expect(skippedLines([{ testResults }], 'RUN-01')).toEqual(['Skipped: run-01 needs root']);
+  expect(skippedLines([{ testResults }])).toHaveLength(2);
 });

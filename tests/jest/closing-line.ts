@@ -5,7 +5,7 @@ import { readStarts } from './start-times.js';
 interface SuiteResult {
   testFilePath: string;
   perfStats: { runtime: number };
-  testResults: { fullName: string; duration?: number | null }[];
+  testResults: { fullName: string; status: string; duration?: number | null }[];
 }
 
 export interface RunResults {
@@ -28,6 +28,8 @@ const timesFile = path.resolve(import.meta.dirname, '../../suite-times.json');
  * 1 skipped`. dist/suite-times.json has all times.
  */
 export default class ClosingLine {
+  constructor(private readonly config: { testNamePattern?: string }) {}
+
   onRunComplete(_contexts: unknown, results: RunResults): void {
     const suites = suiteTimes(results.testResults);
     const starts = readStarts();
@@ -37,6 +39,7 @@ export default class ClosingLine {
       ...listed('Slowest suites:', suites),
       ...listed('Slowest starts of shops and servers:', starts),
       ...listed('Slowest tests:', testTimes(results.testResults)),
+      ...skippedLines(results.testResults, this.config.testNamePattern),
       closingLine(results),
     ];
     // Jest prints its summary in the last reporter, so this waits for the exit. Both write to stderr.
@@ -52,6 +55,15 @@ export function closingLine(results: Omit<RunResults, 'testResults' | 'numTotalT
   return skipped === 0 ? line : `${line}, ${skipped} skipped`;
 }
 
+/** Names the tests that skipped themselves. Jest gives the same status to the tests that `-t` has not selected. */
+export function skippedLines(suites: readonly SuiteResult[], testNamePattern = ''): string[] {
+  const selected = new RegExp(testNamePattern, 'i');
+  return suites
+    .flatMap((suite) => suite.testResults)
+    .filter(({ status, fullName }) => !['passed', 'failed'].includes(status) && selected.test(fullName))
+    .map(({ fullName }) => `Skipped: ${fullName}`);
+}
+
 export interface Time {
   readonly name: string;
   readonly durationMs: number;
@@ -60,7 +72,7 @@ export interface Time {
 function suiteTimes(suites: readonly SuiteResult[]): Time[] {
   return suites
     .map(({ testFilePath, perfStats }) => ({
-      name: path.basename(testFilePath, '.test.js'),
+      name: path.relative(path.dirname(timesFile), testFilePath).replace(/\.test\.js$/, ''),
       durationMs: perfStats.runtime,
     }))
     .sort(bySlowest);

@@ -13,5 +13,7 @@ export interface SystemPart {
 export const shopParts: readonly SystemPart[];
 export const clockParts: readonly SystemPart[];
 export const engineParts: readonly SystemPart[];
+export const onDemandParts: readonly SystemPart[];
+export const browserParts: readonly SystemPart[];
 export function ensureSystemParts(progress: Progress, parts?: readonly SystemPart[]): Promise<void>;
 export function findBrowser(): string | undefined;

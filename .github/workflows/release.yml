@@ -19,8 +19,12 @@ jobs:
     needs: version
     uses: ./.github/workflows/test.yml
 
+  test-all:
+    needs: version
+    uses: ./.github/workflows/test-all.yml
+
   image:
-    needs: test
+    needs: [test, test-all]
     strategy:
       matrix:
         include:

@@ -26,7 +26,12 @@ export const projects = [
     setUp: 'start-postgres.js',
     tearDown: 'stop-postgres.js',
   },
-  { name: 'processes', script: 'test:system', lane: 'pair', folders: ['tests/processes', 'examples'] },
+  {
+    name: 'processes',
+    script: 'test:system',
+    lane: 'pair',
+    folders: ['tests/processes', 'tests/all', 'examples'],
+  },
   {
     name: 'shops',
     script: 'test:system',

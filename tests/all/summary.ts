@@ -1,0 +1,71 @@
+import { alignColumns } from '#cli/text-table.js';
+import { readAttempts, readCommit, resultsFile, type Attempt } from './results.js';
+
+const headings = {
+  passed: 'Passed',
+  outdated: 'Passed only on another commit',
+  new: 'Never ran',
+  unfinished: 'Interrupted, or still running',
+  skipped: 'Skipped, wholly or in part',
+  flaky: 'Passed, but also failed on this commit',
+  failed: 'Failed',
+};
+export type Status = keyof typeof headings;
+
+/** The last attempt on `commit` decides, or else the last attempt on any commit. */
+export function judgeUnit(
+  name: string,
+  attempts: readonly Attempt[],
+  commit: string,
+): { status: Status; last?: Attempt } {
+  const own = attempts.filter(({ unit }) => unit === name);
+  const current = own.filter((attempt) => attempt.commit === commit);
+  const last = current.at(-1) ?? own.at(-1);
+  if (last === undefined) return { status: 'new' };
+  if (last.outcome !== 'passed') return { status: last.outcome, last };
+  if (current.length === 0) return { status: 'outdated', last };
+  return { status: current.some(({ outcome }) => outcome === 'failed') ? 'flaky' : 'passed', last };
+}
+
+export function describeAttempt({ unit, commit, outcome, durationMs, reason = '', log }: Attempt): string[] {
+  return [
+    unit,
+    commit,
+    `${(durationMs / 60_000).toFixed(1)} min`,
+    outcome === 'passed' ? '' : `${log}  ${reason}`,
+  ];
+}
+
+/** @returns true if all these units have passed on the current commit, and never failed on it */
+export function printSummary(names: readonly string[], total: number): boolean {
+  const commit = readCommit();
+  const { attempts, damagedLines } = readAttempts();
+  const units = names.map((name) => ({ name, ...judgeUnit(name, attempts, commit) }));
+  for (const [status, heading] of Object.entries(headings)) {
+    const found = units.filter((unit) => unit.status === status);
+    printSection(
+      heading,
+      found.map(({ name, last }) => (last ? describeAttempt(last) : [name])),
+    );
+  }
+  const earlier = attempts.filter((attempt) =>
+    units.some(({ name, last }) => name === attempt.unit && last !== attempt),
+  );
+  printSection(
+    'Earlier failures',
+    earlier.filter(({ outcome }) => outcome === 'failed').map(describeAttempt),
+  );
+  printSection(
+    'Damaged lines, whose results are lost',
+    damagedLines.map((line) => [`${resultsFile}:${line}`]),
+  );
+  const passed = units.filter(({ status }) => status === 'passed').length;
+  const tree = commit.includes('+') ? ', which has uncommitted changes' : '';
+  const others = names.length < total ? ` --summary shows all ${total} units.` : '';
+  console.log(`\n${passed} of ${names.length} units passed on ${commit}${tree}.${others}`);
+  return passed === names.length;
+}
+
+function printSection(heading: string, rows: readonly string[][]): void {
+  if (rows.length > 0) console.log([`\n${heading}:`, ...alignColumns(rows)].join('\n  '));
+}

@@ -21,6 +21,7 @@ beforeEach(() => {
         act === 'heal'
           ? faults.filter((fault) => fault.id !== id)
           : [...faults, { id: act, name, verb: act }];
+      if (writes === 'lose-response') throw new Error('no response');
       return { id: act };
     },
   };
@@ -71,6 +72,15 @@ test.each(['lose-request', 'lose-response'])(
     expect(setting).toEqual(original);
   },
 );
+
+test('a fault whose response was lost is healed', async () => {
+  writes = 'lose-response';
+  await expect(controls.change(slow)).rejects.toThrow('no response');
+  expect(faults).toHaveLength(1);
+  writes = 'work';
+  await controls.restore();
+  expect(faults).toEqual([]);
+});
 
 test('a restore succeeds only after it was read back', async () => {
   await controls.change({ balancing: { frontDoor: 'ip-hash' } });

@@ -58,8 +58,8 @@ export class Controls {
   state: ControlState = 'untouched';
   sender: LoadSender | undefined;
   private readonly balancing: ChangedBalancing;
-  /** The faults that this class has injected, by their ids. */
-  private readonly faults = new Map<string, Fault>();
+  /** The faults that this class has injected, with their ids. The id is unknown if the response was lost. */
+  private readonly faults = new Map<Fault, string | undefined>();
   private holders = 0;
   private endsAtMs = 0;
   private timer: NodeJS.Timeout | undefined;
@@ -98,7 +98,7 @@ export class Controls {
       clearTimeout(this.timer);
       this.state = 'restoring';
       await this.setLoad(null);
-      const healing = [...this.faults].map(([id, fault]) => this.heal(fault, id));
+      const healing = [...this.faults].map(([fault, id]) => this.heal(fault, id));
       const results = await Promise.allSettled([this.balancing.restore(), ...healing]);
       const failure = results.find((result) => result.status === 'rejected');
       if (failure === undefined) return void (this.state = 'restored');
@@ -130,15 +130,17 @@ export class Controls {
   private async inject({ name, verb }: NonNullable<Change['fault']>): Promise<void> {
     const { shop, launcher } = this.parts;
     // The delays of two clicks would add up.
-    if ((await this.findIds({ name, verb })).length > 0) return;
+    const isRepeated = [...this.faults.keys()].some((known) => known.name === name && known.verb === verb);
+    if (isRepeated && (await this.findIds({ name, verb })).length > 0) return;
     const begin = {
       slow: () => shop.act(name, { act: 'slow', forMs, share: 1, byMs: slowByMs }),
       fail: () => shop.act(name, { act: 'fail', forMs, share: 1 }),
       // Only the launcher can keep a process down. Docker and Kubernetes start it again.
       kill: () => launcher()?.begin(name, { verb: 'kill', forMs }) ?? shop.act(name, { act: 'kill' }),
     };
-    const { id } = await begin[verb]();
-    if (id !== undefined) this.faults.set(id, { name, verb });
+    const fault = { name, verb };
+    this.faults.set(fault, undefined);
+    this.faults.set(fault, (await begin[verb]()).id);
   }
 
   /** Ends the fault with `onlyId`, or else all such faults of the instance, and reads the result back. */
@@ -149,7 +151,7 @@ export class Controls {
     for (const id of await find())
       await (fault.verb === 'kill' ? launcher()?.end(id) : shop.act(fault.name, { act: 'heal', id }));
     if ((await find()).length > 0) throw new Error(`${fault.name} still has the fault ${fault.verb}`);
-    if (onlyId !== undefined) this.faults.delete(onlyId);
+    this.faults.delete(fault);
   }
 
   private async findIds({ name, verb }: Fault): Promise<string[]> {

@@ -52,6 +52,8 @@ export function Screen(): JSX.Element {
   );
 }
 
+const badShareOf = ({ slow, failed, requests }: Period): number => (slow + failed) / requests;
+
 /** Returns the next step for the operator, or the result of the comparison. */
 function advise(view: BalancingUpdate): ComponentChildren {
   const t = texts();
@@ -93,6 +95,8 @@ function advise(view: BalancingUpdate): ComponentChildren {
       </>
     );
   if (tour.value.length > 0) return explanation;
+  const latest = view.periods.at(-1);
+  if (faults.length === 0 && latest?.isShort === false && badShareOf(latest) > 0.25) return t.overloaded;
   if (hasTwoLoads(view)) return t.twoLoads;
   if (faults.some(({ verb }) => verb === 'fail') && !balancing.eject) return t.tryEjection;
   return restored + (result ?? (faults.length === 0 ? t.makeSlow : t.compare));
@@ -111,8 +115,7 @@ function describeResult({ periods }: BalancingUpdate): string | undefined {
   const rivals = latest ? findRivals(latest, periods, shownInstances.value) : [];
   const best = findBest(rivals);
   if (best.length === 0) return undefined;
-  const worstOf = (some: Period[]): string =>
-    percent(Math.max(...some.map(({ slow, failed, requests }) => (slow + failed) / requests)));
+  const worstOf = (some: Period[]): string => percent(Math.max(...some.map(badShareOf)));
   const names = best.map(({ number, conditions }) => `${conditions.strategy} (#${number})`);
   return texts().best(names.slice(-3).join(', '), worstOf(best), worstOf(rivals));
 }

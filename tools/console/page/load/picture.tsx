@@ -120,12 +120,19 @@ function Instance({ view, instance }: ViewProps & { readonly instance: BalancedI
   const { name, inFlight, state } = instance;
   const faults = conditions.faults.filter((fault) => fault.name === name);
   const share = (...spans: Sample[]): number => shareOf(spans, instance, shownInstances.value);
-  const wasFaulty = ({ atMs }: Sample): boolean | undefined =>
-    periods.findLast((period) => period.atMs < atMs)?.conditions.faults.some((fault) => fault.name === name);
-  const series: PlotProps['series'] = {
-    healthy: (sample) => (wasFaulty(sample) ? 0 : share(sample)),
-    faulty: (sample) => (wasFaulty(sample) ? share(sample) : 0),
-  };
+  const periodOf = ({ atMs }: Sample) => periods.findLast((period) => period.atMs < atMs);
+  // A busy instance reports a sample late, so each share includes the neighbouring samples of its period.
+  const heightIf =
+    (isFaulty: boolean) =>
+    (sample: Sample): number => {
+      const period = periodOf(sample);
+      if (isFaulty !== period?.conditions.faults.some((fault) => fault.name === name)) return 0;
+      const index = samples.indexOf(sample);
+      return share(
+        ...samples.slice(Math.max(0, index - 1), index + 2).filter((near) => periodOf(near) === period),
+      );
+    };
+  const series = { healthy: heightIf(false), faulty: heightIf(true) };
   return (
     <>
       <div class={`track-head ${faults.length > 0 ? 'faulty' : 'healthy'}`} data-instance={name}>

@@ -62,7 +62,7 @@ class LoadWorker {
       this.hedges = new Hedges(hedgeMs, this.retries, this.pool, this.recorder, this.pacer);
     const onDue = (request: TimedRequest): void => {
       this.recorder.due(request);
-      this.retries?.noteRequest();
+      this.retries?.noteRequest(request);
     };
     this.run =
       loop.kind === 'open'

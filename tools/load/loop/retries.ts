@@ -22,8 +22,9 @@ export class Retries {
     this.budget = policy.budget === undefined ? undefined : new RetryBudget(policy.budget);
   }
 
-  noteRequest(): void {
-    this.budget?.earn();
+  /** The warm-up earns nothing. It repeats no request, so its savings would let the measurement exceed the budget. */
+  noteRequest({ dueMs }: Pick<TimedRequest, 'dueMs'>): void {
+    if (dueMs >= 0) this.budget?.earn();
   }
 
   /** Takes one further attempt from the budget. Returns false if the budget is spent. */

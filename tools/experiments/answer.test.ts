@@ -108,6 +108,13 @@ describe('without an answer in the file, the report begins with', () => {
     );
   });
 
+  test('the winner, even if another figure is undecided', () => {
+    const open = `${compared}\nexpect: [{ figure: p50, variant: new, max: 1s }]`;
+    const report = newReportForTest(open, { 'old way': rounds(200, 210), new: rounds(10, 12) });
+    expect(report.verdict).toBe('undecided');
+    expect(report.answer).toMatch(/^“new” won on p99, .*”\. Undecided whether p50 is at most 1 s/);
+  });
+
   test('the lack of a winner', () => {
     expect(newReportForTest(compared, { 'old way': rounds(10, 30), new: rounds(20, 22) }).answer).toBe(
       'No variant won: p99 was 20 ms in “old way” and 21 ms in “new”.',

@@ -38,7 +38,7 @@ function fillIn(
     if (typeof part === 'string') return part;
     const figure = figures.find(({ key }) => key === part.key);
     const spread = figure?.spreads[variants.findIndex(({ name }) => name === part.variant)];
-    if (figure?.isDoubtful) remark = busyRemark;
+    if (spread?.isDoubtful) remark = busyRemark;
     return figure && spread ? formatMedian(spread, figure.unit) : undefined;
   });
   return texts.includes(undefined) ? undefined : texts.join('') + remark;

@@ -26,5 +26,6 @@ export const chineseOutcomeWords: OutcomeWords = {
   lost: (orders, variant) => `；但${inVariant(variant)}有 ${orders} 笔已确认的订单丢失`,
   damaged: (orders, variant) =>
     `；但${inVariant(variant)}有不变量被破坏${orders === 0 ? '' : `，影响 ${orders} 笔订单`}`,
+  nextSentence: '。',
   fullStop: '。',
 };

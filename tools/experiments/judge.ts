@@ -92,7 +92,12 @@ function isFlattered(figure: Figure, { trials }: VariantReport): boolean {
 
 function compare(figure: Figure, variants: readonly VariantReport[]): FigureReport {
   const { title, unit, better } = definitionOf(figure);
-  const spreads = variants.map(({ trials }) => spreadOf(figure, trials));
+  const isSpoiled = ({ doubts, idleEstimates, figures }: TrialReport): boolean =>
+    doubts.length > 0 && idleEstimates?.figures[keyOf(figure)]?.adjusted !== figures[keyOf(figure)];
+  const spreads = variants.map(({ trials }): Spread | null => {
+    const spread = spreadOf(figure, trials);
+    return spread !== null && trials.some(isSpoiled) ? { ...spread, isDoubtful: true } : spread;
+  });
   const proven = variants.map(({ trials }) => evidenceOfRounds(figure, trials).toHold);
   // One round has no spread, so any difference could be chance.
   const isComparable = variants.length > 1 && variants.every(({ trials }) => trials.length > 1);
@@ -103,8 +108,6 @@ function compare(figure: Figure, variants: readonly VariantReport[]): FigureRepo
     );
     return beatsAll && !isFlattered(figure, variant);
   });
-  const isSpoiled = ({ doubts, idleEstimates, figures }: TrialReport): boolean =>
-    doubts.length > 0 && idleEstimates?.figures[keyOf(figure)]?.adjusted !== figures[keyOf(figure)];
   return {
     key: keyOf(figure),
     label: labelOf(title, figure),

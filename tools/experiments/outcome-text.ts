@@ -46,6 +46,7 @@ export const outcomeWords = {
     `; but${inVariant(variant)} the shop lost ${countOf(orders, 'confirmed order')}`,
   damaged: (orders: number, variant: Variant): string =>
     `; but${inVariant(variant)} an invariant is broken${affecting(orders)}`,
+  nextSentence: '. ',
   fullStop: '.',
 };
 export type OutcomeWords = typeof outcomeWords;
@@ -53,14 +54,14 @@ export type OutcomeWords = typeof outcomeWords;
 /** If a report has only one variant, its summary sentence lists at most this many figures. */
 const maxListedFigures = 4;
 
-/** Returns one sentence that says which expectation failed, why the run is undecided, or which variant won. */
+/** Returns a text that says which expectation failed, why the run is undecided, or which variant won. */
 export function describeOutcome(report: JudgedReport, words: OutcomeWords): string {
   const [failed, ...more] = report.expectations.filter(({ verdict }) => verdict === 'fails');
   const parts =
     failed !== undefined
       ? [describeFailure(report, failed, words), more.length === 0 ? '' : words.moreFailed(more.length)]
       : [
-          (report.verdict === 'holds' ? describeFigures : describeDoubt)(report, words),
+          (report.verdict === 'holds' ? describeFigures : describeUndecided)(report, words),
           describeDamage(report, words),
         ];
   return parts.join('') + words.fullStop;
@@ -77,6 +78,14 @@ function describeFailure(report: JudgedReport, check: ExpectationReport, words: 
   return violation !== undefined && check.observed.startsWith('broken: ')
     ? words.broken(violation.name, violation.orders ?? 0, variant)
     : words.failed(check, variant);
+}
+
+/** A winner is proven in spite of all doubts, so the winner comes before the question that remains open. */
+function describeUndecided(report: JudgedReport, words: OutcomeWords): string {
+  const hasWinner = report.figures.some(({ winner }) => winner !== null);
+  return (
+    (hasWinner ? describeFigures(report, words) + words.nextSentence : '') + describeDoubt(report, words)
+  );
 }
 
 function describeDoubt(report: JudgedReport, words: OutcomeWords): string {

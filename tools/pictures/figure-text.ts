@@ -47,3 +47,5 @@ export function formatSpread(spread: Spread | null, unit: FigureUnit): string {
   const range = spread === null ? '' : formatRange(spread, unit);
   return formatMedian(spread, unit) + (range === '' ? '' : ` (${range})`);
 }
+
+export const doubtMark = (spread: Spread | null): string => (spread?.isDoubtful ? ' (?)' : '');

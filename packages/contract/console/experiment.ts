@@ -242,6 +242,8 @@ export interface Spread {
   readonly max: number;
   /** The true value of a round may be higher. */
   readonly isLowerBound?: true;
+  /** True if a doubtful trial of this variant may have changed the value. */
+  readonly isDoubtful?: true;
 }
 
 export interface FigureReport {

@@ -77,3 +77,11 @@ test.each([describeExperiment, renderExperiment])(
     expect(text.split('<h2>The file')[0]).not.toContain('All is well');
   },
 );
+
+test.each([describeExperiment, renderExperiment])(
+  '%p marks only the value of the doubtful variant',
+  (render) => {
+    expect(render(report)).toContain('1 ms (?)');
+    expect(render(report)).not.toMatch(/(30 ms|p99) \(\?\)/);
+  },
+);

@@ -6,7 +6,7 @@ import type {
 } from '#contract/console/experiment.js';
 import { escapeHtml } from '#pictures/escape-html.js';
 import { plotTimeSeries } from '#pictures/time-series-plots.js';
-import { formatFigure, formatMedian, formatRange } from '#pictures/figure-text.js';
+import { doubtMark, formatFigure, formatMedian, formatRange } from '#pictures/figure-text.js';
 import { notableRounds } from '#pictures/notable-rounds.js';
 import { renderPlot, renderReportPage } from '#pictures/report-page.js';
 import { listWarnings } from '#pictures/warning-text.js';
@@ -136,7 +136,7 @@ function renderCells({ spreads, unit, winner }: FigureReport, names: readonly st
     const isWinner = names[index] === winner;
     const percent = max === 0 ? 0 : Math.ceil(((spread?.median ?? 0) / max) * 900) / 10;
     return [
-      `<td${isWinner ? ' class="winner"' : ''}>${isWinner ? '★ ' : ''}${formatMedian(spread, unit)}`,
+      `<td${isWinner ? ' class="winner"' : ''}>${isWinner ? '★ ' : ''}${formatMedian(spread, unit)}${doubtMark(spread)}`,
       spread === null ? '' : ` <small>${formatRange(spread, unit)}</small>`,
       names.length > 1 ? `<span class="bar" style="width: ${percent}%"></span>` : '',
       '</td>',

@@ -8,7 +8,7 @@ import type {
 import { formatOffset } from '#input/clock-offset.js';
 import { formatCapacity } from '#pictures/capacity.js';
 import { hasManyErrors } from '#pictures/time-series.js';
-import { formatFigure, formatSpread } from '#pictures/figure-text.js';
+import { doubtMark, formatFigure, formatSpread } from '#pictures/figure-text.js';
 import { listWarnings } from '#pictures/warning-text.js';
 import { wrap } from '#protocols/trace/diagram/wrap.js';
 import { alignColumns, renderTable } from '../text-table.js';
@@ -59,7 +59,10 @@ export function describeObserved(
 function describeFigures({ figures, variants }: ExperimentReport): string[] {
   const names = variants.map(({ name }) => name);
   const cellsOf = ({ spreads, unit, winner }: FigureReport): string[] =>
-    spreads.map((spread, index) => `${names[index] === winner ? '★ ' : ''}${formatSpread(spread, unit)}`);
+    spreads.map(
+      (spread, index) =>
+        `${names[index] === winner ? '★ ' : ''}${formatSpread(spread, unit)}${doubtMark(spread)}`,
+    );
   if (names.length <= maxColumns) {
     const header = ['', ...(names.length === 1 ? ['value'] : names)];
     return [
@@ -79,8 +82,8 @@ function describeFigures({ figures, variants }: ExperimentReport): string[] {
   });
 }
 
-export function labelOf({ key, label = key, isDoubtful }: FigureReport): string {
-  return isDoubtful ? `${label} (?)` : label;
+export function labelOf({ key, label = key }: FigureReport): string {
+  return label;
 }
 
 /** Explains the reasons of the load tester that are no status. */
@@ -142,7 +145,7 @@ export function listNotes(report: ExperimentReport): string[] {
       ? ['Latencies leave out errors and timeouts, so a variant that fails often can look fast.']
       : []),
     ...(figures.some(({ isDoubtful }) => isDoubtful)
-      ? ['(?) marks the figures that a doubtful trial may have changed.']
+      ? ['(?) marks the values that a doubtful trial may have changed.']
       : []),
     ...(hasErrors && figures.some(({ key }) => key.startsWith('share of'))
       ? ['A share counts all responses of an instance, including its errors.']

@@ -137,3 +137,12 @@ describe('on a starved machine', () => {
     expect(verdictOf('{ figure: lost-orders, max: 0 }', trial)).toBe('fails');
   });
 });
+
+test.each([
+  ['max: 25%', 'holds'],
+  ['max: 15%', 'undecided'],
+  ['min: 15%', 'undecided'],
+])('if a fifth of the requests is slow on a starved machine, slow-share with %s %s', (bound, verdict) => {
+  const resultAt = between(0, 2_000, { tookMs: 150 });
+  expect(verdictOf(`{ figure: slow-share, ${bound} }`, { resultAt })).toBe(verdict);
+});

@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import type { ExperimentReport, FigureReport } from '#contract/console/experiment.js';
 import type { RunSummary } from '#contract/console/runs.js';
 import { formatCapacity } from '#pictures/capacity.js';
-import { formatMedian, formatRange } from '#pictures/figure-text.js';
+import { doubtMark, formatMedian, formatRange } from '#pictures/figure-text.js';
 import { notableRounds } from '#pictures/notable-rounds.js';
 import { listWarnings } from '#pictures/warning-text.js';
 import { language } from '../shell/language.js';
@@ -111,10 +111,11 @@ function FigureRow({
       <th scope="row">
         <Phrase text={key} />
         {unit === 'per-request' && texts().perRequest}
-        {isDoubtful && ' (?)'}
+        {/* A stored report of an earlier release marks only whole rows. */}
+        {isDoubtful && !spreads.some(doubtMark) && ' (?)'}
       </th>
       {spreads.map((spread, index) => {
-        const median = formatMedian(spread, unit);
+        const median = formatMedian(spread, unit) + doubtMark(spread);
         return (
           <td key={index}>
             {names[index] === winner ? <b>★ {median}</b> : median}{' '}

@@ -55,6 +55,8 @@ export interface TrialReport {
   /** The keys of the figures that may be higher: the shop had not recovered when the load ended. */
   readonly lowerBounds?: readonly string[];
   readonly course: TimeSeries;
+  /** Absent in reports of earlier releases. */
+  readonly latencies?: LatencyHistogram;
   /** By status and code, or by the reason of a missing response: requests that ended so, and retried attempts. */
   readonly failures?: Readonly<Record<string, { readonly final: number; readonly retried: number }>>;
   /** Only with the figure `capacity`. */
@@ -92,6 +94,16 @@ export interface TrialReport {
    * entry with the verb `command`.
    */
   readonly command?: CommandReport;
+}
+
+/** The latencies of the requests that the report's first figure of latency counts. */
+export interface LatencyHistogram {
+  /** The key of that figure. */
+  readonly figure: string;
+  /** The responses in each bin. Bin N begins at 0.1 ms × 10^(N / 10), and bin 0 includes all faster responses. */
+  readonly counts: readonly number[];
+  /** The requests without an expected response. */
+  readonly errors: number;
 }
 
 /** How a process has ended. Exactly one of the two fields is null. */

@@ -85,3 +85,17 @@ test.each([describeExperiment, renderExperiment])(
     expect(render(report)).not.toMatch(/(30 ms|p99) \(\?\)/);
   },
 );
+
+test('one plot before the table has the latencies of all variants, summed over their rounds', () => {
+  const round = (counts, errors) =>
+    newTrialForTest({ p50: 1 }, { latencies: { figure: 'p50', counts, errors } });
+  const trials = { a: [round([1], 0), round([2, 0, 1], 0)], b: [round([0, 1], 1), round([], 3)] };
+  const html = renderExperiment(newReportForTest('question: q\nvariants: { a: {}, b: {} }', trials));
+  const bars = html.split('<table')[0].matchAll(/<rect x="(\d+)"[^>]*class="(\w+)"><title>(.*?)</g);
+  expect([...bars].map((bar) => bar.slice(1).join(' '))).toEqual([
+    '200 success 75 %',
+    '322 success 25 %',
+    '261 success 20 %',
+    '850 failure 80 %',
+  ]);
+});

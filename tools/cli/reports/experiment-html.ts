@@ -7,8 +7,10 @@ import type {
 import { escapeHtml } from '#pictures/escape-html.js';
 import { plotTimeSeries } from '#pictures/time-series-plots.js';
 import { doubtMark, formatFigure, formatMedian, formatRange } from '#pictures/figure-text.js';
+import { drawDistributions } from '#pictures/latency-distributions.js';
 import { notableRounds } from '#pictures/notable-rounds.js';
 import { renderPlot, renderReportPage } from '#pictures/report-page.js';
+import { toSvgText } from '#pictures/shape.js';
 import { listWarnings } from '#pictures/warning-text.js';
 import { drawDiagram } from '#protocols/trace/diagram/diagram.js';
 import { listVersionRows, versionsHeader, versionsNote } from './command-text.js';
@@ -22,7 +24,7 @@ import {
 } from './experiment-text.js';
 
 const style = `
-.about { max-width: 60rem; margin: 0.8rem 0; white-space: pre-line; }
+.about { margin: 0.8rem 0; white-space: pre-line; }
 h2 { margin-top: 2.4rem; }
 h3 { font-size: 1.05rem; overflow-wrap: anywhere; }
 h3 span { color: var(--muted); font-weight: 400; }
@@ -48,7 +50,7 @@ h3 span { color: var(--muted); font-weight: 400; }
 .variants article { max-width: 44rem; break-inside: avoid; }
 .variants:not(.single) article { display: grid; grid-row: span var(--rows); grid-template-rows: subgrid; row-gap: 0; align-items: start; }
 .variants:not(.single) figure { display: grid; align-self: stretch; align-content: space-between; }
-.variants article, pre { padding: 0.8rem 1rem; background: var(--card); border: 1.5px solid var(--rule); border-radius: 0.9rem; }
+.variants article, .card, pre { padding: 0.8rem 1rem; background: var(--card); border: 1.5px solid var(--rule); border-radius: 0.9rem; }
 .variants.single { grid-template-columns: repeat(auto-fit, minmax(min(30rem, 100%), 1fr)); }
 .versions :is(th, td):not(:first-child) { text-align: right; }
 .failures { margin-top: 0.6rem; }
@@ -66,11 +68,13 @@ footer { margin-top: 2rem; font-size: 0.86rem; }
 /** The report as one page. All text of the file is escaped. */
 export function renderExperiment(report: ExperimentReport): string {
   const { question, answer, about, verdict, file } = report;
+  const distributions = drawDistributions(report);
   return renderReportPage(question, style, [
     `<header><h1>${escapeHtml(question)}</h1>`,
     `<p class="verdict ${verdict}"><span title="${verdict}">${verdictSigns[verdict]}</span> ${escapeHtml(answer)}</p>`,
-    about === undefined ? '' : `<p class="about">${escapeHtml(about)}</p>`,
     '</header>',
+    distributions === undefined ? '' : `<figure class="wide card">${toSvgText(distributions)}</figure>`,
+    about === undefined ? '' : `<p class="about">${escapeHtml(about)}</p>`,
     ...listWarnings(report).map((text) => `<p class="doubt">${escapeHtml(text)}</p>`),
     renderFigures(report),
     ...renderVersions(report),

@@ -143,7 +143,7 @@ async function measureStage(stage: number, pressures: readonly Pressure[], bench
     const report = (phase: TrialPhase, detail: string): void => tell(`${name}, ${phase} ${detail}`.trimEnd());
     const variant = await variantAt(stage, pressure, bench, report);
     const trial = await runTrialIn(shops, variant, { figures, settleMs: settleMs.usual, report });
-    const { order: _order, course, ...kept } = trial.report;
+    const { order: _order, latencies: _latencies, course, ...kept } = trial.report;
     const result: PressureResult = {
       run: { experiment: experimentOf[name], stage, ...kept, course: { ...course, servedBy: {} } },
       ...(name === 'instance-dies' && { figures: toStageFigures(stage, trial) }),

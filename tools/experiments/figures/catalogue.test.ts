@@ -3,6 +3,7 @@ import { defaultRetry } from '#load/retry-policy.js';
 import { isLowerBound, measureFigure } from './catalogue.js';
 import { timeSeriesOf, failuresOf } from './time-series.js';
 import type { Figure } from './figure.js';
+import { histogramOf } from './latency-histogram.js';
 import type { Observation, Request } from './observation.js';
 
 const request = (dueMs: number, tookMs: number, more: Partial<Request>): Request => ({
@@ -130,4 +131,11 @@ test.each([
   const trial = { load: { ...seen.load, requests: seen.load.requests.slice(0, requestCount) }, marks };
   const figure = { figure: 'outage' } as const;
   expect([measureFigure(figure, trial), isLowerBound(figure, trial)]).toEqual(expected);
+});
+
+test('the histogram counts the requests of the first figure of latency, and their errors apart', () => {
+  const counts = [...Array.from({ length: 20 }, () => 0), 1, 0, 0, 1, 1, 0, 1];
+  expect(
+    histogramOf([{ figure: 'outage' }, { figure: 'mean', scenario: ['hot-sku'] }, { figure: 'p50' }], seen),
+  ).toEqual({ figure: 'mean (hot-sku)', counts, errors: 1 });
 });

@@ -10,7 +10,8 @@ import type { LoadProgress } from '#load/run-load.js';
 import type { Variant } from '../file/experiment.js';
 import { isLowerBound, measureFigure, needs } from '../figures/catalogue.js';
 import { timeSeriesOf, failuresOf } from '../figures/time-series.js';
-import { keyOf } from '../figures/figure.js';
+import { keyOf, type Figure } from '../figures/figure.js';
+import { histogramOf } from '../figures/latency-histogram.js';
 import type { Observation } from '../figures/observation.js';
 import type { ExperimentShop, ShopProvider } from '../shop/experiment-shop.js';
 import { awaitRecovery, measureSize, readSettledOrders } from './aftermath.js';
@@ -91,7 +92,6 @@ export async function runTrial(
     marks: timeline.marks,
     capacity: search?.capacity.rate,
   };
-  const lowerBounds = figures.filter((figure) => isLowerBound(figure, seen)).map(keyOf);
   // The machine counts as starved only if both probes say so.
   const cpuAfter = cpuBefore && isStarved(cpuBefore) ? await shop.probeCpu?.() : undefined;
   const doubts = [
@@ -105,8 +105,7 @@ export async function runTrial(
   return {
     load: seen.load,
     report: {
-      figures: Object.fromEntries(figures.map((figure) => [keyOf(figure), measureFigure(figure, seen)])),
-      ...(lowerBounds.length > 0 && { lowerBounds }),
+      ...measureFigures(figures, seen),
       course: timeSeriesOf(seen, timeline.marks),
       failures: failuresOf(seen),
       ...(search && { capacity: search.capacity }),
@@ -118,6 +117,19 @@ export async function runTrial(
       ...(order !== undefined && { order }),
       ...(underLoad.command && { command: { ...underLoad.command, ...findings } }),
     },
+  };
+}
+
+function measureFigures(
+  figures: readonly Figure[],
+  seen: Observation,
+): Pick<TrialReport, 'figures' | 'lowerBounds' | 'latencies'> {
+  const lowerBounds = figures.filter((figure) => isLowerBound(figure, seen)).map(keyOf);
+  const latencies = histogramOf(figures, seen);
+  return {
+    figures: Object.fromEntries(figures.map((figure) => [keyOf(figure), measureFigure(figure, seen)])),
+    ...(lowerBounds.length > 0 && { lowerBounds }),
+    ...(latencies && { latencies }),
   };
 }
 

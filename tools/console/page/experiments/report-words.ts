@@ -1,4 +1,4 @@
-import { chineseDoubts } from '#pictures/chinese-phrases.js';
+import { chineseDoubts, inChinese } from '#pictures/chinese-phrases.js';
 import { plotWords } from '#pictures/time-series-plots.js';
 import { warningWords } from '#pictures/warning-text.js';
 import { inChinese as invariantInChinese } from '#pictures/chinese-invariants.js';
@@ -37,6 +37,9 @@ export const reportWords = translations(
       latency: 'p99 延迟',
       errors: '错误超过 1 %',
       instances: '响应',
+      distribution: '请求的延迟分布',
+      errorBin: '错误',
+      figure: ({ key }) => inChinese(key),
     },
   },
 );

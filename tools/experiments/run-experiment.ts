@@ -7,6 +7,7 @@ import type {
   TrialReport,
 } from '#contract/console/experiment.js';
 import { sampleCpu } from '#hosts/observe/cpu-use.js';
+import { warningWords } from '#pictures/warning-text.js';
 import { withAnswer } from './answer.js';
 import { withCommandFailure } from './command-failure.js';
 import type { Experiment, Variant } from './file/experiment.js';
@@ -63,7 +64,11 @@ export async function runExperiment(
     if (done.length === 0) search = await measureReference(experiment, shops, emit);
     const resolved = search === undefined ? variant : withCapacity(source, variant, search.capacity.rate);
     const recentCpu = done.length === 0 && search === undefined ? cpu : undefined;
-    const { report: trial, stage } = await runTrialIn(shops, resolved, { ...options, recentCpu });
+    const { report: trial, stage } = await runTrialIn(shops, resolved, {
+      ...options,
+      recentCpu,
+      onEarlyOverload: () => emit({ kind: 'notice', text: warningWords.overloaded(variant.name) }),
+    });
     const inherited = variant.load.ofCapacity === undefined ? [] : (search?.doubts ?? []);
     // A starved trial says so itself.
     const doubts = trial.doubts.some(({ code }) => code === 'starved')

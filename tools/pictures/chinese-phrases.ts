@@ -59,6 +59,10 @@ const phrases: readonly (readonly [english: string | RegExp, chinese: string])[]
     /^This machine is busy: other programs take (\S+) of its (\d+) cores\..*/,
     '这台机器很忙：其他程序占用了 $2 个核中的 $1 个。计数和占比仍可判定，但与时间有关的预期可能无法判定。',
   ],
+  [
+    /^The shop was overloaded before the first step in (“.*”),.*/,
+    '在$1中，商店在第一个步骤之前就已过载，因此指标反映的不只是时间线的影响。请降低速率，或停止其他程序。',
+  ],
   [/ is at (least|most) (\S+)( and at most \S+)? times that of (.+)/, ' 与 $4 之比 is at $1 $2$3'],
   [', in a doubtful trial', '，但试验存疑'],
   [': the difference is within the spread', '：差别在波动范围之内'],

@@ -8,6 +8,9 @@ export const warningWords = {
     `This machine was busy during ${trials === 1 ? 'the trial' : `${busy} of ${trials} trials`}, ` +
     'so the figures marked (?) may describe the machine instead of the shop.' +
     (isUndecided ? ' Stop other programs, and run the experiment again.' : ''),
+  overloaded: (variants: string): string =>
+    `The shop was overloaded before the first step in “${variants}”, so the figures show more than the timeline's effect. ` +
+    'Lower the rate, or stop other programs.',
   round: (round: number): string => `round ${round}`,
   doubt: ({ text }: Doubt): string => text,
   broken: (name: string): string => `Broken invariant: ${name}.`,
@@ -39,6 +42,9 @@ export function listWarnings(
       );
     }),
   );
+  const overloaded = variants.filter(({ trials }) => trials.some((trial) => trial.wasOverloadedEarly));
+  if (overloaded.length > 0)
+    ofTrials.unshift(words.overloaded(overloaded.map(({ name }) => name).join('”, “')));
   return busy === 0 ? ofTrials : [words.busy(busy, all.length, verdict === 'undecided'), ...ofTrials];
 }
 

@@ -82,6 +82,8 @@ export interface TrialReport {
   } | null;
   /** Reasons why the figures may not answer the question. */
   readonly doubts: readonly Doubt[];
+  /** True if the shop was overloaded before the first step of the timeline. */
+  readonly wasOverloadedEarly?: true;
   /**
    * Set only if the trial has `doubts` but has still tested something: its timeline steps, such as a kill, took effect,
    * and enough requests were answered.

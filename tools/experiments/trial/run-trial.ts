@@ -20,6 +20,7 @@ import { searchCapacity } from './capacity.js';
 import { assessDamage } from './damage.js';
 import { watchDatabaseWork } from './database-work.js';
 import { doubtsOfLoad, watchCpu } from './doubts.js';
+import { EarlyOverload } from './early-overload.js';
 import { findHitOrder } from './hit-order.js';
 import { estimateForIdleMachine } from './idle-estimates.js';
 import { listChargedKeys } from './own-database.js';
@@ -31,6 +32,8 @@ export interface TrialOptions extends SetUpOptions {
   readonly settleMs: number;
   /** A result of `probeCpu` that is recent enough to serve for this trial. */
   readonly recentCpu?: CpuUse | undefined;
+  /** Called during the load, as soon as the shop proves to be overloaded before the first step. */
+  readonly onEarlyOverload?: () => void;
 }
 
 export interface Trial {
@@ -113,6 +116,7 @@ export async function runTrial(
       ...(versions !== undefined && { versions }),
       invariants,
       doubts,
+      ...(underLoad.wasOverloadedEarly && { wasOverloadedEarly: true }),
       ...(idleEstimates && { idleEstimates }),
       ...(order !== undefined && { order }),
       ...(underLoad.command && { command: { ...underLoad.command, ...findings } }),
@@ -171,7 +175,7 @@ async function settle(
 }
 
 type UnderLoad = Pick<Observation, 'ownReads' | 'database'> &
-  Pick<TrialReport, 'command'> & {
+  Pick<TrialReport, 'command' | 'wasOverloadedEarly'> & {
     readonly load: LoadResult;
     readonly timeline: TimelineResult;
     readonly cpu: readonly CpuUse[];
@@ -183,12 +187,13 @@ async function observe(
   shop: ExperimentShop,
   { steps, load: { pods } }: Variant,
   { plan, adjustments, targets, watchOwnReads }: SetUp,
-  { figures, report }: TrialOptions,
+  { figures, report, onEarlyOverload }: TrialOptions,
 ): Promise<UnderLoad> {
   const seconds = plan.durationMs / 1_000;
   const onProgress = ({ atMs }: LoadProgress): void =>
     report('load', atMs < 0 ? 'warm-up' : `${Math.min(seconds, Math.round(atMs / 1_000))} of ${seconds} s`);
   report('load', 'warm-up');
+  const overload = new EarlyOverload(steps, onEarlyOverload);
   const { load, done } = await besideLoad(
     shop.host,
     plan,
@@ -199,8 +204,19 @@ async function observe(
         watchDatabaseWork(shop, targets, figures, clock),
         watchCpu(shop, clock),
       ]),
-    { onProgress, send: pods === undefined ? undefined : shop.loadInCluster?.(pods) },
+    {
+      onProgress,
+      onMessage: (message) => overload.add(message.kind === 'requests' ? message.requests : []),
+      send: pods === undefined ? undefined : shop.loadInCluster?.(pods),
+    },
   );
   const [timeline, ownReads, database, cpu] = done;
-  return { load, timeline, ownReads, database, cpu };
+  return {
+    load,
+    timeline,
+    ownReads,
+    database,
+    cpu,
+    ...(overload.isDetected && { wasOverloadedEarly: true }),
+  };
 }

@@ -25,7 +25,7 @@ export class LoadClock {
   }
 }
 
-export interface BesideOptions extends Pick<RunOptions, 'onProgress'> {
+export interface BesideOptions extends Pick<RunOptions, 'onProgress' | 'onMessage'> {
   /** The load ends with the work, or at its planned end if that comes first. */
   readonly endsWithWork?: boolean;
   /** Replaces the load tester of this machine. */

@@ -12,6 +12,7 @@ export const reportWords = translations(
       busy: (busy, trials, isUndecided) =>
         `${trials} 次试验中有 ${busy} 次本机很忙，因此标有 (?) 的指标反映的可能是机器而不是商店。` +
         (isUndecided ? '请停止其他程序，然后重新运行。' : ''),
+      overloaded: (variants) => inChinese(warningWords.overloaded(variants)),
       round: (round) => `第 ${round} 轮`,
       doubt: ({ code, text }) => `${chineseDoubts[code]}。${text}`,
       broken: (name) => `不变量被破坏：${invariantInChinese(name)}。`,

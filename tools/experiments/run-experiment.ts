@@ -16,6 +16,7 @@ import { judge } from './judge.js';
 import type { ShopProvider } from './shop/experiment-shop.js';
 import { measureCapacity, type CapacitySearch } from './trial/capacity.js';
 import { warnOfBusyMachine } from './trial/doubts.js';
+import { slownessDoubts } from './trial/idle-estimates.js';
 import { runTrialIn } from './trial/run-trial.js';
 import type { UserCommand } from './trial/set-up.js';
 
@@ -118,10 +119,19 @@ async function measureReference(
   return search;
 }
 
-function isAsNew({ steps, load }: Variant, { invariants, doubts, figures }: TrialReport): boolean {
-  const isWhole = invariants?.ok === true && doubts.length === 0 && (figures['half-done-orders'] ?? 0) === 0;
+/** True if the next trial can use the shop of this trial. */
+export function isAsNew(
+  { steps, load }: Variant,
+  { invariants, doubts, figures, failures = {} }: TrialReport,
+): boolean {
+  const isWhole = invariants?.ok === true && (figures['half-done-orders'] ?? 0) === 0;
+  // A busy machine leaves no trace, and would slow a new shop even more, whose code is not compiled yet.
+  const wentAsPlanned = doubts.every(({ code }) => slownessDoubts.has(code));
   // The queues of a storm may outlast it.
-  return isWhole && load.retry === undefined && steps.every(({ action }) => tracelessVerbs.has(action.verb));
+  const hadStorm = load.retry !== undefined && Object.keys(failures).length > 0;
+  return (
+    isWhole && wentAsPlanned && !hadStorm && steps.every(({ action }) => tracelessVerbs.has(action.verb))
+  );
 }
 
 export function describeRecording(): Pick<ExperimentReport, 'recordedAt' | 'version' | 'machine'> {

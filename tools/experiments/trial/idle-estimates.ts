@@ -25,7 +25,11 @@ const startingVerbs = ['restart', 'evolve', 'release'];
  * The doubts (reasons to distrust a trial) that only mean that the trial ran slowly. With any other doubt, no figure
  * can be estimated.
  */
-const slownessDoubts: ReadonlySet<Doubt['code']> = new Set(['starved', 'load-late', 'step-late'] as const);
+export const slownessDoubts: ReadonlySet<Doubt['code']> = new Set([
+  'starved',
+  'load-late',
+  'step-late',
+] as const);
 
 /** The failures that a lack of CPU time can cause, as `describeFailure` writes them. */
 export const timedOut = /^(timeout|not-sent|202|504|409 (participant-unavailable|aborted-alone))/;

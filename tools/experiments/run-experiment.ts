@@ -28,7 +28,7 @@ export const settleMs = {
 } as const;
 
 /** These leave nothing in a shop that would change its next trial. */
-const tracelessVerbs = new Set(['slow', 'fail', 'drain', 'settings', 'balance']);
+export const tracelessVerbs = new Set(['slow', 'fail', 'drain', 'settings', 'balance']);
 
 /** Every second round runs backwards, so that a machine that gets slower or faster favours no variant. */
 export function orderOfTrials<T>(variants: readonly T[], rounds: number): { variant: T; round: number }[] {

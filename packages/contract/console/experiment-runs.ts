@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { ExperimentGroup } from './experiment-groups.js';
 import type { ExperimentEvent, FileProblem } from './experiment.js';
 import type { RunEvent } from './runs.js';
 
@@ -9,6 +10,9 @@ export interface ShippedExperiment {
   readonly about?: string;
   readonly zh?: { readonly question?: string; readonly about?: string };
   readonly text: string;
+  readonly group: ExperimentGroup;
+  /** A rough duration of a run on two cores, including the start of its shops. */
+  readonly estimatedMinutes: number;
   /** True if the experiment needs a command (`tristate run NAME -- COMMAND`), so the console does not offer it. */
   readonly needsCommand?: true;
 }

@@ -4,12 +4,14 @@ import { Option, type Command } from 'commander';
 import { newProgress } from '#bootstrap/progress.mjs';
 import { Failure } from '#client/failure.js';
 import type { ExperimentEvent, ExperimentReport, ExperimentVerdict } from '#contract/console/experiment.js';
+import { experimentGroups } from '#contract/console/experiment-groups.js';
 import type { Experiment } from '#experiments/file/experiment.js';
 import { listShipped, openExperiment, openShipped } from '#experiments/file/find-file.js';
 import { readExperiment } from '#experiments/file/read-experiment.js';
 import { toJsonSchema } from '#experiments/file/schema.js';
 import { InvalidExperiment } from '#experiments/file/source.js';
 import { refuseMissingCommand, withCommand } from '#experiments/file/with-command.js';
+import { estimateMinutes, groupOf } from '#experiments/overview.js';
 import { runExperiment } from '#experiments/run-experiment.js';
 import type { ShopProvider } from '#experiments/shop/experiment-shop.js';
 import { GivenShop } from '#experiments/shop/given-shop.js';
@@ -219,14 +221,27 @@ function describeCheck({ source, variants, rounds }: Experiment, { json, events 
 
 function list({ json }: RunOptions): void {
   const listed = listShipped().map((name) => {
-    const { question, about, zh, source, needsCommand } = readExperiment(openShipped(name));
-    return { name, question, about, zh, text: source.text, ...(needsCommand && { needsCommand }) };
+    const experiment = readExperiment(openShipped(name));
+    const { question, about, zh, source, needsCommand } = experiment;
+    const overview = { group: groupOf(name), estimatedMinutes: estimateMinutes(experiment) };
+    return {
+      name,
+      question,
+      about,
+      zh,
+      text: source.text,
+      ...overview,
+      ...(needsCommand && { needsCommand }),
+    };
   });
-  if (json) printJson(listed);
-  else
-    process.stdout.write(
-      `${alignColumns(listed.map(({ name, question }) => [name, question])).join('\n')}\n`,
-    );
+  if (json) return printJson(listed);
+  const lines = alignColumns(
+    listed.map(({ name, estimatedMinutes, question }) => [name, `~${estimatedMinutes} min`, question]),
+  );
+  const groups = Object.entries(experimentGroups).map(([group, title]) =>
+    [title, ...lines.filter((_, index) => listed[index]?.group === group)].join('\n  '),
+  );
+  process.stdout.write(`${groups.join('\n\n')}\n`);
 }
 
 function printEvent(event: ExperimentEvent): void {

@@ -2,6 +2,7 @@ import { signal, useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import type { ShippedExperiment } from '#contract/console/experiment-runs.js';
+import { StrategiesLink } from '../parts/strategies-link.js';
 import { path } from '../shell/address.js';
 import { call, type ApiError } from '../shell/api.js';
 import { Link } from '../shell/link.js';
@@ -28,13 +29,16 @@ export function Screen(): JSX.Element {
     return <p class="muted">{problem.value === undefined ? t.loading : describeProblem(problem.value)}</p>;
   const experiment = all.find((one) => one.name === name);
   if (experiment !== undefined) return <ExperimentPage key={name} experiment={experiment} />;
-  const isOfStage = (one: ShippedExperiment): boolean => one.name.startsWith('stage-');
   return (
     <div class="experiment-list">
       <h1>{t.heading}</h1>
       {name === '' ? <p class="muted">{t.explanation}</p> : <p role="alert">{t.unknown}</p>}
-      <Group title={t.groups.stages} experiments={all.filter(isOfStage)} />
-      <Group title={t.groups.balancing} experiments={all.filter((one) => !isOfStage(one))} />
+      <p>
+        <StrategiesLink />
+      </p>
+      {Object.entries(t.groups).map(([group, title]) => (
+        <Group key={group} title={title} experiments={all.filter((one) => one.group === group)} />
+      ))}
     </div>
   );
 }
@@ -54,7 +58,8 @@ function Group({ title, experiments }: GroupProps): JSX.Element {
             <Link to={`/experiments/${experiment.name}`}>
               {textsOf(experiment).question}
               <span class="muted">
-                {experiment.name} {isRunOf(experiment.name, activeRun.value) && <b>{texts().running}</b>}
+                {experiment.name} · {texts().minutes(experiment.estimatedMinutes)}{' '}
+                {isRunOf(experiment.name, activeRun.value) && <b>{texts().running}</b>}
               </span>
             </Link>
           </li>

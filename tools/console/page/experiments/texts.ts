@@ -1,3 +1,4 @@
+import { experimentGroups } from '#contract/console/experiment-groups.js';
 import type { ShippedExperiment } from '#contract/console/experiment-runs.js';
 import { language, translations } from '../shell/language.js';
 
@@ -6,7 +7,8 @@ export const texts = translations(
     heading: 'Experiments',
     explanation:
       'Each is one file with a question, an architecture, a load, faults, and what you expect. Pick one, change it, and run it.',
-    groups: { stages: 'What each stage gains', balancing: 'Balancing' },
+    groups: experimentGroups,
+    minutes: (minutes: number) => `about ${minutes} min`,
     loading: 'Loading the experiments …',
     unknown: 'There is no experiment of this name.',
     all: 'All experiments',
@@ -53,7 +55,14 @@ export const texts = translations(
   {
     heading: '实验',
     explanation: '每个实验是一个文件，写明问题、架构、负载、故障和你的预期。选一个，改一改，然后运行。',
-    groups: { stages: '每个阶段的收益', balancing: '负载均衡' },
+    groups: {
+      balancing: '负载均衡',
+      retries: '重试与对冲',
+      failures: '服务器与网络故障',
+      releases: '发布',
+      stages: '每个阶段的收益',
+    },
+    minutes: (minutes: number) => `约 ${minutes} 分钟`,
     loading: '正在加载实验……',
     unknown: '没有这个名称的实验。',
     all: '全部实验',

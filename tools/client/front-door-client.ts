@@ -31,6 +31,8 @@ export interface Call {
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>>;
   readonly timeoutMs?: number;
+  /** Lets even a POST use an idle connection, and never resends it. Not for nginx, whose reload closes such connections. */
+  readonly reusesConnection?: boolean;
 }
 
 const defaultTimeoutMs = 15_000;
@@ -80,8 +82,16 @@ export class FrontDoorClient {
   }
 
   /** @throws Error without a response */
-  async send({ method, path, token, body, headers, timeoutMs }: Call): Promise<ShopResponse> {
-    const response = await resendingFetch(new URL(path, this.url), {
+  async send({
+    method,
+    path,
+    token,
+    body,
+    headers,
+    timeoutMs,
+    reusesConnection,
+  }: Call): Promise<ShopResponse> {
+    const response = await (reusesConnection ? fetch : resendingFetch)(new URL(path, this.url), {
       method,
       headers: {
         ...(body !== undefined && { 'content-type': 'application/json' }),

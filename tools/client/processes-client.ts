@@ -74,6 +74,9 @@ export class DirectProcesses implements Processes {
       token: this.adminToken,
       body,
       timeoutMs: selfTimeoutMs(body),
+      // Node accepts one connection in each turn of its event loop. At an overloaded process, a new connection would
+      // wait for seconds behind the new connections of nginx.
+      reusesConnection: true,
     };
     return client.request(call, selfReplySchema, `${name} could not be changed`);
   }

@@ -1,8 +1,8 @@
 import type { ExperimentReport, VariantReport } from '#contract/console/experiment.js';
 import { doubtMark, formatFigure, formatMedian } from './figure-text.js';
 import { shape, type Shape } from './shape.js';
-import { plotWords } from './time-series-plots.js';
 
+const title = 'Share of the requests at each latency';
 const firstBinMs = 0.1;
 const binsPerDecade = 10;
 const layout = { left: 200, right: 810, errors: 850, values: 900, width: 1_140, top: 28, row: 42 } as const;
@@ -33,10 +33,7 @@ const text = (x: number, y: number, className: string, content: string): Shape =
  * Draws a histogram for each variant on one logarithmic axis, and beside it the figure of the same requests. Each
  * variant has a row, because similar variants would hide each other. Returns undefined if there is no latency.
  */
-export function drawDistributions(
-  { variants, figures }: Pick<ExperimentReport, 'variants' | 'figures'>,
-  words = plotWords,
-): Shape | undefined {
+export function drawDistributions({ variants, figures }: ExperimentReport): Shape | undefined {
   const figure = figures.find(({ key }) => key === variants[0]?.trials[0]?.latencies?.figure);
   const rows = variants.map((variant) => ({ name: variant.name, ...sharesOf(variant) }));
   const usedBins = rows.flatMap(({ bins }) => bins.flatMap((share, bin) => (share > 0 ? bin : [])));
@@ -77,10 +74,10 @@ export function drawDistributions(
     'svg',
     { viewBox: `0 0 ${layout.width} ${bottom + 26}`, role: 'img', class: 'distributions' },
     [
-      shape('title', {}, [words.distribution]),
-      text(layout.left, 16, 'heading', words.distribution),
-      text(layout.width, 16, 'heading end', words.figure(figure)),
-      text(layout.errors + 10, bottom + 20, 'tick', words.errorBin),
+      shape('title', {}, [title]),
+      text(layout.left, 16, 'heading', title),
+      text(layout.width, 16, 'heading end', figure.label ?? figure.key),
+      text(layout.errors + 10, bottom + 20, 'tick', 'errors'),
       ...axis,
       ...lanes,
     ],

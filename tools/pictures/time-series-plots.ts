@@ -1,4 +1,4 @@
-import type { FigureReport, TimeSeries } from '#contract/console/experiment.js';
+import type { TimeSeries } from '#contract/console/experiment.js';
 import {
   drawAttempts,
   drawInstances,
@@ -32,9 +32,6 @@ export const plotWords = {
   latency: 'p99 latency',
   errors: 'more than 1 % errors',
   instances: 'Responses',
-  distribution: 'Share of the requests at each latency',
-  errorBin: 'errors',
-  figure: ({ key, label = key }: FigureReport): string => label,
 };
 
 type LegendEntry = readonly [className: string, name: string];
@@ -60,7 +57,7 @@ export function plotTimeSeries(
     legend,
     picture: draw(title),
   });
-  const entryOf = (name: Exclude<keyof typeof words, 'figure'>): LegendEntry => [name, words[name]];
+  const entryOf = (name: keyof typeof words): LegendEntry => [name, words[name]];
   const harms = (['lost', 'damaged'] as const).filter((name) => name in series).map(entryOf);
   const maxRate = maxRateOf(compared);
   const plots = [

@@ -34,6 +34,14 @@ h3 span { color: var(--muted); font-weight: 400; }
 .verdict.fails { background: var(--failure); color: var(--card); }
 .verdict.undecided { border: 2px dashed var(--timeout); }
 .doubt { margin: 0.4rem 0; overflow-wrap: anywhere; }
+.distributions { display: block; width: 100%; min-width: 42rem; fill: var(--ink); font-size: 18px; font-weight: 650; }
+.distributions path { stroke: var(--rule); }
+.distributions :is(.heading, .tick) { fill: var(--muted); font-size: 16px; font-weight: 400; }
+.distributions .tick { text-anchor: middle; }
+.distributions .end { text-anchor: end; }
+.distributions rect { fill: var(--line); }
+.distributions .success { fill: var(--success); }
+.distributions .failure { fill: var(--failure); }
 .figures { table-layout: fixed; min-width: calc(19rem + var(--variants) * 5.5rem); }
 .figures thead th { color: var(--ink); font-weight: 650; white-space: normal; overflow-wrap: anywhere; vertical-align: bottom; }
 .figures th:first-child { width: 19rem; vertical-align: top; white-space: normal; }

@@ -38,9 +38,6 @@ export const reportWords = translations(
       latency: 'p99 延迟',
       errors: '错误超过 1 %',
       instances: '响应',
-      distribution: '请求的延迟分布',
-      errorBin: '错误',
-      figure: ({ key }) => inChinese(key),
     },
   },
 );

@@ -4,10 +4,8 @@ import type { ExperimentReport, FigureReport } from '#contract/console/experimen
 import type { RunSummary } from '#contract/console/runs.js';
 import { formatCapacity } from '#pictures/capacity.js';
 import { doubtMark, formatMedian, formatRange } from '#pictures/figure-text.js';
-import { drawDistributions } from '#pictures/latency-distributions.js';
 import { notableRounds } from '#pictures/notable-rounds.js';
 import { listWarnings } from '#pictures/warning-text.js';
-import { Picture } from '../parts/picture.js';
 import { language } from '../shell/language.js';
 import { Phrase } from './phrase.js';
 import { reportWords } from './report-words.js';
@@ -155,15 +153,8 @@ export function Plots({ report }: ReportProps): JSX.Element {
   const t = texts();
   const round = useSignal((notableRounds(report)[0] ?? 1) - 1);
   const compared = variants.flatMap(({ trials }) => trials.map(({ course }) => course));
-  const words = reportWords().plots;
-  const distributions = drawDistributions(report, words);
   return (
     <section class="experiment-plots">
-      {distributions && (
-        <div class="figure-table" role="group" aria-label={words.distribution} tabIndex={0} translate={false}>
-          <Picture shape={distributions} />
-        </div>
-      )}
       <header>
         <h2>{t.overTime}</h2>
         {rounds > 1 &&

@@ -2,7 +2,7 @@
 export const experimentGroups = {
   balancing: 'Balancing',
   retries: 'Retries and hedging',
-  failures: 'Failures of servers and networks',
+  failures: 'Failures',
   releases: 'Releases',
   stages: 'What each stage gains',
 };

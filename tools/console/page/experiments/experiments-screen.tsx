@@ -58,7 +58,7 @@ function Group({ title, experiments }: GroupProps): JSX.Element {
             <Link to={`/experiments/${experiment.name}`}>
               {textsOf(experiment).question}
               <span class="muted">
-                {experiment.name} · {texts().minutes(experiment.estimatedMinutes)}{' '}
+                {experiment.name} · ~{experiment.estimatedMinutes} min{' '}
                 {isRunOf(experiment.name, activeRun.value) && <b>{texts().running}</b>}
               </span>
             </Link>

@@ -8,7 +8,6 @@ export const texts = translations(
     explanation:
       'Each is one file with a question, an architecture, a load, faults, and what you expect. Pick one, change it, and run it.',
     groups: experimentGroups,
-    minutes: (minutes: number) => `about ${minutes} min`,
     loading: 'Loading the experiments …',
     unknown: 'There is no experiment of this name.',
     all: 'All experiments',
@@ -58,11 +57,10 @@ export const texts = translations(
     groups: {
       balancing: '负载均衡',
       retries: '重试与对冲',
-      failures: '服务器与网络故障',
+      failures: '故障',
       releases: '发布',
       stages: '每个阶段的收益',
     },
-    minutes: (minutes: number) => `约 ${minutes} 分钟`,
     loading: '正在加载实验……',
     unknown: '没有这个名称的实验。',
     all: '全部实验',

@@ -12,15 +12,16 @@ zh:
   question: 后加入的实例能收到 gRPC 调用吗？
   answer: 调用方固定使用一条连接时不能：后加入的实例只收到 {message-share in pinned} 的消息。调用方为每次调用单独选择实例时，它收到 {message-share in round-robin}。
   about: Kubernetes 的 Service 按连接做负载均衡，而 gRPC 把所有调用都放在一条长连接上。因此调用方一直使用最先连上的 Pod，新增的 Pod 收不到任何调用。pinned 策略的行为与此相同。这里 inventory-2 在前三秒不接收流量。解决办法：调用方掌握所有实例，并为每次调用单独选择。响应图只显示订单服务，两个变体中它都由 nginx 做负载均衡。
-load: { rate: 40, duration: 15s, warm-up: 2s, scenario: order }
+load: { rate: 20, duration: 10s, warm-up: 1s, clients: 4, scenario: order }
 variants:
   pinned: { balance: { grpc: pinned } }
   round-robin: { balance: { grpc: round-robin } }
 timeline:
   - { at: 0s, for: 3s, drain: inventory-2 }
+# The span begins after the instance has joined, and after its slow start.
 figures:
-  - { figure: message-share, of: inventory-2 }
+  - { figure: message-share, of: inventory-2, during: 6s-10s }
 expect:
-  - { figure: message-share, of: inventory-2, variant: pinned, max: 3% }
-  - { figure: message-share, of: inventory-2, variant: round-robin, min: 25% }
+  - { figure: message-share, of: inventory-2, during: 6s-10s, variant: pinned, max: 3% }
+  - { figure: message-share, of: inventory-2, during: 6s-10s, variant: round-robin, min: 25% }
   - invariants: hold

@@ -14,7 +14,7 @@ zh:
   about: 促销期间，九成请求读取同一件热门商品，其余请求查询不存在的商品。Redis 宕机六秒。没有保护措施时，每次读取都会落到数据库上。有保护措施时，每个实例用自己保存的热门商品副本作答，副本最多可能是 20 秒之前的。查询不存在商品的请求仍会到达数据库，因为识别它们的过滤器存放在 Redis 里。负载不高，所以两种方案下数据库都撑得住。
   answer: 没有缓存保护措施时，每次读取都落到数据库上，每个请求的 SQL 从 {statements during 0s-3s in no protections} 条升到 {statements during 5s-9s in no protections} 条。有保护措施时只升到 {statements during 5s-9s in protections} 条，因为各实例仍能用内存回答 {cache-hit-rate during 5s-9s in protections} 的读取。
 shop: { stage: 7 }
-load: { rate: 100, duration: 14s, warm-up: 3s, scenario: { hot-sku: 9, absent-sku: 1 } }
+load: { rate: 100, duration: 12s, warm-up: 3s, scenario: { hot-sku: 9, absent-sku: 1 } }
 variants:
   no protections:
     settings:

@@ -146,3 +146,13 @@ test.each([
   const resultAt = between(0, 2_000, { tookMs: 150 });
   expect(verdictOf(`{ figure: slow-share, ${bound} }`, { resultAt })).toBe(verdict);
 });
+
+test.each([
+  ['was already shedding', 'undecided', shed],
+  ['had kept up', 'fails', {}],
+])('errors during a slow step in a starved shop that %s: %s', (_, verdict, early) => {
+  const resultAt = (dueMs) => (dueMs < 2_000 ? early : between(9_000, 10_000, refused)(dueMs));
+  expect(verdictOf(noFailure, { step: '{ at: 4s, for: 6s, slow: order-2, by: 300ms }', resultAt })).toBe(
+    verdict,
+  );
+});

@@ -167,6 +167,8 @@ function findSuspicions({ seen, steps, timeoutMs, doubts }: SlowTrial): Suspicio
   const cured = keptUp ? [] : effects.filter((effect) => wasCuredEarly(effect, seen, isUnanswered));
   const isAfterUsualReaction = ({ dueMs }: Request): boolean =>
     cured.some(({ mark, endMs }) => dueMs >= mark.fromMs + minOutageMs && dueMs <= endMs);
+  // A `slow` step rejects nothing, so it does not explain the errors of a shop that was already overloaded.
+  const explainsErrors = ({ step }: TakenStep): boolean => keptUp || step.action.verb !== 'slow';
   const restartMs = Math.min(...steps.map(restartTimeOf));
   return {
     keptUp,
@@ -174,7 +176,7 @@ function findSuspicions({ seen, steps, timeoutMs, doubts }: SlowTrial): Suspicio
     isUnexplained: (reason, request) =>
       isUnanswered(reason, request) ||
       isAfterUsualReaction(request) ||
-      (!deliberate.test(reason) && stepsDuring(request).length === 0),
+      (!deliberate.test(reason) && !stepsDuring(request).some(explainsErrors)),
     isShifted: ({ dueMs }) =>
       steps.some(({ step: { atMs, forMs = Infinity }, mark }) => {
         const isBetween = (plannedMs: number, actualMs: number): boolean =>

@@ -5,14 +5,14 @@ import { shape, type Shape } from './shape.js';
 const title = 'Share of the requests at each latency';
 const firstBinMs = 0.1;
 const binsPerDecade = 10;
-const layout = { left: 200, right: 810, errors: 850, values: 900, width: 1_140, top: 28, row: 42 } as const;
-const maxValueWidth = 140;
-const maxNameLength = 22;
+const layout = { left: 220, right: 790, errors: 840, values: 890, width: 1_140, top: 28, row: 42 } as const;
+const maxValueWidth = 125;
+const maxNameLength = 20;
 /** A bar is at least this high, so that a single slow request is visible. */
 const minBarHeight = 1.5;
 
-export const binOf = (ms: number): number =>
-  Math.floor(Math.log10(Math.max(1, ms / firstBinMs)) * binsPerDecade);
+const positionOf = (ms: number): number => Math.log10(Math.max(1, ms / firstBinMs)) * binsPerDecade;
+export const binOf = (ms: number): number => Math.floor(positionOf(ms));
 
 /** Returns the share of a variant's requests in each bin, and the share of errors, over all rounds. */
 function sharesOf({ trials }: VariantReport): { bins: number[]; errors: number } {
@@ -34,7 +34,8 @@ const text = (x: number, y: number, className: string, content: string): Shape =
  * variant has a row, because similar variants would hide each other. Returns undefined if there is no latency.
  */
 export function drawDistributions({ variants, figures }: ExperimentReport): Shape | undefined {
-  const figure = figures.find(({ key }) => key === variants[0]?.trials[0]?.latencies?.figure);
+  const { figure: figureKey, limitMs = Infinity } = variants[0]?.trials[0]?.latencies ?? {};
+  const figure = figures.find(({ key }) => key === figureKey);
   const rows = variants.map((variant) => ({ name: variant.name, ...sharesOf(variant) }));
   const usedBins = rows.flatMap(({ bins }) => bins.flatMap((share, bin) => (share > 0 ? bin : [])));
   if (figure === undefined || usedBins.length === 0) return undefined;
@@ -46,6 +47,8 @@ export function drawDistributions({ variants, figures }: ExperimentReport): Shap
   const maxShare = Math.max(...rows.flatMap(({ bins, errors }) => [...bins, errors]));
   const maxValue = Math.max(...figure.spreads.map((spread) => spread?.median ?? 0)) || 1;
   const bottom = layout.top + rows.length * layout.row;
+  const limitX = Math.min(layout.right, Math.max(layout.left, xOf(positionOf(limitMs))));
+  const slowArea = { x: limitX, y: layout.top, width: layout.right - limitX, height: bottom - layout.top };
   const axis = Array.from({ length: decades + 1 }, (_, index) => firstDecade + index).flatMap((decade) => [
     shape('path', { d: `M${xOf(decade * binsPerDecade)} ${layout.top}V${bottom + 4}` }),
     text(xOf(decade * binsPerDecade), bottom + 20, 'tick', formatFigure(firstBinMs * 10 ** decade, 'ms')),
@@ -78,6 +81,7 @@ export function drawDistributions({ variants, figures }: ExperimentReport): Shap
       text(layout.left, 16, 'heading', title),
       text(layout.width, 16, 'heading end', figure.label ?? figure.key),
       text(layout.errors + 10, bottom + 20, 'tick', 'errors'),
+      shape('rect', { ...slowArea, class: 'slow' }),
       ...axis,
       ...lanes,
     ],

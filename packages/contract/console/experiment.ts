@@ -106,6 +106,8 @@ export interface LatencyHistogram {
   readonly counts: readonly number[];
   /** The requests without an expected response. */
   readonly errors: number;
+  /** The `limit` of that figure, if the file sets a limit. */
+  readonly limitMs?: number | undefined;
 }
 
 /** How a process has ended. Exactly one of the two fields is null. */

@@ -93,9 +93,9 @@ test('one plot before the table has the latencies of all variants, summed over t
   const html = renderExperiment(newReportForTest('question: q\nvariants: { a: {}, b: {} }', trials));
   const bars = html.split('<table')[0].matchAll(/<rect x="(\d+)"[^>]*class="(\w+)"><title>(.*?)</g);
   expect([...bars].map((bar) => bar.slice(1).join(' '))).toEqual([
-    '200 success 75 %',
-    '322 success 25 %',
-    '261 success 20 %',
-    '850 failure 80 %',
+    '220 success 75 %',
+    '334 success 25 %',
+    '277 success 20 %',
+    '840 failure 80 %',
   ]);
 });

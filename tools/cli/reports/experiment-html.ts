@@ -40,6 +40,7 @@ h3 span { color: var(--muted); font-weight: 400; }
 .distributions .tick { text-anchor: middle; }
 .distributions .end { text-anchor: end; }
 .distributions rect { fill: var(--line); }
+.distributions .slow { opacity: 0.2; }
 .distributions .success { fill: var(--success); }
 .distributions .failure { fill: var(--failure); }
 .figures { table-layout: fixed; min-width: calc(19rem + var(--variants) * 5.5rem); }

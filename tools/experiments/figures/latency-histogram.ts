@@ -14,5 +14,5 @@ export function histogramOf(figures: readonly Figure[], seen: Observation): Late
   const sparse: (number | undefined)[] = [];
   for (const bin of bins) sparse[bin] = (sparse[bin] ?? 0) + 1;
   const counts = Array.from(sparse, (count) => count ?? 0);
-  return { figure: keyOf(figure), counts, errors: requests.length - bins.length };
+  return { figure: keyOf(figure), counts, errors: requests.length - bins.length, limitMs: figure.limit };
 }

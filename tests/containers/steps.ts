@@ -21,9 +21,11 @@ export class Steps {
     process.stdout.write(
       `${error === undefined ? '✓' : '✗'} ${name}  ${seconds} s${figures === '' ? '' : `: ${figures}`}\n`,
     );
+    if (error === undefined) return;
+    // The error of `execFile` quotes only standard error, but a drill reports its failure on standard output.
+    const output = 'stdout' in error && typeof error.stdout === 'string' ? error.stdout : '';
     // The next step changes the containers and their logs.
-    if (error !== undefined)
-      process.stdout.write(`${error.message}\n${(await this.containers?.logs()) ?? ''}`);
+    process.stdout.write(`${error.message}\n${output}${(await this.containers?.logs()) ?? ''}`);
   }
 
   get hasFailed(): boolean {

@@ -57,6 +57,8 @@ type Fault = Pick<ListedDisturbance, 'name' | 'verb'>;
 export class Controls {
   state: ControlState = 'untouched';
   sender: LoadSender | undefined;
+  /** True while the console reads products and opens accounts for its load. */
+  isPreparing = false;
   private readonly balancing: ChangedBalancing;
   /** The faults that this class has injected, with their ids. The id is unknown if the response was lost. */
   private readonly faults = new Map<Fault, string | undefined>();
@@ -85,7 +87,8 @@ export class Controls {
       if (this.state !== 'changed') this.endsAtMs = Date.now() + forMs;
       this.state = 'changed';
       this.planRestore();
-      if (load !== undefined) await this.setLoad(load);
+      this.isPreparing = load !== undefined;
+      if (load !== undefined) await this.setLoad(load).finally(() => (this.isPreparing = false));
       if (balancing !== undefined) await this.balancing.change(balancing);
       if (fault !== undefined) await (fault.isOn ? this.inject(fault) : this.heal(fault));
     });

@@ -22,7 +22,11 @@ export function toExperimentFile(
   { stage, processes }: Topology,
   canStayDown: boolean,
 ): string {
-  const measured = all.filter(({ requests, conditions }) => requests > 0 && conditions.stage === stage);
+  // A few requests of visitors are no load to repeat.
+  const measured = all.filter(
+    ({ requests, isShort, conditions }) =>
+      (conditions.load ? requests > 0 : !isShort) && conditions.stage === stage,
+  );
   const byConditions = new Map(measured.map((period) => [JSON.stringify(period.conditions), period]));
   const periods = measured
     .filter((period) => [...byConditions.values()].includes(period))
@@ -33,7 +37,10 @@ export function toExperimentFile(
   const foreignRates = periods
     .filter(({ conditions }) => conditions.load === undefined)
     .map(({ requests, durationMs }) => Math.ceil((1_000 * requests) / durationMs));
-  const foreignLoad = { scenario: 'hot-sku', rate: Math.min(maxForeignRate, ...foreignRates) } as const;
+  const foreignLoad = {
+    scenario: 'hot-sku',
+    rate: Math.min(maxForeignRate, Math.ceil(median(foreignRates))),
+  } as const;
   const toVariant = ({ load = foreignLoad, strategy, balancing, faults }: Conditions): object => ({
     load: { ...load, strategy: balancing === undefined && canStayDown ? strategy : undefined },
     balance: balancing,

@@ -14,7 +14,7 @@ import type { Tally } from './tally.js';
 const clients = 16;
 const timeoutMs = 5_000;
 /** Only orders need accounts, and each account costs the shop two password hashes. */
-const accounts = 4;
+const accounts = 2;
 const maxConnectionsPerClient = 32;
 const tickMs = 5;
 /** After a longer stall of the console, such as a laptop's sleep, the missed requests are left out. */

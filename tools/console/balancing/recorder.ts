@@ -69,7 +69,7 @@ export class Recorder {
     // The console's own customers also see the time before an instance, and the errors of nginx.
     const tally = { ...processes.map(tallyOf).reduce(addTallies, emptyTally), ...controls.sender?.take() };
     const nowMs = Math.round(performance.now());
-    if (controls.sender !== undefined) this.sentAtMs = nowMs;
+    if (controls.sender !== undefined || controls.isPreparing) this.sentAtMs = nowMs;
     if (controls.sender === undefined && nowMs - this.sentAtMs < drainMs) history.endPeriod();
     else if (this.readAtMs !== undefined)
       history.add(conditions, { ...tally, durationMs: nowMs - this.readAtMs }, strategy === inForce);

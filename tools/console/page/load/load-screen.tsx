@@ -19,7 +19,7 @@ import {
   tour,
   useUpdates,
 } from './store.js';
-import { percent, texts } from './texts.js';
+import { describeChange, percent, texts } from './texts.js';
 import { isExported } from '../shell/exported.js';
 
 export function Screen(): JSX.Element {
@@ -116,7 +116,10 @@ function describeResult({ periods }: BalancingUpdate): string | undefined {
   const best = findBest(rivals);
   if (best.length === 0) return undefined;
   const worstOf = (some: Period[]): string => percent(Math.max(...some.map(badShareOf)));
-  const names = best.map(({ number, conditions }) => `${conditions.strategy} (#${number})`);
+  const beaten = rivals.find((period) => !best.includes(period));
+  const names = best.map(
+    ({ number, conditions }) => `${describeChange(beaten?.conditions, conditions)} (#${number})`,
+  );
   return texts().best(names.slice(-3).join(', '), worstOf(best), worstOf(rivals));
 }
 

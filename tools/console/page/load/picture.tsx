@@ -126,7 +126,7 @@ function Instance({ view, instance }: ViewProps & { readonly instance: BalancedI
     (isFaulty: boolean) =>
     (sample: Sample): number => {
       const period = periodOf(sample);
-      if (isFaulty !== period?.conditions.faults.some((fault) => fault.name === name)) return 0;
+      if (isFaulty !== (period?.conditions.faults ?? []).some((fault) => fault.name === name)) return 0;
       const index = samples.indexOf(sample);
       return share(
         ...samples.slice(Math.max(0, index - 1), index + 2).filter((near) => periodOf(near) === period),

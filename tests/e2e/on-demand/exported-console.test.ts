@@ -65,6 +65,7 @@ describe('a link to a screen of the exported console', () => {
     ['/', '.product', 'Recorded'],
     ['/topology', '[data-node=inventory-1]', 'Recorded'],
     ['/experiments', '.product', 'Not in this file'],
+    ['/load', '.change-marks li', 'Recorded'],
     ['/orders', '.recorded-orders', 'Recorded'],
     ['/stages/all?cell=searches-6', '.cell-run .requests', 'Recorded'],
     ['/stages/8', '.architecture', 'Recorded'],
@@ -81,7 +82,15 @@ describe('a link to a screen of the exported console', () => {
     expect(await page.locator('.source-note b').innerText()).toBe(source);
     expect(await page.locator('button:disabled:visible').allInnerTexts()).toEqual([]);
     const links = await page.locator('a').evaluateAll((all) => all.map((one) => one.getAttribute('href')));
-    expect(links.filter((link) => !/^#\/(?!experiments|load)/.test(link ?? ''))).toEqual([]);
+    expect(links.filter((link) => !/^#\/(?!experiments)/.test(link ?? ''))).toEqual([]);
+  });
+
+  it('replays the comparison of the strategies', async () => {
+    const { page } = watched;
+    await page.goto(`${url}#/load`);
+    await page.getByRole('button', { name: 'Skip to the result' }).click();
+    await page.getByText('Best so far: least-conn').waitFor();
+    expect(await watched.look()).toMatchObject({ hiddenHeight: 0, overlaps: [] });
   });
 
   it.each(['raft', 'paxos', 'commit'])(

@@ -5,6 +5,6 @@ export const exportedElement: HTMLElement | null = document.getElementById('expo
 export const isExported: boolean = exportedElement !== null;
 
 /** Screens that only a running shop can fill. */
-const liveOnly = /^\/(experiments|load)\b/;
+const liveOnly = /^\/experiments\b/;
 
 export const isOffered = (address: string): boolean => !isExported || !liveOnly.test(address);

@@ -116,23 +116,11 @@ export function Picture({ view }: ViewProps): JSX.Element {
 
 function Instance({ view, instance }: ViewProps & { readonly instance: BalancedInstance }): JSX.Element {
   const t = texts();
-  const { samples, periods, conditions, hasTraffic } = view;
+  const { samples, conditions, hasTraffic } = view;
   const { name, inFlight, state } = instance;
   const faults = conditions.faults.filter((fault) => fault.name === name);
   const share = (...spans: Sample[]): number => shareOf(spans, instance, shownInstances.value);
-  const periodOf = ({ atMs }: Sample) => periods.findLast((period) => period.atMs < atMs);
-  // A busy instance reports a sample late, so each share includes the neighbouring samples of its period.
-  const heightIf =
-    (isFaulty: boolean) =>
-    (sample: Sample): number => {
-      const period = periodOf(sample);
-      if (isFaulty !== (period?.conditions.faults ?? []).some((fault) => fault.name === name)) return 0;
-      const index = samples.indexOf(sample);
-      return share(
-        ...samples.slice(Math.max(0, index - 1), index + 2).filter((near) => periodOf(near) === period),
-      );
-    };
-  const series = { healthy: heightIf(false), faulty: heightIf(true) };
+  const series = shareSeries(view, name, share);
   return (
     <>
       <div class={`track-head ${faults.length > 0 ? 'faulty' : 'healthy'}`} data-instance={name}>
@@ -187,4 +175,24 @@ function Instance({ view, instance }: ViewProps & { readonly instance: BalancedI
       </div>
     </>
   );
+}
+
+function shareSeries(
+  { samples, periods }: ViewProps['view'],
+  name: string,
+  share: (...spans: Sample[]) => number,
+): PlotProps['series'] {
+  const periodOf = ({ atMs }: Sample) => periods.findLast((period) => period.atMs < atMs);
+  // A busy instance reports a sample late, so each share includes the neighbouring samples of its period.
+  const heightIf =
+    (isFaulty: boolean) =>
+    (sample: Sample): number => {
+      const period = periodOf(sample);
+      if (isFaulty !== (period?.conditions.faults ?? []).some((fault) => fault.name === name)) return 0;
+      const index = samples.indexOf(sample);
+      return share(
+        ...samples.slice(Math.max(0, index - 1), index + 2).filter((near) => periodOf(near) === period),
+      );
+    };
+  return { healthy: heightIf(false), faulty: heightIf(true) };
 }

@@ -76,7 +76,7 @@ export async function runTrial(
       ? observe(shop, variant, prepared, options)
       : observeCommand(shop, variant, prepared, { ...options, command }),
   );
-  const size = await measureSize(shop);
+  const size = needs(figures, 'processes') ? await measureSize(shop) : undefined;
   report('settle', '');
   const { orders, order, invariants, damagedOrderIds, isShopGone, findings } = await settle(
     shop,

@@ -14,7 +14,7 @@ zh:
   about: 三个库存实例中的一个每次响应都慢 300 毫秒，而它的探针仍然正常。最少连接和随机二选一能看到那里积压的请求，于是绕开它。轮询、等权重的加权和两种哈希仍把同样比例的请求发给它。每种策略都会发给它一些请求，所以 p99 看不出收益。
 shop: { stage: 10, values: { services: { inventory: { replicas: 3 } } } }
 # The load has only reads. Orders reach the inventory without nginx, and would overload a slow machine.
-load: { rate: 100, duration: 5s, warm-up: 1s, clients: 60, scenario: hot-sku }
+load: { rate: 100, duration: 4s, warm-up: 1s, clients: 60, scenario: hot-sku }
 variants:
   # All variants share one shop, which the first variant warms up.
   round-robin: { load: { strategy: round-robin, warm-up: 4s } }
@@ -26,10 +26,10 @@ variants:
 timeline:
   - { at: 1s, slow: inventory-2, by: 300ms }
 figures:
-  - { figure: slow-share, limit: 250ms, during: 2s-5s }
-  - { figure: mean, during: 2s-5s }
-  - { figure: p90, during: 2s-5s }
+  - { figure: slow-share, limit: 250ms, during: 2s-4s }
+  - { figure: mean, during: 2s-4s }
+  - { figure: p90, during: 2s-4s }
 expect:
-  - { figure: share, of: inventory-2, during: 2s-5s, variant: [round-robin, weighted], min: 25% }
-  - { figure: share, of: inventory-2, during: 2s-5s, variant: [random-two, least-conn], max: 15% }
-  - { figure: slow-share, limit: 250ms, during: 2s-5s, variant: [random-two, least-conn], max: 15% }
+  - { figure: share, of: inventory-2, during: 2s-4s, variant: [round-robin, weighted], min: 25% }
+  - { figure: share, of: inventory-2, during: 2s-4s, variant: [random-two, least-conn], max: 15% }
+  - { figure: slow-share, limit: 250ms, during: 2s-4s, variant: [random-two, least-conn], max: 15% }

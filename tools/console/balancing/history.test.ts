@@ -27,9 +27,18 @@ test('a period leaves out the samples next to a change, and the samples before n
 
 test('a long period with few requests is short, and its rate includes the pauses', () => {
   const history = new History();
-  for (let second = 0; second < 20; second++)
+  for (let second = 0; second < 28; second++)
     for (const requests of [0, 1]) feed(history, 'weighted', [2], { requests });
   expect(history.periods).toMatchObject([{ isShort: true, requests: 17, durationMs: 17_000 }]);
+});
+
+test('the few requests of a visit to the shop begin no period, however many visits there are', () => {
+  const history = new History();
+  for (let visit = 0; visit < 5; visit++) {
+    feed(history, 'weighted', [2, 2], { requests: 3 });
+    expect(history).toMatchObject({ hasTraffic: false, periods: [], samples: [] });
+    feed(history, 'weighted', Array(6).fill(0), { requests: 0 });
+  }
 });
 
 test('the picture stands still without traffic, and a period without figures is replaced', () => {

@@ -9,6 +9,8 @@ const minMeasuredMs = 2_900;
 const minRequests = 100;
 /** A period ends after this time without a request. */
 const maxIdleMs = 3_000;
+/** Opening the Shop screen sends a few requests. Only a longer series of requests counts as the load of a user's tool. */
+const maxStrayRequests = 8;
 
 interface OpenPeriod {
   readonly start: Pick<Period, 'number' | 'atMs' | 'conditions'>;
@@ -25,6 +27,7 @@ export class History {
   private open: OpenPeriod | undefined;
   private clockMs = 0;
   private idleMs = 0;
+  private requestsSinceIdle = 0;
 
   get hasTraffic(): boolean {
     return this.open !== undefined;
@@ -32,14 +35,17 @@ export class History {
 
   /** @param isInForce false while nginx still uses another strategy than `conditions` names */
   add(conditions: Conditions, latest: Tally, isInForce: boolean): void {
-    const tally = { ...latest, durationMs: latest.durationMs + this.idleMs };
+    const tally = { ...latest, durationMs: latest.durationMs + (this.hasTraffic ? this.idleMs : 0) };
     const sample = figuresOf(tally);
     if (sample.requests === 0) {
-      this.idleMs = tally.durationMs;
-      if (this.open === undefined || this.idleMs >= maxIdleMs) this.endPeriod();
-      return;
+      this.idleMs += latest.durationMs;
+      if (this.idleMs < maxIdleMs) return;
+      this.requestsSinceIdle = 0;
+      return this.endPeriod();
     }
     this.idleMs = 0;
+    this.requestsSinceIdle += sample.requests;
+    if (conditions.load === undefined && this.requestsSinceIdle <= maxStrayRequests) return;
     if (!isDeepStrictEqual(conditions, this.open?.start.conditions)) this.endPeriod();
     const open = (this.open ??= this.beginPeriod(conditions));
     if (!isInForce) open.settledAtMs = this.clockMs + tally.durationMs + settleMs;

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { BalancingUpdate } from '#contract/console/balancing.js';
-import { joinUpdate } from '../load/comparison.js';
+import { joinUpdate } from '#contract/console/balancing-comparison.js';
 import { liveView } from '../load/store.js';
 import recorded from '../recorded/balancing.json' with { type: 'json' };
 import { translations } from '../shell/language.js';

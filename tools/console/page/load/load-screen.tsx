@@ -5,7 +5,7 @@ import { RecordedLoad } from '../shell/exported-parts.js';
 import { Link } from '../shell/link.js';
 import { shop } from '../shell/live.js';
 import { describeProblem } from '../shell/problem-texts.js';
-import { countHandled, findBest, findRivals } from './comparison.js';
+import { countHandled, findBest, findRivals } from '#contract/console/balancing-comparison.js';
 import { LoadControls, StrategyControls } from './controls.js';
 import { PeriodsTable } from './periods-table.js';
 import { Picture } from './picture.js';

@@ -3,7 +3,7 @@ import { useEffect, useRef } from 'preact/hooks';
 import type { Period } from '#contract/console/balancing.js';
 import { slowLimitMs } from '#contract/console/latencies.js';
 import { count } from '../shell/language.js';
-import { findBest, findRivals, isOneClient, shareOf } from './comparison.js';
+import { findBest, findRivals, isOneClient, shareOf } from '#contract/console/balancing-comparison.js';
 import { shownInstances, type ViewProps } from './store.js';
 import { describeConditions, latency, percent, texts } from './texts.js';
 

@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import type { BalancedInstance, Sample } from '#contract/console/balancing.js';
 import { fullWeight } from '#protocols/balancing/strategy.js';
 import { setParameters } from '../shell/address.js';
-import { shareOf } from './comparison.js';
+import { shareOf } from '#contract/console/balancing-comparison.js';
 import { Choice } from './controls.js';
 import { change, isLocked, shownInstances, type ViewProps } from './store.js';
 import { describeChange, latency, percent, texts } from './texts.js';

@@ -8,7 +8,7 @@ import { parameter } from '../shell/address.js';
 import { call, type ApiError } from '../shell/api.js';
 import { readStream, retryMs } from '../shell/live.js';
 import { isOperator } from '../shell/session.js';
-import { countHandled, joinUpdate } from './comparison.js';
+import { countHandled, joinUpdate } from '#contract/console/balancing-comparison.js';
 import { isExported } from '../shell/exported.js';
 
 export interface ViewProps {

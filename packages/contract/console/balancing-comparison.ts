@@ -4,8 +4,8 @@ import {
   type BalancingUpdate,
   type Figures,
   type Period,
-} from '#contract/console/balancing.js';
-import { sumOf } from '#contract/console/latencies.js';
+} from './balancing.js';
+import { sumOf } from './latencies.js';
 
 /** Smaller differences also occur between two periods of the same strategy on a busy machine. */
 const clearDifference = { share: 0.05, standardErrors: 3, meanFactor: 2, meanMs: 30 } as const;

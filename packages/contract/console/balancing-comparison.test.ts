@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { findBest, findRivals } from './comparison.js';
+import { findBest, findRivals } from './balancing-comparison.js';
 
 const instances = [{ name: 'a' }, { name: 'b' }];
 const period = (strategy, figures, faults = [{ name: 'b', what: 'slow' }]) => ({

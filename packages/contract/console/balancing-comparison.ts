@@ -35,6 +35,8 @@ export function shareOf(
   return countHandled(spans, [instance]) / Math.max(1, countHandled(spans, all));
 }
 
+export const badShareOf = ({ slow, failed, requests }: Period): number => (slow + failed) / requests;
+
 /** True if a hash sent everything to one instance, as it does for a single client. The figures are then luck. */
 export function isOneClient(period: Period, instances: readonly BalancedInstance[]): boolean {
   const { strategy = '', faults, balancing } = period.conditions;

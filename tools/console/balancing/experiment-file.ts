@@ -4,10 +4,10 @@ import type { Topology } from '#contract/control/schemas.js';
 import { servesRequests } from '#contract/faults/serves-requests.js';
 import { median } from '#load/median.js';
 import { ConsoleProblem } from '../http/console-problem.js';
+import { nameVariant, writeAnswer } from './experiment-texts.js';
 
-/** The limits of an experiment file. */
+/** The limit of an experiment file. */
 const maxVariants = 12;
-const maxNameLength = 40;
 const secondsRange = { min: 5, max: 30 } as const;
 /** A closed loop such as wrk's slows down with the shop. An open load at its full rate would overload the shop. */
 const maxForeignRate = 200;
@@ -27,7 +27,9 @@ export function toExperimentFile(
     ({ requests, isShort, conditions }) =>
       (conditions.load ? requests > 0 : !isShort) && conditions.stage === stage,
   );
-  const byConditions = new Map(measured.map((period) => [JSON.stringify(period.conditions), period]));
+  // Among periods with equal conditions, the latest complete period stays.
+  const shortFirst = measured.toSorted((left, right) => Number(right.isShort) - Number(left.isShort));
+  const byConditions = new Map(shortFirst.map((period) => [JSON.stringify(period.conditions), period]));
   const periods = measured
     .filter((period) => [...byConditions.values()].includes(period))
     .slice(-maxVariants);
@@ -56,25 +58,24 @@ export function toExperimentFile(
   const during = `1s-${duration}`;
   return toYaml({
     question: 'Which strategy copes best?',
+    answer: writeAnswer(periods, instances),
     about: [
-      'Each variant repeats a period of the Load screen.',
-      ...(foreignRates.length > 0 ? ['Reads of one product replace the load of your own tool.'] : []),
+      'Each variant repeats a period of the Load screen. Raise "rounds" in the file to see how much the figures vary.',
+      ...(foreignRates.length > 0
+        ? [`Reads of one product, ${foreignLoad.rate} a second, replace the load of your own tool.`]
+        : []),
       ...(faults.some(({ verb }) => !verb) ? ['Failpoints and lags of replicas are left out.'] : []),
     ].join(' '),
     shop: { stage, values: { services } },
     load: { duration, 'warm-up': '2s' },
-    variants: new Map(periods.map((period) => [nameOf(period), toVariant(period.conditions)])),
+    variants: new Map(periods.map((period) => [nameVariant(period, periods), toVariant(period.conditions)])),
+    rounds: 1,
     figures: [
       ...['mean', 'p90', 'slow-share', 'failure-rate'].map((figure) => ({ figure, during })),
       ...faulty.map(({ name }) => ({ figure: 'share', of: name, during })),
     ],
     expect: [{ invariants: 'hold' }],
   });
-}
-
-function nameOf({ number, conditions: { strategy = 'no nginx', faults } }: Period): string {
-  const words = [`${number} ${strategy}`, ...faults.flatMap(({ verb }) => verb ?? [])];
-  return words.join(', ').slice(0, maxNameLength);
 }
 
 function toSteps(

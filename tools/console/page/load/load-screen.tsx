@@ -5,7 +5,7 @@ import { RecordedLoad } from '../shell/exported-parts.js';
 import { Link } from '../shell/link.js';
 import { shop } from '../shell/live.js';
 import { describeProblem } from '../shell/problem-texts.js';
-import { countHandled, findBest, findRivals } from '#contract/console/balancing-comparison.js';
+import { badShareOf, countHandled, findBest, findRivals } from '#contract/console/balancing-comparison.js';
 import { LoadControls, StrategyControls } from './controls.js';
 import { PeriodsTable } from './periods-table.js';
 import { Picture } from './picture.js';
@@ -51,8 +51,6 @@ export function Screen(): JSX.Element {
     </div>
   );
 }
-
-const badShareOf = ({ slow, failed, requests }: Period): number => (slow + failed) / requests;
 
 /** Returns the next step for the operator, or the result of the comparison. */
 function advise(view: BalancingUpdate): ComponentChildren {

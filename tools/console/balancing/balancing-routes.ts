@@ -43,8 +43,8 @@ export function serveBalancing(app: FastifyInstance, parts: BalancingParts): Con
     // A change would spoil a lab or an experiment, but a scheduled load test is a load like any other.
     if ((await runs.isShopReserved()) && runs.list()[0]?.kind !== 'load')
       throw new ConsoleProblem('run-in-progress');
-    // The first change after a stop begins a new comparison.
-    if (controls.state === 'restored') recorder.history = new History();
+    // The first change after a stop begins a new comparison, unless the user's own load has begun it already.
+    if (controls.state === 'restored' && !recorder.history.hasTraffic) recorder.history = new History();
     await controls.change(change).catch((error: unknown) => {
       throw error instanceof Failure ? new ConsoleProblem('shop-unavailable', error.message) : error;
     });

@@ -32,6 +32,13 @@ test('a long period with few requests is short, and its rate includes the pauses
   expect(history.periods).toMatchObject([{ isShort: true, requests: 17, durationMs: 17_000 }]);
 });
 
+test('a change keeps its mark when the next change comes before anything was measured', () => {
+  const history = new History();
+  feed(history, 'least-conn', [2, 2, 2]);
+  feed(history, 'ip-hash', [2]);
+  expect(history.periods).toMatchObject([{ atMs: 0, requests: 0 }, { atMs: 1_500 }]);
+});
+
 test('the few requests of a visit to the shop begin no period, however many visits there are', () => {
   const history = new History();
   for (let visit = 0; visit < 5; visit++) {

@@ -64,9 +64,9 @@ export class History {
     this.idleMs = 0;
   }
 
-  /** The new period replaces a predecessor that ended before anything was measured. */
+  /** The new period replaces a predecessor that was too brief for a mark of its own. */
   private beginPeriod(conditions: Conditions): OpenPeriod {
-    const number = (this.periods.findLast(({ requests }) => requests > 0)?.number ?? 0) + 1;
+    const number = (this.periods.findLast(({ atMs }) => this.clockMs - atMs > settleMs)?.number ?? 0) + 1;
     const start = { number, atMs: this.clockMs, conditions };
     return { start, settledAtMs: this.clockMs + settleMs, counted: emptyTally, held: emptyTally };
   }

@@ -58,13 +58,14 @@ export function Choice<Value extends string | number>(props: ChoiceProps<Value>)
   );
 }
 
-export function LoadControls({ view: { conditions, control, periods } }: ViewProps): JSX.Element {
+export function LoadControls({ view: { conditions, control, periods, hasTraffic } }: ViewProps): JSX.Element {
   const t = texts();
   const isSending = conditions.load !== undefined;
+  const isForeign = hasTraffic && !isSending;
   const load = conditions.load ?? plannedLoad.value;
   const choose = (next: LiveLoad): void => {
     plannedLoad.value = next;
-    if (isSending) change({ load: next });
+    if (isSending || hasTraffic) change({ load: next });
   };
   const scenarios = ['hot-sku', 'order', ...(isSending ? (['foreign'] as const) : [])] as const;
   const isChanged = control !== 'untouched' && control !== 'restored';
@@ -72,7 +73,7 @@ export function LoadControls({ view: { conditions, control, periods } }: ViewPro
     <fieldset disabled={isLocked.value}>
       <Choice
         label={t.load}
-        value={load.scenario}
+        value={isForeign ? 'foreign' : load.scenario}
         values={scenarios}
         describe={(name) => t.loads[name]}
         onChoose={(scenario) =>
@@ -83,6 +84,7 @@ export function LoadControls({ view: { conditions, control, periods } }: ViewPro
         label={t.rate}
         value={load.rate}
         values={rates}
+        disabled={isForeign}
         describe={(rate) => `${rate}/s`}
         onChoose={(rate) => choose({ ...load, rate })}
       />

@@ -89,9 +89,7 @@ function Row({ period, note, maxMeanMs, share }: RowProps): JSX.Element {
       <th scope="row">
         <b>{number}</b> {conditions.strategy} {note && <em>{t.notes[note]}</em>}
       </th>
-      <td title={text} translate={false}>
-        {text}
-      </td>
+      <td translate={false}>{text}</td>
       <td style={`--bar:${(meanMs ?? 0) / maxMeanMs}`}>{latency(meanMs)}</td>
       {cells.map((cell, column) => (
         <td key={column}>{requests > 0 ? cell : '–'}</td>

@@ -61,7 +61,8 @@ export const texts = translations(
     restarts: 'Docker or Kubernetes starts a killed instance again.',
     grpcNeedsOrders: 'Only orders cause gRPC calls.',
     weightsIgnored: 'round-robin ignores weights.',
-    leaving: 'The shop is restored when you leave this screen, or after ten minutes.',
+    leaving:
+      'The shop is restored when you leave this screen, or after ten minutes. A row omits its first second.',
   },
   {
     heading: '哪种策略应对得最好？',
@@ -122,7 +123,7 @@ export const texts = translations(
     restarts: 'Docker 或 Kubernetes 会重启被终止的实例。',
     grpcNeedsOrders: '只有下单才会产生 gRPC 调用。',
     weightsIgnored: 'round-robin 不考虑权重。',
-    leaving: '离开本页或十分钟后，商店会自动恢复。',
+    leaving: '离开本页或十分钟后，商店会自动恢复。每行不含第一秒。',
   },
 );
 

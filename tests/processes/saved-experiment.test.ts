@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
+import { toExperimentFile } from '#console/balancing/experiment-file.js';
 import { readExperiment } from '#experiments/file/read-experiment.js';
 import { Source } from '#experiments/file/source.js';
-import { toExperimentFile } from './experiment-file.js';
 
 const processes = ['inventory-1', 'inventory-2'].map((name) => ({ name, service: 'inventory' }));
 const slowFault = { name: 'inventory-2', verb: 'slow', what: 'slow 200 ms', byMs: 200 };

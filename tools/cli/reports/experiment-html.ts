@@ -34,7 +34,7 @@ h3 span { color: var(--muted); font-weight: 400; }
 .verdict.fails { background: var(--failure); color: var(--card); }
 .verdict.undecided { border: 2px dashed var(--timeout); }
 .doubt { margin: 0.4rem 0; overflow-wrap: anywhere; }
-.distributions { display: block; width: 100%; min-width: 42rem; fill: var(--ink); font-size: 18px; font-weight: 650; }
+.distributions { display: block; width: 100%; min-width: 42rem; fill: var(--ink); font-size: 17px; font-weight: 650; }
 .distributions path { stroke: var(--rule); }
 .distributions :is(.heading, .tick) { fill: var(--muted); font-size: 16px; font-weight: 400; }
 .distributions .tick { text-anchor: middle; }

@@ -83,7 +83,7 @@ export function layoutTable({ plan, cases }: LayoutResult): Table {
     method:
       `Confirmed orders of 32 customers. Only the PostgreSQL servers are machines, ${1 + plan.replicas} in each cluster. ` +
       `${describePlan(plan, cases[0])} The shops of stages 7 and 8, and then those of stage 10, run side by side, and are measured alternately. ` +
-      `Memory is the highest after a run, without launcher and console. Failed requests: ${failedOf(cases)}.`,
+      `Memory is measured after the load, without launcher and console. Failed requests: ${failedOf(cases)}.`,
     ...gridOf(rows, {
       stage: ({ stage }) => stage,
       layout: ({ layout }) => layout,

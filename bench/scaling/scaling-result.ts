@@ -15,7 +15,12 @@ export interface Throughput {
   readonly perSecond: number;
   /** Requests without their expected response. */
   readonly failed: number;
-  readonly method: QuotaMethod;
+  /** Orders that were rejected or stayed pending. `perSecond` includes their responses. */
+  readonly unconfirmed: number;
+  /** As in `ComparedShop`. */
+  readonly bottleneck: string;
+  /** Undefined for a shop without CPU quotas. */
+  readonly method: QuotaMethod | undefined;
   /** The share of its quota that each machine used, by the machine's name. The busiest machine is first. */
   readonly busyPercent: Readonly<Record<string, number>>;
   /** The detailed load of each machine in `busyPercent`. Only the output of --json has it; `saveResult` omits it. */

@@ -37,11 +37,15 @@ export interface BenchShopOptions {
   readonly sheds?: boolean;
   /** NODE_OPTIONS of the services. */
   readonly nodeOptions?: string;
+  /** Further environment variables of the services. */
+  readonly environment?: Readonly<Record<string, string>>;
 }
 
 /** A shop of the benchmark's own, on free ports and in a temporary folder. */
 export class BenchShop {
   readonly shop: LocalShop;
+  /** The ports of the other instances at stage 3, where each client chooses an instance. */
+  otherPorts: readonly number[] = [];
   private readonly watcher: ChildProcess;
 
   private readonly folder = mkdtempSync(join(tmpdir(), 'tristate-bench-'));
@@ -49,7 +53,17 @@ export class BenchShop {
 
   constructor(
     readonly port: number,
-    { stage, progress, transport, replicas, retention, values, sheds, nodeOptions }: BenchShopOptions,
+    {
+      stage,
+      progress,
+      transport,
+      replicas,
+      retention,
+      values,
+      sheds,
+      nodeOptions,
+      environment,
+    }: BenchShopOptions,
   ) {
     this.watcher = removeShopWhenOrphaned(this.folder);
     this.shop = new LocalShop({
@@ -72,6 +86,7 @@ export class BenchShop {
         notices: [],
       },
       ...(nodeOptions !== undefined && { nodeOptions }),
+      ...(environment !== undefined && { environment }),
     });
   }
 
@@ -81,7 +96,8 @@ export class BenchShop {
   }
 
   async start(): Promise<void> {
-    await this.shop.start();
+    const { otherUrls } = await this.shop.start();
+    this.otherPorts = otherUrls.map((url) => Number(new URL(url).port));
   }
 
   stop(): Promise<void> {

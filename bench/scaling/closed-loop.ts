@@ -16,8 +16,8 @@ import { partOf } from '../shop/cpu-time.js';
 import type { Throughput } from './scaling-result.js';
 
 const warmUpConnections = 32;
-/** The queues fill during this time. */
-const rampUpMs = 1_000;
+/** The queues fill before a measurement, for a quarter of its duration and at most this long. */
+const maxRampUpMs = 1_000;
 const loneSeconds = 2;
 const timeoutMs = 10_000;
 const maxSuspensionMs = 120_000;
@@ -72,7 +72,10 @@ export class ClosedLoop {
   }
 
   async measure(connections: number, seconds: number): Promise<Throughput> {
-    const plan = { ...this.planOf(connections, seconds), warmUpMs: rampUpMs };
+    const plan = {
+      ...this.planOf(connections, seconds),
+      warmUpMs: Math.min(maxRampUpMs, (seconds * 1_000) / 4),
+    };
     const { load, done: cpu } = await besideLoad({ defer: () => undefined }, plan, async (clock) => {
       await clock.until(0);
       const takeUse = newCpuMeter(this.shop.shop.state);
@@ -84,7 +87,8 @@ export class ClosedLoop {
     const rounded = (cores: number): number => Math.round(cores * 1_000) / 1_000;
     const loads = busiestMachines(cpu).map((one) => ({ ...one, usedCores: rounded(one.usedCores) }));
     return {
-      perSecond: Math.round(load.rates.answered),
+      // `rates.answered` omits the requests in flight at the end, which would understate a slow shop in a short run.
+      perSecond: Math.round(load.total.latency.count / seconds),
       failed: errorCount(load.total),
       unconfirmed: load.orders.pending + load.orders.rejected,
       bottleneck: bottleneckOf(cpu),

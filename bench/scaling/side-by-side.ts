@@ -12,6 +12,8 @@ export type Side = Omit<BenchShopOptions, 'progress'>;
 export interface SideLoad extends Omit<ScalingPlan, 'cores'> {
   readonly title: string;
   readonly connections: number;
+  /** How often the warm-up of each side runs; once by default. V8 must optimize each instance of a shop separately. */
+  readonly warmUps?: readonly number[];
   readonly open: (shop: BenchShop) => Promise<ClosedLoop>;
 }
 
@@ -54,7 +56,9 @@ async function alternate(
 ): Promise<SideResult[]> {
   const sides: { shop: BenchShop; loop: ClosedLoop; runs: Throughput[] }[] = [];
   for (const shop of shops) sides.push({ shop, loop: await load.open(shop), runs: [] });
-  for (const { loop } of sides) await progress.step('warm-up', () => loop.warmUp(load.warmUpSeconds));
+  for (const [index, { loop }] of sides.entries())
+    for (let left = load.warmUps?.[index] ?? 1; left > 0; left--)
+      await progress.step('warm-up', () => loop.warmUp(load.warmUpSeconds));
   for (let run = 1; run <= load.runs; run++)
     await progress.step(`${load.title}, ${run} of ${load.runs}`, async () => {
       for (const { loop, runs } of sides) runs.push(await loop.measure(load.connections, load.seconds));

@@ -7,7 +7,7 @@ import { newProgress } from '#bootstrap/progress.mjs';
 import type { Evolution } from '#contract/console/evolution.js';
 import { readConditions } from '#experiments/evolution/conditions.js';
 import { Journal } from '#experiments/evolution/journal.js';
-import { pressureNames, type PressureName } from '#experiments/evolution/pressures.js';
+import { defaultPressures, pressureNames, type PressureName } from '#experiments/evolution/pressures.js';
 import { runEvolution } from '#experiments/evolution/run-evolution.js';
 import { maxShopsPerStep } from '#experiments/evolution/stage-capacity.js';
 import { splitList, toHalfWidth } from '#input/half-width.js';
@@ -44,7 +44,7 @@ export function addEvolution(program: Command): void {
     .command('evolution')
     .description('put every stage under the same pressures, and show what each one carries, cures and costs')
     .option('--stages <numbers>', 'stages to run, for example 1,4,10', parseStages, stageNumbers(chartFolder))
-    .option('--pressures <names>', 'pressures to apply (default: all)', parsePressures)
+    .option('--pressures <names>', 'pressures to apply (default: all except rush)', parsePressures)
     .option(
       '--seconds <number>',
       'duration of the load during which an instance dies',
@@ -134,12 +134,12 @@ function reportInterrupted(partial: Evolution, options: EvolutionOptions): void 
 
 /** The capacity is measured under CPU quotas, which only Linux has. Elsewhere the default leaves it out. */
 function choosePressures({ pressures }: EvolutionOptions, tell: (text: string) => void): readonly Choice[] {
-  if (process.platform === 'linux') return pressures ?? choices;
+  if (process.platform === 'linux') return pressures ?? ['capacity', ...defaultPressures];
   const reason = 'The capacity is measured under CPU quotas, which need Linux or WSL 2';
   if (pressures?.includes('capacity') === true)
     throw new Failure(`${reason}. Choose other --pressures, or see its figures with --recorded.`);
   if (pressures === undefined) tell(`! ${reason}, so it is left out. --recorded shows its figures.`);
-  return pressures ?? pressureNames;
+  return pressures ?? defaultPressures;
 }
 
 function run(options: EvolutionOptions, journalFile: string | undefined): Promise<Evolution> {

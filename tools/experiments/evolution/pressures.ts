@@ -14,6 +14,8 @@ export const experimentOf = {
 } as const;
 export type PressureName = keyof typeof experimentOf;
 export const pressureNames = Object.keys(experimentOf) as PressureName[];
+/** `rush` is close to the capacity of the later stages, so a single trial of it passes or fails by chance. */
+export const defaultPressures = pressureNames.filter((name) => name !== 'rush');
 
 export interface RowDefinition {
   readonly id: string;
@@ -65,7 +67,7 @@ export const gainRows: readonly RowDefinition[] = [
   {
     id: 'rush',
     pressure: 'A rush on one product',
-    measure: "failures, in the ladder's shops",
+    measure: "failures, on small machines",
     run: 'rush',
     figure: 0,
     limits: { good: 5, bad: 20 },

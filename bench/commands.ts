@@ -1,6 +1,7 @@
-import { Option, type Command } from 'commander';
+import { Argument, Option, type Command } from 'commander';
 import type { Progress } from '#bootstrap/progress.mjs';
 import { duration, wholeNumber } from '#cli/options.js';
+import { comparisonNames, type ComparisonName } from '#contract/console/comparison.js';
 import { benchAction } from './bench-action.js';
 import { benchCommits } from './commit/commit-bench.js';
 import { commitCases } from './commit/commit-result.js';
@@ -32,12 +33,14 @@ import { comparisonTable, evolveTable, soakTable, verifyTable } from './report/o
 import { orderReport } from './report/order-report.js';
 import { profileReport } from './report/profile-report.js';
 import { layoutTable, scalingTable, splitTable } from './report/scaling-report.js';
+import { stepReport } from './report/step-report.js';
 import { transportReport } from './report/transport-report.js';
 import { benchLayout } from './scaling/layout-bench.js';
 import { benchScaling } from './scaling/scaling-bench.js';
 import type { ScalingPlan } from './scaling/scaling-result.js';
 import { benchSplit } from './scaling/split-bench.js';
 import { benchSoak, type SoakOptions } from './soak/soak-bench.js';
+import { benchStep, type StepPlan } from './step/step-bench.js';
 import { benchStore } from './store/store-bench.js';
 import { benchTransports } from './transport/transport-bench.js';
 import { benchVerify } from './verify/verify-bench.js';
@@ -123,6 +126,15 @@ function addScalingBenches(program: Command): void {
     )
     .option('--replicas <number>', 'replicas of each cluster', wholeNumber(0, 2), 1)
     .action(benchAction('layout', layout, layoutTable));
+  program
+    .command('step')
+    .description('the shop before and after one step of its growth, beside the recorded ratio')
+    .addArgument(new Argument('<name>', 'the comparison').choices(comparisonNames))
+    .option('--runs <number>', 'alternations of the two shops', wholeNumber(3, 30), 9)
+    .option('--seconds <number>', 'duration of a measurement', wholeNumber(1, 10), 2)
+    .action((name: ComparisonName, options: Omit<StepPlan, 'name'>) =>
+      benchAction(`step-${name}`, benchStep, stepReport)({ ...options, name }),
+    );
 }
 
 function planOf({ runs, seconds, warmUpSeconds, millicores }: ScalingOptions): ScalingPlan {

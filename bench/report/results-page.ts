@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import type { Command } from 'commander';
 import { renderMarkdownTable } from '#cli/text-table.js';
 import { repositoryRoot } from '#launcher/repository.js';
-import { capacitySection } from './capacity-report.js';
 import { commitTable } from './commit-report.js';
 import { failoverTable, loadTesterTable, storeTable } from './component-reports.js';
 import { dbosTable } from './dbos-report.js';
@@ -13,6 +12,7 @@ import { orderTable } from './order-report.js';
 import { adoptNewResults, readRecords, readResult } from './results-folder.js';
 import { layoutTable, scalingTable, splitTable } from './scaling-report.js';
 import { originOf, type Section, type Table } from './section.js';
+import { comparisonsFile, renderComparisons, stepSection } from './step-report.js';
 import { transportTable } from './transport-report.js';
 
 export const resultsPage = join(repositoryRoot, 'docs/results.md');
@@ -20,17 +20,18 @@ export const resultsPage = join(repositoryRoot, 'docs/results.md');
 export function addDocs(program: Command): void {
   program
     .command('docs')
-    .description('write the latest results into docs/results.md')
+    .description('write the latest results into docs/results.md, and the comparisons into the talks')
     .action(() => {
       for (const name of adoptNewResults()) process.stdout.write(`Updated bench/results/${name}\n`);
       writeFileSync(resultsPage, renderResultsPage(readSections()));
+      writeFileSync(comparisonsFile, renderComparisons());
     });
 }
 
 /** Returns the sections in the page's order: the benchmarks, and then the tables that were copied from other commands. */
 export function readSections(): Section[] {
   return [
-    capacitySection(),
+    stepSection(),
     benchSection('Evolve', 'evolve', evolveTable),
     benchSection('Orders', 'order', orderTable),
     benchSection('Saga beside DBOS', 'dbos', dbosTable),

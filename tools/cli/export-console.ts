@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Evolution } from '#contract/console/evolution.js';
 import type { ExportedData } from '#contract/console/exported.js';
 import type { RunKind } from '#contract/console/run-kinds.js';
 import { repositoryRoot } from '#launcher/repository.js';
@@ -20,9 +21,12 @@ const unsimulatedScenario = 'isolation';
 /** The console as one HTML file that needs no server. */
 export function exportConsole(): string {
   const read = (path: string): string => readFileSync(join(repositoryRoot, path), 'utf8');
+  const recording = read('tools/console/page/recorded/evolution.json');
+  // The console does not show the capacities.
+  const { capacity: _capacity, sale: _sale, ...evolution } = JSON.parse(recording) as Evolution;
   const data: ExportedData = {
     plans: JSON.parse(read('dist/stage-plans.json')) as ExportedData['plans'],
-    evolution: JSON.parse(read('tools/console/page/recorded/evolution.json')) as ExportedData['evolution'],
+    evolution,
     labs: listLabs(labs, new Set())
       .filter(({ id }) => id in simulatedLabs || id === recordedLab)
       .map(withoutShop),

@@ -1,0 +1,78 @@
+import { join } from 'node:path';
+import { whole } from '#cli/reports/figures.js';
+import { comparisonNames, type ComparedShop, type Comparison } from '#contract/console/comparison.js';
+import { quotaMethodTexts } from '#contract/machines.js';
+import { repositoryRoot } from '#launcher/repository.js';
+import { median } from '#load/median.js';
+import { connections, type StepResult } from '../step/step-bench.js';
+import { readResult } from './results-folder.js';
+import { originOf, spread, tableOf, valuesOf, type Columns, type Report, type Section } from './section.js';
+
+export const comparisonsFile = join(repositoryRoot, 'tools/console/page/recorded/comparisons.json');
+/** With less idle time, processes wait for a real core although their quota is not used up. */
+const minIdleCores = 0.2;
+
+const shopColumns: Columns<ComparedShop> = {
+  stage: ({ stage }) => stage,
+  'requests/s': ({ perSecond }) => whole(perSecond),
+  bottleneck: ({ bottleneck }) => bottleneck,
+  failed: ({ failed }) => failed,
+  processes: ({ processes }) => processes,
+  MiB: ({ memoryMb }) => whole(memoryMb),
+  'lone request, ms': ({ loneMs }) => loneMs.toFixed(1),
+};
+
+const readSteps = (): StepResult[] =>
+  comparisonNames.flatMap((name) => readResult<StepResult>(`step-${name}`) ?? []);
+
+const formatRatio = ({ ratio }: Comparison): string =>
+  spread([ratio.min, ratio.median, ratio.max], { digits: 2, unit: ' ×' });
+
+const describeMethod = ({ plan }: StepResult): string =>
+  `Two shops run side by side, and ${connections} clients load them alternately. Median and range of ${plan.runs} alternations of ${plan.seconds} s.`;
+
+/** Returns the content of `comparisonsFile`: the published comparisons without their single runs. */
+export function renderComparisons(): string {
+  const lines = readSteps().map(({ comparison }) => JSON.stringify(comparison));
+  return `[\n${lines.join(',\n')}\n]\n`;
+}
+
+export function stepReport(result: StepResult): Report {
+  const { comparison, sides } = result;
+  const { name, condition, before, after } = comparison;
+  const recorded = readResult<StepResult>(`step-${name}`)?.comparison;
+  const wasFull = sides.some(({ runs }) => median(valuesOf(runs, 'idleCores')) < minIdleCores);
+  const method = sides[0]?.runs[0]?.method;
+  return [
+    tableOf(`${name}: ${condition}.\n${describeMethod(result)}`, [before, after], {
+      shop: (shop) => (shop === before ? 'before' : 'after'),
+      ...shopColumns,
+    }),
+    `after ÷ before: ${formatRatio(comparison)}; recorded: ${recorded ? formatRatio(recorded) : 'nothing'}`,
+    method && `The machines were limited by ${quotaMethodTexts[method]}.`,
+    method && wasFull ? '! The computer was full, which distorts the ratio. Stop other programs.' : undefined,
+  ];
+}
+
+export function stepSection(): Section {
+  const section = { title: 'Steps', command: 'npm run bench -- step NAME' };
+  const results = readSteps();
+  const [first] = results;
+  if (first === undefined) return section;
+  const changes = Object.entries(shopColumns).map(([title, cell]) => {
+    const change = ({ before, after }: Comparison): string =>
+      [...new Set([before, after].map(cell))].join(' → ');
+    return [title, change] as const;
+  });
+  const table = tableOf(
+    `${describeMethod(first)} Each row has [its own conditions](stages.md#comparisons), so the ratios do not multiply.`,
+    results.map(({ comparison }) => comparison),
+    {
+      name: ({ name }) => name,
+      condition: ({ condition }) => condition,
+      'after ÷ before': formatRatio,
+      ...Object.fromEntries(changes),
+    },
+  );
+  return { ...section, measured: { ...table, ...originOf(first.machine) } };
+}

@@ -86,9 +86,7 @@ export class Database implements PrimaryAccess {
     return this.durability.command(name, text);
   }
 
-  /**
-   * Reserves a connection for `work`. After an error the connection is closed, since its state is unknown.
-   */
+  /** Reserves a connection until `work` ends. A transaction that `work` leaves open is rolled back. */
   session<T>(work: (session: Session) => Promise<T>): Promise<T> {
     return this.durability.session(work);
   }

@@ -4,6 +4,7 @@ import type { Logger } from 'pino';
 import type { DatabaseMetrics } from '../database-metrics.js';
 import { newPool } from './connect.js';
 import { connectionOptions } from './connection-options.js';
+import { LentConnection, spoilsConnection } from './lent-connection.js';
 import { paceConnections } from './pace-connections.js';
 import { queryPair } from './query-pair.js';
 import type { ServerKind } from './session-settings.js';
@@ -135,9 +136,7 @@ export class ServerPool {
     return command;
   }
 
-  /**
-   * Reserves a connection for `work`. After an error the connection is closed, since its state is unknown.
-   */
+  /** Reserves a connection until `work` ends. A transaction that `work` leaves open is rolled back. */
   session<T>(work: (session: Session) => Promise<T>, leaseDeadline: LeaseDeadline): Promise<T> {
     return this.counted(() => this.reserve(work, leaseDeadline));
   }
@@ -150,13 +149,17 @@ export class ServerPool {
     // The first statements of a session, such as BEGIN and its successor, go to the server in one packet.
     socketOf(client).cork();
     process.nextTick(() => socketOf(client).uncork());
-    let failed = true;
+    const lent = new LentConnection(client, (mustClose) => {
+      this.unconfirmed.delete(client);
+      client.release(mustClose);
+    });
     try {
-      const result = await work(this.sessionOf(client, leaseDeadline), client);
-      failed = false;
+      const result = await work(this.sessionOf(client, lent, leaseDeadline), client);
+      lent.returnAfterSuccess();
       return result;
-    } finally {
-      client.release(failed);
+    } catch (error) {
+      lent.returnAfterError(error);
+      throw error;
     }
   }
 
@@ -228,17 +231,17 @@ export class ServerPool {
     this.waiting.clear();
   }
 
-  private sessionOf(client: pg.PoolClient, leaseDeadline: LeaseDeadline): Session {
+  private sessionOf(client: pg.PoolClient, lent: LentConnection, leaseDeadline: LeaseDeadline): Session {
     return {
       run: async <Row>(statement: Statement<Row>, values: readonly unknown[]) => {
         const { name, text } = statement;
         const config = { name, text, values: [...values] };
-        const { rows } = await this.measured(name, leaseDeadline, () => client.query(config), client);
+        const { rows } = await this.measured(name, leaseDeadline, () => lent.query(config), client);
         return rows as Row[];
       },
       command: async (text) => {
         try {
-          const { command } = await client.query(text);
+          const { command } = await lent.query(text);
           this.checkAnswer(client, leaseDeadline);
           return command;
         } catch (error) {
@@ -282,7 +285,7 @@ export class ServerPool {
 
   /**
    * Runs one statement on any connection. The pool's own `query` closes the connection after every error.
-   * After an error from the server, the connection is still usable, and such errors are expected (a
+   * After most errors from the server, the connection is still usable, and such errors are expected (a
    * duplicate, nothing prepared).
    */
   private async query(config: pg.QueryConfig, leaseDeadline: LeaseDeadline): Promise<pg.QueryResult> {
@@ -294,7 +297,7 @@ export class ServerPool {
       this.checkAnswer(client, leaseDeadline);
       return result;
     } catch (error) {
-      if (error instanceof pg.DatabaseError) broken = false;
+      if (error instanceof pg.DatabaseError) broken = spoilsConnection(error);
       throw error;
     } finally {
       client.release(broken);

@@ -98,7 +98,7 @@ export class PreparedTransactions {
         return await this.vote(session, ballot, `BEGIN; SET LOCAL lock_timeout = ${turnMs}`);
       } catch (error) {
         if (!hasSqlState(error, sqlState.lockNotAvailable)) throw error;
-        // An error that leaves the session would close its connection.
+        // The locks and the connection must be free before the next turn begins.
         await session.command('ROLLBACK');
         return undefined;
       }

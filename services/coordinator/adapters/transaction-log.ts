@@ -68,16 +68,20 @@ const write: Statement<{ term: number }> = {
   hasWritten: anyRow,
 };
 
-const hasNoEnd = `NOT EXISTS (SELECT FROM coordinator.log AS ended WHERE ended.gid = begun.gid AND ended.kind = 'end')`;
+/**
+ * A scalar subquery always looks up one key. PostgreSQL would turn NOT EXISTS into a join, and the join that it plans
+ * for a small log compares each begin record with every end record. That plan stays while the log grows.
+ */
+const hasNoEnd = `(SELECT true FROM coordinator.log AS ended WHERE ended.gid = begun.gid AND ended.kind = 'end') IS NULL`;
 
 const readOpen: Statement<LogRow> = {
   name: 'log-open',
   text: `
     SELECT gid::text, kind, body FROM coordinator.log
-    WHERE gid IN (
+    WHERE gid = ANY (ARRAY(
       SELECT gid FROM coordinator.log AS begun
       WHERE kind = 'begin' AND seq >= (SELECT open_from FROM coordinator.leadership) AND ${hasNoEnd}
-    )
+    ))
     ORDER BY gid, kind <> 'begin'`,
 };
 

@@ -10,7 +10,12 @@ import type { Lease, ProbedPosition, ServerStatus } from './server-status.js';
 import { sqlState } from './sql-state.js';
 
 /** Timeout of a probe. The next one uses a new connection. */
-const answerTimeoutMs = 2_000;
+const minAnswerTimeoutMs = 2_000;
+/**
+ * A primary with a long lease may be silent for this share of the lease instead. Otherwise all processes would log in
+ * again after a short stall, just when the server has a backlog.
+ */
+const silentShareOfLease = 0.6;
 /**
  * Timeout for a new connection. It doubles after each timeout: an overloaded server would otherwise spend its
  * time on abandoned connections.
@@ -73,6 +78,7 @@ export class ServerProbe {
   private askedAtMs: number | undefined;
   private isConnected = false;
   private connectTimeoutMs = connectTimeoutMs.first;
+  private answerTimeoutMs = minAnswerTimeoutMs;
   private closed = false;
   private restsUntilMs = Number.NEGATIVE_INFINITY;
   private readonly watch = new LeaseWatch();
@@ -93,7 +99,7 @@ export class ServerProbe {
     }
     if (!this.isConnected) return;
     if (this.askedAtMs === undefined) void this.ask(this.client);
-    else if (performance.now() - this.askedAtMs > answerTimeoutMs) this.giveUp(this.client, this.askedAtMs);
+    else if (performance.now() - this.askedAtMs > this.answerTimeoutMs) this.giveUp(this.client, this.askedAtMs);
   }
 
   close(): void {
@@ -176,6 +182,8 @@ export class ServerProbe {
     if (inRecovery || lease?.epoch !== this.latestLease?.epoch) positions.length = 0;
     if (!inRecovery && positions.push({ lsn, sentAtMs }) > maxPositions) positions.shift();
     this.latestLease = lease;
+    const leaseMs = inRecovery ? 0 : (row.counted?.duration_ms ?? 0);
+    this.answerTimeoutMs = Math.max(minAnswerTimeoutMs, silentShareOfLease * leaseMs);
     const starts = (row.began ?? []).map(([epoch, beganAt]) => [epoch, parseLsn(beganAt)] as const);
     heard({ member: member.name, sentAtMs, clockMs, inRecovery, lsn, lease, positions }, starts);
   }

@@ -4,8 +4,8 @@ import { isRefusal, type Outcome } from '#protocols/commit/messages.js';
 import type { TransactionRequest } from '#transactions/client/coordinator-client.js';
 import type { Intents } from '#transactions/initiator/initiator.js';
 import type { BranchDatabase } from '#transactions/participant/branch-database.js';
-import type { BranchKey } from '#transactions/participant/branch-handler.js';
-import { BatchQueue, inHalves } from '#transactions/runtime/batch-queue.js';
+import type { BranchKey, Change } from '#transactions/participant/branch-handler.js';
+import { BatchQueue, inHalves, type BatchQueueOptions } from '#transactions/runtime/batch-queue.js';
 import type { Clock } from '#transactions/runtime/clock.js';
 import { branchesOf } from '../domain/branches.js';
 import type { PricedOrder } from '../domain/order-execution.js';
@@ -30,6 +30,8 @@ const otherConnections = 2;
  */
 export class OrderIntents implements Intents<PricedOrder, Order, NotStored> {
   private readonly inserts: BatchQueue<Waiting, 'added' | NotStored>;
+  /** An outage leaves many orders to resume at once, while the database has a backlog anyway. */
+  private readonly confirmations: BatchQueue<BranchKey, Change>;
   /** The number of batches that have failed because the database was unavailable. */
   private unavailableBatches = 0;
 
@@ -37,13 +39,15 @@ export class OrderIntents implements Intents<PricedOrder, Order, NotStored> {
     private readonly database: BranchDatabase,
     clock: Clock,
   ) {
-    this.inserts = new BatchQueue((waiting) => this.insert(waiting, clock.nowMs()), {
+    const options: BatchQueueOptions = {
       clock,
       maxItems: 256,
       maxConcurrent: Math.max(1, database.poolSize - otherConnections),
       // A Problem means that the database is unavailable, so retrying the batch in halves would not help.
       divide: (error, size) => (error instanceof Problem ? undefined : inHalves(size)),
-    });
+    };
+    this.inserts = new BatchQueue((waiting) => this.insert(waiting, clock.nowMs()), options);
+    this.confirmations = new BatchQueue((keys) => confirmOrder.confirm(database, keys), options);
   }
 
   async add(order: PricedOrder, deadlineAtMs: number): Promise<Order | NotStored> {
@@ -80,7 +84,7 @@ export class OrderIntents implements Intents<PricedOrder, Order, NotStored> {
     // A failover of this cluster alone, or a faulty release, may have lost the work of the own branch.
     const mayBeLost = isResumed;
     if (outcome.outcome === 'committed') {
-      if (mayBeLost) await confirmOrder.confirm(database, [ownBranch()]);
+      if (mayBeLost) await this.confirmations.add(ownBranch());
       return { ...order, status: 'CONFIRMED' };
     }
     const { code } = outcome;

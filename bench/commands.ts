@@ -18,6 +18,8 @@ import { addRoundOptions, addTimeOptions, caseNames, type OrderBenchOptions } fr
 import { profileOrders } from './profile/profile-bench.js';
 import { benchOrderRate } from './release/order-rate-bench.js';
 import { benchRelease, type ReleaseRound } from './release/release-bench.js';
+import { benchStall } from './release/stall-bench.js';
+import { stallTable } from './release/stall-result.js';
 import { benchStart } from './release/start-bench.js';
 import { commitReport } from './report/commit-report.js';
 import {
@@ -259,4 +261,9 @@ function addReleaseBenches(program: Command): void {
   addBench('order-rate', 3)
     .description('orders a second in the default shop, beside the last release without layouts')
     .action(benchAction('order-rate', benchOrderRate, orderRateTable));
+  addBench('stall', 3)
+    .description('recovery of the order rate after a small primary has stalled, beside version 0.5.0')
+    .option('--stages <numbers>', 'stages of the shop', (text) => text.split(',').map(wholeNumber(4, 10)), [7, 10])
+    .option('--millicores <number>', 'CPU of each database server', wholeNumber(50, 999), 200)
+    .action(benchAction('stall', benchStall, stallTable));
 }

@@ -2,8 +2,7 @@ import { afterAll, beforeAll, beforeEach, expect, it, jest } from '@jest/globals
 import { pino } from 'pino';
 import { noLeaseDeadline, ServerPool } from '#database/postgres/server-pool.js';
 import type { Session, Statement } from '#database/postgres/sql.js';
-import { newMetricsForTest } from '../integration/postgres-for-test.js';
-import { newPostgresForTest } from '../integration/postgres-for-test.js';
+import { newMetricsForTest, newPostgresForTest } from '../integration/postgres-for-test.js';
 
 jest.setTimeout(60_000);
 

@@ -4,7 +4,7 @@ import { comparisonNames, type ComparedShop, type Comparison } from '#contract/c
 import { quotaMethodTexts } from '#contract/machines.js';
 import { repositoryRoot } from '#launcher/repository.js';
 import { median } from '#load/median.js';
-import { connections, type StepResult } from '../step/step-bench.js';
+import { usualClients, type StepResult } from '../step/step-bench.js';
 import { readResult } from './results-folder.js';
 import { originOf, spread, tableOf, valuesOf, type Columns, type Report, type Section } from './section.js';
 
@@ -29,7 +29,7 @@ const formatRatio = ({ ratio }: Comparison): string =>
   spread([ratio.min, ratio.median, ratio.max], { digits: 2, unit: ' ×' });
 
 const describeMethod = ({ plan }: StepResult): string =>
-  `Two shops run side by side, and ${connections} clients load them alternately. Median and range of ${plan.runs} alternations of ${plan.seconds} s.`;
+  `Two shops run side by side, and are loaded alternately, by ${usualClients} clients unless stated otherwise. Median and range of ${plan.runs} alternations of ${plan.seconds} s; the rates are from the median alternation.`;
 
 /** Returns the content of `comparisonsFile`: the published comparisons without their single runs. */
 export function renderComparisons(): string {

@@ -12,7 +12,7 @@ export type Side = Omit<BenchShopOptions, 'progress'>;
 export interface SideLoad extends Omit<ScalingPlan, 'cores'> {
   readonly title: string;
   readonly connections: number;
-  /** How often the warm-up of each side runs; once by default. V8 must optimize each instance of a shop separately. */
+  /** The warm-up of each side as a multiple of `warmUpSeconds`; 1 by default. V8 must optimize each instance separately. */
   readonly warmUps?: readonly number[];
   readonly open: (shop: BenchShop) => Promise<ClosedLoop>;
 }
@@ -24,6 +24,9 @@ export interface SideResult {
   readonly processes: number;
   readonly memoryBytes: number;
 }
+
+/** The warm-ups alternate too, and get shorter, because a shop that has been idle for long is slow again. */
+const warmUpShares = [0.4, 0.4, 0.2];
 
 /**
  * Starts a shop for each side, and measures the shops alternately under each load. A drift of the computer's speed then
@@ -56,9 +59,9 @@ async function alternate(
 ): Promise<SideResult[]> {
   const sides: { shop: BenchShop; loop: ClosedLoop; runs: Throughput[] }[] = [];
   for (const shop of shops) sides.push({ shop, loop: await load.open(shop), runs: [] });
-  for (const [index, { loop }] of sides.entries())
-    for (let left = load.warmUps?.[index] ?? 1; left > 0; left--)
-      await progress.step('warm-up', () => loop.warmUp(load.warmUpSeconds));
+  for (const share of warmUpShares)
+    for (const [index, { loop }] of sides.entries())
+      await progress.step('warm-up', () => loop.warmUp(share * load.warmUpSeconds * (load.warmUps?.[index] ?? 1)));
   for (let run = 1; run <= load.runs; run++)
     await progress.step(`${load.title}, ${run} of ${load.runs}`, async () => {
       for (const { loop, runs } of sides) runs.push(await loop.measure(load.connections, load.seconds));

@@ -3,11 +3,11 @@ import { availableParallelism } from 'node:os';
 import type { Progress } from '#bootstrap/progress.mjs';
 import { Failure } from '#client/failure.js';
 import type { ComparedShop, Comparison, ComparisonName } from '#contract/console/comparison.js';
-import { median } from '#load/median.js';
 import { describeMachine, type Machine } from '../report/machine.js';
-import { sumOf, valuesOf } from '../report/section.js';
+import { sumOf } from '../report/section.js';
 import { ClosedLoop } from '../scaling/closed-loop.js';
 import { sideBySide, type SideLoad, type SideResult } from '../scaling/side-by-side.js';
+import { withDatabases } from '../shop/shop-databases.js';
 import { steps } from './steps.js';
 
 export interface StepPlan {
@@ -23,16 +23,21 @@ export interface StepResult {
   readonly sides: readonly SideResult[];
 }
 
-/** A multiple of the three instances among which the clients choose at stage 3. */
-export const connections = 48;
+/** A multiple of the three instances of stage 3. More clients would make a small server thrash, and exaggerate a gain. */
+export const usualClients = 24;
 const warmUpSeconds = 5;
 
 export async function benchStep({ name, runs, seconds }: StepPlan, progress: Progress): Promise<StepResult> {
   const { condition, sides: shops, weights, warmUps, maxPaths = Infinity, isOnTwoCores } = steps[name];
+  const connections = steps[name].clients ?? usualClients;
   const machine = describeMachine({});
   if (isOnTwoCores) confineToTwoCores(progress);
-  const open: SideLoad['open'] = async (shop) =>
-    (await ClosedLoop.open(shop, weights, undefined, connections)).withPaths(maxPaths);
+  const open: SideLoad['open'] = async (shop) => {
+    // Otherwise autovacuum would reach the new catalogue, and change the query plans, at another time in each shop.
+    if (weights.order === undefined)
+      await withDatabases(shop, (databasesOf) => databasesOf('inventory')[0]!.query('VACUUM ANALYZE inventory.products'));
+    return (await ClosedLoop.open(shop, weights, undefined, connections)).withPaths(maxPaths);
+  };
   const load = { title: name, runs, seconds, warmUpSeconds, warmUps, connections, open };
   const sides = (await sideBySide(shops, [load], progress)).flat();
   const [before, after] = sides.map((side, index) => ({ ...side, stage: shops[index]!.stage }));
@@ -61,16 +66,18 @@ export function compare(
     throw new Failure(
       `Stage ${before.stage} answered nothing in a run. Stop other programs, or raise --seconds.`,
     );
-  const ratio = { median: median(ratios), min: Math.min(...ratios), max: Math.max(...ratios) };
-  return { before: summarize(before), after: summarize(after), ratio };
+  const median = ratios.toSorted((one, other) => one - other)[Math.floor((ratios.length - 1) / 2)]!;
+  const medianRun = ratios.indexOf(median);
+  const ratio = { median, min: Math.min(...ratios), max: Math.max(...ratios) };
+  return { before: summarize(before, medianRun), after: summarize(after, medianRun), ratio };
 }
 
-function summarize({ stage, runs, processes, memoryBytes, loneMs }: MeasuredShop): ComparedShop {
+function summarize({ stage, runs, processes, memoryBytes, loneMs }: MeasuredShop, medianRun: number): ComparedShop {
   const names = runs.map(({ bottleneck }) => bottleneck);
   const countOf = (name: string): number => names.filter((other) => other === name).length;
   return {
     stage,
-    perSecond: median(valuesOf(runs, 'perSecond')),
+    perSecond: runs[medianRun]!.perSecond,
     failed: sumOf(runs.map(({ failed, unconfirmed }) => failed + unconfirmed)),
     bottleneck: names.reduce((most, name) => (countOf(name) > countOf(most) ? name : most)),
     processes,

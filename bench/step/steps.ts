@@ -10,6 +10,7 @@ export interface Step {
   readonly weights: ScenarioWeights;
   /** As in `SideLoad`. A side needs more warm-ups if its instances are the limit, and not PostgreSQL. */
   readonly warmUps: readonly number[];
+  readonly clients?: number;
   /** Limits the number of different URLs that the clients request. */
   readonly maxPaths?: number;
   /** Confines the whole benchmark to two cores, so that shops without quotas meet the same limit on any computer. */
@@ -39,7 +40,7 @@ const splitInto = (layout: string): Step => ({
     { stage: 8, replicas: 0, values: { machines: smallDatabases, postgres: { layout } } },
   ],
   weights: { order: 1 },
-  warmUps: [1, 3],
+  warmUps: [2, 2],
 });
 
 /** Only the machines that a step relieves have a CPU quota. Each quota is small enough to leave two cores some idle time. */
@@ -94,10 +95,12 @@ export const steps: Readonly<Record<ComparisonName, Step>> = {
   'shared-cluster': splitInto('shared'),
   'own-clusters': splitInto('separate'),
   'large-machine': {
-    condition: 'orders; no quotas; both shops and the load share two cores',
+    condition: 'orders of 64 clients; no quotas; both shops and the load share two cores',
     sides: [{ stage: 1 }, { stage: 10 }],
     weights: { order: 1 },
     warmUps: [3, 9],
+    // Stage 10 needs many clients to fill its batches.
+    clients: 64,
     isOnTwoCores: true,
   },
 };

@@ -29,7 +29,7 @@ export interface Comparison {
 
 export interface ComparedShop {
   readonly stage: number;
-  /** The median of the answered requests a second. */
+  /** Answered requests a second, in the alternation with the median ratio. */
   readonly perSecond: number;
   /** Requests without their expected response, and orders that were not confirmed. */
   readonly failed: number;

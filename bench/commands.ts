@@ -263,7 +263,12 @@ function addReleaseBenches(program: Command): void {
     .action(benchAction('order-rate', benchOrderRate, orderRateTable));
   addBench('stall', 3)
     .description('recovery of the order rate after a small primary has stalled, beside version 0.5.0')
-    .option('--stages <numbers>', 'stages of the shop', (text) => text.split(',').map(wholeNumber(4, 10)), [7, 10])
+    .option(
+      '--stages <numbers>',
+      'stages of the shop',
+      (text) => text.split(',').map(wholeNumber(4, 10)),
+      [7, 10],
+    )
     .option('--millicores <number>', 'CPU of each database server', wholeNumber(50, 999), 200)
     .action(benchAction('stall', benchStall, stallTable));
 }

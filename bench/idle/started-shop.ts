@@ -63,7 +63,14 @@ export async function withStartedShop<Result>(
     if (record?.phase !== 'ready') throw new Failure('The shop did not start. `npm start` shows the cause.');
     const startSeconds = (performance.now() - beganAtMs) / 1_000;
     const url = `http://127.0.0.1:${port}`;
-    return await work({ startSeconds, url, state, record, status: () => inspectShop(state, record), command });
+    return await work({
+      startSeconds,
+      url,
+      state,
+      record,
+      status: () => inspectShop(state, record),
+      command,
+    });
   } finally {
     launcher.kill('SIGINT');
     await progress.step('stop', () => ended);

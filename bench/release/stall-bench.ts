@@ -13,7 +13,13 @@ import { toMix } from '#load/scenarios.js';
 import { invariant } from '#protocols/assert.js';
 import { withStartedShop, type StartedShop } from '../idle/started-shop.js';
 import { describeMachine } from '../report/machine.js';
-import { recoverySeconds, stallPlan, type StallOptions, type StallResult, type StallRound } from './stall-result.js';
+import {
+  recoverySeconds,
+  stallPlan,
+  type StallOptions,
+  type StallResult,
+  type StallRound,
+} from './stall-result.js';
 import { buildVersions, measureAlternately } from './versions.js';
 
 /** The last release that closes a connection after every error. */
@@ -35,9 +41,14 @@ export async function benchStall(options: StallOptions, progress: Progress): Pro
       withStartedShop(progress, work, { shop: root, commands: root }, flags);
     const measured = await withVersion(roots.former, (former) =>
       withVersion(roots.current, async (current) => {
-        const plans = await progress.step('warm-up', async () => ({ former: await warmUp(former), current: await warmUp(current) }));
+        const plans = await progress.step('warm-up', async () => ({
+          former: await warmUp(former),
+          current: await warmUp(current),
+        }));
         return measureAlternately(rounds, (version) =>
-          progress.step(`stall, ${version}`, () => measureStall({ former, current }[version], plans[version])),
+          progress.step(`stall, ${version}`, () =>
+            measureStall({ former, current }[version], plans[version]),
+          ),
         );
       }),
     );
@@ -71,7 +82,8 @@ async function measureStall({ state, record }: StartedShop, closed: LoadPlan): P
   const countLogins = (): Promise<number> =>
     withoutQuotas(state, 30_000, () =>
       asSuperuser(state, port, async (client) => {
-        const text = 'SELECT sum(sessions)::int AS logins FROM pg_stat_database HAVING NOT pg_is_in_recovery()';
+        const text =
+          'SELECT sum(sessions)::int AS logins FROM pg_stat_database HAVING NOT pg_is_in_recovery()';
         const [row] = (await client.query<{ logins: number }>(text)).rows;
         invariant(row !== undefined, 'the stalled server stays the primary');
         return row.logins;
@@ -80,7 +92,12 @@ async function measureStall({ state, record }: StartedShop, closed: LoadPlan): P
   const capacity = (1_000 * (await runLoad(closed)).orders.confirmed) / closed.durationMs;
   const shape = { kind: 'constant', rate: Math.max(1, Math.round(share * capacity)) } as const;
   const durationMs = stallAtMs + stallMs + observedMs;
-  const plan: LoadPlan = { ...closed, loop: { kind: 'open', shape, connections: 5_000 }, durationMs, keepLog: true };
+  const plan: LoadPlan = {
+    ...closed,
+    loop: { kind: 'open', shape, connections: 5_000 },
+    durationMs,
+    keepLog: true,
+  };
   const loginsBefore = await countLogins();
   const { load, done: resumedAtMs } = await besideLoad({ defer: () => undefined }, plan, async (clock) => {
     await clock.until(stallAtMs);

@@ -101,7 +101,12 @@ export class ClosedLoop {
 
   private planOf(connections: number, seconds: number): LoadPlan {
     const clients = Math.min(connections, this.plan.clients);
-    return { ...this.plan, clients, loop: { kind: 'closed', connections }, durationMs: Math.round(seconds * 1_000) };
+    return {
+      ...this.plan,
+      clients,
+      loop: { kind: 'closed', connections },
+      durationMs: Math.round(seconds * 1_000),
+    };
   }
 }
 

@@ -61,7 +61,9 @@ async function alternate(
   for (const shop of shops) sides.push({ shop, loop: await load.open(shop), runs: [] });
   for (const share of warmUpShares)
     for (const [index, { loop }] of sides.entries())
-      await progress.step('warm-up', () => loop.warmUp(share * load.warmUpSeconds * (load.warmUps?.[index] ?? 1)));
+      await progress.step('warm-up', () =>
+        loop.warmUp(share * load.warmUpSeconds * (load.warmUps?.[index] ?? 1)),
+      );
   for (let run = 1; run <= load.runs; run++)
     await progress.step(`${load.title}, ${run} of ${load.runs}`, async () => {
       for (const { loop, runs } of sides) runs.push(await loop.measure(load.connections, load.seconds));

@@ -35,7 +35,9 @@ export async function benchStep({ name, runs, seconds }: StepPlan, progress: Pro
   const open: SideLoad['open'] = async (shop) => {
     // Otherwise autovacuum would reach the new catalogue, and change the query plans, at another time in each shop.
     if (weights.order === undefined)
-      await withDatabases(shop, (databasesOf) => databasesOf('inventory')[0]!.query('VACUUM ANALYZE inventory.products'));
+      await withDatabases(shop, (databasesOf) =>
+        databasesOf('inventory')[0]!.query('VACUUM ANALYZE inventory.products'),
+      );
     return (await ClosedLoop.open(shop, weights, undefined, connections)).withPaths(maxPaths);
   };
   const load = { title: name, runs, seconds, warmUpSeconds, warmUps, connections, open };
@@ -72,7 +74,10 @@ export function compare(
   return { before: summarize(before, medianRun), after: summarize(after, medianRun), ratio };
 }
 
-function summarize({ stage, runs, processes, memoryBytes, loneMs }: MeasuredShop, medianRun: number): ComparedShop {
+function summarize(
+  { stage, runs, processes, memoryBytes, loneMs }: MeasuredShop,
+  medianRun: number,
+): ComparedShop {
   const names = runs.map(({ bottleneck }) => bottleneck);
   const countOf = (name: string): number => names.filter((other) => other === name).length;
   return {

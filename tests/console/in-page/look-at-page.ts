@@ -124,5 +124,29 @@
       smallTexts: findSmallTexts(minProjectedPixels),
     };
   };
-  Object.assign(globalThis, { lookAtPage });
+
+  /** Steps through a simulation, and names each message that covers a message or a process, or leaves the picture. */
+  const findCoveringMessages = async (): Promise<string[]> => {
+    const found: string[] = [];
+    for (let step = ''; step !== '✓';) {
+      document.body.dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowRight', bubbles: true }));
+      await new Promise((resolve) => setTimeout(resolve));
+      step = document.querySelector('.sentence small')!.textContent;
+      const frame = document.querySelector('.ring')!.getBoundingClientRect();
+      for (const message of document.querySelectorAll('.in-flight')) {
+        const box = message.getBoundingClientRect();
+        if (box.top < frame.top || box.bottom > frame.bottom)
+          found.push(`${step}: "${message.textContent}" is outside`);
+        for (const other of document.querySelectorAll('.ring button')) {
+          const { left, right, top, bottom } = other.getBoundingClientRect();
+          const width = Math.min(box.right, right) - Math.max(box.left, left);
+          const height = Math.min(box.bottom, bottom) - Math.max(box.top, top);
+          if (other !== message && Math.min(width, height) > minOverlapPixels)
+            found.push(`${step}: "${message.textContent}" covers "${other.textContent}"`);
+        }
+      }
+    }
+    return found;
+  };
+  Object.assign(globalThis, { lookAtPage, findCoveringMessages });
 }

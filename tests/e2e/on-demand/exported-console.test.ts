@@ -125,6 +125,44 @@ describe('a link to a screen of the exported console', () => {
     await expectReadableEverywhere(watched, language);
   });
 
+  it.each([
+    ['raft', 'lang=en'],
+    ['paxos', 'lang=en&present'],
+    ['commit', 'lang=zh'],
+  ])('lets no message cover anything, in any step of any scenario of %s (%s)', async (lab, query) => {
+    const { page } = watched;
+    await page.setViewportSize({ width: 1280, height: 720 });
+    await page.goto(`${url}#/labs/${lab}`);
+    await page.reload();
+    await page.locator('.ring').waitFor();
+    const options = page.locator('.lab select').first().locator('option');
+    const scenarios = await options.evaluateAll((all) => all.map((one) => one.value));
+    expect(scenarios.length).toBeGreaterThan(3);
+    const covered = [];
+    for (const scenario of scenarios) {
+      for (
+        let act = 0;
+        act === 0 || act < (await page.locator('.group-controls [aria-pressed]').count());
+        act++
+      ) {
+        await page.goto(`${url}#/labs/${lab}?scenario=${scenario}&act=${act}&${query}`);
+        await page.locator('.sentence small:text-matches("^0")').waitFor();
+        await watched.look();
+        const found = await page.evaluate<string[]>('findCoveringMessages()');
+        covered.push(...found.map((text) => `${scenario}, act ${act}, step ${text}`));
+      }
+    }
+    expect(covered).toEqual([]);
+  });
+
+  it('leads from the Shop to the first stage of the growth, and on to the next stage', async () => {
+    const { page } = watched;
+    await page.goto(`${url}#/`);
+    await page.getByRole('link', { name: 'How this shop grows' }).click();
+    await page.getByRole('link', { name: 'On to stage 2' }).click();
+    expect(await page.getByRole('button', { name: 'Grow to stage 2' }).isEnabled()).toBe(true);
+  });
+
   it('shows the ten processes of the Paxos scenario learners without scrolling', async () => {
     const { page } = watched;
     await page.setViewportSize({ width: 1280, height: 720 });

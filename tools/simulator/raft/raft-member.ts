@@ -13,9 +13,9 @@ export interface RaftPlan {
   readonly voters: number;
   /**
    * random: as in a real cluster. ordered: the first server with a current log becomes leader. manual: only the request
-   * `/campaign` starts an election.
+   * `/campaign` starts an election. tied: the first timers of servers 1 and 2 end together, and later timers are random.
    */
-  readonly elections: 'random' | 'ordered' | 'manual';
+  readonly elections: 'random' | 'ordered' | 'manual' | 'tied';
 }
 
 export function serversOf({ servers }: Pick<RaftPlan, 'servers'>): string[] {
@@ -155,9 +155,11 @@ export class RaftMember implements GroupMember<RaftMessage> {
     maxMs,
   }: Extract<Effect<string>, { readonly type: 'schedule' }>): [number, number] {
     const { elections } = this.plan;
-    if (timer !== 'election' || elections === 'random') return [minMs, maxMs];
+    const isRandom = elections === 'random' || (elections === 'tied' && this.core.term > 0);
+    if (timer !== 'election' || isRandom) return [minMs, maxMs];
     if (elections === 'manual') return [1e9, 1e9];
-    const atMs = minMs + (Number(this.name.split('-')[1]) - 1) * orderMs;
+    const place = Number(this.name.split('-')[1]) - 1;
+    const atMs = minMs + (elections === 'tied' && place === 1 ? 0 : place) * orderMs;
     return [atMs, atMs + 3];
   }
 

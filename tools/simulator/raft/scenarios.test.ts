@@ -18,3 +18,10 @@ test.each([
     expect(wrong).toEqual([]);
   },
 );
+
+test('split-vote elects nobody in the first term, with any seed', () => {
+  for (let seed = 0; seed < 50; seed++) {
+    const { leaders } = observeRaft(runRaftAct(raftAct('split-vote', choices), seed).events);
+    expect(leaders.filter(({ term }) => term === 1)).toEqual([]);
+  }
+});

@@ -85,9 +85,10 @@ const acts: Readonly<Record<RaftScenario, (choices: RaftChoices) => RaftAct>> = 
   }),
   'split-vote': () => ({
     // Both candidates ask at the same time, and each receives one vote of the four.
-    plan: { servers: 4, voters: 4, elections: 'random' },
-    actions: '105 request server-1 /campaign\n105 request server-2 /campaign',
-    extraDelayMs: (from, to) => (pairs.has(`${from} ${to}`) ? 12 : 0),
+    plan: { servers: 4, voters: 4, elections: 'tied' },
+    actions: '',
+    extraDelayMs: (from, to, { type, term }) =>
+      type === 'vote-request' && term === 1 && pairs.has(`${from} ${to}`) ? 16 : 0,
     untilMs: 600,
     expected: hasLeader,
   }),

@@ -38,7 +38,7 @@ export function Screen() {
     <div class="shop">
       <header>
         <h1>{texts().heading}</h1>
-        <Link to="/stages">{texts().toStages}</Link>
+        <Link to="/grow/1">{texts().toStages}</Link>
       </header>
       <section class="shelf">
         {products.value.length === 0 && <p class="muted">{texts().loading}</p>}

@@ -4,6 +4,7 @@ import { OutcomeMark } from '../../parts/outcome-mark.js';
 import { duration, language, translations } from '../../shell/language.js';
 import type { momentOf } from './record.js';
 import { memberName, wordsIn, type MemberView, type Simulation } from './simulation.js';
+import { spreadMessages } from './spread-messages.js';
 
 const texts = translations(
   {
@@ -43,15 +44,12 @@ type Place = readonly [x: number, y: number];
 
 /** A scenario disables a timer by setting its deadline beyond this time. Such a timer gets no countdown. */
 const maxTimerMs = 1e6;
+/** With more messages in flight, each label appears once, and the other messages with that label are dots. */
+const maxLabels = 9;
 
 /** Draws the processes, their connections and the messages in flight. */
-export function Processes({
-  simulation,
-  moment: { members, messages, unlinked },
-  atMs,
-  active,
-  add,
-}: ProcessesProps) {
+export function Processes({ simulation, moment, atMs, active, add }: ProcessesProps) {
+  const { members, messages, unlinked } = moment;
   const t = texts();
   const names = [...members.keys()];
   const columns = simulation.hasColumns ? columnsOf(names) : undefined;
@@ -62,6 +60,7 @@ export function Processes({
         column.flatMap((one) => (columns[index + 1] ?? []).map((other) => [one, other])),
       )
     : names.flatMap((one, index) => names.slice(index + 1).map((other) => [one, other]));
+  const labels = messages.map(({ message }) => wordsIn(simulation.labelOf(message), language.value));
   const rows = Math.max(3, ...(columns ?? []).map(({ length }) => length));
   return (
     <div
@@ -69,6 +68,8 @@ export function Processes({
       role="group"
       aria-label={t.group}
       style={{ '--rows': rows }}
+      // Preact calls a new `ref` function after each rendering.
+      ref={(picture) => spreadMessages(picture)}
     >
       <div>
         <svg viewBox="0 0 1 1" preserveAspectRatio="none" aria-hidden="true">
@@ -88,26 +89,25 @@ export function Processes({
             isActive={active.includes(name)}
           />
         ))}
-        {messages.map(({ id, from, to, sentAtMs, arrivesAtMs, message }) => {
-          const label = wordsIn(simulation.labelOf(message), language.value);
+        {messages.map(({ id, from, to, sentAtMs, arrivesAtMs, message }, index) => {
+          const label = labels[index] as string;
           const [[x, y], [toX, toY]] = [placeOf(from), placeOf(to)];
           // A message moves along only the middle part of its link, so that it does not cover its sender or receiver.
           // With three columns the links are shorter, so that part is smaller.
           const range = columns?.length === 3 ? 0.16 : 0.36;
           const part = 0.5 + range * ((atMs - sentAtMs) / (arrivesAtMs - sentAtMs) - 0.5);
-          // In a ring, messages in opposite directions pass each other above and below their link.
-          const marginTop = `${columns ? 0 : 0.7 * Math.sign(Math.round(10 * (x - toX)))}em`;
+          const isRepeated = messages.length > maxLabels && labels.indexOf(label) < index;
           const arrowed = toX > x + 0.01 ? `${label} ›` : toX < x - 0.01 ? `‹ ${label}` : label;
           return (
             <button
               key={id}
               type="button"
               class="in-flight"
-              style={{ ...styleOf([x + (toX - x) * part, y + (toY - y) * part]), marginTop }}
+              style={styleOf([x + (toX - x) * part, y + (toY - y) * part])}
               title={t.drop(label, from, to)}
               onClick={() => add({ atMs, verb: 'drop', message: id })}
             >
-              {simulation.isBackground?.(message) ? '' : arrowed}
+              {isRepeated || simulation.isBackground?.(message) ? '' : arrowed}
             </button>
           );
         })}

@@ -25,19 +25,18 @@ export const raftSentences = {
     `${who} hear${s} no leader for 100 ms, so an election may follow.`,
     `${who} 已有 100 ms 没有收到领导者的消息，可能发起选举。`,
   ],
-  timeout: ({ who }) => [
-    `The election timer of ${who} runs out, so it asks the others whether it could win (a pre-vote).`,
-    `${who} 的选举计时器到期，于是询问其他服务器自己能否当选（预投票）。`,
+  timeout: ({ who, number }) => [
+    `The election timer of ${who} runs out, so it asks the others whether it could win term ${number} (a pre-vote).`,
+    `${who} 的选举计时器到期，于是询问其他服务器自己能否在任期 ${number} 当选（预投票）。`,
   ],
-  retries: ({ who }) => [
-    `The election timer of ${who} runs out without a majority, so it asks the others again.`,
-    `${who} 的选举计时器到期时仍没有得到多数票，于是再次询问其他服务器。`,
+  retries: ({ who, number }) => [
+    `The election timer of ${who} runs out without a majority, so it asks the others whether it could win term ${number}.`,
+    `${who} 的选举计时器到期时仍没有得到多数票，于是询问其他服务器自己能否在任期 ${number} 当选。`,
   ],
-  campaigns: ({ who }) => [
-    `The scenario makes ${who} ask the others whether it could win (a pre-vote).`,
-    `场景让 ${who} 询问其他服务器自己能否当选（预投票）。`,
+  campaigns: ({ who, number }) => [
+    `The scenario makes ${who} ask the others whether it could win term ${number} (a pre-vote).`,
+    `场景让 ${who} 询问其他服务器自己能否在任期 ${number} 当选（预投票）。`,
   ],
-  wouldVote: ({ who, other }) => [`${who} would vote for ${other}.`, `${who} 愿意投票给 ${other}。`],
   runs: ({ who, number }) => [
     `A majority would vote for ${who}, so it starts term ${number} as a candidate and votes for itself.`,
     `多数派愿意投票给 ${who}，于是它成为任期 ${number} 的候选者，并投票给自己。`,
@@ -54,8 +53,8 @@ export const raftSentences = {
     `${who} refuse${s} ${other} the vote, because the log of ${other} is behind.`,
     `${who} 拒绝投票给 ${other}，因为 ${other} 的日志较旧。`,
   ],
-  oldTerm: ({ who, other, number }) => [
-    `${who} refuses ${other}, because term ${number} has already begun.`,
+  oldTerm: ({ who, s, other, number }) => [
+    `${who} refuse${s} ${other}, because term ${number} has already begun.`,
     `${who} 拒绝 ${other}，因为任期 ${number} 已经开始。`,
   ],
   ignores: ({ who, s, other }) => [

@@ -45,8 +45,8 @@ export const simulation: Simulation<RaftMessage, Server> = {
     [raftLabels.append, raftLabels.alive].includes(simulation.labelOf(message) as never),
   tell,
   sentences: raftSentences,
-  shared: ['silent', 'wouldVote', 'votes', 'oldLog', 'voted', 'ignores', 'stores', 'applies', 'heartbeat'],
-  repeating: ['heartbeat', 'mismatch', 'ignores', 'oldTerm'],
+  shared: ['silent', 'votes', 'oldLog', 'voted', 'ignores', 'oldTerm', 'stores', 'applies', 'heartbeat'],
+  repeating: ['heartbeat', 'mismatch', 'ignores', 'oldTerm', 'oldLog', 'retries'],
   legend: [
     'Each row is a log. Small number: the term. Filled: known to be committed. The ring of a server is its election timer, in ms.',
     '每行是一份日志。小数字：任期。实心：已知已提交。服务器上的圆环是选举计时器（ms）。',
@@ -89,6 +89,7 @@ function tell(turn: Turn<RaftMessage>, before: Server, after: Server): RaftFacts
       return { kind: event.message.type === 'vote' ? 'runs' : 'takesOver', number };
     return {
       kind: event.kind === 'request' ? 'campaigns' : before.role === 'follower' ? 'timeout' : 'retries',
+      number: sent.term,
     };
   }
   const hasSteppedDown = before.role === 'leader' && after.role !== 'leader';
@@ -112,6 +113,8 @@ function tell(turn: Turn<RaftMessage>, before: Server, after: Server): RaftFacts
   if (hasSteppedDown) return { kind: 'stepsDown', other, number };
   if (message.type === 'vote-request' && effectsOf(turn, 'schedule').some(({ timer }) => timer === 'disk'))
     return { kind: 'cannotVote', other };
+  // Granted pre-votes get no steps of their own, because the step `runs` sums them up.
+  if (sent?.type === 'vote' && sent.isPreVote && sent.isGranted) return undefined;
   if (message.type === 'vote-request') return { kind: answerOf(message, sent, after), other, number };
   const notes = effectsOf(turn, 'consensus');
   const value = notes.map((note) => note.value).join(', ');
@@ -132,7 +135,7 @@ function tell(turn: Turn<RaftMessage>, before: Server, after: Server): RaftFacts
 /** Returns how a server answered a request for its vote, or why it refused (Raft paper, 5.2 and 5.4.1). */
 function answerOf(request: VoteRequest, sent: RaftMessage | undefined, { term, last }: Server) {
   if (sent?.type !== 'vote') return 'ignores';
-  if (sent.isGranted) return sent.isPreVote ? 'wouldVote' : 'votes';
+  if (sent.isGranted) return 'votes';
   if (request.term < term + Number(request.isPreVote)) return 'oldTerm';
   return (last.term - request.last.term || last.index - request.last.index) > 0 ? 'oldLog' : 'voted';
 }

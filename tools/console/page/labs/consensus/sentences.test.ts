@@ -76,7 +76,7 @@ const hasVotes = (e, isPreVote) =>
     e,
     1 + sendersOf(e.received, { type: 'vote', term: e.number, isPreVote, isGranted: true }),
   );
-const asksPreVotes = (e) => sends(e, { type: 'vote-request', isPreVote: true });
+const asksPreVotes = (e) => sends(e, { type: 'vote-request', isPreVote: true, term: e.number });
 const refuses = (e) =>
   sends(e, { to: e.other, isGranted: false }) || sends(e, { to: e.other, isMatch: false });
 const hasLed = (e, name) =>
@@ -94,7 +94,6 @@ const raftClaims = {
   timeout: (e) => timerEnds(e) && asksPreVotes(e),
   retries: (e) => timerEnds(e) && asksPreVotes(e) && e.was.role.endsWith('candidate'),
   campaigns: asksPreVotes,
-  wouldVote: (e) => sends(e, { to: e.other, isPreVote: true, isGranted: true }),
   runs: (e) => hasVotes(e, true) && matches(e.is, { role: 'candidate', term: e.number }),
   votes: (e) => {
     const votes = e.all.filter((one) =>
@@ -117,7 +116,7 @@ const raftClaims = {
     const last = e.got?.last;
     return refuses(e) && (last?.term < term || (last?.term === term && last.index < index));
   },
-  oldTerm: (e) => refuses(e) && e.is.term === e.number && e.got.term <= e.number,
+  oldTerm: (e) => refuses(e) && e.is.term === e.number && e.got?.term <= e.number,
   ignores: (e) => e.sent.length === 0 && (e.is.role === 'leader' || heardLeader(e, 0)),
   cannotVote: (e) =>
     e.sent.length === 0 && e.steps.some(({ kind, who }) => kind === '/hang-disk' && who[0] === e.who),

@@ -90,3 +90,21 @@ test.each([
     expect.stringContaining(zh),
   ]);
 });
+
+test('the split vote has both candidates after two steps of pre-vote', () => {
+  const kinds = record(raft, choose('split-vote')).steps.map(({ kind }) => kind);
+  expect(kinds.slice(0, 4)).toEqual(['timeout', 'timeout', 'runs', 'runs']);
+});
+
+test.each(raft.scenarios)(
+  '%s repeats a sentence only after a fault, a repair or a new leader',
+  (scenario) => {
+    let told = [];
+    for (const step of record(raft, choose(scenario)).steps) {
+      if (/^(stop|restart|blank|cut|join|(un)?link|elected|\/promote)$/.test(step.kind)) told = [];
+      const sentence = sentenceOf(raft, step, 'en');
+      expect(told).not.toContain(sentence);
+      told.push(sentence);
+    }
+  },
+);

@@ -37,7 +37,6 @@ const sharedModules = [
   './invariants.js',
   '#contract/choices.js',
   '#contract/console/order-causes.js',
-  '#pictures/capacity.js',
   '#pictures/chinese-invariants.js',
   '#pictures/figure-text.js',
   '#pictures/shape.js',

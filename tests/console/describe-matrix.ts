@@ -3,7 +3,6 @@ import path from 'node:path';
 import { afterEach, expect } from '@jest/globals';
 import type { Evolution } from '#contract/console/evolution.js';
 import { repositoryRoot } from '#launcher/repository.js';
-import { stepsOf } from '#pictures/capacity.js';
 import { formatFigure } from '#pictures/figure-text.js';
 import { itIf } from '../run/it-if.js';
 import type { ConsoleUnderTest } from './describe-console.js';
@@ -20,7 +19,7 @@ export function describeMatrix(console: () => ConsoleUnderTest, { theme, languag
   let watched: WatchedPage;
   const open = async (query: string) => {
     watched = await console().openPage(`/stages?theme=${theme}&lang=${language}${query}`);
-    await watched.page.locator('[data-cell], [data-capacity]').first().waitFor();
+    await watched.page.locator('[data-cell]').first().waitFor();
     return watched.page;
   };
   afterEach(() => watched.close());
@@ -48,17 +47,12 @@ export function describeMatrix(console: () => ConsoleUnderTest, { theme, languag
       ).toEqual([]);
   });
 
-  itIfRecorded('shows every step of the ladder with its cores on one projector screen', async () => {
-    const page = await open('&present');
-    expect(await page.locator('.ladder tbody td:nth-child(4):visible').allInnerTexts()).toEqual(
-      stepsOf(recording.capacity!).map(({ cores }) => cores.toFixed(1)),
+  itIfRecorded('opens the whole matrix at an address of the former capacity table', async () => {
+    const page = await open('&present&rows=capacity&cell=sale-8');
+    expect(await page.locator('[data-cell]:visible').count()).toBe(
+      recording.matrix.length * recording.stages.length,
     );
-    expect(await watched.look()).toMatchObject({
-      hiddenWidth: 0,
-      hiddenHeight: 0,
-      overlaps: [],
-      smallTexts: [],
-    });
+    expect(watched.problems).toEqual([]);
   });
 
   itIfRecorded('reveals the rows up to the one that the address names', async () => {
@@ -66,17 +60,19 @@ export function describeMatrix(console: () => ConsoleUnderTest, { theme, languag
     expect(await page.locator('[data-cell]:visible').count()).toBe(2 * recording.stages.length);
   });
 
-  itIfRecorded('leads with the capacity of each step, which opens with its busiest machines', async () => {
+  itIfRecorded('shows each comparison with its rates, its ratio, its range and its command', async () => {
     const page = await open('');
-    const { cells } = recording.capacity!;
-    for (const id of ['capacity', 'sale'] as const)
-      expect(await page.locator(`[data-capacity^=${id}]`).allInnerTexts()).toEqual(
-        stepsOf(recording[id]!).map(({ rate }) => formatFigure(rate.median, 'per-second')),
+    const file = path.join(repositoryRoot, 'tools/console/page/recorded/comparisons.json');
+    for (const { name, before, after, ratio } of JSON.parse(readFileSync(file, 'utf8'))) {
+      const textsOf = (selector: string) => page.locator(`[data-step=${name}] ${selector}`).allInnerTexts();
+      expect(await textsOf('.value')).toEqual(
+        [before, after].map(({ perSecond }) => formatFigure(perSecond, 'per-second')),
       );
-    await page.locator('[data-capacity="capacity-2"]').click();
-    const busiest = page.getByRole('dialog').locator('.machines-plot .busiest text').first();
-    expect(await busiest.textContent()).toBe(cells[1]!.machines[0]!.name);
-    expect(await watched.inaccessibleElements()).toEqual([]);
+      expect((await textsOf('.ratio'))[0].match(/\d+\.\d+/g)).toEqual(
+        [ratio.median, ratio.min, ratio.max].map((value) => value.toFixed(2)),
+      );
+      expect(await textsOf('code')).toEqual([`npm run bench -- step ${name}`]);
+    }
   });
 
   itIfRecorded('shows all stages on a phone, without scrolling sideways', async () => {

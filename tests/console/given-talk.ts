@@ -54,10 +54,12 @@ export class GivenTalk {
     await this.screen.getByRole('button', { name }).click();
   }
 
-  /** Buttons of the notes that were not pressed, errors, and all that the audience cannot read. */
+  /** Buttons of the notes that were not pressed, errors, and all that the audience or the speaker cannot read. */
   async flawsOfStep(): Promise<string[]> {
     const { hiddenWidth, hiddenHeight, overlaps, smallTexts } = await this.projector.look();
+    const notes = (await this.speaker.page.locator('.notes').boundingBox())!;
     return [
+      ...(notes.y + notes.height > this.speaker.page.viewportSize()!.height ? ['the notes overflow'] : []),
       ...this.buttons.map((name) => `not pressed: ${name}`),
       ...(hiddenWidth > 0 || hiddenHeight > 0
         ? [`${hiddenWidth} × ${hiddenHeight} px are off the screen`]

@@ -10,16 +10,10 @@ import { expectGenerated } from '../run/expect-generated.js';
  * READMEs, and run `UPDATE=1 npm test -- readme-figures`.
  */
 const figures = [
-  ['Capacity of the stages', 'Browsing | 6', '÷ stage 1'],
-  ['Capacity of the stages', 'Browsing | 6', 'cores'],
-  ['Capacity of the stages', 'Browsing | 1', 'cores'],
-  ['Capacity of the stages', 'Sale | 6', '÷ stage 1'],
-  ['Capacity of the stages', 'Browsing | 2, large-machine', '÷ stage 1'],
-  ['A cluster for each database', '8 | separate', 'of stage 7'],
-  ['A cluster for each database', '8 | shared', 'of stage 7'],
-  ['Saga beside DBOS', '64', 'rate, saga ÷ DBOS'],
-  ['Saga beside DBOS', '64, no batching', 'rate, saga ÷ DBOS'],
-  ['Saga beside DBOS', '1', 'rate, saga ÷ DBOS'],
+  ['Steps', 'instances', 'after ÷ before'],
+  ['Steps', 'own-clusters', 'after ÷ before'],
+  ['Steps', 'shared-cluster', 'after ÷ before'],
+  ['Steps', 'large-machine', 'after ÷ before'],
   ['Evolve', '4 → 10', 'longest pause, ms'],
   ['Evolve', '4 → 10', 'failed requests'],
 ];

@@ -47,7 +47,7 @@ export function stepsOf({ cells, variants = [] }: CapacityRow): CapacityCell[] {
   return [...variants, ...cells].sort((one, other) => placeOf(one) - placeOf(other));
 }
 
-/** Returns the id of a measured configuration in URLs and speaker notes: its variant's name, or else its stage number. */
+/** Returns the id of a measured configuration in URLs: its variant's name, or else its stage number. */
 export const keyOf = ({ stage, variant }: CapacityCell): string => variant ?? String(stage);
 
 export const findStep = (row: CapacityRow | undefined, key: string): CapacityCell | undefined =>

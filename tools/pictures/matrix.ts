@@ -2,18 +2,19 @@ import type { MatrixCell, MatrixRow } from '#contract/console/evolution.js';
 import { formatFigure } from './figure-text.js';
 import { shape, type Shape } from './shape.js';
 
+/** Short names of the stages, which fit into the column headers of the matrix. */
+export const stageNames =
+  'Single,DB apart,Cluster,Balancer,Replicas,Search,Cache,DB split,App split,Services'.split(',');
+
 const ranks: Partial<Record<MatrixCell['rating'], number>> = { bad: 0, partly: 1, good: 2 };
 
 /** The change of a figure since the previous stage. */
-export function changeAt({ id, cells }: MatrixRow, index: number): 'cured' | 'eased' | 'broken' | undefined {
+export function changeAt({ cells }: MatrixRow, index: number): 'cured' | 'eased' | 'broken' | undefined {
   const [before, cell] = [cells[index - 1], cells[index]];
   if (cell === undefined || before?.stage !== cell.stage - 1) return undefined;
   const [from, to] = [ranks[before.rating], ranks[cell.rating]];
   if (from === undefined || to === undefined || from === to) return undefined;
-  // The load of the scenario `rush` is close to the capacity of a shop with a cache, so the same shop can pass one run
-  // and fail the next. A worse rating than at the previous stage may therefore be chance, and is not reported as
-  // `broken`.
-  if (to < from) return id === 'rush' ? undefined : 'broken';
+  if (to < from) return 'broken';
   return cell.rating === 'good' ? 'cured' : 'eased';
 }
 

@@ -6,7 +6,7 @@ stage:
   change: >-
     Three stateless instances run, each at its own address. The client chooses one of them.
   gain: >-
-    Three CPU cores serve requests. If an instance crashes, the other two remain available.
+    Three instances share the requests. If an instance crashes, the other two remain available.
   newProblem: >-
     Each client needs all addresses, and has to find out which instances are available.
 

@@ -68,6 +68,9 @@ describe('a link to a screen of the exported console', () => {
     ['/load', '.change-marks li', 'Recorded'],
     ['/orders', '.recorded-orders', 'Recorded'],
     ['/stages/all?cell=searches-6', '.cell-run .requests', 'Recorded'],
+    ['/stages/all?rows=capacity&cell=sale-8', '.matrix', 'Recorded'],
+    ['/stages/all?rows=rush&cell=rush-7&compare=unknown', '.matrix', 'Recorded'],
+    ['/stages/all?compare=cache', '.before-after h1', 'Recorded'],
     ['/stages/8', '.architecture', 'Recorded'],
     ['/grow/8', '.first-order[data-state=confirmed]', 'Recorded'],
     ['/labs', '.lab-list li', 'Simulated or recorded'],
@@ -163,6 +166,15 @@ describe('a link to a screen of the exported console', () => {
     expect(await page.getByRole('button', { name: 'Grow to stage 2' }).isEnabled()).toBe(true);
   });
 
+  it('opens a talk file for the former capacity table, with its notes as they were typed', async () => {
+    const { page } = watched;
+    await page.goto(`${url}#/talk`);
+    const buffer = Buffer.from('# Mine\n/stages/all?rows=capacity\nIt sells {sale 8}.');
+    await page.locator('[type=file]').setInputFiles({ name: 'talk.txt', mimeType: 'text/plain', buffer });
+    await page.getByRole('heading', { name: 'Mine' }).waitFor();
+    expect(await page.locator('.notes').innerText()).toBe('It sells {sale 8}.');
+  });
+
   it('shows the ten processes of the Paxos scenario learners without scrolling', async () => {
     const { page } = watched;
     await page.setViewportSize({ width: 1280, height: 720 });
@@ -244,7 +256,7 @@ const talks = {
     ['[data-outcome=success]'],
     ['[data-outcome=failure]'],
     ['[data-outcome=timeout] button', '[data-outcome=success] + [data-outcome=timeout]'],
-    ...Array.from({ length: 8 }, () => []),
+    [],
     ['[data-node=inventory-1][data-state=down]'],
     ['[data-count=success]:text-is("3")'],
     [],
@@ -254,14 +266,20 @@ const talks = {
   growth: [
     ['[data-outcome=success]'],
     [],
-    ...Array.from({ length: 9 }, () => ['.scene.recorded']),
-    ...Array.from({ length: 5 }, () => []),
+    // One or two comparisons follow each step of the growth.
+    ...[1, 1, 1, 1, 1, 2, 2, 1, 2].flatMap((length) => [
+      ['.scene.recorded'],
+      ...Array.from({ length }, () => []),
+    ]),
+    [],
     ['.finale-verdict svg'],
   ],
 };
 
 it.each([
   ['outcomes', 'en'],
+  ['outcomes', 'zh'],
+  ['growth', 'en'],
   ['growth', 'zh'],
 ] as const)('gives the talk "%s" in %s without a shop', async (name, language) => {
   const talk = await GivenTalk.open(browser, `${url}#/talk?talk=${name}&lang=${language}`);

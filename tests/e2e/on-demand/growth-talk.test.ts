@@ -33,6 +33,15 @@ async function expectFlawlessStep() {
   expect(await talk.flawsOfStep()).toEqual([]);
 }
 
+/** Turns through the comparisons that follow the step to `stage`. */
+async function compare(stage: number) {
+  for (let left = [7, 8, 10].includes(stage) ? 2 : 1; left > 0; left--) {
+    await expectFlawlessStep();
+    await talk.next();
+    expect(await textOf('main > .before-after .bars > :last-child dt')).toContain(` ${stage}`);
+  }
+}
+
 async function begin() {
   await talk.press();
   await shown('[data-outcome=success]');
@@ -61,14 +70,13 @@ describe('the talk about growth, followed literally', () => {
       confirmed = await countOf('confirmed');
       return confirmed > atSwitch || undefined;
     });
+    await compare(stage);
   });
 
   it('ends with the matrix, and with all invariants', async () => {
-    for (const table of ['[data-rows=capacity]', '.ladder', 'td.focus', '.unrevealed', 'td.cured']) {
-      await talk.next();
-      await shown(table);
-      await expectFlawlessStep();
-    }
+    await talk.next();
+    await shown('td.cured');
+    await expectFlawlessStep();
     await talk.next();
     await talk.press();
     await shown('.finale-verdict svg');
@@ -93,6 +101,7 @@ describe('the same talk in Chinese, in the shop that cannot grow any more', () =
     expect(await textOf('h1')).toContain(`${stage - 1} → ${stage}`);
     expect(await textOf('.recording-mark')).toMatch(/^录像.*无法运行/s);
     expect(await textOf('.sales .legend')).toContain('实时：阶段 10');
+    await compare(stage);
   });
 
   it('shows the result of the latest real step', async () => {

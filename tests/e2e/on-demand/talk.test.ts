@@ -29,8 +29,6 @@ const cards = () =>
     .locator('.card .status')
     .allInnerTexts()
     .then((all) => all.map((text) => text.slice(0, 3)));
-const partsOfStage = () =>
-  talk.screen.locator('[data-part]').evaluateAll((all) => all.map((one) => one.getAttribute('data-part')));
 
 const words = {
   en: {
@@ -59,7 +57,11 @@ describe.each(['en', 'zh'] as const)('the built-in talk in %s, followed literall
   afterAll(() => talk.close());
 
   describeThreeOutcomes(language);
-  describeStages();
+  it('shows the orders that a crash leaves half done, without and with a coordinator', async () => {
+    await talk.next();
+    expect(await numberIn('[data-step=crash-in-order] .value')).toBeGreaterThan(0);
+    expect(await textOf('.ratio b')).toBe('0');
+  });
   describeKill();
   describeCrash(language);
   describeEnd(language);
@@ -102,58 +104,6 @@ function describeThreeOutcomes(language: keyof typeof words) {
     expect(await tally()).toEqual(['2', '1', timeouts]);
     expect(await orders()).toEqual({ CONFIRMED: 2, REJECTED: 1 });
   });
-}
-
-function describeStages() {
-  const expectStage = async (added: string, present: string[], absent: string[]) => {
-    await talk.next();
-    await shown(`[data-part="${added}"]`);
-    const parts = await partsOfStage();
-    expect(parts).toEqual(expect.arrayContaining(present));
-    expect(absent.filter((part) => parts.includes(part))).toEqual([]);
-  };
-  const cells = (selector: string) =>
-    talk.screen
-      .locator(`td${selector} > button`)
-      .evaluateAll((all) => all.map((one) => one.getAttribute('data-cell') ?? ''));
-
-  it('shows one process and one database', () =>
-    expectStage('monolith 1', ['postgres 1'], ['monolith 2', 'nginx 1']));
-
-  it('shows more instances behind a load balancer', () =>
-    expectStage('nginx 1', ['monolith 2', 'monolith 3'], ['order 1']));
-
-  it.each([
-    ['browsing', '[data-rows=capacity]', false],
-    ['a sale', '.matrix-frame:not([data-rows])', true],
-  ])('shows the capacity for %s', async (_workload, frame, showsSale) => {
-    await talk.next();
-    await shown(`${frame} .ladder`);
-    expect(await talk.screen.locator('[data-capacity=sale-10]').isVisible()).toBe(showsSale);
-  });
-
-  it('shows that stage 4 withstands the death of an instance, and not the pressures that follow', async () => {
-    await talk.next();
-    await shown('td.focus');
-    expect(await cells('.focus.good')).toEqual(['instance-dies-4', 'crash-in-order-4', 'stale-reads-4']);
-  });
-
-  it('reveals the rows of search and cache', async () => {
-    await talk.next();
-    await talk.screen.locator('[data-cell=hot-products-7]').waitFor();
-    expect(await talk.screen.locator('[data-cell=crash-in-order-8]').isVisible()).toBe(false);
-  });
-
-  it('shows what each later step cures, and what replicas and split databases break', async () => {
-    await talk.next();
-    await shown('.matrix:not(:has(.focus, .unrevealed))');
-    const curing = (await cells('.cured')).map((cell) => Number(cell.split('-').at(-1)));
-    expect(new Set(curing)).toEqual(new Set([4, 5, 6, 7, 8, 9, 10]));
-    expect(await cells('.broken')).toEqual(expect.arrayContaining(['crash-in-order-8', 'stale-reads-5']));
-  });
-
-  it('shows three services and a coordinator', () =>
-    expectStage('coordinator 1', ['order 1', 'inventory 1', 'account 1'], []));
 }
 
 function describeKill() {

@@ -2,8 +2,8 @@ import type { CapacityCell, CapacityRow } from '#contract/console/evolution.js';
 import { drawMachines, idOf, keyOf, spreadOf, stepsOf } from '#pictures/capacity.js';
 import { escapeHtml } from '#pictures/escape-html.js';
 import { formatSpread } from '#pictures/figure-text.js';
-import { drawLadder, ladderWords, nameStep } from '#pictures/ladder.js';
-import { shape, toSvgText } from '#pictures/shape.js';
+import { drawLadder, nameStep } from '#pictures/ladder.js';
+import { toSvgText } from '#pictures/shape.js';
 import { whole } from './figures.js';
 import { describeWorkload, titleOfRow } from './stage-capacity-text.js';
 
@@ -15,7 +15,7 @@ const anchorOf = (row: CapacityRow, cell: CapacityCell): string => `${idOf(row)}
  */
 export function renderLadder(rows: readonly CapacityRow[]): string[] {
   if (rows[0] === undefined) return [];
-  const table = drawLadder(rows, (row, cell) => shape('a', { href: `#${anchorOf(row, cell)}` }), ladderWords);
+  const table = drawLadder(rows, (row, cell) => `#${anchorOf(row, cell)}`);
   return [
     `<div class="wide" id="ladder">${toSvgText(table)}</div>`,
     `<p class="muted note">${escapeHtml(describeWorkload(rows[0]).join(' '))}</p>`,

@@ -1,13 +1,13 @@
 import type { CapacityRow } from '#contract/console/evolution.js';
 import { idOf, spreadOf, stepsOf } from '#pictures/capacity.js';
 import { formatFigure, formatRange } from '#pictures/figure-text.js';
-import { countShops, describeStep, ladderWords, nameStep } from '#pictures/ladder.js';
+import { countShops, describeStep, nameStep, workloadNames } from '#pictures/ladder.js';
 import { alignColumns } from '../text-table.js';
 import { whole } from './figures.js';
 
 const barColumns = 10;
 
-export const titleOfRow = (row: CapacityRow): string => ladderWords.rows[idOf(row)];
+export const titleOfRow = (row: CapacityRow): string => workloadNames[idOf(row)];
 
 /** Formats the measured capacities as a text table, with one line for each stage or variant of a stage. */
 export function describeCapacities(row: CapacityRow): string {

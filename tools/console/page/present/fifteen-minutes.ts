@@ -1,235 +1,185 @@
-import { translations } from '../shell/language.js';
-import { measuredSteps } from './measured-steps.js';
-
 /**
- * The second talk: one shop grows from stage 1 to stage 10 while it sells. Each step has about a minute, in the order
- * pressure, step, gain, price. The notes name buttons in quotation marks, and a test presses them.
+ * The second talk, in English and Chinese: one shop grows from stage 1 to stage 10 while it sells. Each step has a screen
+ * for its pressure and its change, and a screen for its measured gain and its price. The notes name buttons in quotation
+ * marks, and a test presses them. fill-notes.ts explains the placeholders.
  */
-export const fifteenMinutes = translations(
+export const fifteenMinutes: [en: string, zh: string] = [
   `# One shop grows through ten stages, in 15 minutes
 
 /
-Every architect gets this question: how do we get there without closing the shop? Today one shop grows through ten architectures while it sells.
-Its first customer is this room. Press "Buy". We will look for this order after every step.
+Today one shop grows through ten architectures while it sells. At each step we ask what it buys, and what it costs.
+The first customer is this room. Press "Buy". We will look for this order after every step.
 
 /grow/1
 This is the whole shop: one process and one database. An order is one local transaction.
-Simulated visitors are buying now. Watch three things at the bottom: the counter of confirmed orders, the failed requests, and your order.
-The console counts them as a customer would, outside the shop.
-The corner of the picture has two recorded capacities, each with its bottleneck: customers who browse, and a sale, in which all of them order.
-They were measured on equal, small machines with good indexes. Later shops have more instances than the picture; the corner says how many.
+Simulated visitors are buying now. Watch three things at the bottom: the confirmed orders, the failed requests, and your order.
 
 /grow/2
-Pressure: application and database compete for one machine.
+Application and database compete for one machine, so the database moves out. Press "Grow to stage 2". The orange bars are an outage: nothing stands in front of the shop to hide a restart.
 
-Step: the database gets its own. Press "Grow to stage 2". The orange bars are an outage: nothing stands in front of the shop to hide a restart.
+/stages/all?compare=own-database
+We recorded both shops side by side, and loaded them in turns. A machine here is a CPU quota on one computer, so read the ratio, not the rates. The command at the bottom repeats it.
 
-Gain: two machines do the work of one. This one computer only pretends to be two.
-Browsing: {capacity 2}. Sale: {sale 2}.
-
-Price: every query crosses a network, and there is still only one process.
+Twice the hardware serves {gain own-database} times the requests. The application gains only the CPU time that the database used.
 
 /grow/3
-Pressure: that process limits browsing, and when it dies, the shop is closed.
+Now the one process is the limit, and its crash closes the shop. We start three instances without state. Press "Grow to stage 3". This is our second outage.
 
-Step: three instances without state. Press "Grow to stage 3". This is our second outage.
-
-Gain: a crash takes only a third of the requests with it. More instances help until the database is full.
-Browsing: {capacity 3}. Sale: {sale 3}.
-
-Price: every client must know all addresses, and which of them work.
+/stages/all?compare=instances
+Three instances serve {gain instances} times the requests, as long as the database has room. But every client must know all addresses, and which of them work.
 
 /grow/4
-Pressure: clients should not have to do that.
+Clients should not have to find a working instance. A load balancer does it for them. Press "Grow to stage 4". This is the last outage: remember the number of failed requests.
 
-Step: a load balancer. Press "Grow to stage 4". This is the last outage. Remember the number of failed requests.
-
-Gain: one address, and behind it we can exchange anything. Every later step depends on that. It takes no work off the database.
-
-Price: one more hop, and all instances still query one database.
+/stages/all?compare=instance-dies
+This step buys availability, not speed. While an instance is down, {instance-dies 3} of the requests fail without nginx, and {instance-dies 4} with it. Many shops can stop here.
 
 /grow/5
-Pressure: most queries are reads, and the database is a single point of failure.
+All instances query one database, mostly to read. Two replicas join it. Press "Grow to stage 5". The new processes start beside the old processes, and requests only wait for a moment.
 
-Step: two replicas join the running primary. Press "Grow to stage 5". The new processes start beside the old ones, and requests wait for a moment at the switch.
+/stages/all?compare=replicas
+Where the database is the limit, replicas give {gain replicas} times the reads, and a replica can replace a failed primary. But replicas lag, and take no writes.
 
-Gain: replicas take the reads, and one takes over if the primary fails.
-Browsing: {capacity 5}. Sale: {sale 5}.
-
-Price: replicas lag, so a read can be stale. And they take no order from the primary: it also has to send them its log.
+Each comparison has the load that its step is for, so the ratios do not multiply.
 
 /grow/6
-Pressure: lists and searches are most of the work, and even with indexes the database counts all their matches.
+Even with indexes, the database counts all matches of a search. A search service gets its own index. Press "Grow to stage 6". The counter keeps running.
 
-Step: a search service with its own index. Press "Grow to stage 6". The counter keeps running.
-
-Gain: a search reads one page of rows, on machines of its own.
-Browsing: {capacity 6}.
-
-Price: one more process, and an index that can miss a new product.
+/stages/all?compare=search
+The shop answers {gain search} times the searches. That includes the added machine, but the database also has less work: in another run it read {searches 6} rows for a search instead of {searches 5}.
 
 /grow/7
-Pressure: everyone reads the same few products.
+Everyone reads the same few products, so we add a cache. Press "Grow to stage 7". So far we have only added parts, and no order has had to move.
 
-Step: a cache. Press "Grow to stage 7".
+/stages/all?compare=cache
+A popular product is served {gain cache} times as often. This is the best case for a cache: it does nothing for orders.
 
-Gain: those reads hardly reach the database. That matters in a rush on one product, and does nothing for lists and searches.
-Browsing: {capacity 7}.
+/stages/all?compare=null-values
+A missing product is never in the cache, so each request for it reaches the database. A null value caches the absence, and gives {gain null-values} times the answers.
 
-Price: another copy that can be stale. So far we have only added things. No order has had to move.
+That works only if the same ids return. Against random ids the shop has a filter of known products, which is off here.
 
 /grow/8
-Pressure: in a sale, one primary takes every write. And one migration locks accounts, products and orders.
+One primary takes every write, and one migration locks everything. So we split the database under load, which is the risky step. Press "Grow to stage 8".
 
-Step: split it, under load. This is the risky one. Press "Grow to stage 8". Copy while selling, compare, hold the requests, block writes to the old database, switch.
-Without the write block, a late order lands in the old database and is lost. Look: your order has moved, and is still there.
+Copy while selling, compare, hold the requests, block writes to the old database, switch. Without that block, a late order would be lost. Look: your order has moved, and is still there.
 
-Gain: each database can be changed alone, and get its own servers.
-In one cluster, as in the picture, the sale is {sale shared-cluster}.
-With a cluster for each database, which the picture does not show, the sale is {sale 8}.
+/stages/all?compare=shared-cluster
+The step that you just saw is a loss: {loss shared-cluster} times the orders. The same server now commits several transactions for each order. We have only gained databases that can be changed alone.
 
-Price: an order is no longer one transaction, so a crash can leave it half done.
+/stages/all?compare=own-clusters
+The split pays when each database gets its own server: {gain own-clusters} times the orders, for four times the database hardware.
 
 /grow/9
-Pressure: three teams release one program, and fail together.
+Three teams release one program, and fail together. We split it into three applications. Press "Grow to stage 9".
 
-Step: three applications, each with its own data. Press "Grow to stage 9".
-
-Gain: customers can browse while the order service is down.
-
-Price: calls between them can time out, and half-done orders remain. Each order makes remote calls, which cost CPU time.
-Sale: {sale 9}.
+/stages/all?compare=orders-down
+This step buys independence, not speed. When the order code crashes, {orders-down 8} of the product reads failed before, and {orders-down 9} now. But an order takes {latency 9} instead of {latency 8}.
 
 /grow/10
-Pressure: half-done orders stay unfinished.
+Since stage 8, a crash can leave an order half done. A coordinator now logs each decision. Press "Grow to stage 10". The data moves once more, and there is your order from stage 1.
 
-Step: a coordinator logs each decision. Press "Grow to stage 10". The data moves once more, and half-done orders are settled first.
+/stages/all?compare=crash-in-order
+The same crash leaves {crash-in-order 9} orders half done without the coordinator, and {crash-in-order 10} with it. We have bought back what one transaction gave us at stage 1.
 
-Gain: every order has one outcome, even after a crash.
-The sale is {sale no-batching} without batching, and {sale 10} when one statement carries many orders.
-{no sale no-batching}The recorded sale includes batching, so do not credit it to the coordinator.
+/stages/all?compare=large-machine
+What if we had just bought a larger machine? With the whole computer for each shop in turn, stage 10 sells {loss large-machine} times as much as stage 1. The single process wins, although only stage 10 batches its orders.
 
-Price: the most processes to operate.
+So scale up first. Distribute to survive a failure, to release separately, or to outgrow the largest machine.
 
-Look at the failed requests: they are those of the outages before stage 4. And there is your order from stage 1.
-
-${measuredSteps.en}
+/stages/all
+Here is the whole way, with a row for each pressure. Strong blue is the step that cures it, and strong orange a step that breaks something. The last two rows are the price. Take a step when you meet its pressure, and not before.
 
 /grow/end
-These are all orders since stage 1, and the failed requests since the load balancer.
-One question is left: did we lose money on the way? Press "Check money and stock". Every invariant holds, over all those orders.
+These are all orders since stage 1, and the failed requests since the load balancer. Did we lose money on the way? Press "Check money and stock". Every invariant holds.
 `,
   `# 十五分钟：一家商店的十个阶段
 
 /
-每位架构师都会被问到：怎样才能不停业就完成改造？今天，一家商店将一边营业，一边经历十种架构。
+今天，一家商店将一边营业，一边经历十种架构。每走一步，我们都要问：换来了什么，代价是什么？
 第一位顾客就是在座各位。点击“支付”。每走一步，我们都会回来找这个订单。
 
 /grow/1
 这就是整家商店：一个进程，一个数据库。一个订单就是一个本地事务。
-模拟访客正在购买。请留意下方的三样东西：已确认订单的计数、失败的请求，还有你们的订单。
-这些数字由控制台站在顾客的角度、在商店之外统计。
-图的一角是两种事先录制的容量和各自的瓶颈：顾客浏览时的容量，以及人人下单的促销时的容量。
-测量都使用同样大小的小机器和合适的索引。后面的商店实例比图中多，图的一角会注明数量。
+模拟访客正在购买。请留意下方的三样东西：已确认的订单、失败的请求，还有你们的订单。
 
 /grow/2
-压力：应用和数据库争用一台机器。
+应用和数据库争用一台机器，所以让数据库搬出去。点击“演进到阶段 2”。橙色的柱子就是停业：商店前面没有任何东西能掩盖重启。
 
-做法：给数据库单独一台机器。点击“演进到阶段 2”。橙色的柱子就是停业：商店前面没有任何东西能掩盖重启。
+/stages/all?compare=own-database
+录制时两家商店同时运行，轮流承受负载。这里的机器是一台电脑上的 CPU 配额，所以请看倍数，不要看绝对值。下方的命令可以重复测量。
 
-收益：两台机器分担一台的工作。这里只有一台电脑，第二台机器只是示意。
-浏览：{capacity 2}。促销：{sale 2}。
-
-代价：每次查询都要经过网络，而且仍然只有一个进程。
+两倍的硬件处理了 {gain own-database} 倍的请求。应用得到的只是数据库原来占用的 CPU 时间。
 
 /grow/3
-压力：这个进程限制了浏览容量；它一宕机，商店就停业。
+现在唯一的进程是瓶颈，它一崩溃，商店就停业。我们启动三个无状态实例。点击“演进到阶段 3”。这是第二次停业。
 
-做法：三个无状态实例。点击“演进到阶段 3”。这是第二次停业。
-
-收益：一次崩溃只影响三分之一的请求。增加实例一直有效，直到数据库满载。
-浏览：{capacity 3}。促销：{sale 3}。
-
-代价：每个客户端都要知道所有地址，还要判断哪些可用。
+/stages/all?compare=instances
+只要数据库还有余力，三个实例就能处理 {gain instances} 倍的请求。但每个客户端都要知道所有地址，还要判断哪些可用。
 
 /grow/4
-压力：这些事不该由客户端来做。
+寻找可用的实例不该由客户端来做，交给负载均衡。点击“演进到阶段 4”。这是最后一次停业，请记住失败请求的数量。
 
-做法：加上负载均衡。点击“演进到阶段 4”。这是最后一次停业，请记住失败请求的数量。
-
-收益：只有一个地址，它后面的一切都可以更换。之后的每一步都依靠这一点。它不会替数据库减负。
-
-代价：多了一跳，而且所有实例仍然查询同一个数据库。
+/stages/all?compare=instance-dies
+这一步换来的是可用性，不是速度。一个实例宕机期间，没有 nginx 时 {instance-dies 3} 的请求失败，有它时是 {instance-dies 4}。许多商店到这里就够了。
 
 /grow/5
-压力：大多数查询是读取，而数据库是单点。
+所有实例都查询同一个数据库，而且大多是读取。我们加入两个副本。点击“演进到阶段 5”。新进程在旧进程旁边启动，请求只需稍等片刻。
 
-做法：两个副本加入运行中的主库。点击“演进到阶段 5”。新进程在旧进程旁边启动，切换时请求只需稍等片刻。
+/stages/all?compare=replicas
+数据库是瓶颈时，副本带来 {gain replicas} 倍的读取，还能接替故障的主库。但副本有延迟，也不分担写入。
 
-收益：副本分担读取；主库故障时，由一个副本接替。
-浏览：{capacity 5}。促销：{sale 5}。
-
-代价：副本有延迟，可能读到旧数据。副本不能替主库处理订单，主库还要向它们发送日志。
+每次对比都使用那一步所针对的负载，所以这些倍数不能相乘。
 
 /grow/6
-压力：列表和搜索占了大部分工作；即使有索引，数据库也要统计全部匹配的商品。
+即使有索引，数据库也要统计一次搜索的全部匹配。我们加入自带索引的搜索服务。点击“演进到阶段 6”。计数没有停。
 
-做法：自带索引的搜索服务。点击“演进到阶段 6”。计数没有停。
-
-收益：一次搜索只读取一页数据，而且在自己的机器上完成。
-浏览：{capacity 6}。
-
-代价：多了一个进程，索引还可能漏掉新商品。
+/stages/all?compare=search
+商店处理了 {gain search} 倍的搜索。其中有新增机器的功劳，但数据库的工作也少了：在另一次运行中，每次搜索读取 {searches 6} 行，而不是 {searches 5} 行。
 
 /grow/7
-压力：所有人都在读同样的几件商品。
+所有人都在读同样的几件商品，所以加上缓存。点击“演进到阶段 7”。到目前为止我们只做加法，还没有订单需要搬家。
 
-做法：加上缓存。点击“演进到阶段 7”。
+/stages/all?compare=cache
+热门商品的读取达到 {gain cache} 倍。这是缓存最好的情况：它对订单没有帮助。
 
-收益：这些读取几乎不再到达数据库。这在一件商品被疯抢时很重要，但对列表和搜索没有帮助。
-浏览：{capacity 7}。
+/stages/all?compare=null-values
+不存在的商品永远不在缓存里，所以每个请求都会到达数据库。空值把不存在这件事也缓存起来，处理了 {gain null-values} 倍的请求。
 
-代价：又多了一份可能过期的数据。到目前为止我们只做加法，还没有订单需要搬家。
+这只对重复的编号有效。对付随机编号，商店另有已知商品的过滤器，这里把它关闭了。
 
 /grow/8
-压力：促销时，一个主库承担所有写入。而且一次迁移就会同时锁住账户、商品和订单。
+一个主库承担所有写入，一次迁移就会锁住全部。所以我们带着负载拆库，这是最危险的一步。点击“演进到阶段 8”。
 
-做法：带着负载拆库，这是最危险的一步。点击“演进到阶段 8”。边营业边复制，比对，暂缓请求，隔离旧库，切换。
-如果不隔离，迟到的订单会写进旧库，从此丢失。请看：你们的订单搬了家，仍然存在。
+边营业边复制，比对，暂缓请求，对旧库禁写，切换。如果不禁写，迟到的订单就会丢失。请看：你们的订单搬了家，仍然存在。
 
-收益：每个数据库可以单独变更，也可以有自己的服务器。
-像图中这样共用一个集群，促销是 {sale shared-cluster}。
-每个数据库各用一个集群（图中没有画出），促销是 {sale 8}。
+/stages/all?compare=shared-cluster
+刚才这一步是亏的：订单只有原来的 {loss shared-cluster} 倍。同一台服务器现在要为每个订单提交多个事务。换来的只是每个数据库可以单独变更。
 
-代价：订单不再是一个事务，崩溃可能让它停在半途。
+/stages/all?compare=own-clusters
+每个数据库有了自己的服务器，拆库才有回报：四倍的数据库硬件，{gain own-clusters} 倍的订单。
 
 /grow/9
-压力：三个团队一起发布同一个程序，也一起出故障。
+三个团队一起发布同一个程序，也一起出故障。我们把它拆成三个应用。点击“演进到阶段 9”。
 
-做法：拆成三个应用，各自拥有数据。点击“演进到阶段 9”。
-
-收益：订单服务宕机时，顾客仍能浏览商品。
-
-代价：应用之间的调用可能超时，半完成的订单依然存在。每个订单都要远程调用，而调用消耗 CPU 时间。
-促销：{sale 9}。
+/stages/all?compare=orders-down
+这一步换来的是独立性，不是速度。订单代码崩溃时，原来 {orders-down 8} 的商品读取失败，现在是 {orders-down 9}。但一个订单需要 {latency 9}，而不是 {latency 8}。
 
 /grow/10
-压力：半完成的订单没有人收尾。
+从阶段 8 起，崩溃可能让订单停在半途。现在由协调者记录每个决定。点击“演进到阶段 10”。数据再搬一次家，你们在阶段 1 下的订单也还在。
 
-做法：由协调者记录每个决定。点击“演进到阶段 10”。数据再搬一次家，半完成的订单会先被了结。
+/stages/all?compare=crash-in-order
+同样的崩溃，没有协调者时 {crash-in-order 9} 个订单停在半途，有它时是 {crash-in-order 10} 个。我们换回了阶段 1 用一个事务就能做到的事。
 
-收益：即使发生崩溃，每个订单也只有一个结果。
-不用批处理，促销是 {sale no-batching}；一条语句处理许多订单时是 {sale 10}。
-{no sale no-batching}录制的促销容量包含批处理，不要把它归功于协调者。
+/stages/all?compare=large-machine
+如果当初只是买一台更大的机器呢？两家商店轮流使用整台电脑，阶段 10 的订单只有阶段 1 的 {loss large-machine} 倍。单进程胜出，尽管只有阶段 10 使用批处理。
 
-代价：需要运维的进程最多。
+所以先纵向扩容。分布式是为了经得住故障、分开发布，或者超越最大的单机。
 
-再看看失败的请求：它们来自阶段 4 之前的几次停业。你们在阶段 1 下的订单也还在。
-
-${measuredSteps.zh}
+/stages/all
+这是全程，每种压力一行。醒目的蓝色是解决它的那一步，醒目的橙色是带来新问题的那一步。最后两行是代价。遇到某种压力时再走那一步，不要提前。
 
 /grow/end
-这是阶段 1 以来的全部订单，以及有了负载均衡之后失败的请求。
-最后一个问题：这一路上有没有丢钱？点击“核对钱和库存”。从阶段 1 以来的所有订单都算在内，每条不变量都成立。
+这是阶段 1 以来的全部订单，以及有了负载均衡之后失败的请求。这一路上有没有丢钱？点击“核对钱和库存”。每条不变量都成立。
 `,
-);
+];

@@ -1,35 +1,72 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { ladderWords } from '#pictures/ladder.js';
+import { comparisonNames } from '#contract/console/comparison.js';
+import { changeAt } from '#pictures/matrix.js';
+import { comparedSteps, verdictOf } from '../stages/compared-steps.js';
+import { describeStep } from '../stages/compared-texts.js';
+import { fifteenMinutes } from './fifteen-minutes.js';
 import { fillNotes } from './fill-notes.js';
-import { measuredSteps } from './measured-steps.js';
+import { parseTalk } from './parse-talk.js';
 
-const cellOf = (stage, median, variant?) => ({
-  stage,
-  variant,
-  cores: 3,
-  rates: [median, median],
-  rate: { min: median, median, max: median },
-  doubts: [],
+const folder = join(import.meta.dirname, '../../../../../tools/console/page/recorded');
+const read = (name) => JSON.parse(readFileSync(join(folder, `${name}.json`), 'utf8'));
+const recording = { ...read('evolution'), comparisons: read('comparisons') };
+const steps = comparedSteps(recording);
+const [en, zh] = fifteenMinutes;
+const figureOf = (row, stage) => recording.matrix.find(({ id }) => id === row).cells[stage - 1].value;
+
+it.each([
+  [1.4, 1.5, 1.6, 'gain'],
+  [0.6, 0.7, 0.8, 'loss'],
+  [0.9, 1.5, 1.6, 'same'],
+  [0.6, 0.7, 1.1, 'same'],
+  [1.02, 1.05, 1.08, 'same'],
+])('judges the ratios %d, %d and %d: %s', (min, median, max, verdict) => {
+  expect(verdictOf({ min, median, max })).toBe(verdict);
 });
-const text = 'Always.\n{sale no-batching}, then {sale 10}.\n{no sale no-batching}Mixed.\n{rush 6} fail.';
 
-it('fills in the recorded figures, and drops the lines for a recording without them', () => {
-  const sale = { cells: [cellOf(10, 200)], variants: [cellOf(10, 50, 'no-batching')] };
-  const matrix = [{ id: 'rush', unit: 'percent', cells: [{ stage: 6, value: 40, rating: 'bad' }] }];
-  expect(fillNotes(text, { sale, matrix }, ladderWords)).toBe(
-    'Always.\n50/s, then 200/s (+300 %).\n40 % fail.',
+it('fills in recorded figures, and drops a line whose figure is missing or contradicts the line', () => {
+  const matrix = [{ id: 'hangs', unit: 'percent', cells: [{ stage: 6, value: 40, rating: 'bad' }] }];
+  const text = 'Always.\n{hangs 7} fail.\n{hangs 6} fail.\n{loss instances} less.\n{gain instances} more.';
+  const comparisons = [{ name: 'instances', ratio: { min: 2, median: 2.5, max: 3 } }];
+  expect(fillNotes(text, { matrix, comparisons })).toBe('Always.\n40 % fail.\n2.50 more.');
+});
+
+it('has the same screens and claims in both languages', () => {
+  const outlineOf = (text) => text.match(/^\/.*|\{.*?\}/gm);
+  expect(outlineOf(zh)).toEqual(outlineOf(en));
+});
+
+it('shows every comparison, and claims the gain or loss that was recorded', () => {
+  const slides = parseTalk(en).steps.filter(({ address }) => address.includes('compare='));
+  expect(slides.map(({ address }) => address.split('=')[1])).toEqual(steps.map(({ name }) => name));
+  expect(steps.filter(({ ratio }) => ratio).map(({ name }) => name)).toEqual(comparisonNames);
+  for (const [index, { name, ratio, sides }] of steps.entries())
+    expect(slides[index].notes).toContain(
+      ratio ? `{${verdictOf(ratio)} ${name}}` : `{${name} ${sides[1].stage}}`,
+    );
+  expect(en.split('\n').filter((line) => line !== '' && fillNotes(line, recording) === '')).toEqual([]);
+});
+
+it('claims only the cures and prices that the matrix has', () => {
+  const changes = steps.flatMap(({ row, sides }) => (row ? changeAt(row, sides[1].stage - 1) : []));
+  expect(changes).toEqual(['cured', 'cured', 'cured']);
+  expect(figureOf('searches', 6)).toBeLessThan(figureOf('searches', 5));
+  expect(figureOf('latency', 9)).toBeGreaterThan(figureOf('latency', 8));
+});
+
+it('omits a comparison of the matrix if one of its stages was not recorded', () => {
+  const matrix = [{ id: 'instance-dies', cells: [{ stage: 4, value: 0 }] }];
+  expect(comparedSteps({ matrix }).filter(({ row }) => row)).toEqual([]);
+});
+
+it.each(steps)('describes $name in both languages, with the numbers of its recorded condition', (step) => {
+  const [english, chinese] = [describeStep(step, 'en'), describeStep(step, 'zh')];
+  const numbersOf = (text = '') => text.match(/[\d.,]*\d|#/g);
+  expect([...english, ...chinese].filter(Boolean)).toHaveLength(10);
+  expect(chinese[4]).toMatch(/\p{Script=Han}/u);
+  expect([english[4], chinese[4]].map((text) => numbersOf(text))).toEqual(
+    Array(2).fill(numbersOf(step.condition)),
   );
-});
-
-it('claims nothing about a figure that the recording lacks', () => {
-  expect(fillNotes(text, { sale: { cells: [cellOf(10, 200)] } }, ladderWords)).toBe('Always.\nMixed.');
-});
-
-it('quotes the same figures in both languages, and leaves no placeholder with the shipped recording', () => {
-  const placeholdersOf = (notes) => notes.split('\n').map((line) => line.match(/\{.*?\}/g)?.sort());
-  expect(placeholdersOf(measuredSteps.zh)).toEqual(placeholdersOf(measuredSteps.en));
-  const file = join(import.meta.dirname, '../../../../../tools/console/page/recorded/evolution.json');
-  expect(fillNotes(measuredSteps.en, JSON.parse(readFileSync(file, 'utf8')), ladderWords)).not.toContain('{');
 });

@@ -116,7 +116,9 @@ export function Screen() {
           {shownAddress.value !== undefined && ` · ${t.shows} ${shownAddress.value}`}
         </p>
         <p class="notes">{steps[index]?.notes}</p>
-        <p class="muted">{following === undefined ? t.end : t.following(following.notes)}</p>
+        <p class="muted">
+          {following === undefined ? t.end : t.following(following.notes.split('\n')[0] ?? '')}
+        </p>
       </section>
       <Outline />
       <ProcessActions />

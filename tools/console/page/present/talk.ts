@@ -1,9 +1,9 @@
 import { computed, effect, signal } from '@preact/signals';
 import { parameter } from '../shell/address.js';
 import { healAll } from '../shell/api.js';
+import { translations } from '../shell/language.js';
 import { activeRun, shop } from '../shell/live.js';
 import { isOperator } from '../shell/session.js';
-import { texts as capacityTexts } from '../stages/capacity-texts.js';
 import { recording } from '../stages/recording.js';
 import { fifteenMinutes } from './fifteen-minutes.js';
 import { fillNotes } from './fill-notes.js';
@@ -16,7 +16,7 @@ const own = signal<Talk | undefined>(undefined);
 const step = signal(Number(parameter('step')) || 1);
 export const startedAtMs = performance.now();
 
-const builtInTexts = { outcomes: tenMinutes, growth: fifteenMinutes } as const;
+const builtInTexts = { outcomes: tenMinutes, growth: translations(...fifteenMinutes) } as const;
 export type TalkName = keyof typeof builtInTexts;
 export const talkNames = Object.keys(builtInTexts) as TalkName[];
 
@@ -33,7 +33,7 @@ export const builtInName = computed(() =>
 );
 
 export function builtInTalk(name: TalkName): Talk {
-  const text = fillNotes(builtInTexts[name](), recording.value ?? {}, capacityTexts());
+  const text = fillNotes(builtInTexts[name](), recording.value ?? {});
   return parseTalk(text) ?? { title: '', steps: [] };
 }
 

@@ -1,5 +1,4 @@
 import { translations } from '../shell/language.js';
-import { measuredSteps } from './measured-steps.js';
 
 /**
  * The talk that every console has: ten minutes, from the first order to a crashed coordinator. The address of each step
@@ -22,23 +21,14 @@ Now the basket also has the moon lamp, which is sold out. Press "Buy". The order
 This time a response gets lost. Press "Buy". The customer waits, and does not know whether the order was paid.
 Press "Retry with the same key". The shop returns the first order, and charges it once.
 
-/stages/1
-The shop begins as one process with one database. An order is one local transaction, and is never half done.
-But the call of the customer is remote, and can still time out.
-
-/stages/4
-A shop that must stay open needs more instances, and a load balancer in front of them. Now an instance can die, and hardly anyone notices.
-So why not stop at stage 4?
-
-${measuredSteps.en}
-
-/stages/10
-At the end three services own their data. An order changes three databases, so a coordinator finishes those that a crash leaves half done.
+/stages/all?compare=crash-in-order
+The shop has the same problem inside. An order calls three services, and a caller that crashes never learns their outcomes.
+Here no customer retries, so {crash-in-order 9} orders stay half done. A coordinator asks again until it knows each outcome, and leaves {crash-in-order 10}.
 
 /topology?traffic=on&select=inventory-1
 ! heal
-The running shop with simulated visitors: each dot is a call. inventory-1 is selected. Press "Keep down".
-Its requests go to inventory-2.
+The running shop with simulated visitors: each dot is a call that can time out. inventory-1 is selected. Press "Keep down".
+A refused connection is a clear failure, so its requests can safely go to inventory-2.
 
 /?protocol=2pc&fault=coordinator-crash
 ! heal
@@ -52,7 +42,7 @@ The standby takes over after a second, reads the log, and finishes the order.
 
 /labs/cap
 ! heal
-CAP: consistent or available? Press "Run". The replicas are cut off, and the primary is killed.
+A primary whose replicas time out must choose: wait, or confirm alone. That is CAP. Press "Run". The replicas are cut off, and the primary is killed.
 One mode rejects orders, the other one loses confirmed orders.
 
 /
@@ -76,20 +66,13 @@ If asked how, after the lab lost confirmed orders: all databases share one log, 
 这一次有一个响应会丢失。点击“支付”。顾客在等待，无法知道是否已经付款。
 点击“用同一个幂等键重试”。商店返回第一次的订单，只扣一次款。
 
-/stages/1
-商店最初是一个进程和一个数据库。订单是一个本地事务，不会只完成一半。但顾客的调用是远程的，仍然可能超时。
-
-/stages/4
-商店要持续营业，就需要更多实例，前面还需要负载均衡。现在一个实例宕机，几乎没有人察觉。那么，为什么不停在阶段 4？
-
-${measuredSteps.zh}
-
-/stages/10
-最后，三个服务各自拥有数据。一个订单要修改三个数据库，所以由协调者来完成因崩溃而停在半途的订单。
+/stages/all?compare=crash-in-order
+商店内部也有同样的问题。一个订单要调用三个服务，调用方一旦崩溃，就无从得知结果。
+这里没有顾客重试，所以 {crash-in-order 9} 个订单停在半途。协调者会反复询问，直到得知每个结果，最后剩下 {crash-in-order 10} 个。
 
 /topology?traffic=on&select=inventory-1
 ! heal
-运行中的商店和模拟访客：每个点是一次调用。inventory-1 已被选中。点击“保持停止”，它的请求转向 inventory-2。
+运行中的商店和模拟访客：每个点是一次可能超时的调用。inventory-1 已被选中。点击“保持停止”。连接被拒绝是明确的失败，所以请求可以放心地转向 inventory-2。
 
 /?protocol=2pc&fault=coordinator-crash
 ! heal
@@ -101,7 +84,7 @@ ${measuredSteps.zh}
 
 /labs/cap
 ! heal
-CAP：一致还是可用？点击“运行”。副本被隔离，主库被强制终止。
+副本超时的时候，主库必须选择：等待，还是独自确认。这就是 CAP。点击“运行”。副本被隔离，主库被强制终止。
 一种模式拒绝订单，另一种模式丢失已确认的订单。
 
 /

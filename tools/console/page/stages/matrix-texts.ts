@@ -1,12 +1,12 @@
 import type { MatrixRow } from '#contract/console/evolution.js';
+import { stageNames } from '#pictures/matrix.js';
 import { language, translations } from '../shell/language.js';
 
 export const texts = translations(
   {
     heading: 'What each stage cures and breaks',
-    pressures: 'Pressures',
-    method: (version: string) =>
-      `Each cell is one run, in the stage's default shop unless the row names another · Tristate ${version}`,
+    stages: stageNames,
+    method: (version: string) => `Each cell is one run, in the stage's default shop · Tristate ${version}`,
     stage: 'Stage',
     pressure: 'Pressure · lower is better',
     price: 'Price',
@@ -31,9 +31,8 @@ export const texts = translations(
   },
   {
     heading: '每个阶段解决了什么、带来什么新问题',
-    pressures: '压力',
-    method: (version: string) =>
-      `每格运行一次；除非该行另有说明，都使用该阶段的默认商店 · Tristate ${version}`,
+    stages: '单进程,独立库,集群,负载均衡,读写分离,搜索,缓存,分库,应用拆分,微服务'.split(','),
+    method: (version: string) => `每格运行一次，使用该阶段的默认商店 · Tristate ${version}`,
     stage: '阶段',
     pressure: '压力 · 越低越好',
     price: '代价',
@@ -66,7 +65,6 @@ const chinese: Readonly<Record<string, RowTexts>> = {
   'many-reads': { pressure: '大量读取', measure: '落在主库上的读取' },
   'database-hangs': { pressure: '数据库卡住 10 秒', measure: '无法下单时长' },
   searches: { pressure: '搜索', measure: '每次搜索读取的行数' },
-  rush: { pressure: '一件商品被疯抢', measure: '失败的请求，容量表的商店' },
   'hot-products': { pressure: '热门商品和不存在的商品', measure: '每次读取的 SQL 语句数' },
   'database-locked': { pressure: '账户数据库被锁住', measure: '失败的商品页' },
   'orders-down': { pressure: '订单服务宕机', measure: '失败的商品读取' },

@@ -4,7 +4,6 @@ import { formatFigure } from '#pictures/figure-text.js';
 import { cellStyleOf, changeAt } from '#pictures/matrix.js';
 import { parameter, setParameters } from '../shell/address.js';
 import { Link } from '../shell/link.js';
-import { texts as capacityTexts } from './capacity-texts.js';
 import { CellRun } from './cell-run.js';
 import { texts, textsOf } from './matrix-texts.js';
 import type { Recording } from './recording.js';
@@ -54,7 +53,7 @@ export function Matrix({ recording, focus }: MatrixProps): JSX.Element {
             {stages.map(({ stage: number }) => (
               <th key={number} scope="col" class={number === focus ? 'focus' : undefined}>
                 <Link to={`/stages/${number}`}>
-                  <b>{number}</b> {capacityTexts().stages[number - 1]}
+                  <b>{number}</b> {t.stages[number - 1]}
                 </Link>
               </th>
             ))}

@@ -1,12 +1,17 @@
 import { signal } from '@preact/signals';
 import type { Evolution } from '#contract/console/evolution.js';
+import comparisons from '../recorded/comparisons.json' with { type: 'json' };
 import { call } from '../shell/api.js';
+import type { Figures } from './compared-steps.js';
 
-/** Written by `tristate evolution --record`. It may lack stages and pressures. */
-export type Recording = Omit<Evolution, 'runs'>;
+/** Written by `tristate evolution --record` and `npm run bench -- docs`. It may lack stages and pressures. */
+export type Recording = Omit<Evolution, 'runs'> & Pick<Figures, 'comparisons'>;
 
 export const recording = signal<Recording | undefined>(undefined);
 
 export async function loadRecording(): Promise<void> {
-  recording.value ??= await call<Recording>('GET', '/api/stages/recording');
+  recording.value ??= {
+    ...(await call<Recording>('GET', '/api/stages/recording')),
+    comparisons,
+  } as Recording;
 }

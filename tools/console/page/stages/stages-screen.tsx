@@ -1,8 +1,8 @@
 import { useEffect } from 'preact/hooks';
-import { capacityRowsOf } from '#pictures/capacity.js';
 import { useSignal } from '@preact/signals';
 import { isForPage } from '../present/keys.js';
-import { navigate } from '../shell/address.js';
+import { navigate, parameter } from '../shell/address.js';
+import { BeforeAfter, StepComparisons } from './before-after.js';
 import { Change } from './change.js';
 import { chosen, isComparison, loadPlans, planOf } from './chosen-stage.js';
 import { Comparison } from './comparison.js';
@@ -10,6 +10,7 @@ import { EvolutionTable } from './evolution.js';
 import { Matrix } from './matrix.js';
 import { loadRecording, recording } from './recording.js';
 import { RunStage } from './run-stage.js';
+import { comparedSteps } from './compared-steps.js';
 import { StepEffects } from './step-effects.js';
 import { StoryTexts } from './story.js';
 import { storyOf } from './story-texts.js';
@@ -29,10 +30,13 @@ export function Screen() {
   const recorded = recording.value;
   if (plan === undefined || recorded === undefined)
     return <p class="muted">{hasFailed.value ? texts().unavailable : '…'}</p>;
+  const compared = comparedSteps(recorded).find(({ name }) => name === parameter('compare'));
+  if (compared !== undefined) return <BeforeAfter step={compared} heading="h1" />;
   if (isComparison.value)
     return (
       <div class="stages">
         <Comparison recording={recorded} />
+        <StepComparisons />
         <EvolutionTable recording={recorded} />
       </div>
     );
@@ -46,8 +50,9 @@ export function Screen() {
         <RunStage plan={plan} />
       </header>
       <Change plan={plan} />
-      <StepEffects rows={recorded.matrix} capacities={capacityRowsOf(recorded)} stage={plan.number} />
+      <StepEffects rows={recorded.matrix} stage={plan.number} />
       <StoryTexts plan={plan} />
+      <StepComparisons stage={plan.number} />
       <Matrix recording={recorded} focus={plan.number} />
     </div>
   );

@@ -26,7 +26,7 @@ const chinese: Readonly<Record<StageNumber, Story>> = {
     name: '集群',
     pressure: '一个进程只使用一个 CPU 核。每次重启期间，商店都不可用。',
     change: '运行三个无状态实例，每个实例有自己的地址，由客户端选择其中一个。',
-    gain: '三个 CPU 核处理请求。一个实例崩溃时，另外两个仍然可用。',
+    gain: '三个实例分担请求。一个实例崩溃时，另外两个仍然可用。',
     newProblem: '每个客户端都需要所有地址，并且要自己判断哪些实例可用。',
   },
   4: {

@@ -8,13 +8,13 @@ import { parameter, path, setParameters } from '../../shell/address.js';
 import { evolveRun, sales, shop } from '../../shell/live.js';
 import { Link } from '../../shell/link.js';
 import { isOperator } from '../../shell/session.js';
+import { StepComparisons } from '../before-after.js';
 import { Change } from '../change.js';
 import { chosen, loadPlans, planOf } from '../chosen-stage.js';
 import { storyOf } from '../story-texts.js';
 import { texts as stageTexts } from '../texts.js';
 import { Timeline } from '../timeline.js';
 import { useTraffic } from '../../topology/use-traffic.js';
-import { Carried } from './carried.js';
 import { Finale } from './finale.js';
 import { Progress } from './progress.js';
 import { SalesPanel } from './sales.js';
@@ -64,7 +64,6 @@ function Way({ target }: { readonly target: StagePlan }): JSX.Element {
           <RecordingMark recordedAt={recording.recordedAt} reason={recordingReason} />
         )}
         <Change plan={planOf(stage) ?? target} marksNew={stage === told.number} />
-        <Carried stage={stage} />
         <Progress scene={scene} to={to} />
       </div>
       <dl class={stage < told.number ? 'story before-step' : 'story'}>
@@ -80,6 +79,7 @@ function Way({ target }: { readonly target: StagePlan }): JSX.Element {
       ) : (
         <SalesPanel sales={sales.value} stage={shop.value?.stage} />
       )}
+      <StepComparisons stage={told.number} />
     </div>
   );
 }

@@ -1,0 +1,52 @@
+import type { JSX } from 'preact';
+import { useEffect } from 'preact/hooks';
+import { formatFigure } from '#pictures/figure-text.js';
+import { Bars } from '../parts/bars.js';
+import { Command } from '../parts/command.js';
+import { language } from '../shell/language.js';
+import { comparedSteps, verdictOf, type ComparedStep } from './compared-steps.js';
+import { comparedTexts, describeStep } from './compared-texts.js';
+import { textsOf } from './matrix-texts.js';
+import { loadRecording, recording } from './recording.js';
+
+const priceUnits = { processes: 'count', memoryMb: 'mb', loneMs: 'ms' } as const;
+
+/** Shows the comparisons of the step to `stage`, or of all steps. */
+export function StepComparisons({ stage }: { readonly stage?: number }): JSX.Element[] {
+  useEffect(() => void loadRecording().catch(() => undefined), []);
+  return comparedSteps(recording.value ?? {})
+    .filter(({ sides }) => stage === undefined || sides[1]?.stage === stage)
+    .map((step) => <BeforeAfter key={step.name} step={step} heading="h2" />);
+}
+
+/** Shows one comparison. At `/stages/all?compare=cache` it is a slide of its own. */
+export function BeforeAfter(props: { step: ComparedStep; heading: 'h1' | 'h2' }): JSX.Element {
+  const { name, sides, ratio, row } = props.step;
+  const t = comparedTexts[language.value];
+  const [question, before, after, price, condition] = describeStep(props.step, language.value);
+  const bars = sides.map(({ stage, value, failed }, index) => ({
+    label: t.side(stage, index === 0 ? before : after) + (failed ? t.failed(failed) : ''),
+    value: value ?? 0,
+    text: formatFigure(value, row?.unit ?? 'per-second'),
+  }));
+  const costs = (['processes', 'memoryMb', 'loneMs'] as const).flatMap((cost, index) => {
+    const values = sides.map((side) => formatFigure(side[cost] ?? null, priceUnits[cost]));
+    return sides[0]?.[cost] === undefined ? [] : `${t.costs[index]} ${values.join(' → ')}`;
+  });
+  return (
+    <section class="before-after" data-step={name} data-verdict={ratio && verdictOf(ratio)}>
+      <props.heading>{question}</props.heading>
+      <p>{t.load + condition}</p>
+      <Bars bars={bars} />
+      <p class="ratio">
+        <b>{ratio ? `${ratio.median.toFixed(2)} ×` : bars[1]?.text}</b>
+        <strong>{ratio ? t.verdicts[verdictOf(ratio)] : row && textsOf(row).measure}</strong>
+        {ratio ? t.range(ratio.min.toFixed(2), ratio.max.toFixed(2)) : t.oneRun}
+      </p>
+      <p>
+        <b>{t.price + price}</b> <small class="muted">{costs.join(' · ')}</small>
+      </p>
+      <Command text={row ? `npx tristate run ${row.experiment}` : `npm run bench -- step ${name}`} />
+    </section>
+  );
+}

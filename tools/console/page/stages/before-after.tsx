@@ -23,7 +23,7 @@ export function StepComparisons({ stage }: { readonly stage?: number }): JSX.Ele
 export function BeforeAfter(props: { step: ComparedStep; heading: 'h1' | 'h2' }): JSX.Element {
   const { name, sides, ratio, row } = props.step;
   const t = comparedTexts[language.value];
-  const [question, before, after, price, condition] = describeStep(props.step, language.value);
+  const [question, before, after, price, condition = ''] = describeStep(props.step, language.value);
   const bars = sides.map(({ stage, value, failed }, index) => ({
     label: t.side(stage, index === 0 ? before : after) + (failed ? t.failed(failed) : ''),
     value: value ?? 0,
@@ -36,7 +36,7 @@ export function BeforeAfter(props: { step: ComparedStep; heading: 'h1' | 'h2' })
   return (
     <section class="before-after" data-step={name} data-verdict={ratio && verdictOf(ratio)}>
       <props.heading>{question}</props.heading>
-      <p>{t.load + condition}</p>
+      <p>{t.load(condition)}</p>
       <Bars bars={bars} />
       <p class="ratio">
         <b>{ratio ? `${ratio.median.toFixed(2)} ×` : bars[1]?.text}</b>

@@ -44,8 +44,8 @@ type Place = readonly [x: number, y: number];
 
 /** A scenario disables a timer by setting its deadline beyond this time. Such a timer gets no countdown. */
 const maxTimerMs = 1e6;
-/** With more messages in flight, each label appears once, and the other messages with that label are dots. */
-const maxLabels = 9;
+/** With more messages in flight, only the first message of each kind has a label, and the others are dots. */
+const maxLabels = 10;
 
 /** Draws the processes, their connections and the messages in flight. */
 export function Processes({ simulation, moment, atMs, active, add }: ProcessesProps) {
@@ -60,7 +60,7 @@ export function Processes({ simulation, moment, atMs, active, add }: ProcessesPr
         column.flatMap((one) => (columns[index + 1] ?? []).map((other) => [one, other])),
       )
     : names.flatMap((one, index) => names.slice(index + 1).map((other) => [one, other]));
-  const labels = messages.map(({ message }) => wordsIn(simulation.labelOf(message), language.value));
+  const kinds = messages.map(({ message }) => simulation.labelOf(message)[0].split(' ')[0]);
   const rows = Math.max(3, ...(columns ?? []).map(({ length }) => length));
   return (
     <div
@@ -90,13 +90,13 @@ export function Processes({ simulation, moment, atMs, active, add }: ProcessesPr
           />
         ))}
         {messages.map(({ id, from, to, sentAtMs, arrivesAtMs, message }, index) => {
-          const label = labels[index] as string;
+          const label = wordsIn(simulation.labelOf(message), language.value);
           const [[x, y], [toX, toY]] = [placeOf(from), placeOf(to)];
           // A message moves along only the middle part of its link, so that it does not cover its sender or receiver.
           // With three columns the links are shorter, so that part is smaller.
           const range = columns?.length === 3 ? 0.16 : 0.36;
           const part = 0.5 + range * ((atMs - sentAtMs) / (arrivesAtMs - sentAtMs) - 0.5);
-          const isRepeated = messages.length > maxLabels && labels.indexOf(label) < index;
+          const isRepeated = messages.length > maxLabels && kinds.indexOf(kinds[index]) < index;
           const arrowed = toX > x + 0.01 ? `${label} ›` : toX < x - 0.01 ? `‹ ${label}` : label;
           return (
             <button

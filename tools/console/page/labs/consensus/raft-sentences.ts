@@ -30,8 +30,8 @@ export const raftSentences = {
     `${who} 的选举计时器到期，于是询问其他服务器自己能否在任期 ${number} 当选（预投票）。`,
   ],
   retries: ({ who, number }) => [
-    `The election timer of ${who} runs out without a majority, so it asks the others whether it could win term ${number}.`,
-    `${who} 的选举计时器到期时仍没有得到多数票，于是询问其他服务器自己能否在任期 ${number} 当选。`,
+    `The election timer of ${who} runs out without a majority, so it asks the others whether it could win term ${number} (a pre-vote).`,
+    `${who} 的选举计时器到期时仍没有得到多数票，于是询问其他服务器自己能否在任期 ${number} 当选（预投票）。`,
   ],
   campaigns: ({ who, number }) => [
     `The scenario makes ${who} ask the others whether it could win term ${number} (a pre-vote).`,

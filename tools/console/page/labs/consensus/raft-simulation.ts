@@ -111,11 +111,12 @@ function tell(turn: Turn<RaftMessage>, before: Server, after: Server): RaftFacts
   }
   const { from: other, message } = event;
   if (hasSteppedDown) return { kind: 'stepsDown', other, number };
-  if (message.type === 'vote-request' && effectsOf(turn, 'schedule').some(({ timer }) => timer === 'disk'))
-    return { kind: 'cannotVote', other };
-  // Granted pre-votes get no steps of their own, because the step `runs` sums them up.
-  if (sent?.type === 'vote' && sent.isPreVote && sent.isGranted) return undefined;
-  if (message.type === 'vote-request') return { kind: answerOf(message, sent, after), other, number };
+  if (message.type === 'vote-request') {
+    if (effectsOf(turn, 'schedule').some(({ timer }) => timer === 'disk'))
+      return { kind: 'cannotVote', other };
+    const kind = answerOf(message, sent, after);
+    return kind && { kind, other, number: Math.max(number, message.term) };
+  }
   const notes = effectsOf(turn, 'consensus');
   const value = notes.map((note) => note.value).join(', ');
   if (notes[0]?.step === 'learned') return { kind: 'snapshot', other };
@@ -135,7 +136,8 @@ function tell(turn: Turn<RaftMessage>, before: Server, after: Server): RaftFacts
 /** Returns how a server answered a request for its vote, or why it refused (Raft paper, 5.2 and 5.4.1). */
 function answerOf(request: VoteRequest, sent: RaftMessage | undefined, { term, last }: Server) {
   if (sent?.type !== 'vote') return 'ignores';
-  if (sent.isGranted) return 'votes';
+  // Granted pre-votes get no steps of their own, because the step `runs` sums them up.
+  if (sent.isGranted) return sent.isPreVote ? undefined : 'votes';
   if (request.term < term + Number(request.isPreVote)) return 'oldTerm';
   return (last.term - request.last.term || last.index - request.last.index) > 0 ? 'oldLog' : 'voted';
 }

@@ -13,6 +13,7 @@ import {
   type CommitScenario,
 } from '#simulator/commit/scenarios.js';
 import type { MemberState, Turn } from '#simulator/group/group.js';
+import { columnsOf } from './columns.js';
 import { commitLabel, commitSentences, commitStates } from './commit-sentences.js';
 import { effectsOf, type Facts, type Simulation, type View } from './simulation.js';
 
@@ -22,7 +23,7 @@ type CommitFacts = (Facts & { readonly kind: keyof typeof commitSentences }) | u
 export const commitGroup: Simulation<CommitMessage> = {
   scenarios: commitScenarios,
   frameMs: 10,
-  hasColumns: true,
+  columnsOf,
   textOf: (scenario, language) => commitTexts[language][scenario as CommitScenario],
   actsOf: () => simulatedProtocols.map((name) => protocolNames[name]),
   setUp({ act, scenario, actions }) {

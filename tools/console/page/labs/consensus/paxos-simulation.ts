@@ -7,6 +7,7 @@ import { observePaxos } from '#simulator/paxos/observe.js';
 import { newPaxosMember } from '#simulator/paxos/paxos-group.js';
 import { newPaxosGroup } from '#simulator/paxos/run-act.js';
 import { paxosActs, paxosScenarios, type PaxosAct, type PaxosScenario } from '#simulator/paxos/scenarios.js';
+import { columnsOf } from './columns.js';
 import { chosenWords, paxosLabel, paxosSentences, paxosState } from './paxos-sentences.js';
 import {
   effectsOf,
@@ -30,7 +31,7 @@ const countAcceptors = (names: Iterable<string>): number =>
 export const simulation: Simulation<PaxosMessage> = {
   scenarios: paxosScenarios,
   frameMs: 1,
-  hasColumns: true,
+  columnsOf,
   textOf: (scenario, language) => paxosTexts[language][scenario as PaxosScenario],
   actsOf(choice, language) {
     const acts = actsOf(choice);

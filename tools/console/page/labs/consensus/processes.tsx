@@ -52,7 +52,7 @@ export function Processes({ simulation, moment, atMs, active, add }: ProcessesPr
   const { members, messages, unlinked } = moment;
   const t = texts();
   const names = [...members.keys()];
-  const columns = simulation.hasColumns ? columnsOf(names) : undefined;
+  const columns = simulation.columnsOf?.(names);
   const placeOf = (name: string): Place =>
     columns ? placeInColumns(name, columns) : placeInRing(name, names);
   const links = columns
@@ -160,15 +160,6 @@ function Countdown({ timer: { fromMs, untilMs }, atMs }: { readonly timer: Timer
       {untilMs - fromMs < 1_000 ? Math.round(leftMs) : (leftMs / 1_000).toFixed(1)}
     </i>
   );
-}
-
-/**
- * Groups the process names into one column per role. The role is the prefix of a name such as `acceptor-1`. The commit
- * simulation has no such prefixes: its columns are the customer, the coordinator, and all remaining services.
- */
-function columnsOf(names: readonly string[]): string[][] {
-  const roles = names.map((name, index) => /^(\w+)-/.exec(name)?.[1] ?? Math.min(index, 2));
-  return [...new Set(roles)].map((role) => names.filter((_, index) => roles[index] === role));
 }
 
 function placeInColumns(name: string, columns: readonly string[][]): Place {

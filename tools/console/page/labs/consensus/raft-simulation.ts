@@ -18,7 +18,6 @@ type RaftFacts = (Facts & { readonly kind: keyof typeof raftSentences }) | undef
 export const simulation: Simulation<RaftMessage, Server> = {
   scenarios: raftScenarios,
   frameMs: 1,
-  hasColumns: false,
   takesCommands: true,
   hidesLosses: true,
   textOf: (scenario, language) => raftTexts[language][scenario as RaftScenario],

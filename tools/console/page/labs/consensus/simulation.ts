@@ -101,8 +101,8 @@ export interface Simulation<Message = unknown, Shown extends View = View> {
   readonly scenarios: readonly string[];
   /** The time unit of playback: a tenth of a message's network delay. The player's speed is proportional to this value. */
   readonly frameMs: number;
-  /** True if processes of the same role share a column. Otherwise all processes form a ring. */
-  readonly hasColumns: boolean;
+  /** Groups the processes into columns. Without this function, all processes form a ring. */
+  readonly columnsOf?: (names: readonly string[]) => string[][];
   readonly textOf: (scenario: string, language: Language) => ScenarioText;
   /** Returns the titles of a scenario's acts. An act is a variant that the user can select, such as one commit protocol. */
   readonly actsOf: (choice: Choice, language: Language) => string[];

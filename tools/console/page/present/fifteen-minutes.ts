@@ -20,7 +20,9 @@ Application and database compete for one machine, so the database moves out. Pre
 /stages/all?compare=own-database
 We recorded both shops side by side, and loaded them in turns. A machine here is a CPU quota on one computer, so read the ratio, not the rates. The command at the bottom repeats it.
 
-Twice the hardware serves {gain own-database} times the requests. The application gains only the CPU time that the database used.
+Twice the hardware serves {gain own-database} times the requests.
+Twice the hardware shows no clear gain: {same own-database} times the requests.
+The application gains only the CPU time that the database used.
 
 /grow/3
 Now the one process is the limit, and its crash closes the shop. We start three instances without state. Press "Grow to stage 3". This is our second outage.
@@ -65,7 +67,9 @@ One primary takes every write, and one migration locks everything. So we split t
 Copy while selling, compare, hold the requests, block writes to the old database, switch. Without that block, a late order would be lost. Look: your order has moved, and is still there.
 
 /stages/all?compare=shared-cluster
-The step that you just saw is a loss: {loss shared-cluster} times the orders. The same server now commits several transactions for each order. We have only gained databases that can be changed alone.
+The step that you just saw is a loss: {loss shared-cluster} times the orders.
+The step that you just saw shows no gain: {same shared-cluster} times the orders.
+The same server now commits several transactions for each order. We have only gained databases that can be changed alone.
 
 /stages/all?compare=own-clusters
 The split pays when each database gets its own server: {gain own-clusters} times the orders, for four times the database hardware.
@@ -83,7 +87,9 @@ Since stage 8, a crash can leave an order half done. A coordinator now logs each
 The same crash leaves {crash-in-order 9} orders half done without the coordinator, and {crash-in-order 10} with it. We have bought back what one transaction gave us at stage 1.
 
 /stages/all?compare=large-machine
-What if we had just bought a larger machine? With the whole computer for each shop in turn, stage 10 sells {loss large-machine} times as much as stage 1. The single process wins, although only stage 10 batches its orders.
+What if we had just bought a larger machine? Here each shop has the whole computer in turn, and only stage 10 batches its orders.
+The single process still wins: stage 10 sells {loss large-machine} times as much.
+Even so, nine steps show no clear gain: stage 10 sells {same large-machine} times as much.
 
 So scale up first. Distribute to survive a failure, to release separately, or to outgrow the largest machine.
 
@@ -109,7 +115,9 @@ These are all orders since stage 1, and the failed requests since the load balan
 /stages/all?compare=own-database
 录制时两家商店同时运行，轮流承受负载。这里的机器是一台电脑上的 CPU 配额，所以请看倍数，不要看绝对值。下方的命令可以重复测量。
 
-两倍的硬件处理了 {gain own-database} 倍的请求。应用得到的只是数据库原来占用的 CPU 时间。
+两倍的硬件处理了 {gain own-database} 倍的请求。
+两倍的硬件没有带来明显收益：请求是原来的 {same own-database} 倍。
+应用得到的只是数据库原来占用的 CPU 时间。
 
 /grow/3
 现在唯一的进程是瓶颈，它一崩溃，商店就停业。我们启动三个无状态实例。点击“演进到阶段 3”。这是第二次停业。
@@ -154,7 +162,9 @@ These are all orders since stage 1, and the failed requests since the load balan
 边营业边复制，比对，暂缓请求，对旧库禁写，切换。如果不禁写，迟到的订单就会丢失。请看：你们的订单搬了家，仍然存在。
 
 /stages/all?compare=shared-cluster
-刚才这一步是亏的：订单只有原来的 {loss shared-cluster} 倍。同一台服务器现在要为每个订单提交多个事务。换来的只是每个数据库可以单独变更。
+刚才这一步是亏的：订单只有原来的 {loss shared-cluster} 倍。
+刚才这一步没有收益：订单是原来的 {same shared-cluster} 倍。
+同一台服务器现在要为每个订单提交多个事务。换来的只是每个数据库可以单独变更。
 
 /stages/all?compare=own-clusters
 每个数据库有了自己的服务器，拆库才有回报：四倍的数据库硬件，{gain own-clusters} 倍的订单。
@@ -172,7 +182,9 @@ These are all orders since stage 1, and the failed requests since the load balan
 同样的崩溃，没有协调者时 {crash-in-order 9} 个订单停在半途，有它时是 {crash-in-order 10} 个。我们换回了阶段 1 用一个事务就能做到的事。
 
 /stages/all?compare=large-machine
-如果当初只是买一台更大的机器呢？两家商店轮流使用整台电脑，阶段 10 的订单只有阶段 1 的 {loss large-machine} 倍。单进程胜出，尽管只有阶段 10 使用批处理。
+如果当初只是买一台更大的机器呢？这里两家商店轮流使用整台电脑，而且只有阶段 10 使用批处理。
+单进程仍然胜出：阶段 10 的订单只有它的 {loss large-machine} 倍。
+即便如此，九步演进也没有明显收益：阶段 10 的订单是单进程的 {same large-machine} 倍。
 
 所以先纵向扩容。分布式是为了经得住故障、分开发布，或者超越最大的单机。
 

@@ -46,7 +46,12 @@ it('shows every comparison, and claims the gain or loss that was recorded', () =
     expect(slides[index].notes).toContain(
       ratio ? `{${verdictOf(ratio)} ${name}}` : `{${name} ${sides[1].stage}}`,
     );
-  expect(en.split('\n').filter((line) => line !== '' && fillNotes(line, recording) === '')).toEqual([]);
+  // Only the lines for a verdict that was not recorded may be dropped.
+  const claims = steps.flatMap(({ name, ratio }) => (ratio ? `{${verdictOf(ratio)} ${name}}` : []));
+  for (const line of en.split('\n').filter(Boolean)) {
+    const [claim] = /\{(gain|loss|same) .*?\}/.exec(line) ?? [];
+    expect([line, fillNotes(line, recording) !== '']).toEqual([line, !claim || claims.includes(claim)]);
+  }
 });
 
 it('claims only the cures and prices that the matrix has', () => {

@@ -9,7 +9,7 @@ import { comparedTexts, describeStep } from './compared-texts.js';
 import { textsOf } from './matrix-texts.js';
 import { loadRecording, recording } from './recording.js';
 
-const priceUnits = { processes: 'count', memoryMb: 'mb', loneMs: 'ms' } as const;
+const priceUnits = { processes: 'count', loneMs: 'ms' } as const;
 
 /** Shows the comparisons of the step to `stage`, or of all steps. */
 export function StepComparisons({ stage }: { readonly stage?: number }): JSX.Element[] {
@@ -29,7 +29,7 @@ export function BeforeAfter(props: { step: ComparedStep; heading: 'h1' | 'h2' })
     value: value ?? 0,
     text: formatFigure(value, row?.unit ?? 'per-second'),
   }));
-  const costs = (['processes', 'memoryMb', 'loneMs'] as const).flatMap((cost, index) => {
+  const costs = (['processes', 'loneMs'] as const).flatMap((cost, index) => {
     const values = sides.map((side) => formatFigure(side[cost] ?? null, priceUnits[cost]));
     return sides[0]?.[cost] === undefined ? [] : `${t.costs[index]} ${values.join(' → ')}`;
   });
@@ -40,7 +40,7 @@ export function BeforeAfter(props: { step: ComparedStep; heading: 'h1' | 'h2' })
       <Bars bars={bars} />
       <p class="ratio">
         <b>{ratio ? `${ratio.median.toFixed(2)} ×` : bars[1]?.text}</b>
-        <strong>{ratio ? t.verdicts[verdictOf(ratio)] : row && textsOf(row).measure}</strong>
+        <strong>{ratio ? t.verdicts(ratio.median < 0.9)[verdictOf(ratio)] : row && textsOf(row).measure}</strong>
         {ratio ? t.range(ratio.min.toFixed(2), ratio.max.toFixed(2)) : t.oneRun}
       </p>
       <p>

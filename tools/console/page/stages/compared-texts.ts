@@ -4,11 +4,11 @@ const en = {
   load: (text: string) => `Workload: ${text.replace('; ', '\nCondition: ')}`,
   side: (stage: number, shop?: string) => `Stage ${stage}: ${shop}`,
   failed: (requests: number) => ` (${requests} failed)`,
-  verdicts: { gain: 'the throughput', loss: 'the throughput: a loss', same: 'no clear gain' },
-  range: (min: string, max: string) => `range ${min} to ${max}`,
+  verdicts: (isLower: boolean) => ({ gain: 'the throughput', loss: 'the throughput: a loss', same: isLower ? 'probably a loss' : 'no clear gain' }),
+  range: (min: string, max: string) => `median of the turns\nrange ${min} to ${max}`,
   oneRun: 'lower is better\none run of each shop',
   price: 'Price: ',
-  costs: ['processes', 'memory', 'latency without load'],
+  costs: ['processes', 'latency without load'],
   /** The columns: name, question, shop before, shop after, price, and a condition that replaces the recorded condition. */
   steps: `
 own-database | Does a machine for the database help? | one machine | two machines | a second machine, and a network in every query.
@@ -29,19 +29,19 @@ const zh: typeof en = {
   load: (text) => `负载：${text.replace('；', '\n条件：')}`,
   side: (stage, shop) => `阶段 ${stage}：${shop}`,
   failed: (requests) => `（${requests} 个失败）`,
-  verdicts: { gain: '吞吐量之比', loss: '吞吐量之比：不升反降', same: '没有明显收益' },
-  range: (min, max) => `范围 ${min} 至 ${max}`,
+  verdicts: (isLower) => ({ gain: '吞吐量之比', loss: '吞吐量之比：不升反降', same: isLower ? '很可能下降' : '没有明显收益' }),
+  range: (min, max) => `各轮的中位数\n范围 ${min} 至 ${max}`,
   oneRun: '越低越好\n每家商店运行一次',
   price: '代价：',
-  costs: ['进程', '内存', '无负载时的延迟'],
+  costs: ['进程', '无负载时的延迟'],
   steps: `
 own-database | 给数据库单独一台机器有用吗？ | 一台机器 | 两台机器 | 多一台机器，每次查询都要经过网络。 | 读取，外加 # % 的订单；每台机器 # 核
 instances | 更多实例能处理更多请求吗？ | 一个实例 | 三个实例 | 多两台机器，客户端要自己选择实例。 | 读取，外加 # % 的订单；每个实例 # 核
 instance-dies | 负载均衡能掩盖崩溃吗？ | 客户端选择实例 | nginx 选择实例 | 多了一跳，nginx 自己也可能故障。 | 读取和订单；三个实例中有一个宕机
 replicas | 副本能处理更多读取吗？ | 一台数据库服务器 | 一个主库和两个副本 | 多两台服务器，可能读到旧数据。 | # 件商品的列表和搜索；每台 PostgreSQL 服务器 # 核
 search | 搜索服务能处理更多搜索吗？ | 由 PostgreSQL 搜索 | 搜索服务 | 多一台机器，索引可能漏掉新商品。 | 搜索 # 件商品；每台 PostgreSQL 服务器 # 核，搜索服务 # 核
-cache | 缓存能处理更多读取吗？ | 没有缓存 | Redis | 多一台服务器，多一份可能过期的数据。 | 读取同一件商品；每个实例和每台 PostgreSQL 服务器 # 核
-null-values | 空值能挡住缓存穿透吗？ | 不缓存空值 | 缓存空值 | 每件被请求却不存在的商品都占一个缓存条目。 | 读取 # 件不存在的商品，关闭过滤器；每个实例和每台 PostgreSQL 服务器 # 核
+cache | 缓存能处理更多读取吗？ | 没有缓存 | Redis | 多一台服务器，多一份可能过期的数据。 | 读取同一件商品；一个实例 # 核，每台 PostgreSQL 服务器 # 核
+null-values | 空值能挡住缓存穿透吗？ | 不缓存空值 | 缓存空值 | 每件被请求却不存在的商品都占一个缓存条目。 | 读取 # 件不存在的商品，关闭过滤器；一个实例 # 核，每台 PostgreSQL 服务器 # 核
 shared-cluster | 拆分数据库能卖得更多吗？ | 一个数据库 | 四个数据库，一台服务器 | 一个订单是多个事务，可能停在半途。 | 订单；没有副本；每台 PostgreSQL 服务器 # 核
 own-clusters | 每个数据库一台服务器，能卖得更多吗？ | 一个数据库 | 四个数据库，四台服务器 | 多三台服务器，订单仍可能停在半途。 | 订单；没有副本；每台 PostgreSQL 服务器 # 核
 orders-down | 无法下单时，顾客还能浏览吗？ | 一个应用 | 三个应用 | 订单要等待远程调用，调用可能超时。 | 读取商品；所有接单实例都已宕机

@@ -48,7 +48,9 @@ Each comparison has the load that its step is for, so the ratios do not multiply
 Even with indexes, the database counts all matches of a search. A search service gets its own index. Press "Grow to stage 6". The counter keeps running.
 
 /stages/all?compare=search
-The shop answers {gain search} times the searches. That includes the added machine, but the database also has less work: in another run it read {searches 6} rows for a search instead of {searches 5}.
+The shop answers {gain search} times the searches.
+The shop answers {same search} times the searches, which is no clear gain.
+That includes the added machine, but the database also has less work: in another run it read {searches 6} rows for a search instead of {searches 5}.
 
 /grow/7
 Everyone reads the same few products, so we add a cache. Press "Grow to stage 7". So far we have only added parts, and no order has had to move.
@@ -89,9 +91,10 @@ The same crash leaves {crash-in-order 9} orders half done without the coordinato
 /stages/all?compare=large-machine
 What if we had just bought a larger machine? Here each shop has the whole computer in turn, and only stage 10 batches its orders.
 The single process still wins: stage 10 sells {loss large-machine} times as much.
-Even so, nine steps show no clear gain: stage 10 sells {same large-machine} times as much.
+Stage 10 sells {same large-machine} times as much, but look at the range: neither shop clearly wins.
+Stage 10 sells {gain large-machine} times as much, but batching needs no distribution.
 
-So scale up first. Distribute to survive a failure, to release separately, or to outgrow the largest machine.
+A lone order is slower at stage 10, so scale up first. Distribute to survive a failure, to release separately, or to outgrow the largest machine.
 
 /stages/all
 Here is the whole way, with a row for each pressure. Strong blue is the step that cures it, and strong orange a step that breaks something. The last two rows are the price. Take a step when you meet its pressure, and not before.
@@ -143,7 +146,9 @@ These are all orders since stage 1, and the failed requests since the load balan
 即使有索引，数据库也要统计一次搜索的全部匹配。我们加入自带索引的搜索服务。点击“演进到阶段 6”。计数没有停。
 
 /stages/all?compare=search
-商店处理了 {gain search} 倍的搜索。其中有新增机器的功劳，但数据库的工作也少了：在另一次运行中，每次搜索读取 {searches 6} 行，而不是 {searches 5} 行。
+商店处理了 {gain search} 倍的搜索。
+商店处理了 {same search} 倍的搜索，收益并不明显。
+其中有新增机器的功劳，但数据库的工作也少了：在另一次运行中，每次搜索读取 {searches 6} 行，而不是 {searches 5} 行。
 
 /grow/7
 所有人都在读同样的几件商品，所以加上缓存。点击“演进到阶段 7”。到目前为止我们只做加法，还没有订单需要搬家。
@@ -184,9 +189,10 @@ These are all orders since stage 1, and the failed requests since the load balan
 /stages/all?compare=large-machine
 如果当初只是买一台更大的机器呢？这里两家商店轮流使用整台电脑，而且只有阶段 10 使用批处理。
 单进程仍然胜出：阶段 10 的订单只有它的 {loss large-machine} 倍。
-即便如此，九步演进也没有明显收益：阶段 10 的订单是单进程的 {same large-machine} 倍。
+阶段 10 的订单是单进程的 {same large-machine} 倍，但请看范围：双方都没有明显胜出。
+阶段 10 的订单是单进程的 {gain large-machine} 倍，但批处理并不需要分布式。
 
-所以先纵向扩容。分布式是为了经得住故障、分开发布，或者超越最大的单机。
+单个订单在阶段 10 更慢，所以先纵向扩容。分布式是为了经得住故障、分开发布，或者超越最大的单机。
 
 /stages/all
 这是全程，每种压力一行。醒目的蓝色是解决它的那一步，醒目的橙色是带来新问题的那一步。最后两行是代价。遇到某种压力时再走那一步，不要提前。

@@ -61,6 +61,11 @@ it('claims only the cures and prices that the matrix has', () => {
   expect(figureOf('latency', 9)).toBeGreaterThan(figureOf('latency', 8));
 });
 
+it('rightly calls a lone order slower at stage 10 than on one large machine', () => {
+  const [single, services] = steps.find(({ name }) => name === 'large-machine').sides;
+  expect(services.loneMs).toBeGreaterThan(single.loneMs);
+});
+
 it('omits a comparison of the matrix if one of its stages was not recorded', () => {
   const matrix = [{ id: 'instance-dies', cells: [{ stage: 4, value: 0 }] }];
   expect(comparedSteps({ matrix }).filter(({ row }) => row)).toEqual([]);

@@ -40,7 +40,9 @@ export function BeforeAfter(props: { step: ComparedStep; heading: 'h1' | 'h2' })
       <Bars bars={bars} />
       <p class="ratio">
         <b>{ratio ? `${ratio.median.toFixed(2)} ×` : bars[1]?.text}</b>
-        <strong>{ratio ? t.verdicts(ratio.median < 0.9)[verdictOf(ratio)] : row && textsOf(row).measure}</strong>
+        <strong>
+          {ratio ? t.verdicts(ratio.median < 0.9)[verdictOf(ratio)] : row && textsOf(row).measure}
+        </strong>
         {ratio ? t.range(ratio.min.toFixed(2), ratio.max.toFixed(2)) : t.oneRun}
       </p>
       <p>

@@ -13,7 +13,8 @@ const figures = [
   ['Steps', 'instances', 'after ÷ before'],
   ['Steps', 'own-clusters', 'after ÷ before'],
   ['Steps', 'shared-cluster', 'after ÷ before'],
-  ['Steps', 'large-machine', 'after ÷ before'],
+  ['Orders', 'local (stage 1) | 64', 'orders/s'],
+  ['Orders', 'saga (stage 10) | 64', 'orders/s'],
   ['Evolve', '4 → 10', 'longest pause, ms'],
   ['Evolve', '4 → 10', 'failed requests'],
 ];
@@ -49,3 +50,14 @@ test.each(['README.md', 'README.zh-CN.md'])(
     );
   },
 );
+
+test('docs/results.md supports the claims that the READMEs and the Grow talk make without a figure', () => {
+  const valueOf = (...cell) => Number(readFigure(cell).replaceAll(',', ''));
+  const ordersOf = (shop) => valueOf('Orders', `${shop} | 64`, 'orders/s');
+  // Measured apart, stage 1 led.
+  expect(ordersOf('local (stage 1)')).toBeGreaterThan(ordersOf('saga (stage 10)'));
+  // Side by side, neither shop clearly won: the range includes 1.
+  expect(results).toMatch(/^\| large-machine .* × \(0\.\d+ to [1-9]/m);
+  // A separate benchmark found a clear loss on a shared cluster.
+  expect(valueOf('A cluster for each database', '8 | shared', 'of stage 7')).toBeLessThan(90);
+});

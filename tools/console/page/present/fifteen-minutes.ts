@@ -18,7 +18,7 @@ Simulated visitors are buying now. Watch three things at the bottom: the confirm
 Application and database compete for one machine, so the database moves out. Press "Grow to stage 2". The orange bars are an outage: nothing stands in front of the shop to hide a restart.
 
 /stages/all?compare=own-database
-We recorded both shops side by side, and loaded them in turns. A machine here is a CPU quota on one computer, so read the ratio, not the rates. The command at the bottom repeats it.
+We recorded both shops side by side, and loaded them in turns. A machine here is a CPU quota on one computer, so read the ratio, not the rates. The range runs from the worst turn to the best. The command at the bottom repeats it.
 
 Twice the hardware serves {gain own-database} times the requests.
 Twice the hardware shows no clear gain: {same own-database} times the requests.
@@ -70,7 +70,7 @@ Copy while selling, compare, hold the requests, block writes to the old database
 
 /stages/all?compare=shared-cluster
 The step that you just saw is a loss: {loss shared-cluster} times the orders.
-The step that you just saw shows no gain: {same shared-cluster} times the orders.
+The step that you just saw shows no gain: {same shared-cluster} times the orders. A separate benchmark found a clear loss.
 The same server now commits several transactions for each order. We have only gained databases that can be changed alone.
 
 /stages/all?compare=own-clusters
@@ -89,10 +89,12 @@ Since stage 8, a crash can leave an order half done. A coordinator now logs each
 The same crash leaves {crash-in-order 9} orders half done without the coordinator, and {crash-in-order 10} with it. We have bought back what one transaction gave us at stage 1.
 
 /stages/all?compare=large-machine
-What if we had just bought a larger machine? Here each shop has the whole computer in turn, and only stage 10 batches its orders.
-The single process still wins: stage 10 sells {loss large-machine} times as much.
+What if we had just bought a larger machine? Here both shops run without quotas.
+The single process wins: stage 10 sells {loss large-machine} times as much.
 Stage 10 sells {same large-machine} times as much, but look at the range: neither shop clearly wins.
-Stage 10 sells {gain large-machine} times as much, but batching needs no distribution.
+Stage 10 sells {gain large-machine} times as much.
+
+This comparison favours stage 10. Only stage 10 batches its orders, which needs no distribution, and its idle processes slow its neighbour. Measured apart on a faster computer, stage 1 led.
 
 A lone order is slower at stage 10, so scale up first. Distribute to survive a failure, to release separately, or to outgrow the largest machine.
 
@@ -116,7 +118,7 @@ These are all orders since stage 1, and the failed requests since the load balan
 应用和数据库争用一台机器，所以让数据库搬出去。点击“演进到阶段 2”。橙色的柱子就是停业：商店前面没有任何东西能掩盖重启。
 
 /stages/all?compare=own-database
-录制时两家商店同时运行，轮流承受负载。这里的机器是一台电脑上的 CPU 配额，所以请看倍数，不要看绝对值。下方的命令可以重复测量。
+录制时两家商店同时运行，轮流承受负载。这里的机器是一台电脑上的 CPU 配额，所以请看倍数，不要看绝对值。范围是最差的一轮到最好的一轮。下方的命令可以重复测量。
 
 两倍的硬件处理了 {gain own-database} 倍的请求。
 两倍的硬件没有带来明显收益：请求是原来的 {same own-database} 倍。
@@ -168,7 +170,7 @@ These are all orders since stage 1, and the failed requests since the load balan
 
 /stages/all?compare=shared-cluster
 刚才这一步是亏的：订单只有原来的 {loss shared-cluster} 倍。
-刚才这一步没有收益：订单是原来的 {same shared-cluster} 倍。
+刚才这一步没有收益：订单是原来的 {same shared-cluster} 倍。另一项基准测试测到了明显的下降。
 同一台服务器现在要为每个订单提交多个事务。换来的只是每个数据库可以单独变更。
 
 /stages/all?compare=own-clusters
@@ -187,10 +189,12 @@ These are all orders since stage 1, and the failed requests since the load balan
 同样的崩溃，没有协调者时 {crash-in-order 9} 个订单停在半途，有它时是 {crash-in-order 10} 个。我们换回了阶段 1 用一个事务就能做到的事。
 
 /stages/all?compare=large-machine
-如果当初只是买一台更大的机器呢？这里两家商店轮流使用整台电脑，而且只有阶段 10 使用批处理。
-单进程仍然胜出：阶段 10 的订单只有它的 {loss large-machine} 倍。
+如果当初只是买一台更大的机器呢？这里两家商店都没有配额。
+单进程胜出：阶段 10 的订单只有它的 {loss large-machine} 倍。
 阶段 10 的订单是单进程的 {same large-machine} 倍，但请看范围：双方都没有明显胜出。
-阶段 10 的订单是单进程的 {gain large-machine} 倍，但批处理并不需要分布式。
+阶段 10 的订单是单进程的 {gain large-machine} 倍。
+
+这个对比偏向阶段 10：只有它使用批处理，而批处理并不需要分布式；它的空闲进程还会拖慢旁边的商店。在更快的电脑上分开测量时，阶段 1 领先。
 
 单个订单在阶段 10 更慢，所以先纵向扩容。分布式是为了经得住故障、分开发布，或者超越最大的单机。
 

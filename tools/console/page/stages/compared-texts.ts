@@ -26,7 +26,7 @@ shared-cluster | Does splitting the database sell more? | one database | four da
 own-clusters | Does a server for each database sell more? | one database | four databases on four servers | three more servers, and orders can still stay half done.
 orders-down | Can customers browse while ordering is down? | one application | three applications | an order waits for remote calls, which can time out. | product reads; all instances that take orders are down
 crash-in-order | Who finishes an order after a crash? | no coordinator | a coordinator | a log write in each order, and the most processes to operate. | orders; their instances are killed during the payment, and nobody retries
-large-machine | Do services beat one large machine? | one process | services on the same machine | remote calls and a commit protocol in every order.`,
+large-machine | Do services beat one large machine? | one process, without batching | services, with batching | remote calls and a commit protocol in every order.`,
 };
 
 const zh: typeof en = {
@@ -54,7 +54,7 @@ shared-cluster | 拆分数据库能卖得更多吗？ | 一个数据库 | 四个
 own-clusters | 每个数据库一台服务器，能卖得更多吗？ | 一个数据库 | 四个数据库，四台服务器 | 多三台服务器，订单仍可能停在半途。 | 订单；没有副本；每台 PostgreSQL 服务器 # 核
 orders-down | 无法下单时，顾客还能浏览吗？ | 一个应用 | 三个应用 | 订单要等待远程调用，调用可能超时。 | 读取商品；所有接单实例都已宕机
 crash-in-order | 崩溃之后，谁来完成订单？ | 没有协调者 | 有协调者 | 每个订单都要写日志，需要运维的进程最多。 | 订单；接单实例在付款时被强制终止，没有人重试
-large-machine | 微服务能胜过一台大机器吗？ | 一个进程 | 同一台机器上的微服务 | 每个订单都需要远程调用和提交协议。 | # 个客户端下单；没有配额；两家商店和压测程序共用两个核`,
+large-machine | 微服务能胜过一台大机器吗？ | 一个进程，没有批处理 | 微服务，使用批处理 | 每个订单都需要远程调用和提交协议。 | # 个客户端下单；没有配额；两家商店和压测程序共用两个核`,
 };
 
 export const comparedTexts = { en, zh };

@@ -132,7 +132,7 @@ function addScalingBenches(program: Command): void {
     .command('step')
     .description('the shop before and after one step of its growth, beside the recorded ratio')
     .addArgument(new Argument('<name>', 'the comparison').choices(comparisonNames))
-    .option('--runs <number>', 'alternations of the two shops', wholeNumber(3, 30), 9)
+    .option('--runs <number>', 'alternations of the two shops', wholeNumber(3, 30), 19)
     .option('--seconds <number>', 'duration of a measurement', wholeNumber(1, 10), 2)
     .action((name: ComparisonName, options: Omit<StepPlan, 'name'>) =>
       benchAction(`step-${name}`, benchStep, stepReport)({ ...options, name }),

@@ -67,7 +67,7 @@ export const gainRows: readonly RowDefinition[] = [
   {
     id: 'rush',
     pressure: 'A rush on one product',
-    measure: "failures, on small machines",
+    measure: 'failures, on small machines',
     run: 'rush',
     figure: 0,
     limits: { good: 5, bad: 20 },

@@ -99,7 +99,8 @@ export class ServerProbe {
     }
     if (!this.isConnected) return;
     if (this.askedAtMs === undefined) void this.ask(this.client);
-    else if (performance.now() - this.askedAtMs > this.answerTimeoutMs) this.giveUp(this.client, this.askedAtMs);
+    else if (performance.now() - this.askedAtMs > this.answerTimeoutMs)
+      this.giveUp(this.client, this.askedAtMs);
   }
 
   close(): void {

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { batching } from '#service-kit/config/batching.js';
 import { inHalves, BatchQueue, type BatchQueueOptions } from './batch-queue.js';
 
@@ -105,5 +105,37 @@ describe('a queue of batches', () => {
     batch?.fail(new Error('the connection is lost'));
     expect((await results).map(({ status }) => status)).toEqual(['rejected', 'rejected']);
     expect(itemsOf(await started(1))).toEqual(['ab']);
+  });
+});
+
+describe('the wait for a running batch that hangs', () => {
+  it.each([
+    [[1], 20],
+    [[25], 100],
+    [[2_000], 200],
+    [[2_000, 1], 20],
+  ])('follows batches of %j ms, and is %i ms', async (durationsMs, expectedMs) => {
+    jest.useFakeTimers();
+    try {
+      const started: number[] = [];
+      const queue = new BatchQueue<number, number>(
+        (items) => {
+          started.push(...items);
+          return new Promise((resolve) => setTimeout(resolve, items[0], items));
+        },
+        { maxItems: 10, maxConcurrent: 2, divide: () => undefined },
+      );
+      for (const ms of durationsMs)
+        for (let count = 0; count < 30; count++) await Promise.all([queue.add(ms), jest.runAllTimersAsync()]);
+      void queue.add(60_000);
+      await jest.advanceTimersByTimeAsync(0);
+      void queue.add(7);
+      await jest.advanceTimersByTimeAsync(expectedMs - 1);
+      expect(started.at(-1)).toBe(60_000);
+      await jest.advanceTimersByTimeAsync(2);
+      expect(started.at(-1)).toBe(7);
+    } finally {
+      jest.useRealTimers();
+    }
   });
 });

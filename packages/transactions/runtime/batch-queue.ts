@@ -4,8 +4,15 @@ import { Semaphore } from '#service-kit/overload/semaphore.js';
 import { currentSpan, runForSpans } from '#service-kit/spans/tracer.js';
 import { systemClock, type Clock } from './clock.js';
 
-/** The next batch waits at most this long for the running batch, and then starts concurrently. */
-const patienceMs = 20;
+/**
+ * If the running batch takes unusually long, it may wait for a lock, so the next batch starts concurrently. The wait is a
+ * multiple of the usual duration, within these bounds. On a full database every batch is slow, and a short fixed wait
+ * would then make the batches smaller, and open further connections.
+ */
+const patienceMs = { min: 20, max: 200 };
+const patienceFactor = 4;
+/** The weight of the latest batch in the moving average of the durations. */
+const latestWeight = 0.25;
 
 export interface BatchQueueOptions {
   /** Maximum number of items in a batch, so that a large batch does not delay its first item for long. */
@@ -37,6 +44,7 @@ interface Waiting<Item, Result> {
 export class BatchQueue<Item, Result> {
   private waiting: Waiting<Item, Result>[] = [];
   private inFlight = 0;
+  private usualMs = 0;
   private isStartPlanned = false;
   /** Identifies the batch that the next batch waits for. Undefined once that batch has ended or exceeded `patienceMs`. */
   private current: symbol | undefined;
@@ -88,8 +96,14 @@ export class BatchQueue<Item, Result> {
       if (this.current === own) this.current = undefined;
       this.planStart();
     };
-    const stopWaiting = this.clock.after(patienceMs, release);
+    const { min, max } = patienceMs;
+    const waitMs = Math.min(max, Math.max(min, Math.round(patienceFactor * this.usualMs)));
+    const stopWaiting = this.clock.after(waitMs, release);
+    const startedAtMs = this.clock.nowMs();
     await this.run(batch);
+    // The bounds keep a long wait for a lock, or a jump of the clock, from dominating the average.
+    const tookMs = Math.min(max, Math.max(0, this.clock.nowMs() - startedAtMs));
+    this.usualMs += latestWeight * (tookMs - this.usualMs);
     stopWaiting();
     this.inFlight -= 1;
     release();

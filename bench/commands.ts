@@ -38,6 +38,7 @@ import { layoutTable, scalingTable, splitTable } from './report/scaling-report.j
 import { stepReport } from './report/step-report.js';
 import { transportReport } from './report/transport-report.js';
 import { benchLayout } from './scaling/layout-bench.js';
+import { benchScaleOut, scaleOutTable } from './scaling/scale-out-bench.js';
 import { benchScaling } from './scaling/scaling-bench.js';
 import type { ScalingPlan } from './scaling/scaling-result.js';
 import { benchSplit } from './scaling/split-bench.js';
@@ -100,10 +101,10 @@ interface ScalingOptions extends Omit<ScalingPlan, 'cores'> {
 }
 
 function addScalingBenches(program: Command): void {
-  const addBench = (name: string, millicores: number, seconds: number): Command =>
+  const addBench = (name: string, millicores: number, seconds: number, runs = 3): Command =>
     program
       .command(name)
-      .option('--runs <number>', 'repetitions of each measurement', wholeNumber(1, 10), 3)
+      .option('--runs <number>', 'repetitions of each measurement', wholeNumber(1, 10), runs)
       .option('--seconds <number>', 'duration of a measurement', wholeNumber(1, 60), seconds)
       .option(
         '--warm-up-seconds <number>',
@@ -113,12 +114,18 @@ function addScalingBenches(program: Command): void {
       )
       .option('--millicores <number>', 'CPU of each machine', wholeNumber(50, 8_000), millicores);
   const scaling = (options: ScalingOptions, progress: Progress) => benchScaling(planOf(options), progress);
+  const scaleOut = (options: ScalingOptions, progress: Progress) => benchScaleOut(planOf(options), progress);
   const split = (options: ScalingOptions, progress: Progress) => benchSplit(planOf(options), progress);
   const layout = (options: ScalingOptions & { readonly replicas: number }, progress: Progress) =>
     benchLayout({ ...planOf(options), replicas: options.replicas }, progress);
   addBench('scaling', 150, 10)
     .description('reads and orders with 1 to 4 instances, on machines with a CPU quota')
     .action(benchAction('scaling', scaling, scalingTable));
+  addBench('scale-out', 150, 4, 7)
+    .description(
+      'orders with four instances of each service beside one, limited by PostgreSQL or the services',
+    )
+    .action(benchAction('scale-out', scaleOut, scaleOutTable));
   addBench('split', 200, 3)
     .description('stage 5 beside stage 4, on machines with a CPU quota: the cost and the gain of replicas')
     .action(benchAction('split', split, splitTable));
@@ -267,7 +274,7 @@ function addReleaseBenches(program: Command): void {
       '--stages <numbers>',
       'stages of the shop',
       (text) => text.split(',').map(wholeNumber(4, 10)),
-      [7, 10],
+      [10],
     )
     .option('--millicores <number>', 'CPU of each database server', wholeNumber(50, 999), 200)
     .action(benchAction('stall', benchStall, stallTable));

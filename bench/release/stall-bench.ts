@@ -64,7 +64,7 @@ function warmUp({ state, url }: StartedShop): Promise<LoadPlan> {
       mix: toMix({ order: 1 }),
       shape: { kind: 'constant', rate: 1 },
       durationMs: 4_000,
-      warmUpMs: 1_000,
+      warmUpMs: 2_000,
       timeoutMs: 5_000,
       seed: 1,
       clients: customers,

@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import type { Command } from 'commander';
 import { renderMarkdownTable } from '#cli/text-table.js';
 import { repositoryRoot } from '#launcher/repository.js';
+import { stallTable } from '../release/stall-result.js';
+import { scaleOutTable } from '../scaling/scale-out-bench.js';
 import { commitTable } from './commit-report.js';
 import { failoverTable, loadTesterTable, storeTable } from './component-reports.js';
 import { dbosTable } from './dbos-report.js';
@@ -38,6 +40,8 @@ export function readSections(): Section[] {
     benchSection('Commit protocols', 'commit', commitTable),
     benchSection('Transports', 'transport', transportTable),
     benchSection('Scaling', 'scaling', scalingTable),
+    benchSection('Four instances beside one', 'scale-out', scaleOutTable),
+    benchSection('A stalled primary', 'stall', stallTable),
     benchSection('Stage 5 beside stage 4', 'split', splitTable),
     benchSection('A cluster for each database', 'layout', layoutTable),
     benchSection('Database failover with Patroni', 'failover', failoverTable),

@@ -51,7 +51,8 @@ const closing: typeof keeping = {
     await session.command('ROLLBACK; SET lock_timeout = 0');
     throw new Error('rejected');
   },
-  'the end of the backend': (session) => session.run(statement('SELECT pg_terminate_backend(pg_backend_pid())'), []),
+  'the end of the backend': (session) =>
+    session.run(statement('SELECT pg_terminate_backend(pg_backend_pid())'), []),
 };
 
 function afterInsert(work: (session: Session) => Promise<unknown>) {
@@ -82,7 +83,9 @@ it('rolls back a transaction that a successful session has left open or failed',
 
 it.each([true, false])('sends no statement of a session that has ended (failed: %s)', async (fails) => {
   let ended: Session | undefined;
-  await inSession((session) => (ended = session).run(fails ? divideByZero : readState, [])).catch(() => undefined);
+  await inSession((session) => (ended = session).run(fails ? divideByZero : readState, [])).catch(
+    () => undefined,
+  );
   await expect(ended?.run(insert, [])).rejects.toThrow();
   expect(await stateOfNextUser()).toEqual({ ...clean, pid });
 });

@@ -15,7 +15,9 @@ const grow: Statement<never> = {
 
 /** Counts the rows that the nodes of an executed plan have returned or discarded. */
 function countRows(node): number {
-  const rows = ['Actual Rows', 'Rows Removed by Filter', 'Rows Removed by Join Filter'].map((key) => (node[key] ?? 0) * node['Actual Loops']);
+  const rows = ['Actual Rows', 'Rows Removed by Filter', 'Rows Removed by Join Filter'].map(
+    (key) => (node[key] ?? 0) * node['Actual Loops'],
+  );
   return [...rows, ...(node.Plans ?? []).map(countRows)].reduce((sum, count) => sum + count);
 }
 
@@ -28,13 +30,19 @@ it.each(['new', 'analyzed'])(
       if (state === 'analyzed') await database.command('analyze', 'ANALYZE coordinator.log');
       await database.transaction(async (sql) => {
         const count = { inc: () => undefined };
-        const observers = { metrics: { logRecords: count, logWrites: count }, logger: pino({ level: 'silent' }) };
+        const observers = {
+          metrics: { logRecords: count, logWrites: count },
+          logger: pino({ level: 'silent' }),
+        };
         const log = new GroupCommitLog({ sql, term: 0, termEnded: () => undefined, ...observers });
         await log.readOpen();
         await log.passEnded();
         await sql.run(grow, [transactions]);
         for (const call of ['"log-open"', '"log-mark"(0)']) {
-          const [row] = await sql.run({ name: call, text: `EXPLAIN (ANALYZE, FORMAT JSON) EXECUTE ${call}` }, []);
+          const [row] = await sql.run(
+            { name: call, text: `EXPLAIN (ANALYZE, FORMAT JSON) EXECUTE ${call}` },
+            [],
+          );
           const rows = countRows(row['QUERY PLAN'][0].Plan);
           expect(rows).toBeGreaterThanOrEqual(transactions);
           expect(rows).toBeLessThan(10 * transactions);

@@ -31,13 +31,24 @@ export interface StallResult {
   readonly stages: readonly { readonly stage: number; readonly rounds: readonly OfVersions<StallRound>[] }[];
 }
 
+/** Returns for each second whether the window that begins with it has 90 % of the rate. */
+function judgeWindows(confirmedEachSecond: readonly number[], rate: number): boolean[] {
+  return confirmedEachSecond
+    .slice(windowSeconds - 1)
+    .map((_, first) => sumOf(confirmedEachSecond.slice(first, first + windowSeconds)))
+    .map((confirmed) => confirmed >= 0.9 * rate * windowSeconds);
+}
+
+/** Returns the second in which the shop first reaches 90 % of the rate, or the number of all seconds. */
+export function firstReturnSeconds(confirmedEachSecond: readonly number[], rate: number): number {
+  const first = judgeWindows(confirmedEachSecond, rate).indexOf(true);
+  return first === -1 ? confirmedEachSecond.length : first;
+}
+
 /** Returns the second from which the shop keeps 90 % of the rate, or the number of all seconds if it never does. */
 export function recoverySeconds(confirmedEachSecond: readonly number[], rate: number): number {
-  const windows = confirmedEachSecond
-    .slice(windowSeconds - 1)
-    .map((_, first) => sumOf(confirmedEachSecond.slice(first, first + windowSeconds)));
-  const recovered = windows.findLastIndex((confirmed) => confirmed < 0.9 * rate * windowSeconds) + 1;
-  return recovered === windows.length ? confirmedEachSecond.length : recovered;
+  const windows = judgeWindows(confirmedEachSecond, rate);
+  return windows.at(-1) === true ? windows.lastIndexOf(false) + 1 : confirmedEachSecond.length;
 }
 
 export function stallTable({ release, millicores, stages }: StallResult): Table {
@@ -48,13 +59,14 @@ export function stallTable({ release, millicores, stages }: StallResult): Table 
   ]);
   const method =
     `A primary with ${millicores / 1_000} core and autovacuum stops for ${stallMs / 1_000} s. Orders arrive at ${100 * share} % of the rate that ${customers} customers have just reached in a closed loop. ` +
-    `The shop has recovered once it confirms 90 % of that load in every ${windowSeconds} s; ${Math.floor(observedMs / 1_000)} means that the load ended first. ` +
+    `The shop is back when it confirms 90 % of that load for ${windowSeconds} s; ${Math.floor(observedMs / 1_000)} means that the load ended first. ` +
     `The versions alternate; median and range of ${stages[0]?.rounds.length} rounds.`;
   return tableOf(method, rows, {
     stage: ({ stage }) => stage,
     version: ({ version }) => version,
     'orders a second': ({ runs }) => spread(valuesOf(runs, 'rate')),
-    'recovery, s': ({ runs }) => spread(valuesOf(runs, 'recoverySeconds')),
+    'first back, s': ({ runs }) => spread(runs.map((run) => firstReturnSeconds(run.confirmedEachSecond, run.rate))),
+    'stays back, s': ({ runs }) => spread(valuesOf(runs, 'recoverySeconds')),
     unconfirmed: ({ runs }) => spread(valuesOf(runs, 'unconfirmedPercent'), { unit: ' %' }),
     'new connections': ({ runs }) => spread(valuesOf(runs, 'logins')),
   });

@@ -15,6 +15,7 @@ const figures = [
   ['Steps', 'shared-cluster', 'after ÷ before'],
   ['Orders', 'local (stage 1) | 64', 'orders/s'],
   ['Orders', 'saga (stage 10) | 64', 'orders/s'],
+  ['Steps', 'large-machine', 'after ÷ before'],
   ['Evolve', '4 → 10', 'longest pause, ms'],
   ['Evolve', '4 → 10', 'failed requests'],
 ];
@@ -56,7 +57,7 @@ test('docs/results.md supports the claims that the READMEs and the Grow talk mak
   const ordersOf = (shop) => valueOf('Orders', `${shop} | 64`, 'orders/s');
   // Measured apart, stage 1 led.
   expect(ordersOf('local (stage 1)')).toBeGreaterThan(ordersOf('saga (stage 10)'));
-  // Side by side, neither shop clearly won: the range includes 1.
+  // Side by side, the turns disagree: the range includes 1.
   expect(results).toMatch(/^\| large-machine .* × \(0\.\d+ to [1-9]/m);
   // A separate benchmark found a clear loss on a shared cluster.
   expect(valueOf('A cluster for each database', '8 | shared', 'of stage 7')).toBeLessThan(90);

@@ -21,7 +21,7 @@ Application and database compete for one machine, so the database moves out. Pre
 We recorded both shops side by side, and loaded them in turns. A machine here is a CPU quota on one computer, so read the ratio, not the rates. The range runs from the worst turn to the best. The command at the bottom repeats it.
 
 Twice the hardware serves {gain own-database} times the requests.
-Twice the hardware shows no clear gain: {same own-database} times the requests.
+Twice the hardware serves {same own-database} times the requests, but the turns disagree.
 The application gains only the CPU time that the database used.
 
 /grow/3
@@ -34,7 +34,7 @@ Three instances serve {gain instances} times the requests, as long as the databa
 Clients should not have to find a working instance. A load balancer does it for them. Press "Grow to stage 4". This is the last outage: remember the number of failed requests.
 
 /stages/all?compare=instance-dies
-This step buys availability, not speed. While an instance is down, {instance-dies 3} of the requests fail without nginx, and {instance-dies 4} with it. Many shops can stop here.
+This step buys availability, not speed. These clients never try another instance. From half a second after the crash, {instance-dies 3} of their requests fail without nginx, and {instance-dies 4} with it. Many shops can stop here.
 
 /grow/5
 All instances query one database, mostly to read. Two replicas join it. Press "Grow to stage 5". The new processes start beside the old processes, and requests only wait for a moment.
@@ -50,7 +50,7 @@ Even with indexes, the database counts all matches of a search. A search service
 /stages/all?compare=search
 The shop answers {gain search} times the searches.
 The shop answers {same search} times the searches, which is no clear gain.
-That includes the added machine, but the database also has less work: in another run it read {searches 6} rows for a search instead of {searches 5}.
+The added machine doubles the CPU time for searching, which explains much of that. The database has less work: in another run it read {searches 6} rows for a search instead of {searches 5}.
 
 /grow/7
 Everyone reads the same few products, so we add a cache. Press "Grow to stage 7". So far we have only added parts, and no order has had to move.
@@ -64,7 +64,7 @@ A missing product is never in the cache, so each request for it reaches the data
 That works only if the same ids return. Against random ids the shop has a filter of known products, which is off here.
 
 /grow/8
-One primary takes every write, and one migration locks everything. So we split the database under load, which is the risky step. Press "Grow to stage 8".
+One primary takes every write, and one schema change can stop the whole shop. So we split the database under load, which is the risky step. Press "Grow to stage 8".
 
 Copy while selling, compare, hold the requests, block writes to the old database, switch. Without that block, a late order would be lost. Look: your order has moved, and is still there.
 
@@ -80,21 +80,21 @@ The split pays when each database gets its own server: {gain own-clusters} times
 Three teams release one program, and fail together. We split it into three applications. Press "Grow to stage 9".
 
 /stages/all?compare=orders-down
-This step buys independence, not speed. When the order code crashes, {orders-down 8} of the product reads failed before, and {orders-down 9} now. But an order takes {latency 9} instead of {latency 8}.
+This step buys independence, not speed. Suppose that a bad release kills every process with order code. At stage 8, that is the whole shop. So {orders-down 8} of the product reads failed before, and {orders-down 9} now. But an order takes {latency 9} instead of {latency 8}.
 
 /grow/10
 Since stage 8, a crash can leave an order half done. A coordinator now logs each decision. Press "Grow to stage 10". The data moves once more, and there is your order from stage 1.
 
 /stages/all?compare=crash-in-order
-The same crash leaves {crash-in-order 9} orders half done without the coordinator, and {crash-in-order 10} with it. We have bought back what one transaction gave us at stage 1.
+The same crash leaves {crash-in-order 9} orders half done without the coordinator, and {crash-in-order 10} with it. Every order again finishes or is undone. Unlike at stage 1, others can see it half done meanwhile.
 
 /stages/all?compare=large-machine
 What if we had just bought a larger machine? Here both shops run without quotas.
 The single process wins: stage 10 sells {loss large-machine} times as much.
-Stage 10 sells {same large-machine} times as much, but look at the range: neither shop clearly wins.
+Stage 10 sells {same large-machine} times as much, but the turns disagree.
 Stage 10 sells {gain large-machine} times as much.
 
-This comparison favours stage 10. Only stage 10 batches its orders, which needs no distribution, and its idle processes slow its neighbour. Measured apart on a faster computer, stage 1 led.
+This favours stage 10. It saves many orders in one write, which stage 1 could do too, and its idle processes take CPU time from stage 1. Measured apart on a faster computer, stage 1 led.
 
 A lone order is slower at stage 10, so scale up first. Distribute to survive a failure, to release separately, or to outgrow the largest machine.
 
@@ -102,7 +102,7 @@ A lone order is slower at stage 10, so scale up first. Distribute to survive a f
 Here is the whole way, with a row for each pressure. Strong blue is the step that cures it, and strong orange a step that breaks something. The last two rows are the price. Take a step when you meet its pressure, and not before.
 
 /grow/end
-These are all orders since stage 1, and the failed requests since the load balancer. Did we lose money on the way? Press "Check money and stock". Every invariant holds.
+These are all orders since stage 1, and the failed requests since the load balancer. Did we lose money on the way? Press "Check money and stock". Money and stock add up.
 `,
   `# 十五分钟：一家商店的十个阶段
 
@@ -121,7 +121,7 @@ These are all orders since stage 1, and the failed requests since the load balan
 录制时两家商店同时运行，轮流承受负载。这里的机器是一台电脑上的 CPU 配额，所以请看倍数，不要看绝对值。范围是最差的一轮到最好的一轮。下方的命令可以重复测量。
 
 两倍的硬件处理了 {gain own-database} 倍的请求。
-两倍的硬件没有带来明显收益：请求是原来的 {same own-database} 倍。
+两倍的硬件处理了 {same own-database} 倍的请求，但各轮结果并不一致。
 应用得到的只是数据库原来占用的 CPU 时间。
 
 /grow/3
@@ -134,7 +134,7 @@ These are all orders since stage 1, and the failed requests since the load balan
 寻找可用的实例不该由客户端来做，交给负载均衡。点击“演进到阶段 4”。这是最后一次停业，请记住失败请求的数量。
 
 /stages/all?compare=instance-dies
-这一步换来的是可用性，不是速度。一个实例宕机期间，没有 nginx 时 {instance-dies 3} 的请求失败，有它时是 {instance-dies 4}。许多商店到这里就够了。
+这一步换来的是可用性，不是速度。这些客户端从不改试其他实例。从崩溃后半秒算起，没有 nginx 时 {instance-dies 3} 的请求失败，有它时是 {instance-dies 4}。许多商店到这里就够了。
 
 /grow/5
 所有实例都查询同一个数据库，而且大多是读取。我们加入两个副本。点击“演进到阶段 5”。新进程在旧进程旁边启动，请求只需稍等片刻。
@@ -150,7 +150,7 @@ These are all orders since stage 1, and the failed requests since the load balan
 /stages/all?compare=search
 商店处理了 {gain search} 倍的搜索。
 商店处理了 {same search} 倍的搜索，收益并不明显。
-其中有新增机器的功劳，但数据库的工作也少了：在另一次运行中，每次搜索读取 {searches 6} 行，而不是 {searches 5} 行。
+新增的机器让用于搜索的 CPU 时间翻倍，这是主要原因。数据库的工作少了：在另一次运行中，每次搜索读取 {searches 6} 行，而不是 {searches 5} 行。
 
 /grow/7
 所有人都在读同样的几件商品，所以加上缓存。点击“演进到阶段 7”。到目前为止我们只做加法，还没有订单需要搬家。
@@ -164,7 +164,7 @@ These are all orders since stage 1, and the failed requests since the load balan
 这只对重复的编号有效。对付随机编号，商店另有已知商品的过滤器，这里把它关闭了。
 
 /grow/8
-一个主库承担所有写入，一次迁移就会锁住全部。所以我们带着负载拆库，这是最危险的一步。点击“演进到阶段 8”。
+一个主库承担所有写入，一次表结构变更就可能让全店停摆。所以我们带着负载拆库，这是最危险的一步。点击“演进到阶段 8”。
 
 边营业边复制，比对，暂缓请求，对旧库禁写，切换。如果不禁写，迟到的订单就会丢失。请看：你们的订单搬了家，仍然存在。
 
@@ -180,18 +180,18 @@ These are all orders since stage 1, and the failed requests since the load balan
 三个团队一起发布同一个程序，也一起出故障。我们把它拆成三个应用。点击“演进到阶段 9”。
 
 /stages/all?compare=orders-down
-这一步换来的是独立性，不是速度。订单代码崩溃时，原来 {orders-down 8} 的商品读取失败，现在是 {orders-down 9}。但一个订单需要 {latency 9}，而不是 {latency 8}。
+这一步换来的是独立性，不是速度。假设一次糟糕的发布让所有含订单代码的进程崩溃，在阶段 8 这就是整家商店。所以原来 {orders-down 8} 的商品读取失败，现在是 {orders-down 9}。但一个订单需要 {latency 9}，而不是 {latency 8}。
 
 /grow/10
 从阶段 8 起，崩溃可能让订单停在半途。现在由协调者记录每个决定。点击“演进到阶段 10”。数据再搬一次家，你们在阶段 1 下的订单也还在。
 
 /stages/all?compare=crash-in-order
-同样的崩溃，没有协调者时 {crash-in-order 9} 个订单停在半途，有它时是 {crash-in-order 10} 个。我们换回了阶段 1 用一个事务就能做到的事。
+同样的崩溃，没有协调者时 {crash-in-order 9} 个订单停在半途，有它时是 {crash-in-order 10} 个。每个订单又能要么完成、要么撤销。但与阶段 1 不同，别人可能看到中间状态。
 
 /stages/all?compare=large-machine
 如果当初只是买一台更大的机器呢？这里两家商店都没有配额。
 单进程胜出：阶段 10 的订单只有它的 {loss large-machine} 倍。
-阶段 10 的订单是单进程的 {same large-machine} 倍，但请看范围：双方都没有明显胜出。
+阶段 10 的订单是单进程的 {same large-machine} 倍，但各轮结果并不一致。
 阶段 10 的订单是单进程的 {gain large-machine} 倍。
 
 这个对比偏向阶段 10：只有它使用批处理，而批处理并不需要分布式；它的空闲进程还会拖慢旁边的商店。在更快的电脑上分开测量时，阶段 1 领先。
@@ -202,6 +202,6 @@ These are all orders since stage 1, and the failed requests since the load balan
 这是全程，每种压力一行。醒目的蓝色是解决它的那一步，醒目的橙色是带来新问题的那一步。最后两行是代价。遇到某种压力时再走那一步，不要提前。
 
 /grow/end
-这是阶段 1 以来的全部订单，以及有了负载均衡之后失败的请求。这一路上有没有丢钱？点击“核对钱和库存”。每条不变量都成立。
+这是阶段 1 以来的全部订单，以及有了负载均衡之后失败的请求。这一路上有没有丢钱？点击“核对钱和库存”。钱和库存都对得上。
 `,
 ];

@@ -7,12 +7,12 @@ const en = {
   verdicts: (isLower: boolean) => ({
     gain: 'the throughput',
     loss: 'the throughput: a loss',
-    same: isLower ? 'probably a loss' : 'no clear gain',
+    same: isLower ? 'an uncertain loss' : 'an uncertain gain',
   }),
   range: (min: string, max: string) => `median of the turns\nrange ${min} to ${max}`,
   oneRun: 'lower is better\none run of each shop',
   price: 'Price: ',
-  costs: ['processes', 'latency without load'],
+  costs: ['processes', 'a lone request without quotas'],
   /** The columns: name, question, shop before, shop after, price, and a condition that replaces the recorded condition. */
   steps: `
 own-database | Does a machine for the database help? | one machine | two machines | a second machine, and a network in every query.
@@ -25,8 +25,8 @@ null-values | Do null values stop a flood of missing products? | without null va
 shared-cluster | Does splitting the database sell more? | one database | four databases on one server | an order is several transactions, and can stay half done.
 own-clusters | Does a server for each database sell more? | one database | four databases on four servers | three more servers, and orders can still stay half done.
 orders-down | Can customers browse while ordering is down? | one application | three applications | an order waits for remote calls, which can time out. | product reads; all instances that take orders are down
-crash-in-order | Who finishes an order after a crash? | no coordinator | a coordinator | a log write in each order, and the most processes to operate. | orders; their instances are killed during the payment, and nobody retries
-large-machine | Do services beat one large machine? | one process, without batching | services, with batching | remote calls and a commit protocol in every order.`,
+crash-in-order | Who finishes an order after a crash? | no coordinator | a coordinator | each order waits for the log, and the most processes to operate. | orders; their instances are killed during the payment, and nobody retries
+large-machine | Do services beat the monolith on equal cores? | the monolith, without batching | services, with batching | remote calls and a commit protocol in every order.`,
 };
 
 const zh: typeof en = {
@@ -36,12 +36,12 @@ const zh: typeof en = {
   verdicts: (isLower) => ({
     gain: '吞吐量之比',
     loss: '吞吐量之比：不升反降',
-    same: isLower ? '很可能下降' : '没有明显收益',
+    same: isLower ? '下降，但不确定' : '提升，但不确定',
   }),
   range: (min, max) => `各轮的中位数\n范围 ${min} 至 ${max}`,
   oneRun: '越低越好\n每家商店运行一次',
   price: '代价：',
-  costs: ['进程', '无负载时的延迟'],
+  costs: ['进程', '无配额时的单个请求'],
   steps: `
 own-database | 给数据库单独一台机器有用吗？ | 一台机器 | 两台机器 | 多一台机器，每次查询都要经过网络。 | 读取，外加 # % 的订单；每台机器 # 核
 instances | 更多实例能处理更多请求吗？ | 一个实例 | 三个实例 | 多两台机器，客户端要自己选择实例。 | 读取，外加 # % 的订单；每个实例 # 核
@@ -53,8 +53,8 @@ null-values | 空值能挡住缓存穿透吗？ | 不缓存空值 | 缓存空值
 shared-cluster | 拆分数据库能卖得更多吗？ | 一个数据库 | 四个数据库，一台服务器 | 一个订单是多个事务，可能停在半途。 | 订单；没有副本；每台 PostgreSQL 服务器 # 核
 own-clusters | 每个数据库一台服务器，能卖得更多吗？ | 一个数据库 | 四个数据库，四台服务器 | 多三台服务器，订单仍可能停在半途。 | 订单；没有副本；每台 PostgreSQL 服务器 # 核
 orders-down | 无法下单时，顾客还能浏览吗？ | 一个应用 | 三个应用 | 订单要等待远程调用，调用可能超时。 | 读取商品；所有接单实例都已宕机
-crash-in-order | 崩溃之后，谁来完成订单？ | 没有协调者 | 有协调者 | 每个订单都要写日志，需要运维的进程最多。 | 订单；接单实例在付款时被强制终止，没有人重试
-large-machine | 微服务能胜过一台大机器吗？ | 一个进程，没有批处理 | 微服务，使用批处理 | 每个订单都需要远程调用和提交协议。 | # 个客户端下单；没有配额；两家商店和压测程序共用两个核`,
+crash-in-order | 崩溃之后，谁来完成订单？ | 没有协调者 | 有协调者 | 每个订单都要等待日志，需要运维的进程最多。 | 订单；接单实例在付款时被强制终止，没有人重试
+large-machine | 同样的核数，微服务能胜过单体吗？ | 单体，没有批处理 | 微服务，使用批处理 | 每个订单都需要远程调用和提交协议。 | # 个客户端下单；没有配额；两家商店和压测程序共用两个核`,
 };
 
 export const comparedTexts = { en, zh };

@@ -63,12 +63,12 @@ function afterInsert(work: (session: Session) => Promise<unknown>) {
 }
 
 it.each(Object.entries(keeping))('rolls back and keeps the connection after %s', async (_, work) => {
-  await expect(afterInsert(work)).rejects.toThrow();
+  await expect(afterInsert(work)).rejects.toThrow(/division|timeout|rejected/);
   expect(await stateOfNextUser()).toEqual({ ...clean, pid });
 });
 
 it.each(Object.entries(closing))('replaces the connection after %s', async (_, work) => {
-  await expect(afterInsert(work)).rejects.toThrow();
+  await expect(afterInsert(work)).rejects.toThrow(/abandoned|rejected|unavailable/);
   const state = await stateOfNextUser();
   expect(state).toMatchObject(clean);
   expect(state?.pid).not.toBe(pid);
@@ -86,7 +86,10 @@ it.each([true, false])('sends no statement of a session that has ended (failed: 
   await inSession((session) => (ended = session).run(fails ? divideByZero : readState, [])).catch(
     () => undefined,
   );
-  await expect(ended?.run(insert, [])).rejects.toThrow();
+  await expect(ended?.run(insert, [])).rejects.toHaveProperty(
+    'cause.message',
+    expect.stringContaining('has ended'),
+  );
   expect(await stateOfNextUser()).toEqual({ ...clean, pid });
 });
 

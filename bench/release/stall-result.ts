@@ -65,7 +65,8 @@ export function stallTable({ release, millicores, stages }: StallResult): Table 
     stage: ({ stage }) => stage,
     version: ({ version }) => version,
     'orders a second': ({ runs }) => spread(valuesOf(runs, 'rate')),
-    'first back, s': ({ runs }) => spread(runs.map((run) => firstReturnSeconds(run.confirmedEachSecond, run.rate))),
+    'first back, s': ({ runs }) =>
+      spread(runs.map((run) => firstReturnSeconds(run.confirmedEachSecond, run.rate))),
     'stays back, s': ({ runs }) => spread(valuesOf(runs, 'recoverySeconds')),
     unconfirmed: ({ runs }) => spread(valuesOf(runs, 'unconfirmedPercent'), { unit: ' %' }),
     'new connections': ({ runs }) => spread(valuesOf(runs, 'logins')),

@@ -2,6 +2,7 @@ import pg from 'pg';
 import { Problem } from '#contract/errors/problem.js';
 import type { Logger } from 'pino';
 import type { DatabaseMetrics } from '../database-metrics.js';
+import { callOutcomeOf, outcomeOf } from './call-outcome.js';
 import { newPool } from './connect.js';
 import { connectionOptions } from './connection-options.js';
 import { LentConnection, spoilsConnection } from './lent-connection.js';
@@ -366,21 +367,6 @@ async function admitInTime(
 ): Promise<void> {
   const timer = setTimeout(() => destroySocket(client), connectTimeoutMs);
   await admit(client).finally(() => clearTimeout(timer));
-}
-
-/** An error of a statement is a response. Without one, the outcome is unknown, unless there was no connection. */
-function callOutcomeOf(error: unknown): 'success' | 'failure' | 'timeout' {
-  if (!(error instanceof Problem)) return 'success';
-  if (error.code === 'write-unconfirmed') return 'timeout';
-  if (error.code !== 'upstream-unavailable') return error.code === 'no-primary' ? 'failure' : 'success';
-  const { code } = (error.cause ?? {}) as NodeJS.ErrnoException;
-  return code === 'ECONNREFUSED' ? 'failure' : 'timeout';
-}
-
-/** A statement whose response was lost or discarded may have been executed, so it is no failure. */
-function outcomeOf(error: unknown): 'timeout' | 'failure' {
-  const waited = hasSqlState(error, sqlState.lockNotAvailable) || hasSqlState(error, sqlState.queryCanceled);
-  return waited || callOutcomeOf(error) === 'timeout' ? 'timeout' : 'failure';
 }
 
 /**

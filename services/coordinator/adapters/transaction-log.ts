@@ -1,10 +1,9 @@
 import { batching } from '#service-kit/config/batching.js';
 import { unauditedInitiator } from '#transactions/branches/branch.js';
-import { fromLogged, toLogged, type LoggedBranch } from '#transactions/branches/formats.js';
-import { allGids } from '#transactions/retention/gid-range.js';
+import { fromLogged, toLogged } from '#transactions/branches/formats.js';
 import { sleep, systemClock, type Clock } from '#transactions/runtime/clock.js';
 import type { Count, Log } from '#transactions/runtime/observers.js';
-import { anyRow, type Sql, type Statement } from '#database/postgres/sql.js';
+import type { Sql } from '#database/postgres/sql.js';
 import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
 import type { LogRecord } from '#protocols/commit/messages.js';
 import type {
@@ -13,28 +12,16 @@ import type {
   LoggedTransaction,
   LogOnDisk,
 } from '../domain/active-coordinator.js';
-
-interface LogRow {
-  gid: string;
-  kind: LogRecord['kind'] | RepairKind;
-  body: {
-    protocol?: Transaction['protocol'];
-    branches?: readonly LoggedBranch[];
-    correlationId?: string;
-    code?: string;
-    diverged?: readonly number[];
-    repair?: string;
-    /** Set in an end record if the outcome must be kept after the retention period. */
-    isKept?: true;
-  } | null;
-}
-
-interface HistoryRow extends LogRow {
-  term: number;
-  logged_at: Date;
-}
-
-type RepairKind = 'undoing' | 'repaired';
+import {
+  moveMark,
+  readHistory,
+  readMaxGid,
+  readOne,
+  readOpen,
+  write,
+  type LogRow,
+  type RepairKind,
+} from './log-statements.js';
 
 interface Waiting {
   readonly gid: string;
@@ -42,83 +29,6 @@ interface Waiting {
   readonly body: string | null;
   readonly written: () => void;
 }
-
-/** Returns an SQL condition that is true if a transaction has ended everywhere, and its records were deleted. */
-const isRetired = (gid: string): string => `(
-      ${gid} < (SELECT horizon FROM coordinator.retention)
-      AND (SELECT true FROM coordinator.retained WHERE retained.gid = ${gid}) IS NULL)`;
-
-/**
- * Appends a batch of records. If the term has ended, it writes nothing and returns no row, so a replaced coordinator
- * cannot decide anything. Records of retired transactions are skipped, because a late inquiry would otherwise log a
- * presumed abort for a transaction that may have committed.
- */
-const write: Statement<{ term: number }> = {
-  name: 'log-write',
-  text: `
-    WITH own AS MATERIALIZED (SELECT term FROM coordinator.leadership WHERE term = $4 FOR KEY SHARE),
-    written AS (
-      INSERT INTO coordinator.log (gid, kind, body, term)
-      SELECT gid, kind, body::jsonb, own.term
-      FROM own, unnest($1::uuid[], $2::text[], $3::text[]) AS record (gid, kind, body)
-      WHERE NOT ${isRetired('record.gid')}
-      ON CONFLICT DO NOTHING
-    )
-    SELECT term FROM own`,
-  hasWritten: anyRow,
-};
-
-/**
- * A scalar subquery always looks up one key. PostgreSQL would turn NOT EXISTS into a join, and the join that it plans
- * for a small log compares each begin record with every end record. That plan stays while the log grows.
- */
-const hasNoEnd = `(SELECT true FROM coordinator.log AS ended WHERE ended.gid = begun.gid AND ended.kind = 'end') IS NULL`;
-
-const readOpen: Statement<LogRow> = {
-  name: 'log-open',
-  text: `
-    SELECT gid::text, kind, body FROM coordinator.log
-    WHERE gid = ANY (ARRAY(
-      SELECT gid FROM coordinator.log AS begun
-      WHERE kind = 'begin' AND seq >= (SELECT open_from FROM coordinator.leadership) AND ${hasNoEnd}
-    ))
-    ORDER BY gid, kind <> 'begin'`,
-};
-
-/**
- * Advances `open_from`, the sequence number at which a takeover starts reading, to the oldest open transaction. This is
- * safe because the log has a single writer, so no record with a lower number can appear later.
- */
-const moveMark: Statement<never> = {
-  name: 'log-mark',
-  text: `
-    UPDATE coordinator.leadership SET open_from = coalesce(
-      (SELECT min(seq) FROM coordinator.log AS begun WHERE kind = 'begin' AND seq >= open_from AND ${hasNoEnd}),
-      (SELECT max(seq) + 1 FROM coordinator.log WHERE kind = 'begin'),
-      open_from)
-    WHERE term = $1`,
-};
-
-/** Reads the records and the horizon in one snapshot, so that a deleted transaction never looks like a new one. */
-const readOne: Statement<LogRow | { kind: 'retired' }> = {
-  name: 'log-transaction',
-  text: `
-    SELECT gid::text, kind, body FROM (
-      SELECT gid, kind, body FROM coordinator.log WHERE gid = $1
-      UNION ALL SELECT $1, 'retired', NULL WHERE ${isRetired('$1')}
-    ) AS record ORDER BY kind <> 'begin'`,
-};
-
-/**
- * Reads the highest gid that was ever logged. The retention job may have deleted its records, so the result is at least
- * the retention horizon, which is an upper bound for the gids of all deleted records.
- */
-const readMaxGid: Statement<{ gid: string | null }> = {
-  name: 'log-max-gid',
-  text: `
-    SELECT greatest((SELECT gid FROM coordinator.log ORDER BY gid DESC LIMIT 1), nullif(horizon, '${allGids.first}')) AS gid
-    FROM coordinator.retention`,
-};
 
 interface LogParts {
   readonly sql: Sql;
@@ -137,15 +47,6 @@ interface LogParts {
   /** Default: the system clock. */
   readonly clock?: Clock;
 }
-
-/** Reads a transaction's records by time. Records of one batch share a timestamp, and are sorted in protocol order. */
-const readHistory: Statement<HistoryRow> = {
-  name: 'log-history',
-  text: `
-    SELECT gid::text, kind, body, term, logged_at FROM coordinator.log WHERE gid = $1
-    ORDER BY logged_at, array_position(
-      ARRAY['begin', 'pre-commit', 'commit', 'abort', 'diverged', 'end', 'undoing', 'repaired'], kind)`,
-};
 
 /** Maximum number of records in one write. */
 const maxBatchSize = 256;

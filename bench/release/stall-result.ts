@@ -51,10 +51,10 @@ export function recoverySeconds(confirmedEachSecond: readonly number[], rate: nu
   return windows.at(-1) === true ? windows.lastIndexOf(false) + 1 : confirmedEachSecond.length;
 }
 
-export function stallTable({ release, millicores, stages }: StallResult): Table {
+export function stallTable({ millicores, stages }: StallResult): Table {
   const { customers, share, stallMs, observedMs } = stallPlan;
   const rows = stages.flatMap(({ stage, rounds }) => [
-    { stage, version: release, runs: rounds.map(({ former }) => former) },
+    { stage, version: '0.5.0', runs: rounds.map(({ former }) => former) },
     { stage, version: 'this checkout', runs: rounds.map(({ current }) => current) },
   ]);
   const method =

@@ -31,8 +31,8 @@ describe('a valid file', () => {
     const { variants, rounds, expectations } = await check(example);
     expect(rounds).toBe(3);
     expect(variants.map(({ name, load }) => [name, load.strategy, load.rate, load.duration])).toEqual([
-      ['round-robin', 'round-robin', 200, 20_000],
-      ['least-conn', 'least-conn', 200, 20_000],
+      ['round-robin', 'round-robin', 100, 20_000],
+      ['least-conn', 'least-conn', 100, 20_000],
     ]);
     expect(variants[1]?.values).toEqual({ services: { inventory: { replicas: 3 } } });
     expect(variants[1]?.steps).toMatchObject([

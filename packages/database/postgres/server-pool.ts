@@ -17,6 +17,11 @@ const lockTimeoutMs = 2_000;
 const statementTimeoutMs = 10_000;
 const idleInTransactionTimeoutMs = 5_000;
 const connectTimeoutMs = 3_000;
+/**
+ * Spare connections must outlast the minute between two autovacuums, or every slow moment of the server adds the cost of
+ * new logins. Some cloud load balancers forget a connection that has been idle for four minutes.
+ */
+const idleTimeoutMs = 180_000;
 /** A server that still runs has reported the statement's timeout by then. */
 const maxSilenceMs = statementTimeoutMs + 2_000;
 
@@ -80,7 +85,7 @@ export class ServerPool {
       max: size,
       application_name: applicationName,
       connectionTimeoutMillis: connectTimeoutMs,
-      idleTimeoutMillis: 30_000,
+      idleTimeoutMillis: idleTimeoutMs,
       keepAlive: true,
       pipeline: true,
       // oxlint-disable-next-line typescript/no-misused-promises -- pg-pool awaits the hook, although its type says void

@@ -30,6 +30,34 @@ describe('the price list', () => {
     fault = new Problem('upstream-unavailable');
   };
 
+  describe('with concurrent orders for expired prices', () => {
+    beforeEach(async () => {
+      await quote('MUG', 'LAMP');
+      nowMs += 30_000;
+      prices.set('LAMP', 1);
+      asked = [];
+    });
+
+    it('makes one call, and gives each order the new price', async () => {
+      const [, second] = await Promise.all([quote('MUG'), quote('LAMP'), quote('MUG')]);
+      expect(second).toEqual(new Map([['LAMP', 1]]));
+      expect(asked).toEqual([['MUG', 'LAMP']]);
+    });
+
+    it('lets no order wait for a call with a later deadline', async () => {
+      await Promise.all([quote('MUG'), list.quote(['LAMP'], nowMs + 10)]);
+      expect(asked).toEqual([['MUG', 'LAMP'], ['LAMP']]);
+    });
+
+    it('does not pass on the failure of the shared call', async () => {
+      fault = new Error('broken');
+      const first = quote('MUG').catch(String);
+      fault = undefined;
+      expect(await quote('LAMP')).toEqual(new Map([['LAMP', 1]]));
+      expect(await first).toBe('Error: broken');
+    });
+  });
+
   it('requests prices that are unknown or older than 30 s', async () => {
     expect(await quote('MUG')).toEqual(new Map([['MUG', 990]]));
     nowMs += 29_999;

@@ -7,6 +7,12 @@ interface KnownPrice {
   readonly atMs: number;
 }
 
+interface Refresh {
+  readonly skus: readonly string[];
+  readonly deadlineAtMs: number;
+  readonly done: Promise<void>;
+}
+
 /** A changed price causes one rejected order. Then it is read again. */
 const freshMs = 30_000;
 /** Shorter, since a missing product may be added. */
@@ -21,6 +27,8 @@ const maxAsked = 100;
  */
 export class PriceList {
   private readonly known = new Map<string, KnownPrice>();
+  /** The call in flight that renews expired prices. */
+  private refresh: Refresh | undefined;
 
   constructor(
     private readonly source: PriceSource,
@@ -35,11 +43,18 @@ export class PriceList {
     skus: readonly string[],
     deadlineAtMs: number,
   ): Promise<ReadonlyMap<string, number | undefined> | 'unavailable'> {
+    const { refresh } = this;
+    const isRefreshed = (sku: string): boolean => !this.isFresh(sku) && refresh?.skus.includes(sku) === true;
+    // Prices expire together, and all concurrent orders would request them at once. The wait must not outlast this
+    // order's deadline. If the refresh fails, this order makes its own call.
+    if (refresh !== undefined && refresh.deadlineAtMs <= deadlineAtMs && skus.some(isRefreshed))
+      await refresh.done.catch(() => undefined);
     const stale = skus.filter((sku) => !this.isFresh(sku));
     if (stale.length > 0) {
       try {
-        const asked = stale.some((sku) => this.known.has(sku)) ? this.withAging(stale) : stale;
-        this.remember(asked, await this.source.quote(asked, deadlineAtMs));
+        if (this.refresh === undefined && stale.some((sku) => this.known.has(sku)))
+          await this.startRefresh(this.withAging(stale), deadlineAtMs);
+        else await this.read(stale, deadlineAtMs);
       } catch (error) {
         if (!(error instanceof Problem) || error.code !== 'upstream-unavailable') throw error;
         // An old price is still usable. The absence of a product may have changed.
@@ -52,6 +67,12 @@ export class PriceList {
   /** Reads these prices again at their next use, after a rejection for an old price. */
   forget(skus: readonly string[]): void {
     for (const sku of skus) this.known.delete(sku);
+  }
+
+  private startRefresh(skus: readonly string[], deadlineAtMs: number): Promise<void> {
+    const done = this.read(skus, deadlineAtMs).finally(() => (this.refresh = undefined));
+    this.refresh = { skus, deadlineAtMs, done };
+    return done;
   }
 
   /** Adds the prices that expire next. Otherwise each of them would soon need a call of its own. */
@@ -71,7 +92,8 @@ export class PriceList {
     return this.nowMs() - price.atMs < (price.priceMinor === undefined ? absentFreshMs : freshMs);
   }
 
-  private remember(asked: readonly string[], quoted: ReadonlyMap<string, number>): void {
+  private async read(asked: readonly string[], deadlineAtMs: number): Promise<void> {
+    const quoted = await this.source.quote(asked, deadlineAtMs);
     const atMs = this.nowMs();
     for (const sku of asked) {
       this.known.delete(sku);

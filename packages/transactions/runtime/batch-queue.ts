@@ -3,6 +3,7 @@ import type { Span } from '#service-kit/logging/span.js';
 import { Semaphore } from '#service-kit/overload/semaphore.js';
 import { currentSpan, runForSpans } from '#service-kit/spans/tracer.js';
 import { systemClock, type Clock } from './clock.js';
+import { UsualDuration } from './usual-duration.js';
 
 /**
  * If the running batch takes unusually long, it may wait for a lock, so the next batch starts concurrently. The wait is a
@@ -11,8 +12,6 @@ import { systemClock, type Clock } from './clock.js';
  */
 const patienceMs = { min: 20, max: 200 };
 const patienceFactor = 4;
-/** The weight of the latest batch in the moving average of the durations. */
-const latestWeight = 0.25;
 
 export interface BatchQueueOptions {
   /** Maximum number of items in a batch, so that a large batch does not delay its first item for long. */
@@ -42,9 +41,9 @@ interface Waiting<Item, Result> {
  * Without batching, each item is a batch of its own, and up to `maxConcurrent` items run at the same time.
  */
 export class BatchQueue<Item, Result> {
+  readonly batchDuration = new UsualDuration();
   private waiting: Waiting<Item, Result>[] = [];
   private inFlight = 0;
-  private usualMs = 0;
   private isStartPlanned = false;
   /** Identifies the batch that the next batch waits for. Undefined once that batch has ended or exceeded `patienceMs`. */
   private current: symbol | undefined;
@@ -97,13 +96,11 @@ export class BatchQueue<Item, Result> {
       this.planStart();
     };
     const { min, max } = patienceMs;
-    const waitMs = Math.min(max, Math.max(min, Math.round(patienceFactor * this.usualMs)));
+    const waitMs = Math.min(max, Math.max(min, Math.round(patienceFactor * this.batchDuration.ms)));
     const stopWaiting = this.clock.after(waitMs, release);
     const startedAtMs = this.clock.nowMs();
     await this.run(batch);
-    // The bounds keep a long wait for a lock, or a jump of the clock, from dominating the average.
-    const tookMs = Math.min(max, Math.max(0, this.clock.nowMs() - startedAtMs));
-    this.usualMs += latestWeight * (tookMs - this.usualMs);
+    this.batchDuration.add(this.clock.nowMs() - startedAtMs);
     stopWaiting();
     this.inFlight -= 1;
     release();

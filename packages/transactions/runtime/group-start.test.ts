@@ -98,6 +98,26 @@ describe('work that starts in groups', () => {
     expect(started).toBe('abcdef');
   });
 
+  it.each([
+    [5, 150],
+    [50, 300],
+    [200, 400],
+  ])('waits, if a write takes %i ms, for %i ms', async (writeMs, waitMs) => {
+    group = new GroupStart(systemClock, () => writeMs);
+    await begin('abcd');
+    await begin('e');
+    await pass(waitMs - 1);
+    expect(started).toBe('abcd');
+    await pass(1);
+    expect(started).toBe('abcde');
+  });
+
+  it('delays no light load on a slow database', async () => {
+    group = new GroupStart(systemClock, () => 200);
+    for (const name of 'abc') await begin(name);
+    expect(started).toBe('abc');
+  });
+
   it('stops waiting for work that hangs', async () => {
     await begin('abcd');
     await pass(500);

@@ -1,10 +1,16 @@
 import { batching } from '#service-kit/config/batching.js';
 import type { Clock } from './clock.js';
 
-/** Time after a start from which work no longer waits for that in flight, which may hang. */
-const patienceMs = 150;
-/** Age from which work counts as hanging. Nothing waits for it any more. */
-const hangingMs = 500;
+/**
+ * The time after a start from which new calls no longer wait for the calls in flight, which may hang. On a full database,
+ * a short fixed time would make the groups smaller, and the database even slower. So the time grows with the duration
+ * of a write, up to the maximum. A slow service alone does not extend the time.
+ */
+const patienceMs = { min: 150, max: 400 };
+/** An order takes about as long as this many writes in a row. */
+const patienceInWrites = 6;
+/** A call counts as hanging when it has outlasted the patience by this time. Nothing waits for it any more. */
+const hangingAfterMs = 350;
 /** Wait for each caller that is expected, and for all of them. */
 const lingerMs = { each: 1.5, max: 10 };
 /** Number of starts whose callers are expected again. */
@@ -31,7 +37,11 @@ export class GroupStart {
   private cancelPatience: (() => void) | undefined;
   private cancelLinger: (() => void) | undefined;
 
-  constructor(private readonly clock: Clock) {}
+  /** @param writeMs returns the usual duration of this process's writes to the database */
+  constructor(
+    private readonly clock: Clock,
+    private readonly writeMs: () => number = () => 0,
+  ) {}
 
   async run<Result>(work: () => Result | Promise<Result>): Promise<Result> {
     if (!batching.isEnabled) return work();
@@ -51,6 +61,10 @@ export class GroupStart {
     return this.groups.reduce((sum, { inFlight }) => sum + inFlight, 0);
   }
 
+  private get patienceMs(): number {
+    return Math.min(patienceMs.max, Math.max(patienceMs.min, Math.round(patienceInWrites * this.writeMs())));
+  }
+
   private planCheck(): void {
     if (this.isCheckPlanned || this.waiting.length === 0) return;
     this.isCheckPlanned = true;
@@ -62,7 +76,7 @@ export class GroupStart {
 
   private check(): void {
     const { clock, waiting, start } = this;
-    const leftMs = (this.groups.at(-1)?.startedAtMs ?? -Infinity) + patienceMs - clock.nowMs();
+    const leftMs = (this.groups.at(-1)?.startedAtMs ?? -Infinity) + this.patienceMs - clock.nowMs();
     const expected = Math.max(...this.recent);
     const missing = expected - waiting.length;
     const isLight = Math.max(expected, waiting.length + this.inFlight) <= lightLoad;
@@ -81,7 +95,7 @@ export class GroupStart {
     const nowMs = this.clock.nowMs();
     const group = { startedAtMs: nowMs, inFlight: waiting.length };
     const isAwaited = ({ startedAtMs, inFlight }: Group): boolean =>
-      inFlight > 0 && nowMs - startedAtMs < hangingMs;
+      inFlight > 0 && nowMs - startedAtMs < this.patienceMs + hangingAfterMs;
     this.groups = [...this.groups.filter(isAwaited), group];
     this.recent = [...this.recent, this.inFlight].slice(-rememberedStarts);
     for (const start of waiting) start(group);

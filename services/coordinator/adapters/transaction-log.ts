@@ -5,6 +5,7 @@ import { sleep, systemClock, type Clock } from '#transactions/runtime/clock.js';
 import type { Count, Log } from '#transactions/runtime/observers.js';
 import type { Sql } from '#database/postgres/sql.js';
 import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
+import { UsualDuration } from '#transactions/runtime/usual-duration.js';
 import type { LogRecord } from '#protocols/commit/messages.js';
 import type {
   CoordinatorLog,
@@ -71,6 +72,7 @@ const maxRetryMs = 2_000;
  * on the order of the records.
  */
 export class GroupCommitLog implements CoordinatorLog {
+  readonly writeDuration = new UsualDuration();
   private waiting: Waiting[] = [];
   private writing = false;
   /** True if the buffered records must be written as soon as possible. */
@@ -194,7 +196,9 @@ export class GroupCommitLog implements CoordinatorLog {
       this.isDue = this.waiting.length > 0;
       this.lazyMs = Math.min(lazyMs.max, group.length * lazyMs.perRecord);
       this.watchForStall();
+      const startedAtMs = this.clock.nowMs();
       const isWritten = await this.writeGroup(group);
+      this.writeDuration.add(this.clock.nowMs() - startedAtMs);
       this.cancelStall?.();
       if (!isWritten) return this.end();
       for (const { written } of group) written();

@@ -52,6 +52,8 @@ export type LoggedOutcome = { outcome: 'committed' } | { outcome: 'aborted'; cod
 
 /** The transaction log, as the coordinator of one term reads and writes it. */
 export interface CoordinatorLog extends TransactionLog {
+  /** The usual duration of a write. A log in memory has no duration. */
+  readonly writeDuration?: { readonly ms: number };
   /** Returns the transactions that have a begin record, but no end record. */
   readOpen(): Promise<LoggedTransaction[]>;
   /** Returns the highest gid that was ever logged, or an empty string if the log is empty. */
@@ -124,7 +126,7 @@ export class ActiveCoordinator {
     private readonly logger: Log,
     private readonly clock: Clock = systemClock,
   ) {
-    this.starts = new GroupStart(clock);
+    this.starts = new GroupStart(clock, () => this.term?.log.writeDuration?.ms ?? 0);
   }
 
   /** The number of the current term, or undefined while this process is a standby. */

@@ -33,8 +33,9 @@ export class CoordinatedExecution implements OrderExecution {
     readonly addedBranches?: AddedBranches,
   ) {
     const parts = { name: builtInInitiator, coordinator, members: database.members };
-    this.initiator = new Initiator<PricedOrder, Order, NotStored>(new OrderIntents(database, clock), parts);
-    this.starts = new GroupStart(clock);
+    const intents = new OrderIntents(database, clock);
+    this.initiator = new Initiator<PricedOrder, Order, NotStored>(intents, parts);
+    this.starts = new GroupStart(clock, () => intents.usualInsertMs);
   }
 
   protocolOf(asked: CommitProtocolName): CommitProtocolName {

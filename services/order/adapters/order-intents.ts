@@ -50,6 +50,10 @@ export class OrderIntents implements Intents<PricedOrder, Order, NotStored> {
     this.confirmations = new BatchQueue((keys) => confirmOrder.confirm(database, keys), options);
   }
 
+  get usualInsertMs(): number {
+    return this.inserts.batchDuration.ms;
+  }
+
   async add(order: PricedOrder, deadlineAtMs: number): Promise<Order | NotStored> {
     const { unavailableBatches } = this;
     const inserted = await this.inserts.add({ order, deadlineAtMs });

@@ -89,6 +89,14 @@ async function measureStall({ state, record }: StartedShop, closed: LoadPlan): P
         return row.logins;
       }),
     );
+  const lone: LoadPlan = {
+    ...closed,
+    clients: 1,
+    loop: { kind: 'closed', connections: 1 },
+    warmUpMs: 500,
+    durationMs: 2_000,
+  };
+  const { latency } = (await withoutQuotas(state, 30_000, () => runLoad(lone))).total;
   const capacity = (1_000 * (await runLoad(closed)).orders.confirmed) / closed.durationMs;
   const shape = { kind: 'constant', rate: Math.max(1, Math.round(share * capacity)) } as const;
   const durationMs = stallAtMs + stallMs + observedMs;
@@ -116,5 +124,6 @@ async function measureStall({ state, record }: StartedShop, closed: LoadPlan): P
     recoverySeconds: recoverySeconds(confirmedEachSecond, shape.rate),
     unconfirmedPercent: Math.round(100 - (100 * confirmedAtMs.length) / load.requests.length),
     logins: (await countLogins()) - loginsBefore,
+    loneMs: Math.round(latency.quantileUs(0.5) / 100) / 10,
   };
 }

@@ -22,6 +22,8 @@ export interface StallRound {
   readonly unconfirmedPercent: number;
   /** The number of new connections to the primary. */
   readonly logins: number;
+  /** The median latency of a single customer before the stall, without the quota. */
+  readonly loneMs: number;
 }
 
 export interface StallResult {
@@ -70,5 +72,6 @@ export function stallTable({ millicores, stages }: StallResult): Table {
     'stays back, s': ({ runs }) => spread(valuesOf(runs, 'recoverySeconds')),
     unconfirmed: ({ runs }) => spread(valuesOf(runs, 'unconfirmedPercent'), { unit: ' %' }),
     'new connections': ({ runs }) => spread(valuesOf(runs, 'logins')),
+    'lone order without quota, ms': ({ runs }) => spread(valuesOf(runs, 'loneMs')),
   });
 }

@@ -29,7 +29,7 @@ const formatRatio = ({ ratio }: Comparison): string =>
   spread([ratio.min, ratio.median, ratio.max], { digits: 2, unit: ' ×' });
 
 const describeMethod = ({ plan }: StepResult): string =>
-  `Two shops run side by side, and are loaded alternately, by ${usualClients} clients unless stated otherwise. Median and range of ${plan.runs} alternations of ${plan.seconds} s; the rates are from the median alternation.`;
+  `Two shops run side by side, and are loaded alternately, by ${usualClients} clients. Median and range of ${plan.runs} alternations of ${plan.seconds} s; the rates are from the median alternation.`;
 
 /** Returns the content of `comparisonsFile`: the published comparisons without their single runs. */
 export function renderComparisons(): string {

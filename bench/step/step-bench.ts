@@ -29,7 +29,6 @@ const warmUpSeconds = 5;
 
 export async function benchStep({ name, runs, seconds }: StepPlan, progress: Progress): Promise<StepResult> {
   const { condition, sides: shops, weights, warmUps, maxPaths = Infinity, isOnTwoCores } = steps[name];
-  const connections = steps[name].clients ?? usualClients;
   const machine = describeMachine({});
   if (isOnTwoCores) confineToTwoCores(progress);
   const open: SideLoad['open'] = async (shop) => {
@@ -38,9 +37,9 @@ export async function benchStep({ name, runs, seconds }: StepPlan, progress: Pro
       await withDatabases(shop, (databasesOf) =>
         databasesOf('inventory')[0]!.query('VACUUM ANALYZE inventory.products'),
       );
-    return (await ClosedLoop.open(shop, weights, undefined, connections)).withPaths(maxPaths);
+    return (await ClosedLoop.open(shop, weights, undefined, usualClients)).withPaths(maxPaths);
   };
-  const load = { title: name, runs, seconds, warmUpSeconds, warmUps, connections, open };
+  const load = { title: name, runs, seconds, warmUpSeconds, warmUps, connections: usualClients, open };
   const sides = (await sideBySide(shops, [load], progress)).flat();
   const [before, after] = sides.map((side, index) => ({ ...side, stage: shops[index]!.stage }));
   const comparison = { name, recordedAt: machine.date, condition, ...compare(before!, after!) };

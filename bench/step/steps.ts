@@ -10,7 +10,6 @@ export interface Step {
   readonly weights: ScenarioWeights;
   /** As in `SideLoad`. A side needs more warm-ups if its instances are the limit, and not PostgreSQL. */
   readonly warmUps: readonly number[];
-  readonly clients?: number;
   /** Limits the number of different URLs that the clients request. */
   readonly maxPaths?: number;
   /** Confines the whole benchmark to two cores, so that shops without quotas meet the same limit on any computer. */
@@ -95,12 +94,11 @@ export const steps: Readonly<Record<ComparisonName, Step>> = {
   'shared-cluster': splitInto('shared'),
   'own-clusters': splitInto('separate'),
   'large-machine': {
-    condition: 'orders of 64 clients; no quotas; both shops and the load share two cores',
-    sides: [{ stage: 1 }, { stage: 10 }],
+    condition: 'orders; no batching and no quotas; both shops and the load share two cores',
+    // The monolith does not batch. With batching on one side only, the ratio would credit its gain to the services.
+    sides: [{ stage: 1 }, { stage: 10, values: { orders: { batching: false } } }],
     weights: { order: 1 },
     warmUps: [3, 9],
-    // Stage 10 needs many clients to fill its batches.
-    clients: 64,
     isOnTwoCores: true,
   },
 };

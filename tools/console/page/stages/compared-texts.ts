@@ -25,8 +25,8 @@ null-values | Do null values stop a flood of missing products? | without null va
 shared-cluster | Does splitting the database sell more? | one database | four databases on one server | an order is several transactions, and can stay half done.
 own-clusters | Does a server for each database sell more? | one database | four databases on four servers | three more servers, and orders can still stay half done.
 orders-down | Can customers browse while ordering is down? | one application | three applications | an order waits for remote calls, which can time out. | product reads; all instances that take orders are down
-crash-in-order | Who finishes an order after a crash? | no coordinator | a coordinator | each order waits for the log, and the most processes to operate. | orders; their instances are killed during the payment, and nobody retries
-large-machine | Do services beat the monolith on equal cores? | the monolith, without batching | services, with batching | remote calls and a commit protocol in every order.`,
+crash-in-order | Who finishes an order after a crash? | no coordinator | a coordinator | each order waits for the log, and there are more processes to operate. | orders; their instances are killed during the payment, and nobody retries
+large-machine | Do services beat the monolith on equal cores? | the monolith | services | remote calls and a commit protocol in every order.`,
 };
 
 const zh: typeof en = {
@@ -53,8 +53,8 @@ null-values | 空值能挡住缓存穿透吗？ | 不缓存空值 | 缓存空值
 shared-cluster | 拆分数据库能卖得更多吗？ | 一个数据库 | 四个数据库，一台服务器 | 一个订单是多个事务，可能停在半途。 | 订单；没有副本；每台 PostgreSQL 服务器 # 核
 own-clusters | 每个数据库一台服务器，能卖得更多吗？ | 一个数据库 | 四个数据库，四台服务器 | 多三台服务器，订单仍可能停在半途。 | 订单；没有副本；每台 PostgreSQL 服务器 # 核
 orders-down | 无法下单时，顾客还能浏览吗？ | 一个应用 | 三个应用 | 订单要等待远程调用，调用可能超时。 | 读取商品；所有接单实例都已宕机
-crash-in-order | 崩溃之后，谁来完成订单？ | 没有协调者 | 有协调者 | 每个订单都要等待日志，需要运维的进程最多。 | 订单；接单实例在付款时被强制终止，没有人重试
-large-machine | 同样的核数，微服务能胜过单体吗？ | 单体，没有批处理 | 微服务，使用批处理 | 每个订单都需要远程调用和提交协议。 | # 个客户端下单；没有配额；两家商店和压测程序共用两个核`,
+crash-in-order | 崩溃之后，谁来完成订单？ | 没有协调者 | 有协调者 | 每个订单都要等待日志，需要运维的进程更多。 | 订单；接单实例在付款时被强制终止，没有人重试
+large-machine | 同样的核数，微服务能胜过单体吗？ | 单体 | 微服务 | 每个订单都需要远程调用和提交协议。 | 订单；没有批处理和配额；两家商店和压测程序共用两个核`,
 };
 
 export const comparedTexts = { en, zh };

@@ -121,7 +121,8 @@ function addScalingBenches(program: Command): void {
   addBench('scaling', 150, 10)
     .description('reads and orders with 1 to 4 instances, on machines with a CPU quota')
     .action(benchAction('scaling', scaling, scalingTable));
-  addBench('scale-out', 150, 4, 7)
+  // A full instance confirms up to 128 orders at once, so a shorter measurement would count only two or three batches.
+  addBench('scale-out', 150, 10, 5)
     .description(
       'orders with four instances of each service beside one, limited by PostgreSQL or the services',
     )

@@ -13,9 +13,9 @@ const figures = [
   ['Steps', 'instances', 'after ÷ before'],
   ['Steps', 'own-clusters', 'after ÷ before'],
   ['Steps', 'shared-cluster', 'after ÷ before'],
-  ['Orders', 'local (stage 1) | 64', 'orders/s'],
-  ['Orders', 'saga (stage 10) | 64', 'orders/s'],
   ['Steps', 'large-machine', 'after ÷ before'],
+  ['Orders', 'saga (stage 10) | 64', 'orders/s'],
+  ['Orders', 'local (stage 1) | 64', 'orders/s'],
   ['Evolve', '4 → 10', 'longest pause, ms'],
   ['Evolve', '4 → 10', 'failed requests'],
 ];
@@ -55,10 +55,11 @@ test.each(['README.md', 'README.zh-CN.md'])(
 test('docs/results.md supports the claims that the READMEs and the Grow talk make without a figure', () => {
   const valueOf = (...cell) => Number(readFigure(cell).replaceAll(',', ''));
   const ordersOf = (shop) => valueOf('Orders', `${shop} | 64`, 'orders/s');
-  // Measured apart, stage 1 led.
+  // With batching, stage 10 wins much of its loss back, but stage 1 still led.
+  expect(ordersOf('saga (stage 10)')).toBeGreaterThan(0.6 * ordersOf('local (stage 1)'));
   expect(ordersOf('local (stage 1)')).toBeGreaterThan(ordersOf('saga (stage 10)'));
-  // Side by side, the turns disagree: the range includes 1.
-  expect(results).toMatch(/^\| large-machine .* × \(0\.\d+ to [1-9]/m);
+  // Without batching, stage 10 loses in every turn.
+  expect(results).toMatch(/^\| large-machine .* × \(0\.\d+ to 0\./m);
   // A separate benchmark found a clear loss on a shared cluster.
   expect(valueOf('A cluster for each database', '8 | shared', 'of stage 7')).toBeLessThan(90);
 });

@@ -89,12 +89,12 @@ Since stage 8, a crash can leave an order half done. A coordinator now logs each
 The same crash leaves {crash-in-order 9} orders half done without the coordinator, and {crash-in-order 10} with it. Every order again finishes or is undone. Unlike at stage 1, others can see it half done meanwhile.
 
 /stages/all?compare=large-machine
-What if we had just bought a larger machine? Here both shops run without quotas.
+What if we had just bought a larger machine? Here both shops run without quotas, and write each order separately.
 The single process wins: stage 10 sells {loss large-machine} times as much.
 Stage 10 sells {same large-machine} times as much, but the turns disagree.
 Stage 10 sells {gain large-machine} times as much.
 
-This favours stage 10. It saves many orders in one write, which stage 1 could do too, and its idle processes take CPU time from stage 1. Measured apart on a faster computer, stage 1 led.
+That is the price of remote calls, replicas and a commit protocol. Stage 10 normally wins much or all of it back by writing many orders at once. But a monolith could batch too.
 
 A lone order is slower at stage 10, so scale up first. Distribute to survive a failure, to release separately, or to outgrow the largest machine.
 
@@ -189,12 +189,12 @@ These are all orders since stage 1, and the failed requests since the load balan
 同样的崩溃，没有协调者时 {crash-in-order 9} 个订单停在半途，有它时是 {crash-in-order 10} 个。每个订单又能要么完成、要么撤销。但与阶段 1 不同，别人可能看到中间状态。
 
 /stages/all?compare=large-machine
-如果当初只是买一台更大的机器呢？这里两家商店都没有配额。
+如果当初只是买一台更大的机器呢？这里两家商店都没有配额，并且逐个写入订单。
 单进程胜出：阶段 10 的订单只有它的 {loss large-machine} 倍。
 阶段 10 的订单是单进程的 {same large-machine} 倍，但各轮结果并不一致。
 阶段 10 的订单是单进程的 {gain large-machine} 倍。
 
-这个对比偏向阶段 10：只有它使用批处理，而批处理并不需要分布式；它的空闲进程还会拖慢旁边的商店。在更快的电脑上分开测量时，阶段 1 领先。
+这是远程调用、副本和提交协议的代价。阶段 10 平时把许多订单一起写入，能挽回大部分甚至全部损失。但单体同样可以批处理。
 
 单个订单在阶段 10 更慢，所以先纵向扩容。分布式是为了经得住故障、分开发布，或者超越最大的单机。
 

@@ -16,6 +16,8 @@ test('the ratio is taken within each alternation, and not between the medians', 
     median: 2,
     min: 0.5,
     max: 2.5,
+    turns: 3,
+    agreeing: 2,
   });
 });
 

@@ -69,7 +69,14 @@ export function compare(
     );
   const median = ratios.toSorted((one, other) => one - other)[Math.floor((ratios.length - 1) / 2)]!;
   const medianRun = ratios.indexOf(median);
-  const ratio = { median, min: Math.min(...ratios), max: Math.max(...ratios) };
+  const agreeing = ratios.filter((ratio) => Math.sign(ratio - 1) === Math.sign(median - 1)).length;
+  const ratio = {
+    median,
+    min: Math.min(...ratios),
+    max: Math.max(...ratios),
+    turns: ratios.length,
+    agreeing,
+  };
   return { before: summarize(before, medianRun), after: summarize(after, medianRun), ratio };
 }
 

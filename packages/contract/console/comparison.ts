@@ -24,7 +24,14 @@ export interface Comparison {
   readonly before: ComparedShop;
   readonly after: ComparedShop;
   /** The rate of `after` divided by the rate of `before`, in each alternation. A ratio below 1 is a loss. */
-  readonly ratio: Spread;
+  readonly ratio: Ratio;
+}
+
+export interface Ratio extends Spread {
+  /** The number of alternations. */
+  readonly turns: number;
+  /** The number of alternations whose ratio is on the same side of 1 as the median. */
+  readonly agreeing: number;
 }
 
 export interface ComparedShop {

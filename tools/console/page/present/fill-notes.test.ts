@@ -17,13 +17,17 @@ const [en, zh] = fifteenMinutes;
 const figureOf = (row, stage) => recording.matrix.find(({ id }) => id === row).cells[stage - 1].value;
 
 it.each([
-  [1.4, 1.5, 1.6, 'gain'],
-  [0.6, 0.7, 0.8, 'loss'],
-  [0.9, 1.5, 1.6, 'same'],
-  [0.6, 0.7, 1.1, 'same'],
-  [1.02, 1.05, 1.08, 'same'],
-])('judges the ratios %d, %d and %d: %s', (min, median, max, verdict) => {
-  expect(verdictOf({ min, median, max })).toBe(verdict);
+  [2, 9, 9, 'gain'],
+  [2, 8, 9, 'same'],
+  [2, 17, 19, 'gain'],
+  [2, 16, 19, 'same'],
+  [0.5, 17, 19, 'loss'],
+  [0.5, 16, 19, 'same'],
+  [0.5, 2, 3, 'same'],
+  [1.05, 19, 19, 'same'],
+  [0.95, 19, 19, 'same'],
+])('judges a median of %d, with which %i of %i turns agree, as %s', (median, agreeing, turns, verdict) => {
+  expect(verdictOf({ median, agreeing, turns })).toBe(verdict);
 });
 
 it('fills in recorded figures, and drops a line whose figure is missing or contradicts the line', () => {

@@ -43,7 +43,7 @@ export function BeforeAfter(props: { step: ComparedStep; heading: 'h1' | 'h2' })
         <strong>
           {ratio ? t.verdicts(ratio.median < 0.9)[verdictOf(ratio)] : row && textsOf(row).measure}
         </strong>
-        {ratio ? t.range(ratio.min.toFixed(2), ratio.max.toFixed(2)) : t.oneRun}
+        {ratio ? t.range(ratio.min.toFixed(2), ratio.max.toFixed(2), ratio) : t.oneRun}
       </p>
       <p>
         <b>{t.price + price}</b> <small class="muted">{costs.join(' · ')}</small>

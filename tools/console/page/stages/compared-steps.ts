@@ -1,6 +1,5 @@
-import type { ComparedShop, Comparison } from '#contract/console/comparison.js';
+import type { ComparedShop, Comparison, Ratio } from '#contract/console/comparison.js';
 import type { Evolution, MatrixRow } from '#contract/console/evolution.js';
-import type { Spread } from '#contract/console/experiment.js';
 
 export type Figures = Partial<Pick<Evolution, 'matrix' | 'stages'> & { comparisons: Comparison[] }>;
 export type Side = Partial<ComparedShop> & { readonly stage: number; readonly value: number | null };
@@ -15,9 +14,14 @@ export interface ComparedStep extends Partial<Pick<Comparison, 'condition' | 'ra
 /** The stages that buy availability or independence, by the row of the matrix that shows their gain. */
 const stageOfRow: Record<string, number> = { 'instance-dies': 4, 'orders-down': 9, 'crash-in-order': 10 };
 
-/** A ratio within 10 % of 1, or with a range that includes 1, counts as no difference. */
-export const verdictOf = ({ min, median, max }: Spread): 'gain' | 'loss' | 'same' =>
-  min > 1 && median > 1.1 ? 'gain' : max < 1 && median < 0.9 ? 'loss' : 'same';
+/**
+ * A difference counts if it exceeds 10 %, and passes a sign test: 9 of 9 turns must agree, 12 of 13, or 17 of 19. Equal
+ * shops pass that test in less than 0.4 % of such runs. The range would not serve, because it widens with more turns.
+ */
+export function verdictOf({ median, turns, agreeing }: Ratio): 'gain' | 'loss' | 'same' {
+  if (turns - agreeing > Math.max(0, (turns - 9) / 4)) return 'same';
+  return median > 1.1 ? 'gain' : median < 0.9 ? 'loss' : 'same';
+}
 
 /** Returns the recorded comparisons in the order of the stages. */
 export function comparedSteps({ matrix = [], stages = [], comparisons = [] }: Figures): ComparedStep[] {

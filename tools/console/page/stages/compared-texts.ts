@@ -1,3 +1,4 @@
+import type { Ratio } from '#contract/console/comparison.js';
 import type { ComparedStep } from './compared-steps.js';
 
 const en = {
@@ -9,7 +10,8 @@ const en = {
     loss: 'the throughput: a loss',
     same: isLower ? 'an uncertain loss' : 'an uncertain gain',
   }),
-  range: (min: string, max: string) => `median of the turns\nrange ${min} to ${max}`,
+  range: (min: string, max: string, { median, agreeing, turns }: Ratio) =>
+    `median; range ${min} to ${max}\n${median < 1 ? 'slower' : 'faster'} in ${agreeing} of ${turns} turns`,
   oneRun: 'lower is better\none run of each shop',
   price: 'Price: ',
   costs: ['processes', 'a lone request without quotas'],
@@ -25,7 +27,7 @@ null-values | Do null values stop a flood of missing products? | without null va
 shared-cluster | Does splitting the database sell more? | one database | four databases on one server | an order is several transactions, and can stay half done.
 own-clusters | Does a server for each database sell more? | one database | four databases on four servers | three more servers, and orders can still stay half done.
 orders-down | Can customers browse while ordering is down? | one application | three applications | an order waits for remote calls, which can time out. | product reads; all instances that take orders are down
-crash-in-order | Who finishes an order after a crash? | no coordinator | a coordinator | each order waits for the log, and there are more processes to operate. | orders; their instances are killed during the payment, and nobody retries
+crash-in-order | Who finishes an order after a crash? | no coordinator | a coordinator | each order waits for the log, and there are more processes to operate. | orders; the order instances are killed during the payment, and nobody retries
 large-machine | Do services beat the monolith on equal cores? | the monolith | services | remote calls and a commit protocol in every order.`,
 };
 
@@ -38,7 +40,8 @@ const zh: typeof en = {
     loss: '吞吐量之比：不升反降',
     same: isLower ? '下降，但不确定' : '提升，但不确定',
   }),
-  range: (min, max) => `各轮的中位数\n范围 ${min} 至 ${max}`,
+  range: (min, max, { median, agreeing, turns }) =>
+    `中位数；范围 ${min} 至 ${max}\n${turns} 轮中有 ${agreeing} 轮更${median < 1 ? '慢' : '快'}`,
   oneRun: '越低越好\n每家商店运行一次',
   price: '代价：',
   costs: ['进程', '无配额时的单个请求'],

@@ -34,6 +34,15 @@ test('each of many orders is named, and they get one command', async () => {
   );
 });
 
+test('PENDING orders of a stage without a coordinator need a retry, and no correction by hand', async () => {
+  const laws = [
+    { name: 'order: no order is PENDING for more than 30 s', ok: false, expected: '0', actual: '9' },
+  ];
+  const text = (await adviseRepair({ laws }, control, false)).join('\n');
+  expect(text).toContain('the same Idempotency-Key');
+  expect(text).not.toContain('by hand');
+});
+
 test('a stage without a coordinator gets no repair command', async () => {
   const laws = [{ name: '', ok: false, expected: '', actual: '1 exceptions', gids: [gid] }];
   const text = (await adviseRepair({ laws }, control, false)).join('\n');

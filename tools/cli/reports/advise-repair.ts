@@ -16,7 +16,8 @@ export async function adviseRepair(
   hasCoordinator = true,
 ): Promise<string[]> {
   const gids = violatingGids(verdict);
-  if (gids.length === 0) return ['', noTransactionNamed];
+  const hasPendingOrders = verdict.laws.some(({ name, ok }) => !ok && name.includes('no order is PENDING'));
+  if (gids.length === 0 && (hasCoordinator || !hasPendingOrders)) return ['', noTransactionNamed];
   const isLong = gids.length > maxCommands;
   const largestCount = Math.max(
     ...verdict.laws.map((invariant) => (invariant.gids && invariant.orders) ?? 0),

@@ -39,7 +39,11 @@ it('advises the command that the page names, as the console of an installed pack
   writeFileSync(installed, readFileSync(file, 'utf8').replace('<title>', `${meta}<title>`));
   const watched = await WatchedPage.open(browser, `${pathToFileURL(installed).href}#/stages/8`);
   try {
-    expect(await watched.page.locator('button.command code').textContent()).toBe('node own.mjs up --stage 8');
+    expect(await watched.page.locator('button.command code').allTextContents()).toEqual([
+      'node own.mjs up --stage 8',
+      'npm run bench -- step shared-cluster',
+      'npm run bench -- step own-clusters',
+    ]);
     expect(watched.problems).toEqual([]);
   } finally {
     await watched.close();

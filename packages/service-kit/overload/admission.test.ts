@@ -51,6 +51,61 @@ describe('admission', () => {
     expect(await order()).toBe('placed');
   });
 
+  describe.each(['2pc', '3pc'])('of orders under %s', (protocol) => {
+    beforeEach(() => {
+      admission = new Admission({
+        config: { enabled: true, ordersInFlight: 72, readsInFlight: 16 },
+        orderDeadlineMs: 2_000,
+        settings: {
+          get sheds() {
+            return sheds;
+          },
+        },
+        metrics,
+        nowMs: () => nowMs,
+      });
+    });
+
+    /** Sends concurrent orders that take `tookMs`, and returns how many of them were accepted. */
+    const send = async (count, tookMs, name = protocol) => {
+      const orders = Array.from({ length: count }, () => admission.order(async () => undefined, name));
+      nowMs += tookMs;
+      return (await Promise.allSettled(orders)).filter(({ status }) => status === 'fulfilled').length;
+    };
+
+    it('accepts two after eight missed deadlines, and more with each fast order', async () => {
+      await send(8, 2_000);
+      expect([await send(16, 2_000), await send(16, 10), await send(16, 10), await send(16, 10)]).toEqual([
+        2, 2, 4, 8,
+      ]);
+    });
+
+    it('keeps accepting orders while only some of them are blocked', async () => {
+      await send(7, 2_000);
+      await send(1, 10);
+      await send(7, 2_000);
+      expect(await send(16, 10)).toBe(16);
+    });
+
+    it('does not take a fast error for a recovery', async () => {
+      await send(8, 2_000);
+      await expect(admission.order(() => Promise.reject(new Error('down')), protocol)).rejects.toThrow(
+        'down',
+      );
+      expect(await send(16, 10)).toBe(2);
+    });
+
+    it('limits neither sagas, nor a shop without shedding, nor orders after a rest', async () => {
+      await send(8, 2_000);
+      expect(await send(16, 10, 'saga')).toBe(16);
+      sheds = false;
+      expect(await send(16, 2_000)).toBe(16);
+      sheds = true;
+      nowMs += 4_000;
+      expect(await send(16, 10)).toBe(16);
+    });
+  });
+
   it('releases the place of a failed order', async () => {
     const fails = (): Promise<string> => admission.order(() => Promise.reject(new Error('no database')));
     for (let time = 0; time < 5; time += 1) await expect(fails()).rejects.toThrow('no database');

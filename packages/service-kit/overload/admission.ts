@@ -1,11 +1,13 @@
 import type { OverloadConfig } from '../config/process-config.js';
 import { Problem } from '#contract/errors/problem.js';
+import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import { untilSharedBeatMs } from '#protocols/shared-beat.js';
 import type { Metrics } from '../metrics/metrics.js';
 import type { Settings } from '../settings/settings.js';
 import { AdaptiveLimit } from './adaptive-limit.js';
 import { ConcurrencyLimit } from './concurrency-limit.js';
 import { minInFlight, OverloadState } from './overload-state.js';
+import { PreparedLimit } from './prepared-limit.js';
 import { StandingDelay } from './standing-delay.js';
 
 /** Created once, since a rejection must be cheap. Most requests now in flight end within the second. */
@@ -49,6 +51,7 @@ export class Admission {
   readonly reads: ConcurrencyLimit;
   private readonly orderLimit: AdaptiveLimit;
   private readonly readLimit: AdaptiveLimit;
+  private readonly preparedLimit: PreparedLimit;
   private readonly delay = new StandingDelay();
   private readonly overload = new OverloadState();
   private readonly nowMs: () => number;
@@ -62,6 +65,7 @@ export class Admission {
       new AdaptiveLimit({ max, min: minInFlight(max), targetMs });
     this.orderLimit = limit(ordersInFlight, orderDeadlineMs * targetShare);
     this.readLimit = limit(readsInFlight, readTargetMs);
+    this.preparedLimit = new PreparedLimit(orderDeadlineMs);
     this.orders = new ConcurrencyLimit(() => this.orderLimit.limit, sheds);
     this.reads = new ConcurrencyLimit(() => this.readLimit.limit, sheds);
     this.nowMs = nowMs;
@@ -114,13 +118,20 @@ export class Admission {
    *
    * @throws Problem `overloaded`, before the order has any effect
    */
-  async order<T>(work: () => Promise<T>): Promise<T> {
-    if (this.orders.isFull) throw this.refusal('order');
+  async order<T>(work: () => Promise<T>, protocol?: CommitProtocolName): Promise<T> {
+    const prepared = protocol === '2pc' || protocol === '3pc' ? this.preparedLimit : undefined;
+    if (this.orders.isFull || (prepared?.isFull === true && this.parts.settings.sheds))
+      throw this.refusal('order');
     this.orders.enter();
     const beganAtMs = this.nowMs();
+    prepared?.enter(beganAtMs);
+    let hasFailed = true;
     try {
-      return await work();
+      const result = await work();
+      hasFailed = false;
+      return result;
     } finally {
+      prepared?.leave(beganAtMs, this.nowMs(), hasFailed);
       this.orderLimit.recordWork(beganAtMs, this.nowMs(), this.orders.inFlight);
       this.orders.leave();
     }

@@ -47,7 +47,10 @@ export class OrdersController {
       isDefaultProtocol: body.protocol === undefined,
       items: body.items,
     };
-    const placed = await this.admission.order(() => this.placeOrder.place(request, deadlineAtMs));
+    const placed = await this.admission.order(
+      () => this.placeOrder.place(request, deadlineAtMs),
+      request.protocol,
+    );
     if (placed.result === 'key-reused') throw new Problem('idempotency-key-reused');
     if (placed.result === 'overloaded')
       throw new Problem('too-many-orders', undefined, { retryAfterMs: placed.retryAfterMs });

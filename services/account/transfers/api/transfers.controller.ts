@@ -47,7 +47,10 @@ export class TransfersController {
       askedProtocol: parseProtocol(body.protocol, protocol),
       isDefaultProtocol: body.protocol === undefined,
     };
-    const sent = await this.admission.order(() => this.sendTransfer.send(request, Date.now() + deadlineMs));
+    const sent = await this.admission.order(
+      () => this.sendTransfer.send(request, Date.now() + deadlineMs),
+      request.askedProtocol,
+    );
     if (sent.result === 'own-account')
       throw validationProblem([{ path: ['toAccountId'], message: 'must not be your own account' }]);
     if (sent.result === 'key-reused') throw new Problem('idempotency-key-reused');

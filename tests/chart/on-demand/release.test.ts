@@ -21,7 +21,7 @@ it('a release is a signed package whose image is fixed by its digest', () => {
   try {
     gpg('--quick-generate-key', 'tristate-test', 'rsa2048', 'sign', '1d');
     writeFileSync(keyring, gpg('--export-secret-keys', 'tristate-test'));
-    const image = `example.org/tristate:0.5.0@sha256:${'a'.repeat(64)}`;
+    const image = `example.org/tristate:0.6.0@sha256:${'a'.repeat(64)}`;
     const output = execFileSync(
       process.execPath,
       [
@@ -37,8 +37,8 @@ it('a release is a signed package whose image is fixed by its digest', () => {
     );
     expect(output).toMatch(/✓ verify/);
     const target = path.join(root, 'dist/release');
-    expect(readdirSync(target).sort()).toEqual(['tristate-0.5.0.tgz', 'tristate-0.5.0.tgz.prov']);
-    const file = path.join(target, 'tristate-0.5.0.tgz');
+    expect(readdirSync(target).sort()).toEqual(['tristate-0.6.0.tgz', 'tristate-0.6.0.tgz.prov']);
+    const file = path.join(target, 'tristate-0.6.0.tgz');
     const helm = findHelm() ?? 'helm';
     expect(execFileSync(helm, ['template', 'shop', file], { encoding: 'utf8' })).toContain(`image: ${image}`);
     const names = execFileSync('tar', ['--list', '--file', file], { encoding: 'utf8' }).split('\n');

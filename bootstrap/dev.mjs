@@ -31,8 +31,9 @@ const shop = spawn(
   ['--enable-source-maps', join(root, 'bootstrap/cli.mjs'), 'up', ...args],
   { stdio: 'inherit', env: { ...process.env, ...env } },
 );
+let isStopping = false;
+for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => (isStopping = true));
 // The terminal's Ctrl-C reaches the shop by itself; this process lives until it has stopped.
-process.on('SIGINT', () => undefined);
 for (const name of ['SIGTERM', 'SIGHUP']) process.on(name, () => shop.kill(name));
 shop.on('exit', (code) => process.exit(code ?? 1));
 
@@ -43,7 +44,9 @@ for (const folder of ['packages', 'proto', 'services', 'tools', 'examples'])
   watch(join(root, folder), { recursive: true }, () => {
     clearTimeout(timer);
     timer = setTimeout(() => {
-      building = building.then(buildAndRestart).catch((error) => progress.line(`! ${error.message}`));
+      building = building.then(buildAndRestart).catch((error) => {
+        if (!isStopping) progress.line(`! ${error.message}`);
+      });
     }, QUIET_MS);
   });
 

@@ -22,6 +22,9 @@ export function programArguments(bundle: string): string[] {
   return main === undefined ? [bundle] : ['--enable-source-maps', main];
 }
 
+/** At its exit, Node waits until the debugger has disconnected. That would block the restart after a saved file. */
+const disconnectAtExit = 'import { close } from "node:inspector"; process.on("exit", () => close());';
+
 /** @param inspected `SERVICE:PORT`. Further instances of that service get the following ports. */
 export function inspectorArguments(
   instance: PlannedService,
@@ -32,5 +35,9 @@ export function inspectorArguments(
   const index = all
     .filter(({ service }) => service === wanted)
     .findIndex(({ name }) => name === instance.name);
-  return index < 0 ? [] : [`--inspect=127.0.0.1:${Number(firstPort ?? process.debugPort) + index}`];
+  if (index < 0) return [];
+  return [
+    `--inspect=127.0.0.1:${Number(firstPort ?? process.debugPort) + index}`,
+    `--import=data:text/javascript,${encodeURIComponent(disconnectAtExit)}`,
+  ];
 }

@@ -99,4 +99,13 @@ it('lets a debugger stop in place-order.ts for a minute', async () => {
     (await shop.status()).processes.find((one) => one.pid === pid && one.state === 'ready'),
   );
   expect(await order()).toMatchObject({ exitCode: 0 });
+
+  // After a saved file, `npm run dev` sends this signal, while the debugger is still connected.
+  const { name } = (await shop.status()).processes.find((one) => one.pid === pid);
+  process.kill(pid, 'SIGINT');
+  await waitUntil(`the restart of ${name}`, 60_000, async () =>
+    (await shop.status()).processes.find(
+      (one) => one.name === name && one.pid !== pid && one.state === 'ready',
+    ),
+  );
 }, 600_000);

@@ -72,7 +72,8 @@ describe('a shop with an etcd cluster', () => {
   it('continues with the other database failover, and promotes nothing, when the active one is killed', async () => {
     const before = await readPrimary();
     const active = await findActive();
-    process.kill(await shop.pidOf(active), 'SIGKILL');
+    // The instance stays down. Otherwise it could be back before its lease has expired, and win the next election.
+    await run('process', 'kill', active, '--for', '5m');
     await waitUntil('a successor', deadlineMs, async () => (await findActive()) !== active || undefined);
     expect(await readPrimary()).toMatchObject({ epoch: before.epoch, primary: before.primary });
     expect(await order()).toBe(201);

@@ -32,7 +32,8 @@ export function buildRelease(commit: string, parent = buildsFolder): string {
   // PostgreSQL may run as another user, who must be able to execute a program in this folder.
   chmodSync(parent, 0o755);
   const folder = join(parent, commit);
-  if (existsSync(join(folder, 'dist/.stamp'))) return folder;
+  // The packages of a kept build may be links into a checkout that has since been deleted.
+  if (['dist/.stamp', 'node_modules/pg'].every((path) => existsSync(join(folder, path)))) return folder;
   requireCommit(commit);
   const run = (command: string, ...args: string[]): void => {
     execFileSync(command, args, { cwd: folder, stdio: 'pipe' });

@@ -25,7 +25,7 @@ export function addOrder(program: Command): void {
   const command = program
     .command('order')
     .description(
-      'place orders and print their outcomes; exit code 1 if a call failed or got no response, and 0 for PENDING',
+      'place orders and print their outcomes; exit code 1 if a call failed or got no response, or if --fault or --explain finds a violated invariant, and 0 for PENDING',
     )
     .addOption(protocolOption())
     .option('--count <number>', 'number of orders', wholeNumber(1, 100_000), 1)

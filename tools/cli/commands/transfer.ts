@@ -21,7 +21,7 @@ export function addTransfer(program: Command): void {
   const command = program
     .command('transfer')
     .description(
-      'move money to another account; exit code 1 if the call failed or got no response, and 0 for PENDING',
+      'move money to another account; exit code 1 if the call failed or got no response, or if --fault or --explain finds a violated invariant, and 0 for PENDING',
     )
     .addOption(protocolOption())
     .option('--user <owner>', 'seeded user who sends (default: alice; with --url a new customer)')

@@ -49,7 +49,8 @@ export class LoopDisk {
 
   private mount(): void {
     mkdirSync(this.folder, { recursive: true });
-    execFileSync('mount', ['-o', 'loop', this.image, this.folder]);
+    // By default, ext4 commits its journal every five seconds, also without a sync.
+    execFileSync('mount', ['-o', 'loop,commit=600', this.image, this.folder]);
   }
 
   private unmount(): void {

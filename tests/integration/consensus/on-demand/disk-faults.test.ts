@@ -64,10 +64,10 @@ describe('a cluster on failing disks', () => {
       );
       const controls = disks.map(({ folder }) => path.join(folder, 'never-synced'));
       for (const member of cluster.members) member.signal('SIGSTOP');
-      // A later sync of a member could write the entries of these files too.
+      // A signal does not interrupt a running sync, which could write the entries of the control files too.
+      await cluster.stop();
       for (const control of controls) writeFileSync(control, 'lost');
       const copies = disks.map((disk) => disk.copyWithoutCache());
-      await cluster.stop();
       const acknowledged = await running.end();
       disks.forEach((disk, index) => disk.replaceBy(copies[index] ?? ''));
       // The fault is real: data without a sync is gone.

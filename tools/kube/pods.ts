@@ -54,6 +54,8 @@ const pausable: readonly PodProcess['kind'][] = ['service', 'postgres', 'nginx']
 const deleteTimeoutMs = 90_000;
 const readyTimeoutMs = 300_000;
 const pollMs = 250;
+/** A watch that begins just after a pod's deletion sees its successor of the same name, and lasts this long. */
+const maxWatchSeconds = 15;
 
 /** Calls a service in its own pod, with the admin token if the pod has it, and otherwise with the service's key. */
 const callSelf = `
@@ -146,19 +148,26 @@ export class Pods {
       (name === metadata.name || !before.some((pod) => pod.metadata.name === name));
     const isReady = ({ status }: Pod): boolean =>
       status.conditions.some(({ type, status: value }) => type === 'Ready' && value === 'True');
-    const wait = async (isMet: (pods: readonly Pod[]) => boolean, timeoutMs: number): Promise<number> => {
-      const met = await waitFor(async () => isMet(await this.listAll()), { timeoutMs, intervalMs: pollMs });
-      if (met === true) return performance.now();
+    const hasStopped = async (): Promise<boolean> => {
+      const isGone = (await this.listAll()).every((pod) => pod.metadata.uid !== metadata.uid);
+      if (!isGone) await this.watchUntil(metadata.name, 'delete');
+      return isGone;
+    };
+    const hasReadySuccessor = async (): Promise<boolean> => {
+      const successors = (await this.listAll()).filter(isSuccessor);
+      if (successors.some(isReady)) return true;
+      if (successors[0] !== undefined) await this.watchUntil(successors[0].metadata.name, 'condition=Ready');
+      return false;
+    };
+    const wait = async (isMet: () => Promise<boolean>, timeoutMs: number): Promise<number> => {
+      if (await waitFor(isMet, { timeoutMs, intervalMs: pollMs })) return performance.now();
       throw new Failure(
         `The pod ${metadata.name} is not ready again: see \`kubectl describe pod ${metadata.name}\`.`,
       );
     };
     return async () => {
-      const stoppedAtMs = await wait(
-        (pods) => pods.every((pod) => pod.metadata.uid !== metadata.uid),
-        deleteTimeoutMs,
-      );
-      const readyAtMs = await wait((pods) => pods.filter(isSuccessor).some(isReady), readyTimeoutMs);
+      const stoppedAtMs = await wait(hasStopped, deleteTimeoutMs);
+      const readyAtMs = await wait(hasReadySuccessor, readyTimeoutMs);
       return { stoppedMs: stoppedAtMs - startedAtMs, readyMs: readyAtMs - stoppedAtMs };
     };
   }
@@ -170,6 +179,16 @@ export class Pods {
     const read = ({ metadata }: Pod): Promise<string> =>
       this.kubectl.run(['exec', metadata.name, '--', 'node', '--eval', callSelf, '/metrics']);
     return Promise.all(pods.map(read));
+  }
+
+  /**
+   * Waits without polling, because each start of kubectl takes CPU time from a cluster on the same machine. The caller
+   * lists the pods afterwards, so a timeout or a missing permission to watch is no error.
+   */
+  private async watchUntil(pod: string, state: 'delete' | 'condition=Ready'): Promise<void> {
+    await this.kubectl
+      .run(['wait', `pod/${pod}`, '--for', state, '--timeout', `${maxWatchSeconds}s`])
+      .catch(() => undefined);
   }
 
   /** Undefined for a pod that is no part of the shop, such as a job. */

@@ -38,6 +38,8 @@ const backTimeoutMs = 60_000;
 const backFollowMs = 1_500;
 /** Limited, since a shop that is overloaded without a restart never becomes calm. */
 const calmTimeoutMs = 20_000;
+/** Frequent polls would add to the load whose end they wait for. */
+const calmPollMs = 250;
 const lateEventLoopMs = 50;
 
 /** Replaces one process without a failed request: first it is drained, and at the end it gets requests again. */
@@ -87,7 +89,10 @@ export async function restartMember(
   const backAtMs = performance.now();
 
   emit({ ...step, code: 'wait-for-calm' });
-  await waitFor(async () => (await members.list()).members.every(isCalm), { timeoutMs: calmTimeoutMs });
+  await waitFor(async () => (await members.list()).members.every(isCalm), {
+    timeoutMs: calmTimeoutMs,
+    intervalMs: calmPollMs,
+  });
   return {
     name: server,
     drainedMs: Math.round(drainedAtMs - startedAtMs),

@@ -74,7 +74,13 @@ describe('a shop with an etcd cluster', () => {
     const active = await findActive();
     // The instance stays down. Otherwise it could be back before its lease has expired, and win the next election.
     await run('process', 'kill', active, '--for', '5m');
-    await waitUntil('a successor', deadlineMs, async () => (await findActive()) !== active || undefined);
+    await waitUntil('a successor', deadlineMs, async () => {
+      const { processes } = await shop.status();
+      const actives = processes.filter(
+        ({ name, role }) => name.startsWith('database-failover') && role === 'active',
+      );
+      return (actives.length === 1 && actives[0].name !== active) || undefined;
+    });
     expect(await readPrimary()).toMatchObject({ epoch: before.epoch, primary: before.primary });
     expect(await order()).toBe(201);
   });

@@ -16,6 +16,13 @@ test('every quantile is within 1 % of the recorded value that it stands for', ()
   );
 });
 
+test('no quantile exceeds the maximum', () => {
+  const histogram = new Histogram();
+  // This value is the lower end of its bucket.
+  histogram.record(2 ** 22);
+  expect(histogram.quantileUs(0.99)).toBe(2 ** 22);
+});
+
 test('values outside of the range count in the nearest bucket', () => {
   const histogram = new Histogram();
   histogram.record(-5);

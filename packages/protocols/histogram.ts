@@ -52,7 +52,8 @@ export class Histogram {
     let seen = 0;
     for (let index = 0; index < this.counts.length; index++) {
       seen += this.counts[index] ?? 0;
-      if (seen >= wanted) return middleOf(index);
+      // The middle of the last bucket can lie above the largest record.
+      if (seen >= wanted) return Math.min(middleOf(index), this.max);
     }
     return 0;
   }

@@ -1,8 +1,10 @@
+import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { Client } from 'pg';
 import { parse } from 'yaml';
 import { listPostgres } from '#bootstrap/find-postgres.mjs';
+import { findServer } from '#launcher/find-server.js';
 import { freezeTree, killTree, thaw } from '#launcher/freeze-tree.js';
 import { endProcess, findProcess, workingFolder, type ProcessId } from '#launcher/process-table.js';
 import { repositoryRoot } from '#launcher/repository.js';
@@ -105,14 +107,22 @@ export class PatroniForTest {
     this.frozen = this.processes.flatMap(freezeTree);
   }
 
-  resume(): void {
+  /**
+   * Ends the hang. Before version 3.1, a waking Patroni can overwrite the new leader's lock, and keep a stale view of
+   * etcd. So a new process replaces such a Patroni, while its PostgreSQL wakes up as a second primary.
+   */
+  async resume(): Promise<void> {
+    const version = execFileSync(findServer('patroni'), ['--version'], { encoding: 'utf8' });
+    const unsafeAgent = /^patroni ([12]\.|3\.0\.)/.test(version) ? this.agent.id : undefined;
+    if (unsafeAgent !== undefined) await endProcess(unsafeAgent, 'SIGKILL', stopMs);
     thaw(this.frozen.splice(0));
+    if (unsafeAgent !== undefined) this.start();
   }
 
   /** Unlike `kill`, this lets PostgreSQL release its shared memory. */
   async stop(): Promise<void> {
     this.agent.kill();
-    this.resume();
+    thaw(this.frozen.splice(0));
     const server = this.findServer();
     if (server !== undefined && !(await endProcess(server, 'SIGQUIT', stopMs))) killTree(server);
   }

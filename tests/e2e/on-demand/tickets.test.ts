@@ -27,6 +27,12 @@ describe('the tickets service', () => {
       const answer = await buy(customer, body, key);
       return answer.status === 202 ? undefined : answer;
     });
+  /** On a busy machine, nginx can time out before the service responds. The customer then repeats the same key. */
+  const buyUntilServed = (customer: Customer, body: object, key: string = randomUUID()) =>
+    waitUntil('a response of the service', 60_000, async () => {
+      const answer = await buy(customer, body, key);
+      return (answer.body as { code?: string }).code === 'upstream-timeout' ? undefined : answer;
+    });
   const violated = async () => (await shop.verify('--wait', '30')).laws.filter(({ ok }) => !ok);
 
   beforeAll(async () => {
@@ -67,7 +73,9 @@ describe('the tickets service', () => {
       action: 'drop-reply',
       ttlMs: 200_000,
     });
-    const answers = await Promise.all(Array.from({ length: count }, () => buy(customer, { show: 'hamlet' })));
+    const answers = await Promise.all(
+      Array.from({ length: count }, () => buyUntilServed(customer, { show: 'hamlet' })),
+    );
     expect(answers.map(({ status }) => status)).toEqual(Array(count).fill(202));
     // An order ends without its reply. When its log is deleted, the horizon has passed the tickets.
     const { body } = await customer.postOrder({ items: [{ sku: 'RARE-3', quantity: 4 }] });

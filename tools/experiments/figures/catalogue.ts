@@ -1,8 +1,8 @@
 import type { FigureUnit } from '#contract/console/experiment.js';
-import { requestOfKey } from '#load/wire/request-writer.js';
 import type { Figure, TimeWindow } from './figure.js';
 import { isExpected, latencyMs, meanLatencyMs, slowPercent } from './latency.js';
 import type { DatabaseWork, Observation, Request } from './observation.js';
+import { doubleCharges, isConfirmed, lostOrders } from './order-damage.js';
 import { hasGaps, isOutageCutOff, outageMs } from './outage.js';
 import { findRecovery, type Recovery } from './recovery.js';
 import { confirmationsOf, twoPrimariesMs } from './two-primaries.js';
@@ -48,8 +48,6 @@ export interface FigureDefinition {
   /** The figure has no value unless at least this many requests got a response with an expected HTTP status. */
   readonly minResponses?: number;
 }
-
-const confirmedStatus = 201;
 
 const ratio = (part: number | undefined, all: number | undefined): number | undefined =>
   part === undefined || all === undefined || all === 0 ? undefined : part / all;
@@ -97,30 +95,10 @@ function busiestShare({ requests }: Selection): number | undefined {
   return percent(Math.max(0, ...counts.values()), all);
 }
 
-export const isConfirmed = ({ status }: Request): boolean => status === confirmedStatus;
-
-/** True if the shop confirmed this order to its customer, but did not list it as confirmed afterwards. */
-export const isLost = ({ orders }: Observation, request: Request): boolean =>
-  orders !== undefined && isConfirmed(request) && orders.get(request.orderId ?? '') !== 'CONFIRMED';
-
-function lostOrders(seen: Selection): number | undefined {
-  return seen.orders && seen.load.requests.filter((request) => isLost(seen, request)).length;
-}
-
 /** Returns the percentage of the selected orders that are damaged. Requests that created no order do not count. */
 function damagedShare({ damagedOrderIds, requests }: Selection): number | undefined {
   const ids = requests.flatMap(({ orderId }) => orderId ?? []);
   return damagedOrderIds && percent(ids.filter((id) => damagedOrderIds.has(id)).length, ids.length);
-}
-
-/** Purchases of the measurement for which the shop has confirmed, and so charged, more than one order. */
-function doubleCharges({ chargedKeys, requests }: Selection): number | undefined {
-  if (chargedKeys === undefined) return undefined;
-  const firstNumber = requests[0]?.number ?? 0;
-  const [charged, chargedAgain] = [new Set<string>(), new Set<string>()];
-  for (const { id, number } of chargedKeys.map(requestOfKey))
-    if (number >= firstNumber) (charged.has(id) ? chargedAgain : charged).add(id);
-  return chargedAgain.size;
 }
 
 const recoveryOf = ({ requests, marks = [], window }: Selection): Recovery | undefined =>
@@ -227,7 +205,7 @@ export const catalogue = {
     ...ofRequests,
     unit: 'count',
     better: 'higher',
-    measure: ({ requests }) => requests.filter(({ status }) => status === confirmedStatus).length,
+    measure: ({ requests }) => requests.filter(isConfirmed).length,
   },
   'lost-orders': {
     title: 'Lost orders',
@@ -266,9 +244,7 @@ export const catalogue = {
     unit: 'ms',
     better: 'lower',
     measure: ({ requests }) =>
-      requests.some(({ status }) => status === confirmedStatus)
-        ? twoPrimariesMs(requests.flatMap(confirmationsOf))
-        : undefined,
+      requests.some(isConfirmed) ? twoPrimariesMs(requests.flatMap(confirmationsOf)) : undefined,
   },
   'half-done-orders': {
     title: 'Half-done orders',
@@ -284,7 +260,7 @@ export const catalogue = {
     source: 'keys',
     unit: 'count',
     better: 'lower',
-    measure: doubleCharges,
+    measure: (seen) => doubleCharges(seen, seen.requests),
   },
   capacity: {
     title: 'Capacity',

@@ -1,7 +1,7 @@
 import type { TimeSeries, StepMark, TrialReport } from '#contract/console/experiment.js';
 import { describeFailure } from '#load/request-outcome.js';
 import { hedgeReason } from '#load/retry-policy.js';
-import { isConfirmed, isLost } from './catalogue.js';
+import { isConfirmed, isLost } from './order-damage.js';
 import { isExpected, latencyMs } from './latency.js';
 import type { Observation, Request } from './observation.js';
 import { groupByPrimary } from './two-primaries.js';

@@ -108,6 +108,21 @@ test('a purchase is charged double if several of its keys are confirmed', () => 
   expect(measureFigure({ figure: 'double-charges' }, seen)).toBeNull();
 });
 
+test.each(['lost-orders', 'double-charges'])(
+  '%s has no value if the shop has confirmed no order',
+  (figure) => {
+    const { plan } = seen.load;
+    const measure = (load, chargedKeys) => measureFigure({ figure }, { ...seen, load, chargedKeys });
+    const refused = request(5, 1, { ...order, status: 503, outcome: 'failure' });
+    const confirmed = request(6, 1, { ...order, orderId: 'kept' });
+    const keyOfWarmUp = 'a-4';
+    expect(measure({ plan, requests: [refused] }, [keyOfWarmUp])).toBeNull();
+    expect(measure({ plan, requests: [refused, confirmed] }, [keyOfWarmUp, 'a-6'])).toBe(0);
+    const onlyReads = { ...plan, kinds: plan.kinds.slice(0, 1) };
+    expect(measure({ plan: onlyReads, requests: [request(5, 1, {})] }, [])).toBe(0);
+  },
+);
+
 test('a trial has its failures by reason, and its attempts at their own time', () => {
   expect(failuresOf(seen)).toEqual({ 202: { final: 1, retried: 0 }, 503: { final: 1, retried: 0 } });
   expect(failuresOf(storm(1_900))).toEqual({ timeout: { final: 0, retried: 10 } });

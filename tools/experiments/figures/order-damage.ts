@@ -9,19 +9,25 @@ export const isConfirmed = ({ status }: Request): boolean => status === confirme
 export const isLost = ({ orders }: Observation, request: Request): boolean =>
   orders !== undefined && isConfirmed(request) && orders.get(request.orderId ?? '') !== 'CONFIRMED';
 
+/**
+ * A shop that confirms no order cannot lose or double an order, so its count of zero would prove nothing. A load without
+ * the order scenario keeps that zero, because one expectation can apply to variants with and without orders.
+ */
+const placesOrders = ({ load }: Observation): boolean =>
+  load.plan.kinds.some(({ expected }) => expected.includes(confirmedStatus));
+
 export function lostOrders(seen: Observation): number | undefined {
-  return seen.orders && seen.load.requests.filter((request) => isLost(seen, request)).length;
+  const confirmed = seen.load.requests.filter(isConfirmed);
+  if (confirmed.length === 0 && placesOrders(seen)) return undefined;
+  return seen.orders && confirmed.filter((request) => isLost(seen, request)).length;
 }
 
 /** Purchases of the measurement for which the shop has confirmed, and so charged, more than one order. */
-export function doubleCharges(
-  { chargedKeys }: Observation,
-  requests: readonly Request[],
-): number | undefined {
-  if (chargedKeys === undefined) return undefined;
+export function doubleCharges(seen: Observation, requests: readonly Request[]): number | undefined {
+  if (seen.chargedKeys === undefined) return undefined;
   const firstNumber = requests[0]?.number ?? 0;
   const [charged, chargedAgain] = [new Set<string>(), new Set<string>()];
-  for (const { id, number } of chargedKeys.map(requestOfKey))
+  for (const { id, number } of seen.chargedKeys.map(requestOfKey))
     if (number >= firstNumber) (charged.has(id) ? chargedAgain : charged).add(id);
-  return chargedAgain.size;
+  return charged.size === 0 && placesOrders(seen) ? undefined : chargedAgain.size;
 }

@@ -4,6 +4,8 @@ import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from '@jest/globals';
 import { plannerOptions } from '#database/postgres/server-pool.js';
+import { writeAction } from '#simulator/group/action.js';
+import { Group } from '#simulator/group/group.js';
 import { Agenda } from '#simulator/kernel/agenda.js';
 import { expectGenerated } from '../run/expect-generated.js';
 import {
@@ -72,6 +74,15 @@ it('keeps the behaviour of the exports that are more than another name', () => {
   for (const index of [2, 0, 1]) agenda.add(sorted[index]);
   expect([agenda.size, agenda.first]).toEqual([3, sorted[0]]);
   expect(sorted.map(() => agenda.takeFirst())).toEqual(sorted);
+});
+
+it.each(['act', 'verb'])('executes and prints a simulated action with the field %s', (field) => {
+  const action = { atMs: 5, [field]: 'stop', member: 'a' };
+  const group = new Group({ members: ['a', 'b'], seed: 1, actions: [action], nameOf: String });
+  group.start();
+  group.next(10);
+  expect([...group.states.values()].map(({ isRunning }) => isRunning)).toEqual([false, true]);
+  expect(writeAction(action)).toBe('5 stop a');
 });
 
 it('recommends only modules that exist', () => {

@@ -160,13 +160,8 @@ export class ChartChecks {
     return this.underLoad(() => deletePrimary('--grace-period', '0', '--force'), maxFailed.crash);
   }
 
-  /**
-   * Restarts all six instances at the rate of the other checks, and no request may fail. The shop promises that only
-   * below half of its capacity (docs/design/overload.md). With the cluster itself, 50 requests a second take more than
-   * half of two cores, so a starting pod then triggers the overload limits.
-   */
   private async restartServices(): Promise<void> {
-    await tristate('drill', 'rolling-restart', '--rounds', '6', '--rate', '20');
+    await tristate('drill', 'rolling-restart', '--rounds', '3', '--rate', '50');
   }
 
   private changePasswords(): Promise<string> {

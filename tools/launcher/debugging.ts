@@ -1,6 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 
+import { readInspectedService } from './inspected-service.js';
 import type { PlannedService } from './plan.js';
 import { repositoryRoot } from './repository.js';
 import { fileOfProgram } from './values/declared-services.js';
@@ -25,19 +26,15 @@ export function programArguments(bundle: string): string[] {
 /** At its exit, Node waits until the debugger has disconnected. That would block the restart after a saved file. */
 const disconnectAtExit = 'import { close } from "node:inspector"; process.on("exit", () => close());';
 
-/** @param inspected `SERVICE:PORT`. Further instances of that service get the following ports. */
-export function inspectorArguments(
-  instance: PlannedService,
-  all: readonly PlannedService[],
-  inspected = '',
-): string[] {
-  const [wanted, firstPort] = inspected.split(':');
+/** Returns the arguments that open Node's inspector, if the instance belongs to the inspected service. */
+export function inspectorArguments(instance: PlannedService, all: readonly PlannedService[]): string[] {
+  const { name: wanted, firstPort } = readInspectedService();
   const index = all
     .filter(({ service }) => service === wanted)
     .findIndex(({ name }) => name === instance.name);
   if (index < 0) return [];
   return [
-    `--inspect=127.0.0.1:${Number(firstPort ?? process.debugPort) + index}`,
+    `--inspect=127.0.0.1:${firstPort + index}`,
     `--import=data:text/javascript,${encodeURIComponent(disconnectAtExit)}`,
   ];
 }

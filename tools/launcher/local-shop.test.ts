@@ -4,9 +4,10 @@ import { LocalShop, type LocalShopOptions } from './local-shop.js';
 import { portsNeeded } from './plan.js';
 import { findFreePorts } from './ports.js';
 import { shopValues } from './shop-values.js';
+import { findFreePort } from '../../tests/e2e/shop.js';
 import { newTempFolder } from '../../tests/run/temp-folder.js';
 
-describe('the port of a console that does not listen yet', () => {
+describe('the port of a console or an inspector that does not listen yet', () => {
   let folder: string;
   afterEach(() => {
     jest.restoreAllMocks();
@@ -30,6 +31,19 @@ describe('the port of a console that does not listen yet', () => {
     // This range suffices only with the port of the console.
     jest.replaceProperty(process, 'env', { ...process.env, TRISTATE_PORTS: `${port + 1}-${port + needed}` });
     await expect(start(1, port, port + 1)).rejects.toThrow(`there are not ${needed} free ports`);
+  });
+
+  it.each([1, 3])('is reserved for each inspected instance of stage %i', async (stage) => {
+    const port = await findFreePort();
+    const { values } = shopValues({ stage });
+    const [first, needed] = [port + 10, portsNeeded(values)];
+    // This range has enough ports only if one inspector port is included.
+    jest.replaceProperty(process, 'env', {
+      ...process.env,
+      TRISTATE_INSPECT: `monolith:${first}`,
+      TRISTATE_PORTS: `${first}-${first + values.services.monolith.replicas + needed - 2}`,
+    });
+    await expect(start(stage, port, port + 9)).rejects.toThrow(`there are not ${needed} free ports`);
   });
 
   it('is refused among the ports of the instances', async () => {

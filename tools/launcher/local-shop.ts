@@ -19,7 +19,7 @@ import { recoverOptions, settingsToRestore } from './evolve/restore-state.js';
 import { LocalMachines } from './local-machines.js';
 import { hasMachines } from './values/plan-machines.js';
 import type { ExternalServers } from './external-servers.js';
-import { planShop, portsNeeded, publicPorts, type ShopPlan } from './plan.js';
+import { planShop, portsNeeded, publicPorts, reservedPorts, type ShopPlan } from './plan.js';
 import { findFreePorts, refuseTakenPort } from './ports.js';
 import { refuseTooManyServers } from './postgres/segment-budget.js';
 import { HungServers } from './hung-servers.js';
@@ -284,7 +284,7 @@ export class LocalShop {
 
   private async plan(): Promise<ShopPlan> {
     const { values, options } = this;
-    const taken = [...publicPorts(values, options.port), ...this.consolePorts];
+    const taken = [...reservedPorts(values, options.port), ...this.consolePorts];
     const others = await findFreePorts(portsNeeded(values), taken);
     const primaryOf = (cluster: string): string | undefined =>
       readClusterRecord(recordPathOf(this.state.clusterRecordPath, cluster))?.primary;

@@ -1,6 +1,7 @@
 import { canaryName } from '#contract/canaries.js';
 import { clusterDatabase } from '#database/postgres/replication-names.js';
 
+import { readInspectedService } from './inspected-service.js';
 import {
   memberNames,
   type ClusterContents,
@@ -85,6 +86,17 @@ export function portsNeeded(values: Values): number {
 export function publicPorts({ frontDoor, services }: Values, port: number): number[] {
   const doors = frontDoor.enabled ? 1 : services.monolith.replicas;
   return Array.from({ length: doors }, (_, index) => port + index);
+}
+
+/** The public ports and the inspector ports. They look free until their processes start, so a search must skip them. */
+export function reservedPorts(values: Values, port: number): number[] {
+  const { name, firstPort } = readInspectedService();
+  const inspected = servicesOf(values).find(([service]) => service === name)?.[1];
+  const inspectors = inspected === undefined ? 0 : inspected.replicas + (canaryOf(inspected)?.replicas ?? 0);
+  return [
+    ...publicPorts(values, port),
+    ...Array.from({ length: inspectors }, (_, index) => firstPort + index),
+  ];
 }
 
 /**

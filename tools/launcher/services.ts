@@ -63,7 +63,7 @@ export function planService(service: PlannedService, context: ServicesContext): 
       `--max-semi-space-size=${node.maxSemiSpaceMb}`,
       // A start fits into this size. While the heap grows to it, V8 would collect all of it three times.
       '--initial-old-space-size=48',
-      ...inspectorArguments(service, context.services, process.env['TRISTATE_INSPECT']),
+      ...inspectorArguments(service, context.services),
       ...programArguments(fileOfProgram(programOfInstance(service, context.values))),
     ],
     environment: serviceEnvironment(service, context),

@@ -7,7 +7,7 @@ import {
   placementOf,
   planShop,
   portsNeeded,
-  publicPorts,
+  reservedPorts,
   withClusters,
   type PlannedStage,
   type ShopPlan,
@@ -112,7 +112,7 @@ export async function planNextStage({ site, current }: ShopParts, values: Values
   const running = current.plan;
   const others = await findFreePorts(portsNeeded(values), [
     ...portsOf(running),
-    ...publicPorts(values, site.port),
+    ...reservedPorts(values, site.port),
   ]);
   const primaryOf = (cluster: string): string | undefined =>
     readClusterRecord(recordPathOf(site.state.clusterRecordPath, cluster))?.primary;

@@ -12,7 +12,8 @@ async function restartThrough(states, endWait) {
   const calls = [];
   const kubectl = new Kubectl('shop');
   kubectl.run = async ([verb, ...args]) => {
-    calls.push(verb === 'wait' ? `wait ${args[2]}` : verb);
+    const scope = args.some((word) => word.endsWith('/component=order')) ? ' order' : '';
+    calls.push(verb === 'wait' ? `wait ${args[2]}` : verb + scope);
     if (verb !== 'wait') return JSON.stringify({ items: [states[0]] });
     states.shift();
     return endWait();
@@ -25,7 +26,7 @@ async function restartThrough(states, endWait) {
 it('watches a restarting pod instead of polling it, and reads each result back', async () => {
   const states = [newPod('old', true), newPod('new', false), newPod('new', true)];
   expect(await restartThrough(states, () => '')).toBe(
-    'get, delete, get, wait delete, get, get, wait condition=Ready, get',
+    'get, delete, get order, wait delete, get order, get order, wait condition=Ready, get order',
   );
 });
 

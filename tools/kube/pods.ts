@@ -141,20 +141,21 @@ export class Pods {
     const { metadata } = await this.find(process, before);
     const startedAtMs = performance.now();
     await this.kubectl.run(['delete', 'pod', metadata.name, '--wait=false']);
+    // On a local cluster, listing the whole release would take CPU time from the shop while it lacks an instance.
+    const listPeers = (): Promise<readonly Pod[]> =>
+      this.listAll(`${component}=${metadata.labels[component]}`);
     // A pod of a Deployment gets another name.
-    const isSuccessor = ({ metadata: { name, uid, labels } }: Pod): boolean =>
-      labels[component] === metadata.labels[component] &&
-      uid !== metadata.uid &&
-      (name === metadata.name || !before.some((pod) => pod.metadata.name === name));
+    const isSuccessor = ({ metadata: { name, uid } }: Pod): boolean =>
+      uid !== metadata.uid && (name === metadata.name || !before.some((pod) => pod.metadata.name === name));
     const isReady = ({ status }: Pod): boolean =>
       status.conditions.some(({ type, status: value }) => type === 'Ready' && value === 'True');
     const hasStopped = async (): Promise<boolean> => {
-      const isGone = (await this.listAll()).every((pod) => pod.metadata.uid !== metadata.uid);
+      const isGone = (await listPeers()).every((pod) => pod.metadata.uid !== metadata.uid);
       if (!isGone) await this.watchUntil(metadata.name, 'delete');
       return isGone;
     };
     const hasReadySuccessor = async (): Promise<boolean> => {
-      const successors = (await this.listAll()).filter(isSuccessor);
+      const successors = (await listPeers()).filter(isSuccessor);
       if (successors.some(isReady)) return true;
       if (successors[0] !== undefined) await this.watchUntil(successors[0].metadata.name, 'condition=Ready');
       return false;
@@ -230,9 +231,10 @@ export class Pods {
     return (await this.listAll()).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   }
 
-  /** Also the pods that are ending. */
-  private async listAll(): Promise<readonly Pod[]> {
-    const selector = `app.kubernetes.io/instance=${this.release},app.kubernetes.io/part-of=tristate`;
+  /** Lists the release's pods that have all given labels (`name=value`), including terminating pods. */
+  private async listAll(...labels: readonly string[]): Promise<readonly Pod[]> {
+    const ofRelease = [`app.kubernetes.io/instance=${this.release}`, 'app.kubernetes.io/part-of=tristate'];
+    const selector = [...ofRelease, ...labels].join(',');
     const { items } = await this.kubectl.read(podsSchema, 'pods', '--selector', selector);
     return items;
   }

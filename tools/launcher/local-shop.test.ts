@@ -46,6 +46,15 @@ describe('the port of a console or an inspector that does not listen yet', () =>
     await expect(start(stage, port, port + 9)).rejects.toThrow(`there are not ${needed} free ports`);
   });
 
+  it.each([
+    [20_002, 'port 20002, because the shop needs it'],
+    [19_998, 'port 20000, because the shop needs it'],
+    [20_009, 'port 20010, because the console needs it'],
+  ])('is refused if the inspector ports from %i overlap another port', async (first, message) => {
+    jest.replaceProperty(process, 'env', { ...process.env, TRISTATE_INSPECT: `monolith:${first}` });
+    await expect(start(3, 20_000, 20_010)).rejects.toThrow(message);
+  });
+
   it('is refused among the ports of the instances', async () => {
     await expect(start(3, 20_000, 20_002)).rejects.toThrow('20000 to 20002. Choose a --console-port');
   });

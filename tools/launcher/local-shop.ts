@@ -2,7 +2,6 @@ import type { Progress } from '#bootstrap/progress.mjs';
 import { describeMachines } from '#contract/machines.js';
 import { readClusterRecord, recordPathOf } from '#database/postgres/cluster-record.js';
 
-import { Failure } from '#client/failure.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
 import { onLoopback } from '#client/on-loopback.js';
 import { seedUsers, type SeededUser } from './users.js';
@@ -19,13 +18,14 @@ import { recoverOptions, settingsToRestore } from './evolve/restore-state.js';
 import { LocalMachines } from './local-machines.js';
 import { hasMachines } from './values/plan-machines.js';
 import type { ExternalServers } from './external-servers.js';
-import { planShop, portsNeeded, publicPorts, reservedPorts, type ShopPlan } from './plan.js';
+import { planShop, portsNeeded, publicPorts, type ShopPlan } from './plan.js';
 import { findFreePorts, refuseTakenPort } from './ports.js';
 import { refuseTooManyServers } from './postgres/segment-budget.js';
 import { HungServers } from './hung-servers.js';
 import type { StartedCluster } from './postgres/start-database.js';
 import { OwnRun } from './own-run.js';
 import { Releaser } from './release/releaser.js';
+import { refuseOverlappingPorts, reservedPorts } from './reserved-ports.js';
 import { readRunRecord } from './run-record.js';
 import { serveActions, type ServedActions } from './serve-actions.js';
 import { ServerActions } from './server-actions.js';
@@ -152,12 +152,8 @@ export class LocalShop {
         hasClockFaults: this.options.clockFaults === true,
       });
       this.notify(this.notices);
-      const doors = publicPorts(this.values, port);
-      if (doors.some((one) => this.consolePorts.includes(one)))
-        throw new Failure(
-          `The instances need the ports ${port} to ${doors.at(-1)}. Choose a --console-port outside of them.`,
-        );
-      for (const one of doors) await refuseTakenPort(one, port);
+      refuseOverlappingPorts(this.values, port, this.consolePorts);
+      for (const publicPort of publicPorts(this.values, port)) await refuseTakenPort(publicPort, port);
       if (hasMachines(this.values)) this.machines = this.openMachines();
       return await this.startParts();
     } catch (error) {

@@ -1,7 +1,6 @@
 import { canaryName } from '#contract/canaries.js';
 import { clusterDatabase } from '#database/postgres/replication-names.js';
 
-import { readInspectedService } from './inspected-service.js';
 import {
   memberNames,
   type ClusterContents,
@@ -9,7 +8,7 @@ import {
   type PlannedMember,
 } from './plan-clusters.js';
 import type { ServiceName, Values } from './topology.js';
-import { canaryOf } from './values/canaries.js';
+import { canaryOf, countInstances } from './values/canaries.js';
 import { clustersOf, databaseOf, databasesOf, type ServiceDatabase } from './values/databases.js';
 import { servicesOf } from './values/declared-services.js';
 
@@ -76,7 +75,7 @@ export function portsNeeded(values: Values): number {
   const servers = clustersOf(values).length * (1 + postgres.replicas);
   const proxies = postgres.networkFaults ? 2 * servers + store.replicas * (store.replicas - 1) : 0;
   const instances = servicesOf({ services }).reduce(
-    (sum, [, service]) => sum + service.replicas + (canaryOf(service)?.replicas ?? 0),
+    (sum, [, service]) => sum + countInstances(service),
     store.replicas,
   );
   return servers + proxies + 2 + 2 * instances;
@@ -86,17 +85,6 @@ export function portsNeeded(values: Values): number {
 export function publicPorts({ frontDoor, services }: Values, port: number): number[] {
   const doors = frontDoor.enabled ? 1 : services.monolith.replicas;
   return Array.from({ length: doors }, (_, index) => port + index);
-}
-
-/** The public ports and the inspector ports. They look free until their processes start, so a search must skip them. */
-export function reservedPorts(values: Values, port: number): number[] {
-  const { name, firstPort } = readInspectedService();
-  const inspected = servicesOf(values).find(([service]) => service === name)?.[1];
-  const inspectors = inspected === undefined ? 0 : inspected.replicas + (canaryOf(inspected)?.replicas ?? 0);
-  return [
-    ...publicPorts(values, port),
-    ...Array.from({ length: inspectors }, (_, index) => firstPort + index),
-  ];
 }
 
 /**

@@ -7,12 +7,12 @@ import {
   placementOf,
   planShop,
   portsNeeded,
-  reservedPorts,
   withClusters,
   type PlannedStage,
   type ShopPlan,
 } from '../plan.js';
 import { findFreePorts } from '../ports.js';
+import { reservedPorts } from '../reserved-ports.js';
 import type { ShopParts } from '../shop-parts.js';
 import type { Values } from '../topology.js';
 import { hasSplitData, layoutOf } from '../values/layout.js';

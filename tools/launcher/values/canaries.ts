@@ -11,6 +11,11 @@ export function canaryOf(service: ServiceValues | undefined): Canary | undefined
   return canary?.replicas === 0 ? undefined : canary;
 }
 
+/** Counts the instances of a service, including its canary's instances. */
+export function countInstances(service: ServiceValues): number {
+  return service.replicas + (canaryOf(service)?.replicas ?? 0);
+}
+
 export function servicesWithCanary({ services }: Services): ServiceName[] {
   return Object.keys(services).filter((name) => canaryOf(services[name]) !== undefined);
 }

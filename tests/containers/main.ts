@@ -146,12 +146,7 @@ async function checkStage10(
     await steps.run('commands reach stage 10 by its address', () => runCommands(containers, token));
     if (all) {
       await checkLoads(steps, containers, token);
-      const observability = new Observability(containers.prometheusUrl);
-      await steps.run('Prometheus collects the metrics of every process', () => {
-        containers.upOf('observability', 'prometheus');
-        return observability.seesEveryProcess();
-      });
-      await steps.run('every panel of the dashboard has data', () => observability.fillsEveryPanel());
+      await checkMonitoring(steps, containers);
     }
     for (const [name, work, when] of new ShopChecks(containers, token).all())
       if (all || when === undefined) await steps.run(name, work);
@@ -203,13 +198,23 @@ async function checkLoads(steps: Steps, containers: Containers, adminToken: stri
       assert.match(output, /No confirmed order was lost/);
     });
     await steps.run('the cache lab shows the effect of the null marker', () => checkNullMarker(tristate));
-    await steps.run('background visitors order, and end at SIGTERM', async () => {
-      containers.upOf('traffic', 'traffic');
-      const figures = await checkTraffic(() => containers.logOf('traffic'));
-      assert.equal(containers.stop('traffic'), 0);
-      return figures;
-    });
   });
+}
+
+/** Prometheus starts before the visitors, because the share of failed requests is undefined without requests. */
+async function checkMonitoring(steps: Steps, containers: Containers): Promise<void> {
+  const observability = new Observability(containers.prometheusUrl);
+  await steps.run('Prometheus collects the metrics of every process', () => {
+    containers.upOf('observability', 'prometheus');
+    return observability.seesEveryProcess();
+  });
+  await steps.run('background visitors order, and end at SIGTERM', async () => {
+    containers.upOf('traffic', 'traffic');
+    const figures = await checkTraffic(() => containers.logOf('traffic'));
+    assert.equal(containers.stop('traffic'), 0);
+    return figures;
+  });
+  await steps.run('every panel of the dashboard has data', () => observability.fillsEveryPanel());
 }
 
 async function withTokenFile(

@@ -26,7 +26,8 @@ export async function orderThroughConsole({ url, consoleUrl }: Addresses): Promi
   assert.deepEqual([attempt.ended, attempt.orderStatus], ['response', 'CONFIRMED']);
 }
 
-const runDeadlineMs = 60_000;
+/** Detects only a hang. Before the load, 16 customers need two password hashes each, which is slow on a busy machine. */
+const runDeadlineMs = 300_000;
 
 /** The console starts the command line in its own container. */
 export async function loadThroughConsole({ consoleUrl }: Addresses, adminToken: string): Promise<void> {

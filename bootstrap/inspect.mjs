@@ -7,12 +7,22 @@ import { join } from 'node:path';
 import { root } from './folders.mjs';
 import { Failure } from './run-command.mjs';
 
+const USAGE = `Usage: npm run dev -- [--inspect SERVICE[:PORT]] [options of tristate up]
+
+Starts the shop, and rebuilds and restarts what you change. --inspect opens Node's
+inspector for each instance of one service, on 127.0.0.1 from port 9229 or PORT.
+`;
+
 /**
- * Checks the option, and prints the address of each inspector.
+ * Checks the option, and prints the address of each inspector. With `--help`, it explains the option instead.
  * @param {string[]} typed the arguments of `npm run dev`
  * @returns {Promise<{ args: string[], env?: object }>} the arguments and further variables for `tristate up`
  */
 export async function prepareInspector(typed, progress) {
+  if (typed.includes('--help') || typed.includes('-h')) {
+    console.log(USAGE);
+    return { args: ['--help'] };
+  }
   const words = typed.flatMap((word) => (word.startsWith('--inspect=') ? word.split('=') : word));
   const index = words.indexOf('--inspect');
   if (index < 0) return { args: typed };

@@ -58,6 +58,13 @@ it.each([
   });
 });
 
+it.each(['--help', '--inspect order -h'])('npm run dev %s explains --inspect', async (words) => {
+  expect(await tristate(words.split(' '), 'bootstrap/dev.mjs')).toMatchObject({
+    exitCode: 0,
+    stdout: expect.stringMatching(/--inspect SERVICE\[:PORT\].*--stage/s),
+  });
+});
+
 it('lets a debugger stop in place-order.ts for a minute', async () => {
   const [shop, port] = [await TestShop.create(10), await findFreePort()];
   const args = [

@@ -4,6 +4,7 @@ import { spawn } from 'node:child_process';
 import { readFileSync, watch } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
 
 import { requireNode } from './node-version.mjs';
 
@@ -91,7 +92,8 @@ async function restarted(name, oldPid) {
 
 function status() {
   return new Promise((resolve, reject) => {
-    const state = args.includes('--state') ? ['--state', args[args.indexOf('--state') + 1]] : [];
+    const { values } = parseArgs({ args, options: { state: { type: 'string' } }, strict: false });
+    const state = values.state === undefined ? [] : ['--state', values.state];
     const child = spawn(process.execPath, [join(root, 'bootstrap/cli.mjs'), 'status', '--json', ...state]);
     let output = '';
     child.stdout.on('data', (chunk) => (output += chunk));

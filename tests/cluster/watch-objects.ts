@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { randomInt } from 'node:crypto';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
@@ -6,8 +7,14 @@ import { z } from 'zod';
 const eventSchema = z.object({ type: z.string(), object: z.unknown() });
 
 const retryMs = 1_000;
-/** Shorter than the API server's default of 30 to 60 minutes, so that even a short test run restarts its watches. */
-const watchSeconds = 180;
+/**
+ * The range of a watch's duration. It is shorter than the API server's default of 30 to 60 minutes, so that even a short
+ * test run restarts its watches.
+ *
+ * Each watch gets a random duration, as in Kubernetes' own clients. With equal durations, the agents of three nodes would
+ * start kubectl 24 times at once. That saturates two cores for several seconds, and delays the shop under test.
+ */
+const watchSeconds = { min: 180, max: 540 };
 
 /**
  * Keeps the map equal to the objects in the cluster. The API server ends every watch after a while, so this function
@@ -34,7 +41,8 @@ export async function watch<T extends { metadata: { uid: string } }>(
     known.clear();
     for (const item of items) known.set(item.metadata.uid, item);
     onChange();
-    const query = `watch=1&timeoutSeconds=${watchSeconds}&resourceVersion=${metadata.resourceVersion}`;
+    const timeoutSeconds = randomInt(watchSeconds.min, watchSeconds.max);
+    const query = `watch=1&timeoutSeconds=${timeoutSeconds}&resourceVersion=${metadata.resourceVersion}`;
     for await (const line of get(`${apiPath}?${query}`)) {
       const event = eventSchema.parse(JSON.parse(line));
       // The API server ends the watch after this event.

@@ -20,6 +20,7 @@ import { allReady, ofShop, pods, replaced } from './pods.js';
 import { deletePrimary, drainPrimary, findPrimary } from './primary.js';
 import { withoutProbeKills } from './probe-kills.js';
 import { findUrl, installRelease, uninstall } from './release.js';
+import { restartUnderLightLoad } from './rolling-restart-check.js';
 import { maxFailed, watchDuring } from './watch-during.js';
 
 const deadlineMs = 300_000;
@@ -46,7 +47,7 @@ export class ChartChecks {
       ['a stopped primary is replaced', () => this.replacePrimary()],
       ['a killed primary is replaced', () => this.killPrimary()],
       ['the node of the primary is drained', () => drainPrimary()],
-      ['services restart one after the other', () => this.restartServices()],
+      ['services restart one after the other', restartUnderLightLoad],
       ['all databases are lost', () => this.loseDatabases()],
       ['stages 8 and 4 replace stage 10 in turn, and are rolled back', () => this.changeStages()],
       ['new database passwords are used without a restart', () => this.changePasswords()],
@@ -158,10 +159,6 @@ export class ChartChecks {
 
   private killPrimary(): Promise<string> {
     return this.underLoad(() => deletePrimary('--grace-period', '0', '--force'), maxFailed.crash);
-  }
-
-  private async restartServices(): Promise<void> {
-    await tristate('drill', 'rolling-restart', '--rounds', '3', '--rate', '50');
   }
 
   private changePasswords(): Promise<string> {

@@ -26,7 +26,7 @@ await ensureSystemParts(progress).catch(tell);
 // Needs a package, which the set-up has just installed.
 const { BUNDLES } = await import('./bundle.mjs');
 
-const { args, env } = await prepareInspector(process.argv.slice(2), progress).catch(tell);
+const { args, env } = await prepareInspector(process.argv.slice(2)).catch(tell);
 const shop = spawn(
   process.execPath,
   ['--enable-source-maps', join(root, 'bootstrap/cli.mjs'), 'up', ...args],

@@ -1,12 +1,11 @@
 // The option `--inspect SERVICE[:PORT]` of `npm run dev`.
 import { spawnSync } from 'node:child_process';
-import { once } from 'node:events';
-import { createServer } from 'node:net';
 import { join } from 'node:path';
 
 import { root } from './folders.mjs';
 import { Failure } from './run-command.mjs';
 
+const MAX_PORT = 65_535;
 const USAGE = `Usage: npm run dev -- [--inspect SERVICE[:PORT]] [options of tristate up]
 
 Starts the shop, and rebuilds and restarts what you change. --inspect opens Node's
@@ -14,11 +13,12 @@ inspector for each instance of one service, on 127.0.0.1 from port 9229 or PORT.
 `;
 
 /**
- * Checks the option, and prints the address of each inspector. With `--help`, it explains the option instead.
+ * Checks the option, or explains it with `--help`. Only the launcher probes the ports, because it first has to end the
+ * processes that an interrupted run has left.
  * @param {string[]} typed the arguments of `npm run dev`
  * @returns {Promise<{ args: string[], env?: object }>} the arguments and further variables for `tristate up`
  */
-export async function prepareInspector(typed, progress) {
+export async function prepareInspector(typed) {
   if (typed.includes('--help') || typed.includes('-h')) {
     console.log(USAGE);
     return { args: ['--help'] };
@@ -32,14 +32,11 @@ export async function prepareInspector(typed, progress) {
     throw new Failure(
       'Name one service, and optionally a port from 1024: --inspect order, or --inspect order:9300.',
     );
-  const ports = Array.from(
-    { length: countInstances(service, args) },
-    (_, offset) => Number(firstPort) + offset,
-  );
-  for (const port of ports) await requireFreePort(port, service);
-  progress.line(
-    `Attach a debugger to each instance of ${service}: ${ports.map((port) => `127.0.0.1:${port}`).join(', ')}`,
-  );
+  if (Number(firstPort) + countInstances(service, args) - 1 > MAX_PORT)
+    throw new Failure(
+      `The inspector cannot use port ${firstPort}, because each instance needs a port, and ports end at ${MAX_PORT}. ` +
+        `Choose a lower port: --inspect ${service}:PORT.`,
+    );
   return { args, env: { TRISTATE_INSPECT: `${service}:${firstPort}` } };
 }
 
@@ -53,15 +50,4 @@ function countInstances(service, args) {
     throw new Failure(`This shop does not run ${service}. Inspect one of: ${running.join(', ')}.`);
   const { replicas, canary } = values.services[service];
   return replicas + (canary?.replicas ?? 0);
-}
-
-/** If the port is taken, Node only logs that, and runs without its inspector. */
-async function requireFreePort(port, service) {
-  const server = createServer();
-  try {
-    await once(server.listen(port, '127.0.0.1'), 'listening');
-    await once(server.close(), 'close');
-  } catch {
-    throw new Failure(`The inspector cannot use port ${port}. Choose another: --inspect ${service}:PORT.`);
-  }
 }

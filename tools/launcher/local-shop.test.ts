@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { LocalShop, type LocalShopOptions } from './local-shop.js';
@@ -36,7 +38,9 @@ describe('the port of a console or an inspector that does not listen yet', () =>
   it.each([1, 3])('is reserved for each inspected instance of stage %i', async (stage) => {
     const port = await findFreePort();
     const { values } = shopValues({ stage });
-    const [first, needed] = [port + 10, portsNeeded(values)];
+    const needed = portsNeeded(values);
+    let first = port;
+    while (Math.abs(first - port) < 100) first = await findFreePort();
     // This range has enough ports only if one inspector port is included.
     jest.replaceProperty(process, 'env', {
       ...process.env,
@@ -53,6 +57,19 @@ describe('the port of a console or an inspector that does not listen yet', () =>
   ])('is refused if the inspector ports from %i overlap another port', async (first, message) => {
     jest.replaceProperty(process, 'env', { ...process.env, TRISTATE_INSPECT: `monolith:${first}` });
     await expect(start(3, 20_000, 20_010)).rejects.toThrow(message);
+  });
+
+  it('is refused if another program listens on it', async () => {
+    const server = createServer().listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const taken = (server.address() as AddressInfo).port;
+    const port = await findFreePort();
+    jest.replaceProperty(process, 'env', { ...process.env, TRISTATE_INSPECT: `monolith:${taken}` });
+    try {
+      await expect(start(1, port, port + 1)).rejects.toThrow(`The inspector cannot use port ${taken}. Choose`);
+    } finally {
+      server.close();
+    }
   });
 
   it('is refused among the ports of the instances', async () => {

@@ -25,7 +25,7 @@ import { HungServers } from './hung-servers.js';
 import type { StartedCluster } from './postgres/start-database.js';
 import { OwnRun } from './own-run.js';
 import { Releaser } from './release/releaser.js';
-import { refuseOverlappingPorts, reservedPorts } from './reserved-ports.js';
+import { announceInspectors, refuseOverlappingPorts, reservedPorts } from './reserved-ports.js';
 import { readRunRecord } from './run-record.js';
 import { serveActions, type ServedActions } from './serve-actions.js';
 import { ServerActions } from './server-actions.js';
@@ -154,6 +154,7 @@ export class LocalShop {
       this.notify(this.notices);
       refuseOverlappingPorts(this.values, port, this.consolePorts);
       for (const publicPort of publicPorts(this.values, port)) await refuseTakenPort(publicPort, port);
+      await announceInspectors(this.values, (text) => progress.line(text));
       if (hasMachines(this.values)) this.machines = this.openMachines();
       return await this.startParts();
     } catch (error) {

@@ -3,6 +3,7 @@ import { Failure } from '#client/failure.js';
 
 import { readInspectedService } from './inspected-service.js';
 import { publicPorts } from './plan.js';
+import { probePort } from './ports.js';
 import type { Values } from './topology.js';
 import { countInstances } from './values/canaries.js';
 import { servicesOf } from './values/declared-services.js';
@@ -28,6 +29,21 @@ export function refuseOverlappingPorts(values: Values, port: number, consolePort
           `Choose another: --inspect ${readInspectedService().name}:PORT.`,
       );
   }
+}
+
+/**
+ * Throws a Failure if an inspector port is taken, because Node would only log that, and run without its inspector.
+ * Otherwise it prints the address of each inspector.
+ */
+export async function announceInspectors(values: Values, print: (line: string) => void): Promise<void> {
+  const { name } = readInspectedService();
+  const ports = inspectorPorts(values);
+  if (ports.length === 0) return;
+  for (const port of ports)
+    if ((await probePort(port)) !== 'free')
+      throw new Failure(`The inspector cannot use port ${port}. Choose another: --inspect ${name}:PORT.`);
+  const addresses = ports.map((port) => `127.0.0.1:${port}`);
+  print(`Attach a debugger to each instance of ${name}: ${addresses.join(', ')}`);
 }
 
 function inspectorPorts(values: Values): number[] {

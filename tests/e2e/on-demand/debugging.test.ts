@@ -4,6 +4,8 @@ import { readFileSync } from 'node:fs';
 import { SourceMap } from 'node:module';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, expect, it } from '@jest/globals';
+import { readRunRecord } from '#launcher/run-record.js';
+import { openStateFolder } from '#launcher/state-folder.js';
 import { findFreePort, START_DEADLINE_MS, TestShop, tristate } from '../shop.js';
 import { waitUntil } from '../wait-until.js';
 
@@ -30,6 +32,26 @@ function attach(port) {
     call,
     frame: () => messages.find(({ method }) => method === 'Debugger.paused')?.params.callFrames[0],
   };
+}
+
+function devArguments(shop, inspected) {
+  return ['--inspect', inspected, ...shop.upArguments.slice(1).filter((word) => word !== '--detach')];
+}
+
+/** Starts `npm run dev`, and waits until its shop is running. */
+async function startDev(args) {
+  const dev = spawn(process.execPath, ['bootstrap/dev.mjs', ...args]);
+  children.push(dev);
+  let output = '';
+  for (const stream of [dev.stdout, dev.stderr]) stream.on('data', (text) => (output += text));
+  await waitUntil(
+    'the start',
+    START_DEADLINE_MS,
+    () => dev.exitCode ?? output.match(/shop is running/)?.[0],
+    () => output,
+  );
+  expect(output).toContain('shop is running');
+  return { dev, output };
 }
 
 /** Finds a statement's line in the source and, through the source map, in the build. Both count from 0. */
@@ -65,24 +87,29 @@ it.each(['--help', '--inspect order -h'])('npm run dev %s explains --inspect', a
   });
 });
 
+it('names the running shop that holds the inspector port, and takes the port over after kill -9', async () => {
+  const [shop, port] = [await TestShop.create(1), await findFreePort()];
+  const args = devArguments(shop, `monolith:${port}`);
+  const { dev } = await startDev(args);
+  expect(await tristate(args, 'bootstrap/dev.mjs')).toMatchObject({
+    exitCode: 1,
+    stderr: expect.stringContaining('tristate down'),
+  });
+
+  const devEnded = once(dev, 'exit');
+  process.kill(readRunRecord(openStateFolder(shop.stateFolder)).launcher.pid, 'SIGKILL');
+  await devEnded;
+  const restarted = await startDev(args);
+  expect(restarted.output).toContain('An earlier run was interrupted');
+  expect(restarted.output).toContain(`Attach a debugger to each instance of monolith: 127.0.0.1:${port}`);
+  expect((await fetch(`http://127.0.0.1:${port}/json/version`)).status).toBe(200);
+  restarted.dev.kill();
+  await once(restarted.dev, 'exit');
+}, 300_000);
+
 it('lets a debugger stop in place-order.ts for a minute', async () => {
   const [shop, port] = [await TestShop.create(10), await findFreePort()];
-  const args = [
-    '--inspect',
-    `order:${port}`,
-    ...shop.upArguments.slice(1).filter((word) => word !== '--detach'),
-  ];
-  const dev = spawn(process.execPath, ['bootstrap/dev.mjs', ...args]);
-  children.push(dev);
-  let output = '';
-  for (const stream of [dev.stdout, dev.stderr]) stream.on('data', (text) => (output += text));
-  await waitUntil(
-    'the start',
-    START_DEADLINE_MS,
-    () => dev.exitCode ?? output.match(/shop is running/)?.[0],
-    () => output,
-  );
-  expect(output).toContain('shop is running');
+  await startDev(devArguments(shop, `order:${port}`));
   const { sourceLine, lineNumber } = locate('await this.execution.place(');
   const debuggers = [attach(port), attach(port + 1)];
   for (const { call } of debuggers) {

@@ -21,6 +21,7 @@ const INVENTORY = ['inventory-1', 'inventory-2'];
 export function describeTraffic(shop: () => TestShop, product: () => Product | undefined): void {
   describe('readers get no errors', () => {
     const whileReading = async (work: (readers: Readers) => Promise<void>): Promise<void> => {
+      await waitForFullTraffic();
       const readers = new Readers(shop().url, `/api/products/${product()?.sku}`);
       try {
         await readers.areServedBy(INVENTORY);
@@ -43,6 +44,18 @@ export function describeTraffic(shop: () => TestShop, product: () => Product | u
       if (!settled) return ['not settled'];
       return members.filter(({ state }) => state !== 'alive').map(({ name }) => name);
     };
+
+    /**
+     * An earlier test may have killed all instances. While they count as dead, all of them get requests, but as soon as
+     * the first instance is alive again, it gets the requests alone. So responses from both instances do not yet prove
+     * that nginx has a second instance for a retry.
+     */
+    const waitForFullTraffic = (): Promise<boolean> =>
+      waitUntil('all members to be alive, and past their slow start', DEADLINE_MS, async () => {
+        const { settled, members } = viewSchema.parse(JSON.parse(await call('members')));
+        const isBack = members.every(({ state, slowStartShare }) => state === 'alive' && slowStartShare === 1);
+        return (settled && isBack) || undefined;
+      });
 
     it('when an instance is paused, evicted, and continues', () =>
       whileReading(async (readers) => {

@@ -53,7 +53,9 @@ export function describeTraffic(shop: () => TestShop, product: () => Product | u
     const waitForFullTraffic = (): Promise<boolean> =>
       waitUntil('all members to be alive, and past their slow start', DEADLINE_MS, async () => {
         const { settled, members } = viewSchema.parse(JSON.parse(await call('members')));
-        const isBack = members.every(({ state, slowStartShare }) => state === 'alive' && slowStartShare === 1);
+        const isBack = members.every(
+          ({ state, slowStartShare }) => state === 'alive' && slowStartShare === 1,
+        );
         return (settled && isBack) || undefined;
       });
 

@@ -26,12 +26,16 @@ export async function openCustomer(
   }
   const users = readUsers(launched.state);
   if (users.length === 0)
-    throw new Failure('The shop has no users until its first start is complete. Try again when it is running.');
+    throw new Failure(
+      'The shop has no users until its first start is complete. Try again when it is running.',
+    );
   const owners = users.map((candidate) => candidate.owner);
   const name = findName(owner ?? defaultOwner, owners);
   const user = users.find((candidate) => candidate.owner === name);
   if (user === undefined) {
-    throw new Failure(`The seeded user ${owner ?? defaultOwner} does not exist. The users are ${owners.join(', ')}.`);
+    throw new Failure(
+      `The seeded user ${owner ?? defaultOwner} does not exist. The users are ${owners.join(', ')}.`,
+    );
   }
   const session = new CustomerSession(frontDoor, user, { timeoutMs });
   await session.bearerToken();

@@ -66,7 +66,9 @@ describe('the port of a console or an inspector that does not listen yet', () =>
     const port = await findFreePort();
     jest.replaceProperty(process, 'env', { ...process.env, TRISTATE_INSPECT: `monolith:${taken}` });
     try {
-      await expect(start(1, port, port + 1)).rejects.toThrow(`The inspector cannot use port ${taken}. Choose`);
+      await expect(start(1, port, port + 1)).rejects.toThrow(
+        `The inspector cannot use port ${taken}. Choose`,
+      );
     } finally {
       server.close();
     }

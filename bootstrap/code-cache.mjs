@@ -10,6 +10,7 @@ import { Script } from 'node:vm';
 import * as zlib from 'node:zlib';
 
 import { codeCacheFolder } from './user-folders.mjs';
+import './work-arounds.mjs';
 
 const CHECKSUM_BYTES = 4;
 /** Writing a cache takes less than a second. A temporary file older than this was left by a killed process. */

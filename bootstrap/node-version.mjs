@@ -1,4 +1,6 @@
 // Kept apart, and in old syntax, so that an old Node can parse it and say what is wrong.
+import './work-arounds.mjs';
+
 const NEEDED = [20, 19];
 
 export function requireNode() {

@@ -1,4 +1,5 @@
 // A visitor in a process without other work. It receives a plan, reports that it is ready, and sends its summary.
+import '#bootstrap/work-arounds.mjs';
 import { openLoop } from './loads.js';
 import type { ObserverPlan } from './observer.js';
 import type { Summary } from './tally.js';

@@ -15,6 +15,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { parse } from 'yaml';
 import { hashFiles, listFiles } from '#bootstrap/folders.mjs';
+import { kubeVersionOption } from '#kube/chart-needs.js';
 import { chartFolder, findHelm, root } from './tools.js';
 
 /** Object of Kubernetes, with optional fields for the tests. */
@@ -62,7 +63,9 @@ export function helm(...args: string[]): Outcome {
 function runHelm(args: readonly string[], input = ''): Outcome {
   const command = findHelm();
   if (command === undefined) throw new Error('there is no Helm for this machine: install Helm 4');
-  const { status, stdout, stderr } = spawnSync(command, args, {
+  // A test's own --kube-version comes later, and wins.
+  const words = args[0] === 'template' ? args.toSpliced(1, 0, kubeVersionOption) : args;
+  const { status, stdout, stderr } = spawnSync(command, words, {
     input,
     encoding: 'utf8',
     maxBuffer: 64 * 1024 * 1024,
@@ -149,7 +152,8 @@ export function templateOfParent(release: string, dependencies: readonly object[
 export function render(file: string | undefined, ...sets: string[]): string {
   const { status, output, errors } = template(file, ...sets);
   if (status !== 0) throw new Error(errors);
-  return withoutSecrets(output);
+  // Helm 4.2 keeps the blank lines at the end of a document, which earlier versions remove.
+  return withoutSecrets(output).replace(/\n\s*\n(?=---\n|$)/g, '\n');
 }
 
 /** By the text of one document: most of them are the same in all renderings. */

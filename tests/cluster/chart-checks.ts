@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { kubeVersionOption } from '#kube/chart-needs.js';
 import { chartFolder } from '../chart/tools.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { scaleUpAndDown } from './autoscaling-check.js';
@@ -254,7 +255,7 @@ export class ChartChecks {
     const secrets = 'node bootstrap/tristate.mjs secrets --release shop';
     await run('bash', '-c', `${secrets} | kubectl create --namespace ${namespace} --filename -`);
     const values = '--set secrets.existingKeys=shop-keys,secrets.existingDatabase=shop-database';
-    const template = `helm template shop ${chartFolder} --namespace ${namespace} --skip-tests ${values}`;
+    const template = `helm template shop ${chartFolder} --namespace ${namespace} --skip-tests ${kubeVersionOption} ${values}`;
     const pipe = (verb: string): Promise<string> =>
       run(
         'bash',

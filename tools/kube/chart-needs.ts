@@ -6,6 +6,9 @@ import { errorCode } from '#client/error-code.js';
 import { Failure } from '#client/failure.js';
 import { podSpecSchema, sumRequests, type Resources } from './cluster-room.js';
 
+/** For `helm template`: the chart's oldest Kubernetes. Helm 3.14 would assume 1.29, and refuse the chart. */
+export const kubeVersionOption: string = '--kube-version=1.30.0';
+
 const helmTimeoutMs = 60_000;
 const maxOutputBytes = 64 * 1024 * 1024;
 
@@ -30,7 +33,7 @@ export function readChartNeeds(chartFolder: string, files: readonly string[], va
   const limits = { timeout: helmTimeoutMs, maxBuffer: maxOutputBytes };
   let manifests: string;
   try {
-    manifests = execFileSync('helm', args, {
+    manifests = execFileSync('helm', [...args, kubeVersionOption], {
       input: JSON.stringify(values),
       encoding: 'utf8',
       stdio: 'pipe',

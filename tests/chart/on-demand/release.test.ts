@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, jest } from '@jest/globals';
+import { kubeVersionOption } from '#kube/chart-needs.js';
 import { findHelm, root } from '../tools.js';
 
 jest.setTimeout(120_000);
@@ -40,7 +41,9 @@ it('a release is a signed package whose image is fixed by its digest', () => {
     expect(readdirSync(target).sort()).toEqual(['tristate-0.6.0.tgz', 'tristate-0.6.0.tgz.prov']);
     const file = path.join(target, 'tristate-0.6.0.tgz');
     const helm = findHelm() ?? 'helm';
-    expect(execFileSync(helm, ['template', 'shop', file], { encoding: 'utf8' })).toContain(`image: ${image}`);
+    expect(execFileSync(helm, ['template', 'shop', file, kubeVersionOption], { encoding: 'utf8' })).toContain(
+      `image: ${image}`,
+    );
     const names = execFileSync('tar', ['--list', '--file', file], { encoding: 'utf8' }).split('\n');
     expect(names).toEqual(expect.arrayContaining(['tristate/README.md', 'tristate/values.schema.json']));
   } finally {

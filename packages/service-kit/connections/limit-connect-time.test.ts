@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { connect } from 'node:net';
+import { connect, type Socket } from 'node:net';
 import { expect, it } from '@jest/globals';
 import { limitConnectTime } from './limit-connect-time.js';
 
@@ -17,15 +17,19 @@ it('ends attempts to connect without a response, and no open connection', async 
   const server = spawn(process.execPath, ['--eval', busyServer], { stdio: ['ignore', 'pipe', 'inherit'] });
   try {
     const [port] = (await once(server.stdout, 'data')) as [Buffer];
-    const sockets = Array.from({ length: 8 }, () => connect(Number(port.toString()), '127.0.0.1'));
-    const outcomes = await Promise.all(
-      sockets.map((socket) =>
-        once(socket, 'connect').then(
+    const sockets: Socket[] = [];
+    const outcomes: string[] = [];
+    // One after the other, because macOS can reset a half-open connection to make room for the next.
+    while (sockets.length < 8 && outcomes.every((outcome) => outcome === 'open')) {
+      const socket = connect(Number(port.toString()), '127.0.0.1');
+      sockets.push(socket);
+      outcomes.push(
+        await once(socket, 'connect').then(
           () => 'open',
           (error: Error) => error.message,
         ),
-      ),
-    );
+      );
+    }
     expect(new Set(outcomes)).toEqual(new Set(['open', 'No response to the connection']));
     expect(sockets.map(({ destroyed }) => destroyed)).toEqual(outcomes.map((outcome) => outcome !== 'open'));
     for (const socket of sockets) socket.destroy();

@@ -1,4 +1,5 @@
 // Removes the processes and then the folder of a test run when the pipe to it closes.
+import { spawnSync } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import {
@@ -11,6 +12,7 @@ import {
 } from '#launcher/process-table.js';
 
 const pollMs = 50;
+const maxOutputBytes = 64 * 1024 * 1024;
 const servers = new Set(['nginx', 'postgres', 'redis-server']);
 const [folder = ''] = process.argv.slice(2);
 if (!folder.includes('tristate-run-')) throw new Error(`${folder} is no folder of a test run`);
@@ -36,12 +38,45 @@ async function removeAll(): Promise<void> {
  */
 function leftProcesses(): ProcessEntry[] {
   const all = listProcesses().filter(({ pid }) => pid !== process.pid);
-  const roots = all.filter(({ pid, command }) =>
+  const roots = process.platform === 'darwin' ? selectWithPs(all) : selectWithProc(all);
+  return [...new Set(roots.flatMap(({ pid }) => processTree(pid, all)))];
+}
+
+function namesFolder(variable: string): boolean {
+  return variable.includes(folder) && !/^(OLD)?PWD=/.test(variable);
+}
+
+function selectWithProc(all: ProcessEntry[]): ProcessEntry[] {
+  return all.filter(({ pid, command }) =>
     servers.has(command)
       ? `${workingFolder(pid)} ${argumentsOf(pid)}`.includes(folder)
-      : environmentOf(pid).some((variable) => variable.includes(folder) && !/^(OLD)?PWD=/.test(variable)),
+      : environmentOf(pid).some(namesFolder),
   );
-  return [...new Set(roots.flatMap(({ pid }) => processTree(pid, all)))];
+}
+
+/** macOS has no /proc. Its `ps -E` appends the environment to the arguments, and `lsof` knows the working folder. */
+function selectWithPs(all: ProcessEntry[]): ProcessEntry[] {
+  const [commandLines, withEnvironments] = [readCommandLines(), readCommandLines('-E')];
+  return all.filter(({ pid }) => {
+    const line = commandLines.get(pid) ?? '';
+    const program = /^(?:\S*\/)?([\w-]+)/.exec(line)?.[1] ?? '';
+    if (servers.has(program))
+      return `${outputOf('lsof', '-p', String(pid), '-a', '-d', 'cwd', '-Fn')} ${line}`.includes(folder);
+    const environment = withEnvironments.get(pid)?.slice(line.length) ?? '';
+    return environment
+      .split(/ (?=\w+=)/)
+      .slice(1)
+      .some(namesFolder);
+  });
+}
+
+function readCommandLines(...options: string[]): Map<number, string> {
+  const rows = outputOf('ps', '-ax', '-ww', ...options, '-o', 'pid=,command=').matchAll(/^ *(\d+) +(.*)$/gm);
+  return new Map([...rows].map(([, pid, line = '']) => [Number(pid), line]));
+}
+
+function outputOf(program: string, ...args: string[]): string {
+  return spawnSync(program, args, { encoding: 'utf8', maxBuffer: maxOutputBytes }).stdout ?? '';
 }
 
 function argumentsOf(pid: number): string {

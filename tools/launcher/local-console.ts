@@ -4,14 +4,13 @@ import { join } from 'node:path';
 import { findOwnCommand } from '#bootstrap/own-command.mjs';
 import type { Progress } from '#bootstrap/progress.mjs';
 import { newConsoleAddress } from '#client/console-address.js';
-import { errorCode } from '#client/error-code.js';
 import { Failure } from '#client/failure.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
 import { onLoopback } from '#client/on-loopback.js';
 import type { MessageToConsole, MessageToLauncher } from '#contract/console/launcher-messages.js';
 import type { OpenedSession } from '#contract/console/session.js';
 import type { OwnRun } from './own-run.js';
-import { findFreePorts, probePort } from './ports.js';
+import { findFreePortFrom, isFreePort } from './ports.js';
 import { ProcessSupervisor, type ProcessPlan } from './process-supervisor.js';
 import { answersOk } from './readiness.js';
 import { nodeEnvironment } from './node-environment.js';
@@ -38,7 +37,6 @@ interface ConsoleParts extends ConsoleOptions {
 
 const name = 'console';
 const distanceToFrontDoor = 10;
-const maxTcpPort = 65_535;
 const gracefulStopMs = 2_000;
 
 /** Console of a shop on this machine. It starts before the shop, ends after it, and restarts by itself. */
@@ -64,7 +62,7 @@ export class LocalConsole {
   async choosePort(): Promise<string> {
     const { port, listen, shopPort, progress } = this.parts;
     if (port === shopPort) throw new Failure('--port and --console-port must differ.');
-    if (port !== undefined && !(await isFree(port, listen)))
+    if (port !== undefined && !(await isFreePort(port, listen)))
       throw new Failure(
         `Cannot start the console: port ${port} is in use, or requires root. Choose another with --console-port.`,
       );
@@ -156,20 +154,5 @@ export class LocalConsole {
       isReady: () => answersOk(port, '/healthz', listen),
       onMessage: (message) => onMessage(message as MessageToLauncher),
     };
-  }
-}
-
-async function findFreePortFrom(first: number, listen: string): Promise<number> {
-  for (let port = first; port <= maxTcpPort; port++) if (await isFree(port, listen)) return port;
-  const [free = 0] = await findFreePorts(1);
-  return free;
-}
-
-async function isFree(port: number, listen: string): Promise<boolean> {
-  try {
-    return (await probePort(port, listen)) === 'free';
-  } catch (error) {
-    if (errorCode(error) !== 'EADDRNOTAVAIL') throw error;
-    throw new Failure(`This machine does not have the address ${listen} of --listen.`, { cause: error });
   }
 }

@@ -1,5 +1,6 @@
 import { connect, createServer } from 'node:net';
 
+import { errorCode } from '#client/error-code.js';
 import { Failure } from '#client/failure.js';
 
 /**
@@ -31,6 +32,22 @@ export async function probePort(port: number, host = '127.0.0.1'): Promise<PortS
   if (state !== 'free' || !['127.0.0.1', '0.0.0.0'].includes(host)) return state;
   const accepted = await Promise.all(['127.0.0.1', '::1'].map((address) => acceptsConnection(port, address)));
   return accepted.includes(true) ? 'in-use' : 'free';
+}
+
+/** Returns `first` if it is free, and otherwise the next free port. */
+export async function findFreePortFrom(first: number, listen = '127.0.0.1'): Promise<number> {
+  for (let port = first; port <= maxTcpPort; port++) if (await isFreePort(port, listen)) return port;
+  const [free = 0] = await findFreePorts(1);
+  return free;
+}
+
+export async function isFreePort(port: number, listen = '127.0.0.1'): Promise<boolean> {
+  try {
+    return (await probePort(port, listen)) === 'free';
+  } catch (error) {
+    if (errorCode(error) !== 'EADDRNOTAVAIL') throw error;
+    throw new Failure(`This machine does not have the address ${listen} of --listen.`, { cause: error });
+  }
 }
 
 function acceptsConnection(port: number, host: string): Promise<boolean> {

@@ -28,7 +28,8 @@ pod.on('close', () => process.exit());`;
 const command = `
 import { Kubectl } from '#kube/kubectl.js';
 import { PodTunnel } from '#kube/pod-tunnel.js';
-console.log(await PodTunnel.open(new Kubectl('shop'), 'gateway', Number(process.argv[1])));
+const options = { ...JSON.parse(process.argv[2]), onLost: () => console.log('lost') };
+console.log(await PodTunnel.open(new Kubectl('shop'), 'gateway', Number(process.argv[1]), options));
 process.stdin.resume();`;
 
 let folder, echoServer, child, errors;
@@ -44,16 +45,16 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-function startCommand() {
+function startCommand(options = {}) {
   const args = ['--input-type=module', '--eval', command, String(echoServer.address().port)];
-  child = spawn(process.execPath, args, { env: { PATH: folder } });
+  child = spawn(process.execPath, [...args, JSON.stringify(options)], { env: { PATH: folder } });
   errors = '';
   child.stderr.on('data', (text) => (errors += text));
 }
 
 /** @returns the tunnel's port on this machine */
-async function openTunnel() {
-  startCommand();
+async function openTunnel(options = {}) {
+  startCommand(options);
   const [address] = await once(child.stdout, 'data');
   return Number(new URL(String(address)).port);
 }
@@ -141,6 +142,42 @@ it('moves to the next pod each time that its pod is killed during a transfer', a
     expect(String(await echo(port, Buffer.from('hello')))).toBe('hello');
   }
   expect(errors).toBe('');
+});
+
+it('carries 500 busy connections', async () => {
+  const port = await openTunnel();
+  const bytes = randomBytes(130_000);
+  const echoes = await Promise.all(Array.from({ length: 500 }, () => echo(port, bytes)));
+  expect(echoes.filter((one) => one.equals(bytes)).length).toBe(500);
+});
+
+it('keeps 1,024 connections for the next pod, and closes further ones', async () => {
+  const port = await openTunnel();
+  writeFileSync(path.join(folder, 'no-pod'), '');
+  process.kill(podIds()[0], 'SIGKILL');
+  await once(child.stdout, 'data');
+  const waiting = [];
+  while (waiting.length < 1_024) {
+    waiting.push(connect(port, '127.0.0.1'));
+    await once(waiting.at(-1), 'connect');
+  }
+  expect(await buffer(connect(port, '127.0.0.1'))).toHaveLength(0);
+  rmSync(path.join(folder, 'no-pod'));
+  for (const socket of waiting) {
+    await ping(socket);
+    socket.destroy();
+  }
+});
+
+it('leaves a pod that no longer answers pings', async () => {
+  const port = await openTunnel({ pingIntervalMs: 1_000 });
+  process.kill(podIds()[0], 'SIGSTOP');
+  try {
+    await waitUntil('the next pod', 30_000, () => podIds()[1]);
+    expect(String(await echo(port, Buffer.from('hello')))).toBe('hello');
+  } finally {
+    process.kill(podIds()[0], 'SIGKILL');
+  }
 });
 
 it.each([

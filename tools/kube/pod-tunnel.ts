@@ -8,10 +8,25 @@ import { explainKubectlError } from './kubectl-errors.js';
 import type { Kubectl } from './kubectl.js';
 
 const startTimeoutMs = 20_000;
-const restartPauseMs = 200;
+const minRestartPauseMs = 200;
+const maxRestartPauseMs = 2_000;
+/** Limits for the connections that wait while the tunnel has no pod. A connection beyond either limit is closed. */
+const maxWaitingConnections = 1_024;
+const maxWaitMs = 30_000;
 const terminatedExitCode = 143;
 /** Bytes on their way from the pod. HTTP/2 allows 64 KiB by default, too few for a slow API server. */
 const windowBytes = 4 * 1024 * 1024;
+/** Beyond this limit, HTTP/2 refuses new streams. Hundreds of busy connections exceed the default of 10 MB. */
+const maxSessionMegabytes = 128;
+
+export interface TunnelOptions {
+  /** The port on 127.0.0.1. By default, the system chooses a free one. */
+  readonly localPort?: number;
+  /** Reconnects if a ping is unanswered when the next one is due. By default, only the end of kubectl is noticed. */
+  readonly pingIntervalMs?: number;
+  readonly onLost?: () => void;
+  readonly onReconnected?: () => void;
+}
 
 /**
  * Runs in the pod. It serves HTTP/2 on its standard input and output, and opens a connection to the given port for each
@@ -22,10 +37,10 @@ const http2 = require('node:http2');
 const { connect, createServer } = require('node:net');
 const { pipeline } = require('node:stream');
 ${relay.toString()}
-const server = http2.createServer();
+const server = http2.createServer({ maxSessionMemory: ${maxSessionMegabytes} });
 server.on('stream', (stream) => {
   stream.respond();
-  relay(connect(Number(process.argv[1]), '127.0.0.1'), stream);
+  relay(connect(Number(process.argv[1]), '127.0.0.1').setNoDelay(), stream);
 });
 const loopback = createServer({ noDelay: true }, (socket) => {
   loopback.close();
@@ -46,19 +61,25 @@ process.stdin.once('close', () => process.exit());`;
 export class PodTunnel {
   private child: ChildProcess | undefined;
   private isClosed = false;
-  private session: Promise<ClientHttp2Session>;
+  private session: ClientHttp2Session | undefined;
+  /** The connections that wait for the next pod, with the timers that close them. */
+  private readonly waiting = new Map<Socket, NodeJS.Timeout>();
 
   private constructor(
     private readonly kubectl: Kubectl,
     private readonly service: string,
     private readonly port: number,
-  ) {
-    this.session = this.start();
-  }
+    private readonly options: TunnelOptions,
+  ) {}
 
   /** @param port of the containers. @returns the address on this machine. @throws Failure with the message of kubectl */
-  static async open(kubectl: Kubectl, service: string, port: number): Promise<string> {
-    const tunnel = new PodTunnel(kubectl, service, port);
+  static async open(
+    kubectl: Kubectl,
+    service: string,
+    port: number,
+    options: TunnelOptions = {},
+  ): Promise<string> {
+    const tunnel = new PodTunnel(kubectl, service, port, options);
     const close = (): void => tunnel.close();
     process.once('exit', close);
     process.once('SIGTERM', () => {
@@ -66,9 +87,9 @@ export class PodTunnel {
       // Without another listener, this one has replaced the end of the process.
       if (process.listenerCount('SIGTERM') === 0) process.exit(terminatedExitCode);
     });
-    await tunnel.session;
-    const server = createServer((socket) => void tunnel.pass(socket));
-    server.listen(0, '127.0.0.1').unref();
+    tunnel.session = await tunnel.start();
+    const server = createServer({ noDelay: true }, (socket) => tunnel.pass(socket));
+    server.listen(options.localPort ?? 0, '127.0.0.1').unref();
     await once(server, 'listening');
     return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   }
@@ -78,22 +99,35 @@ export class PodTunnel {
     this.child?.kill();
   }
 
-  private async pass(socket: Socket): Promise<void> {
+  private pass(socket: Socket): void {
     socket.unref().on('error', () => undefined);
-    let session = await this.session;
-    while (session.destroyed) {
-      await delay(restartPauseMs, undefined, { ref: false });
-      session = await this.session;
+    const { session, waiting } = this;
+    if (session && !session.destroyed && !session.closed)
+      relay(socket, session.request({ ':method': 'POST' }));
+    else if (waiting.size >= maxWaitingConnections) socket.destroy();
+    else {
+      waiting.set(socket, setTimeout(() => socket.destroy(), maxWaitMs).unref());
+      socket.once('close', () => this.stopWaiting(socket));
     }
-    if (!socket.destroyed) relay(socket, session.request({ ':method': 'POST' }));
   }
 
-  /** Tries again until a pod is ready. */
-  private async restart(): Promise<ClientHttp2Session> {
-    for (;;) {
-      await delay(restartPauseMs, undefined, { ref: false });
-      const session = await this.start().catch(() => undefined);
-      if (session !== undefined) return session;
+  private stopWaiting(socket: Socket): void {
+    clearTimeout(this.waiting.get(socket));
+    this.waiting.delete(socket);
+  }
+
+  /** Tries again until a pod is ready, and then passes the waiting connections to it. */
+  private async restart(): Promise<void> {
+    this.session = undefined;
+    this.options.onLost?.();
+    for (let pauseMs = minRestartPauseMs; !this.session; pauseMs = Math.min(2 * pauseMs, maxRestartPauseMs)) {
+      await delay(pauseMs, undefined, { ref: false });
+      this.session = await this.start().catch(() => undefined);
+    }
+    this.options.onReconnected?.();
+    for (const socket of Array.from(this.waiting.keys())) {
+      this.stopWaiting(socket);
+      if (!socket.destroyed) this.pass(socket);
     }
   }
 
@@ -108,7 +142,10 @@ export class PodTunnel {
     let errors = '';
     const stderr = child.stderr as Socket;
     stderr.on('data', (text: Buffer) => (errors += text.toString()));
-    const session = connectHttp2('http://pod', { createConnection: () => ownEnd });
+    const session = connectHttp2('http://pod', {
+      createConnection: () => ownEnd,
+      maxSessionMemory: maxSessionMegabytes,
+    });
     session.on('error', () => undefined).setTimeout(startTimeoutMs, () => child.kill());
     session.once('close', () => child.kill());
     const ended = once(child, 'close').then(() => {
@@ -121,11 +158,23 @@ export class PodTunnel {
     session.setTimeout(0);
     session.setLocalWindowSize(windowBytes);
     session.once('close', () => {
-      if (!this.isClosed) this.session = this.restart();
+      if (!this.isClosed) void this.restart();
     });
+    if (this.options.pingIntervalMs !== undefined) watchPings(session, this.options.pingIntervalMs, child);
     for (const handle of [child, stderr, session]) handle.unref();
     return session;
   }
+}
+
+/** Ends kubectl if the pod stops responding. kubectl can keep a dead connection for minutes, as after a laptop's sleep. */
+function watchPings(session: ClientHttp2Session, intervalMs: number, kubectl: ChildProcess): void {
+  let isAnswered = true;
+  const timer = setInterval(() => {
+    if (!isAnswered || session.destroyed) kubectl.kill();
+    else session.ping(() => (isAnswered = true));
+    isAnswered = false;
+  }, intervalMs).unref();
+  session.once('close', () => clearInterval(timer));
 }
 
 /**

@@ -1,17 +1,19 @@
 // Behaves like kubectl, with a cluster that a test has recorded. TEST_CLUSTER is a file with {items, pods, secrets, port},
 // and the port of the server in each pod. Each call is added to the file TEST_CLUSTER.calls.
+// An optional `context` is the current context, and `isAway` makes each call fail. TEST_CLUSTER.pod gets the process id of
+// the last command that ran in a pod.
 import { spawn } from 'node:child_process';
-import { appendFileSync, readFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 
 const file = process.env.TEST_CLUSTER;
 const args = process.argv.slice(2);
 appendFileSync(`${file}.calls`, `${args.join(' ')}\n`);
-const { items, pods, secrets, port } = JSON.parse(readFileSync(file, 'utf8'));
+const { items, pods, secrets, port, context, isAway } = JSON.parse(readFileSync(file, 'utf8'));
 const valueOf = (option) => args[args.indexOf(option) + 1] ?? '';
 const namespace = args.includes('--namespace') ? valueOf('--namespace') : 'shop';
 const [verb, kind, name] = args
   .filter((argument, index) => index === 0 || !/^--namespace$/.test(args[index - 1]))
-  .filter((argument) => argument !== '--namespace');
+  .filter((argument) => argument !== '--namespace' && !argument.startsWith('--context='));
 
 /** `KEY=VALUE,KEY=VALUE` */
 const isSelected = ({ metadata }) =>
@@ -20,10 +22,16 @@ const isSelected = ({ metadata }) =>
     .split(',')
     .every((term) => metadata.labels[term.split('=')[0]] === term.split('=')[1]);
 
-if (verb === 'exec') {
+if (isAway) {
+  console.error('Unable to connect to the server: EOF');
+  process.exitCode = 1;
+} else if (verb === 'config' && context !== undefined) {
+  console.log(context);
+} else if (verb === 'exec') {
   // The last argument is the port in the pod.
   const [program, ...others] = args.slice(args.indexOf('--') + 1, -1);
-  spawn(program, [...others, String(port)], { stdio: 'inherit' });
+  const { pid } = spawn(program, [...others, String(port)], { stdio: 'inherit' });
+  writeFileSync(`${file}.pod`, String(pid));
 } else if (verb === 'get' && kind === 'secret') {
   if (secrets[name] === undefined) {
     console.error(`Error from server (NotFound): secrets "${name}" not found`);

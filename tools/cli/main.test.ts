@@ -12,6 +12,7 @@ describe('command line', () => {
       'down',
       'status',
       'console',
+      'forward',
       'stages',
       'evolve',
       'release',

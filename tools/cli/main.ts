@@ -10,6 +10,7 @@ import { addDrill } from './commands/drill.js';
 import { addEvolution } from './commands/evolution.js';
 import { addEvolve } from './commands/evolve.js';
 import { addFault } from './commands/fault.js';
+import { addForward } from './commands/forward.js';
 import { addLab } from './commands/lab.js';
 import { addLoad } from './commands/load.js';
 import { addMembers } from './commands/members.js';
@@ -60,7 +61,7 @@ function endWithReader(error: NodeJS.ErrnoException): void {
 
 /** The commands, under their headings in `--help`. */
 const commandGroups = {
-  'Run the shop:': [addUp, addDown, addStatus, addConsole, addStages, addEvolve, addRelease],
+  'Run the shop:': [addUp, addDown, addStatus, addConsole, addForward, addStages, addEvolve, addRelease],
   'Be a customer:': [addOrder, addTransfer],
   'Look inside:': [addVerify, addTransaction, addDatabase, addMembers, addStore],
   'Break and tune:': [addProcess, addFault, addSettings, addBalance],
@@ -91,7 +92,7 @@ export function newProgram(): Command {
     .addOption(
       new Option(
         kubeOption,
-        'shop in Kubernetes, as RELEASE or NAMESPACE/RELEASE, for each command with --url; needs kubectl',
+        'shop in Kubernetes, as RELEASE or NAMESPACE/RELEASE, for forward and each command with --url; needs kubectl',
       ).env('TRISTATE_KUBE'),
     )
     .hook('preAction', openRelease)

@@ -13,8 +13,8 @@ export async function openRelease(program: Command, command: Command): Promise<v
   const name = kubeOption.slice('--'.length).replace(/ .*/, '');
   const own = command.getOptionValue(name) as string | undefined;
   const address = own ?? (program.getOptionValue(name) as string | undefined);
-  // `doctor` checks the cluster before a release exists.
-  if (address === undefined || command.name() === 'doctor') return;
+  // `doctor` checks the cluster before a release exists, and `forward` opens its own tunnel.
+  if (address === undefined || ['doctor', 'forward'].includes(command.name())) return;
   const url = command.options.find(({ long }) => long === '--url');
   if (url === undefined || url.hidden) {
     // Of the environment, it is meant for other commands.

@@ -10,13 +10,27 @@ const maxOutputBytes = 64 * 1024 * 1024;
 
 /** Runs kubectl with the context of the user, in one namespace. */
 export class Kubectl {
-  /** @param namespace by default the one of the context */
-  constructor(readonly namespace: string | undefined) {}
+  /**
+   * @param namespace by default the one of the context
+   * @param context by default the one that is current at each call
+   */
+  constructor(
+    readonly namespace: string | undefined,
+    private readonly context?: string,
+  ) {}
 
-  /** The arguments after `kubectl`, with the namespace. */
+  /** Returns undefined if no context is selected, as inside a pod. */
+  static async currentContext(): Promise<string | undefined> {
+    const output = await new Kubectl(undefined).run(['config', 'current-context']).catch(() => '');
+    return output.trim() || undefined;
+  }
+
+  /** The arguments after `kubectl`, with the context and the namespace. */
   arguments(args: readonly string[]): string[] {
     const [verb = '', ...rest] = args;
-    return [verb, ...(this.namespace === undefined ? [] : ['--namespace', this.namespace]), ...rest];
+    const context = this.context === undefined ? [] : [`--context=${this.context}`];
+    const namespace = this.namespace === undefined ? [] : ['--namespace', this.namespace];
+    return [verb, ...context, ...namespace, ...rest];
   }
 
   /** @param input for `--filename -` @throws Failure with the message of kubectl */

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { Failure } from '#client/failure.js';
 import { Kubectl } from './kubectl.js';
-import { PodTunnel } from './pod-tunnel.js';
+import { PodTunnel, type TunnelOptions } from './pod-tunnel.js';
 import { Pods } from './pods.js';
 
 const metadata = z.object({
@@ -45,13 +45,14 @@ export class Release {
 
   /**
    * @param address RELEASE in the namespace of the context, or NAMESPACE/RELEASE
+   * @param context the context to stay with, even if the user selects another one
    * @throws Failure that names the existing releases
    */
-  static async find(address: string): Promise<Release> {
+  static async find(address: string, context?: string): Promise<Release> {
     const [, namespace, name = ''] = /^(?:([a-z0-9-]+)\/)?([a-z0-9][a-z0-9.-]*)$/.exec(address) ?? [];
     if (name === '')
       throw new Failure(`"${address}" is not a release. Write --kube RELEASE, or --kube NAMESPACE/RELEASE.`);
-    const kubectl = new Kubectl(namespace);
+    const kubectl = new Kubectl(namespace, context);
     const selector = `${instance}=${name},${ofTristate}`;
     const { items } = await kubectl.read(
       listSchema,
@@ -63,7 +64,7 @@ export class Release {
     const frontDoor = services.find((service) => service.metadata.labels[component] === 'front-door');
     if (frontDoor === undefined) throw await unknownRelease(address);
     // The namespace of the context can change while this command runs.
-    const own = new Kubectl(frontDoor.metadata.namespace);
+    const own = new Kubectl(frontDoor.metadata.namespace, context);
     return new Release(own, services, frontDoor, await readAdminToken(own, items));
   }
 
@@ -74,8 +75,8 @@ export class Release {
   }
 
   /** Opens a tunnel to the front door. @returns the address on this machine */
-  openFrontDoor(): Promise<string> {
-    return this.open(this.frontDoor);
+  openFrontDoor(options?: TunnelOptions): Promise<string> {
+    return this.open(this.frontDoor, options);
   }
 
   /** @throws Failure if the release has no console */
@@ -85,8 +86,8 @@ export class Release {
     throw new Failure('The release has no console. Set console.enabled to true.');
   }
 
-  private open({ metadata }: KubernetesObject): Promise<string> {
-    return PodTunnel.open(this.kubectl, metadata.name, containerPort);
+  private open({ metadata }: KubernetesObject, options?: TunnelOptions): Promise<string> {
+    return PodTunnel.open(this.kubectl, metadata.name, containerPort, options);
   }
 }
 

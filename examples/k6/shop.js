@@ -2,7 +2,7 @@
 //
 //   k6 run -e URL=http://localhost:8080 -e RATE=50 -e DURATION=30s examples/k6/shop.js
 //
-// docs/load-tester.md#k6 has the variables, and the command for a cluster.
+// docs/load-tester.md#k6 has the variables, and the address of a shop in a cluster.
 import { check, fail, sleep } from 'k6';
 import { randomBytes } from 'k6/crypto';
 import { b64encode } from 'k6/encoding';
@@ -14,6 +14,7 @@ const url = (__ENV.URL || 'http://localhost:8080').replace(/\/$/, '');
 const rate = Number(__ENV.RATE || 50);
 const customerCount = Number(__ENV.CUSTOMERS || 4);
 const maxP99Ms = Number(__ENV.P99_MS || 500);
+const addressCount = 250;
 const maxAttempts = 5;
 /** Every tenth visit is an order. */
 const visitsPerOrder = 10;
@@ -83,8 +84,10 @@ export function setup() {
 export default function visit({ tokens, skus }) {
   const number = execution.scenario.iterationInTest;
   const sku = skus[Math.floor(Math.random() * skus.length)];
+  // The hash strategies of nginx tell visitors apart by their address.
+  const headers = { 'X-Forwarded-For': `198.18.${(number % addressCount) + 1}.1` };
   if (number % visitsPerOrder !== 0) {
-    const response = http.get(`${url}/api/products/${sku}`, { tags: { name: 'product' } });
+    const response = http.get(`${url}/api/products/${sku}`, { headers, tags: { name: 'product' } });
     check(response, { 'the product is shown': ({ status }) => status === 200 });
     return;
   }
@@ -93,6 +96,7 @@ export default function visit({ tokens, skus }) {
     '/api/orders',
     { items: [{ sku, quantity: 1 }] },
     {
+      ...headers,
       Authorization: `Bearer ${tokens[(number / visitsPerOrder) % tokens.length]}`,
       'Idempotency-Key': randomText(),
     },

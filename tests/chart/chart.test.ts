@@ -160,6 +160,7 @@ describe('the chart', () => {
     );
     expect(output).toContain('npx tristate --kube shop/tristate order');
     expect(output).toContain(`npx tristate --kube shop/tristate ${crash}`);
+    expect(output).toContain('npx tristate --kube shop/tristate forward');
     expect(output).toContain('kubectl port-forward service/tristate 8080:8080 --namespace shop');
     expect(output).toContain('helm test tristate --namespace shop');
   });

@@ -20,14 +20,14 @@ beforeAll(() => {
     throw new Error('This test needs k6, or micromamba to install it.');
 }, installMs);
 
-function runK6(maxP99Ms: number) {
+function runK6(maxP99Ms: number, file = 'examples/k6/shop.js', ...moreOptions: string[]) {
   const summary = path.join(shop().stateFolder, 'k6-summary.json');
   const variables = [`URL=${shop().url}`, 'RATE=10', 'DURATION=3s', 'CUSTOMERS=2', `P99_MS=${maxP99Ms}`];
   const options = ['--quiet', '--no-usage-report', '--address=127.0.0.1:0', `--summary-export=${summary}`];
-  const script = path.join(repository, 'examples/k6/shop.js');
+  const script = path.join(repository, file);
   const { status, stderr } = spawnSync(
     'k6',
-    ['run', ...options, ...variables.flatMap((one) => ['-e', one]), script],
+    ['run', ...options, ...moreOptions, ...variables.flatMap((one) => ['-e', one]), script],
     {
       encoding: 'utf8',
       env: process.env,
@@ -59,6 +59,16 @@ test(
       thresholdsCrossed,
       { 'p(99)<0': true },
     ]);
+  },
+  runMs,
+);
+
+test(
+  'k6 reports the share of one instance',
+  () => {
+    const { metrics } = runK6(0, 'examples/k6/served-by.js', '--iterations=20', '--env=INSTANCE=monolith-1');
+    expect(metrics.served_by_instance.passes).toBeGreaterThan(0);
+    expect(metrics.served_by_instance.fails).toBeGreaterThan(0);
   },
   runMs,
 );

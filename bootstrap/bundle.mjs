@@ -1,9 +1,9 @@
-import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { isBuiltin } from 'node:module';
+import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { builtinModules, isBuiltin } from 'node:module';
 import { dirname, join, posix, relative } from 'node:path';
 import { build } from 'esbuild';
 
-import { hashFiles, listFiles, root } from './folders.mjs';
+import { hashFiles, listFiles, readStamp, root } from './folders.mjs';
 import { withImports } from './imports.mjs';
 import { Failure } from './run-command.mjs';
 
@@ -52,7 +52,9 @@ export function listServiceEntries() {
 export function bundleServices() {
   const scripts = {};
   for (const [name, entry] of Object.entries(listServiceEntries())) {
-    const script = withImports([entry]).includes(RUN_PROCESS) ? 'shared/services' : name;
+    // `evolve` imports the services' modules, so a script of its own would be bundled again after each edit of a service.
+    const isShared = name === 'evolve/main' || withImports([entry]).includes(RUN_PROCESS);
+    const script = isShared ? 'shared/services' : name;
     scripts[script] = { ...scripts[script], [name]: entry };
   }
   return bundle(BUNDLES, scripts, {
@@ -80,9 +82,23 @@ async function bundle(folder, scripts, options) {
   await Promise.all(
     Object.entries(scripts).map(async ([script, programs]) => {
       const scriptPath = `${next}/${script}.cjs`;
-      await writeScript(scriptPath, programs, options);
-      const text = readFileSync(join(root, scriptPath), 'utf8');
-      writeFileSync(join(root, scriptPath), toAscii(nameOnlyClasses(text)));
+      const inputs = [
+        ...Object.values(programs),
+        'bootstrap/bundle.mjs',
+        'package.json',
+        'package-lock.json',
+      ];
+      const stamp = hashFiles(withImports(inputs));
+      const former = `${folder}/${script}.cjs`;
+      if (readStamp(`${former}.stamp`) === stamp && existsSync(join(root, former)))
+        for (const ending of ['', '.map'])
+          cpSync(join(root, former + ending), join(root, scriptPath + ending));
+      else {
+        await writeScript(scriptPath, programs, options);
+        const text = readFileSync(join(root, scriptPath), 'utf8');
+        writeFileSync(join(root, scriptPath), toAscii(nameOnlyClasses(text)));
+      }
+      writeFileSync(join(root, `${scriptPath}.stamp`), stamp);
       for (const [name, main] of Object.entries(programs))
         writeEntry(`${next}/${name}.js`, { name, main, scriptPath });
     }),
@@ -173,7 +189,9 @@ const loadExternals = {
   setup({ onResolve, onLoad }) {
     const isExternal = (path) =>
       isBuiltin(path) || EXTERNAL.some((name) => path === name || path.startsWith(`${name}/`));
-    onResolve({ filter: /^[^.#]/ }, ({ path, kind }) => {
+    // Each match is a call from esbuild's process to this process.
+    const filter = new RegExp(`^(node:|(${[...builtinModules, ...EXTERNAL].join('|')})(/|$))`);
+    onResolve({ filter }, ({ path, kind }) => {
       if (!isExternal(path)) return undefined;
       if (kind === 'import-statement') return { path, namespace: 'required' };
       return kind === 'dynamic-import' ? { path, namespace: 'imported' } : { path, external: true };

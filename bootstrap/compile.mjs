@@ -1,4 +1,5 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 
@@ -16,7 +17,8 @@ const decoratorMetadata = {
     onLoad({ filter: /\.ts$/ }, async ({ path }) => {
       const text = readFileSync(path, 'utf8');
       if (!/^\s*@[A-Z]\w*\(/m.test(text) || !text.includes('constructor(')) return undefined;
-      const { default: ts } = await import('typescript');
+      // `import` would first search the compiler's 9 MB for exports, which doubles the time to load it.
+      const ts = createRequire(import.meta.url)('typescript');
       const compilerOptions = {
         target: ts.ScriptTarget.ES2023,
         module: ts.ModuleKind.ESNext,
@@ -44,11 +46,13 @@ export async function compileSources() {
   const hashes = Object.fromEntries(sources.map((path) => [path, hashFiles([path], settings)]));
   const isDone = (path) =>
     known[path] === hashes[path] && existsSync(join(root, 'dist', path.replace(/\.ts$/, '.js')));
-  // An interrupted build begins again with all files.
-  rmSync(join(root, MANIFEST), { force: true });
+  const done = new Set(sources.filter(isDone));
+  // After an interruption or a syntax error, the next build repeats only the files that this build may have touched.
+  if (done.size === 0) rmSync(join(root, MANIFEST), { force: true });
+  else writeFileSync(join(root, MANIFEST), JSON.stringify(hashes, [...done]));
   await build({
     absWorkingDir: root,
-    entryPoints: sources.filter((path) => !isDone(path)),
+    entryPoints: sources.filter((path) => !done.has(path)),
     outdir: 'dist',
     outbase: '.',
     format: 'esm',

@@ -33,7 +33,11 @@ export class Failure extends Error {
 
 export function tell(error) {
   // An error of the system, such as a full disk, has its cause in its message.
-  const isExplained = error?.name === 'Failure' || ['ENOSPC', 'EDQUOT', 'EROFS'].includes(error?.code);
+  // So has an error of esbuild, which names the file and the line.
+  const isExplained =
+    error?.name === 'Failure' ||
+    Array.isArray(error?.warnings) ||
+    ['ENOSPC', 'EDQUOT', 'EROFS'].includes(error?.code);
   console.error(isExplained ? `\n${error.message}` : error);
   process.exit(1);
 }

@@ -134,7 +134,10 @@ export function findBuildWork() {
     await compileSources();
     removeLeftOvers(new Set(sources));
     writeProgramPaths();
-    for (const step of await listBuildSteps()) await makeIfChanged(step);
+    // The steps do not read each other's outputs. All of them end before an error releases the build's lock.
+    const steps = (await listBuildSteps()).map(makeIfChanged);
+    await Promise.allSettled(steps);
+    await Promise.all(steps);
     writeFileSync(join(root, BUILD_STAMP), wanted);
   };
 }

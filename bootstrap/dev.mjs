@@ -1,7 +1,7 @@
 // `npm run dev`: the shop and its console. After each change of a source file the project is built, and the processes whose
 // code has changed are asked to end, one instance at a time; the launcher starts them again.
 import { spawn } from 'node:child_process';
-import { readFileSync, watch } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
@@ -17,14 +17,13 @@ const { setUp } = await import('./set-up.mjs');
 const { ensureSystemParts } = await import('./system-parts.mjs');
 
 const READY_TIMEOUT_MS = 20_000;
-/** An editor writes several files at once. */
-const QUIET_MS = 150;
 
 const progress = newProgress();
 await setUp(progress, { verbose: true }).catch(tell);
 await ensureSystemParts(progress).catch(tell);
-// Needs a package, which the set-up has just installed.
+// These modules need packages, which the set-up has just installed.
 const { BUNDLES } = await import('./bundle.mjs');
+const { watchSources } = await import('./watch-sources.mjs');
 
 const { args, env } = await prepareInspector(process.argv.slice(2)).catch(tell);
 const shop = spawn(
@@ -39,17 +38,11 @@ for (const name of ['SIGTERM', 'SIGHUP']) process.on(name, () => shop.kill(name)
 shop.on('exit', (code) => process.exit(code ?? 1));
 
 let known = readEntries();
-let timer;
-let building = Promise.resolve();
-for (const folder of ['packages', 'proto', 'services', 'tools', 'examples'])
-  watch(join(root, folder), { recursive: true }, () => {
-    clearTimeout(timer);
-    timer = setTimeout(() => {
-      building = building.then(buildAndRestart).catch((error) => {
-        if (!isStopping) progress.line(`! ${error.message}`);
-      });
-    }, QUIET_MS);
-  });
+await watchSources(() =>
+  buildAndRestart().catch((error) => {
+    if (!isStopping) progress.line(`! ${error.message}`);
+  }),
+);
 
 async function buildAndRestart() {
   await setUp(progress);

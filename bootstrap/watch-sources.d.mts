@@ -1,0 +1,4 @@
+export function watchSources(
+  work: () => Promise<void>,
+  options?: { files?: readonly string[]; folder?: string },
+): Promise<() => void>;

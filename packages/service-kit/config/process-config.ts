@@ -106,6 +106,8 @@ export abstract class ProcessConfig {
   abstract readonly patience: number;
   /** Factor from 1 to 10 for the wait of a standby coordinator on a saturated node. */
   abstract readonly nodePatience?: number;
+  /** The longest time that this process serves after SIGTERM while other processes are replaced. 0: no wait. */
+  abstract readonly maxTurnWaitMs?: number;
 }
 
 export const passwordCosts = ['full', 'low'] as const;
@@ -193,6 +195,7 @@ const environmentSchema = z.object({
   TRISTATE_DATABASE_FAILOVER: z.enum(failoverModes).default('hot'),
   TRISTATE_DATABASE_LEASE: z.enum(['monotonic', 'wall-clock']).default('monotonic'),
   TRISTATE_DATABASE_PATIENCE: z.coerce.number().min(1).max(3).default(1),
+  TRISTATE_MAX_TURN_WAIT_SECONDS: z.coerce.number().int().min(0).max(3_600).default(0),
   TRISTATE_NODE_PATIENCE: z.coerce.number().min(1).max(10).default(1),
   TRISTATE_REPLICATION_MEMBERS: members.default([]),
   TRISTATE_CLUSTER_RECORD: z.string().min(1).optional(),
@@ -316,12 +319,7 @@ export function readProcessConfig(
     databaseFailover: databaseFailoverConfig(env),
     redis: redisConfig(env),
     store: readStoreAccess(env),
-    heartbeat: {
-      intervalMs: env.TRISTATE_HEARTBEAT_INTERVAL_MS,
-      detector: env.TRISTATE_HEARTBEAT_DETECTOR,
-      keepShare: env.TRISTATE_HEARTBEAT_KEEP_SHARE,
-      slowStartMs: env.TRISTATE_HEARTBEAT_SLOW_START_MS,
-    },
+    heartbeat: heartbeatConfig(env),
     version: withRelease(readVersion(), env.TRISTATE_RELEASE),
     canaryPercent: env.TRISTATE_CANARY_PERCENT,
     canaries: env.TRISTATE_CANARIES,
@@ -339,6 +337,7 @@ export function readProcessConfig(
     logLevel: env.TRISTATE_LOG_LEVEL,
     patience: env.TRISTATE_DATABASE_PATIENCE,
     nodePatience: env.TRISTATE_NODE_PATIENCE,
+    maxTurnWaitMs: env.TRISTATE_MAX_TURN_WAIT_SECONDS * 1_000,
   });
 }
 
@@ -382,3 +381,10 @@ function databaseConfigs(
     maxReplicaLagMs: env.TRISTATE_DATABASE_MAX_REPLICA_LAG_MS,
   });
 }
+
+const heartbeatConfig = (env: z): HeartbeatConfig => ({
+  intervalMs: env.TRISTATE_HEARTBEAT_INTERVAL_MS,
+  detector: env.TRISTATE_HEARTBEAT_DETECTOR,
+  keepShare: env.TRISTATE_HEARTBEAT_KEEP_SHARE,
+  slowStartMs: env.TRISTATE_HEARTBEAT_SLOW_START_MS,
+});

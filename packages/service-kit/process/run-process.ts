@@ -12,6 +12,7 @@ import { serveControl } from '../faults/control-endpoint.js';
 import { isControlled } from '#contract/faults/fault.js';
 import { createHttpApp } from '../http/http-app.js';
 import type { Logger } from '../logging/logger.js';
+import { followReplacements } from '../membership/stop-turn.js';
 import { untilReachable } from '#database/postgres/wait-for-start.js';
 import { createProcessParts, processPartsModule, type ProcessParts } from './process-parts.js';
 import { Schemas, schemasByDatabase, type SchemaMigrations } from './schemas.js';
@@ -132,12 +133,16 @@ function endOnSignal(logger: Logger): () => void {
 }
 
 function stopOnSignal(running: Running, parts: ProcessParts): void {
+  const { config, membershipView, heartbeats, logger } = parts;
+  const waitForTurn = followReplacements(config, membershipView, () => heartbeats?.isHeard ?? true);
   let stopping = false;
   for (const signal of stopSignals) {
     process.on(signal, () => {
       if (stopping) return;
       stopping = true;
-      void stop(running, parts, signal);
+      if (signal !== 'SIGTERM' || !config.maxTurnWaitMs) return void stop(running, parts, signal);
+      logger.info('serving until no other process is being replaced');
+      void waitForTurn().then(() => stop(running, parts, signal));
     });
   }
 }

@@ -1,0 +1,95 @@
+// An upgrade asks one pod of every workload to stop at the same moment. If all successors started together, a small node
+// would have no CPU time left for orders. So a process keeps serving until no other process is being replaced.
+//
+// The processes need no lock, because they all see the same view. If two of them stop together, that only costs CPU time.
+import { lookup } from 'node:dns/promises';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { View } from '#contract/membership/view.js';
+import type { ProcessConfig } from '../config/process-config.js';
+import type { MembershipView } from './members-view.js';
+
+/** A member that stays away for longer has been removed, or cannot start. */
+const maxAbsenceMs = 30_000;
+/** The time in which callers and nginx connect to a member that has returned. */
+const connectMs = 1_500;
+/** After instance 2 has returned, its StatefulSet needs up to this time to stop instance 1. Other services let it go first. */
+const nextInstanceMs = 6_000;
+/** Each service waits this much longer than the service before it, and so sees that service leave. */
+const slotMs = 500;
+/** The slot after a member has not returned in time. The node may then be so busy that a new view needs seconds. */
+const busySlotMs = 4_000;
+/** `*` stands for added services. The control plane is last, because the other processes announce their end through it. */
+const sequence = [
+  'account',
+  'inventory',
+  '*',
+  'order',
+  'coordinator',
+  'search',
+  'database-failover',
+  'control-plane',
+];
+const pollMs = 100;
+const lookUpIntervalMs = 1_000;
+
+/** Remembers which members are being replaced. It has no clock of its own. */
+export class Replacements {
+  private present = new Set<string>();
+  /** The time at which each member has last left or returned, by its name. */
+  private readonly changedAtMs = new Map<string, number>();
+
+  /** @param view undefined while the control plane is unavailable, which counts as the absence of all members */
+  observe(view: View | undefined, nowMs: number): void {
+    const serving = view?.members.filter(({ state }) => state === 'alive' || state === 'suspect') ?? [];
+    const present = new Set(serving.map(({ name }) => name));
+    for (const name of [...this.present, ...present])
+      if (present.has(name) !== this.present.has(name)) this.changedAtMs.set(name, nowMs);
+    this.present = present;
+  }
+
+  /** Returns the time at which an instance of `service` may stop, unless the view changes before. */
+  turnAtMs(service: string, askedAtMs: number): number {
+    const rank = sequence.indexOf(sequence.includes(service) ? service : '*');
+    const turnsMs = [...this.changedAtMs].map(([name, atMs]) => {
+      const [, itsService, ordinal] = /^(.*)-(\d+)$/.exec(name) ?? [];
+      const returnMs = Number(ordinal) > 1 && itsService !== service ? nextInstanceMs : connectMs;
+      const [holdMs, slot] = this.present.has(name) ? [returnMs, slotMs] : [maxAbsenceMs, busySlotMs];
+      return atMs + holdMs > askedAtMs ? atMs + holdMs + rank * slot : 0;
+    });
+    return Math.max(askedAtMs + rank * slotMs, ...turnsMs);
+  }
+}
+
+/**
+ * Follows the view from now on.
+ * @param isHeard whether the control plane is available
+ * @returns the function that waits for this process's turn to stop, for at most `config.maxTurnWaitMs`
+ */
+export function followReplacements(
+  { service, advertisedHost, maxTurnWaitMs = 0 }: ProcessConfig,
+  view: MembershipView,
+  isHeard: () => boolean,
+): () => Promise<void> {
+  const replacements = new Replacements();
+  const observe = (): void => replacements.observe(isHeard() ? view.current() : undefined, performance.now());
+  if (maxTurnWaitMs > 0) {
+    view.onChange(observe);
+    // The loss of the control plane changes no view.
+    setInterval(observe, maxAbsenceMs / 3).unref();
+  }
+  return async () => {
+    const askedAtMs = performance.now();
+    let deadlineMs = askedAtMs + maxTurnWaitMs;
+    // The name disappears with its Service, as in `helm uninstall`. Then no successor starts, and no caller finds this process.
+    const lookUps = setInterval(() => {
+      lookup(advertisedHost).catch(() => (deadlineMs = 0));
+    }, lookUpIntervalMs);
+    for (
+      observe();
+      performance.now() < Math.min(deadlineMs, replacements.turnAtMs(service, askedAtMs));
+      observe()
+    )
+      await delay(pollMs);
+    clearInterval(lookUps);
+  };
+}

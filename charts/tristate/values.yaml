@@ -259,6 +259,10 @@ image:
   # Empty: the appVersion of the chart. A digest fixes the content: 0.6.0@sha256:…
   tag: ''
   pullPolicy: IfNotPresent
+  # Tags of single programs, such as {account: tree-1a2b}, which `npm run deploy` sets so that unchanged programs keep
+  # their pods. They apply only while `tag` equals `programTagsFor`, so a new `tag` reaches every program.
+  programTags: {}
+  programTagsFor: ''
 
 images:
   postgres: postgres:18
@@ -305,9 +309,12 @@ pods:
   # persistence.
   drainOneAtATime: true
   # Time between the request to stop a pod and SIGTERM. Requests still arrive until all clients know of the
-  # removal.
+  # removal. A service that takes turns announces its end itself, and pauses only if this value is above 5.
   preStopSeconds: 5
   terminationGracePeriodSeconds: 30
+  # With a control plane, the services take turns: a pod that is asked to stop keeps serving while another pod is being
+  # replaced, for at most this time, which is added to its grace period. 0: an upgrade replaces all workloads at once.
+  maxTurnWaitSeconds: 180
   # Tolerance for nodes that starting pods or a build can saturate, from 1 to 10. It is the lease of the active database
   # failover in seconds, and a factor for the store's timeouts. Above 1, a slow primary or coordinator also gets more
   # time. The price: if the active database failover crashes, orders pause for about `patience` minus 1 seconds.
@@ -412,6 +419,8 @@ traffic:
 exposure:
   serviceType: ClusterIP
   port: 8080
+  # Port on each node, for the types NodePort and LoadBalancer. 0: Kubernetes chooses the port.
+  nodePort: 0
   # Annotations of the Service, by which most clouds configure their load balancers.
   annotations: {}
   ingress:

@@ -91,6 +91,7 @@ const podOnly = [
   'TRISTATE_STORE_PASSWORD_FILE',
   // Only pods share a node's CPU by their small requests. The golden files have the value.
   'TRISTATE_NODE_PATIENCE',
+  'TRISTATE_MAX_TURN_WAIT_SECONDS',
   'POD_INDEX',
   'POD_NAME',
   'POD_IP',

@@ -56,7 +56,9 @@ Environment of a process, in the order of tools/launcher/services.ts; a test com
 {{- $plain = append $plain (list "TRISTATE_PEERS" (include "tristate.peers" .root)) -}}
 {{- end -}}
 {{- $program := .workload.program | default .service -}}
-{{- with list (ternary "" $program (eq (base $program) .service)) .workload.image | compact -}}
+{{- $image := include "tristate.programImage" (list .root $program) -}}
+{{- $image = .workload.image | default (ternary "" $image (hasSuffix (print ":" .root.Chart.AppVersion) $image)) -}}
+{{- with list (ternary "" $program (eq (base $program) .service)) $image | compact -}}
 {{- $plain = append $plain (list "TRISTATE_RELEASE" (join "," .)) -}}
 {{- end -}}
 {{- if ne .component .service -}}
@@ -169,6 +171,9 @@ Environment of a process, in the order of tools/launcher/services.ts; a test com
 {{- end -}}
 {{- if eq .service "coordinator" -}}
 {{- $plain = append $plain (list "TRISTATE_NODE_PATIENCE" ($values.pods.patience | toString)) -}}
+{{- end -}}
+{{- with .turnSeconds -}}
+{{- $plain = append $plain (list "TRISTATE_MAX_TURN_WAIT_SECONDS" (toString .)) -}}
 {{- end -}}
 {{- range $plain }}
 - name: {{ index . 0 }}

@@ -4,7 +4,7 @@ Process that writes the configuration of nginx, once or after each change of the
 */}}
 {{- define "tristate.frontDoorContainer" -}}
 {{- $values := .root.Values -}}
-image: {{ include "tristate.image" .root }}
+image: {{ include "tristate.programImage" (list .root "front-door") }}
 imagePullPolicy: {{ $values.image.pullPolicy }}
 args:
   - --max-old-space-size=64

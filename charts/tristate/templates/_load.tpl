@@ -16,7 +16,7 @@ spec:
     {{- include "tristate.podSecurity" (dict "root" .root "id" 1000) | nindent 4 }}
   containers:
     - name: {{ .component }}
-      image: {{ include "tristate.image" .root }}
+      image: {{ include "tristate.programImage" (list .root .component) }}
       imagePullPolicy: {{ .root.Values.image.pullPolicy }}
       args: {{ toJson .args }}
       resources:

@@ -121,11 +121,28 @@ and the handler as YAML.
   {{- range $key, $value := omit $timing "enabled" }}
   {{ $key }}: {{ int $value }}
   {{- end }}
+  {{- /* A process that hangs does not get the time for its turn. */}}
+  {{- if and $context.turnSeconds (ne $kind "readiness") (not (hasKey $timing "terminationGracePeriodSeconds")) }}
+  terminationGracePeriodSeconds: {{ (get $context.root.podSettings $context.component).terminationGracePeriodSeconds }}
+  {{- end }}
 {{- end -}}
 {{- end -}}
 
 {{- define "tristate.image" -}}
 {{ .Values.image.repository }}:{{ default .Chart.AppVersion .Values.image.tag }}
+{{- end -}}
+
+{{/*
+The image of one program. image.programTags applies only beside the tag for which it was written, so a new image.tag reaches
+every program although Helm reuses the other values. Takes (list $ PROGRAM).
+*/}}
+{{- define "tristate.programImage" -}}
+{{- $root := first . -}}
+{{- with and (eq $root.Values.image.tag $root.Values.image.programTagsFor) (get $root.Values.image.programTags (base (last .))) -}}
+{{ $root.Values.image.repository }}:{{ . }}
+{{- else -}}
+{{ include "tristate.image" $root }}
+{{- end -}}
 {{- end -}}
 
 {{- define "tristate.serviceAccount" -}}

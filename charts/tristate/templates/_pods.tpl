@@ -25,7 +25,7 @@ capabilities:
 serviceAccountName: {{ include "tristate.serviceAccount" .root | quote }}
 automountServiceAccountToken: false
 enableServiceLinks: false
-terminationGracePeriodSeconds: {{ $pods.terminationGracePeriodSeconds }}
+terminationGracePeriodSeconds: {{ add $pods.terminationGracePeriodSeconds (.turnSeconds | default 0) }}
 {{- with .root.Values.imagePullSecrets }}
 imagePullSecrets:
   {{- toYaml . | nindent 2 }}

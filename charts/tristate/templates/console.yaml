@@ -47,7 +47,7 @@ spec:
         {{- include "tristate.podSecurity" (dict "root" $ "id" 1000) | nindent 8 }}
       containers:
         - name: console
-          image: {{ include "tristate.image" . }}
+          image: {{ include "tristate.programImage" (list . "console") }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           args: [dist/bundle/services/console/main.js]
           env:

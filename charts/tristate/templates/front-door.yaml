@@ -22,6 +22,9 @@ spec:
     - name: http
       port: {{ .Values.exposure.port }}
       targetPort: http
+      {{- if and .Values.exposure.nodePort (ne .Values.exposure.serviceType "ClusterIP") }}
+      nodePort: {{ .Values.exposure.nodePort }}
+      {{- end }}
 {{- if .Values.frontDoor.enabled }}
 ---
 apiVersion: apps/v1
@@ -62,6 +65,11 @@ spec:
       containers:
         - name: follower
           {{- include "tristate.frontDoorContainer" (dict "root" . "once" "") | nindent 10 }}
+          # nginx must follow the instances for as long as it serves.
+          lifecycle:
+            preStop:
+              sleep:
+                seconds: {{ .Values.pods.preStopSeconds }}
         - name: nginx
           image: {{ .Values.images.nginx }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}

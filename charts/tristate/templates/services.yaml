@@ -9,6 +9,9 @@
 {{- $statefulSet := include "tristate.statefulSetName" (dict "root" $root "service" $component) }}
 {{- $name := ternary $statefulSet (printf "%s-%s" (include "tristate.fullname" $root) $service) (eq $isCanary 1) }}
 {{- $context := dict "root" $root "component" $component "service" $service "workload" $values "serviceName" $name }}
+{{- /* The processes take turns by the control plane's view. A canary stops at once, because it may be doing damage. */}}
+{{- $takesTurns := and (not $isCanary) (ne $service "monolith") (gt (int (index $root.Values.services "control-plane").replicas) 0) }}
+{{- $_ := set $context "turnSeconds" (ternary (int $root.Values.pods.maxTurnWaitSeconds) 0 $takesTurns) }}
 {{- $isScaled := and (not $isCanary) (include "tristate.isScaled" $context) }}
 {{- $isDatabaseFailover := and (eq $service "database-failover") (include "tristate.isReplicated" $root) }}
 {{- $role := ternary "failover" $stable.database (not (not $isDatabaseFailover)) }}
@@ -76,7 +79,7 @@ spec:
         {{- include "tristate.podSecurity" (dict "root" $ "id" 1000) | nindent 8 }}
       containers:
         - name: {{ $service | quote }}
-          image: {{ $values.image | default (include "tristate.image" $root) }}
+          image: {{ $values.image | default (include "tristate.programImage" (list $root ($values.program | default $service))) }}
           imagePullPolicy: {{ $root.Values.image.pullPolicy }}
           args:
             - --max-old-space-size={{ $root.Values.node.maxOldSpaceMb }}
@@ -99,10 +102,13 @@ spec:
           # Liveness checks only the process: a restart does not help if the database is unavailable.
           {{- include "tristate.probe" (list $context "liveness" "httpGet: { path: /healthz, port: http }") | nindent 10 }}
           {{- include "tristate.probe" (list $context "readiness" "httpGet: { path: /readyz, port: http }") | nindent 10 }}
+          {{- /* A process that takes turns announces its end itself, so it pauses only if the user has raised the default. */}}
+          {{- if or (not $context.turnSeconds) (gt (int $root.Values.pods.preStopSeconds) 5) }}
           lifecycle:
             preStop:
               sleep:
                 seconds: {{ $root.Values.pods.preStopSeconds }}
+          {{- end }}
           resources:
             {{- include "tristate.machineResources" (dict "root" $root "machine" $service "resources" (default $root.Values.resources.service $stable.resources)) | nindent 12 }}
           securityContext:

@@ -58,7 +58,7 @@ spec:
         {{- include "tristate.podSecurity" (dict "root" $ "id" 1000) | nindent 8 }}
       containers:
         - name: store
-          image: {{ include "tristate.image" . }}
+          image: {{ include "tristate.programImage" (list . "store") }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           args:
             - --max-old-space-size=96

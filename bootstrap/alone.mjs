@@ -6,34 +6,41 @@ import { setTimeout as delay } from 'node:timers/promises';
 
 import { root } from './folders.mjs';
 
-const LOCK = join(tmpdir(), `tristate-${createHash('sha256').update(root).digest('hex').slice(0, 16)}.lock`);
 const LOOK_INTERVAL_MS = 200;
 
-/** Does work in this checkout while no other process does. Several members of the store may start at once. */
-export async function alone(work) {
-  while (!take()) await delay(LOOK_INTERVAL_MS);
+/**
+ * Does work while no other process works on the same subject, by default this checkout. Several members of the store may
+ * start at once. Calls `onWait` once if another process is at work.
+ */
+export async function alone(work, subject = root, onWait) {
+  const lock = join(
+    tmpdir(),
+    `tristate-${createHash('sha256').update(subject).digest('hex').slice(0, 16)}.lock`,
+  );
+  if (isHeld(lock)) onWait?.();
+  while (!take(lock)) await delay(LOOK_INTERVAL_MS);
   try {
     return await work();
   } finally {
-    rmSync(LOCK, { force: true });
+    rmSync(lock, { force: true });
   }
 }
 
-function take() {
+function take(lock) {
   try {
-    writeFileSync(LOCK, String(process.pid), { flag: 'wx' });
+    writeFileSync(lock, String(process.pid), { flag: 'wx' });
     return true;
   } catch (error) {
     if (error.code !== 'EEXIST') throw error;
   }
-  if (!isHeld()) rmSync(LOCK, { force: true });
+  if (!isHeld(lock)) rmSync(lock, { force: true });
   return false;
 }
 
 /** A process that was killed has left its lock. */
-function isHeld() {
+function isHeld(lock) {
   try {
-    process.kill(Number(readFileSync(LOCK, 'utf8')), 0);
+    process.kill(Number(readFileSync(lock, 'utf8')), 0);
     return true;
   } catch (error) {
     return error.code === 'EPERM';

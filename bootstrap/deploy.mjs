@@ -1,5 +1,5 @@
-// `npm run deploy`. Docker compiles the shop, so a change of the shop needs no build on this machine. That build would
-// cost time, and replace the files of a `run watch` that has started this command.
+// `npm run deploy`. This file builds only if the command itself has changed. The command compiles the shop while it reads
+// the cluster, and `--rollback` works even if the shop's code does not compile.
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -25,8 +25,11 @@ function hashCommand() {
 
 if (!isCheckout) tell(new Failure('The image is built from the sources: run this command in a clone.'));
 if (readStamp(STAMP) !== hashCommand()) {
-  await setUp(newProgress(), { buildsApart: true }).catch(tell);
-  writeFileSync(join(root, STAMP), hashCommand());
+  await setUp(newProgress(), { buildsApart: true }).then(
+    () => writeFileSync(join(root, STAMP), hashCommand()),
+    // The first deploy of a watch reports the same mistake, and the watch goes on.
+    (error) => (process.argv.includes('--watch') && existsSync(join(root, ENTRY))) || tell(error),
+  );
 }
 const { main } = await import(`../${ENTRY}`);
 await main(process.argv.slice(2)).catch(tell);

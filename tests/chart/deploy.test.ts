@@ -3,13 +3,32 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { findProgram } from '#bootstrap/find-program.mjs';
-import { hashFiles } from '#bootstrap/folders.mjs';
+import { hashImageFiles } from '#bootstrap/image-files.mjs';
+import { packChanges, writeArchive } from '#cli/deploy/image-archive.js';
 import { commandsOf, wordsOf } from '../docs/shell-commands.js';
 import { findHelm, root } from './tools.js';
 
-const tag = `tree-${hashFiles(['Dockerfile'], 'content\n').slice(0, 12)}`;
+// A name of its own keeps the test away from the image that a developer's own deploy has stored in dist/deploy.
+const cluster = `test-${process.pid}`;
+const foldersOfCluster = ['kind', 'minikube'].map((tool) => join(root, 'dist/deploy', `${tool}-${cluster}`));
+const outputs = mkdtempSync(join(tmpdir(), 'tristate-deploy-'));
+function forgetImages() {
+  for (const path of foldersOfCluster) rmSync(path, { recursive: true, force: true });
+  writeFileSync(join(outputs, 'node'), 'docker.io/library/postgres:18\n');
+}
+beforeAll(async () => {
+  const image = { config: { rootfs: { diff_ids: [] } }, layers: [] };
+  await writeArchive(join(outputs, 'saved'), { image, names: [], changes: await packChanges(new Map()) });
+  writeFileSync(join(outputs, 'hashes'), JSON.stringify({ system: 'a', files: hashImageFiles() }));
+});
+afterAll(() => {
+  forgetImages();
+  rmSync(outputs, { recursive: true });
+});
+
+const noCluster = { 'kind get clusters': 'true' };
 const realHelm = findHelm() === 'helm' ? findProgram('helm') : findHelm();
 const history = (...states) =>
   `echo '${JSON.stringify(states.map((status, index) => ({ revision: index + 1, status })))}'`;
@@ -20,35 +39,44 @@ const installed = {
   'helm template': `exec '${realHelm}' "$@"`,
   'helm history': history('deployed'),
   'helm get values': `echo '{"services":{"account":{"canary":{"image":"tristate:tree-a"}}}}'`,
-  'helm upgrade': 'case "$*" in *--dry-run=server) ;; *) echo end of the test; exit 1;; esac',
-  'kind get clusters': 'echo tristate',
+  'helm upgrade':
+    'case "$*" in *--dry-run=server*) echo "{\\"manifest\\":\\"  image: redis:8\\"}";; *) echo end of the test; exit 1;; esac',
+  'kind get clusters': `echo ${cluster}`,
+  'kubectl get statefulsets': `echo '{"items":[]}'`,
   'kind get nodes': 'echo first; echo second',
   'kind get kubeconfig': 'echo server: own',
   'kubectl config view': 'echo server: own',
   'docker inspect': 'echo running',
-  'docker run': 'echo content',
-  'docker exec': `echo docker.io/library/tristate:${tag}; echo docker.io/library/postgres:18`,
-  'minikube profile list': `echo '{"valid":[{"Name":"tristate"}]}'`,
+  'docker run': `cat '${outputs}/hashes'`,
+  'docker save': `cp '${outputs}/saved' "$3"`,
+  'kind load': `tar -xOf "$3" index.json | grep -o 'docker.io[^"]*' >> '${outputs}/node'`,
+  'docker exec': `cat '${outputs}/node'`,
+  'minikube profile list': `echo '{"valid":[{"Name":"${cluster}"}]}'`,
   'minikube node list': String.raw`printf 'first\taddress\n'`,
 };
 
-function deploy(args, replies = {}, { env = {}, without = '' } = {}) {
+function deploy(args, replies = {}, { env = {}, without = '', isRepeated = false } = {}) {
+  if (!isRepeated) forgetImages();
   const folder = mkdtempSync(join(tmpdir(), 'tristate-deploy-'));
   const log = join(folder, 'calls');
   const cases = [replies, installed].flatMap(Object.entries).map(([start, code]) => `'${start}'*) ${code};;`);
   try {
     writeFileSync(log, '');
-    for (const tool of ['docker', 'kind', 'minikube', 'kubectl', 'helm', 'ps'].filter(
+    for (const tool of ['docker', 'kind', 'minikube', 'kubectl', 'helm', 'ps', 'env'].filter(
       (name) => name !== without,
     )) {
-      const script = `#!/bin/sh\necho "${tool} $*" >> '${log}'\ncase "${tool} $*" in\n${cases.join('\n')}\nesac\n`;
+      const script = `#!/bin/sh\nPATH=/usr/bin:/bin\necho "${tool} $*" >> '${log}'\ncase "${tool} $*" in\n${cases.join('\n')}\nesac\n`;
       writeFileSync(join(folder, tool), script, { mode: 0o755 });
     }
-    const { status, stdout, stderr } = spawnSync(process.execPath, ['bootstrap/deploy.mjs', ...args], {
-      cwd: root,
-      env: { PATH: folder, HOME: folder, ...env },
-      encoding: 'utf8',
-    });
+    const { status, stdout, stderr } = spawnSync(
+      process.execPath,
+      ['bootstrap/deploy.mjs', '--cluster', cluster, ...args],
+      {
+        cwd: root,
+        env: { PATH: folder, HOME: folder, ...env },
+        encoding: 'utf8',
+      },
+    );
     return { status, stdout, stderr: stderr.trim(), calls: readFileSync(log, 'utf8') };
   } finally {
     rmSync(folder, { recursive: true });
@@ -58,11 +86,50 @@ function deploy(args, replies = {}, { env = {}, without = '' } = {}) {
 const changes = /^\w+ (build|tag|create|start|load|image load|upgrade|delete|rollback) /m;
 
 describe('npm run deploy', () => {
-  it('names its own context in each call, and loads no image that the nodes have', () => {
-    const { calls } = deploy(['--cluster', 'mine'], { 'kind get clusters': 'echo mine' });
-    expect(calls).toContain(`--set image.tag=${tag} --set services.account.canary=null`);
-    expect(calls.match(/^(helm|kubectl) (?!.*context kind-mine\b).*/gm)).toEqual(['helm version --short']);
-    expect(calls).not.toContain('kind load');
+  it('names its own context in each call', () => {
+    const { calls } = deploy([]);
+    expect(calls).toMatch(/--set image.tag=tree-[\da-f]{12} --set services.account.canary=null/);
+    expect(calls.match(/^(helm|kubectl) (?!.*context kind-test-).*/gm)).toEqual(['helm version --short']);
+  });
+
+  it('builds and loads the image only once, until its parent image changes', () => {
+    const work = (replies, isRepeated) =>
+      deploy([], replies, { isRepeated }).calls.match(/docker build |kind load/g);
+    expect(work({}, false)).toEqual(['docker build ', 'kind load']);
+    expect(work({}, true)).toBeNull();
+    expect(work({ 'docker image inspect': 'echo newer' }, true)).toEqual(['docker build ', 'kind load']);
+  });
+
+  it('keeps a proxy on loopback out of a new cluster, and pulls with Docker', () => {
+    const env = { https_proxy: 'http://user:secret@127.0.0.1:7890' };
+    const { calls, stdout, stderr } = deploy([], { ...noCluster, 'docker image inspect': 'exit 1' }, { env });
+    expect(calls).toMatch(/^env -u https_proxy kind create cluster[^]*^docker pull redis:8/m);
+    expect([stdout, stderr]).toEqual([
+      expect.not.stringContaining('secret'),
+      expect.stringContaining('end of the test'),
+    ]);
+    expect(readFileSync(join(foldersOfCluster[0], 'cluster.yaml'), 'utf8')).toContain(
+      'listenAddress: 127.0.0.1',
+    );
+  });
+
+  it("refuses a proxy on loopback in Docker's settings", () => {
+    writeFileSync(
+      join(outputs, 'config.json'),
+      '{"proxies":{"default":{"httpsProxy": "http://localhost:7890"}}}',
+    );
+    const { calls, stderr } = deploy([], noCluster, { env: { DOCKER_CONFIG: outputs } });
+    expect(stderr).toContain('config.json gives containers a proxy on loopback');
+    expect(calls).not.toMatch(changes);
+  });
+
+  it.each([
+    ['127.0.0.1:8081', [], true],
+    ['0.0.0.0:8081', [], false],
+    ['127.0.0.1:8081', ['--set', 'exposure.serviceType=ClusterIP'], false],
+  ])('with the mapping %s and %j, opens the NodePort: %s', (mapping, args, isOpened) => {
+    const { stdout } = deploy([...args, '--dry-run'], { 'docker port': `echo ${mapping}` });
+    expect(/helm upgrade.*/.exec(stdout)[0].includes('exposure.nodePort=30080')).toBe(isOpened);
   });
 
   it.each(commandsOf('developer').flatMap((line) => /npm run deploy -- (.*)/.exec(line)?.[1] ?? []))(
@@ -79,9 +146,18 @@ describe('npm run deploy', () => {
     [/^Docker is not running: start.*$/, 1, [], { 'docker version': 'exit 1' }, {}],
     [/^Helm 3.9.4 is too old/, 1, [], { 'helm version': 'echo v3.9.4' }, {}],
     [/^Helm 4.0.0 is too old/, 1, [], { 'helm version': 'echo v4.0.0' }, {}],
-    [/synchronous/, 1, ['--cluster', 'new', '--set', 'postgres.synchronous=yes'], {}, {}],
+    [/synchronous/, 1, ['--set', 'postgres.synchronous=yes'], noCluster, {}],
     [/^Cannot read .*nope.yaml: there is no such file.$/, 1, ['--values', 'nope.yaml'], {}, {}],
-    [/^No shop runs/, 1, ['--cluster', 'new', '--canary', 'account'], {}, {}],
+    [/^No shop runs/, 1, ['--canary', 'account'], noCluster, {}],
+    [
+      /^Docker has 1.9 GiB of memory.*--small/,
+      1,
+      [],
+      { ...noCluster, 'docker info': `echo '{"MemTotal":2050000000}'` },
+      {},
+    ],
+    [/Podman/, 1, [], { 'docker info': `echo '{"host":{}}'` }, {}],
+    [/^--small would remove PostgreSQL/, 1, ['--small'], {}, {}],
     [/^acount cannot have a canary/, 1, ['--canary', 'acount'], {}, {}],
     [/cannot be used with/, 2, ['--canary', 'order', '--promote', 'order'], {}, {}],
     [/^npm has taken --dry-run/, 2, [], {}, { env: { npm_config_dry_run: 'true' } }],
@@ -117,16 +193,15 @@ describe('npm run deploy', () => {
     expect(deploy([], replies).calls).toMatch(new RegExp(`^${command}[^]*^helm upgrade`, 'm'));
   });
 
-  it('builds incrementally only if Docker has buildx', () => {
+  it('makes buildx store the image, whichever builder is selected', () => {
     expect(deploy(['--dry-run'], { 'docker buildx': 'exit 1' }).stdout).toContain('$ docker build --tag');
-    const [, file] = /--file (\S+)/.exec(deploy(['--dry-run'], { 'docker buildx': 'echo v0.20' }).stdout);
-    expect(readFileSync(join(root, file), 'utf8')).toMatch(
-      /^RUN --mount=.* \/image$[^]*^COPY --from=build \/image /m,
+    expect(deploy(['--dry-run'], { 'docker buildx': 'echo v0.20' }).stdout).toContain(
+      '$ docker build --load --tag',
     );
   });
 
   it('uses the mirrors, but does not rename the image of a PostgreSQL that may run', () => {
-    const { calls } = deploy([], {}, { env: { TRISTATE_MIRROR: 'm.example/', TRISTATE_NPM_MIRROR: 'url' } });
+    const { calls } = deploy([], {}, { env: { TRISTATE_MIRROR: 'm.example', TRISTATE_NPM_MIRROR: 'url' } });
     expect(calls).toContain('--build-arg TRISTATE_MIRROR --build-arg TRISTATE_NPM_MIRROR');
     expect(calls).toContain('--set images.redis=m.example/redis:8');
     expect(calls).not.toContain('images.postgres');

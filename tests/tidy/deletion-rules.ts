@@ -16,6 +16,9 @@ const DELETIONS: readonly { pattern: RegExp; allowedIn: readonly string[] }[] = 
       // A pod cannot call the launcher's guard. So this script itself checks that a data folder is only a copy of the
       // primary's data before it deletes the folder.
       'charts/tristate/files/postgres-server.sh',
+      // These files remove only unpacked container images in dist/deploy.
+      'tools/cli/deploy/image-archive.ts',
+      'tools/cli/deploy/server-images.ts',
       // These files remove only logs, secrets, settings and labs' scratch folders, never a PostgreSQL data folder.
       'tools/console/runs/experiment-files.ts',
       'tools/console/runs/run-folder.ts',

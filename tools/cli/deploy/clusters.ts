@@ -1,7 +1,17 @@
-import { rmSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { parseDocument } from 'yaml';
+import { Failure } from '#client/failure.js';
+import { findFreePortFrom } from '#launcher/ports.js';
 import { repositoryRoot } from '#launcher/repository.js';
+import { loopbackProxies, minikubeMemory, type Engine } from './engine.js';
+import { qualifiedName } from './image-archive.js';
 import { linesOf, type Shell, type Words } from './shell.js';
+
+/** The front door's port on the nodes, which kind maps to a port on loopback. */
+export const nodePort = 30_080;
+const apiPort = 6443;
+const firstHostPort = 8080;
 
 /** A cluster on this machine. */
 export interface Cluster {
@@ -9,8 +19,12 @@ export interface Cluster {
   readonly name: string;
   /** Each call of kubectl and Helm names this context, so the current context never matters. */
   readonly context: string;
-  readonly createCommand: Words;
-  load(image: string): Promise<void>;
+  /** Has the files that this command writes for the cluster. */
+  readonly folder: string;
+  readonly loadCommand: (archive: string) => Words;
+  create(engine: Engine): Promise<void>;
+  /** Returns the URL on this machine that leads to `nodePort`, if the cluster has such a mapping. */
+  findUrl(): Promise<string | undefined>;
   exists(): Promise<boolean>;
   /** Starts stopped or paused nodes, and restores a lost context. */
   resume(): Promise<void>;
@@ -20,16 +34,45 @@ export interface Cluster {
 
 export function kindCluster(shell: Shell, name: string): Cluster {
   const context = `kind-${name}`;
+  const folder = join(repositoryRoot, 'dist/deploy', context);
   const kind = (...words: Words): Words => ['kind', ...words, '--name', name];
-  const listContainers = async (): Promise<string[]> => linesOf(await shell.read(kind('get', 'nodes')));
+  let containers: Promise<string[]> | undefined;
+  const listContainers = (): Promise<string[]> =>
+    (containers ??= shell.read(kind('get', 'nodes')).then(linesOf));
+  const readMapping = async (port: number): Promise<string> =>
+    ((await shell.tryRead(['docker', 'port', `${name}-control-plane`, `${port}/tcp`])) ?? '').trim();
   const readServer = async (words: Words): Promise<string | undefined> =>
     /server: (\S+)/.exec((await shell.tryRead(words)) ?? '')?.[1];
   return {
     tool: 'kind',
     name,
     context,
-    createCommand: kind('create', 'cluster', '--config', 'deploy/kind/cluster.yaml'),
-    load: (image) => shell.run('load the image', kind('load', 'docker-image', image)),
+    folder,
+    loadCommand: (archive) => kind('load', 'image-archive', archive),
+    async create() {
+      const config = parseDocument(readFileSync(join(repositoryRoot, 'deploy/kind/cluster.yaml'), 'utf8'));
+      const mappings = ['nodes', 0, 'extraPortMappings'];
+      if (!config.hasIn(mappings)) config.setIn(mappings, config.createNode([]));
+      const hostPort = await findFreePortFrom(firstHostPort);
+      config.addIn(mappings, { containerPort: nodePort, hostPort, listenAddress: '127.0.0.1' });
+      const file = join(folder, 'cluster.yaml');
+      writeFileSync(file, String(config));
+      const proxies = loopbackProxies(process.env);
+      if (proxies.length > 0)
+        shell.progress.line(
+          `! A node cannot reach the proxy on loopback in ${proxies.join(', ')}, so the cluster gets no such proxy, and Docker pulls its images.`,
+        );
+      const withoutProxies = proxies.length > 0 ? ['env', ...proxies.flatMap((proxy) => ['-u', proxy])] : [];
+      await shell.run('create the cluster', [
+        ...withoutProxies,
+        ...kind('create', 'cluster', '--config', file),
+      ]);
+    },
+    async findUrl() {
+      // A user's own mapping may listen beyond loopback, and the shop must not appear there unasked.
+      const port = /^127\.0\.0\.1:(\d+)$/.exec(await readMapping(nodePort))?.[1];
+      return port && `http://localhost:${port}`;
+    },
     exists: async () => linesOf(await shell.read(['kind', 'get', 'clusters'])).includes(name),
     async resume() {
       for (const node of await listContainers()) {
@@ -38,6 +81,8 @@ export function kindCluster(shell: Shell, name: string): Cluster {
           await shell.run(`start ${node}`, ['docker', state === 'paused' ? 'unpause' : 'start', node]);
       }
       const known = await readServer(['kubectl', 'config', 'view', '--minify', '--context', context]);
+      // kind needs more than a second for its answer, so the usual case is settled without it.
+      if (known === `https://${await readMapping(apiPort)}`) return;
       if (known === undefined || known !== (await readServer(kind('get', 'kubeconfig'))))
         await shell.run('restore the context', kind('export', 'kubeconfig'));
     },
@@ -53,18 +98,15 @@ export function minikubeCluster(shell: Shell, name: string): Cluster {
     tool: 'minikube',
     name,
     context: name,
+    folder: join(repositoryRoot, 'dist/deploy', `minikube-${name}`),
+    loadCommand: (archive) => minikube('image', 'load', archive),
     // Calico enforces the chart's NetworkPolicies with each container runtime.
-    createCommand: minikube('start', '--cni', 'calico', '--memory', '4g', '--cpus', '2'),
-    // Given a name instead of an archive, minikube would first compress each new image into its own cache.
-    async load(image) {
-      const archive = `dist/image-for-${name}.tar`;
-      try {
-        await shell.run('save the image', ['docker', 'save', '--output', archive, image]);
-        await shell.run('load the image', minikube('image', 'load', archive));
-      } finally {
-        if (!shell.isDryRun) rmSync(join(repositoryRoot, archive), { force: true });
-      }
-    },
+    create: (engine) =>
+      shell.run(
+        'create the cluster',
+        minikube('start', '--cni', 'calico', '--memory', minikubeMemory(engine), '--cpus', '2'),
+      ),
+    findUrl: () => Promise.resolve(undefined),
     async exists() {
       const command = ['minikube', 'profile', 'list', '--light'];
       const { valid } = await shell.readJson<{ valid?: { Name: string }[] }>(command);
@@ -85,15 +127,25 @@ export function minikubeCluster(shell: Shell, name: string): Cluster {
   };
 }
 
-/** Returns the nodes whose container runtime does not have the image. */
-export async function nodesWithout(cluster: Cluster, image: string): Promise<string[]> {
-  const lacking = [];
+/** Returns the images that each node's container runtime lacks, by the node. A node with all images is left out. */
+export async function listMissing(
+  cluster: Cluster,
+  images: readonly string[],
+): Promise<Map<string, string[]>> {
+  const missing = new Map<string, string[]>();
   for (const node of await cluster.listNodes()) {
-    const names = await cluster.listImages(node);
-    if (!names.map(shortName).includes(shortName(image))) lacking.push(node);
+    const present = new Set((await cluster.listImages(node)).map(qualifiedName));
+    const lacking = images.filter((image) => !present.has(qualifiedName(image)));
+    if (lacking.length > 0) missing.set(node, lacking);
   }
-  return lacking;
+  return missing;
 }
 
-/** Removes the prefix that a container runtime adds to a name without a registry. */
-const shortName = (image: string): string => image.replace(/^(docker\.io\/(library\/)?|localhost\/)/, '');
+/** Reads a load back, because minikube exits with 0 even if it could not load an image. */
+export async function requireOnNodes(cluster: Cluster, images: readonly string[]): Promise<void> {
+  const nodes = [...(await listMissing(cluster, images)).keys()];
+  if (nodes.length > 0)
+    throw new Failure(
+      `The image has not arrived on ${nodes.join(', ')}. Check the free disk space, and deploy again.`,
+    );
+}

@@ -1,6 +1,7 @@
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
 import type { Mapping } from '#launcher/values/mapping.js';
+import type { Workload } from './rollout-state.js';
 import { linesOf, type Shell, type Words } from './shell.js';
 
 /** The name of both the release and its namespace. */
@@ -56,6 +57,16 @@ export class HelmRelease {
     const revisions = await this.listRevisions();
     const current = revisions.findLast(({ status }) => status === 'deployed') ?? revisions.at(-1);
     return current === undefined || current.status === 'uninstalled' ? undefined : this.valuesOf(current);
+  }
+
+  /** Returns the manifest of the latest revision. */
+  readManifest(): Promise<string> {
+    return this.shell.read(this.helm('get', 'manifest', releaseName));
+  }
+
+  async listWorkloads(): Promise<Workload[]> {
+    const command = this.kubectl('get', 'statefulsets,deployments', '--selector', ofRelease);
+    return (await this.shell.readJson<{ items: Workload[] }>(command)).items;
   }
 
   /** Returns the values of each successful revision, oldest first. */

@@ -1,97 +1,104 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { hashFiles } from '#bootstrap/folders.mjs';
-import { Failure } from '#client/failure.js';
-import { chartFolder, repositoryRoot } from '#launcher/repository.js';
-import { defaultStage, plainValues } from '#launcher/topology.js';
+import { alone } from '#bootstrap/alone.mjs';
+import { hashImageFiles } from '#bootstrap/image-files.mjs';
+import { repositoryRoot } from '#launcher/repository.js';
 import { valueAt, type Mapping } from '#launcher/values/mapping.js';
-import { nodesWithout, type Cluster } from './clusters.js';
-import type { Shell } from './shell.js';
+import { provideBaseImage, type BaseImage } from './base-image.js';
+import { listMissing, requireOnNodes, type Cluster } from './clusters.js';
+import { packChanges, writeArchive } from './image-archive.js';
+import { shortHash, tagPrograms, type Tags } from './program-tags.js';
+import type { Shell, Words } from './shell.js';
 
 export const repository = 'tristate';
-/** Stands for the tag until the image is built. */
-export const unknownTag = 'tree-HASH';
-const hashLength = 12;
 
 /** True for an image that this command has built from a working tree. */
 export const isOfWorkingTree = (image?: string): boolean => image?.startsWith(`${repository}:tree-`) ?? false;
 
-/** Builds the working tree, and brings the image to each node. Returns its tag, which depends only on its content. */
-export async function deliverImage(shell: Shell, cluster: Cluster, values: Mapping): Promise<string> {
-  const built = `${repository}:for-${cluster.context}`;
-  // Docker takes the values from the environment, so a password in a mirror's URL is not printed.
-  const mirrors = ['TRISTATE_MIRROR', 'TRISTATE_NPM_MIRROR'].filter((name) => process.env[name]);
-  const options = mirrors.flatMap((name) => ['--build-arg', name]);
-  if (process.env['DOCKER_BUILDKIT'] !== '0' && (await shell.tryRead(['docker', 'buildx', 'version'])))
-    options.push('--file', writeIncrementalDockerfile());
-  // In Docker's containerd store, an attestation turns the image into an index, which kind can fail to import.
-  process.env['BUILDX_NO_DEFAULT_ATTESTATIONS'] = '1';
-  await shell.run('build the image', ['docker', 'build', ...options, '--tag', built, '.']);
-  const tag = shell.isDryRun ? unknownTag : await readTag(shell, built);
-  // The chart puts the global registry in front of each image, and a node finds an image only by that whole name.
-  const registry = (valueAt(values, 'global.imageRegistry') as string | undefined)?.replace(/\/$/, '');
-  const image = `${registry ? `${registry}/` : ''}${repository}:${tag}`;
-  await shell.run('tag it by its content', ['docker', 'tag', built, image]);
-  if (shell.isDryRun || (await nodesWithout(cluster, image)).length > 0) {
-    await cluster.load(image);
-    if (shell.isDryRun) return tag;
-    // minikube exits with 0 even if it could not load the image.
-    const lacking = await nodesWithout(cluster, image);
-    if (lacking.length > 0)
-      throw new Failure(
-        `${image} has not arrived on ${lacking.join(', ')}. Check the free disk space, and deploy again.`,
+/** The image of the working tree: the base image, and one layer with the files that differ from it. */
+export class TreeImage {
+  private constructor(
+    private readonly shell: Shell,
+    private readonly cluster: Cluster,
+    private readonly base: BaseImage,
+    private readonly changes: Buffer,
+    readonly tags: Tags,
+  ) {}
+
+  /** Packs the build in dist/. A dry run prints the commands, and gets undefined. */
+  static async pack(shell: Shell, cluster: Cluster): Promise<TreeImage | undefined> {
+    const name = `${repository}:base-for-${cluster.context}`;
+    const base = await provideBaseImage(shell, name, join(cluster.folder, 'base'));
+    if (base === undefined || shell.isDryRun) {
+      await shell.run('load the image', cluster.loadCommand(join(cluster.folder, 'image.tar')));
+      return undefined;
+    }
+    // Under the build's lock, the tags and the layer describe the same files.
+    return alone(async () => {
+      const files = hashImageFiles();
+      const changed = Object.keys({ ...base.files, ...files })
+        .filter((path) => files[path] !== base.files[path])
+        .map((path) => [path, path in files ? readFileSync(join(repositoryRoot, path)) : undefined] as const);
+      const tags = tagPrograms(files, base.recipe + base.system);
+      return new TreeImage(shell, cluster, base, await packChanges(new Map(changed)), tags);
+    });
+  }
+
+  /** Brings each tag to each node, and reads it back. */
+  async loadIntoNodes(values: Mapping): Promise<void> {
+    const { cluster, tags } = this;
+    // The chart puts the global registry in front of each image, and a node finds an image only by that whole name.
+    const registry = (valueAt(values, 'global.imageRegistry') as string | undefined)?.replace(/\/$/, '');
+    const nameOf = (tag: string): string => `${registry ? `${registry}/` : ''}${repository}:${tag}`;
+    // A node with this name has the layers of the base image.
+    const baseName = nameOf(`base-${shortHash(this.base.layers)}`);
+    const wanted = [baseName, ...[tags.tree, ...Object.values(tags.programs)].map(nameOf)];
+    const names = [...new Set([...(await listMissing(cluster, wanted)).values()].flat())];
+    if (names.length === 0) return;
+    const load = async (isWhole: boolean): Promise<void> => {
+      await this.load('the nodes', cluster.loadCommand, names, isWhole);
+      await requireOnNodes(cluster, names);
+    };
+    // A runtime may refuse an archive without all layers, or may have deleted a layer.
+    await (names.includes(baseName) ? load(true) : load(false).catch(() => load(true)));
+  }
+
+  /** Gives Docker the image too, for `docker run` and `docker push`. */
+  async loadIntoDocker(): Promise<void> {
+    const name = `${repository}:${this.tags.tree}`;
+    if ((await this.shell.tryRead(['docker', 'image', 'inspect', name])) !== undefined) return;
+    const load = (isWhole: boolean): Promise<void> =>
+      this.load(`Docker as ${name}`, (archive) => ['docker', 'load', '--input', archive], [name], isWhole);
+    // The containerd store would accept an archive without the layers that it lacks.
+    const baseName = `${repository}:base-for-${this.cluster.context}`;
+    const layers = await this.shell.tryRead([
+      'docker',
+      'image',
+      'inspect',
+      '--format',
+      '{{.RootFS}}',
+      baseName,
+    ]);
+    const hasBase = this.base.config.rootfs.diff_ids.every((id) => layers?.includes(id));
+    await (hasBase ? load(false).catch(() => load(true)) : load(true));
+  }
+
+  private async load(
+    receiver: string,
+    command: (archive: string) => Words,
+    names: string[],
+    isWhole: boolean,
+  ): Promise<void> {
+    const archive = join(this.cluster.folder, 'image.tar');
+    const layersFolder = isWhole ? join(this.cluster.folder, 'base') : undefined;
+    try {
+      await writeArchive(archive, { image: this.base, changes: this.changes, names, layersFolder });
+      await this.shell.run(
+        `load the ${isWhole ? 'image' : 'changed files'} into ${receiver}`,
+        command(archive),
       );
+    } finally {
+      rmSync(archive, { force: true });
+    }
   }
-  shell.progress.line(`✓ each node has ${image}`);
-  return tag;
-}
-
-/**
- * Writes a copy of the Dockerfile that keeps the build's output in BuildKit's cache, so that the next build compiles only
- * the changed files. The Dockerfile itself has no such mounts, because Docker without buildx rejects them.
- */
-function writeIncrementalDockerfile(): string {
-  const file = 'dist/incremental.Dockerfile';
-  const mount = (folder: string): string =>
-    `--mount=type=cache,id=tristate-${folder},target=/app/${folder},sharing=locked`;
-  const text = readFileSync(join(repositoryRoot, 'Dockerfile'), 'utf8')
-    .replace(
-      /^RUN (.*bootstrap\/image\.mjs)/m,
-      `RUN ${mount('dist')} ${mount('generated')} $1 && mv dist/image /image`,
-    )
-    .replace('--from=build /app/dist/image', '--from=build /image');
-  writeFileSync(join(repositoryRoot, file), text);
-  return file;
-}
-
-async function readTag(shell: Shell, image: string): Promise<string> {
-  const files = await shell.read([
-    'docker',
-    'run',
-    '--rm',
-    '--network=none',
-    image,
-    'bootstrap/image-hash.mjs',
-  ]);
-  // The Dockerfile adds what is not in a file of the image, such as variables.
-  return `tree-${hashFiles(['Dockerfile'], files).slice(0, hashLength)}`;
-}
-
-/**
- * Returns the values that make the nodes pull PostgreSQL, Redis and nginx from TRISTATE_MIRROR. An image that a node has
- * already keeps its name, because a new name would restart the servers.
- * @param cluster undefined if it does not run
- */
-export async function mirroredImages(cluster: Cluster | undefined, values: Mapping): Promise<Mapping> {
-  const mirror = process.env['TRISTATE_MIRROR'];
-  const images: Mapping = {};
-  if (!mirror || valueAt(values, 'global.imageRegistry')) return images;
-  const defaults = plainValues(chartFolder, defaultStage)['images'] as Record<string, string>;
-  for (const [server, image] of Object.entries(defaults)) {
-    const current = (valueAt(values, `images.${server}`) as string | undefined) ?? image;
-    const isPulled =
-      cluster && (await nodesWithout(cluster, current)).length < (await cluster.listNodes()).length;
-    if (!isPulled && `/${current}`.endsWith(`/${image}`)) images[`images.${server}`] = mirror + image;
-  }
-  return images;
 }

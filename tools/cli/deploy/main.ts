@@ -1,19 +1,37 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { stringify } from 'yaml';
+import { alone } from '#bootstrap/alone.mjs';
 import { Failure } from '#client/failure.js';
 import { isBuiltIn } from '#contract/service-names.js';
 import { UnreadableFile } from '#input/text-file.js';
 import { chartFolder } from '#launcher/repository.js';
 import { canaryOf } from '#launcher/values/canaries.js';
-import { mergeValues, valueAt, type Mapping } from '#launcher/values/mapping.js';
+import { mappingOf, mergeValues, overlay, valueAt, type Mapping } from '#launcher/values/mapping.js';
 import { readOwnValues } from '#launcher/values/own-values.js';
 import { readSchema } from '#launcher/values/schema.js';
-import { checkTools } from './check-tools.js';
+import { planAddress } from './address.js';
 import { kindCluster, minikubeCluster, type Cluster } from './clusters.js';
-import { confirmOrder } from './confirm-order.js';
-import { chart, HelmRelease, releaseName } from './helm-release.js';
-import { deliverImage, mirroredImages, unknownTag } from './image.js';
-import { defaultCluster, helmOptions, readOptions, type DeployOptions } from './options.js';
+import { confirmShop } from './confirm-order.js';
+import { loopbackProxies } from './engine.js';
+import { HelmRelease } from './helm-release.js';
+import { TreeImage } from './image.js';
+import { listNextSteps } from './next-steps.js';
+import { helmOptions, readOptions, type DeployOptions } from './options.js';
+import { fillInTags, pendingTags, type Tags } from './program-tags.js';
+import { previewUpgrade, rollOut } from './roll-out.js';
+import { mirroredImages, pullForNodes } from './server-images.js';
 import { Shell, type Words } from './shell.js';
-import { describeVersions, promote, replaceAll, servicesOf, startCanary, undoPromotion } from './versions.js';
+import { isSmall, startCluster } from './start-cluster.js';
+import {
+  describeVersions,
+  promote,
+  replaceAll,
+  servicesOf,
+  startCanary,
+  tagOfService,
+  undoPromotion,
+} from './versions.js';
 import { waitForPods } from './wait-for-pods.js';
 
 /** `npm run deploy`: from the working tree to a confirmed order on kind or minikube. */
@@ -22,75 +40,103 @@ export async function main(args: readonly string[]): Promise<void> {
   const { values: given } = await readOwnValues(options, readSchema(chartFolder)).catch((cause: unknown) => {
     throw cause instanceof UnreadableFile ? new Failure(cause.message, { cause }) : cause;
   });
+  if (options.watch) {
+    const { deployEachSave } = await import('./watch.js');
+    return deployEachSave(
+      args.filter((arg) => arg !== '--watch'),
+      options.values ?? [],
+    );
+  }
   // Variables such as HELM_KUBEAPISERVER would win over the context.
   for (const name of Object.keys(process.env)) if (name.startsWith('HELM_KUBE')) delete process.env[name];
+  if (process.env['TRISTATE_MIRROR']?.match(/[^/]$/)) process.env['TRISTATE_MIRROR'] += '/';
   const shell = new Shell(options.dryRun === true);
   const cluster = (options.minikube ? minikubeCluster : kindCluster)(shell, options.cluster);
+  mkdirSync(cluster.folder, { recursive: true });
+  await alone(
+    () => deploy(shell, cluster, options, given),
+    `deploy to ${cluster.context}`,
+    () => shell.progress.line(`… waiting for another deploy to ${cluster.name}`),
+  );
+}
+
+async function deploy(shell: Shell, cluster: Cluster, options: DeployOptions, given: Mapping): Promise<void> {
   const release = new HelmRelease(shell, cluster.context);
   const service = options.canary ?? options.promote ?? options.rollback;
+  const deliversTree = options.promote === undefined && options.rollback === undefined;
+  // The compiler works while the tools read the cluster. Its error is thrown below.
+  const compiled = deliversTree ? shell.run('compile', [process.execPath, 'bootstrap/build.mjs']) : undefined;
+  compiled?.catch(() => undefined);
 
-  const isRunning = (await startCluster(shell, cluster, options)) && (await release.reachCluster());
+  const isRunning = (await startCluster(shell, cluster, options, given)) && (await release.reachCluster());
   if (isRunning) await release.unlock();
   const found = isRunning ? await release.readValues() : undefined;
   if (service !== undefined && found === undefined)
     shell.refuse(
       `No shop runs in the ${cluster.tool} cluster ${cluster.name}. Deploy the whole shop first, or choose its cluster with --minikube or --cluster.`,
     );
+  if (options.small && found && !isSmall(found))
+    shell.refuse(
+      '--small would remove PostgreSQL servers that hold data. Delete the cluster first, or choose another with --cluster.',
+    );
   const installed = found ?? {};
   const values = mergeValues(installed, given);
   checkRequest(service, given, values);
-
   const mirrored = await mirroredImages(isRunning ? cluster : undefined, values);
-  const upgradeTo = async (tag: string): Promise<Words> => {
-    const change = await changeOf(options, found && release, installed, tag);
-    const sets = Object.entries({ ...mirrored, ...change })
-      .filter(([path]) => path.startsWith('image.') || valueAt(given, path) === undefined)
-      .flatMap(([path, value]) => ['--set', `${path}=${String(value)}`]);
-    return release.upgradeCommand([...helmOptions(options), ...sets]);
+  const { url, exposed } = await planAddress(cluster, values);
+
+  const upgradeTo = async (tags: Tags): Promise<Words> => {
+    const change = {
+      ...mirrored,
+      ...exposed,
+      ...(await changeOf(options, found && release, installed, values, tags)),
+    };
+    return release.upgradeCommand([...helmOptions(options), ...asHelmOptions(change, given, cluster.folder)]);
   };
-  let tag = unknownTag;
-  if (options.promote === undefined && options.rollback === undefined) {
-    if (isRunning && !shell.isDryRun)
-      await shell.progress.step('check the values', async () =>
-        shell.read([...(await upgradeTo(tag)), '--dry-run=server']),
-      );
-    tag = await deliverImage(shell, cluster, values);
+  const preview = shell.isDryRun
+    ? undefined
+    : await previewUpgrade(shell, release, await upgradeTo(pendingTags()), found !== undefined);
+
+  await compiled;
+  const image = deliversTree ? await TreeImage.pack(shell, cluster) : undefined;
+  const tags = image?.tags ?? pendingTags();
+  await image?.loadIntoNodes(values);
+  if (preview !== undefined) {
+    const manifest = fillInTags(preview.manifest, tags);
+    if (loopbackProxies(process.env).length > 0) await pullForNodes(shell, cluster, manifest);
+    await rollOut(shell, release, { ...preview, manifest }, cluster.folder);
   }
-  await shell.run('apply the chart', await upgradeTo(tag));
+  await shell.run('apply the chart', await upgradeTo(tags));
   if (shell.isDryRun) return;
 
-  const versions = describeVersions(installed, await finishRollout(shell, release, tag));
-  if (options.canary !== undefined && valueAt(installed, 'image.tag') === tag)
+  const versions = describeVersions(installed, await finishRollout(shell, release, image?.tags));
+  if (
+    options.canary &&
+    Object.values(valueAt(installed, 'image.programTags') ?? {}).includes(
+      tagOfService(values, options.canary, tags),
+    )
+  )
     versions.push("The canary's image is the shop's image, because the code has not changed.");
-  const nextSteps = await listNextSteps(shell, cluster, options, values);
-  await shell.progress.step('place an order', () => confirmOrder(cluster.context, shell.progress.line));
+  await image?.loadIntoDocker();
+  const address = await confirmShop(shell, cluster.context, url);
   const summary = `The shop is open on ${cluster.tool}, after ${shell.progress.elapsed()}.`;
+  const nextSteps = await listNextSteps(shell, cluster, options, values, address);
   shell.progress.line(['', summary, ...versions, '', ...nextSteps].join('\n'));
 }
 
-/** Checks the tools, and starts or creates the cluster. Returns whether the cluster exists now. */
-async function startCluster(shell: Shell, cluster: Cluster, options: DeployOptions): Promise<boolean> {
-  const problems = await checkTools(shell, cluster.tool);
-  const hasTools = problems.length === 0;
-  if (!hasTools) shell.refuse(problems.join('\n'));
-  if (hasTools && (await cluster.exists())) {
-    await cluster.resume();
-    return true;
-  }
-  if (options.canary ?? options.promote ?? options.rollback) return false;
-  // Finds bad values before the cluster is created. The version is the oldest that the chart accepts.
-  if (hasTools)
-    await shell.read([
-      'helm',
-      'template',
-      releaseName,
-      chart,
-      '--kube-version',
-      '1.30.0',
-      ...helmOptions(options),
-    ]);
-  await shell.run('create the cluster', cluster.createCommand);
-  return !shell.isDryRun;
+/** Returns the options that set the changed values, unless the user has given them. The programs' tags go into a file. */
+function asHelmOptions(change: Mapping, given: Mapping, folder: string): Words {
+  const entries = Object.entries(change).filter(
+    ([path]) => path.startsWith('image.') || valueAt(given, path) === undefined,
+  );
+  const inFile = entries.filter(([path]) => path.startsWith('image.programTags'));
+  const sets = entries
+    .filter((entry) => !inFile.includes(entry))
+    .flatMap(([path, value]) => ['--set', `${path}=${String(value)}`]);
+  if (inFile.length === 0) return sets;
+  const file = join(folder, 'tags.yaml');
+  writeFileSync(file, stringify(inFile.map(([path, value]) => mappingOf(path, value)).reduce(overlay)));
+  return ['--values', file, ...sets];
 }
 
 /** @param given the values of this call @param values the same, on top of the installed values */
@@ -110,12 +156,14 @@ async function changeOf(
   options: DeployOptions,
   release: HelmRelease | undefined,
   installed: Mapping,
-  tag: string,
+  values: Mapping,
+  tags: Tags,
 ): Promise<Mapping> {
-  if (options.canary !== undefined) return startCanary(installed, options.canary, tag);
+  if (options.canary !== undefined)
+    return startCanary(installed, options.canary, tagOfService(values, options.canary, tags));
   if (options.promote !== undefined) return promote(installed, options.promote);
   const service = options.rollback;
-  if (service === undefined) return replaceAll(installed, tag);
+  if (service === undefined) return replaceAll(installed, tags);
   if (
     !release ||
     canaryOf(servicesOf(installed)[service]) ||
@@ -126,38 +174,17 @@ async function changeOf(
 }
 
 /** Waits until the cluster runs exactly what the release describes. Returns the release's values. */
-async function finishRollout(shell: Shell, release: HelmRelease, tag: string): Promise<Mapping> {
+async function finishRollout(shell: Shell, release: HelmRelease, tags: Tags | undefined): Promise<Mapping> {
   const values = (await release.readValues()) ?? {};
   const services = servicesOf(values);
   for (const name of await release.listCanaries())
     if (!canaryOf(services[name]) && !services[`${name}-canary`]) await release.removeCanary(name);
   const pods = await waitForPods(shell, release);
-  if (tag === unknownTag) return values;
-  const count = pods.filter(({ images }) => images.includes(`:${tag}`)).length;
-  if (count === 0) throw new Failure(`No pod runs ${tag}: your values choose another image, or no replicas.`);
-  shell.progress.line(`✓ all ${pods.length} pods are ready, ${count} of them with ${tag}`);
+  if (tags === undefined) return values;
+  const ofTree = [tags.tree, ...Object.values(tags.programs)];
+  const count = pods.filter(({ images }) => ofTree.some((tag) => images.includes(`:${tag}`))).length;
+  if (count === 0)
+    throw new Failure('No pod runs the working tree: your values choose another image, or no replicas.');
+  shell.progress.line(`✓ all ${pods.length} pods are ready, and ${count} of them run the working tree`);
   return values;
-}
-
-async function listNextSteps(
-  shell: Shell,
-  { name, context }: Cluster,
-  { minikube, canary }: DeployOptions,
-  values: Mapping,
-): Promise<string[]> {
-  const deploy = `npm run deploy --${minikube ? ' --minikube' : ''}${name === defaultCluster ? '' : ` --cluster ${name}`}`;
-  const isCurrent = (await shell.tryRead(['kubectl', 'config', 'current-context']))?.trim() === context;
-  const hasConsole = valueAt(values, 'console.enabled') !== false;
-  return [
-    ...(canary
-      ? [
-          'Promote or remove the canary:',
-          `  ${deploy} --promote ${canary}`,
-          `  ${deploy} --rollback ${canary}`,
-        ]
-      : []),
-    hasConsole ? 'Open the web console:' : 'Place an order:',
-    ...(isCurrent ? [] : [`  kubectl config use-context ${context}`]),
-    `  npx tristate --kube ${releaseName}/${releaseName} ${hasConsole ? 'console' : 'order'}`,
-  ];
 }

@@ -12,6 +12,8 @@ export interface DeployOptions extends ValuesOptions {
   readonly minikube?: true;
   readonly cluster: string;
   readonly stage?: number;
+  readonly small?: true;
+  readonly watch?: true;
   readonly dryRun?: true;
   readonly canary?: string;
   readonly promote?: string;
@@ -39,11 +41,21 @@ export function readOptions(args: readonly string[]): DeployOptions {
       '--stage <number>',
       'stage of the architecture (default: the installed stage, or 10)',
       wholeNumber(1, 10),
+    )
+    .addOption(
+      new Option('--small', 'install the small shop, for a Docker with 2 GiB of memory').conflicts('stage'),
     );
   addValuesOptions(command, 'the installed shop')
     .addOption(action('canary', 'release the working tree only as the canary of this service'))
     .addOption(action('promote', "give all instances of this service its canary's version"))
     .addOption(action('rollback', 'remove the canary; without a canary, undo the last promotion'))
+    .addOption(
+      new Option('--watch', 'deploy again after each save, until Ctrl-C').conflicts([
+        'promote',
+        'rollback',
+        'dryRun',
+      ]),
+    )
     .option('--dry-run', 'print the commands, and change nothing')
     .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2));
   // npm keeps the options before `--` for itself, so `npm run deploy --dry-run` would really deploy.
@@ -53,6 +65,7 @@ export function readOptions(args: readonly string[]): DeployOptions {
   const options = command.parse(args, { from: 'user' }).opts<DeployOptions>();
   const ofStage =
     options.stage === undefined ? [] : [findOverlay(join(chartFolder, 'stages'), options.stage)];
+  if (options.small) ofStage.push(join(chartFolder, 'ci/minimal-values.yaml'));
   // npm runs a script in the folder of the clone. INIT_CWD is the user's folder.
   const files = (options.values ?? []).map((file) => resolve(process.env['INIT_CWD'] ?? '', file));
   return { ...options, values: [...ofStage, ...files] };

@@ -2,7 +2,10 @@ import { describe, expect, it } from '@jest/globals';
 import { rolloutState } from './rollout-state.js';
 
 /** Returns a StatefulSet that wants one pod in the version `new`, and its pod. */
-function objectsOf(component, { version = 'new', reason = '', phase = 'Running', generation = 2 } = {}) {
+function objectsOf(
+  component,
+  { version = 'new', reason = '', phase = 'Running', generation = 2, isSlow = false } = {},
+) {
   const labels = { 'app.kubernetes.io/component': component, 'controller-revision-hash': version };
   return [
     {
@@ -17,7 +20,7 @@ function objectsOf(component, { version = 'new', reason = '', phase = 'Running',
       spec: { containers: [{ image: version }] },
       status: {
         phase,
-        conditions: [{ type: 'Ready', status: reason ? 'False' : 'True' }],
+        conditions: [{ type: 'Ready', status: reason || isSlow ? 'False' : 'True' }],
         containerStatuses: [{ restartCount: 0, state: reason ? { waiting: { reason } } : {} }],
       },
     },
@@ -32,6 +35,8 @@ describe('a rollout', () => {
     ['account', { reason: 'CrashLoopBackOff' }, 'starting'],
     ['account', { version: 'old' }, 'outdated'],
     ['account', { generation: 3 }, 'outdated'],
+    ['account', { version: 'old', isSlow: true }, 'outdated'],
+    ['account', { version: 'old', reason: 'ContainerCreating', phase: 'Pending' }, 'outdated'],
     ['account', crashing, 'stuck'],
     ['store', crashing, 'stuck'],
     ['store', { version: 'old', reason: 'ContainerCreating' }, 'outdated'],

@@ -1,21 +1,26 @@
 interface PodSpec {
-  containers: { image: string }[];
+  containers: { image: string; env?: { name: string; value?: string }[] }[];
 }
 
 interface Metadata {
   name: string;
   uid: string;
-  labels: Record<string, string>;
+  labels?: Record<string, string>;
   generation?: number;
   deletionTimestamp?: string;
   ownerReferences?: { kind: string }[];
 }
 
-interface Workload {
+export interface Workload {
   kind: 'StatefulSet' | 'Deployment';
   metadata: Metadata;
   spec: { replicas: number; template: { spec: PodSpec } };
-  status: { observedGeneration?: number; updatedReplicas?: number; updateRevision?: string };
+  status: {
+    observedGeneration?: number;
+    updatedReplicas?: number;
+    readyReplicas?: number;
+    updateRevision?: string;
+  };
 }
 
 interface Pod {
@@ -24,7 +29,7 @@ interface Pod {
   spec: PodSpec;
   status: {
     phase: string;
-    conditions?: { type: string; status: string }[];
+    conditions?: { type: string; status: string; reason?: string }[];
     initContainerStatuses?: ContainerStatus[];
     containerStatuses?: ContainerStatus[];
   };
@@ -32,7 +37,10 @@ interface Pod {
 
 interface ContainerStatus {
   restartCount: number;
-  state: { waiting?: { reason?: string }; terminated?: { exitCode: number; reason?: string } };
+  state: {
+    waiting?: { reason?: string; message?: string };
+    terminated?: { exitCode: number; reason?: string };
+  };
 }
 
 export type KubernetesObject = Workload | Pod;
@@ -45,13 +53,15 @@ export interface PodState {
   readonly restarts: number;
   /** Why a container does not run, in the words of Kubernetes. */
   readonly problem: string | undefined;
-  /** An `outdated` pod will be replaced or removed. A `stuck` pod is outdated too, but can block its own replacement. */
+  /** The details of the problem, such as the error of a pull. */
+  readonly message: string | undefined;
+  /** An `outdated` pod will be replaced or removed. A `stuck` pod is outdated and cannot start, which can block its replacement. */
   readonly state: 'ready' | 'starting' | 'outdated' | 'stuck';
 }
 
-const componentOf = ({ metadata }: KubernetesObject): string =>
-  metadata.labels['app.kubernetes.io/component'] ?? '';
-const imagesOf = ({ containers }: PodSpec): string => containers.map(({ image }) => image).join(' ');
+export const componentOf = ({ metadata }: KubernetesObject): string =>
+  metadata.labels?.['app.kubernetes.io/component'] ?? '';
+export const imagesOf = ({ containers }: PodSpec): string => containers.map(({ image }) => image).join(' ');
 const isObserved = ({ metadata, status }: Workload): boolean =>
   status.observedGeneration === metadata.generation;
 
@@ -89,18 +99,32 @@ function podState(pod: Pod, workload: Workload | undefined): PodState {
   const problem = containers
     .map(({ state }) => (state.waiting ?? state.terminated)?.reason ?? '')
     .find((reason) => /BackOff|Err|Invalid|OOM/.test(reason));
+  const blocked = containers
+    .map(({ state }) => state.waiting)
+    .find((waiting) => problem && waiting?.reason === problem);
   const [component, images] = [componentOf(pod), imagesOf(pod.spec)];
-  const facts = { name: metadata.name, uid: metadata.uid, component, images, restarts, problem };
+  const facts = {
+    name: metadata.name,
+    uid: metadata.uid,
+    component,
+    images,
+    restarts,
+    problem,
+    message: blocked?.message,
+  };
   if (!workload || !isObserved(workload) || metadata.deletionTimestamp)
     return { ...facts, state: 'outdated' };
   const isReady = status.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True');
-  const hasRevision = metadata.labels['controller-revision-hash'] === workload.status.updateRevision;
+  const hasRevision = metadata.labels?.['controller-revision-hash'] === workload.status.updateRevision;
   if (hasRevision && images === imagesOf(workload.spec.template.spec))
     return { ...facts, state: isReady ? 'ready' : 'starting' };
-  // Without volumes, a pod takes its data with it. So PostgreSQL is deleted only if it has never run, and the keepers of
-  // the failover's record only if they cannot run.
-  const hasRun = status.phase !== 'Pending' || restarts > 0;
-  const keepsRecord = ['store', 'database-failover'].includes(component) && problem === undefined;
-  const hasData = hasRun && (/(^|-)postgres$/.test(component) || keepsRecord);
-  return { ...facts, state: workload.kind === 'StatefulSet' && !isReady && !hasData ? 'stuck' : 'outdated' };
+  // A pod that runs is never stuck, because it may only be slow. Without volumes, PostgreSQL takes its data with it, so its
+  // pod is deleted only if it has never run.
+  const isUnschedulable = status.conditions?.some(({ reason }) => reason === 'Unschedulable');
+  const cannotStart = blocked !== undefined || (problem !== undefined && restarts > 1) || isUnschedulable;
+  const hasData = (status.phase !== 'Pending' || restarts > 0) && /(^|-)postgres$/.test(component);
+  return {
+    ...facts,
+    state: workload.kind === 'StatefulSet' && cannotStart && !hasData ? 'stuck' : 'outdated',
+  };
 }

@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process';
+import { join, relative } from 'node:path';
 import { promisify } from 'node:util';
 import { newProgress } from '#bootstrap/progress.mjs';
 import { shellWord } from '#bootstrap/shell-word.mjs';
@@ -20,7 +21,10 @@ export class Shell {
 
   /** Prints a command that changes something, and runs it unless this is a dry run. */
   async run(title: string, words: Words): Promise<void> {
-    const printed = words.map((word) => (/^[\w.,/=:-]+$/.test(word) ? word : shellWord(word)));
+    const printed = words
+      .map((word) => (word === process.execPath ? 'node' : word))
+      .map((word) => (word.startsWith(join(repositoryRoot, '/')) ? relative(repositoryRoot, word) : word))
+      .map((word) => (/^[\w.,/=:-]+$/.test(word) ? word : shellWord(word)));
     this.progress.line(`$ ${printed.join(' ')}`);
     if (!this.isDryRun) await this.progress.step(title, (report) => execute(words, 0, report));
   }

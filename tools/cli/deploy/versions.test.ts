@@ -44,10 +44,15 @@ describe('the versions of `npm run deploy`', () => {
   it('a run for the whole shop ends earlier working trees, and names each version that stays', () => {
     const order = { image: 'mine:1', canary: { program: 'failing' } };
     const account = { image: 'tristate:tree-a', canary: { image: 'tristate:tree-b' } };
-    const before = { services: { account, order } };
-    const after = apply(before, replaceAll(before, 'tree-c'));
+    const before = { image: { programTags: { removed: 'tree-a' } }, services: { account, order } };
+    const after = apply(before, replaceAll(before, { tree: 'tree-c', programs: { order: 'tree-d' } }));
     expect(after).toEqual({
-      image: { repository: 'tristate', tag: 'tree-c' },
+      image: {
+        repository: 'tristate',
+        tag: 'tree-c',
+        programTagsFor: 'tree-c',
+        programTags: { order: 'tree-d' },
+      },
       services: { account: {}, order },
     });
     expect(describeVersions(before, after)).toEqual([

@@ -1,4 +1,5 @@
 // The chart values that choose each service's version. A change maps the path of a value to the value; null removes it.
+import { basename } from 'node:path';
 import { Failure } from '#client/failure.js';
 import { canaryDefaults } from '#contract/canaries.js';
 import { isBuiltIn } from '#contract/service-names.js';
@@ -6,21 +7,30 @@ import { canaryOf } from '#launcher/values/canaries.js';
 import { mergeValues, valueAt, type Mapping } from '#launcher/values/mapping.js';
 import type { ServiceValues } from '#launcher/values/values.js';
 import { isOfWorkingTree, repository } from './image.js';
+import type { Tags } from './program-tags.js';
 
 type Service = ServiceValues & { readonly image?: string };
 
 export const servicesOf = (values: Mapping): Record<string, Service> =>
   (mergeValues({}, values)['services'] ?? {}) as Record<string, Service>;
 
-/** Gives all services the new image, and ends the canaries and promotions of earlier working trees. */
-export function replaceAll(installed: Mapping, tag: string): Mapping {
-  const change: Mapping = { 'image.repository': repository, 'image.tag': tag };
+/** Gives each program its new tag, and ends the canaries and promotions of earlier working trees. */
+export function replaceAll(installed: Mapping, { tree, programs }: Tags): Mapping {
+  const former = Object.keys(valueAt(installed, 'image.programTags') ?? {});
+  const change: Mapping = {
+    ...under('image', { repository, tag: tree, programTagsFor: tree }),
+    ...under('image.programTags', { ...Object.fromEntries(former.map((name) => [name, null])), ...programs }),
+  };
   for (const [name, { image, canary }] of Object.entries(servicesOf(installed))) {
     if (isOfWorkingTree(image)) change[`services.${name}.image`] = null;
     if (isOfWorkingTree(canary?.image)) change[`services.${name}.canary`] = null;
   }
   return change;
 }
+
+/** Returns the tag of the program that a service runs. */
+export const tagOfService = (values: Mapping, name: string, { tree, programs }: Tags): string =>
+  programs[basename(servicesOf(values)[name]?.program || name)] ?? tree;
 
 /** Sets all values of the canary, because Helm would reuse what an earlier canary has left. */
 export function startCanary(installed: Mapping, name: string, tag: string): Mapping {

@@ -1,7 +1,13 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Failure } from '#client/failure.js';
 import { ofRelease, type HelmRelease } from './helm-release.js';
-import { rolloutState, type KubernetesObject, type PodState } from './rollout-state.js';
+import {
+  componentOf,
+  rolloutState,
+  type KubernetesObject,
+  type PodState,
+  type Workload,
+} from './rollout-state.js';
 import type { Shell } from './shell.js';
 
 /** Each poll costs kubectl almost half a second of CPU time, which the starting pods need. */
@@ -11,9 +17,16 @@ const timeoutMinutes = 15;
 const maxRestarts = 3;
 const maxProblemMs = 120_000;
 
-/** Waits until each pod is ready in the wanted version, and the removed pods are gone. Returns the pods. */
-export function waitForPods(shell: Shell, release: HelmRelease): Promise<PodState[]> {
-  const list = release.kubectl('get', 'statefulsets,deployments,pods', '--selector', ofRelease);
+/** A pod crashes again and again, or cannot be created. */
+export class BrokenPod extends Failure {}
+
+/**
+ * Waits until each pod is ready in the wanted version, and the removed pods are gone. Returns the pods.
+ * @param workload limits the wait to its pods
+ */
+export function waitForPods(shell: Shell, release: HelmRelease, workload?: Workload): Promise<PodState[]> {
+  const selector = workload ? `${ofRelease},app.kubernetes.io/component=${componentOf(workload)}` : ofRelease;
+  const list = release.kubectl('get', 'statefulsets,deployments,pods', '--selector', selector);
   const deadlineMs = performance.now() + timeoutMinutes * 60_000;
   const firstProblems = new Map<string, { restarts: number; atMs: number }>();
   const isBroken = ({ uid, state, problem, restarts }: PodState): boolean => {
@@ -22,8 +35,19 @@ export function waitForPods(shell: Shell, release: HelmRelease): Promise<PodStat
     firstProblems.set(uid, first);
     return restarts - first.restarts >= maxRestarts || performance.now() - first.atMs > maxProblemMs;
   };
-  return shell.progress.step('wait for the pods', async (report) => {
+  return shell.progress.step(`wait for ${workload ? componentOf(workload) : 'all pods'}`, async (report) => {
     for (;;) {
+      // This command returns at the end of the rollout, and does not poll. But it does not notice a broken pod.
+      if (workload)
+        await shell.tryRead(
+          release.kubectl(
+            'rollout',
+            'status',
+            `${workload.kind}/${workload.metadata.name}`,
+            '--timeout',
+            '10s',
+          ),
+        );
       const { pods, unfinished } = rolloutState(
         (await shell.readJson<{ items: KubernetesObject[] }>(list)).items,
       );
@@ -40,10 +64,10 @@ export function waitForPods(shell: Shell, release: HelmRelease): Promise<PodStat
       const stuck = pods.filter(({ state }) => state === 'stuck').map(({ name }) => name);
       if (stuck.length > 0)
         await shell.run(
-          'replace unready pods of the former version',
+          'replace former pods that cannot start',
           release.kubectl('delete', 'pod', ...stuck, '--wait=false', '--ignore-not-found'),
         );
-      await delay(pollIntervalMs);
+      await delay(workload ? pollIntervalMs / 4 : pollIntervalMs);
     }
   });
 }
@@ -52,7 +76,8 @@ async function explain(shell: Shell, release: HelmRelease, pod: PodState): Promi
   const log = await shell.tryRead(release.kubectl('logs', pod.name, '--all-containers', '--tail', '20'));
   const [, service] = /^(.*)-canary$/.exec(pod.component) ?? [];
   const cure = pod.problem?.includes('Image')
-    ? `Its node cannot pull ${pod.images}. Correct the name, or set TRISTATE_MIRROR, and deploy again.`
+    ? `Its node cannot pull ${pod.images}. Correct the name, or see "Behind a mirror" and "Behind a proxy" in docs/kubernetes.md.`
     : `Correct the code or the values, and deploy again${service ? `, or use --rollback ${service}` : ''}.`;
-  return new Failure(`The pod ${pod.name} does not start: ${pod.problem}.\n${log ?? ''}${cure}`);
+  const details = [pod.message, log?.trimEnd()].filter(Boolean);
+  return new BrokenPod([`The pod ${pod.name} does not start: ${pod.problem}.`, ...details, cure].join('\n'));
 }

@@ -1,0 +1,85 @@
+// Helm changes all workloads at once. So each changed workload of Helm's own rendering is applied first, and `helm upgrade`
+// then records them as one revision. An interruption leaves nothing paused or locked, and a broken version gets no revision.
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Failure } from '#client/failure.js';
+import { mergeValues } from '#launcher/values/mapping.js';
+import { releaseName, type HelmRelease } from './helm-release.js';
+import { planRollout } from './rollout-plan.js';
+import type { Workload } from './rollout-state.js';
+import type { Shell, Words } from './shell.js';
+import { BrokenPod, waitForPods } from './wait-for-pods.js';
+
+/** What Helm would apply, and what the cluster has now. */
+interface Preview {
+  readonly manifest: string;
+  /** The name of a Job that must run before any workload changes. */
+  readonly hook: string | undefined;
+  /** The manifest of Helm's latest revision. Empty if the shop is not installed. */
+  readonly recorded: string;
+  readonly live: readonly Workload[];
+}
+
+/** Lets Helm check and render an upgrade. */
+export async function previewUpgrade(
+  shell: Shell,
+  release: HelmRelease,
+  upgrade: Words,
+  isInstalled: boolean,
+): Promise<Preview> {
+  // Helm's validation would take another second, and the API server validates each object that is applied.
+  const dryRun = [...upgrade, '--disable-openapi-validation', '--dry-run=server'];
+  const { manifest, hooks } = await shell.progress.step('check the values', () =>
+    shell.readJson<{ manifest: string; hooks?: { name: string; events: string[] }[] }>(dryRun),
+  );
+  return {
+    manifest,
+    hook: hooks?.find(({ events }) => events.includes('pre-upgrade'))?.name,
+    recorded: isInstalled ? await release.readManifest() : '',
+    live: isInstalled ? await release.listWorkloads() : [],
+  };
+}
+
+/** Replaces one workload after the other. @throws Failure at the first workload that does not become ready */
+export async function rollOut(
+  shell: Shell,
+  release: HelmRelease,
+  preview: Preview,
+  folder: string,
+): Promise<void> {
+  if (preview.recorded === '') return;
+  const { steps, wholeBecause } = preview.hook
+    ? { steps: [], wholeBecause: `${preview.hook} must run first` }
+    : planRollout(preview.recorded, preview.manifest, preview.live);
+  if (wholeBecause) shell.progress.line(`Helm applies this change in one step, because ${wholeBecause}.`);
+  const apply = async (title: string, workload: Workload): Promise<void> => {
+    const file = join(folder, `${workload.metadata.name}.json`);
+    const annotations = {
+      'meta.helm.sh/release-name': releaseName,
+      'meta.helm.sh/release-namespace': releaseName,
+    };
+    writeFileSync(file, JSON.stringify(mergeValues({ ...workload }, { metadata: { annotations } }), null, 2));
+    // With another field manager, Helm 4 would refuse the next change of these fields as a conflict.
+    const asHelm = ['--server-side', '--field-manager', 'helm', '--force-conflicts'];
+    await shell.run(title, release.kubectl('apply', '--filename', file, ...asHelm));
+    await waitForPods(shell, release, workload);
+  };
+  const names = steps.map(({ component }) => component);
+  if (steps.length > 1) shell.progress.line(`Replacing, one after the other: ${names.join(', ')}.`);
+  for (const [index, { component, wanted, recorded }] of steps.entries()) {
+    try {
+      await apply(`update ${component}`, wanted);
+    } catch (cause) {
+      if (!(cause instanceof Failure)) throw cause;
+      const lines = [cause.message, `The rollout has stopped at ${component}, and Helm has no new revision.`];
+      // A pod that is only slow stays.
+      if (cause instanceof BrokenPod)
+        await apply(`restore ${component}`, recorded).then(
+          () => lines.push(`${component} runs the version of Helm's current revision again.`),
+          () => lines.push(`${component} could not be restored.`),
+        );
+      if (index > 0) lines.push(`Already replaced: ${names.slice(0, index).join(', ')}.`);
+      throw new Failure(lines.join('\n'), { cause });
+    }
+  }
+}

@@ -91,6 +91,7 @@ const clusterRows: Row[] = [
   ['layout', 12, '^layout separate: '],
   ['autoscaler', 8.5, '^an autoscaler'],
   ...formerReleases.map((commit): Row => [`upgrade/${commit}`, 11, `^orders of ${commit}`]),
+  ['deploy-under-orders', 16, '^deploy under orders'],
   ['storage', 19, '^persistence: ', '^a second sync', '^a PostgreSQL like'],
 ];
 const userRows: Row[] = [

@@ -13,7 +13,10 @@ export async function inCheckoutCopy<Result>(work: (folder: string) => Promise<R
     const listed = await run('git', 'ls-files', '-z', '--cached', '--others', '--exclude-standard');
     const sources = listed.split('\0').filter((file) => file !== '' && existsSync(path.join(root, file)));
     for (const file of [...sources, 'dist', 'generated'])
-      cpSync(path.join(root, file), path.join(folder, file), { recursive: true });
+      cpSync(path.join(root, file), path.join(folder, file), {
+        recursive: true,
+        filter: (source) => source !== path.join(root, 'dist/deploy'),
+      });
     symlinkSync(path.join(root, 'node_modules'), path.join(folder, 'node_modules'));
     return await work(folder);
   } finally {

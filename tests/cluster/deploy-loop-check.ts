@@ -1,121 +1,138 @@
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { readFileSync, writeFileSync } from 'node:fs';
-import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { clusterSchema } from '#contract/database/schemas.js';
-import { root } from '../chart/tools.js';
 import { describeReply } from '../customer/connection.js';
 import type { TestCustomer } from '../customer/test-customer.js';
 import { waitUntil } from '../e2e/wait-until.js';
-import { skippedOnForeignNodes, type Target } from './check.js';
-import { inCheckoutCopy, runLine } from './checkout-copy.js';
-import { run, secondsSince } from './commands.js';
+import { checkAddresses } from './address-check.js';
+import type { Target } from './check.js';
+import { accountFile, DeployedShop, sharedFile, shop } from './deployed-shop.js';
 import { openCustomer } from './order-during.js';
-import { countRestarts, pods } from './pods.js';
-import { findUrl, nodePort } from './release.js';
+import { pods } from './pods.js';
 
-/** The namespace and the release of `npm run deploy`. */
-const shop = 'shop';
-const editedFile = 'services/account/api/accounts.controller.ts';
-const editedCode = "new Problem('unknown-account')";
 /** So many requests miss a canary with a tenth of the traffic less than once in a billion times. */
 const sampleSize = 200;
-const deadlineMs = 120_000;
+const deadlineMs = 300_000;
+const urlPattern = /http:\/\/localhost:\d+/;
 
 /** A developer's loop with `npm run deploy`. The responses of the account service show which code runs. */
-export async function checkDeployLoop({ tool, kindCluster }: Target): Promise<string> {
-  if (tool !== undefined)
-    return inCheckoutCopy((folder) => runLoop(folder, tool === 'minikube' ? '--minikube' : ''));
-  if (kindCluster === undefined) return skippedOnForeignNodes;
-  const existing = await run('kubectl', 'get', 'namespace', shop, '--ignore-not-found');
-  assert.equal(
-    existing,
-    '',
-    `The check needs the namespace ${shop} for itself. Delete that namespace first.`,
+export function checkDeployLoop(target: Target): Promise<string> {
+  return DeployedShop.use(target, async (deployed) => {
+    const output = await deployed.deploy('--set postgres.synchronous=flush');
+    assert.match(output, /CONFIRMED/);
+    if (target.tool === 'kind') assert.match(output, /localhost:\d+\n$/);
+    return whileRunning(deployed, `bootstrap/cli.mjs --kube ${shop}/${shop} forward`, async (read) => {
+      const urls = [output, await read(urlPattern)].flatMap((text) => urlPattern.exec(text)?.[0] ?? []);
+      await checkAddresses(deployed, urls);
+      const customer = await openCustomer(urls[0] ?? '');
+      assert.equal((await customer.order()).status, 'CONFIRMED');
+      const replaced = await deployed.replacedBy(async () =>
+        releaseVersions(deployed, customer, await saveUnderWatch(deployed, customer)),
+      );
+      assert.deepEqual(replaced, ['account-1', 'account-2']);
+      assert.equal(
+        clusterSchema.parse(JSON.parse(await deployed.tristate('database', '--json'))).synchronous,
+        'flush',
+      );
+      assert.match(await deployed.run(`helm get values ${shop} --namespace ${shop}`), /synchronous: flush/);
+      assert.equal((await customer.order()).status, 'CONFIRMED');
+      await customer.requireCorrectBooks();
+      await deployed.tristate('verify');
+      return `only the pods of account were replaced, and the shop stayed at ${urls.join(' and ')}`;
+    });
+  });
+}
+
+/** Saves a syntax error, and then an edit. @returns the version of the edit */
+function saveUnderWatch(deployed: DeployedShop, customer: TestCustomer): Promise<string> {
+  return whileRunning(deployed, `bootstrap/deploy.mjs --watch ${deployed.clusterOptions}`, async (read) => {
+    const nextDeploy = (): Promise<string> => read(/Watching for changes/);
+    const replaced = await deployed.replacedBy(async () => {
+      assert.match(await nextDeploy(), /CONFIRMED/);
+      deployed.append(accountFile, 'const = ;\n');
+      assert.match(await nextDeploy(), /accounts\.controller\.ts:\d+.*has failed/s);
+    });
+    assert.deepEqual(replaced, []);
+    const version = deployed.editAccount();
+    assert.match(await nextDeploy(), /✓ load the changed files into the nodes.*CONFIRMED/s);
+    await deployed.run(`kubectl delete pod shop-tristate-account-1 --namespace ${shop}`);
+    await deployed.run(
+      `kubectl rollout status statefulset/shop-tristate-account --namespace ${shop} --timeout 5m`,
+    );
+    await waitForVersions(customer, version);
+    return version;
+  });
+}
+
+async function releaseVersions(
+  deployed: DeployedShop,
+  customer: TestCustomer,
+  stable: string,
+): Promise<void> {
+  deployed.append(sharedFile, "if (process.env['POD_NAME']) throw new Error('a planted crash');\n");
+  const replaced = await deployed.replacedBy(async () =>
+    assert.match(await deployed.deploy('', 1), /a planted crash.*stopped at account.*revision again/s),
   );
-  // After a failure, the namespace stays for its logs.
-  const figures = await inCheckoutCopy((folder) => runLoop(folder, `--cluster ${kindCluster}`));
-  await run('kubectl', 'delete', 'namespace', shop);
-  return figures;
+  assert.deepEqual(replaced, ['account-2']);
+  deployed.append(sharedFile, '');
+
+  const first = deployed.editAccount();
+  await deployed.deploy('--canary account');
+  await waitForVersions(customer, first, stable);
+  await deployed.deploy('--rollback account');
+  await waitForVersions(customer, stable);
+  const second = deployed.editAccount();
+  await deployed.deploy('--canary account');
+  await waitForVersions(customer, second, stable);
+  await deployed.deploy('--promote account');
+  await waitForVersions(customer, second);
+  assert.deepEqual(await pods('account-canary', shop), []);
+
+  // The promotion is one revision, and Helm can change the fields that deploy has applied.
+  await deployed.run(`helm rollback ${shop} --namespace ${shop} --wait`);
+  await waitForVersions(customer, second, stable);
 }
 
-async function runLoop(folder: string, clusterOptions: string): Promise<string> {
-  const succeed = async (line: string): Promise<string> => {
-    const { exitCode, output } = await runLine(folder, line);
-    assert.equal(exitCode, 0, `${line}\n${output}`);
-    return output;
-  };
-  const deploy = (options = ''): Promise<string> => succeed(`npm run deploy -- ${clusterOptions} ${options}`);
-  const tristate = (...args: string[]): Promise<string> =>
-    run(process.execPath, 'bootstrap/tristate.mjs', '--kube', `${shop}/${shop}`, ...args);
-  const containers = async (component?: string): Promise<object> =>
-    countRestarts(await pods(component, shop));
-
-  assert.match(await deploy(`--set ${nodePort} --set postgres.synchronous=flush`), /CONFIRMED/);
-  const customer = await openCustomer(await findUrl(shop));
-  assert.equal((await customer.order()).status, 'CONFIRMED');
-  const [all, databases] = [await containers(), await containers('postgres')];
-  await deploy();
-  assert.deepEqual(await containers(), all);
-
-  /** Edits, deploys, and waits until the new version serves beside `others`. */
-  const release = async (
-    options: string,
-    ...others: string[]
-  ): Promise<{ version: string; seconds: number }> => {
-    const editedAtMs = performance.now();
-    const version = edit(folder);
-    await deploy(options);
-    const seconds = secondsSince(editedAtMs, await waitForVersions(customer, version, ...others));
-    return { version, seconds };
-  };
-  const stable = await release('');
-  const first = await release('--canary account', stable.version);
-  await deploy('--rollback account');
-  await waitForVersions(customer, stable.version);
-  const second = await release('--canary account', stable.version);
-  await deploy('--promote account');
-  await waitForVersions(customer, second.version);
-
-  assert.deepEqual(await containers('account-canary'), {});
-  assert.deepEqual(await containers('postgres'), databases);
-  assert.equal(clusterSchema.parse(JSON.parse(await tristate('database', '--json'))).synchronous, 'flush');
-  assert.match(await succeed(`helm get values ${shop} --namespace ${shop}`), /synchronous: flush/);
-  assert.equal((await customer.order()).status, 'CONFIRMED');
-  await customer.requireCorrectBooks();
-  await tristate('verify');
-  return `from the edit to serving: ${stable.seconds} s for the whole shop, ${first.seconds} s and ${second.seconds} s for a canary`;
+/** Runs a Node program in the clone during `work`. `read` waits for a pattern, and returns the output since its last call. */
+async function whileRunning(
+  { folder }: DeployedShop,
+  line: string,
+  work: (read: (end: RegExp) => Promise<string>) => Promise<string>,
+): Promise<string> {
+  const child = spawn(process.execPath, line.trim().split(' '), { cwd: folder });
+  const chunks: string[] = [];
+  for (const stream of [child.stdout, child.stderr])
+    stream.setEncoding('utf8').on('data', (text: string) => chunks.push(text));
+  const take = (end: RegExp): string | undefined =>
+    end.test(chunks.join('')) ? chunks.splice(0).join('') : undefined;
+  try {
+    return await work((end) =>
+      waitUntil(
+        `${end.source} from ${line}`,
+        deadlineMs,
+        () => take(end),
+        () => chunks.join(''),
+      ),
+    );
+  } finally {
+    child.kill();
+  }
 }
 
-/** Changes one line. @returns the text of the new version, which is random so that no build cache has it */
-function edit(folder: string): string {
-  const version = `version ${randomUUID()}`;
-  const source = readFileSync(path.join(root, editedFile), 'utf8');
-  assert.ok(source.includes(editedCode), `${editedFile} no longer has ${editedCode}`);
-  writeFileSync(
-    path.join(folder, editedFile),
-    source.replace(editedCode, `new Problem('unknown-account', '${version}')`),
-  );
-  return version;
-}
-
-/**
- * Waits until exactly these versions answer through the front door.
- * @returns the value of `performance.now()` when the sample that showed them began
- */
-function waitForVersions({ accounts: [account] }: TestCustomer, ...versions: string[]): Promise<number> {
+/** Waits until exactly these versions answer through the front door. */
+function waitForVersions({ accounts: [account] }: TestCustomer, ...versions: string[]): Promise<true> {
   assert.ok(account !== undefined);
   const seen = new Set<unknown>();
-  const sample = async (): Promise<number | undefined> => {
-    const beganAtMs = performance.now();
+  const sample = async (): Promise<true | undefined> => {
     seen.clear();
     for (let sent = 0; sent < sampleSize; sent += 1) {
       const reply = await account.connection.insist({ path: `/api/accounts/${randomUUID()}` });
       assert.equal(reply.code, 'unknown-account', describeReply(reply));
       seen.add(reply.body['detail']);
     }
-    return isDeepStrictEqual(seen, new Set(versions)) ? beganAtMs : undefined;
+    return isDeepStrictEqual(seen, new Set(versions)) || undefined;
   };
   return waitUntil(
     `a sample with ${versions.join(' and ')}`,

@@ -13,6 +13,7 @@ import { ChartChecks } from './chart-checks.js';
 import type { Check, Target, Tool } from './check.js';
 import { enter, findObstacle, isInEngine, withClosedEngine } from './closed-engine.js';
 import { checkDeployLoop } from './deploy-loop-check.js';
+import { checkDeployUnderOrders } from './deploy-under-orders-check.js';
 import {
   clusterName,
   createTwoWorkers,
@@ -54,7 +55,11 @@ export async function main(args: readonly string[]): Promise<void> {
         'keep',
       ]),
     )
-    .option('--repeat <count>', 'run each check "calm: …" several times, and print medians', parseCount)
+    .option(
+      '--repeat <count>',
+      'repeat the checks "calm: …", with medians, and "deploy under orders"',
+      parseCount,
+    )
     .option('--list', 'print the names of the checks that would run, and start nothing')
     .option('--keep', 'keep the new cluster until Ctrl-C, instead of any check')
     .addOption(
@@ -116,19 +121,30 @@ function selectChecks(
     () => checkDeployLoop(target),
     asUser,
   ];
+  const underOrders: Check = [
+    'deploy under orders: edits and a new image keep the shop selling',
+    () => checkDeployUnderOrders(target, repeat ?? 1),
+    asUser,
+  ];
   const tutorial: Check = [
     "the developer's tutorial needs at most 3 GiB",
     () => followTutorial(target),
     asUser,
   ];
   const ofChart = new ChartChecks(target).all();
-  const all = [...(minikube ? [] : ofChart), loop, tutorial];
+  const all = [...(minikube ? [] : [...ofChart, underOrders]), loop, tutorial];
   const matches = patterns.flatMap((pattern) => findMatches(all, pattern, command));
   const byDefault = minikube ? [tutorial] : all;
   const chosen = patterns.length === 0 ? [...byDefault] : matches;
   if (chosen.some(([, , needs]) => needs?.installation !== false)) chosen.push(ofChart[0]);
-  if (repeat !== undefined && !chosen.some(([, , needs]) => needs?.isRepeatable))
-    command.error('error: --repeat applies to the checks "calm: …", and none of them is selected');
+  if (
+    repeat !== undefined &&
+    !chosen.includes(underOrders) &&
+    !chosen.some(([, , needs]) => needs?.isRepeatable)
+  )
+    command.error(
+      'error: --repeat applies to the checks "calm: …" and "deploy under orders", and none of them is selected',
+    );
   return all
     .filter((check) => chosen.includes(check))
     .flatMap((check) => Array.from({ length: check[2]?.isRepeatable ? (repeat ?? 1) : 1 }, () => check));

@@ -30,6 +30,11 @@ const lessons = [
   { command: /run watch .*--canary account/, exitCode: 0, output: /No confirmed order was lost/ },
   { command: /^kubectl logs/, exitCode: 0, output: /my debit/ },
   { command: /--promote account/, exitCode: 0, output: /CONFIRMED/ },
+  {
+    command: /^npm run deploy/,
+    exitCode: 0,
+    output: /^(?!.*one after the other).*✓ update account.*CONFIRMED/s,
+  },
 ];
 
 /** Runs all commands of docs/tutorials/developer.md, from the creation of the cluster to its removal. */
@@ -49,7 +54,11 @@ function commandsFor(tool: Tool): string[] {
   return all
     .slice(all.findIndex((line) => line.includes('--minikube')))
     .filter((line) => !line.startsWith('kind '))
-    .map((line) => line.replace(/npm run deploy -- (?!--minikube)/, '$&--minikube '));
+    .map((line) =>
+      line
+        .replace(/npm run deploy -- (?!--minikube)/, '$&--minikube ')
+        .replace(/^npm run deploy$/, '$& -- --minikube'),
+    );
 }
 
 async function runCommands(commands: readonly string[], folder: string, tool: Tool): Promise<void> {

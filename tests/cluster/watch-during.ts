@@ -14,12 +14,12 @@ import { namespace } from './commands.js';
 export const maxFailed = { planned: 0.1, crash: 0.25 };
 
 /** Starts `tristate run watch` with a command that lasts until its input is closed. Resolves once that command runs. */
-export async function startWatch() {
+export async function startWatch(inNamespace = namespace) {
   const command = ['sh', '-c', 'echo running; cat'];
   const args = [
     'bootstrap/cli.mjs',
     '--kube',
-    `${namespace}/shop`,
+    `${inNamespace}/shop`,
     'run',
     'watch',
     '--json',
@@ -54,8 +54,9 @@ export async function watchDuring(
   work: () => Promise<unknown>,
   maxFailedShare: number,
   outagesSeconds: number[] = [],
+  inNamespace = namespace,
 ): Promise<string> {
-  const { child, output, ended } = await startWatch();
+  const { child, output, ended } = await startWatch(inNamespace);
   try {
     await work();
   } finally {

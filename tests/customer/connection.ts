@@ -8,6 +8,8 @@ export interface Reply {
   /** The error code of a problem response, or of a rejected order or transfer. */
   readonly code: string | undefined;
   readonly location: string | undefined;
+  /** The name of the instance that has answered. */
+  readonly servedBy?: string | undefined;
   readonly body: Readonly<Record<string, unknown>>;
 }
 
@@ -82,7 +84,8 @@ export class Connection {
       const { status, headers, text } = await this.exchange(request);
       const body = (text.startsWith('{') ? JSON.parse(text) : {}) as Reply['body'];
       const code = typeof body['code'] === 'string' ? body['code'] : undefined;
-      return { status, code, location: headers.get('location') ?? undefined, body };
+      const servedBy = headers.get('x-served-by') ?? undefined;
+      return { status, code, location: headers.get('location') ?? undefined, servedBy, body };
     } catch (error) {
       return { status: 0, code: String((error as Error).cause ?? error), location: undefined, body: {} };
     }

@@ -1,0 +1,94 @@
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Target } from './check.js';
+import { DeployedShop, sharedFile, shop } from './deployed-shop.js';
+import { openCustomer } from './order-during.js';
+import { findUrl, nodePort } from './release.js';
+import { maxFailed, watchDuring } from './watch-during.js';
+
+const pollMs = 200;
+const maxPollsAfterDeploy = 300;
+
+/** Delivers edits with `npm run deploy`, and an image with Helm alone. Prints the figures of each round. */
+export function checkDeployUnderOrders(target: Target, rounds: number): Promise<string> {
+  return DeployedShop.use(target, async (deployed) => {
+    await deployed.deploy(`--set ${nodePort} --set postgres.synchronous=flush`);
+    for (let round = 1; round <= rounds; round += 1) await runRound(deployed, target.kindCluster ?? '');
+    await deployed.tristate('verify');
+    return `${rounds} × 4 releases`;
+  });
+}
+
+async function runRound(deployed: DeployedShop, cluster: string): Promise<void> {
+  const underOrders = (title: string, work: () => Promise<unknown>): Promise<string[]> =>
+    deployed.replacedBy(async () => {
+      process.stdout.write(`  ${title}: ${await watchDuring(work, maxFailed.planned, [], shop)}\n`);
+    });
+  const readVersions = async (): Promise<string[]> => {
+    const { members } = JSON.parse(await deployed.tristate('members', '--json')) as {
+      members: { version: string }[];
+    };
+    return [...new Set(members.map(({ version }) => version.replace(/.*\+/, '')))];
+  };
+
+  const former = await readVersions();
+  deployed.append(sharedFile, `export const edit = '${randomUUID()}';\n`);
+  const replaced = await underOrders('an edit of shared code', () => deployed.deploy());
+  assert.deepEqual(
+    replaced.filter((pod) => /postgres|redis/.test(pod)),
+    [],
+  );
+  assert.deepEqual(
+    (await readVersions()).filter((version) => former.includes(version)),
+    [],
+  );
+
+  process.stdout.write(
+    `  an edit of account, idle: both instances serve it after ${await timeEdit(deployed)} s\n`,
+  );
+
+  deployed.editAccount();
+  assert.deepEqual(await underOrders('an edit of account', () => deployed.deploy()), [
+    'account-1',
+    'account-2',
+  ]);
+
+  const { image } = JSON.parse(
+    await deployed.run(`helm get values ${shop} --namespace ${shop} --output json`),
+  );
+  const tag = `build-${randomUUID().slice(0, 8)}`;
+  const name = 'docker.io/library/tristate';
+  await deployed.run(
+    `kind get nodes --name ${cluster} | xargs -I NODE docker exec NODE ctr -n k8s.io images tag ${name}:${image.tag} ${name}:${tag}`,
+  );
+  await underOrders('a new image.tag with Helm alone', () =>
+    deployed.run(
+      `helm upgrade ${shop} charts/tristate --namespace ${shop} --reset-then-reuse-values --set image.tag=${tag} --wait --timeout 10m`,
+    ),
+  );
+  assert.deepEqual(await readVersions(), [tag]);
+}
+
+/** Returns the seconds from a saved line until both instances have answered with it through the front door. */
+async function timeEdit(deployed: DeployedShop): Promise<string> {
+  const [account] = (await openCustomer(await findUrl(shop))).accounts;
+  assert.ok(account !== undefined);
+  const savedAtMs = performance.now();
+  const version = deployed.editAccount();
+  let pollsLeft = Infinity;
+  const poll = async (): Promise<string> => {
+    for (const serving = new Set(); serving.size < 2; pollsLeft -= 1) {
+      assert.ok(pollsLeft > 0, 'an instance does not serve the edit');
+      await delay(pollMs);
+      const reply = await account.connection.insist({ path: `/api/accounts/${randomUUID()}` });
+      if (reply.body['detail'] === version) serving.add(reply.servedBy);
+    }
+    return ((performance.now() - savedAtMs) / 1_000).toFixed(1);
+  };
+  const [seconds] = await Promise.all([
+    poll(),
+    deployed.deploy().finally(() => (pollsLeft = maxPollsAfterDeploy)),
+  ]);
+  return seconds;
+}

@@ -83,7 +83,8 @@ function deploy(args, replies = {}, { env = {}, without = '', isRepeated = false
   }
 }
 
-const changes = /^\w+ (build|tag|create|start|load|image load|upgrade|delete|rollback) /m;
+const changes =
+  /^\w+ (build|tag|create|start|load|image load|upgrade|delete|rollback) (?!.*--dry-run=server)/m;
 
 describe('npm run deploy', () => {
   it('names its own context in each call', () => {
@@ -156,6 +157,7 @@ describe('npm run deploy', () => {
       { ...noCluster, 'docker info': `echo '{"MemTotal":2050000000}'` },
       {},
     ],
+    [/bad value.*shop is unchanged/s, 1, ['--dry-run'], { 'helm upgrade': 'echo bad value; exit 1' }, {}],
     [/Podman/, 1, [], { 'docker info': `echo '{"host":{}}'` }, {}],
     [/^--small would remove PostgreSQL/, 1, ['--small'], {}, {}],
     [/^acount cannot have a canary/, 1, ['--canary', 'acount'], {}, {}],

@@ -53,6 +53,12 @@ export async function main(args: readonly string[]): Promise<void> {
   const shell = new Shell(options.dryRun === true);
   const cluster = (options.minikube ? minikubeCluster : kindCluster)(shell, options.cluster);
   mkdirSync(cluster.folder, { recursive: true });
+  process.once('SIGINT', () => {
+    shell.progress.line(
+      '\nInterrupted. Kubernetes continues a replacement that has begun. Deploy again to finish the rest.',
+    );
+    process.kill(process.pid, 'SIGINT');
+  });
   await alone(
     () => deploy(shell, cluster, options, given),
     `deploy to ${cluster.context}`,
@@ -77,7 +83,7 @@ async function deploy(shell: Shell, cluster: Cluster, options: DeployOptions, gi
     );
   if (options.small && found && !isSmall(found))
     shell.refuse(
-      '--small would remove PostgreSQL servers that hold data. Delete the cluster first, or choose another with --cluster.',
+      '--small would remove PostgreSQL servers that hold data. Choose another --cluster, or delete the shop with `helm uninstall shop --namespace shop`.',
     );
   const installed = found ?? {};
   const values = mergeValues(installed, given);
@@ -93,15 +99,15 @@ async function deploy(shell: Shell, cluster: Cluster, options: DeployOptions, gi
     };
     return release.upgradeCommand([...helmOptions(options), ...asHelmOptions(change, given, cluster.folder)]);
   };
-  const preview = shell.isDryRun
-    ? undefined
-    : await previewUpgrade(shell, release, await upgradeTo(pendingTags()), found !== undefined);
+  const preview = isRunning
+    ? await previewUpgrade(shell, release, await upgradeTo(pendingTags()), found !== undefined)
+    : undefined;
 
   await compiled;
   const image = deliversTree ? await TreeImage.pack(shell, cluster) : undefined;
   const tags = image?.tags ?? pendingTags();
   await image?.loadIntoNodes(values);
-  if (preview !== undefined) {
+  if (preview !== undefined && !shell.isDryRun) {
     const manifest = fillInTags(preview.manifest, tags);
     if (loopbackProxies(process.env).length > 0) await pullForNodes(shell, cluster, manifest);
     await rollOut(shell, release, { ...preview, manifest }, cluster.folder);

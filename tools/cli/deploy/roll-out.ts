@@ -29,9 +29,15 @@ export async function previewUpgrade(
 ): Promise<Preview> {
   // Helm's validation would take another second, and the API server validates each object that is applied.
   const dryRun = [...upgrade, '--disable-openapi-validation', '--dry-run=server'];
-  const { manifest, hooks } = await shell.progress.step('check the values', () =>
-    shell.readJson<{ manifest: string; hooks?: { name: string; events: string[] }[] }>(dryRun),
-  );
+  const { manifest, hooks } = await shell.progress
+    .step('check the values', () =>
+      shell.readJson<{ manifest: string; hooks?: { name: string; events: string[] }[] }>(dryRun),
+    )
+    .catch((cause: Error) => {
+      throw new Failure(`${cause.message}\nThis was only Helm's dry run, so the shop is unchanged.`, {
+        cause,
+      });
+    });
   return {
     manifest,
     hook: hooks?.find(({ events }) => events.includes('pre-upgrade'))?.name,

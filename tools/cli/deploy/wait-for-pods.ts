@@ -16,6 +16,8 @@ const timeoutMinutes = 15;
 /** After its first problem, a pod has this many restarts and this much time to become ready. */
 const maxRestarts = 3;
 const maxProblemMs = 120_000;
+/** While one workload is replaced, the rest of the shop runs, so a new pod has no reason to crash more often. */
+const maxRestartsInTurn = 2;
 
 /** A pod crashes again and again, or cannot be created. */
 export class BrokenPod extends Failure {}
@@ -31,6 +33,7 @@ export function waitForPods(shell: Shell, release: HelmRelease, workload?: Workl
   const firstProblems = new Map<string, { restarts: number; atMs: number }>();
   const isBroken = ({ uid, state, problem, restarts }: PodState): boolean => {
     if (state !== 'starting' || problem === undefined) return false;
+    if (workload && restarts >= maxRestartsInTurn) return true;
     const first = firstProblems.get(uid) ?? { restarts, atMs: performance.now() };
     firstProblems.set(uid, first);
     return restarts - first.restarts >= maxRestarts || performance.now() - first.atMs > maxProblemMs;
@@ -53,7 +56,7 @@ export function waitForPods(shell: Shell, release: HelmRelease, workload?: Workl
       );
       if (unfinished.length === 0) return pods;
       report(
-        `${pods.filter(({ state }) => state === 'ready').length} of ${pods.length} ready; ${unfinished.join(', ')}`,
+        `${pods.filter(({ state }) => state === 'ready').length} of ${pods.length} updated and ready; ${unfinished.join(', ')}`,
       );
       const broken = pods.find(isBroken);
       if (broken !== undefined) throw await explain(shell, release, broken);

@@ -382,7 +382,7 @@ function databaseConfigs(
   });
 }
 
-const heartbeatConfig = (env: z): HeartbeatConfig => ({
+const heartbeatConfig = (env: z.infer<typeof environmentSchema>): HeartbeatConfig => ({
   intervalMs: env.TRISTATE_HEARTBEAT_INTERVAL_MS,
   detector: env.TRISTATE_HEARTBEAT_DETECTOR,
   keepShare: env.TRISTATE_HEARTBEAT_KEEP_SHARE,

@@ -45,7 +45,7 @@ export class Release {
 
   /**
    * @param address RELEASE in the namespace of the context, or NAMESPACE/RELEASE
-   * @param context the context to stay with, even if the user selects another one
+   * @param context the context to stay with, even if the user selects another context
    * @throws Failure that names the existing releases
    */
   static async find(address: string, context?: string): Promise<Release> {

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Cluster } from './clusters.js';
 import type { Shell } from './shell.js';
 
-/** What runs the containers behind the `docker` command. A fact is missing if the engine does not report it. */
+/** The container engine behind the `docker` command. A fact is missing if the engine does not report it. */
 export interface Engine {
   readonly product?: keyof typeof resizeAdvice | 'Podman' | undefined;
   readonly memoryMiB?: number | undefined;

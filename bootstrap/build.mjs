@@ -7,4 +7,5 @@ const { setUp } = await import('./set-up.mjs');
 
 // esbuild ends with this process, and is a third faster if it collects garbage only near this limit.
 Object.assign(process.env, { GOGC: 'off', GOMEMLIMIT: '600MiB', ...process.env });
-await setUp(newProgress(), { verbose: true }).catch(tell);
+const isPaced = process.argv.includes('--paced');
+await setUp(newProgress(), { verbose: true, buildsApart: isPaced, isPaced }).catch(tell);

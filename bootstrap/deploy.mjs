@@ -25,7 +25,7 @@ function hashCommand() {
 
 if (!isCheckout) tell(new Failure('The image is built from the sources: run this command in a clone.'));
 if (readStamp(STAMP) !== hashCommand()) {
-  await setUp(newProgress(), { buildsApart: true }).then(
+  await setUp(newProgress(), { buildsApart: true, isPaced: true }).then(
     () => writeFileSync(join(root, STAMP), hashCommand()),
     // The first deploy of a watch reports the same mistake, and the watch goes on.
     (error) => (process.argv.includes('--watch') && existsSync(join(root, ENTRY))) || tell(error),

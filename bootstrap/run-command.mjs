@@ -1,13 +1,16 @@
 import { spawn } from 'node:child_process';
 import { setPriority } from 'node:os';
 
+import { pace } from './pace.mjs';
+
 const OUTPUT_LIMIT_CHARACTERS = 20_000;
 
 /** Runs a program to its end and answers its output; when it fails, throws an error that shows the output. */
-export function runCommand(command, args, { cwd, env = process.env, onOutput, priority } = {}) {
+export function runCommand(command, args, { cwd, env = process.env, onOutput, priority, isPaced } = {}) {
   return new Promise((resolve, reject) => {
     let output = '';
-    const child = spawn(command, args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
+    const child = spawn(command, args, { cwd, env, detached: isPaced, stdio: ['ignore', 'pipe', 'pipe'] });
+    if (isPaced && child.pid !== undefined) pace(child).catch(reject);
     if (priority !== undefined && child.pid !== undefined) setPriority(child.pid, priority);
     const take = (chunk) => {
       output = (output + chunk).slice(-OUTPUT_LIMIT_CHARACTERS);

@@ -29,14 +29,14 @@ const TYPES_TEMPLATES = ['bootstrap/buf.gen.yaml', 'bootstrap/buf.gen.store.yaml
 /**
  * Brings packages, generated types and the build up to date. A part that is up to date costs a hash of its
  * sources, and is reported only when `verbose`. With `buildsApart`, a child process builds: the compilers would stay in
- * the memory of this one.
+ * the memory of this process. With `isPaced`, that child pauses while all cores are busy.
  */
-export async function setUp(progress, { verbose = false, buildsApart = false } = {}) {
+export async function setUp(progress, { verbose = false, buildsApart = false, isPaced = false } = {}) {
   if (!isCheckout) return requireBuild();
   const parts = [
     ['packages', findPackagesWork],
     ['types from proto/', findTypesWork],
-    ['build', buildsApart ? findBuilderWork : findBuildWork],
+    ['build', buildsApart ? () => findBuilderWork(isPaced) : findBuildWork],
   ];
   for (const [title, findWork] of parts) {
     // Another process may have finished the work by the time that it is this one's turn.
@@ -112,9 +112,9 @@ function findBuf() {
   return path;
 }
 
-function findBuilderWork() {
+function findBuilderWork(isPaced) {
   if (findBuildWork() === undefined) return undefined;
-  return () => runCommand(process.execPath, ['bootstrap/builder.mjs'], { cwd: root });
+  return () => runCommand(process.execPath, ['bootstrap/builder.mjs'], { cwd: root, isPaced });
 }
 
 export function findBuildWork() {

@@ -71,7 +71,9 @@ async function deploy(shell: Shell, cluster: Cluster, options: DeployOptions, gi
   const service = options.canary ?? options.promote ?? options.rollback;
   const deliversTree = options.promote === undefined && options.rollback === undefined;
   // The compiler works while the tools read the cluster. Its error is thrown below.
-  const compiled = deliversTree ? shell.run('compile', [process.execPath, 'bootstrap/build.mjs']) : undefined;
+  const compiled = deliversTree
+    ? shell.run('compile', [process.execPath, 'bootstrap/build.mjs', '--paced'])
+    : undefined;
   compiled?.catch(() => undefined);
 
   const isRunning = (await startCluster(shell, cluster, options, given)) && (await release.reachCluster());

@@ -14,16 +14,24 @@ const maxPollsAfterDeploy = 300;
 export function checkDeployUnderOrders(target: Target, rounds: number): Promise<string> {
   return DeployedShop.use(target, async (deployed) => {
     await deployed.deploy(`--set ${nodePort} --set postgres.synchronous=flush`);
-    for (let round = 1; round <= rounds; round += 1) await runRound(deployed, target.kindCluster ?? '');
+    const failures: string[] = [];
+    for (let round = 1; round <= rounds; round += 1)
+      await runRound(deployed, target.kindCluster ?? '', failures);
     await deployed.tristate('verify');
+    assert.deepEqual(failures, []);
     return `${rounds} × 4 releases`;
   });
 }
 
-async function runRound(deployed: DeployedShop, cluster: string): Promise<void> {
+/** @param failures receives each release that fails its check. The round goes on, so that the figures include bad runs. */
+async function runRound(deployed: DeployedShop, cluster: string, failures: string[]): Promise<void> {
   const underOrders = (title: string, work: () => Promise<unknown>): Promise<string[]> =>
     deployed.replacedBy(async () => {
-      process.stdout.write(`  ${title}: ${await watchDuring(work, maxFailed.planned, [], shop)}\n`);
+      const summary = await watchDuring(work, maxFailed.planned, [], shop).catch((error: unknown) => {
+        failures.push(`${title}: ${String(error)}`);
+        return String(error);
+      });
+      process.stdout.write(`  ${title}: ${summary}\n`);
     });
   const readVersions = async (): Promise<string[]> => {
     const { members } = JSON.parse(await deployed.tristate('members', '--json')) as {

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { cpus } from 'node:os';
+import { cpus, getPriority } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 
 const SLICE_MS = 100;
@@ -10,7 +10,11 @@ const POLL_MS = 25;
 const MAX_POLLS = 20;
 
 /** @returns {number} the idle time of all cores since the machine's start, or NaN if the system does not report it */
-const readMachineIdleMs = () => cpus().reduce((sum, { times }) => sum + times.idle, 0) || Number.NaN;
+function readMachineIdleMs() {
+  // Background work under `nice` counts as idle time, unless the child is such work itself.
+  const niceWeight = getPriority() > 0 ? 0 : 1;
+  return cpus().reduce((sum, { times }) => sum + times.idle + niceWeight * times.nice, 0) || Number.NaN;
+}
 
 /**
  * Pauses a child and its descendants whenever all cores are busy, so that a shop on the same machine can catch up.

@@ -6,6 +6,8 @@ inputs:
 plugins:
   - local: [node, node_modules/ts-proto/protoc-gen-ts_proto]
     out: generated
+    # By default, buf starts the plugin once for each folder.
+    strategy: all
     opt:
       - env=node
       - outputServices=grpc-js

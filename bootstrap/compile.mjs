@@ -6,6 +6,8 @@ import { build } from 'esbuild';
 import { hashFiles, listSources, readStamp, root } from './folders.mjs';
 
 const MANIFEST = 'dist/.sources.json';
+/** The time of one call of esbuild grows with the square of the number of its entry points. */
+const BATCH_FILES = 100;
 
 /**
  * Nest finds the arguments of a constructor by the types of its parameters. esbuild does not record them, so TypeScript
@@ -50,9 +52,16 @@ export async function compileSources() {
   // After an interruption or a syntax error, the next build repeats only the files that this build may have touched.
   if (done.size === 0) rmSync(join(root, MANIFEST), { force: true });
   else writeFileSync(join(root, MANIFEST), JSON.stringify(hashes, [...done]));
-  await build({
+  const changed = sources.filter((path) => !done.has(path));
+  while (changed.length > 0) await compileBatch(changed.splice(0, BATCH_FILES));
+  writeFileSync(join(root, MANIFEST), JSON.stringify(hashes));
+}
+
+/** @param {string[]} entryPoints */
+function compileBatch(entryPoints) {
+  return build({
     absWorkingDir: root,
-    entryPoints: sources.filter((path) => !done.has(path)),
+    entryPoints,
     outdir: 'dist',
     outbase: '.',
     format: 'esm',
@@ -63,5 +72,4 @@ export async function compileSources() {
     logLevel: 'silent',
     plugins: [decoratorMetadata],
   });
-  writeFileSync(join(root, MANIFEST), JSON.stringify(hashes));
 }

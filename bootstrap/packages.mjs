@@ -1,5 +1,5 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 
 import { hashFiles, readStamp, root } from './folders.mjs';
 import { runCommand } from './run-command.mjs';
@@ -29,9 +29,42 @@ export function findPackagesWork() {
   }
   return async (report) => {
     report('npm ci');
-    await runCommand('npm', ['ci', ...INSTALL_OPTIONS], { cwd: root });
+    if (!(await installFromTarballUrls(JSON.parse(lock))))
+      await runCommand('npm', ['ci', ...INSTALL_OPTIONS], { cwd: root });
     done();
   };
+}
+
+/**
+ * A shortcut for the first installation. The lock file names no registry, so `npm ci` would download the list of all
+ * versions of each package, only to find its tarball. This function runs `npm ci` on a copy of the lock file that has
+ * the usual tarball URLs of the user's registry. npm still checks each tarball against the hash in the lock file.
+ * @param {{ packages: Record<string, { name?: string, version: string, resolved?: string }> }} lock
+ * @returns {Promise<boolean>} false if the shortcut does not apply or has failed, as with a registry that has other URLs
+ */
+async function installFromTarballUrls(lock) {
+  const packages = Object.entries(lock.packages).filter(([path]) => path !== '');
+  if (['node_modules', '.npmrc'].some((name) => existsSync(join(root, name)))) return false;
+  if (packages.some(([, { resolved }]) => resolved !== undefined)) return false;
+  const cwd = join(root, 'dist/.packages');
+  try {
+    const registry = (await runCommand('npm', ['config', 'get', 'registry', '--loglevel=error'])).trim();
+    for (const [path, entry] of packages) {
+      const name = entry.name ?? path.split('node_modules/').at(-1);
+      entry.resolved = `${registry.replace(/\/$/, '')}/${name}/-/${basename(name)}-${entry.version}.tgz`;
+    }
+    const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+    mkdirSync(cwd, { recursive: true });
+    writeFileSync(join(cwd, 'package.json'), JSON.stringify({ ...manifest, scripts: {} }));
+    writeFileSync(join(cwd, 'package-lock.json'), JSON.stringify(lock));
+    await runCommand('npm', ['ci', ...INSTALL_OPTIONS], { cwd });
+    renameSync(join(cwd, 'node_modules'), join(root, 'node_modules'));
+    return true;
+  } catch {
+    return false;
+  } finally {
+    rmSync(cwd, { recursive: true, force: true });
+  }
 }
 
 /** True when npm itself has installed just what the lock file names, for example by hand with `npm ci`. */

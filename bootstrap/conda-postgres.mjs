@@ -1,7 +1,8 @@
-import { basename } from 'node:path';
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
 
 import { alone } from './alone.mjs';
-import { listPostgres, OWN_POSTGRES } from './find-postgres.mjs';
+import { listPostgres, OWN_POSTGRES, UNFINISHED_SUFFIX } from './find-postgres.mjs';
 import { findProgram } from './find-program.mjs';
 import { runCommand } from './run-command.mjs';
 
@@ -14,12 +15,18 @@ export async function preferNewPostgres(progress) {
   const [conda] = ['micromamba', 'mamba', 'conda'].flatMap((name) => findProgram(name) ?? []);
   if (conda === undefined || isHere()) return;
   const options = ['--yes', '--quiet', '--override-channels', '--channel', 'conda-forge'];
-  const install = () =>
-    runCommand(conda, ['create', ...options, '--prefix', OWN_POSTGRES, `postgresql=${MAJOR}`]);
+  const marker = OWN_POSTGRES + UNFINISHED_SUFFIX;
+  const install = async () => {
+    if (existsSync(marker)) rmSync(OWN_POSTGRES, { recursive: true, force: true });
+    mkdirSync(dirname(marker), { recursive: true });
+    if (!existsSync(OWN_POSTGRES)) writeFileSync(marker, '');
+    await runCommand(conda, ['create', ...options, '--prefix', OWN_POSTGRES, `postgresql=${MAJOR}`]);
+    rmSync(marker, { force: true });
+  };
   await alone(async () => {
     if (isHere()) return;
     await progress
       .step(`install PostgreSQL ${MAJOR} with ${basename(conda)}`, install)
       .catch(() => progress.line('The PostgreSQL of this system takes its place.'));
-  });
+  }, OWN_POSTGRES);
 }

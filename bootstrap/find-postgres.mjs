@@ -17,6 +17,9 @@ const VERSION_FOLDERS = [
 export const OWN_POSTGRES =
   process.getuid?.() === 0 ? '/opt/tristate/postgresql' : join(programsFolder, 'postgresql');
 
+/** A file with this suffix lies beside an installation that has begun and not ended. */
+export const UNFINISHED_SUFFIX = '.unfinished';
+
 /** Oldest major version with which the shop is tested. */
 export const MIN_MAJOR = 15;
 
@@ -40,6 +43,7 @@ function listAllPostgres() {
     ...VERSION_FOLDERS.flatMap(listFolders),
   ];
   return [...new Set(folders)]
+    .filter((folder) => !existsSync(folder + UNFINISHED_SUFFIX))
     .filter((folder) => ['postgres', 'initdb'].every((name) => existsSync(join(folder, 'bin', name))))
     .map((folder) => ({ folder, major: majorOf(folder) }))
     .sort((left, right) => right.major - left.major);

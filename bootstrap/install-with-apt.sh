@@ -45,6 +45,10 @@ for package; do
   done
 done
 
+# After an interrupted installation, dpkg's journal is not empty, and apt refuses to work until dpkg has finished.
+# If another installation is still running, dpkg refuses, and apt waits for that installation.
+[ -z "$(ls "$system/var/lib/dpkg/updates" 2>/dev/null)" ] || dpkg --configure -a || true
+
 # Without the network, the existing lists may still do. If not, the installation says so.
 apt-get update -q || true
 

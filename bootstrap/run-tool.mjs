@@ -12,14 +12,13 @@ export async function runTool(
   (await import('./own-command.mjs')).printOwnCommand();
   const { newProgress } = await import('./progress.mjs');
   const { tell } = await import('./run-command.mjs');
-  const { setUp } = await import('./set-up.mjs');
-  const { ensureSystemParts } = await import('./system-parts.mjs');
+  const { setUp, setUpWithServers } = await import('./set-up.mjs');
 
   // Only a command's own result belongs on its output.
   const progress = newProgress(toStderr ? { stream: process.stderr } : {});
   try {
-    await setUp(progress, { verbose, buildsApart: usesParts(args) });
-    if (usesParts(args)) await ensureSystemParts(progress);
+    if (usesParts(args)) await setUpWithServers(progress, { verbose, buildsApart: true });
+    else await setUp(progress, { verbose });
   } catch (error) {
     tell(error);
   }

@@ -33,6 +33,26 @@ export async function setUp(progress, { verbose = false, buildsApart = false, is
   }
 }
 
+/**
+ * Does `setUp`, and installs the shop's servers at the same time. sudo asks for its password in a synchronous call, so
+ * no other step can print over the prompt.
+ * @param {import('./progress.mjs').Progress} progress
+ * @param {Parameters<typeof setUp>[1]} [options]
+ */
+export async function setUpWithServers(progress, options) {
+  const { ensureSystemParts } = await import('./system-parts.mjs');
+  await allEnded([ensureSystemParts(progress), setUp(progress, options)]);
+}
+
+/**
+ * Like `Promise.all`, but throws only after all tasks have ended.
+ * @param {Promise<unknown>[]} tasks
+ */
+async function allEnded(tasks) {
+  await Promise.allSettled(tasks);
+  await Promise.all(tasks);
+}
+
 /** An installation from git with `--ignore-scripts` has neither the sources nor the build. */
 function requireBuild() {
   if (existsSync(join(root, 'dist/bundle'))) return;
@@ -54,8 +74,8 @@ function findTypesWork() {
     for (const path of listFiles('generated', '.ts')) {
       if (!kept.has(path.slice('generated/'.length, -'.ts'.length))) rmSync(join(root, path));
     }
-    for (const template of TYPES_TEMPLATES)
-      await runCommand(findBuf(), ['generate', '--template', template], { cwd: root });
+    const generate = (template) => runCommand(findBuf(), ['generate', '--template', template], { cwd: root });
+    await allEnded(TYPES_TEMPLATES.map(generate));
     (await import('./declarations.mjs')).writeDeclarations(VALUES, DECLARATIONS);
     (await import('./descriptors.mjs')).writeDescriptors(findBuf(), 'generated/descriptors.ts');
     writeFileSync(join(root, TYPES_STAMP), wanted);
@@ -94,9 +114,7 @@ export function findBuildWork() {
     removeLeftOvers(new Set(sources));
     writeProgramPaths();
     // The steps do not read each other's outputs. All of them end before an error releases the build's lock.
-    const steps = (await listBuildSteps()).map(makeIfChanged);
-    await Promise.allSettled(steps);
-    await Promise.all(steps);
+    await allEnded((await listBuildSteps()).map(makeIfChanged));
     writeFileSync(join(root, BUILD_STAMP), wanted);
   };
 }

@@ -16,6 +16,7 @@ import { benchLoadTester } from './load-tester/load-tester-bench.js';
 import { benchOrders } from './order/order-bench.js';
 import { addRoundOptions, addTimeOptions, caseNames, type OrderBenchOptions } from './order/order-options.js';
 import { profileOrders } from './profile/profile-bench.js';
+import { benchFirstStart } from './release/first-start-bench.js';
 import { benchOrderRate } from './release/order-rate-bench.js';
 import { benchRelease, type ReleaseRound } from './release/release-bench.js';
 import { benchStall } from './release/stall-bench.js';
@@ -266,6 +267,12 @@ function addReleaseBenches(program: Command): void {
   addBench('start', 5)
     .description('time of `npm start` with existing data, beside the last release without a code cache')
     .action(benchAction('start', benchStart, startTable));
+  const firstStartTable = comparisonTable<number>({ 'the first npm start, s': (seconds) => seconds });
+  addBench('first-start', 3)
+    .description(
+      'the first `npm start` of the last commit, beside version 0.6.0; needs root on Debian or Ubuntu',
+    )
+    .action(benchAction('first-start', benchFirstStart, firstStartTable));
   addBench('order-rate', 3)
     .description('orders a second in the default shop, beside the last release without layouts')
     .action(benchAction('order-rate', benchOrderRate, orderRateTable));

@@ -1,6 +1,6 @@
 // The set-up on systems that the tests do not run on. Scripts imitate their apt, sudo and browser.
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { root } from '../chart/tools.js';
@@ -66,6 +66,15 @@ describe('the installation with apt', () => {
     expect(calls()).not.toContain('update-rc.d postgresql');
   });
 
+  it('lets dpkg finish an interrupted installation first, and only then', () => {
+    addProgram('bin/dpkg');
+    install('15+248');
+    expect(calls()).not.toContain('dpkg --configure');
+    addProgram('var/lib/dpkg/updates/0001');
+    install('15+248');
+    expect(calls()).toContain('dpkg --configure -a\napt-get update');
+  });
+
   it('removes its policy after a failure', () => {
     addProgram('bin/apt-get', 'exit 100');
     expect(install('16+257').status).toBe(100);
@@ -110,6 +119,44 @@ it.each([
     const { shopParts } = await import('#bootstrap/system-parts.mjs');
     console.log(findInstaller(shopParts, (name) => name === '${tool}').shown);`);
   expect(stdout.trim()).toBe(command);
+});
+
+it('does not use a PostgreSQL whose installation was interrupted', () => {
+  addProgram('conda/bin/postgres', 'echo 99');
+  addProgram('conda/bin/initdb');
+  const findNewest = () =>
+    evaluate(`
+      process.env.PATH += ':' + process.env.DPKG_ROOT + '/conda/bin';
+      console.log((await import('#bootstrap/find-postgres.mjs')).listPostgres()[0].major === 99);`).stdout;
+  expect(findNewest()).toBe('true\n');
+  writeFileSync(inSystem('conda.unfinished'), '');
+  expect(findNewest()).toBe('false\n');
+});
+
+describe('the first installation of packages', () => {
+  const lock = JSON.stringify({
+    packages: { '': {}, 'node_modules/a/node_modules/@b/c': { version: '1.2.3' } },
+  });
+  /** The imitated npm keeps the lock file from which it has installed. */
+  const install = (check: string) => {
+    cpSync(path.join(root, 'bootstrap'), inSystem('bootstrap'), { recursive: true });
+    writeFileSync(inSystem('package.json'), '{}');
+    writeFileSync(inSystem('package-lock.json'), lock);
+    const keepLock = 'mkdir node_modules && cp package-lock.json node_modules/used.json';
+    addProgram('bin/npm', `[ "$1" = config ] && echo http://localhost/npm && exit; ${check} && ${keepLock}`);
+    const module = JSON.stringify(inSystem('bootstrap/packages.mjs'));
+    expect(evaluate(`await (await import(${module})).findPackagesWork()(() => {})`).stderr).toBe('');
+    expect(readFileSync(inSystem('package-lock.json'), 'utf8')).toBe(lock);
+    return readFileSync(inSystem('node_modules/used.json'), 'utf8');
+  };
+
+  it("gives npm the tarball URLs of the user's registry", () => {
+    expect(install('true')).toContain('http://localhost/npm/@b/c/-/c-1.2.3.tgz');
+  });
+
+  it('falls back to the plain lock file if the registry has other URLs', () => {
+    expect(install('! grep -q tgz package-lock.json')).toBe(lock);
+  });
 });
 
 it('names pipx for Patroni, which Homebrew lacks', () => {

@@ -9,7 +9,7 @@ import { BranchBook } from './audit/branch-book.js';
 import { Participant } from './participant/participant.js';
 import { serveParticipant, serveSingleBranches } from './participant/participant-endpoint.js';
 import { requirePreparedTransactions } from './participant/prepared-transactions.js';
-import { rehearseRepair } from './participant/rehearse-repair.js';
+import { rehearseRepair, rehearseSequence } from './participant/rehearse-repair.js';
 
 export interface Participation extends Extension {
   readonly participant: Participant;
@@ -52,6 +52,7 @@ export async function participation(parts: ProcessParts): Promise<Participation>
         serviceServer,
         audit.sources().get(service) ?? new BranchBook(database, schema, audit.invariants),
         (request) => rehearseRepair({ service, participant, sql: database }, request),
+        (request) => rehearseSequence({ service, participant, sql: database }, request),
       );
       if (config.peers.has('coordinator')) await serveParticipant(serviceServer, participant, logger);
       else serveSingleBranches(serviceServer, { database, participant, trace });

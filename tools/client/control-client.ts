@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-import { repairSchema, transactionSchema } from '#contract/control/fault-schemas.js';
+import { repairDryRunSchema, repairSchema, transactionSchema } from '#contract/control/fault-schemas.js';
 import { topologySchema, verdictSchema, type Topology } from '#contract/control/schemas.js';
 import { problemSchema } from '#contract/errors/problem-schema.js';
 import type { Product } from '#contract/inventory/products.js';
@@ -18,8 +18,10 @@ import { SettingsClient } from './settings-client.js';
 export type RecordedTransaction = z.infer<typeof transactionSchema>;
 export type Repair = z.infer<typeof repairSchema>;
 export type Verdict = z.infer<typeof verdictSchema>;
+export type PredictedRepair = z.infer<typeof repairDryRunSchema>['repairs'][number];
 
 const repairTimeoutMs = 60_000;
+const predictionTimeoutMs = 150_000;
 
 /** An operator's access to a running shop: /control with the admin token. */
 export class ControlClient {
@@ -93,5 +95,20 @@ export class ControlClient {
     const answer = await this.admin.request(call, repairSchema.or(problemSchema), failure, [409]);
     if ('code' in answer) throw new Failure(answer.detail ?? answer.title, { code: answer.code });
     return answer;
+  }
+
+  /** Returns the results that the repairs would have if they ran in this order. */
+  async predictRepairs(gids: readonly string[]): Promise<PredictedRepair[]> {
+    const call = {
+      method: 'POST',
+      path: '/control/repair-dry-runs',
+      body: { gids },
+      timeoutMs: predictionTimeoutMs,
+    };
+    const failure = 'The repairs could not be examined';
+    const answer = await this.admin.request(call, repairDryRunSchema.or(problemSchema), failure, [409]);
+    if ('code' in answer)
+      return gids.map((gid) => ({ gid, result: 'refused', detail: answer.detail ?? answer.title }));
+    return answer.repairs;
   }
 }

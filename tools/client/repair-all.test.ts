@@ -15,7 +15,8 @@ function newShop(count, beyondRepair = []) {
     if (!isDryRun) damaged.delete(gid);
     return { gid, result: 'committed', detail: '' };
   };
-  return { damaged, invariants, repair };
+  const predictRepairs = (gids) => Promise.all(gids.map((gid) => repair(gid, true)));
+  return { damaged, invariants, repair, predictRepairs };
 }
 
 test('repairs more transactions than one verdict lists', async () => {
@@ -37,10 +38,23 @@ test('a dry run reports each repair, and leaves the damage', async () => {
   expect([repairs.length, shop.damaged.size]).toEqual([3, 3]);
 });
 
+test('a dry run says if it has not predicted all repairs', async () => {
+  const shop = newShop(1_001);
+  const invariants = async () => {
+    const { laws } = await shop.invariants();
+    return { ok: false, laws: [{ ...laws[0], orders: 1_001 }] };
+  };
+  expect((await repairAll({ ...shop, invariants }, { isDryRun: true })).isPartial).toBe(true);
+  expect((await repairAll(newShop(3), { isDryRun: true })).isPartial).toBe(false);
+});
+
 test.each([
   [['upstream-unavailable', undefined], 'committed'],
   [['upstream-unavailable', 'upstream-unavailable', 'upstream-unavailable'], 'failed'],
   [['repair-refused'], 'refused'],
+  [['overloaded', 'repair-refused'], 'refused'],
+  [['upstream-unavailable', 'repair-refused'], 'incomplete'],
+  [['repair-incomplete'], 'incomplete'],
   [['unknown-transaction'], 'failed'],
 ])('with two retries, the failures %j end as %s', async (codes, result) => {
   const shop = newShop(1);

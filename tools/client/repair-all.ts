@@ -1,5 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ControlClient, Repair, Verdict } from './control-client.js';
+import { maxPredictedRepairs } from '#contract/control/fault-schemas.js';
+import { promisesNoEffect } from '#contract/errors/outcome.js';
+import type { ControlClient, PredictedRepair, Verdict } from './control-client.js';
 import { Failure } from './failure.js';
 
 /**
@@ -7,8 +9,6 @@ import { Failure } from './failure.js';
  * Earlier releases report such orders only in that text, because their results have no field `gids`.
  */
 const divergedOrder = /[0-9a-f-]{36}(?= was taken without| is confirmed but)/g;
-/** Repairs run concurrently because each is slow: it first reads the shop's data twice, with a pause in between. */
-const maxConcurrentRepairs = 8;
 /**
  * Each round repairs up to 1,000 transactions for each invariant. This limit ends the command even if the shop keeps
  * producing new violations.
@@ -19,32 +19,25 @@ const settleMs = 15_000;
 
 /** The pauses before the retries after a passing failure. Together they outlast a takeover and a database failover. */
 const retryPausesMs = [250, 500, 1_000, 2_000, 4_000, 8_000, 15_000];
-/** A request without a response has no code. An instance of an earlier version leaves a repair incomplete. */
-const passingCodes = new Set([
-  undefined,
-  'upstream-unavailable',
-  'no-primary',
-  'overloaded',
-  'injected-failure',
-  'repair-incomplete',
-]);
-
 export interface RepairOptions {
   readonly isDryRun?: boolean | undefined;
   /** Default: about 30 s in total. */
   readonly pausesMs?: readonly number[];
 }
 
-export interface RepairOutcome {
-  readonly gid: string;
-  readonly result: Repair['result'] | 'refused' | 'failed';
-  readonly detail: string;
-}
+/** After `refused`, nothing has changed. After `incomplete`, the detail says what is left. */
+export type RepairOutcome = PredictedRepair;
 
 export interface RepairReport {
   readonly repairs: readonly RepairOutcome[];
   /** The names of the invariants that are still violated afterwards. */
   readonly violated: readonly string[];
+  /** True if a dry run has left out some of the transactions that the repair would meet. */
+  readonly isPartial?: boolean;
+}
+
+export function isUnfinished({ result }: RepairOutcome): boolean {
+  return result === 'refused' || result === 'incomplete' || result === 'failed';
 }
 
 /** Returns the ids of the transactions that an invariant check has reported as violations, oldest first. */
@@ -54,64 +47,82 @@ export function violatingGids({ laws }: Pick<Verdict, 'laws'>): string[] {
   ].sort();
 }
 
-/** Repairs a transaction, and retries passing failures. A refusal is a result, and any other failure is thrown. */
+/** Repairs a transaction, and retries passing failures. It throws if the shop gives no result. */
 export async function repairOne(
   control: Pick<ControlClient, 'repair'>,
   gid: string,
   options: RepairOptions = {},
 ): Promise<RepairOutcome> {
-  try {
-    return await withRetries(() => control.repair(gid, options.isDryRun), options);
-  } catch (error) {
-    if (!(error instanceof Failure) || error.code !== 'repair-refused') throw error;
-    return { gid, result: 'refused', detail: error.message };
-  }
+  let mayHaveBegun = false;
+  const attempt = async (): Promise<RepairOutcome> => {
+    try {
+      return await control.repair(gid, options.isDryRun);
+    } catch (error) {
+      if (!(error instanceof Failure)) throw error;
+      const { code, message: detail } = error;
+      if (code === 'repair-incomplete') return { gid, result: 'incomplete', detail };
+      if (code === 'repair-refused' && !mayHaveBegun) return { gid, result: 'refused', detail };
+      if (code === 'repair-refused')
+        return { gid, result: 'incomplete', detail: `${detail} ${afterInterruption}` };
+      mayHaveBegun ||= options.isDryRun !== true && !promisesNoEffect(code);
+      throw error;
+    }
+  };
+  return withRetries(attempt, options);
 }
 
+const afterInterruption =
+  'An interrupted attempt may have corrected some branches. Repair again to continue.';
+
+/** Repairs the transactions one after the other, so that the oldest gets scarce money or stock, as the dry run predicts. */
 export async function repairEach(
   control: Pick<ControlClient, 'repair'>,
   gids: readonly string[],
   options: RepairOptions,
 ): Promise<RepairOutcome[]> {
   const repairs: RepairOutcome[] = [];
-  let isDown = false;
-  for (let first = 0; first < gids.length; first += maxConcurrentRepairs) {
-    // After a whole batch has failed, further retries would only multiply the wait for a shop that is down.
-    const ofBatch: RepairOptions = isDown ? { ...options, pausesMs: [] } : options;
-    const attempt = (gid: string): Promise<RepairOutcome> =>
-      repairOne(control, gid, ofBatch).catch((error: Error) => ({
-        gid,
-        result: 'failed',
-        detail: error.message,
-      }));
-    const batch = await Promise.all(gids.slice(first, first + maxConcurrentRepairs).map(attempt));
-    isDown = batch.every(({ result }) => result === 'failed');
-    repairs.push(...batch);
+  for (const gid of gids) {
+    // After a failure, further retries would only multiply the wait for a shop that is down.
+    const ofRepair = repairs.at(-1)?.result === 'failed' ? { ...options, pausesMs: [] } : options;
+    const failed = ({ message }: Error): RepairOutcome => ({ gid, result: 'failed', detail: message });
+    repairs.push(await repairOne(control, gid, ofRepair).catch(failed));
   }
   return repairs;
 }
 
 /**
  * Repairs each transaction that violates an invariant. A check reports only a limited number of transactions, so the
- * invariants are checked again until they report no new transaction. A dry run examines only the first report.
+ * invariants are checked again until they report no new transaction. A dry run predicts only the oldest transactions.
  */
 export async function repairAll(
-  control: Pick<ControlClient, 'invariants' | 'repair'>,
+  control: Pick<ControlClient, 'invariants' | 'repair' | 'predictRepairs'>,
   options: RepairOptions = {},
 ): Promise<RepairReport> {
   const repairs: RepairOutcome[] = [];
   let verdict = await withRetries(() => control.invariants(0), options);
+  if (options.isDryRun === true) {
+    const gids = violatingGids(verdict);
+    const predict = (): Promise<RepairOutcome[]> =>
+      control.predictRepairs(gids.slice(0, maxPredictedRepairs));
+    if (gids.length > 0) repairs.push(...(await withRetries(predict, options)));
+    const isPartial =
+      gids.length > repairs.length || verdict.laws.some(({ orders = 0 }) => orders > gids.length);
+    return { repairs, violated: violatedNames(verdict), isPartial };
+  }
   for (let round = 0; round < maxRounds && !verdict.ok; round += 1) {
     const tried = new Set(repairs.map(({ gid }) => gid));
     const gids = violatingGids(verdict).filter((gid) => !tried.has(gid));
     if (gids.length === 0 && round > 0) break;
     repairs.push(...(await repairEach(control, gids, options)));
-    if (options.isDryRun === true) break;
-    // No wait makes a refused transaction right.
-    const waitMs = repairs.some(({ result }) => result === 'refused') ? 0 : settleMs;
-    verdict = await withRetries(() => control.invariants(waitMs), options);
+    // No wait makes a refused or incomplete transaction right.
+    const isStuck = repairs.some(({ result }) => result === 'refused' || result === 'incomplete');
+    verdict = await withRetries(() => control.invariants(isStuck ? 0 : settleMs), options);
   }
-  return { repairs, violated: verdict.laws.filter(({ ok }) => !ok).map(({ name }) => name) };
+  return { repairs, violated: violatedNames(verdict) };
+}
+
+function violatedNames({ laws }: Verdict): string[] {
+  return laws.filter(({ ok }) => !ok).map(({ name }) => name);
 }
 
 async function withRetries<Result>(
@@ -122,9 +133,14 @@ async function withRetries<Result>(
     try {
       return await call();
     } catch (error) {
-      if (!(error instanceof Failure && passingCodes.has(error.code))) throw error;
+      if (!(error instanceof Failure && isPassing(error))) throw error;
     }
     await sleep(pauseMs);
   }
   return call();
+}
+
+/** A request without a response has no code. */
+function isPassing({ code }: Failure): boolean {
+  return code === undefined || code === 'upstream-unavailable' || promisesNoEffect(code);
 }

@@ -8,6 +8,8 @@ import {
   pointListSchema,
   newTraceSchema,
   removedSchema,
+  newRepairDryRunSchema,
+  repairDryRunSchema,
   repairSchema,
   transactionSchema,
   unreachedSchema,
@@ -118,6 +120,17 @@ const transactionPaths: PathItems = {
       problems: [...admin, 'validation-failed', 'unknown-transaction'],
     },
   },
+  '/control/repair-dry-runs': {
+    post: {
+      summary: 'Show what several repairs would do, one after the other, without changing anything',
+      admin: true,
+      body: newRepairDryRunSchema,
+      answers: {
+        200: { description: 'A result for each transaction, in order', schema: repairDryRunSchema },
+      },
+      problems: [...admin, 'validation-failed', 'repair-refused', 'upstream-unavailable'],
+    },
+  },
   '/control/transactions/{gid}/repair': {
     get: {
       summary: 'Show what a repair would do, without changing anything',
@@ -129,6 +142,7 @@ const transactionPaths: PathItems = {
         'validation-failed',
         'unknown-transaction',
         'repair-refused',
+        'repair-incomplete',
         'upstream-unavailable',
       ],
     },

@@ -134,3 +134,14 @@ export const repairSchema = z.object({
   result: z.enum(['committed', 'undone', 'nothing-to-repair']),
   detail: z.string(),
 });
+
+/** The ids of this many transactions fit into the body of one request. */
+export const maxPredictedRepairs = 1_000;
+
+export const newRepairDryRunSchema = z.strictObject({ gids: z.array(gidSchema).max(maxPredictedRepairs) });
+
+export const predictedRepairSchema = repairSchema.extend({
+  result: z.enum([...repairSchema.shape.result.options, 'refused', 'incomplete', 'failed']),
+});
+
+export const repairDryRunSchema = z.object({ repairs: z.array(predictedRepairSchema) });

@@ -118,7 +118,7 @@ export const errorCodes = {
     grpc: 'FAILED_PRECONDITION',
     title: 'The repair has changed nothing, because a person has to decide',
   },
-  'repair-incomplete': { http: 409, grpc: 'ABORTED', title: 'The books still differ after the repair' },
+  'repair-incomplete': { http: 409, grpc: 'ABORTED', title: 'The repair has begun, and cannot finish yet' },
   'undone-by-repair': {
     http: 409,
     grpc: 'ABORTED',

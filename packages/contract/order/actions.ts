@@ -33,4 +33,10 @@ export const debitAccountAction = {
 };
 
 /** Sets the order to CONFIRMED. Cancelled, it sets it to REJECTED. */
-export const confirmOrderAction = { participant: 'order', name: 'confirmOrder', payload: z.object({}) };
+export const confirmOrderAction = {
+  participant: 'order',
+  name: 'confirmOrder',
+  payload: z.object({}),
+  // The order service counts an order when it answers the customer.
+  countsAsOrder: false,
+};

@@ -9,6 +9,8 @@ import {
   type ReadPageRequest,
   type RehearseRepairReply,
   type RehearseRepairRequest,
+  type RehearseSequenceReply,
+  type RehearseSequenceRequest,
   type SummarizeReply,
   type SummarizeRequest,
 } from '#generated/tristate/audit/v1/audit.js';
@@ -21,11 +23,14 @@ import { askerOf, remoteRecords, serveRetention, type AskRecords } from '../rete
 import type { WorkingRecords } from '../retention/working-records.js';
 import type { AuditSource, OwnBooks } from './audit.js';
 
+const notFound = (): Promise<never> => Promise.reject(new Problem('not-found'));
+
 /** Serves the books of this process to the other services. */
 export function serveAudit(
   server: ServiceServer,
   source: OwnBooks,
-  rehearseRepair: Required<AuditSource>['rehearseRepair'] = () => Promise.reject(new Problem('not-found')),
+  rehearseRepair: Required<AuditSource>['rehearseRepair'] = notFound,
+  rehearseSequence: Required<AuditSource>['rehearseSequence'] = notFound,
 ): void {
   const implementation: AuditServer = {
     summarize: unary<SummarizeRequest, SummarizeReply>((request) => source.summarize(request)),
@@ -34,6 +39,7 @@ export function serveAudit(
       async ({ gid }) => (await source.readIntent?.(gid)) ?? { isMismatched: false },
     ),
     rehearseRepair: unary(rehearseRepair),
+    rehearseSequence: unary(rehearseSequence),
     listEntries: unary<ListEntriesRequest, ListEntriesReply>(({ book, prefixes }) =>
       source.listEntries(book, prefixes),
     ),
@@ -64,6 +70,10 @@ export class RemoteAuditSource implements AuditSource {
 
   rehearseRepair(request: RehearseRepairRequest): Promise<RehearseRepairReply> {
     return this.ask(AuditService.rehearseRepair, request);
+  }
+
+  rehearseSequence(request: RehearseSequenceRequest): Promise<RehearseSequenceReply> {
+    return this.ask(AuditService.rehearseSequence, request);
   }
 
   readPage(request: ReadPageRequest): Promise<ReadPageReply> {

@@ -8,6 +8,8 @@ import type {
   ReadPageRequest,
   RehearseRepairReply,
   RehearseRepairRequest,
+  RehearseSequenceReply,
+  RehearseSequenceRequest,
   SummarizeReply,
   SummarizeRequest,
 } from '#generated/tristate/audit/v1/audit.js';
@@ -24,6 +26,7 @@ export interface AuditSource {
   /** Only a service that begins transactions needs it, in stages with a coordinator. */
   readIntent?(gid: string): Promise<ReadIntentReply>;
   rehearseRepair?(request: RehearseRepairRequest): Promise<RehearseRepairReply>;
+  rehearseSequence?(request: RehearseSequenceRequest): Promise<RehearseSequenceReply>;
 }
 
 /** Books in this process. Only operators and version 0.1 list their entries. */

@@ -10,6 +10,8 @@ export interface Action<Payload = unknown> {
   readonly payload: z.ZodType<Payload, Payload>;
   /** Under `consistent-hash`, branches with the same key go to the same instance. Default: the gid. */
   routingKey?(payload: Payload): string;
+  /** False if the traffic counters must not count a branch of this action as an order. Default: true. */
+  readonly countsAsOrder?: boolean;
 }
 
 /** Part of a transaction at one participant. */

@@ -77,7 +77,8 @@ export class ServiceIntents extends IntentTable<StoredIntent> implements Intents
       const statement = { name, text: `UPDATE ${schema}.intents SET ${assignments} WHERE id = $1` };
       return (sql, _payload, { gid }) => sql.run(statement, [gid]);
     };
-    const apply = update('intent-mark-applied', 'is_applied = true');
+    // A repair can apply the branch after `compensate`, so this removes the code that `compensate` sets.
+    const apply = update('intent-mark-applied', `is_applied = true, code = nullif(code, '${undoneCode}')`);
     const nothing = (): Promise<void> => Promise.resolve();
     return defineHandler({
       action: this.confirmAction,

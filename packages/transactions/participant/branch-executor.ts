@@ -14,6 +14,7 @@ import {
   done,
   invalid,
   isRepairPhase,
+  undoneCode,
   type Answer,
   type ParticipantPhase,
 } from './branch-message.js';
@@ -21,14 +22,13 @@ import {
   applyResultOf,
   only,
   type ApplyResult,
-  type BranchGoal,
   type BranchHandler,
   type BranchKey,
   type BranchWork,
   type Cancellation,
   type Change,
 } from './branch-handler.js';
-import { BranchRepairs, type BranchRepair } from './branch-repairs.js';
+import { BranchRepairs } from './branch-repairs.js';
 import { LostWork } from './fence.js';
 import type { Handlers } from './handlers.js';
 import { PreparedTransactions } from './prepared-transactions.js';
@@ -128,15 +128,17 @@ export class BranchExecutor {
     return policyOf(this.database).failsOverAlone ? this.afterLoss(answer) : answer;
   }
 
-  rehearse(handler: BranchHandler, goal: BranchGoal): Promise<BranchRepair> {
-    return this.work.use(() => this.repairs.run(handler, goal, true));
+  /** Runs work of a repair on one of the connections that are not reserved for decisions. */
+  useRepairs<Result>(work: (repairs: BranchRepairs) => Promise<Result>): Promise<Result> {
+    return this.work.use(() => work(this.repairs));
   }
 
   private async repair(task: Task): Promise<Answer> {
     const { handler, initiator, phase } = task;
     if (initiator !== undefined) await this.noteInitiator(task);
-    const goal = { ...workOf(task), initiator, isWanted: phase === 'redo' };
-    const { difference, doubts, refusal } = await this.work.use(() => this.repairs.run(handler, goal, false));
+    const isWanted = phase === 'redo';
+    const goal = { ...workOf(task), initiator, isWanted, revertsUndo: isWanted && task.code === undoneCode };
+    const { difference, doubts, refusal } = await this.useRepairs((repairs) => repairs.run(handler, goal));
     if (doubts.length > 0) return invalid('unproven');
     if (refusal !== undefined) return { type: 'refused', code: refusal };
     return done(goal.isWanted ? 'redone' : 'cancelled', difference !== undefined);

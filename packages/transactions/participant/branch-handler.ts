@@ -40,18 +40,22 @@ export interface Cancellation extends BranchKey {
   readonly code: string;
 }
 
-/** A branch as a repair must leave it. */
+/** The state that a repair must give a branch. */
 export interface BranchGoal<Payload = unknown> extends BranchWork<Payload> {
   /** True if exactly the work of the payload must be done, and false if no work may remain. */
   readonly isWanted: boolean;
   /** Undefined for orders and transfers. */
   readonly initiator?: string | undefined;
+  /** True if the repair reverts its own undo. Otherwise a branch that a repair has undone refuses its work. */
+  readonly revertsUndo?: boolean | undefined;
 }
 
 /** The books of a branch, compared with their goal. The methods use the database transaction of the inspection. */
 export interface Inspection {
   /** The change that the books need, for the operator; undefined if they are right. */
   readonly difference: string | undefined;
+  /** True if an undo only gives money or stock back, so that no customer can make it fail. */
+  readonly isUndoSafe?: true;
   /** Returns a sentence for each sign of work without a record. A repair could do such work a second time. */
   findDoubts(): Promise<string[]>;
   /** Makes the change, or returns the code of a refusal, after which the caller rolls back. */

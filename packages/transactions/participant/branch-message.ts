@@ -8,7 +8,7 @@ import type { FenceState } from './branch-handler.js';
 export type RepairPhase = 'redo' | 'undo';
 export type ParticipantPhase = Phase | RepairPhase;
 
-/** Code of a branch that a repair has undone. */
+/** Code of a branch that a repair has undone. A `redo` with this code reverts that undo. */
 export const undoneCode = 'undone-by-repair';
 
 export function isRepairPhase(phase: ParticipantPhase | undefined): phase is RepairPhase {

@@ -167,7 +167,8 @@ class FencedSteps<Payload> {
   private async correct(sql: Sql, goal: BranchGoal<Payload>): Promise<string | undefined> {
     await this.fence.forbid(sql, goal);
     const fence = await this.rows.lockFence(sql, goal);
-    if (goal.isWanted && fence?.state === 'refused' && fence.code === undoneCode) return undoneCode;
+    const isUndone = fence?.state === 'refused' && fence.code === undoneCode;
+    if (goal.isWanted && isUndone && goal.revertsUndo !== true) return undoneCode;
     const row = await this.rows.find(sql, goal);
     if (row !== undefined) await this.takeBack(sql, goal, { state: row.isTried ? 'tried' : 'applied' });
     await this.rows.setFence(

@@ -34,8 +34,15 @@ export interface LedgerTables {
   readonly shortageCode: string;
 }
 
-/** A correcting entry whose place is taken gets the number of its branch plus a multiple of this step. */
+/**
+ * The primary key of the entries has room for one entry of each kind for each branch. If that place is taken, a
+ * correcting entry is stored under the number of its branch plus a multiple of this step: a correction of branch 1
+ * becomes 101, and the next correction 201. Stored data depends on this value, so it must never change.
+ */
 const correctionStep = 100;
+
+/** Returns the number of the branch to which an entry belongs. `Ledger.standing` computes the same number in SQL. */
+const owningBranchOf = ({ branch }: Entry): number => branch % correctionStep;
 
 /**
  * Corrects the entries of a branch as a bookkeeper does: each wrong entry gets an opposite entry, and the right entry is
@@ -77,6 +84,7 @@ export class Ledger {
     const [found, right] = [this.describe(withoutPairs(recorded)), this.describe(wanted)];
     return {
       difference: found === right ? undefined : `from ${found} to ${right}`,
+      isUndoSafe: true,
       findDoubts: () => this.findUnexplained(sql, keys),
       correct: () => this.correct(sql, goal, wanted, keys),
       committed: () => changed?.(keys),
@@ -151,7 +159,7 @@ export class Ledger {
       SELECT ${item}, ${this.sign} AS sign FROM ${entries} WHERE gid = $1
       UNION ALL SELECT ${item}, 0 FROM ${reservations} WHERE gid = $1 ORDER BY branch`;
     const rows = await this.run<Entry>(sql, 'read', text, [gid]);
-    return rows.filter((row) => initiator === undefined || row.branch % correctionStep === branch);
+    return rows.filter((row) => initiator === undefined || owningBranchOf(row) === branch);
   }
 
   private describe(entries: readonly Entry[]): string {
@@ -168,7 +176,7 @@ export class Ledger {
 }
 
 function cancels(one: Entry, other: Entry): boolean {
-  const isSameBranch = (one.branch - other.branch) % correctionStep === 0;
+  const isSameBranch = owningBranchOf(one) === owningBranchOf(other);
   return isSameBranch && one.key === other.key && one.amount === other.amount && one.sign * other.sign < 0;
 }
 

@@ -68,8 +68,6 @@ const committing = new Set<ParticipantPhase>(['apply', 'confirm', 'commit', 'do-
 
 /** Phases that begin a branch. */
 const beginning = new Set<ParticipantPhase>(['apply', 'try', 'prepare', 'can-commit']);
-/** The branches of transfers are no orders, and the order service counts an order when it answers the customer. */
-const uncountedActions = new Set(['withdraw', 'deposit', 'confirmOrder']);
 
 /**
  * A service's side of every commit protocol. It carries out each message and responds. After an error it does
@@ -165,7 +163,12 @@ export class Participant {
 
   /** Repairs a branch, and rolls the repair back. */
   rehearse(handler: BranchHandler, goal: BranchGoal): Promise<BranchRepair> {
-    return this.executor.rehearse(handler, goal);
+    return this.executor.useRepairs((repairs) => repairs.run(handler, goal, true));
+  }
+
+  /** Repairs several branches in order, and rolls all repairs back. */
+  rehearseSteps(...steps: Parameters<BranchRepairs['rehearse']>): Promise<BranchRepair[][]> {
+    return this.executor.useRepairs((repairs) => repairs.rehearse(...steps));
   }
 
   /** Handles one message. Returns no reply if there is no response, and several if a fault repeats it. */
@@ -216,7 +219,8 @@ export class Participant {
       this.running.delete(message);
       const seconds = (this.clock.nowMs() - startedMs) / 1_000;
       this.options.metrics.branches.observe({ action, phase, result }, seconds);
-      const isOrder = beginning.has(phase) && task.initiator === undefined && !uncountedActions.has(action);
+      const isOrder =
+        beginning.has(phase) && task.initiator === undefined && (task.handler.action.countsAsOrder ?? true);
       const work = result === 'none' ? 'failure' : isOrder ? 'order' : 'other';
       this.options.metrics.traffic?.countWork(work, seconds * 1_000);
     }

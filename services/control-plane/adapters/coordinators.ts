@@ -6,7 +6,8 @@ import {
 } from '#generated/tristate/coordinator/v1/coordinator.js';
 import type { Intent } from '#generated/tristate/transaction/v1/transaction.js';
 import type { ServiceClients } from '#service-kit/calls/service-clients.js';
-import type { Repaired, RepairingCoordinator } from '../domain/repair-transaction.js';
+import type { RepairPlan } from '#protocols/commit/repair-decision.js';
+import type { Execution, RepairingCoordinator } from '../domain/repair-transaction.js';
 
 /** Record of the transaction log. */
 export interface LoggedRecord {
@@ -25,9 +26,11 @@ export interface TransactionLogView {
 const readLogMs = 1_500;
 const repairMs = 10_000;
 
-const resultOfWire = new Map<WireResult, 'committed' | 'undone' | 'nothing-to-repair'>([
+const resultOfWire = new Map<WireResult, Execution>([
   [WireResult.COMMITTED, 'committed'],
   [WireResult.UNDONE, 'undone'],
+  [WireResult.NOT_BEGUN, 'not-begun'],
+  [WireResult.STOPPED, 'stopped'],
   [WireResult.NOTHING_TO_REPAIR, 'nothing-to-repair'],
 ]);
 
@@ -73,8 +76,8 @@ export class Coordinators implements RepairingCoordinator {
   }
 
   /** Asks one coordinator after the other, since only the active one accepts the request. */
-  async repair(gid: string, mismatch: Intent): Promise<Repaired['result']> {
-    const request = { gid, mismatch, isRehearsed: true };
+  async repair(gid: string, mismatch: Intent, plan: RepairPlan): Promise<Execution> {
+    const request = { gid, mismatch, isRehearsed: true, plan };
     for (const address of this.addresses) {
       const answer = await this.clients.ask(
         { address },
@@ -85,7 +88,10 @@ export class Coordinators implements RepairingCoordinator {
       const result = answer.outcome === 'success' ? resultOfWire.get(answer.reply.result) : undefined;
       if (result !== undefined) return result;
     }
-    throw new Problem('upstream-unavailable', 'No coordinator has finished the repair yet: retry');
+    throw new Problem(
+      'upstream-unavailable',
+      'No coordinator has finished the repair, which may have changed some branches. A dry run shows what is left, and the same repair continues it',
+    );
   }
 }
 

@@ -6,14 +6,18 @@ import { recordsDeadlineMs } from '#transactions/retention/working-records.js';
 import type { Books } from '../domain/check-invariants.js';
 
 /** The books of all services, as their stable instances report them. A repair trusts no canary. */
-export function stableBooks({ added = [] }: Pick<Books, 'added'>, clients: ServiceClients): Books {
+export function stableBooks(
+  { added = [] }: Pick<Books, 'added'>,
+  clients: ServiceClients,
+  deadlineMs = recordsDeadlineMs,
+): Books {
   const sourceOf = (service: string): RemoteAuditSource =>
     new RemoteAuditSource(service, clients, async (method, request) => {
       for (const { address } of splitCanaries(clients.callees.targets(service)).stable) {
-        const result = await clients.ask({ address }, method, request, Date.now() + recordsDeadlineMs);
+        const result = await clients.ask({ address }, method, request, Date.now() + deadlineMs);
         if (result.outcome === 'success') return result.reply;
       }
-      const causes = 'It is down, busy, or of version 0.5.0 or earlier';
+      const causes = 'It is down, busy, or of an earlier version';
       throw new Problem(
         'upstream-unavailable',
         `No stable instance of ${service} reports its books. ${causes}`,

@@ -3,19 +3,28 @@ import type { z } from 'zod';
 import { Problem } from '#contract/errors/problem.js';
 import { ServiceClients } from '#service-kit/calls/service-clients.js';
 import { AdminGuard } from '#service-kit/http/admin-guard.js';
+import { Semaphore } from '#service-kit/overload/semaphore.js';
 import { ProcessControl } from '../process-control.js';
 import { BOOKS } from './control.controller.js';
 import type { Books } from '../domain/check-invariants.js';
 import { stableBooks } from '../adapters/stable-books.js';
+import { predictRepairs } from '../domain/predict-repairs.js';
 import { RepairTransaction } from '../domain/repair-transaction.js';
 import { inCausalOrder } from '../domain/transaction-events.js';
 import { outcomeOf, protocolOf } from '../domain/transaction-view.js';
-import { gidSchema, newTraceSchema } from '#contract/control/fault-schemas.js';
+import { gidSchema, newRepairDryRunSchema, newTraceSchema } from '#contract/control/fault-schemas.js';
 
-/** The events of a transaction, from all processes. */
+const maxWaitingRepairs = 100;
+/** Time for one service to rehearse the longest sequence of repairs. */
+const sequenceDeadlineMs = 60_000;
+
+/** The events of a transaction from all processes, and its repair. */
 @Controller('control')
 @UseGuards(AdminGuard)
 export class TransactionsController {
+  /** Repairs run one at a time, so that no two plans count on the same money or stock. */
+  private readonly turns = new Semaphore(1, maxWaitingRepairs);
+
   constructor(
     private readonly control: ProcessControl,
     @Inject(BOOKS) private readonly books: () => Books,
@@ -52,7 +61,7 @@ export class TransactionsController {
   @Post('transactions/:gid/repair')
   @HttpCode(200)
   async repair(@Param('gid', { schema: gidSchema }) gid: string): Promise<object> {
-    const repaired = await this.repairOf(gid).run(false);
+    const repaired = await this.turns.use(() => this.repairOf(gid).run(false));
     this.control.audit.add('admin', 'transaction-repaired', { gid, ...repaired });
     return { gid, ...repaired };
   }
@@ -63,13 +72,24 @@ export class TransactionsController {
     return { gid, ...(await this.repairOf(gid).run(true)) };
   }
 
+  @Post('repair-dry-runs')
+  @HttpCode(200)
+  async rehearseAll(
+    @Body({ schema: newRepairDryRunSchema }) body: z.infer<typeof newRepairDryRunSchema>,
+  ): Promise<object> {
+    const books = stableBooks(this.books(), this.clients, sequenceDeadlineMs);
+    return { repairs: await predictRepairs(books, this.requireCoordinators(), [...new Set(body.gids)]) };
+  }
+
   private repairOf(gid: string): RepairTransaction {
-    const { coordinators } = this.control;
-    if (!coordinators.exist)
-      throw new Problem(
-        'repair-refused',
-        'A repair needs the coordinator. Evolve to stage 10, and repair there.',
-      );
-    return new RepairTransaction(stableBooks(this.books(), this.clients), coordinators, gid);
+    return new RepairTransaction(stableBooks(this.books(), this.clients), this.requireCoordinators(), gid);
+  }
+
+  private requireCoordinators(): ProcessControl['coordinators'] {
+    if (this.control.coordinators.exist) return this.control.coordinators;
+    throw new Problem(
+      'repair-refused',
+      'A repair needs the coordinator. Evolve to stage 10, and repair there.',
+    );
   }
 }

@@ -18,16 +18,19 @@ export const betweenReadingsMs = 300;
 /**
  * The books are read one after the other, so they differ for a transaction in flight. A difference counts if it
  * appears in two successive readings, and its order is PENDING in neither.
+ *
+ * @param pauseMs the time between the readings; 0 if the caller knows that no transaction of the ranges is in flight
  */
 export async function findViolations(
   books: BookComparison,
   ranges: readonly GidRange[],
   maxExamples = maxListedViolations,
+  pauseMs = betweenReadingsMs,
 ): Promise<Violations> {
   const suspects: ComparedPage[] = [];
   for (const range of ranges)
     for await (const page of books.compare(range)) if (page.slots.length > 0) suspects.push(page);
-  if (suspects.length > 0) await sleep(betweenReadingsMs);
+  if (suspects.length > 0) await sleep(pauseMs);
   const found = { count: 0, unpaidMinor: 0, examples: [] as Difference[], suspects };
   for (const suspect of suspects) {
     for await (const page of books.list(suspect)) {

@@ -41,12 +41,14 @@ export function sourcesOf({ account, order, inventory, added = [] }: Books): Map
 /** @param log read before this call, so that the initiator's status is at least as new as a logged repair */
 export async function readEvidence(books: Books, gid: string, log: ReadLogReply): Promise<Evidence> {
   const range = { first: gid, last: gid };
+  const logged = new Set(log.records.map(({ kind }) => kind));
+  const pauseMs = logged.has('end') ? 0 : undefined;
   const found = await Promise.all(
-    (await crossChecksOf(books)).map(({ comparison }) => findViolations(comparison, [range])),
+    (await crossChecksOf(books)).map(({ comparison }) => findViolations(comparison, [range], 1, pauseMs)),
   );
   const { intent, isMismatched, doubt } = await readInitiator(books, gid);
   const differs = isMismatched || found.some(({ count }) => count > 0);
-  const common = { differs, logged: new Set(log.records.map(({ kind }) => kind)) };
+  const common = { differs, logged };
   if (intent !== undefined)
     return { ...common, intent, doubt: doubt ?? findConflict(intent.branches, log.begun?.branches ?? []) };
   if (!differs) return { ...common, intent: log.begun, doubt: undefined };

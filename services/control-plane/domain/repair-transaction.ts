@@ -1,9 +1,18 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { Problem } from '#contract/errors/problem.js';
-import type { ReadLogReply } from '#generated/tristate/coordinator/v1/coordinator.js';
-import { Protocol, type Intent } from '#generated/tristate/transaction/v1/transaction.js';
+import type { Intent } from '#generated/tristate/transaction/v1/transaction.js';
+import { isUndoing, type RepairPlan } from '#protocols/commit/repair-decision.js';
+import { undoneCode } from '#transactions/participant/branch-message.js';
 import type { Books } from './check-invariants.js';
-import { readEvidence, sourcesOf, type Evidence } from './repair-evidence.js';
+import {
+  combine,
+  examine,
+  readEnded,
+  rehearse,
+  stillOpen,
+  type Examination,
+  type RepairLog,
+} from './examine-repair.js';
 
 export interface Repaired {
   readonly result: 'committed' | 'undone' | 'nothing-to-repair';
@@ -11,26 +20,21 @@ export interface Repaired {
   readonly detail: string;
 }
 
-/** Both methods throw a `Problem` if no coordinator responds. */
-export interface RepairingCoordinator {
-  readForRepair(gid: string): Promise<ReadLogReply>;
-  repair(gid: string, intent: Intent): Promise<Repaired['result']>;
+/** How the coordinator has ended a plan. After `not-begun`, nothing has changed. */
+export type Execution = Repaired['result'] | 'not-begun' | 'stopped';
+
+export interface RepairingCoordinator extends RepairLog {
+  /** @throws Problem if no coordinator responds */
+  repair(gid: string, intent: Intent, plan: RepairPlan): Promise<Execution>;
 }
 
-/** The changes that would give all branches one outcome. Each text begins with its service. */
-interface Rehearsal {
-  readonly differences: string[];
-  readonly doubts: string[];
-  readonly refusals: string[];
-}
-
-const pauseForEndMs = 500;
-const maxPausesForEnd = 6;
-const nothingToRepair: Repaired = { result: 'nothing-to-repair', detail: '' };
+/** A plan fails if a customer spends money, stock or the like after its rehearsal. The repair then makes a new plan. */
+const maxPlans = 3;
+const resultOf = { complete: 'committed', undo: 'undone' } as const;
 
 /**
- * The repair of one transaction. It rehearses all branches before the first change, lets the coordinator make the
- * changes, and reads the books again. It keeps no state, so it can be repeated at any point.
+ * The repair of one transaction: examine it, let the coordinator carry out the plan, and read the books again. The
+ * repair keeps no state between requests, so it can be repeated at any point.
  */
 export class RepairTransaction {
   constructor(
@@ -39,95 +43,69 @@ export class RepairTransaction {
     private readonly gid: string,
   ) {}
 
-  /** @throws Problem `repair-refused` before any change, `repair-incomplete` after it, or a passing failure */
+  /** @throws Problem `repair-refused` if nothing has changed, `repair-incomplete` after a change, or a passing failure */
   async run(isDryRun: boolean): Promise<Repaired> {
-    const { intent, differs, logged, doubt } = await this.readEnded();
-    if (intent === undefined && logged.size === 0) throw new Problem('unknown-transaction');
-    const isDiverged = (logged.has('diverged') || logged.has('undoing')) && !logged.has('repaired');
-    if (intent === undefined || (intent.status === '' && !differs && !isDiverged)) return nothingToRepair;
-    if (doubt !== undefined) throw refusal([doubt]);
-    if (intent.protocol === Protocol.NONE) {
-      if (!differs) return nothingToRepair;
-      throw refusal(['The protocol none promises no common outcome. Decide whether to settle it by hand']);
+    const { books, coordinator, gid } = this;
+    const first = await examine(books, coordinator, gid);
+    if (isDryRun) return announce(first);
+    let current = first;
+    let hasChanged = false;
+    for (let plans = 0; plans < maxPlans && 'plan' in current.decision; plans += 1) {
+      const { action, plan, changes } = current.decision;
+      const status = action === 'complete' ? 'CONFIRMED' : 'REJECTED';
+      const execution = await coordinator.repair(gid, { ...current.intent, status }, plan);
+      if (execution === 'nothing-to-repair') throw stillOpen();
+      if (execution === resultOf[action]) {
+        const { differences, doubts } = combine(await rehearse(books, current, action));
+        if (differences.length === 0 && !(await readEnded(books, coordinator, gid)).facts.differs)
+          return { result: execution, detail: [...changes, ...doubts].join('; ') };
+      }
+      current = await examine(books, coordinator, gid);
+      hasChanged ||= execution !== 'not-begun' || !isDeepStrictEqual(findLeft(current), findLeft(first));
     }
-    const isLost = intent.status === '' && differs;
-    const isUndoing = isDiverged && logged.has('undoing');
-    const isPromised = intent.status === 'CONFIRMED' || (isDiverged && !isLost && !logged.has('abort'));
-    const forward = isPromised && !isUndoing ? await this.rehearse(intent, true) : undefined;
-    // After an abort the customer may have been told of a rejection, and so must not be charged now.
-    const goesForward = forward !== undefined && !(logged.has('abort') && forward.differences.length > 0);
-    const commits = goesForward && forward.refusals.length === 0;
-    const { differences, doubts } = commits ? forward : await this.rehearse(intent, false);
-    const allDoubts = [...(forward?.doubts ?? []), ...doubts];
-    if (allDoubts.length > 0) throw refusal(allDoubts);
-    if (differences.length === 0 && !isDiverged) {
-      // A simultaneous repair may have removed the difference.
-      if (!differs || !(await this.readEnded()).differs) return nothingToRepair;
-      throw refusal(['The services disagree, but no branch shows why. Decide whether to settle it by hand']);
-    }
-    const planned: Repaired = {
-      result: commits ? 'committed' : 'undone',
-      detail: [...(forward?.refusals ?? []), ...differences].join('; '),
-    };
-    // The coordinator turns back by itself after a refusal. Money or stock may have arrived since the rehearsal.
-    return isDryRun
-      ? planned
-      : this.execute({ ...intent, status: goesForward ? 'CONFIRMED' : 'REJECTED' }, planned);
-  }
-
-  private async execute(intent: Intent, planned: Repaired): Promise<Repaired> {
-    const result = await this.coordinator.repair(this.gid, intent);
-    if (result === 'nothing-to-repair') throw stillOpen();
-    const { differences, doubts } = await this.rehearse(intent, result === 'committed');
-    const changes = result === planned.result && planned.detail !== '' ? [planned.detail] : [];
-    if (differences.length === 0 && !(await this.readEnded()).differs)
-      return { result, detail: [...changes, ...doubts].join('; ') };
-    throw new Problem(
-      'repair-incomplete',
-      ['The books still differ after the repair', ...differences].join('; '),
-    );
-  }
-
-  private async readEnded(): Promise<Evidence> {
-    for (let pause = 0; pause < maxPausesForEnd; pause += 1) {
-      const evidence = await readEvidence(
-        this.books,
-        this.gid,
-        await this.coordinator.readForRepair(this.gid),
-      );
-      const { intent, logged } = evidence;
-      const isOpen = intent?.status === 'PENDING' || (logged.has('begin') && !logged.has('end'));
-      if (!isOpen || intent?.protocol === Protocol.NONE) return evidence;
-      await sleep(pauseForEndMs);
-    }
-    throw stillOpen();
-  }
-
-  private async rehearse({ branches }: Intent, isWanted: boolean): Promise<Rehearsal> {
-    const services = [...new Set(branches.map(({ participant }) => participant))];
-    const replies = await Promise.all(
-      services.map(async (service) => {
-        const reply = await sourcesOf(this.books)
-          .get(service)
-          ?.rehearseRepair?.({ gid: this.gid, branches, isWanted });
-        if (reply !== undefined) return { ...reply, service };
-        throw refusal([`${service} has a branch, but is no participant now. Decide whether to add it again`]);
-      }),
-    );
-    // Unexplained totals in a service that needs no change do not stop the repair of another service.
-    const changing = replies.filter(({ differences }) => differences.length > 0);
-    const collect = (field: keyof Rehearsal): string[] =>
-      (changing.length > 0 ? changing : replies).flatMap((reply) =>
-        reply[field].map((text) => `${reply.service}: ${text}`),
-      );
-    return { differences: collect('differences'), doubts: collect('doubts'), refusals: collect('refusals') };
+    if ('plan' in current.decision) throw incomplete(current, ['Each plan has failed after its rehearsal']);
+    return announce(current, hasChanged);
   }
 }
 
-function refusal(doubts: readonly string[]): Problem {
-  return new Problem('repair-refused', `${[...new Set(doubts)].join('. ')}.`);
+/**
+ * Returns the result that a decision leads to.
+ *
+ * @throws Problem for a refusal: `repair-incomplete` if this or an earlier repair has begun, and else `repair-refused`
+ */
+export function announce(examination: Examination, hasChanged = false): Repaired {
+  const { decision } = examination;
+  if (decision.action === 'nothing') return { result: 'nothing-to-repair', detail: '' };
+  if (decision.action !== 'refuse')
+    return { result: resultOf[decision.action], detail: decision.changes.join('; ') };
+  const reasons = [...new Set(decision.reasons)];
+  if (hasChanged || isPartlyUndone(examination)) throw incomplete(examination, reasons);
+  throw new Problem('repair-refused', `${reasons.join('. ')}.`);
 }
 
-function stillOpen(): Problem {
-  return new Problem('upstream-unavailable', 'The transaction has not ended yet: retry');
+/** The fallible branches are undone before the log records the undo, so their fences count too. */
+function isPartlyUndone({ facts, replies }: Examination): boolean {
+  const hasUndoneBranch = [...(replies?.complete.values() ?? [])].some(({ refusals }) =>
+    refusals.includes(undoneCode),
+  );
+  return isUndoing(facts) || (hasUndoneBranch && !facts.logged.has('repaired'));
+}
+
+/** Returns the changes that each direction still needs. */
+function findLeft({ replies }: Examination): (readonly string[])[] {
+  return [replies?.complete, replies?.undo].map(
+    (ofDirection) => combine(ofDirection ?? new Map()).differences,
+  );
+}
+
+function incomplete(examination: Examination, reasons: readonly string[]): Problem {
+  const [toComplete = [], toUndo = []] = findLeft(examination);
+  const canComplete = !isPartlyUndone(examination) && examination.facts.status === 'CONFIRMED';
+  const sentences = [
+    ...reasons,
+    ...(canComplete ? [`Left to complete it: ${toComplete.join('; ') || 'nothing'}`] : []),
+    `Left to undo it: ${toUndo.join('; ') || 'nothing'}`,
+    'Repair again to continue',
+  ];
+  return new Problem('repair-incomplete', `${sentences.join('. ')}.`);
 }

@@ -157,15 +157,20 @@ async function readLog(parts: ServerParts, { gid }: ReadLogRequest): Promise<Rea
 const wireRepair = {
   committed: WireRepair.COMMITTED,
   undone: WireRepair.UNDONE,
+  'not-begun': WireRepair.NOT_BEGUN,
+  stopped: WireRepair.STOPPED,
   'nothing-to-repair': WireRepair.NOTHING_TO_REPAIR,
 } as const;
 
 async function repair(
   { coordinator }: ServerParts,
-  { gid, mismatch, isRehearsed }: RepairRequest,
+  { gid, mismatch, isRehearsed, plan }: RepairRequest,
 ): Promise<RepairReply> {
   requireGid(gid);
-  const result = await coordinator.repair(gid, mismatch && { ...toMismatch(gid, mismatch), isRehearsed });
+  const result = await coordinator.repair(
+    gid,
+    mismatch && { ...toMismatch(gid, mismatch), isRehearsed, plan },
+  );
   if (result === 'standby')
     throw new Problem(
       'upstream-unavailable',

@@ -1,4 +1,5 @@
 import { commitProtocols } from '#protocols/commit/catalogue.js';
+import type { RepairPlan } from '#protocols/commit/repair-decision.js';
 import { undoneCode, type RepairPhase } from '#transactions/participant/branch-message.js';
 import { sleep, systemClock, type Clock } from '#transactions/runtime/clock.js';
 import type { Log } from '#transactions/runtime/observers.js';
@@ -12,6 +13,10 @@ export type RepairResult =
   | 'committed'
   /** All branches were undone, because the transaction had to abort or because a branch could not be executed again. */
   | 'undone'
+  /** The first change of the plan has failed, so nothing has changed. */
+  | 'not-begun'
+  /** A later change of the plan has failed. The caller reads the books to learn what is left. */
+  | 'stopped'
   | 'nothing-to-repair'
   | 'unknown-transaction';
 
@@ -24,6 +29,8 @@ export interface Mismatch {
   readonly transaction: Transaction | undefined;
   /** True if the caller has compared both fields with the log and the books. They then take precedence over the log. */
   readonly isRehearsed?: boolean | undefined;
+  /** Undefined if the caller has version 0.6 or earlier. */
+  readonly plan?: RepairPlan | undefined;
 }
 
 /** Sends a repair message to a branch. Delivery is not guaranteed, so the repair retries. */
@@ -61,15 +68,14 @@ const maxAttempts = 60;
 const maxPausesForEnd = 6;
 
 /**
- * Repairs a diverged transaction, so that all its branches end in the same way. A transaction that should have
- * committed is rolled forward: each branch is redone, one at a time and in the original order. If a branch refuses, or
- * if the transaction should have aborted, all branches are undone in reverse order.
+ * Gives all branches of a transaction the same outcome, by sending them `redo` or `undo`, one branch at a time.
  *
- * An interrupted repair can safely be repeated. Redo and undo are idempotent, the decision to undo is logged before the
- * first undo, and the end of the repair is logged only after all branches have answered.
+ * `transaction repair` sends a plan, which it has rehearsed in one direction. The coordinator never leaves that
+ * direction: if a branch refuses, it stops. Without a plan, as in the simulation, the log decides the direction, and a
+ * refused `redo` makes the coordinator undo all branches.
  *
- * The log does not show every divergence: a branch can also be lost in a failover of its own cluster, or through a bug
- * in its participant. In these cases the caller passes a `Mismatch`.
+ * An interrupted repair can safely be repeated. Redo and undo are idempotent, an undone branch refuses a late `redo`,
+ * and the end of the repair is logged only after all branches have answered.
  */
 export class Repairs {
   private readonly running = new Map<string, Promise<RepairResult>>();
@@ -104,7 +110,7 @@ export class Repairs {
   }
 
   private async run(gid: string, mismatch: Mismatch | undefined): Promise<RepairResult> {
-    const { log, isOpen, logger } = this.parts;
+    const { log, isOpen } = this.parts;
     // Wait for an open transaction to end, because a divergence is logged only then.
     for (let pause = 0; pause < maxPausesForEnd && isOpen(gid); pause += 1)
       await sleep(this.clock, askAgainMs);
@@ -123,19 +129,51 @@ export class Repairs {
     const goesForward = isLost
       ? mismatch.transaction !== undefined && (isCommitted || mismatch.isConfirmed)
       : isCommitted;
-    if (repair !== 'undoing' && goesForward && (await this.redoAll(transaction))) {
-      await this.logRepair(transaction, 'repaired', 'committed');
-      logger.info({ gid }, 'committed all branches of a diverged transaction');
-      return 'committed';
+    const isUndoing = repair === 'undoing';
+    if (mismatch?.plan !== undefined) {
+      if (goesForward && isUndoing) return 'not-begun';
+      return this.follow(transaction, goesForward ? 'redo' : 'undo', mismatch.plan, isUndoing);
     }
-    if (repair !== 'undoing') await this.logRepair(transaction, 'undoing', undoneCode);
-    for (const branch of [...transaction.branches.keys()].reverse()) {
-      if ((await this.ask(transaction, branch, 'undo')) === 'refused')
+    if (goesForward && !isUndoing && (await this.redoAll(transaction))) return this.end(transaction, 'redo');
+    if (!isUndoing) await this.logRepair(transaction, 'undoing', undoneCode);
+    for (const branch of branchesOf(transaction, 'undo')) {
+      if ((await this.askIfProven(transaction, branch, 'undo')) === 'refused')
         throw new Error(`The repair has stopped: branch ${branch} cannot be undone`);
     }
-    await this.logRepair(transaction, 'repaired', 'undone');
-    logger.warn({ gid }, 'undid all branches of a diverged transaction');
-    return 'undone';
+    return this.end(transaction, 'undo');
+  }
+
+  /** Makes the changes that can fail first, while the repair can still turn back. */
+  private async follow(
+    transaction: Transaction,
+    phase: RepairPhase,
+    { fallibleBranches, changesStatus }: RepairPlan,
+    isUndoing: boolean,
+  ): Promise<RepairResult> {
+    const changed: number[] = [];
+    for (const branch of fallibleBranches) {
+      if ((await this.ask(transaction, branch, phase)) !== 'done') {
+        for (const earlier of changesStatus ? changed.toReversed() : [])
+          await this.ask(transaction, earlier, phase === 'undo' ? 'redo' : 'undo', undoneCode);
+        return changed.length === 0 ? 'not-begun' : 'stopped';
+      }
+      changed.push(branch);
+    }
+    if (phase === 'undo' && !isUndoing) await this.logRepair(transaction, 'undoing', undoneCode);
+    for (const branch of branchesOf(transaction, phase))
+      if (!changed.includes(branch) && (await this.ask(transaction, branch, phase)) !== 'done')
+        return 'stopped';
+    return this.end(transaction, phase);
+  }
+
+  private async end(transaction: Transaction, phase: RepairPhase): Promise<RepairResult> {
+    const result = phase === 'redo' ? 'committed' : 'undone';
+    await this.logRepair(transaction, 'repaired', result);
+    const { gid } = transaction;
+    if (result === 'committed')
+      this.parts.logger.info({ gid }, 'committed all branches of a diverged transaction');
+    else this.parts.logger.warn({ gid }, 'undid all branches of a diverged transaction');
+    return result;
   }
 
   private async logRepair(
@@ -155,12 +193,27 @@ export class Repairs {
   /** Redoes the branches in order. Stops and returns false if a branch refuses. */
   private async redoAll(transaction: Transaction): Promise<boolean> {
     for (const branch of transaction.branches.keys())
-      if ((await this.ask(transaction, branch, 'redo')) === 'refused') return false;
+      if ((await this.askIfProven(transaction, branch, 'redo')) === 'refused') return false;
     return true;
   }
 
+  private async askIfProven(
+    transaction: Transaction,
+    branch: number,
+    phase: RepairPhase,
+  ): Promise<RepairAnswer> {
+    const answer = await this.ask(transaction, branch, phase);
+    if (answer !== 'unproven') return answer;
+    throw new Error(`The repair has stopped: the books of branch ${branch} do not prove what has happened`);
+  }
+
   /** Sends `redo` or `undo` to a branch, and retries until the branch answers. Throws after `maxAttempts`. */
-  private async ask(transaction: Transaction, branch: number, phase: RepairPhase): Promise<RepairAnswer> {
+  private async ask(
+    transaction: Transaction,
+    branch: number,
+    phase: RepairPhase,
+    code = phase === 'undo' ? undoneCode : '',
+  ): Promise<RepairAnswer> {
     const { gid } = transaction;
     for (let attempt = 1; attempt <= maxAttempts; attempt += 1) {
       if (this.isClosed)
@@ -169,16 +222,17 @@ export class Repairs {
       const answer = await new Promise<RepairAnswer | undefined>((answered) => {
         this.asking.set(gid, { branch, phase, answered });
         cancel = this.clock.after(askAgainMs, () => answered(undefined));
-        this.parts.sender.sendRepair(transaction, branch, phase, phase === 'undo' ? undoneCode : '');
+        this.parts.sender.sendRepair(transaction, branch, phase, code);
       });
       cancel();
       this.asking.delete(gid);
-      if (answer === 'unproven')
-        throw new Error(
-          `The repair has stopped: the books of branch ${branch} do not prove what has happened`,
-        );
       if (answer !== undefined) return answer;
     }
     throw new Error(`The repair has stopped: branch ${branch} does not respond to ${phase}`);
   }
+}
+
+/** Returns the numbers of all branches: in their original order for `redo`, and in reverse order for `undo`. */
+function branchesOf({ branches }: Transaction, phase: RepairPhase): number[] {
+  return phase === 'redo' ? [...branches.keys()] : [...branches.keys()].toReversed();
 }

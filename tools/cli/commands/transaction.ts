@@ -2,10 +2,11 @@ import type { Command } from 'commander';
 
 import type { ControlClient } from '#client/control-client.js';
 import { plainName } from '#input/names.js';
-import { repairAll, repairOne, type RepairOutcome } from '#client/repair-all.js';
+import { isUnfinished, repairAll, repairOne } from '#client/repair-all.js';
 import { findShop } from '../find-shop.js';
 import { addShopOptions, allOptions, printJson, type ShopOptions } from '../options.js';
 import { drawDiagram } from '#protocols/trace/diagram/diagram.js';
+import { countResults, describeRepairs } from '../reports/describe-repairs.js';
 import { noTransactionNamed } from '../reports/advise-repair.js';
 import { describeHolds, describeMissing } from '../reports/describe-verdict.js';
 import { hasColour } from '../status-line.js';
@@ -68,28 +69,23 @@ async function repair(gid: string | undefined, _: unknown, command: Command): Pr
   const { json, dryRun } = options;
   const outcome = await repairOne(control, gid, { isDryRun: dryRun });
   if (json) printJson({ ...outcome, dryRun });
-  else process.stdout.write(`${describeRepair(outcome, options)}\n`);
+  else
+    process.stdout.write(`${describeRepairs([outcome], { isDryRun: dryRun, hasIds: false }).join('\n')}\n`);
   if (!json && outcome.result === 'nothing-to-repair') process.stderr.write(onlyStoredRecords);
-  process.exitCode = outcome.result === 'refused' ? 1 : 0;
+  process.exitCode = isUnfinished(outcome) ? 1 : 0;
 }
 
-/** The changes get lines of their own, so that the first line has only the result. */
-function describeRepair({ result, detail }: RepairOutcome, { dryRun }: RepairFlags): string {
-  if (result === 'refused' || result === 'failed') return `${result}: ${detail}`;
-  const changes = detail === '' ? [] : detail.split('; ');
-  return [dryRun && result !== 'nothing-to-repair' ? `would be ${result}` : result, ...changes].join('\n  ');
-}
-
-async function repairEverything(control: ControlClient, options: RepairFlags): Promise<void> {
-  const { json, dryRun } = options;
-  const { repairs, violated } = await repairAll(control, { isDryRun: dryRun });
-  const lines = repairs.map((outcome) => `${outcome.gid}  ${describeRepair(outcome, options)}`);
+async function repairEverything(control: ControlClient, { json, dryRun }: RepairFlags): Promise<void> {
+  const { repairs, violated, isPartial } = await repairAll(control, { isDryRun: dryRun });
+  const lines = describeRepairs(repairs, { isDryRun: dryRun });
   if (lines.length === 0) lines.push(violated.length === 0 ? 'nothing-to-repair' : noTransactionNamed);
-  const remaining = violated.map((name) => `Still violated: ${name}`);
-  const advice = violated.length === 0 ? [] : ['For the details: npx tristate verify'];
-  if (json) printJson({ repairs, violated, dryRun });
-  else process.stdout.write(`${[...lines, ...remaining, ...advice].join('\n')}\n`);
+  if (repairs.length > 1) lines.push('', countResults(repairs, dryRun));
+  if (isPartial)
+    lines.push(`The dry run covers only the oldest ${repairs.length} transactions. The repair does all.`);
+  lines.push(...violated.map((name) => `${dryRun ? 'Violated now' : 'Still violated'}: ${name}`));
+  if (violated.length > 0) lines.push('For the details: npx tristate verify');
+  if (json) printJson({ repairs, violated, dryRun, ...(isPartial && { isPartial }) });
+  else process.stdout.write(`${lines.join('\n')}\n`);
   if (!json && repairs.length === 0 && violated.length === 0) process.stderr.write(onlyStoredRecords);
-  const hasFailed = repairs.some(({ result }) => result === 'failed' || result === 'refused');
-  process.exitCode = violated.length > 0 || hasFailed ? 1 : 0;
+  process.exitCode = violated.length > 0 || repairs.some(isUnfinished) ? 1 : 0;
 }

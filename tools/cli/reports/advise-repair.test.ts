@@ -62,7 +62,7 @@ test('a truncated list says how many orders there are', async () => {
 test('an order that the repair would refuse gets the reason instead of a command', async () => {
   const lines = await advise(...[gid, refusedGid].map((id) => `${id} is confirmed but nothing was taken`));
   expect(lines.filter((line) => line.startsWith('  '))).toEqual([
-    `  ${refusedGid}  Decide it.`,
+    `  ${refusedGid}  refused: Decide it.`,
     `  npx tristate transaction repair ${gid}`,
   ]);
 });

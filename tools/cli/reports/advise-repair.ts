@@ -1,5 +1,6 @@
 import type { ControlClient, Verdict } from '#client/control-client.js';
 import { repairEach, violatingGids } from '#client/repair-all.js';
+import { describeRepairs } from './describe-repairs.js';
 
 /** More transactions get one command for all. */
 const maxCommands = 5;
@@ -38,11 +39,13 @@ export async function adviseRepair(
   const sample = gids.toSpliced(maxExamined / 2, gids.length - maxExamined);
   const outcomes = await repairEach(control, sample, { isDryRun: true, pausesMs: [500, 2_000] });
   const repairable = outcomes.filter(({ result }) => result === 'committed' || result === 'undone');
-  const obstacles = outcomes
-    .filter((outcome) => !repairable.includes(outcome))
-    .map(
-      ({ gid, detail }) => `  ${gid}  ${detail || 'Its branches agree, so a repair would change nothing.'}`,
-    );
+  const agree = 'Its branches agree, so a repair would change nothing.';
+  const obstacles = describeRepairs(
+    outcomes
+      .filter((outcome) => !repairable.includes(outcome))
+      .map((outcome) => ({ ...outcome, detail: outcome.detail || agree })),
+    { isDryRun: true },
+  ).map((line) => `  ${line}`);
   const commands = isLong ? ['--all'] : repairable.map(({ gid }) => gid);
   const lines = [...list];
   if (obstacles.length > 0)

@@ -10,6 +10,7 @@ export const withdrawAction: Action<Movement> = {
   name: 'withdraw',
   payload: movement,
   routingKey: ({ accountId }) => accountId,
+  countsAsOrder: false,
 };
 export const depositAction: Action<Movement> = { ...withdrawAction, name: 'deposit' };
 

@@ -10,15 +10,18 @@ import { Agenda } from '#simulator/kernel/agenda.js';
 import { expectGenerated } from '../run/expect-generated.js';
 import {
   importsFile,
+  listedModules,
   listMissing,
   readExports,
+  readListedExports,
   readReleasedExports,
   recordedExports,
 } from './read-imports.js';
 import { releases } from './read-surface.js';
 
-/** 0.4.0, 0.5.0 and all later releases. */
-const commits = releases.slice(releases.indexOf('0342a919'));
+/** 0.4.0, 0.5.0 and 0.6.0, of which every module is public. Later releases offer only what docs/imports.md lists. */
+const fullyPublic = ['0342a919', '97919d07', '0884aa92'];
+const commits = [...new Set([...fullyPublic, ...releases.slice(releases.indexOf('0342a919'))])];
 
 /** Evaluates an expression for each `path` in Node itself, because Jest has a resolver of its own. */
 function mapInNode(paths, expression) {
@@ -40,7 +43,15 @@ function findSources(paths) {
 
 it.each(commits)('has recorded the imports of the release %s', (commit) => {
   const earlier = recordedExports(commits.slice(0, commits.indexOf(commit)));
-  expectGenerated(importsFile(commit), `${listMissing(readReleasedExports(commit), earlier).join('\n')}\n`);
+  const offered = fullyPublic.includes(commit) ? readReleasedExports(commit) : readListedExports(commit);
+  expectGenerated(importsFile(commit), `${listMissing(offered, earlier).join('\n')}\n`);
+});
+
+it('finds the modules that a release lists, and none of its internal modules', () => {
+  const listed = readListedExports('0884aa92');
+  expect(listed.size).toBe(19);
+  expect(listed.get('#service-kit/process/run-process.js')).toContain('runProcess');
+  expect(listed.has('#database/postgres/server-pool.js')).toBe(false);
 });
 
 // docs/imports.md says how to keep a former name.
@@ -86,6 +97,7 @@ it.each(['act', 'verb'])('executes and prints a simulated action with the field 
 });
 
 it('recommends only modules that exist', () => {
-  const paths = readFileSync('docs/imports.md', 'utf8').match(/#[\w/-]+\.js/g);
+  const paths = listedModules(readFileSync('docs/imports.md', 'utf8'));
+  expect(paths).toContain('#service-kit/process/run-process.js');
   expect([...findSources(paths).keys()]).toEqual(paths);
 });

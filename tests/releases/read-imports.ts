@@ -50,6 +50,19 @@ export function readReleasedExports(commit: string): Exports {
   );
 }
 
+/** Returns the import paths in the table of `page`, which is the text of docs/imports.md. */
+export function listedModules(page: string): string[] {
+  return page.split('\n').flatMap((line) => (line.startsWith('|') && line.match(/#[\w/-]+\.js/g)) || []);
+}
+
+/** Reads the exports of only those modules that the release's own docs/imports.md lists. */
+export function readListedExports(commit: string): Exports {
+  const listed = listedModules(
+    execFileSync('git', ['show', `${commit}:docs/imports.md`], { encoding: 'utf8' }),
+  );
+  return new Map([...readReleasedExports(commit)].filter(([path]) => listed.includes(path)));
+}
+
 /** Each line of this file has an import path, and the exports that the release has added to that module. */
 export const importsFile = (commit: string): string => `tests/releases/${commit}/imports.txt`;
 

@@ -53,11 +53,12 @@ export function recoverySeconds(confirmedEachSecond: readonly number[], rate: nu
   return windows.at(-1) === true ? windows.lastIndexOf(false) + 1 : confirmedEachSecond.length;
 }
 
-export function stallTable({ millicores, stages }: StallResult): Table {
+/** @param currentVersion the name of the version that was compared with 0.5.0 */
+export function stallTable({ millicores, stages }: StallResult, currentVersion = 'this checkout'): Table {
   const { customers, share, stallMs, observedMs } = stallPlan;
   const rows = stages.flatMap(({ stage, rounds }) => [
     { stage, version: '0.5.0', runs: rounds.map(({ former }) => former) },
-    { stage, version: 'this checkout', runs: rounds.map(({ current }) => current) },
+    { stage, version: currentVersion, runs: rounds.map(({ current }) => current) },
   ]);
   const method =
     `A primary with ${millicores / 1_000} core and autovacuum stops for ${stallMs / 1_000} s. Orders arrive at ${100 * share} % of the rate that ${customers} customers have just reached in a closed loop. ` +

@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { summarizeOrders } from '../order/order-result.js';
+import { renderHeadlines } from './headlines.js';
 import { orderTable } from './order-report.js';
-import { readSections, renderResultsPage, resultsPage } from './results-page.js';
+import { readSections, renderPublishedPage, renderResultsPage, resultsPage } from './results-page.js';
 import { originOf } from './section.js';
 
 const round = (ordersPerSecond: number, limitPerSecond: number) => ({
@@ -29,14 +30,29 @@ const machine = {
 test('the page has the medians of a benchmark, its machine, and the command for a missing one', () => {
   const orders = [summarizeOrders('saga', 10, 16, [round(300, 1000), round(500, 1000), round(450, 1800)])];
   const table = orderTable({ machine, seconds: 5, warmUpSeconds: 5, orders });
-  const page = renderResultsPage([
-    { title: 'Orders', command: 'npm run bench -- order', measured: { ...table, ...originOf(machine) } },
-    { title: 'Soak', command: 'npm run bench -- soak' },
-  ]);
+  const page = renderResultsPage(
+    [
+      { title: 'Orders', command: 'npm run bench -- order', measured: { ...table, ...originOf(machine) } },
+      { title: 'Soak', command: 'npm run bench -- soak' },
+    ],
+    [],
+  );
   expect(page).toContain('| saga (stage 10) | 16 | 450 | 3.2 | 9.9 | 1000 | 0.30 (0.25 to 0.50) | 0.45 |');
   expect(page).toContain('`npm run bench -- order`; 2026-01-02; [machine A](#machines)\n');
   expect(page).toContain('- A: a CPU, 2 cores, 4 GiB; node 20.19.0\n');
   expect(page).toContain('Not measured yet: `npm run bench -- soak`.');
+});
+
+test('a headline follows its table, and a missing table stops the page', () => {
+  const withRate = (rate: string) =>
+    readSections().map((section) => {
+      if (section.title !== 'Orders' || section.measured === undefined) return section;
+      const rows = section.measured.rows.map((row) => row.with(2, row[1] === '64' ? rate : '1'));
+      return { ...section, measured: { ...section.measured, rows } };
+    });
+  expect(renderHeadlines(withRate('1,234 (1 to 2)'))[0]).toContain('**1,234** orders a second');
+  expect(() => renderHeadlines(withRate(''))).toThrow('"Orders" has no number in row "saga (stage 10) | 64"');
+  expect(() => renderHeadlines([])).toThrow('has no number');
 });
 
 test('each subject has one table, whose rows fill its columns', () => {
@@ -49,13 +65,13 @@ test('each subject has one table, whose rows fill its columns', () => {
 });
 
 test('the page has no internal aim, and no comparison with an earlier version', () => {
-  expect(renderResultsPage(readSections()).match(/\baims?\b|this version/gi)).toBeNull();
+  expect(renderPublishedPage().match(/\baims?\b|this (version|checkout)/gi)).toBeNull();
 });
 
 test('the page names no commit', () => {
-  expect(renderResultsPage(readSections()).match(/\b(?=\d*[a-f])(?=[a-f]*\d)[\da-f]{7,8}\b/g)).toBeNull();
+  expect(renderPublishedPage().match(/\b(?=\d*[a-f])(?=[a-f]*\d)[\da-f]{7,8}\b/g)).toBeNull();
 });
 
 test('docs/results.md shows what bench/results contains; `npm run bench -- docs` rewrites it', () => {
-  expect(readFileSync(resultsPage, 'utf8')).toBe(renderResultsPage(readSections()));
+  expect(readFileSync(resultsPage, 'utf8')).toBe(renderPublishedPage());
 });

@@ -3,16 +3,16 @@ import { join } from 'node:path';
 import type { Command } from 'commander';
 import { renderMarkdownTable } from '#cli/text-table.js';
 import { repositoryRoot } from '#launcher/repository.js';
-import { stallTable } from '../release/stall-result.js';
+import { stallTable, type StallResult } from '../release/stall-result.js';
 import { scaleOutTable } from '../scaling/scale-out-bench.js';
 import { commitTable } from './commit-report.js';
 import { failoverTable, loadTesterTable, storeTable } from './component-reports.js';
 import { dbosTable } from './dbos-report.js';
+import { renderHeadlines } from './headlines.js';
 import type { Machine } from './machine.js';
 import { evolveTable } from './operation-reports.js';
 import { orderTable } from './order-report.js';
 import { adoptNewResults, readRecords, readResult } from './results-folder.js';
-import { layoutTable, scalingTable, splitTable } from './scaling-report.js';
 import { originOf, type Section, type Table } from './section.js';
 import { comparisonsFile, renderComparisons, stepSection } from './step-report.js';
 import { transportTable } from './transport-report.js';
@@ -25,7 +25,7 @@ export function addDocs(program: Command): void {
     .description('write the latest results into docs/results.md, and the comparisons into the talks')
     .action(() => {
       for (const name of adoptNewResults()) process.stdout.write(`Updated bench/results/${name}\n`);
-      writeFileSync(resultsPage, renderResultsPage(readSections()));
+      writeFileSync(resultsPage, renderPublishedPage());
       writeFileSync(comparisonsFile, renderComparisons());
     });
 }
@@ -39,17 +39,39 @@ export function readSections(): Section[] {
     benchSection('Saga beside DBOS', 'dbos', dbosTable),
     benchSection('Commit protocols', 'commit', commitTable),
     benchSection('Transports', 'transport', transportTable),
-    benchSection('Scaling', 'scaling', scalingTable),
     benchSection('Four instances beside one', 'scale-out', scaleOutTable),
-    benchSection('A stalled primary', 'stall', stallTable),
-    benchSection('Stage 5 beside stage 4', 'split', splitTable),
-    benchSection('A cluster for each database', 'layout', layoutTable),
+    benchSection('A stalled primary', 'stall', (result: StallResult) =>
+      stallTable(result, versionOf(result.machine)),
+    ),
     benchSection('Database failover with Patroni', 'failover', failoverTable),
     benchSection('Store beside etcd', 'store', storeTable),
     benchSection('Load tester', 'load', loadTesterTable),
     ...readRecords(),
-  ];
+  ].map(omitCompetingColumns);
 }
+
+/** Only the table Orders says how fast the default shop sells. These tables keep their ratios, and omit their own rates. */
+const competingColumns: Readonly<Record<string, readonly string[]>> = {
+  Transports: ['orders/s', 'p50 ms'],
+  Overload: ['order throughput, per second'],
+};
+
+function omitCompetingColumns(section: Section): Section {
+  const { title, measured } = section;
+  if (measured === undefined) return section;
+  const omit = (cells: readonly string[]): string[] =>
+    cells.filter((_, index) => !competingColumns[title]?.includes(measured.columns[index] ?? ''));
+  return {
+    ...section,
+    measured: { ...measured, columns: omit(measured.columns), rows: measured.rows.map(omit) },
+  };
+}
+
+/** A result file has only the measured commit. This table gives the version of each commit that the page has to name. */
+const versionOfCommit: Readonly<Record<string, string>> = { b0032e64: '0.6.0, before its release' };
+
+const versionOf = ({ commit, date }: Machine): string =>
+  versionOfCommit[commit] ?? `the code of ${date.slice(0, 10)}`;
 
 function benchSection<Result extends { readonly machine: Machine }>(
   title: string,
@@ -61,18 +83,30 @@ function benchSection<Result extends { readonly machine: Machine }>(
   return { title, command: `npm run bench -- ${bench}`, ...(measured && { measured }) };
 }
 
-const introduction = `# Results
+const heading = `# Results
 
-<!-- Generated from bench/results: npm run bench -- docs -->
+<!-- Generated from bench/results: npm run bench -- docs -->`;
 
-The load generator always shared the two cores with the shop, and the speed of the machine varied between runs. So compare
-figures within a table, and not between tables or with other machines. [Benchmarks](design/benchmarks.md) explains the methods, and
-the files in \`bench/results/\` have the single rounds, the load average and the measured commit.`;
+const howToRead = `The load generator always shared the two cores with the shop, and the speed of the machine varied between runs. So compare
+figures within a table, and not between tables or with other machines. For the speed of the default shop, read [Orders](#orders).
+Other tables set CPU quotas or turn batching off to show one effect, so their rates differ. Read their ratios instead.
 
-export function renderResultsPage(sections: readonly Section[]): string {
+[Benchmarks](design/benchmarks.md) explains the methods, and lists further benchmarks that you can run. [Comparing results](comparing.md) says when a
+difference counts. The files in \`bench/results/\` have the single rounds, the load average and the measured commit.`;
+
+/** Returns the text of docs/results.md. */
+export function renderPublishedPage(): string {
+  const sections = readSections();
+  return renderResultsPage(sections, renderHeadlines(sections));
+}
+
+export function renderResultsPage(sections: readonly Section[], headlines: readonly string[]): string {
   const letters = letterMachines(sections);
   const parts = [
-    introduction,
+    heading,
+    'These are the main figures, measured on two cores. Where a sentence counts instances or servers, a CPU quota stands in for the machine of each.',
+    headlines.map((sentence) => `- ${sentence}`).join('\n'),
+    howToRead,
     ...sections.map((section) => renderSection(section, letters)),
     '## Machines',
     [...letters].map(([machine, letter]) => `- ${letter}: ${machine}`).join('\n'),

@@ -65,7 +65,7 @@ export function stepSection(): Section {
     return [title, change] as const;
   });
   const table = tableOf(
-    `${describeMethod(first)} Each row has [its own conditions](stages.md#comparisons), so the ratios do not multiply.`,
+    `${describeMethod(first)} Each row has [its own conditions](stages.md#comparisons), so the ratios do not multiply. The row \`large-machine\` turns off the batching of stage 10, because stage 1 has none.`,
     results.map(({ comparison }) => comparison),
     {
       name: ({ name }) => name,

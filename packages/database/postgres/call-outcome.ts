@@ -1,7 +1,10 @@
 import { Problem } from '#contract/errors/problem.js';
 import { hasSqlState, sqlState } from './sql-state.js';
 
-/** An error of a statement is a response. Without one, the outcome is unknown, unless there was no connection. */
+/**
+ * Returns the outcome of a call to PostgreSQL that has thrown `error`. An SQL error counts as a success, because the
+ * server has responded. A call that reached no primary is a failure, and a call without a response is a timeout.
+ */
 export function callOutcomeOf(error: unknown): 'success' | 'failure' | 'timeout' {
   if (!(error instanceof Problem)) return 'success';
   if (error.code === 'write-unconfirmed') return 'timeout';

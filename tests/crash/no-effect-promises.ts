@@ -4,17 +4,17 @@ import { listDifferences } from '../customer/audit.js';
 import { Connection, type Request } from '../customer/connection.js';
 import { defaultPlan, richAccounts } from '../customer/plan.js';
 import { TestCustomer } from '../customer/test-customer.js';
-import { noEffectCodes } from '../run/no-effect-codes.js';
+import { promisesNoEffect } from '#contract/errors/outcome.js';
 
 const pauseMs = 150;
 const maxRequestsPerRoute = 200;
 
 /**
- * Sends requests to all routes that write, without retries. Some error codes (`noEffectCodes`) guarantee that the
+ * Sends requests to all routes that write, without retries. Some error codes (`promisesNoEffect`) guarantee that the
  * request changed nothing. `check` verifies this guarantee for every response with such a code.
  */
 export class NoEffectPromises {
-  /** The requests to create an account or a product that failed with one of the `noEffectCodes`. */
+  /** The requests to create an account or a product that failed with a promise of no effect. */
   private readonly promised: { route: string; request: Request }[] = [];
   private readonly running: Promise<unknown>;
   private isOver = false;
@@ -57,7 +57,7 @@ export class NoEffectPromises {
   }
 
   /**
-   * Verifies that no request which failed with one of the `noEffectCodes` was stored. Call this method after `stop`,
+   * Verifies that no request which failed with a promise of no effect was stored. Call this method after `stop`,
    * and only if the shop has lost no acknowledged write.
    * @returns the routes that returned such a code, and a description of each violation
    */
@@ -70,7 +70,7 @@ export class NoEffectPromises {
         violations.push(`the ${route} ${JSON.stringify(request.body)} exists after a promise of no effect`);
     }
     for (const deal of [...this.buyer.deals, ...this.sender.deals]) {
-      if (!noEffectCodes.has(deal.answer?.code)) continue;
+      if (!promisesNoEffect(deal.answer?.code)) continue;
       routes.add(deal.kind);
       // The audit will send this different body under the same idempotency key. If the shop has stored the original
       // request after all, it refuses the reused key, and the audit reports a violation.
@@ -87,7 +87,7 @@ export class NoEffectPromises {
   private async keepCreating(route: string, requestFor: (name: string) => Request): Promise<void> {
     for (let count = 0; count < maxRequestsPerRoute && !this.isOver; count += 1) {
       const request = requestFor(`W${randomUUID().slice(0, 13).toUpperCase()}`);
-      if (noEffectCodes.has((await this.visitor.send(request)).code)) this.promised.push({ route, request });
+      if (promisesNoEffect((await this.visitor.send(request)).code)) this.promised.push({ route, request });
       await delay(pauseMs);
     }
   }

@@ -25,7 +25,7 @@ import { PriceList } from '#services/order/domain/price-list.js';
 import { balanceOf, newAccount, newProduct } from '../integration/branch-fixtures.js';
 import { newOrderTraceForTest, newParticipantForTest } from '../integration/participant-for-test.js';
 import { newPostgresForTest, silent } from '../integration/postgres-for-test.js';
-import { noEffectCodes } from '../run/no-effect-codes.js';
+import { promisesNoEffect } from '#contract/errors/outcome.js';
 import { CoordinatedShopForTest } from './coordinated-shop-for-test.js';
 import { LosablePrimary } from './losable-primary.js';
 
@@ -78,7 +78,7 @@ async function expectTruePromises(prepare: () => Promise<Request>): Promise<void
       isReached = primary.isLost;
       primary.restore();
       const loss = `${moment} statement ${statement}`;
-      const isPromise = noEffectCodes.has(code);
+      const isPromise = promisesNoEffect(code);
       promises += Number(isPromise);
       expect([loss, code, isPromise ? await observe() : untouched]).toEqual([loss, code, untouched]);
       await send();

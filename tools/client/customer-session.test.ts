@@ -82,13 +82,55 @@ describe('a customer', () => {
     expect(await customer.placeOrder(order)).toMatchObject({ outcome: 'UNKNOWN' });
   });
 
+  const problem = (code): Reply => ({
+    status: new Problem(code).httpStatus,
+    body: new Problem(code).toDetails(),
+  });
+
+  it('repeats an order after an internal error, because the order may exist', async () => {
+    replies = [problem('internal'), confirmed];
+    const customer = await CustomerSession.open(frontDoor);
+    expect(await customer.placeOrder(order)).toMatchObject({ outcome: 'CONFIRMED', attempts: 2 });
+  });
+
+  it.each([
+    [[], 'FAILED'],
+    [[problem('upstream-unavailable')], 'UNKNOWN'],
+  ])('trusts a promise of no effect only for its own attempt: %#', async (earlier, outcome) => {
+    // The pause that the shop asks for ends after the deadline.
+    replies = [...earlier, { ...problem('no-primary'), headers: { 'retry-after': '60' } }];
+    const customer = await CustomerSession.open(frontDoor);
+    expect(await customer.placeOrder(order)).toMatchObject({
+      outcome,
+      cause: 'unavailable',
+      code: 'no-primary',
+    });
+  });
+
+  it('tells a connection that was never made from a connection that was lost', async () => {
+    const call = { method: 'POST', path: '/api/orders' };
+    expect(await frontDoor.call(call)).toMatchObject({ outcome: 'unknown', cause: 'connection-lost' });
+    await new Promise((resolve) => server.close(resolve));
+    for (const method of ['GET', 'POST'])
+      expect(await frontDoor.call({ ...call, method })).toMatchObject({
+        outcome: 'failure',
+        cause: 'not-connected',
+      });
+  });
+
   it('gives up the login and the account at a shop that is silent', async () => {
     isSilent = true;
     const customer = { owner: 'ada', password: 'a password' };
     const noAnswer = expect.stringMatching(/no answer .* stop other programs, and try again/);
-    await expect(openAccount(frontDoor, customer, 0, 100)).rejects.toMatchObject({ message: noAnswer });
+    await expect(openAccount(frontDoor, customer, 0, 100)).rejects.toMatchObject({
+      message: noAnswer,
+      answer: { cause: 'timeout' },
+    });
     const session = new CustomerSession(frontDoor, customer, { timeoutMs: 100 });
-    await expect(session.bearerToken()).rejects.toMatchObject({ message: noAnswer });
+    await expect(session.bearerToken()).rejects.toMatchObject({
+      message: noAnswer,
+      answer: { cause: 'timeout' },
+    });
   }, 5_000);
 
   it('sends the session tokens of earlier responses, and begins a new session after a failover', async () => {

@@ -3,16 +3,11 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
 
 import { tokenSchema } from '#contract/account/schemas.js';
+import { isRejection, type Cause } from '#contract/errors/outcome.js';
 import { Failure } from './failure.js';
-import {
-  codeOf,
-  describeLastAnswer,
-  type Answer,
-  type Call,
-  type FrontDoorClient,
-} from './front-door-client.js';
+import { describeLastAnswer, type Answer, type Call, type FrontDoorClient } from './front-door-client.js';
 import { openAccount, type Account, type Credentials } from './open-account.js';
-import { callUntilAnswered } from './retry.js';
+import { callUntilAnswered, type RetriedAnswer } from './retry.js';
 import { isSessionLost, SessionClient } from './session-client.js';
 
 export interface NewOrder {
@@ -26,12 +21,14 @@ export interface NewTransfer {
   readonly protocol?: string | undefined;
 }
 
-/** UNKNOWN: no response arrived before the deadline. FAILED: the shop rejected the call itself. */
+/** UNKNOWN: no result arrived before the deadline. FAILED: the call had no effect, and no order was recorded. */
 export type Outcome = 'CONFIRMED' | 'REJECTED' | 'PENDING' | 'UNKNOWN' | 'FAILED';
 
 /** Result of an order or a transfer. */
 export interface PlacedOrder {
   readonly outcome: Outcome;
+  /** Why the last attempt did not succeed. */
+  readonly cause?: Cause | undefined;
   readonly id?: string | undefined;
   readonly code?: string | undefined;
   /** Why the call has FAILED, in the words of the shop. */
@@ -176,7 +173,7 @@ export class CustomerSession<Customer extends Credentials = Credentials> {
     );
     const body = answer.kind === 'answer' ? tokenSchema.safeParse(answer.body) : undefined;
     if (!body?.success)
-      throw new Failure(`${owner} could not log in: ${describeLastAnswer(answer)}`, { code: codeOf(answer) });
+      throw new Failure(`${owner} could not log in: ${describeLastAnswer(answer)}`, { answer });
     return body.data.token;
   }
 
@@ -203,8 +200,8 @@ export class CustomerSession<Customer extends Credentials = Credentials> {
       ...(correlationId !== undefined && { 'x-correlation-id': correlationId }),
     };
     const call = { method: 'POST', path, body, headers } as const;
-    const { answer, attempts } = await callUntilAnswered(() => this.call(call), deadline);
-    const placed = readOutcome(answer);
+    const { attempts, ...retried } = await callUntilAnswered(() => this.call(call), deadline);
+    const placed = readOutcome(retried);
     const pendingAfterMs = placed.outcome === 'PENDING' ? performance.now() - started : undefined;
     const final =
       wait === true && placed.outcome === 'PENDING' && placed.id !== undefined
@@ -217,8 +214,9 @@ export class CustomerSession<Customer extends Credentials = Credentials> {
     const call = { method: 'GET', path } as const;
     for (;;) {
       const { answer } = await callUntilAnswered(() => this.call(call), deadline);
-      const read = readOutcome(answer);
-      if (answer.kind === 'answer' && read.outcome !== 'PENDING') return read;
+      const read = readOutcome({ answer, outcome: answer.outcome });
+      // A read that fails says nothing about the order.
+      if (answer.outcome === 'success' && read.outcome !== 'PENDING') return read;
       if (performance.now() >= deadline) return pending;
       await delay(pollIntervalMs);
     }
@@ -231,11 +229,16 @@ export class CustomerSession<Customer extends Credentials = Credentials> {
   }
 }
 
-type ReadOutcome = Pick<PlacedOrder, 'outcome' | 'id' | 'code' | 'detail' | 'totalMinor' | 'servedBy'>;
+type ReadOutcome = Pick<
+  PlacedOrder,
+  'outcome' | 'cause' | 'id' | 'code' | 'detail' | 'totalMinor' | 'servedBy'
+>;
 
-function readOutcome(answer: Answer): ReadOutcome {
-  if (answer.kind === 'unknown') return { outcome: 'UNKNOWN', code: answer.reason, servedBy: '' };
-  const { servedBy, status } = answer;
+function readOutcome({ answer, outcome: ofAttempts }: Omit<RetriedAnswer, 'attempts'>): ReadOutcome {
+  const { cause } = answer;
+  const withoutResult = ofAttempts === 'unknown' ? 'UNKNOWN' : 'FAILED';
+  if (answer.kind === 'unknown') return { outcome: withoutResult, cause, code: answer.reason, servedBy: '' };
+  const { servedBy } = answer;
   const body = outcomeSchema.safeParse(answer.body);
   const read = body.success ? body.data : {};
   const { id, orderId, code, detail, totalMinor, amountMinor, status: named, order, transfer } = read;
@@ -243,15 +246,16 @@ function readOutcome(answer: Answer): ReadOutcome {
     id: id ?? orderId ?? order?.id ?? transfer?.id,
     code: order?.code ?? code,
     totalMinor: totalMinor ?? order?.totalMinor ?? amountMinor ?? transfer?.amountMinor,
+    cause,
     servedBy,
   };
-  const outcome = outcomeOf(status, named);
+  const outcome = statusOfOrder(answer, named) ?? withoutResult;
   return { outcome, ...seen, ...(outcome === 'FAILED' && detail !== undefined && { detail }) };
 }
 
 /** A rejection has status 409 or 422 and a problem in its body, whose `status` is a number. */
-function outcomeOf(status: number, named: string | number | undefined): Outcome {
+function statusOfOrder({ status, cause }: Answer, named: string | number | undefined): Outcome | undefined {
   if (named === 'CONFIRMED' || named === 'REJECTED' || named === 'PENDING') return named;
-  if (status === 202) return 'PENDING';
-  return status === 409 || status === 422 ? 'REJECTED' : 'FAILED';
+  if (cause === 'pending') return 'PENDING';
+  return isRejection(status) ? 'REJECTED' : undefined;
 }

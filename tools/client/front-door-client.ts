@@ -1,28 +1,30 @@
 import { z } from 'zod';
 
-import type { ErrorCode } from '#contract/errors/codes.js';
+import { lossOfError } from '#contract/errors/loss-of-error.js';
+import { classify, isWorthRetrying, type Classification, type Ending } from '#contract/errors/outcome.js';
 import { problemSchema } from '#contract/errors/problem-schema.js';
 import { Failure } from './failure.js';
 import { resendingFetch } from './resending-fetch.js';
 
-/** Response of the front door, or the third outcome: no response that shows the result. */
-export type Answer =
-  | {
-      readonly kind: 'answer';
-      readonly status: number;
-      readonly body: unknown;
-      readonly servedBy: string;
-      /** Time to wait before the retry of a request without an effect. */
-      readonly retryAfterMs?: number;
-    }
-  | {
-      readonly kind: 'unknown';
-      readonly reason: string;
-      /** Code of the problem in a response with 503 or 504, for example no-primary. */
-      readonly code?: string;
-      /** The explanation in that response, which may name the service that is unavailable. */
-      readonly detail?: string;
-    };
+/** How a call ended, with its outcome and cause by the rule of the contract. */
+export type Answer = Classification & Ending & (Result | NoResult);
+
+interface Result {
+  readonly kind: 'answer';
+  readonly status: number;
+  readonly body: unknown;
+  readonly servedBy: string;
+  /** Time to wait before the retry of a request that was turned away without an effect. */
+  readonly retryAfterMs?: number;
+}
+
+/** There is no response, or only an error of the server that does not show the result. */
+interface NoResult {
+  readonly kind: 'unknown';
+  /** For people. A program reads `cause`, `status`, `code` or `loss`. */
+  readonly reason: string;
+  readonly body?: unknown;
+}
 
 export interface Call {
   readonly method: string;
@@ -36,16 +38,6 @@ export interface Call {
 }
 
 const defaultTimeoutMs = 15_000;
-
-/** Status codes of nginx that do not show whether the service executed the request. */
-const openStatuses = new Set([502, 503, 504]);
-
-/** Codes of requests that were rejected because of overload or the fault `fail`, without an effect. */
-const notTaken: ReadonlySet<string> = new Set<ErrorCode>([
-  'too-many-orders',
-  'overloaded',
-  'injected-failure',
-]);
 
 /** Response as received. */
 export interface ShopResponse {
@@ -69,15 +61,16 @@ export class FrontDoorClient {
     const answer = await this.call(call);
     if (answer.kind === 'answer' && (answer.status < 300 || accepted.includes(answer.status)))
       return schema.parse(answer.body);
-    throw new Failure(`${failure}: ${describeAnswer(answer)}`, { code: codeOf(answer) });
+    throw new Failure(`${failure}: ${describeAnswer(answer)}`, { answer });
   }
 
   /** Makes a call whose outcome may be unknown. */
   async call(call: Call): Promise<Answer> {
     try {
-      return classify(await this.send(call));
+      return toAnswer(await this.send(call));
     } catch (error) {
-      return { kind: 'unknown', reason: describeError(error) };
+      const loss = lossOfError(error);
+      return { kind: 'unknown', reason: describeError(error), loss, ...classify({ loss }) };
     }
   }
 
@@ -107,19 +100,15 @@ export class FrontDoorClient {
   }
 }
 
-function classify({ status, headers, body }: ShopResponse): Answer {
+function toAnswer({ status, headers, body }: ShopResponse): Answer {
   const servedBy = headers.get('x-served-by') ?? '';
-  const answer = { kind: 'answer', status, body, servedBy } as const;
-  const { code, detail } = problemSchema.safeParse(body).data ?? {};
-  if (code !== undefined && notTaken.has(code))
-    return { ...answer, retryAfterMs: Number(headers.get('retry-after')) * 1000 };
-  if (!openStatuses.has(status)) return answer;
-  return {
-    kind: 'unknown',
-    reason: `${status} ${servedBy}`,
-    ...(code !== undefined && { code }),
-    ...(detail !== undefined && { detail }),
-  };
+  const code = problemSchema.safeParse(body).data?.code;
+  const ended = { status, code, body, ...classify({ status, code }) };
+  if (status >= 500 && ended.outcome === 'unknown')
+    return { ...ended, kind: 'unknown', reason: `${status} ${servedBy}` };
+  const isTurnedAway = ended.outcome === 'failure' && isWorthRetrying(ended);
+  const retryAfterMs = Number(headers.get('retry-after')) * 1000 || 0;
+  return { ...ended, kind: 'answer', servedBy, ...(isTurnedAway && { retryAfterMs }) };
 }
 
 function parseJson(text: string): unknown {
@@ -147,12 +136,12 @@ export function describeError(error: unknown): string {
 }
 
 export function codeOf(answer: Answer): string | undefined {
-  return answer.kind === 'unknown' ? answer.code : problemSchema.safeParse(answer.body).data?.code;
+  return answer.code;
 }
 
 /** Describes the last response of a call that was retried, with advice if the shop was silent or overloaded. */
 export function describeLastAnswer(answer: Answer): string {
-  if (answer.kind === 'answer' && answer.retryAfterMs === undefined) return describeAnswer(answer);
+  if (!isWorthRetrying(answer) || answer.cause === 'server-fault') return describeAnswer(answer);
   return (
     `${describeAnswer(answer)}. The shop is down, or its machine is too busy: check it with \`tristate status\`, ` +
     'stop other programs, and try again.'
@@ -161,10 +150,9 @@ export function describeLastAnswer(answer: Answer): string {
 
 /** Describes an unexpected response in one line. */
 export function describeAnswer(answer: Answer): string {
-  if (answer.kind === 'unknown')
-    return `no answer (${answer.reason}${answer.detail === undefined ? '' : `: ${answer.detail}`})`;
-  const problem = problemSchema.safeParse(answer.body);
-  if (!problem.success) return `status ${answer.status}`;
-  const { code, title, detail } = problem.data;
-  return `${answer.status} ${code}: ${detail ?? title}`;
+  const { data: problem } = problemSchema.safeParse(answer.body);
+  if (answer.kind === 'unknown' && answer.status !== 500)
+    return `no answer (${answer.reason}${problem?.detail === undefined ? '' : `: ${problem.detail}`})`;
+  if (problem === undefined) return `status ${answer.status}`;
+  return `${answer.status} ${problem.code}: ${problem.detail ?? problem.title}`;
 }

@@ -30,6 +30,8 @@ export async function openAccount(
   );
   if (answer.kind === 'answer' && answer.status === conflict) return undefined;
   if (answer.kind === 'unknown' || answer.status >= 300)
-    throw new Failure(`The account of ${owner} could not be opened: ${describeLastAnswer(answer)}`);
+    throw new Failure(`The account of ${owner} could not be opened: ${describeLastAnswer(answer)}`, {
+      answer,
+    });
   return { owner, password, id: accountSchema.parse(answer.body).id };
 }

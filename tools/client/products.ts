@@ -19,7 +19,7 @@ export async function listProducts(frontDoor: FrontDoorClient, maxPages = Infini
     const deadlineMs = performance.now() + pageTimeoutMs;
     const { answer } = await callUntilAnswered(() => frontDoor.call(call), deadlineMs);
     if (answer.kind === 'unknown' || answer.status >= 300)
-      throw new Failure(`The products could not be listed: ${describeLastAnswer(answer)}`);
+      throw new Failure(`The products could not be listed: ${describeLastAnswer(answer)}`, { answer });
     const { items } = productPageSchema.parse(answer.body);
     products.push(...items);
     if (items.length < pageSize) break;

@@ -3,7 +3,7 @@ import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { buffer } from 'node:stream/consumers';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { z } from 'zod';
+import { lossOfError } from '#contract/errors/loss-of-error.js';
 
 export interface ResendableRequest {
   readonly method?: string;
@@ -14,10 +14,6 @@ export interface ResendableRequest {
 
 /** Idempotent methods (RFC 9110, section 9.2.2). An order with an idempotency key is as safe. */
 const idempotentMethods = new Set(['GET', 'HEAD', 'PUT', 'DELETE']);
-
-/** Error codes of undici and the kernel for a connection that the server has closed. */
-const closedCodes = new Set(['UND_ERR_SOCKET', 'ECONNRESET', 'EPIPE']);
-const failureSchema = z.object({ cause: z.object({ code: z.string() }) });
 
 /** A reload closes all idle connections at once, so the retry may use another closed one. */
 const maxResends = 4;
@@ -37,7 +33,7 @@ export async function resendingFetch(url: string | URL, request: ResendableReque
       return await fetch(url, { ...request, redirect: 'manual' });
     } catch (error) {
       // A server that has ended refuses the retry. It may have executed the request before.
-      if (!isClosedConnection(error)) throw request.signal?.aborted === true ? error : (closed ?? error);
+      if (lossOfError(error) !== 'lost') throw request.signal?.aborted === true ? error : (closed ?? error);
       if (resent === maxResends) throw error;
       closed = error;
     }
@@ -77,9 +73,4 @@ async function fetchApart(
 
 function isIdempotent({ method = 'GET', headers }: ResendableRequest): boolean {
   return idempotentMethods.has(method) || new Headers(headers).has('idempotency-key');
-}
-
-function isClosedConnection(error: unknown): boolean {
-  const failure = failureSchema.safeParse(error);
-  return failure.success && closedCodes.has(failure.data.cause.code);
 }

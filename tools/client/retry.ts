@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
+import { outcomeAfterUnknown, type Outcome } from '#contract/errors/outcome.js';
 import type { Answer } from './front-door-client.js';
 
 const minPauseMs = 50;
@@ -9,11 +10,13 @@ const maxAttemptMs = 15_000;
 
 export interface RetriedAnswer {
   readonly answer: Answer;
+  /** The outcome of all attempts together. It stays unknown if a later attempt is merely turned away. */
+  readonly outcome: Outcome;
   readonly attempts: number;
 }
 
 /**
- * Repeats a call while its outcome is unknown, or while the shop rejects it because of overload. Only for
+ * Repeats a call while it gets no result, or while the shop turns it away without an effect. Only for
  * idempotent calls, for example with an idempotency key.
  *
  * @param call makes one attempt, and gets the time that it may take
@@ -24,12 +27,15 @@ export async function callUntilAnswered(
   deadlineMs: number,
 ): Promise<RetriedAnswer> {
   let pauseMs = minPauseMs;
+  let outcome: Outcome | undefined;
   for (let attempts = 1; ; attempts++) {
     const leftMs = Math.max(1, Math.ceil(deadlineMs - performance.now()));
     const answer = await call(Math.min(leftMs, maxAttemptMs));
-    const retryAfterMs = answer.kind === 'unknown' ? pauseMs : answer.retryAfterMs;
-    if (retryAfterMs === undefined || performance.now() + retryAfterMs >= deadlineMs)
-      return { answer, attempts };
+    outcome = outcome === 'unknown' ? outcomeAfterUnknown(answer) : answer.outcome;
+    const toldMs = answer.kind === 'unknown' ? 0 : answer.retryAfterMs;
+    const retryAfterMs = toldMs || pauseMs;
+    if (toldMs === undefined || performance.now() + retryAfterMs >= deadlineMs)
+      return { answer, outcome, attempts };
     await delay(retryAfterMs);
     pauseMs = Math.min(pauseMs * 2, maxPauseMs);
   }

@@ -1,6 +1,7 @@
 // Process that sends a part of the load. It receives one plan, reports every second, and ends with its
 // remaining results: at the end of the plan, or at once after a second message.
 import { setTimeout as delay } from 'node:timers/promises';
+import { classify, isWorthRetrying, type Ending } from '#contract/errors/outcome.js';
 import type { WorkerPlan } from './load-plan.js';
 import { ClosedLoopRun } from './loop/closed-loop.js';
 import { Hedges } from './loop/hedges.js';
@@ -10,12 +11,10 @@ import { Retries } from './loop/retries.js';
 import { Recorder } from './recorder.js';
 import { RequestLog } from './request-log.js';
 import { describeFailure } from './request-outcome.js';
-import { isRetryable } from './retry-policy.js';
 import { shareOut } from './schedule/request-mix.js';
 import { ConnectionPool, type PoolEvents } from './wire/connection-pool.js';
 import { RequestWriter } from './wire/request-writer.js';
-import type { ResponseHead } from './wire/response-reader.js';
-import type { LossKind, TimedRequest } from './wire/timed-request.js';
+import type { TimedRequest } from './wire/timed-request.js';
 import type { WorkerMessage } from './worker-message.js';
 
 const sweepIntervalMs = 50;
@@ -100,33 +99,30 @@ class LoadWorker {
       onOverLimit: (request) => this.recorder.overLimit(request),
       onAnswer: (attempt, head, doneMs) => {
         const request = this.hedges === undefined ? attempt : this.hedges.ended(attempt, head);
-        if (request === undefined || (isRetryable(head.status) && this.repeat(request, head))) return;
+        if (request === undefined || this.repeat(request, head, head.retryAfterMs)) return;
         this.recorder.answered(request, head, doneMs);
-        this.log?.answered(request, head, this.recorder.outcomeOf(request, head.status), doneMs);
+        this.log?.answered(request, head, this.recorder.outcomeOf(request, head), doneMs);
         if (this.run instanceof OpenLoopRun) this.run.pump(doneMs);
         else this.run.answered(request, head);
       },
       onLoss: (attempt, kind) => {
         const request = this.hedges === undefined ? attempt : this.hedges.ended(attempt, kind);
-        if (request === undefined || this.repeat(request, kind)) return;
+        if (request === undefined || this.repeat(request, { loss: kind })) return;
         this.recorder.lost(request, kind);
-        this.log?.lost(request, kind, this.recorder.outcomeOf(request, kind), this.pacer.now());
+        this.log?.lost(request, kind, this.recorder.outcomeOf(request, { loss: kind }), this.pacer.now());
         if (this.run instanceof ClosedLoopRun) this.run.lost(request);
       },
     };
   }
 
   /** @returns whether the client will make another attempt */
-  private repeat(request: TimedRequest, end: ResponseHead | LossKind): boolean {
+  private repeat(request: TimedRequest, end: Ending, retryAfterMs = 0): boolean {
     if (this.retries === undefined) return false;
-    const isLoss = typeof end === 'string';
-    const outcome = this.recorder.outcomeOfAttempt(request, isLoss ? end : end.status);
-    if (outcome === 'success') return false;
-    const failed = {
-      reason: describeFailure(isLoss ? { loss: end } : end),
-      isUnknown: outcome === 'timeout',
-    };
-    const isRepeated = this.retries.repeat(request, failed, isLoss ? 0 : end.retryAfterMs);
+    const result = classify(end);
+    const outcome = this.recorder.outcomeOfAttempt(request, end);
+    if (outcome === 'success' || !isWorthRetrying(result)) return false;
+    const failed = { reason: describeFailure(end), cause: result.cause, isUnknown: outcome === 'timeout' };
+    const isRepeated = this.retries.repeat(request, failed, retryAfterMs);
     if (isRepeated) this.recorder.repeated(request, failed.reason);
     return isRepeated;
   }

@@ -1,14 +1,15 @@
+import {
+  classify,
+  isRejection,
+  outcomeAfterUnknown,
+  reportedAs,
+  type Ending,
+} from '#contract/errors/outcome.js';
 import { Histogram, type HistogramCounts } from '#protocols/histogram.js';
 import type { RequestKind } from './load-plan.js';
-import {
-  newOutcomes,
-  outcomeOfLoss,
-  outcomeOfStatus,
-  type Outcome,
-  type OutcomeCounts,
-} from './request-outcome.js';
+import { newOutcomes, type Outcome, type OutcomeCounts } from './request-outcome.js';
 import type { RetryKey } from './retry-policy.js';
-import { isRejection, type ResponseHead } from './wire/response-reader.js';
+import type { ResponseHead } from './wire/response-reader.js';
 import type { LossKind, TimedRequest } from './wire/timed-request.js';
 
 /** Counts the outcomes of hedges. The number of hedges that were sent is in `repeated`, under the key `hedgeReason`. */
@@ -128,14 +129,15 @@ export class Recorder {
     if (request.dueMs >= 0 && request.earlier.length === 0) this.secondOf(request).overLimit += 1;
   }
 
-  answered(request: TimedRequest, { status, servedBy, code }: ResponseHead, doneMs: number): void {
+  answered(request: TimedRequest, head: ResponseHead, doneMs: number): void {
     if (request.dueMs < 0) return;
+    const { status, servedBy, code } = head;
     const second = this.secondOf(request);
     const name = this.nameOf(request);
     const statuses = (second.statuses[name] ??= {});
     statuses[status] = (statuses[status] ?? 0) + 1;
     const isExpected = this.expected[request.kind]?.has(status) === true;
-    second.outcomes[this.outcomeOf(request, status)] += 1;
+    second.outcomes[this.outcomeOf(request, head)] += 1;
     if (!isExpected) {
       addTo(second.errors, `status ${status}`);
       return;
@@ -152,23 +154,27 @@ export class Recorder {
   lost(request: TimedRequest, kind: LossKind): void {
     if (request.dueMs < 0) return;
     const second = this.secondOf(request);
-    second.outcomes[this.outcomeOf(request, kind)] += 1;
+    second.outcomes[this.outcomeOf(request, { loss: kind })] += 1;
     addTo(second.errors, kind);
   }
 
-  /** Of a request whose last attempt has ended with this status, or without a response. */
-  outcomeOf(request: TimedRequest, end: number | LossKind): Outcome {
+  /** Returns the outcome of a request whose last attempt has this ending. */
+  outcomeOf(request: TimedRequest, end: Ending): Outcome {
     const outcome = this.outcomeOfAttempt(request, end);
     if (outcome !== 'failure' || !request.earlier.some(({ isUnknown }) => isUnknown)) return outcome;
-    // An earlier attempt may have had its effect, unless the shop has rejected that very order.
-    return this.key === 'same' && typeof end === 'number' && isRejection(end) ? 'failure' : 'timeout';
+    // The rejection of a new key says nothing about the earlier attempt.
+    return this.key === 'same' && outcomeAfterUnknown(end) === 'failure' ? 'failure' : 'timeout';
   }
 
-  outcomeOfAttempt(request: TimedRequest, end: number | LossKind): Outcome {
-    if (typeof end !== 'number') return outcomeOfLoss(end);
-    const isExpected = this.expected[request.kind]?.has(end) === true;
-    const isRead = this.kinds[request.kind]?.method === 'GET';
-    return isRead && isExpected ? 'success' : outcomeOfStatus(end, isExpected);
+  /** The rule of the contract applies, except that the plan says which statuses are a success. */
+  outcomeOfAttempt({ kind }: TimedRequest, end: Ending): Outcome {
+    const isExpected = end.status !== undefined && this.expected[kind]?.has(end.status) === true;
+    const isRead = this.kinds[kind]?.method === 'GET';
+    if (isRead && isExpected) return 'success';
+    const { outcome } = classify(end);
+    if (outcome !== 'success' || isExpected) return reportedAs[outcome];
+    // An unexpected status below 400 is no success, but a write may have had its effect.
+    return isRead ? 'failure' : 'timeout';
   }
 
   /** Results since the previous call. */

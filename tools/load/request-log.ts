@@ -1,3 +1,4 @@
+import { classify, type Cause } from '#contract/errors/outcome.js';
 import type { LoggedRequest } from './load-plan.js';
 import type { Outcome } from './request-outcome.js';
 import type { ResponseHead } from './wire/response-reader.js';
@@ -13,6 +14,8 @@ export interface MeasuredRequest {
   /** Time of the response, or at which the load tester gave the request up. */
   readonly doneMs: number;
   readonly outcome: Outcome;
+  /** Why the last attempt did not succeed. Undefined for a success, and for an unexpected status below 400. */
+  readonly cause?: Cause | undefined;
   /** A request has either a status or a loss. */
   readonly status?: number;
   readonly loss?: LossKind;
@@ -46,6 +49,7 @@ export class RequestLog {
       doneMs,
       outcome,
       status,
+      ...(outcome !== 'success' && { cause: classify(head).cause }),
       ...(servedBy !== '' && { servedBy }),
       ...(code !== undefined && { code }),
       ...(orderId !== undefined && { orderId }),
@@ -69,6 +73,7 @@ export class RequestLog {
         doneMs,
         outcome,
         loss,
+        cause: classify({ loss }).cause,
         ...(earlier.length > 0 && { earlier }),
       });
   }

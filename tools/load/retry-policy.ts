@@ -47,10 +47,6 @@ export const retryLimits = {
   maxPauseMs: 10_000,
 } as const;
 
-export function isRetryable(status: number): boolean {
-  return status >= 500 || status === 429 || status === 202;
-}
-
 /**
  * Exponential backoff with full jitter (Brooker, "Exponential Backoff And Jitter", 2015).
  *

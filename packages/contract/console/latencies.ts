@@ -1,3 +1,5 @@
+import { isWorthRetrying, type Classification } from '../errors/outcome.js';
+
 /**
  * A coarse histogram of request latencies, which is small enough to be read twice a second. Each bucket is 9 % wider
  * than the bucket before it, from 0.4 ms to 13 s.
@@ -15,6 +17,10 @@ const limitBucket = 64;
 const lastBucket = 120;
 
 export const noLatencies = (): Latencies => ({ counts: [], sumMs: 0 });
+
+/** True if the latency of a request counts. The Load screen shows every other request as failed. */
+export const isServed = (result: Classification): boolean =>
+  result.cause === 'pending' || !isWorthRetrying(result);
 
 export function recordLatency(latencies: Latencies, ms: number): void {
   const exact = limitBucket + Math.ceil(bucketsPerDoubling * Math.log2(ms / slowLimitMs));

@@ -22,7 +22,10 @@ const statuses = Array.from({ length: 400 }, (_, index) => 200 + index);
 test.each([
   ['every code of the shop', Object.entries(errorCodes).map(([code, { http }]) => ({ status: http, code }))],
   ['every status without a code', statuses.map((status) => ({ status }))],
-  ['every status with the code of an added service', statuses.map((status) => ({ status, code: 'no-points' }))],
+  [
+    'every status with the code of an added service',
+    statuses.map((status) => ({ status, code: 'no-points' })),
+  ],
   ['every loss', ['connect', 'not-sent', 'timeout', 'lost', 'unreadable'].map((loss) => ({ loss }))],
 ])('%s has the outcome and the cause that docs/reference/errors.md states', (_, endings) => {
   for (const ending of endings) {

@@ -1,18 +1,21 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { isServed } from '#contract/console/latencies.js';
+import { classify, reportedAs } from '#contract/errors/outcome.js';
 import { branchPrefix } from '#contract/internal-paths.js';
-import { outcomeOfStatus, type Traffic } from '../traffic/traffic.js';
+import type { Traffic } from '../traffic/traffic.js';
+import { codeOfReply } from './problem-filter.js';
 
 /** Counts the requests of the public API by their outcome. */
 export function countRequests(fastify: FastifyInstance, traffic: Traffic): void {
   fastify.addHook('onRequest', (request, reply, next) => {
     if (request.url.startsWith('/api/')) {
       const end = traffic.beginRequest();
-      // The caller has left if the response is not finished.
-      reply.raw.once('close', () =>
-        reply.raw.writableFinished
-          ? end(outcomeOfStatus(reply.statusCode), reply.statusCode < 500)
-          : end('timeout'),
-      );
+      reply.raw.once('close', () => {
+        // The caller has left if the response is not finished.
+        if (!reply.raw.writableFinished) return end('timeout');
+        const result = classify({ status: reply.statusCode, code: codeOfReply.get(reply) });
+        end(reportedAs[result.outcome], isServed(result));
+      });
     }
     next();
   });

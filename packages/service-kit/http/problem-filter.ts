@@ -51,9 +51,12 @@ export class ProblemFilter implements ExceptionFilter {
 
 /** Replies that shed load, which is no failure of this instance. */
 export const shedReplies = new WeakSet<FastifyReply>();
+/** The code of each reply with a problem, which decides its outcome in the counters and spans. */
+export const codeOfReply = new WeakMap<FastifyReply, string>();
 
 export function sendProblem(reply: FastifyReply, problem: Problem): void {
   if (problem.code === 'overloaded') shedReplies.add(reply);
+  codeOfReply.set(reply, problem.code);
   if (problem.code === 'unauthenticated') void reply.header('WWW-Authenticate', 'Bearer');
   if (problem.retryAfterMs !== undefined)
     void reply.header('Retry-After', String(Math.ceil(problem.retryAfterMs / 1_000)));

@@ -4,6 +4,7 @@ import { internalPrefix } from '#contract/internal-paths.js';
 import type { Span } from '../logging/span.js';
 import { tracer } from '../spans/tracer.js';
 import { outcomeOfStatus } from '../traffic/traffic.js';
+import { codeOfReply } from './problem-filter.js';
 
 /** Routes that probes, monitors and the front door ask all the time. */
 const polledRoutes = new Set(['/healthz', '/readyz', '/metrics', '/pulse', '/control/members']);
@@ -29,7 +30,7 @@ export function startRequestSpan(
     const { statusCode, writableFinished } = reply.raw;
     // The caller has left if the response is not finished.
     if (!writableFinished) return span.end('timeout');
-    span.end(outcomeOfStatus(statusCode), {
+    span.end(outcomeOfStatus(statusCode, codeOfReply.get(reply)), {
       'http.status': `${statusCode}`,
       'http.response.status_code': statusCode,
     });

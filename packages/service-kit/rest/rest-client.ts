@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { RetryBudget } from '#protocols/balancing/retry-budget.js';
+import { problemSchema } from '#contract/errors/problem-schema.js';
 import type { ServiceName } from '#contract/service-names.js';
 import { formatRequirement } from '#database/consistency/consistency-requirement.js';
 import type { RequestReads } from '#database/consistency/request-reads.js';
@@ -124,7 +125,8 @@ const refusalSchema = z.object({ outcome: z.literal('refused') });
 function outcomeOf(attempt: Attempt): CallOutcome {
   if (attempt.end === 'unanswered') return 'timeout';
   if (attempt.end === 'unreached' || refusalSchema.safeParse(attempt.body).success) return 'failure';
-  return outcomeOfStatus(attempt.status);
+  const problem = attempt.status < 400 ? undefined : problemSchema.safeParse(attempt.body).data;
+  return outcomeOfStatus(attempt.status, problem?.code);
 }
 
 function resultOf<Reply>(schema: z.ZodType<Reply>, attempts: readonly Attempt[]): RestResult<Reply> {

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import { lossOfError } from '#contract/errors/loss-of-error.js';
 
 export interface RestRequest {
   readonly method: 'GET' | 'PUT' | 'POST';
@@ -19,17 +19,6 @@ export type Attempt = {
   | { readonly end: 'unreached' }
   | { readonly end: 'unanswered' }
 );
-
-/** Codes of undici and the system for a failed connect. */
-const unreachedCodes = new Set([
-  'ECONNREFUSED',
-  'EHOSTUNREACH',
-  'ENETUNREACH',
-  'ENOTFOUND',
-  'EAI_AGAIN',
-  'UND_ERR_CONNECT_TIMEOUT',
-]);
-const failureSchema = z.object({ cause: z.object({ code: z.string() }) });
 
 /** Sends one request to one instance. It never throws: the result contains the outcome. */
 export async function send(
@@ -58,9 +47,7 @@ export async function send(
       ...(session === null ? {} : { session }),
     };
   } catch (error) {
-    const failure = failureSchema.safeParse(error);
-    const isUnreached = failure.success && unreachedCodes.has(failure.data.cause.code);
-    return { end: isUnreached ? 'unreached' : 'unanswered', address };
+    return { end: lossOfError(error) === 'connect' ? 'unreached' : 'unanswered', address };
   }
 }
 

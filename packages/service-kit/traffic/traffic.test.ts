@@ -4,8 +4,10 @@ import { outsideOfRequests, runInScope } from '../logging/correlation.js';
 import { outcomeOfStatus, Traffic } from './traffic.js';
 
 test('a status that does not show the effect of a request is a timeout', () => {
-  const outcomes = [200, 202, 409, 500, 503, 504].map(outcomeOfStatus);
-  expect(outcomes).toEqual(['success', 'timeout', 'failure', 'timeout', 'failure', 'timeout']);
+  const outcomes = [200, 202, 409, 500, 503, 504].map((status) => outcomeOfStatus(status));
+  expect(outcomes).toEqual(['success', 'timeout', 'failure', 'timeout', 'timeout', 'timeout']);
+  expect(outcomeOfStatus(503, 'upstream-unavailable')).toBe('timeout');
+  expect(outcomeOfStatus(503, 'no-primary')).toBe('failure');
 });
 
 describe('the traffic of a process', () => {

@@ -6,20 +6,18 @@ import {
   type Pulse,
   type Work,
 } from '#contract/console/pulse.js';
+import { classify, reportedAs, type ReportedOutcome } from '#contract/errors/outcome.js';
 import { currentScope } from '../logging/correlation.js';
 import { workTally } from './work-tally.js';
 
-export type CallOutcome = 'success' | 'failure' | 'timeout';
+export type CallOutcome = ReportedOutcome;
 type Tally = [success: number, failure: number, timeout: number];
 
 const indexOf = { success: 0, failure: 1, timeout: 2 } as const satisfies Record<CallOutcome, number>;
 
-/** Statuses of requests whose effect is unknown: a pending order, an internal error, an unconfirmed write. */
-const unknownStatuses = new Set([202, 500, 504]);
-
-export function outcomeOfStatus(status: number): CallOutcome {
-  if (unknownStatuses.has(status)) return 'timeout';
-  return status < 400 ? 'success' : 'failure';
+/** @param code the code of the problem in the response, which may promise that the request had no effect */
+export function outcomeOfStatus(status: number, code?: string): CallOutcome {
+  return reportedAs[classify({ status, code }).outcome];
 }
 
 /** Limits the memory, since replaced instances do not return. */

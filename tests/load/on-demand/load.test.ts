@@ -211,10 +211,10 @@ test('the log has every measured request, with what its response says', async ()
   });
   const ends = {
     201: { outcome: 'success', status: 201, servedBy: 'order-2', orderId: 'an-id' },
-    202: { outcome: 'timeout', status: 202, servedBy: 'order-2', orderId: 'an-id' },
-    409: { outcome: 'failure', status: 409, servedBy: 'order-2', code: 'some-reason' },
-    503: { outcome: 'failure', status: 503, servedBy: 'order-2', code: 'some-reason' },
-    lost: { outcome: 'timeout', loss: 'lost' },
+    202: { outcome: 'timeout', cause: 'pending', status: 202, servedBy: 'order-2', orderId: 'an-id' },
+    409: { outcome: 'failure', cause: 'rejected', status: 409, servedBy: 'order-2', code: 'some-reason' },
+    503: { outcome: 'timeout', cause: 'unavailable', status: 503, servedBy: 'order-2', code: 'some-reason' },
+    lost: { outcome: 'timeout', cause: 'connection-lost', loss: 'lost' },
   };
   const order = kindOf({ scenario: 'order', weight: 1 }, { skus: ['MUG'], words: [] });
   const kinds = Object.keys(ends).map((name) => ({ ...order, name, paths: [`/${name}`] }));
@@ -234,6 +234,19 @@ test('the log has every measured request, with what its response says', async ()
   expect(log).toHaveLength(100 - (total.errors['lost'] ?? 0));
   expect(starts).toHaveLength(1);
   expect(starts[0]).toBeGreaterThan(calledAtMs + 200);
+});
+
+test.each([
+  [500, 'internal', 'timeout'],
+  [503, 'upstream-unavailable', 'timeout'],
+  [503, 'no-primary', 'failure'],
+  [429, 'too-many-orders', 'failure'],
+  [200, 'unexpected', 'timeout'],
+])('without a log, an order with the response %i %s counts as a %s', async (status, code, outcome) => {
+  const port = await serve((_, response) => response.writeHead(status).end(JSON.stringify({ code })));
+  const kinds = [kindOf({ scenario: 'order', weight: 1 }, { skus: ['MUG'], words: [] })];
+  const { total } = await runLoad(planFor(port, { kinds }));
+  expect(total.outcomes).toEqual({ success: 0, failure: 0, timeout: 0, [outcome]: 100 });
 });
 
 test('a closed loop whose clients all hang since the warm-up fails', async () => {

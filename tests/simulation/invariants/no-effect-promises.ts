@@ -1,5 +1,5 @@
 import { Problem } from '#contract/errors/problem.js';
-import { noEffectCodes } from '../../run/no-effect-codes.js';
+import { promisesNoEffect } from '#contract/errors/outcome.js';
 import { indexOfGid } from '../shop/orders-to-place.js';
 import { Violation } from './violation.js';
 
@@ -46,7 +46,7 @@ export class NoEffectPromises {
     answer.then(
       ({ result }) => result === 'overloaded' && this.refused.push(request),
       (error: unknown) =>
-        error instanceof Problem && noEffectCodes.has(error.code) && this.unwritten.push(request),
+        error instanceof Problem && promisesNoEffect(error.code) && this.unwritten.push(request),
     );
     return answer;
   }

@@ -36,7 +36,7 @@ async function notEnded(instances: readonly Instance[]): Promise<Instance[]> {
   const looks = instances.map(async (instance) => {
     const client = new FrontDoorClient(`http://${instance.httpAddress}`);
     const answer = await client.call({ method: 'GET', path: '/pulse', timeoutMs: lookTimeoutMs });
-    return answer.kind === 'unknown' && answer.reason.includes('ECONNREFUSED') ? [] : [instance];
+    return answer.loss === 'connect' ? [] : [instance];
   });
   return (await Promise.all(looks)).flat();
 }

@@ -37,7 +37,7 @@ export async function placeAttempt(
 
 export function describeAttempt(answer: Answer): Omit<Attempt, 'afterMs'> {
   if (answer.kind === 'unknown') {
-    const ended = answer.reason.includes('ECONNREFUSED') ? 'unreachable' : 'no-response';
+    const ended = answer.loss === 'connect' ? 'unreachable' : 'no-response';
     return { ended, ...(answer.code !== undefined && { code: answer.code }) };
   }
   const { status, servedBy } = answer;

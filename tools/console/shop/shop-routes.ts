@@ -1,7 +1,8 @@
 import type { FastifyInstance } from 'fastify';
-import { describeError } from '#client/front-door-client.js';
+import { describeAnswer, describeError } from '#client/front-door-client.js';
 import { listProducts } from '#client/products.js';
 import { placeOrderSchema, type Attempt, type Invariants } from '#contract/console/shop.js';
+import { isWorthRetrying } from '#contract/errors/outcome.js';
 import { productSchema, type Product } from '#contract/inventory/products.js';
 import type { PlacedOrders } from './placed-orders.js';
 import { sessionOf } from '../http/access.js';
@@ -84,7 +85,7 @@ export function serveShop(app: FastifyInstance, parts: ShopParts): void {
 
 async function readProduct({ frontDoor }: RunningShop, sku: string): Promise<Product | undefined> {
   const answer = await frontDoor.call({ method: 'GET', path: `/api/products/${sku}` });
-  if (answer.kind === 'unknown') throw new ConsoleProblem('shop-unavailable', answer.reason);
+  if (isWorthRetrying(answer)) throw new ConsoleProblem('shop-unavailable', describeAnswer(answer));
   return productSchema.safeParse(answer.body).data;
 }
 

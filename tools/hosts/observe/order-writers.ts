@@ -6,7 +6,7 @@ import { Failure } from '#client/failure.js';
 import { describeAnswer, FrontDoorClient, type Answer } from '#client/front-door-client.js';
 import { listPlentifulProducts } from '#client/products.js';
 import { waitFor } from '#client/wait-for.js';
-import { problemSchema } from '#contract/errors/problem-schema.js';
+import { isRejection, isWorthRetrying } from '#contract/errors/outcome.js';
 import { orderSchema } from '#contract/order/schemas.js';
 
 /** An order that the shop has acknowledged as CONFIRMED. */
@@ -97,7 +97,7 @@ export class OrderWriters {
 
   /** A missing order is lost. A PENDING one may still end: the coordinator continues it. */
   private async isConfirmed({ id, customer }: AcknowledgedOrder): Promise<boolean> {
-    let last: Answer = { kind: 'unknown', reason: 'nothing was asked' };
+    let last: Answer = { kind: 'unknown', reason: 'nothing was asked', outcome: 'failure', cause: 'timeout' };
     const verdict = await waitFor(
       async () => {
         last = await this.client.call({
@@ -114,7 +114,7 @@ export class OrderWriters {
       },
       { timeoutMs: settleTimeoutMs, intervalMs: retryPauseMs },
     );
-    if (verdict === undefined && last.kind === 'unknown')
+    if (verdict === undefined && isWorthRetrying(last))
       throw new Failure(`Cannot read the order ${id}: ${describeAnswer(last)}`);
     return verdict === 'confirmed';
   }
@@ -144,7 +144,7 @@ export class OrderWriters {
       }
       this.others.push({ reason: reasonOf(answer), atMs: performance.now() });
       // The order was rejected, which is a known outcome.
-      if (answer.kind === 'answer' && [409, 422].includes(answer.status)) return;
+      if (isRejection(answer.status)) return;
       await delay(retryPauseMs);
     } while (this.plan.insists && !this.stopped);
   }
@@ -156,8 +156,8 @@ const settleTimeoutMs = 30_000;
 
 function reasonOf(answer: Answer): string {
   if (answer.kind === 'unknown') return answer.code ?? 'no-answer';
-  if (answer.status === 202) return 'pending';
-  return problemSchema.safeParse(answer.body).data?.code ?? `status-${answer.status}`;
+  if (answer.cause === 'pending') return 'pending';
+  return answer.code ?? `status-${answer.status}`;
 }
 
 export function countReasons(answers: readonly OtherAnswer[]): Record<string, number> {

@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
 
 import type { SynchronousMode } from '#client/database-client.js';
+import { promisesNoEffect } from '#contract/errors/outcome.js';
 import type { LabHost } from '#hosts/lab-host.js';
 import { awaitStep } from '../lab-timeout.js';
 import type { Act, Count, Lab, Step, Verdict } from '../lab.js';
@@ -60,9 +61,6 @@ const params = z.strictObject({
 const answerMs = 5_000;
 const writesBefore = 20;
 const writeTimeoutMs = 30_000;
-
-/** 503 with one of these codes: the order had no effect. */
-const refusals = new Set(['no-synchronous-replica', 'no-primary', 'overloaded', 'too-many-orders']);
 
 /** Cuts the replicas off, then loses the primary: first while writes wait for a replica, then while they do not. */
 export const capLab: Lab<typeof params, CapEvent, CapResult> = {
@@ -171,7 +169,7 @@ function countOrders(
 }
 
 function isRefusal({ reason }: OtherAnswer): boolean {
-  return refusals.has(reason);
+  return promisesNoEffect(reason);
 }
 
 /** A synchronous mode promises to lose no acknowledged order; an asynchronous one promises nothing. */

@@ -1,5 +1,6 @@
+import { classify, isWorthRetrying } from '#contract/errors/outcome.js';
 import type { Recorder } from '../recorder.js';
-import { hedgeReason, isRetryable } from '../retry-policy.js';
+import { hedgeReason } from '../retry-policy.js';
 import type { ConnectionPool } from '../wire/connection-pool.js';
 import type { ResponseHead } from '../wire/response-reader.js';
 import type { LossKind, TimedRequest } from '../wire/timed-request.js';
@@ -76,9 +77,9 @@ export class Hedges {
 
   private judge(attempt: TimedRequest, end: ResponseHead | LossKind): NonNullable<Race['firstEnd']> {
     const head = typeof end === 'string' ? undefined : end;
-    const outcome = this.recorder.outcomeOfAttempt(attempt, typeof end === 'string' ? end : end.status);
+    const outcome = this.recorder.outcomeOfAttempt(attempt, typeof end === 'string' ? { loss: end } : end);
     return {
-      isFinal: outcome === 'success' || (head !== undefined && !isRetryable(head.status)),
+      isFinal: outcome === 'success' || (head !== undefined && !isWorthRetrying(classify(head))),
       isUnknown: outcome === 'timeout',
       confirmedOrderId: outcome === 'success' ? head?.orderId : undefined,
       notBeforeMs: this.pacer.now() + (head?.retryAfterMs ?? 0),

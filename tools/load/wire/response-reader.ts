@@ -1,7 +1,8 @@
+import { isRejection } from '#contract/errors/outcome.js';
 import { ChunkedBody } from './chunked-body.js';
 import { parseHead, type ResponseHead } from './response-head.js';
 
-export type { ResponseHead };
+export { isRejection, type ResponseHead };
 
 const maxHeadBytes = 256 * 1024;
 /** Most heads end within these bytes, so that the body need not be decoded. */
@@ -13,14 +14,9 @@ const problemCode = /"code": ?"([a-z]+(?:-[a-z]+)*)"/;
 const orderLocation = /\nlocation: *\/api\/orders\/([\w-]+)/i;
 const sessionField = /\nx-session: *(\S+)/i;
 
-/** The statuses with which the shop rejects an order. */
-export function isRejection(status: number): boolean {
-  return status === 409 || status === 422;
-}
-
 /**
  * Finds the end of each HTTP/1.1 response on a connection with one request at a time. Bodies are skipped, except for
- * the reason of a rejection. A response in one packet is not copied.
+ * the code of a rejection or of a server's error, which decides the outcome. A response in one packet is not copied.
  */
 export class ResponseReader {
   /** A part of the response has arrived. If the connection ends now, the server may have executed the request. */
@@ -52,7 +48,8 @@ export class ResponseReader {
       this.takeHead(text);
       at += text.length;
     }
-    if (this.readsDetails ? this.head.status >= 400 : isRejection(this.head.status))
+    const { status } = this.head;
+    if (status >= (this.readsDetails ? 400 : 500) || isRejection(status))
       this.rejection += bytes.toString('latin1', at, at + maxRejectionBytes - this.rejection.length);
     return this.takeBody(bytes, at);
   }

@@ -1,3 +1,5 @@
+import type { Cause, Loss } from '#contract/errors/outcome.js';
+
 /** Request with its times, in milliseconds since the start of the measurement. */
 export interface TimedRequest {
   readonly number: number;
@@ -33,20 +35,12 @@ export interface TimedRequest {
 export interface FailedAttempt {
   /** Why a further attempt was sent: a text from `describeFailure()`, or `hedgeReason` for a hedged request. */
   readonly reason: string;
+  /** Why the attempt did not succeed. Undefined for the parallel attempt of a hedged request. */
+  readonly cause?: Cause | undefined;
   /** Whether it may have had its effect. */
   readonly isUnknown: boolean;
   /** Start of the next attempt. */
   readonly retriedAtMs: number;
 }
 
-/** Reasons for a missing response. */
-export type LossKind =
-  /** No connection could be opened. */
-  | 'connect'
-  /** The connection ended before the response was complete. */
-  | 'lost'
-  | 'timeout'
-  /** All connections were in use until the timeout. */
-  | 'not-sent'
-  /** The response was invalid. */
-  | 'unreadable';
+export type LossKind = Loss;

@@ -93,12 +93,16 @@ export const rejections = translations<Names>(
     'insufficient-funds': 'Not enough money in the account. No stock was reserved.',
     overloaded: 'The shop is overloaded, and has rejected the order at once.',
     'too-many-orders': 'The shop is overloaded, and has rejected the order at once.',
+    'no-primary': 'No database server accepts writes. Nothing was ordered.',
+    'no-synchronous-replica': 'No replica can confirm writes. Nothing was ordered.',
   },
   {
     'out-of-stock': '已售罄。没有占用库存，也没有扣款。',
     'insufficient-funds': '账户余额不足。没有占用库存。',
     overloaded: '商店过载，立即拒绝了订单。',
     'too-many-orders': '商店过载，立即拒绝了订单。',
+    'no-primary': '没有数据库服务器接受写入。没有下单。',
+    'no-synchronous-replica': '没有副本可以确认写入。没有下单。',
   },
 );
 

@@ -35,6 +35,8 @@ export const verdictSchema = z
           .optional()
           .meta({ description: 'The transactions that violate it, up to `maxGids`' }),
         orders: z.int().optional().meta({ description: 'The number of orders that violate it' }),
+        isDeadline: z.boolean().optional().meta({ description: 'True if only a deadline was missed' }),
+        extent: z.number().optional().meta({ description: 'Grows with the violation; absent for two sums' }),
       }),
     ),
   })

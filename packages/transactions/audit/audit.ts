@@ -39,6 +39,10 @@ export interface Invariant {
   readonly violations: string;
   /** True if that column begins with the gid of a transaction that a repair can mend. */
   readonly namesTransactions?: true;
+  /** True if the query has a second column, `off_by`, with the amount by which the row is wrong. */
+  readonly hasAmounts?: true;
+  /** True if the rule only sets a deadline, which a slow machine can miss. */
+  readonly isDeadline?: true;
 }
 
 /** The books of all services in this process. */
@@ -104,6 +108,7 @@ export async function checkPrepared(...databases: readonly Sql[]): Promise<Invar
     ok: forgotten === 0,
     expected: '0',
     actual: String(forgotten),
+    ...(forgotten > 0 && { isDeadline: true }),
   };
 }
 
@@ -114,12 +119,13 @@ export const maxListedViolations = 1_000;
 /** @param statementName differs between the invariants of a process */
 export async function checkInvariant(
   sql: Sql,
-  { name, violations, namesTransactions }: Invariant,
+  { name, violations, namesTransactions, hasAmounts, isDeadline }: Invariant,
   statementName: string,
 ): Promise<InvariantResult> {
-  const statement: Statement<{ example: string; count: number }> = {
+  const extent = `(sum(${hasAmounts ? 'abs(off_by)' : '1'}) OVER ())::float8`;
+  const statement: Statement<{ example: string; count: number; extent: number }> = {
     name: statementName,
-    text: `SELECT id::text AS example, count(*) OVER () AS count FROM (${violations}) AS found (id) LIMIT ${maxListedViolations}`,
+    text: `SELECT id::text AS example, count(*) OVER () AS count, ${extent} AS extent FROM (${violations}) AS found (id) LIMIT ${maxListedViolations}`,
   };
   const rows = await sql.run(statement, []);
   const count = rows[0]?.count ?? 0;
@@ -133,6 +139,7 @@ export async function checkInvariant(
     expected: '0 exceptions',
     actual: `${count} exceptions${examples}`,
     ...gids,
+    ...(count > 0 && { extent: rows[0]?.extent, ...(isDeadline && { isDeadline }) }),
   };
 }
 
@@ -157,6 +164,7 @@ export function checkUndecided(of: string, forgotten: number): InvariantResult {
     ok: forgotten === 0,
     expected: '0',
     actual: String(forgotten),
+    ...(forgotten > 0 && { isDeadline: true }),
   };
 }
 

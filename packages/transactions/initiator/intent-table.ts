@@ -104,6 +104,7 @@ export class IntentTable<Stored extends Intent & { readonly createdAt: string }>
 export function nothingStaysPending(noun: string, table: string): Invariant {
   return {
     name: `no ${noun} is PENDING for more than 30 s`,
+    isDeadline: true,
     violations: `SELECT id FROM ${table} WHERE status = 'PENDING' AND created_at < now() - interval '30 seconds'`,
   };
 }

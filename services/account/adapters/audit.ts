@@ -97,8 +97,9 @@ const holds: Statement<{ accounts: number; wrong: number; forgotten: number }> =
 /** Finds money that was taken from the wrong account, which leaves the sum of all balances right. */
 const balanceInvariant: Invariant = {
   name: 'the balance of each account is what its entries and transfers say',
+  hasAmounts: true,
   violations: `
-    SELECT id || ' is off by ' || sum(amount_minor) FROM (
+    SELECT id || ' is off by ' || sum(amount_minor), sum(amount_minor) AS off_by FROM (
       SELECT id, balance_minor - opening_balance_minor AS amount_minor FROM account.accounts
       UNION ALL SELECT account_id, CASE kind WHEN 'debit' THEN amount_minor ELSE -amount_minor END FROM account.entries
       UNION ALL SELECT account_id, -amount_minor FROM ${movements} WHERE NOT is_tried
@@ -139,6 +140,7 @@ export class AccountAudit implements AuditSource {
       ok: wrong === 0,
       expected: `${accounts} accounts`,
       actual: wrong === 0 ? `${accounts} accounts` : `not for ${wrong} of them`,
+      ...(wrong > 0 && { extent: wrong }),
     };
     return {
       laws: [

@@ -21,6 +21,10 @@ export interface InvariantResult {
    * is not about orders.
    */
   readonly orders?: number | undefined;
+  /** True if only a deadline was missed. */
+  readonly isDeadline?: boolean | undefined;
+  /** Grows with the violation. Absent if `expected` and `actual` are numbers. */
+  readonly extent?: number | undefined;
 }
 
 export interface Verdict {
@@ -208,6 +212,6 @@ function toInvariantResult(checked: Checked): InvariantResult {
     ok: count === 0,
     expected: '0 exceptions',
     actual: count === 0 ? '0 exceptions' : `${count} exceptions: ${[...named, ...more].join('; ')}`,
-    ...(count > 0 && violatorsOf(checked)),
+    ...(count > 0 && { ...violatorsOf(checked), extent: count }),
   };
 }

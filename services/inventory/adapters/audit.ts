@@ -39,11 +39,14 @@ const books = {
   completed: `SELECT DISTINCT gid, branch FROM (${stockLedger.standing}) AS taken`,
 };
 
+/** The products that break an invariant, and the sum of their differences. */
+type WrongSkus = { skus: string; offBy: number } | null;
+
 interface SkuRow {
   checked: number;
-  wrong: string | null;
-  sold: string | null;
-  reserved: string | null;
+  wrong: WrongSkus;
+  sold: WrongSkus;
+  reserved: WrongSkus;
   forgotten: number;
 }
 
@@ -55,8 +58,9 @@ const skusWhere = (condition: string): string => `
     coalesce(' and ' || nullif(greatest(count(*) FILTER (WHERE ${condition}) - ${maxNamedSkus}, 0), 0) || ' more', '')`;
 
 /** Names the products for which two quantities differ. The sum of the differences shows whether the damage grows. */
-const skusWithDifferent = (one: string, other: string): string =>
-  `${skusWhere(`${one} <> ${other}`)} || ' (off by ' || sum(abs(${one} - ${other})) || ')'`;
+const skusWithDifferent = (one: string, other: string): string => `
+    CASE WHEN bool_or(${one} <> ${other})
+      THEN json_build_object('skus', ${skusWhere(`${one} <> ${other}`)}, 'offBy', sum(abs(${one} - ${other}))) END`;
 
 /** The sums are materialized. Otherwise PostgreSQL may read all movements once for each product. */
 const wrongSkus: Statement<SkuRow> = {
@@ -93,11 +97,12 @@ export class InventoryAudit implements AuditSource {
       checkPrepared(this.database),
     ]);
     const all = `${row?.checked ?? 0} skus`;
-    const invariant = (name: string, wrong: string | null | undefined): SummarizeReply['laws'][number] => ({
+    const invariant = (name: string, wrong: WrongSkus = null): SummarizeReply['laws'][number] => ({
       name,
-      ok: (wrong ?? null) === null,
+      ok: wrong === null,
       expected: all,
-      actual: (wrong ?? null) === null ? all : `not for ${wrong ?? ''}`,
+      actual: wrong === null ? all : `not for ${wrong.skus} (off by ${wrong.offBy})`,
+      ...(wrong !== null && { extent: wrong.offBy }),
     });
     return {
       laws: [

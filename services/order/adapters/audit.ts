@@ -125,7 +125,7 @@ export class OrderAudit implements AuditSource {
       ok: lost.length === 0,
       expected: '0',
       actual: lost.length === 0 ? '0' : `${lost.length}: ${lost.slice(0, 5).join(', ')}`,
-      ...(lost.length > 0 && { orders: lost.length }),
+      ...(lost.length > 0 && { orders: lost.length, extent: lost.length, isDeadline: true }),
     };
     return {
       laws: [invariant, prepared, ofTotals],

@@ -86,10 +86,11 @@ const starved = { doubts: [{ code: 'starved' as const, text: 'The machine was st
 test.each([
   ['{ figure: half-done-orders, max: 0 }', 'money', 'undecided'],
   ['{ figure: lost-orders, max: 0 }', 'money', 'fails'],
-  ['{ invariants: hold }', 'order: no order is PENDING for more than 30 s (found: 2)', 'undecided'],
+  ['{ invariants: hold }', 'deadline', 'undecided'],
   ['{ invariants: hold }', 'money', 'fails'],
 ])('on a starved machine, %s with the broken invariant "%s" is: %s', (expectation, invariant, verdict) => {
-  const invariants = { ok: false, count: 1, broken: [invariant] };
+  const violations = [{ name: invariant, expected: '0', actual: '2', isDeadline: invariant === 'deadline' }];
+  const invariants = { ok: false, count: 1, broken: [invariant], violations };
   const trial = newTrialForTest({ 'lost-orders': 1, 'half-done-orders': 2 }, { ...starved, invariants });
   expect(newReportForTest(`question: q\nexpect: [${expectation}]`, { default: [trial] }).verdict).toBe(
     verdict,

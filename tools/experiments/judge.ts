@@ -13,7 +13,9 @@ import { divide, evidenceOf, evidenceOfRounds, hadTime, type Evidence } from './
 import type { Expectation, Experiment } from './file/experiment.js';
 import { definitionOf } from './figures/catalogue.js';
 import { keyOf, labelOf, type Figure } from './figures/figure.js';
-import { booksCheckText } from './trial/verdict/command-audit.js';
+
+/** Beside a user's command, an outage of this length gets a warning, unless an expectation limits it. */
+const longOutageMs = 5_000;
 
 interface Finding extends Pick<ExpectationReport, 'verdict' | 'observed'> {
   /** The explanation that is appended to `observed` if the verdict is undecided although all trials are reliable. */
@@ -24,7 +26,7 @@ interface Finding extends Pick<ExpectationReport, 'verdict' | 'observed'> {
 export function judge(
   { figures, expectations, source }: Experiment,
   variants: readonly VariantReport[],
-): Pick<ExperimentReport, 'figures' | 'expectations' | 'verdict'> {
+): Pick<ExperimentReport, 'figures' | 'expectations' | 'longOutageMs' | 'verdict'> {
   const trialsOf = (name: string): readonly TrialReport[] =>
     variants.find((one) => one.name === name)?.trials ?? [];
   const ofFile = expectations.flatMap((expectation) =>
@@ -44,7 +46,7 @@ export function judge(
   );
   const ofCommand = variants.flatMap(({ name, trials: [trial] }) =>
     (trial?.command?.checks ?? [])
-      .filter(({ text }) => !(expectsDamage && text === booksCheckText))
+      .filter(({ code }) => !(expectsDamage && code === 'books'))
       .map((one) => ({ ...one, line: source.lineOf([]), variant: name })),
   );
   const checked = [...ofFile, ...ofCommand];
@@ -56,8 +58,19 @@ export function judge(
   return {
     figures: figures.map((figure) => compare(figure, variants)),
     expectations: checked,
+    ...findLongOutage({ figures, expectations }, trials),
     verdict: has('fails') ? 'fails' : isOpen ? 'undecided' : 'holds',
   };
+}
+
+function findLongOutage(
+  { figures, expectations }: Pick<Experiment, 'figures' | 'expectations'>,
+  [trial]: readonly TrialReport[],
+): Pick<ExperimentReport, 'longOutageMs'> {
+  const limited = expectations.flatMap((one) => ('figure' in one ? keyOf(one.figure) : []));
+  const keys = figures.filter(({ figure }) => figure === 'outage').map(keyOf);
+  const longestMs = Math.max(...keys.map((key) => (limited.includes(key) ? 0 : (trial?.figures[key] ?? 0))));
+  return trial?.command !== undefined && longestMs >= longOutageMs ? { longOutageMs: longestMs } : {};
 }
 
 const isDoubtful = (trials: readonly TrialReport[]): boolean =>
@@ -162,15 +175,12 @@ function findFailedRounds(
 const verdictOfRounds = (verdicts: readonly ExperimentVerdict[]): ExperimentVerdict =>
   verdicts.includes('fails') ? 'fails' : verdicts.includes('undecided') ? 'undecided' : 'holds';
 
-/** The invariants that only set a deadline, such as `no order is PENDING for more than 30 s`. */
-const deadlineInvariant = / for more than [\d.]+ s\b/;
-
 function checkInvariantsOfRound(shouldHold: boolean, trial: TrialReport): ExperimentVerdict {
   const { invariants, doubts, idleEstimates } = trial;
   if (invariants === null) return 'undecided';
   const isOk =
     invariants.ok || (shouldHold && invariants.earlier !== undefined && invariants.broken.length === 0);
-  if (!isOk && !hadTime(trial) && invariants.broken.every((invariant) => deadlineInvariant.test(invariant)))
+  if (!isOk && !hadTime(trial) && invariants.violations?.every(({ isDeadline }) => isDeadline) === true)
     return 'undecided';
   if (isOk === shouldHold) return isTested(trial) ? 'holds' : 'undecided';
   // An unexpectedly broken invariant fails even a doubtful trial. If an invariant was expected to break but has held, a

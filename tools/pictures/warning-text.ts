@@ -11,6 +11,8 @@ export const warningWords = {
   overloaded: (variants: string): string =>
     `The shop was overloaded before the first step in “${variants}”, so the figures show more than the timeline's effect. ` +
     'Lower the rate, or stop other programs.',
+  longOutage: (seconds: string): string =>
+    `Customers were not served for ${seconds} s. To fail on such an outage, set --max-outage.`,
   round: (round: number): string => `round ${round}`,
   doubt: ({ text }: Doubt): string => text,
   broken: (name: string): string => `Broken invariant: ${name}.`,
@@ -24,7 +26,12 @@ export const warningWords = {
  * are listed even if none of the experiment's expectations checks them.
  */
 export function listWarnings(
-  { variants, rounds, verdict }: Pick<ExperimentReport, 'variants' | 'rounds' | 'verdict'>,
+  {
+    variants,
+    rounds,
+    verdict,
+    longOutageMs,
+  }: Pick<ExperimentReport, 'variants' | 'rounds' | 'verdict' | 'longOutageMs'>,
   words = warningWords,
 ): string[] {
   const isBusy = ({ doubts }: TrialReport): boolean => doubts.some(({ code }) => code === 'starved');
@@ -45,6 +52,7 @@ export function listWarnings(
   const overloaded = variants.filter(({ trials }) => trials.some((trial) => trial.wasOverloadedEarly));
   if (overloaded.length > 0)
     ofTrials.unshift(words.overloaded(overloaded.map(({ name }) => name).join('”, “')));
+  if (longOutageMs !== undefined) ofTrials.unshift(words.longOutage((longOutageMs / 1_000).toFixed(1)));
   return busy === 0 ? ofTrials : [words.busy(busy, all.length, verdict === 'undecided'), ...ofTrials];
 }
 
@@ -61,7 +69,7 @@ export function listTrialWarnings(
   return [
     ...doubts.map(words.doubt),
     ...broken,
-    ...differences.map(({ text }) => `Customers' books: ${text}.`),
+    ...differences.map(({ text, route }) => `${route ? 'Wrong answer' : "Customers' books"}: ${text}.`),
   ];
 }
 

@@ -25,6 +25,8 @@ export interface ExperimentReport {
   readonly variants: readonly VariantReport[];
   readonly figures: readonly FigureReport[];
   readonly expectations: readonly ExpectationReport[];
+  /** The longest outage beside a user's command, if it was long, and no expectation limits it. */
+  readonly longOutageMs?: number;
   readonly verdict: ExperimentVerdict;
 }
 
@@ -127,14 +129,33 @@ export interface CommandReport extends CommandEnd {
   readonly checks?: readonly CommandCheck[];
   /** The first 20 differences between the customers' own books and the shop. */
   readonly differences?: readonly Difference[];
+  /** The routes and checks on which the verdict says nothing. */
+  readonly leftOut?: readonly LeftOut[];
   readonly versions?: readonly VersionReport[];
 }
 
-export type CommandCheck = Pick<ExpectationReport, 'text' | 'verdict' | 'observed'>;
+export interface CommandCheck extends Pick<ExpectationReport, 'text' | 'verdict' | 'observed'> {
+  /** Names the check for programs. Absent in reports of earlier releases. */
+  readonly code?: 'books' | 'serving' | 'routes' | 'orders';
+}
+
+export interface LeftOut {
+  readonly subject: string;
+  /**
+   * - `no-step`: the test shoppers do not know the route.
+   * - `other-service`: the new version could answer the route, but nginx sends it to another service.
+   * - `no-answer`: the run ended before the check got a right answer.
+   * - `price-changing`: orders were charged at more than one price.
+   */
+  readonly reason: 'no-step' | 'other-service' | 'no-answer' | 'price-changing';
+}
 
 export interface Difference {
   readonly text: string;
+  /** The order that the difference has damaged. */
   readonly orderId?: string | undefined;
+  /** The route that has given a wrong answer, such as `GET /api/orders`. */
+  readonly route?: string | undefined;
 }
 
 /** The work of one version of a service during the load, for all customers, as its instances have counted it. */
@@ -152,6 +173,8 @@ export interface Violation {
   readonly expected: string;
   readonly actual: string;
   readonly orders?: number | undefined;
+  /** True if only a deadline was missed, such as the 30 s for which an order may be pending. */
+  readonly isDeadline?: boolean | undefined;
 }
 
 /** The requests of a trial over time, in bins by their scheduled start. */

@@ -5,6 +5,11 @@ import type { PathItems } from '../openapi/openapi.js';
 const processPulseSchema = z.object({
   name: z.string(),
   service: z.string(),
+  routes: z
+    .array(z.string())
+    .readonly()
+    .optional()
+    .meta({ description: 'The declared routes of its service' }),
   pulse: pulseSchema.optional().meta({ description: 'Absent if the process does not respond' }),
 });
 export type ProcessPulse = z.infer<typeof processPulseSchema>;

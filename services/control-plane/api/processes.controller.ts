@@ -26,6 +26,7 @@ export class ProcessesController {
     const read = this.processes.map(async ({ name, service, httpAddress }) => ({
       name,
       service,
+      routes: this.config.services[service]?.routes,
       pulse: await readPulse(httpAddress),
     }));
     return { processes: await Promise.all(read) };

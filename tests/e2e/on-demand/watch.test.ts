@@ -44,7 +44,7 @@ it('marks the command, passes the input to it, and keeps its output out of the J
   expect(toMs - fromMs).toBeGreaterThanOrEqual(1_000);
   expect(trial.course.durationMs).toBeGreaterThan(toMs);
   expect(Math.abs(trial.figures.requests - trial.course.durationMs / 50)).toBeLessThanOrEqual(1);
-  expect(trial.command.checks.map(({ verdict }) => verdict)).toEqual(['holds', 'holds', 'holds']);
+  expect(trial.command.checks.map(({ verdict }) => verdict)).toEqual(['holds', 'holds', 'holds', 'holds']);
   expect(trial.command.versions).toMatchObject([{ service: 'monolith', failures: 0, damagedOrders: 0 }]);
   expect(exitCode).toBe(0);
 });
@@ -89,6 +89,30 @@ it('finds the orders again after the shop was stopped and started', async () => 
   expect(trial.figures['failed-requests']).toBeGreaterThan(0);
   expect(trial.figures['lost-orders']).toBe(0);
   expect(exitCode).toBe(0);
+});
+
+it.each([
+  ['--max-outage', '2'],
+  ['--max-outage', '0s'],
+  ['--max-failed', '0.5'],
+  ['--max-failed', '101%'],
+])('refuses %s %s before it runs the command', async (option, value) => {
+  const child = start('echo ran', [option, value]);
+  const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
+  expect(stdout + stderr).toMatch(new RegExp(`${option}.*Enter a`));
+  expect(child.exitCode).toBe(2);
+});
+
+it('does not pass if more requests fail than --max-failed allows', async () => {
+  const { exitCode, report } = await watch(
+    `${tristateLine('down', '--state', shop().stateFolder)} && ${tristateLine(...shop().upArguments)}`,
+    ['--state', shop().stateFolder, '--max-failed', '0%'],
+  );
+  // On a starved machine, the failures may be those of the machine.
+  const isStarved = report.variants[0].trials[0].doubts.length > 0;
+  const { verdict } = report.expectations.find((one) => one.text.startsWith('failure-rate'));
+  expect(isStarved ? ['fails', 'undecided'] : ['fails']).toContain(verdict);
+  expect(exitCode).toBe(verdict === 'fails' ? 1 : 2);
 });
 
 it('ends with 1 for an emptied shop, although its invariants hold and the command fails', async () => {

@@ -1,16 +1,17 @@
 import { lstatSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { Option, type Command } from 'commander';
+import { InvalidArgumentError, Option, type Command } from 'commander';
 import { newProgress } from '#bootstrap/progress.mjs';
 import { Failure } from '#client/failure.js';
 import type { ExperimentEvent, ExperimentReport, ExperimentVerdict } from '#contract/console/experiment.js';
 import { experimentGroups } from '#contract/console/experiment-groups.js';
 import type { Experiment } from '#experiments/file/experiment.js';
+import { readDuration, readPercent } from '#experiments/file/fields.js';
 import { listShipped, openExperiment, openShipped } from '#experiments/file/find-file.js';
 import { readExperiment } from '#experiments/file/read-experiment.js';
 import { toJsonSchema } from '#experiments/file/schema.js';
 import { InvalidExperiment } from '#experiments/file/source.js';
-import { refuseMissingCommand, withCommand } from '#experiments/file/with-command.js';
+import { refuseMissingCommand, withCommand, withLimits } from '#experiments/file/with-command.js';
 import { estimateMinutes, groupOf } from '#experiments/overview.js';
 import { runExperiment } from '#experiments/run-experiment.js';
 import type { ShopProvider } from '#experiments/shop/experiment-shop.js';
@@ -41,6 +42,10 @@ interface RunOptions extends ShopOptions {
   readonly html?: string;
   readonly junit?: string;
   readonly events?: true;
+  /** In milliseconds. */
+  readonly maxOutage?: number;
+  /** In percent. */
+  readonly maxFailed?: number;
 }
 
 /** What `tristate run` is asked to run. The remaining options are in `RunOptions`. */
@@ -59,7 +64,8 @@ An experiment starts shops of its own, with new data, and leaves your shop alone
 that shop, and "shop:" in the file is a precondition. docs/experiments.md describes the file.
 
 A command after -- runs once under the load, without a shell, on your running shop. The load then continues until the
-shop serves and every version has handled enough orders, for at most 3 minutes.
+shop serves, and every new version has handled enough orders and answered each of its routes, for at most 3 minutes.
+An outage that ends fails the run only with --max-outage or --max-failed.
 
 Exit code 0: the expectations hold. 1: one does not. 2: the file is invalid, the command failed, or the run is
 undecided. Lost orders and broken invariants give 1 even if the command failed.
@@ -69,6 +75,7 @@ Examples:
   npx tristate run slow-instance --html report.html
   npx tristate run my-question.yaml --check
   npx tristate run watch -- npx tristate process kill order-1
+  npx tristate run watch --max-outage 2s --max-failed 1% -- npx tristate release promote
 `;
 
 export function addRun(program: Command): void {
@@ -81,10 +88,32 @@ export function addRun(program: Command): void {
     .option('--list', 'list the shipped experiments')
     .option('--schema', 'print the JSON Schema of the files, for editors')
     .option('--check', 'check the file, and run nothing')
+    .option(
+      '--max-outage <duration>',
+      'fail if no request, or no order, succeeds for longer, such as 2s',
+      readMaxOutage,
+    )
+    .option(
+      '--max-failed <percent>',
+      'fail if a larger share of the requests fails, such as 0.5%',
+      readMaxFailed,
+    )
     .option('--html <file>', 'file for a report with plots')
     .option('--junit <file>', 'file for a JUnit report')
     .addOption(new Option('--events', 'print the progress and the result as JSON lines').conflicts('json'));
   addShopOptions(command).addHelpText('after', help).action(run);
+}
+
+function readMaxOutage(text: string): number {
+  const ms = readDuration(text);
+  if (ms !== undefined && ms > 0) return ms;
+  throw new InvalidArgumentError('Enter a duration above 0 with its unit, such as 2s or 500ms.');
+}
+
+function readMaxFailed(text: string): number {
+  const percent = readPercent(text);
+  if (percent !== undefined) return percent;
+  throw new InvalidArgumentError('Enter a share from 0% to 100% with its sign, such as 0.5%.');
 }
 
 async function run(
@@ -110,8 +139,9 @@ async function run(
     canWrite = true;
     const written = readExperiment(openExperiment(argument));
     if (!hasCommand && !options.check) refuseMissingCommand(written);
+    const limits = { maxOutageMs: options.maxOutage, maxFailedPercent: options.maxFailed };
     const request = {
-      experiment: hasCommand ? withCommand(written) : written,
+      experiment: withLimits(hasCommand ? withCommand(written) : written, limits),
       commandWords,
       usesRunningShop,
     };

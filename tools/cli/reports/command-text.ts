@@ -1,4 +1,4 @@
-import type { ExperimentReport, StepMark } from '#contract/console/experiment.js';
+import type { ExperimentReport, LeftOut, StepMark } from '#contract/console/experiment.js';
 import { formatFigure } from '#pictures/figure-text.js';
 
 const describeSpan = ({ fromMs, toMs }: Pick<StepMark, 'fromMs' | 'toMs'>): string =>
@@ -22,7 +22,22 @@ export function listCommandNotes(report: ExperimentReport): string[] | undefined
       (gap) =>
         `No load was sent ${describeSpan(gap)}, because the load tester was killed. So the figures with ≥ may be higher.`,
     ),
+    ...describeLeftOut(command.leftOut ?? []),
   ];
+}
+
+const leftOutReasons: Readonly<Record<LeftOut['reason'], string>> = {
+  'no-step': 'the test shoppers have no step for them',
+  'other-service': 'another service answers them in this shop',
+  'price-changing': 'they were changing',
+  'no-answer': 'the run ended before a right answer',
+};
+
+function describeLeftOut(leftOut: readonly LeftOut[]): string[] {
+  return Object.entries(leftOutReasons).flatMap(([reason, because]) => {
+    const subjects = leftOut.filter((one) => one.reason === reason).map(({ subject }) => subject);
+    return subjects.length === 0 ? [] : `Not checked, because ${because}: ${subjects.join(', ')}.`;
+  });
 }
 
 function describeEarlierDamage(orders: number): string {

@@ -20,6 +20,8 @@ import {
   labelOf,
   listFailures,
   listNotes,
+  isWarning,
+  signOf,
   verdictSigns,
 } from './experiment-text.js';
 
@@ -32,7 +34,7 @@ h3 span { color: var(--muted); font-weight: 400; }
 .verdict { display: flex; gap: 0.8rem; margin: 1rem 0; padding: 0.9rem 1.2rem; border-radius: 0.9rem; font-size: 1.35rem; line-height: 1.35; font-weight: 600; overflow-wrap: anywhere; }
 .verdict.holds { background: var(--success); color: var(--card); }
 .verdict.fails { background: var(--failure); color: var(--card); }
-.verdict.undecided { border: 2px dashed var(--timeout); }
+.verdict.undecided, .verdict.warning { border: 2px dashed var(--timeout); }
 .doubt { margin: 0.4rem 0; overflow-wrap: anywhere; }
 .distributions { display: block; width: 100%; min-width: 42rem; fill: var(--ink); font-size: 17px; font-weight: 650; }
 .distributions path { stroke: var(--rule); }
@@ -80,7 +82,7 @@ export function renderExperiment(report: ExperimentReport): string {
   const distributions = drawDistributions(report);
   return renderReportPage(question, style, [
     `<header><h1>${escapeHtml(question)}</h1>`,
-    `<p class="verdict ${verdict}"><span title="${verdict}">${verdictSigns[verdict]}</span> ${escapeHtml(answer)}</p>`,
+    `<p class="verdict ${isWarning(report) ? 'warning' : verdict}"><span title="${verdict}">${signOf(report)}</span> ${escapeHtml(answer)}</p>`,
     '</header>',
     distributions === undefined ? '' : `<figure class="wide card">${toSvgText(distributions)}</figure>`,
     about === undefined ? '' : `<p class="about">${escapeHtml(about)}</p>`,

@@ -19,6 +19,13 @@ export const verdictSigns: Readonly<Record<ExperimentVerdict, string>> = {
   fails: '✗',
   undecided: '?',
 };
+
+/** True if the expectations hold, but a long outage forbids the green check. */
+export const isWarning = ({ verdict, longOutageMs }: ExperimentReport): boolean =>
+  verdict === 'holds' && longOutageMs !== undefined;
+export const signOf = (report: ExperimentReport): string =>
+  isWarning(report) ? '!' : verdictSigns[report.verdict];
+
 /** With more variants, each gets a line instead of a column. */
 const maxColumns = 3;
 const aboutWidth = 100;
@@ -31,14 +38,14 @@ export function describeExperiment(report: ExperimentReport): string {
   ]);
   const versions = listVersionRows(report);
   const parts = [
-    [question, `${verdictSigns[report.verdict]} ${answer}`],
+    [question, `${signOf(report)} ${answer}`],
     about?.split('\n').flatMap((paragraph) => wrap(paragraph, aboutWidth)) ?? [],
     listWarnings(report).map((text) => `! ${text}`),
     [...describeFigures(report), ...listNotes(report)],
     versions.length === 0 ? [] : [renderTable(versionsHeader, versions), '', versionsNote],
     describeFailures(report),
     alignColumns(checked),
-    [`${verdictSigns[report.verdict]} ${describeVerdict(report)}`],
+    [`${signOf(report)} ${describeVerdict(report)}`],
   ];
   return parts
     .filter((lines) => lines.length > 0)
@@ -197,7 +204,9 @@ function describeMethod({ rounds, variants }: ExperimentReport): string {
   return comparison ? `${spread} ★ marks a value that beats every other variant in all rounds.` : spread;
 }
 
-export function describeVerdict({ verdict, expectations }: ExperimentReport): string {
+export function describeVerdict(report: ExperimentReport): string {
+  const { verdict, expectations } = report;
+  if (isWarning(report)) return 'All expectations hold, but the shop had a long outage.';
   const count = (wanted: ExperimentVerdict): number =>
     expectations.filter((one) => one.verdict === wanted).length;
   if (verdict === 'holds')

@@ -1,8 +1,10 @@
 import { expect, test } from '@jest/globals';
+import { judge } from '../judge.js';
+import { newTrialForTest } from '../report-for-test.js';
 import { openShipped } from './find-file.js';
 import { readExperiment } from './read-experiment.js';
 import { Source } from './source.js';
-import { refuseMissingCommand, withCommand } from './with-command.js';
+import { refuseMissingCommand, withCommand, withLimits } from './with-command.js';
 
 const read = (text) => withCommand(readExperiment(new Source('mine.yaml', `question: q\n${text}`)));
 
@@ -24,6 +26,23 @@ test('expects no lost order and the invariants, unless the file has its own expe
   const own = read('expect: [{ figure: lost-orders, min: 1 }, { invariants: broken }]');
   expect(own.expectations).toMatchObject([{ min: 1 }, { hold: false }]);
 });
+
+test.each([
+  [{}, 'holds', 12_000],
+  [{ maxOutageMs: 15_000 }, 'holds', undefined],
+  [{ maxOutageMs: 2_000 }, 'fails', undefined],
+  [{ maxFailedPercent: 5 }, 'holds', 12_000],
+  [{ maxFailedPercent: 0.5 }, 'fails', 12_000],
+])(
+  'watch with the limits %j and 12 s without an order %s, and warns of %s ms',
+  (limits, verdict, longOutageMs) => {
+    const experiment = withLimits(withCommand(readExperiment(openShipped('watch'))), limits);
+    const figures = { outage: 100, 'outage (order)': 12_000, 'failure-rate': 4, 'lost-orders': 0 };
+    const trials = [newTrialForTest(figures, { command: { line: 'true', exitCode: 0, signal: null } })];
+    const report = judge(experiment, [{ name: 'default', stage: 10, trials }]);
+    expect([report.verdict, report.longOutageMs]).toEqual([verdict, longOutageMs]);
+  },
+);
 
 test('watch shows how to give its command', () => {
   expect(() => refuseMissingCommand(readExperiment(openShipped('watch')))).toThrow(

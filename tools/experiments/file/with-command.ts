@@ -1,5 +1,6 @@
 import { Failure } from '#client/failure.js';
 import { definitionOf } from '../figures/catalogue.js';
+import { keyOf, type Figure } from '../figures/figure.js';
 import type { Expectation, Experiment } from './experiment.js';
 
 /**
@@ -35,6 +36,40 @@ export function withCommand(experiment: Experiment): Experiment {
   if (!expectations.some(({ kind }) => kind === 'invariants'))
     added.push({ ...common, kind: 'invariants', hold: true });
   return { ...experiment, expectations: [...expectations, ...added] };
+}
+
+/** The limits of the command line. */
+export interface Limits {
+  readonly maxOutageMs?: number | undefined;
+  readonly maxFailedPercent?: number | undefined;
+}
+
+/** Adds an expectation for each limit. Orders can fail while reads succeed, so the outage of orders has the limit too. */
+export function withLimits(experiment: Experiment, { maxOutageMs, maxFailedPercent }: Limits): Experiment {
+  const { variants, figures, expectations } = experiment;
+  const limit = (figure: Figure, max: number | undefined, limited = variants): Expectation[] =>
+    max === undefined || limited.length === 0
+      ? []
+      : [
+          {
+            kind: 'bounds',
+            figure,
+            min: undefined,
+            max,
+            path: [],
+            variants: limited.map(({ name }) => name),
+          },
+        ];
+  const withOrders = variants.filter(({ load }) => load.scenario.order !== undefined);
+  const added = [
+    ...limit({ figure: 'outage' }, maxOutageMs),
+    ...limit({ figure: 'outage', scenario: ['order'] }, maxOutageMs, withOrders),
+    ...limit({ figure: 'failure-rate' }, maxFailedPercent),
+  ];
+  const missing = added
+    .flatMap((one) => ('figure' in one ? { ...one.figure, path: undefined } : []))
+    .filter((figure) => figures.every((known) => keyOf(known) !== keyOf(figure)));
+  return { ...experiment, figures: [...figures, ...missing], expectations: [...expectations, ...added] };
 }
 
 /** @throws Failure if the file says `command: required` */

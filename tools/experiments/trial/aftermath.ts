@@ -1,19 +1,22 @@
 import type { CustomerSession } from '#client/customer-session.js';
 import type { Cluster } from '#client/database-client.js';
 import { waitFor } from '#client/wait-for.js';
-import { orderPageSchema, type Order } from '#contract/order/schemas.js';
+import { orderPageSchema, orderSchema, type Order } from '#contract/order/schemas.js';
 import { watchCompleteness } from '#hosts/observe/completeness.js';
 import { inspectShop, type ShopStatus } from '#launcher/inspect-shop.js';
 import { treeDataBytes } from '#launcher/memory.js';
 import { listProcesses } from '#launcher/process-table.js';
 import { findLiveRun } from '#launcher/run-record.js';
 import type { StateFolder } from '#launcher/state-folder.js';
-import type { Observation } from '../figures/observation.js';
+import type { Observation, Request } from '../figures/observation.js';
+import { isConfirmed } from '../figures/order-damage.js';
 import type { ExperimentShop } from '../shop/experiment-shop.js';
 
 const recoveryTimeoutMs = 60_000;
 const pollMs = 500;
 const pageSize = 100;
+/** If this many orders in a row are also missing when they are read one by one, the lists are trusted. */
+const maxMissingInRow = 20;
 const bytesPerMb = 1_048_576;
 
 async function inspect(state: StateFolder): Promise<ShopStatus['processes']> {
@@ -58,10 +61,13 @@ export async function awaitRecovery({ host, state }: ExperimentShop): Promise<bo
 
 /**
  * The status of each order of these customers, from the primary. It waits until none is pending, or the time is over.
- * Undefined if the shop never listed all of them.
+ * Undefined if the shop never showed all of them.
+ *
+ * @param requests the load, whose confirmed orders must be among them
  */
 export async function readSettledOrders(
   customers: readonly CustomerSession[],
+  requests: readonly Request[],
   settleMs: number,
 ): Promise<Observation['orders']> {
   const latest = new Map<CustomerSession, [string, string][]>();
@@ -81,7 +87,30 @@ export async function readSettledOrders(
     },
     { timeoutMs: settleMs, intervalMs: pollMs },
   );
-  return latest.size === customers.length ? new Map([...latest.values()].flat()) : undefined;
+  if (latest.size < customers.length) return undefined;
+  const statuses = new Map([...latest.values()].flat());
+  // A wrong list must not make an order look lost, so read each missing order by its id as well.
+  let missingInRow = 0;
+  for (const { orderId = '', client } of requests.filter(isConfirmed)) {
+    if (statuses.get(orderId) === 'CONFIRMED' || missingInRow >= maxMissingInRow) continue;
+    const status = await waitFor(() => readStatus(customers[client % customers.length], orderId), {
+      timeoutMs: settleMs,
+      intervalMs: pollMs,
+    });
+    if (status === undefined) return undefined;
+    if (status === 'CONFIRMED') statuses.set(orderId, status);
+    missingInRow = status === 'CONFIRMED' ? 0 : missingInRow + 1;
+  }
+  return statuses;
+}
+
+/** Undefined if the shop has not answered. */
+async function readStatus(customer: CustomerSession | undefined, id: string): Promise<string | undefined> {
+  if (customer === undefined) return 'absent';
+  const call = { method: 'GET', path: `/api/orders/${id}`, headers: { 'x-consistency': 'strong' } };
+  const answer = await customer.call(call).catch(() => undefined);
+  if (answer?.kind !== 'answer' || answer.retryAfterMs !== undefined) return undefined;
+  return orderSchema.safeParse(answer.body).data?.status ?? 'absent';
 }
 
 export async function listOrders(customer: CustomerSession): Promise<Order[]> {
@@ -89,8 +118,8 @@ export async function listOrders(customer: CustomerSession): Promise<Order[]> {
   for (let page = 1; ; page++) {
     const path = `/api/orders?page=${page}&pageSize=${pageSize}`;
     const answer = await customer.call({ method: 'GET', path, headers: { 'x-consistency': 'strong' } });
-    const { items } = orderPageSchema.parse(answer.kind === 'answer' ? answer.body : undefined);
+    const { items, total } = orderPageSchema.parse(answer.kind === 'answer' ? answer.body : undefined);
     orders.push(...items);
-    if (items.length < pageSize) return orders;
+    if (items.length < pageSize || orders.length >= total) return orders;
   }
 }

@@ -71,9 +71,8 @@ export async function observeCommand(
     await clock.until(needsWholeDuration ? plan.durationMs : 0);
     const span = { fromMs, toMs: clock.nowMs };
     current = await reconnect(shop, customers, command);
-    const tell = (progress: string): void => report('load', progress);
-    if (current !== undefined)
-      await audit.runProbation(current.shop.host, { load, clock, command: span, protocol, tell });
+    const probation = { load, clock, command: span, protocol, report };
+    if (current !== undefined) await audit.runProbation(current.shop.host, current.customers, probation);
   }
   const { marks, doubts, ...rest } = await timeline;
   const { load: result, gaps } = await load.finish();
@@ -146,20 +145,23 @@ async function logInAgain(
 }
 
 /**
- * False if the shop rejects a token or the first customer's password, or has lost an account. This spares most logins,
- * whose password hashes a busy shop may not finish in time.
+ * Returns the sessions of the accounts that still exist. A customer logs in again only if the shop no longer accepts the
+ * session. So a release that refuses log-ins cannot make accounts look lost, and a busy shop is spared the password hashes.
  */
-async function areSessionsValid(host: LabHost, customers: readonly CustomerSession[]): Promise<boolean> {
-  const isKnown = async (customer: CustomerSession): Promise<boolean> => {
+async function keepSessions(
+  host: LabHost,
+  customers: readonly CustomerSession[],
+): Promise<CustomerSession[]> {
+  const isAccepted = async (customer: CustomerSession): Promise<boolean> => {
     const path = `/api/accounts/${await customer.accountId()}`;
     const answer = await customer.call({ method: 'GET', path, headers: { 'x-consistency': 'strong' } });
     return answer.kind === 'unknown' || ![400, 401, 404].includes(answer.status);
   };
-  const known = await Promise.all(customers.map((customer) => isKnown(customer).catch(() => false)));
-  return (
-    !known.includes(false) &&
-    (await logInAgain(host, customers.slice(0, 1)).catch(() => undefined))?.length !== 0
-  );
+  const accepted = await Promise.all(customers.map((customer) => isAccepted(customer).catch(() => false)));
+  const sessions: CustomerSession[] = [];
+  for (const [index, customer] of customers.entries())
+    sessions.push(...(accepted[index] ? [customer] : await logInAgain(host, [customer])));
+  return sessions;
 }
 
 export const shopIsGone: Doubt = {
@@ -181,11 +183,8 @@ function reconnect(
   const attempt = async (): ReturnType<typeof reconnect> => {
     const host = await command.reopenHost();
     if (!host.can.has('shop')) return undefined;
-    const isSame = host.shop.url === shop.host.shop.url && (await areSessionsValid(host, formerCustomers));
-    return {
-      shop: { ...shop, host },
-      customers: isSame ? formerCustomers : await logInAgain(host, formerCustomers),
-    };
+    const renew = host.shop.url === shop.host.shop.url ? keepSessions : logInAgain;
+    return { shop: { ...shop, host }, customers: await renew(host, formerCustomers) };
   };
   return waitFor(() => attempt().catch(() => undefined), {
     timeoutMs: reconnectTimeoutMs,

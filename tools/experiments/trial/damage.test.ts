@@ -33,11 +33,18 @@ test('counts earlier damage apart, and fails only for new damage', async () => {
 });
 
 test.each([
-  ['-5', '-9'],
-  ['not for MUG-1 (off by 2)', 'not for MUG-1 (off by 3)'],
-  ['not for 1 of them', 'not for 2 of them'],
-  ['1 exceptions: a is off by -5', '1 exceptions: a is off by -8'],
-])('sees that "%s" has grown to "%s"', async (actual, grown) => {
-  expect((await assess({ actual }, { actual })).verdict).toBe('holds');
-  expect((await assess({ actual }, { actual: grown })).verdict).toBe('fails');
+  [{ actual: '-5' }, { actual: '-9' }],
+  [
+    { actual: 'some', extent: 2 },
+    { actual: 'more', extent: 3 },
+  ],
+])('sees that %j has grown to %j', async (small, grown) => {
+  expect((await assess(small, small)).verdict).toBe('holds');
+  expect((await assess(small, grown)).verdict).toBe('fails');
+  expect((await assess(grown, small)).verdict).toBe('holds');
+});
+
+test('counts each change as new damage if the shop reports no extent', async () => {
+  expect((await assess({ actual: 'some' }, { actual: 'some' })).verdict).toBe('holds');
+  expect((await assess({ actual: 'some' }, { actual: 'others' })).verdict).toBe('fails');
 });

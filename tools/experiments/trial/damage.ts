@@ -52,7 +52,13 @@ export async function assessDamage(
       ok: verdict.ok,
       count: verdict.laws.length,
       broken: broken.map(({ name, actual }) => `${name} (found: ${actual})`),
-      violations: broken.map(({ name, expected, actual, orders }) => ({ name, expected, actual, orders })),
+      violations: broken.map(({ name, expected, actual, orders, isDeadline }) => ({
+        name,
+        expected,
+        actual,
+        orders,
+        isDeadline,
+      })),
       damagedOrders: damagedOrderIds.size,
       ...(earlier.length > 0 && {
         earlier: { broken: earlier.map(({ name }) => name), damagedOrders: orderIdsOf(earlier).size },
@@ -67,7 +73,8 @@ function listNewViolations({ laws }: Verdict, earlier: readonly InvariantResult[
     if (result.ok) return [];
     const former = earlier.find(({ name }) => name === result.name);
     if (former === undefined) return result;
-    if (result.gids === undefined) return extentOf(result) <= extentOf(former) ? [] : result;
+    if (result.gids === undefined)
+      return result.actual === former.actual || extentOf(result) <= extentOf(former) ? [] : result;
     const known = new Set(former.gids);
     const gids = result.gids.filter((gid) => !known.has(gid));
     if (gids.length > 0) return { ...result, gids, orders: result.orders && gids.length };
@@ -78,13 +85,7 @@ function listNewViolations({ laws }: Verdict, earlier: readonly InvariantResult[
   });
 }
 
-/**
- * Returns how far an invariant is from holding: the difference of two sums, or the number of exceptions plus the amounts
- * by which they are off. NaN if the text has no such number, so that the violation counts as new.
- */
-function extentOf({ expected, actual }: InvariantResult): number {
-  const difference = Math.abs(Number(actual) - Number(expected));
-  const numbers = actual.match(/^\d+|(?<=off by -?)\d+|\d+(?= of them)/g);
-  if (!Number.isNaN(difference) || numbers === null) return difference;
-  return numbers.reduce((sum, number) => sum + Number(number), 0);
+/** Returns how far an invariant is from holding. NaN if a shop of an earlier release does not say so. */
+function extentOf({ extent, expected, actual }: InvariantResult): number {
+  return extent ?? Math.abs(Number(actual) - Number(expected));
 }

@@ -1,8 +1,7 @@
 import { defaultMaxP99Ms } from '#load/capacity-search.js';
-import { describeFailure } from '#load/request-outcome.js';
 import type { Request } from '../figures/observation.js';
 import type { Step } from '../file/experiment.js';
-import { shed, timedOut } from './idle-estimates.js';
+import { causeOf, isShed, isTimedOut } from './idle-estimates.js';
 
 /** The shop is overloaded once the affected requests reach both this count and this share. */
 const minAffected = { count: 10, share: 0.1 } as const;
@@ -36,6 +35,6 @@ export class EarlyOverload {
     const { dueMs, doneMs, outcome } = request;
     if (Math.min(doneMs, this.firstStepMs) - dueMs > defaultMaxP99Ms) return true;
     if (outcome === 'success' || doneMs >= this.firstStepMs) return false;
-    return [shed, timedOut].some((pattern) => pattern.test(describeFailure(request)));
+    return isShed(causeOf(request)) || isTimedOut(causeOf(request));
   }
 }

@@ -1,5 +1,5 @@
 import type { Doubt, IdleEstimate, IdleEstimates } from '#contract/console/experiment.js';
-import { describeFailure } from '#load/request-outcome.js';
+import { classify, type Cause } from '#contract/errors/outcome.js';
 import { definitionOf, dependsOnTiming, measureFigure, select } from '../figures/catalogue.js';
 import { keyOf, type Figure } from '../figures/figure.js';
 import type { Observation, Request } from '../figures/observation.js';
@@ -31,11 +31,18 @@ export const slownessDoubts: ReadonlySet<Doubt['code']> = new Set([
   'step-late',
 ] as const);
 
-/** The failures that a lack of CPU time can cause, as `describeFailure` writes them. */
-export const timedOut = /^(timeout|not-sent|202|504|409 (participant-unavailable|aborted-alone))/;
-export const shed = /^(429|503 overloaded|hedge)/;
-/** The failures that a lack of CPU time cannot cause, unless they match one of the patterns above. */
-const deliberate = /^(4\d\d|503 injected-failure)/;
+/** Why an attempt has failed. An attempt has no cause if it was only slow, so that the client hedged it. */
+type FailureCause = Cause | undefined;
+
+/** True for the failures that a lack of CPU time can cause. */
+export const isTimedOut = (cause: FailureCause): boolean =>
+  cause === 'timeout' || cause === 'pending' || cause === 'aborted';
+export const isShed = (cause: FailureCause): boolean => cause === 'overloaded' || cause === undefined;
+/** True for the failures that a lack of CPU time cannot cause. */
+const isDeliberate = (cause: FailureCause): boolean => cause === 'rejected' || cause === 'injected';
+
+/** Returns the cause of a request that has not succeeded. A status that the load did not expect counts as a rejection. */
+export const causeOf = (request: Request): Cause => classify(request).cause ?? 'rejected';
 
 /**
  * The figures that depend only on the outcomes of requests. They can be recomputed as if the requests that failed
@@ -58,7 +65,7 @@ interface SlowTrial {
   readonly doubts: readonly Doubt[];
 }
 
-type FailureTest = (reason: string, request: Request) => boolean;
+type FailureTest = (cause: FailureCause, request: Request) => boolean;
 
 /** The ways in which a slow machine can have affected a request. */
 interface Suspicions {
@@ -132,7 +139,7 @@ function endOfEffect({ step, mark }: TakenStep, steps: readonly TakenStep[]): nu
 }
 
 const hasFailed = (request: Request, test: FailureTest): boolean =>
-  request.outcome !== 'success' && test(describeFailure(request), request);
+  request.outcome !== 'success' && test(causeOf(request), request);
 
 function isTested(requests: readonly Request[], { isUnanswered, isShifted }: Suspicions): boolean {
   const answered = requests.filter((request) => !hasFailed(request, isUnanswered));
@@ -160,10 +167,10 @@ function findSuspicions({ seen, steps, timeoutMs, doubts }: SlowTrial): Suspicio
   const sample = early.length > 0 ? early : seen.load.requests;
   const keptUp =
     doubts.every(({ code }) => code !== 'load-late') &&
-    sample.filter((request) => isSlow(request) || hasFailed(request, (reason) => shed.test(reason))).length <=
+    sample.filter((request) => isSlow(request) || hasFailed(request, isShed)).length <=
       maxSlowShare * sample.length;
-  const isUnanswered: FailureTest = (reason, request) =>
-    shed.test(reason) || (timedOut.test(reason) && !(keptUp && stepsDuring(request).some(blocks)));
+  const isUnanswered: FailureTest = (cause, request) =>
+    isShed(cause) || (isTimedOut(cause) && !(keptUp && stepsDuring(request).some(blocks)));
   const cured = keptUp ? [] : effects.filter((effect) => wasCuredEarly(effect, seen, isUnanswered));
   const isAfterUsualReaction = ({ dueMs }: Request): boolean =>
     cured.some(({ mark, endMs }) => dueMs >= mark.fromMs + minOutageMs && dueMs <= endMs);
@@ -173,10 +180,10 @@ function findSuspicions({ seen, steps, timeoutMs, doubts }: SlowTrial): Suspicio
   return {
     keptUp,
     isUnanswered,
-    isUnexplained: (reason, request) =>
-      isUnanswered(reason, request) ||
+    isUnexplained: (cause, request) =>
+      isUnanswered(cause, request) ||
       isAfterUsualReaction(request) ||
-      (!deliberate.test(reason) && !stepsDuring(request).some(explainsErrors)),
+      (!isDeliberate(cause) && !stepsDuring(request).some(explainsErrors)),
     isShifted: ({ dueMs }) =>
       steps.some(({ step: { atMs, forMs = Infinity }, mark }) => {
         const isBetween = (plannedMs: number, actualMs: number): boolean =>
@@ -261,7 +268,7 @@ function estimateFigure(
 function withoutFailures(seen: Observation, test: FailureTest): Observation {
   const { kinds } = seen.load.plan;
   const requests = seen.load.requests.map((request): Request => {
-    const earlier = request.earlier?.filter(({ reason }) => !test(reason, request)) ?? [];
+    const earlier = request.earlier?.filter(({ cause }) => !test(cause, request)) ?? [];
     if (!hasFailed(request, test)) return { ...request, earlier };
     const status = kinds[request.kind]?.name === 'order' ? 201 : 200;
     return { ...request, earlier, outcome: 'success', status };

@@ -160,7 +160,7 @@ async function settle(
   // a replica is rebuilt, or until the control plane forgets a removed instance.
   if (afterCommand === undefined) await awaitRecovery(shop);
   await adjustments.restore();
-  const orders = await readSettledOrders(customers, settleMs);
+  const orders = await readSettledOrders(customers, seen.load.requests, settleMs);
   const order = await findHitOrder(shop.host.control, { ...seen, orders }, seen.marks ?? []);
   const damage = await assessDamage(shop.host.control, orders, afterCommand?.audit.before);
   if (afterCommand === undefined) return { orders, order, ...damage };

@@ -13,6 +13,8 @@ export const reportWords = translations(
         `${trials} 次试验中有 ${busy} 次本机很忙，因此标有 (?) 的指标反映的可能是机器而不是商店。` +
         (isUndecided ? '请停止其他程序，然后重新运行。' : ''),
       overloaded: (variants) => inChinese(warningWords.overloaded(variants)),
+      longOutage: (seconds) =>
+        `顾客有 ${seconds} 秒得不到服务。若要让这样的中断导致失败，请设置 --max-outage。`,
       round: (round) => `第 ${round} 轮`,
       doubt: ({ code, text }) => `${chineseDoubts[code]}。${text}`,
       broken: (name) => `不变量被破坏：${invariantInChinese(name)}。`,

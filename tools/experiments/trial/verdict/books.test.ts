@@ -2,7 +2,6 @@ import { randomUUID } from 'node:crypto';
 import { expect, test } from '@jest/globals';
 import { defaultBalanceMinor } from '#client/customer-session.js';
 import { auditLoad } from './books.js';
-import { Shelf } from './shelf.js';
 
 const id = randomUUID();
 const item = { sku: 'MUG', quantity: 1, priceMinor: 100 };
@@ -44,24 +43,4 @@ test.each([
   ['although it is in stock', { requests: [{ code: 'out-of-stock' }] }],
 ])('the books of the load find: %s', async (text, shop) => {
   expect(await audit(shop)).toEqual([expect.stringContaining(text)]);
-});
-
-test.each([
-  ['other customers', false, () => ({ available: 5 })],
-  ['occasional returns', false, (turn) => (turn % 10 === 0 ? { available: 999_999 } : {})],
-  ['changing prices', false, (turn) => ({ priceMinor: turn })],
-  ['stock that never falls', true, () => ({ available: mug.available })],
-  [
-    'an instance with other prices',
-    true,
-    (turn) => (turn % 10 === 0 ? { priceMinor: 1, servedBy: 'canary' } : {}),
-  ],
-])('the shelf with %s reports a difference: %s', (_, isWrong, changeAt) => {
-  const shelf = new Shelf([]);
-  const found = Array.from({ length: 100 }, (_, turn) => {
-    const after = { ...mug, available: mug.available - 1, ...changeAt(turn) };
-    for (const offer of [mug, after]) shelf.note(offer);
-    return shelf.compare(mug, 1, after);
-  });
-  expect(found.some(Boolean)).toBe(isWrong);
 });

@@ -59,11 +59,13 @@ export async function auditLoad(
       differences.push({ text: `${describeItems(asked.items)} was refused, although it is in stock` });
     const found = listed.get(orderId);
     if (found === undefined) continue;
-    let text = compareOrder(asked, found.order);
-    if (answered.has(orderId)) text = `two purchases got the same order ${orderId}`;
-    if (customers.length === plan.clients && found.payer !== client)
-      text = `order ${orderId} is listed for another customer`;
+    const text = answered.has(orderId)
+      ? `two purchases got the same order ${orderId}`
+      : compareOrder(asked, found.order);
     if (text !== undefined) differences.push({ text, orderId });
+    // Only the list is known to be wrong, so the order does not count as damaged.
+    if (customers.length === plan.clients && found.payer !== client)
+      differences.push({ text: `order ${orderId} is listed for another customer` });
     answered.add(orderId);
   }
   return differences;

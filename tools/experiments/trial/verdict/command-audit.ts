@@ -1,20 +1,22 @@
 import type { Verdict } from '#client/control-client.js';
 import type { CustomerSession } from '#client/customer-session.js';
-import type { Product } from '#client/products.js';
-import type { CommandCheck, CommandReport, Difference } from '#contract/console/experiment.js';
+import { listProducts, type Product } from '#client/products.js';
+import type { CommandCheck, CommandReport, Difference, LeftOut } from '#contract/console/experiment.js';
 import { isBuiltIn } from '#contract/service-names.js';
 import type { LabHost } from '#hosts/lab-host.js';
 import type { LoadClock } from '#hosts/load/beside-load.js';
 import type { ContinuousLoad } from '#hosts/load/continuous-load.js';
 import type { LoadResult } from '#load/load-result.js';
 import { readViolations } from '../damage.js';
+import type { SetUpOptions } from '../set-up.js';
 import { auditLoad } from './books.js';
-import { isCandidate, minCalmMs, Probation, type Ruling } from './probation.js';
+import { isCandidate, type Attempt } from './evidence.js';
+import { judgeProbation, type Ruling } from './probation.js';
+import { routeChecks } from './route-steps.js';
 import { Shelf } from './shelf.js';
-import { readCatalogue, TestShoppers } from './test-shoppers.js';
+import { TestShoppers } from './test-shoppers.js';
 import { VersionWork } from './version-work.js';
 
-export const booksCheckText = "the customers' books agree with the shop";
 /** How long the invariant check before the load waits for other customers' running transactions to finish. */
 const settleBeforeMs = 5_000;
 const pollMs = { duringCommand: 3_000, afterCommand: 1_000 } as const;
@@ -24,19 +26,28 @@ const shopperPairs = { usual: 1, withCandidate: 3 } as const;
 /** A request of the load that takes this long is close to the deadline of an order. */
 const strainedLatencyMs = 1_500;
 const maxListedDifferences = 20;
+/** The first 200 products include the sold-out product of the standard catalogue. */
+const cataloguePages = 2;
+
+const unreadBooks: LeftOut = { subject: "the books of the load's customers", reason: 'no-answer' };
+
+type Findings = Pick<CommandReport, 'checks' | 'differences' | 'leftOut' | 'versions'> & {
+  readonly damagedOrderIds: Set<string>;
+};
 
 interface ProbationOptions {
   readonly load: ContinuousLoad;
   readonly clock: LoadClock;
   readonly command: Pick<CommandReport, 'fromMs' | 'toMs'>;
   readonly protocol: string | undefined;
-  readonly tell: (progress: string) => void;
+  readonly report: SetUpOptions['report'];
 }
 
 /** Collects the evidence on a user's command: before the load, during the command, after it, and after the load. */
 export class CommandAudit {
   private checks: readonly CommandCheck[] = [];
   private differences: readonly Difference[] = [];
+  private leftOut: readonly LeftOut[] = [];
 
   private constructor(
     /** The invariants before the load. Undefined if the shop did not respond. */
@@ -49,7 +60,7 @@ export class CommandAudit {
     const versions = new VersionWork();
     const [before, catalogue] = await Promise.all([
       readViolations(control, settleBeforeMs),
-      readCatalogue(shop).catch(() => []),
+      listProducts(shop, cataloguePages),
       versions.read(control),
     ]);
     return new CommandAudit(before, catalogue, versions);
@@ -59,49 +70,72 @@ export class CommandAudit {
   async follow({ control }: LabHost, clock: LoadClock, ended: Promise<unknown>): Promise<void> {
     const goesOn = ended.then(() => false);
     while (await Promise.race([goesOn, clock.until(clock.nowMs + pollMs.duringCommand)]))
-      await this.versions.read(control);
+      await this.versions.read(control, clock);
   }
 
   /** Lets the load continue, with test shoppers beside it, until the shop has passed or failed, or the time is over. */
   async runProbation(
     host: LabHost,
-    { load, clock, command, protocol, tell }: ProbationOptions,
+    customers: readonly CustomerSession[],
+    { load, clock, command, protocol, report }: ProbationOptions,
   ): Promise<void> {
-    const probation = new Probation(command);
-    const isStrained = (): boolean =>
-      load.recentRequests(strainedLatencyMs).some(({ dueMs, doneMs }) => doneMs - dueMs > strainedLatencyMs);
-    const shoppers = new TestShoppers(protocol, () => clock.nowMs, isStrained);
-    host.defer(() => void shoppers.stop());
+    const shoppers = new TestShoppers(protocol, customers[0]?.customer);
+    host.defer(() => void shoppers.stop().catch(() => undefined));
     const shelf = new Shelf(this.catalogue);
+    const attempts: Attempt[] = [];
     const rule = async (): Promise<Ruling> => {
-      const versions = (await this.versions.read(host.control)) ? this.versions.running : undefined;
-      const { incidents, purchases } = shoppers;
-      return probation.rule({ nowMs: clock.nowMs, load: load.measured, versions, incidents, purchases });
+      const isListed = await this.versions.read(host.control, clock);
+      return judgeProbation({
+        nowMs: clock.nowMs,
+        command,
+        load: load.measured,
+        checks: routeChecks,
+        attempts: [...attempts, ...this.versions.incidents],
+        differences: shoppers.differences,
+        purchases: shoppers.purchases,
+        versions: isListed ? this.versions.running : undefined,
+        knownVersions: this.versions.known,
+      });
     };
+    let ruling: Ruling;
+    let catalogue: readonly Product[] | undefined;
     let toldAtMs = command.toMs;
     do {
-      let ruling = await rule();
+      ruling = await rule();
       if (ruling.isFinal) {
         // A request that hangs has not failed yet.
         await Promise.all([load.catchUp(), shoppers.catchUp()]);
         ruling = await rule();
       }
-      this.checks = ruling.checks;
-      if (ruling.isFinal || (shoppers.differences.length > 0 && clock.nowMs > command.toMs + minCalmMs))
-        break;
+      if (ruling.isFinal) break;
+      shoppers.lacking = ruling.lacking;
       // The shoppers wait until the shop sells, so that they do not prolong an outage.
-      if (load.measured.requests.some(({ status, dueMs }) => status === 201 && dueMs > command.toMs)) {
+      if (hasSoldSince(load.measured, command.toMs)) {
         const { running } = this.versions;
-        const hasAddedService = running.some(({ service }) => !isBuiltIn(service));
-        const pairs = running.some(isCandidate) ? shopperPairs.withCandidate : shopperPairs.usual;
-        shoppers.start(pairs, { shop: host.shop, shelf, hasAddedService });
+        const hasCandidate = running.some(isCandidate);
+        // A command without a release may have changed the products. A release must show them as they were.
+        catalogue ??= hasCandidate
+          ? this.catalogue
+          : await listProducts(host.shop, cataloguePages).catch(() => this.catalogue);
+        shoppers.start(hasCandidate ? shopperPairs.withCandidate : shopperPairs.usual, {
+          shop: host.shop,
+          shelf,
+          catalogue,
+          hasAddedService: running.some(({ service }) => !isBuiltIn(service)),
+          nowMs: () => clock.nowMs,
+          isStrained: () => isStrained(load),
+          record: (attempt, servedBy) =>
+            attempts.push({ ...attempt, version: this.versions.versionAt(servedBy) }),
+        });
       }
       if (clock.nowMs - toldAtMs < progressIntervalMs) continue;
       toldAtMs = clock.nowMs;
-      tell(`no verdict yet: ${this.checks.find(({ verdict }) => verdict !== 'holds')?.observed}`);
+      report('load', `no verdict yet: ${ruling.checks.find(({ verdict }) => verdict !== 'holds')?.observed}`);
     } while (await clock.until(clock.nowMs + pollMs.afterCommand));
     await shoppers.stop();
+    this.checks = ruling.checks;
     this.differences = shoppers.differences;
+    this.leftOut = [...ruling.leftOut, ...listUnchecked(shoppers, shelf)];
   }
 
   /**
@@ -111,27 +145,55 @@ export class CommandAudit {
    * @returns the parts of the command's report, and all damaged orders
    */
   async conclude(
-    { shop, control }: LabHost,
+    host: LabHost,
     load: LoadResult,
     customers: readonly CustomerSession[],
     violatorIds: Iterable<string> = [],
-  ): Promise<Pick<CommandReport, 'checks' | 'differences' | 'versions'> & { damagedOrderIds: Set<string> }> {
+  ): Promise<Findings> {
+    const { control } = host;
     const hasRefusals = load.requests.some(({ code }) => code === 'out-of-stock');
-    const catalogue = hasRefusals ? await readCatalogue(shop).catch(() => []) : [];
-    const ofLoad = await auditLoad(load, customers, [this.catalogue, catalogue]);
+    const catalogue = hasRefusals ? await listProducts(host.shop, cataloguePages).catch(() => []) : [];
+    // The books of the load rest on the list of orders. A wrong list would make right orders look damaged.
+    const isListWrong = this.differences.some(({ route }) => route === 'GET /api/orders');
+    const ofLoad = isListWrong ? undefined : await auditLoad(load, customers, [this.catalogue, catalogue]);
     const differences = [...this.differences, ...(ofLoad ?? [])];
+    const books = judgeBooks(differences, ofLoad !== undefined);
     const damagedOrderIds = new Set([...violatorIds, ...differences.flatMap(({ orderId }) => orderId ?? [])]);
     await this.versions.read(control);
     return {
       damagedOrderIds,
-      checks: [{ text: booksCheckText, ...judgeBooks(differences, ofLoad !== undefined) }, ...this.checks],
+      checks: [{ code: 'books', text: "the customers' books agree with the shop", ...books }, ...this.checks],
+      leftOut: [...this.leftOut, ...(ofLoad ? [] : [unreadBooks])],
       differences: differences.slice(0, maxListedDifferences),
       versions: await this.versions.report(control, [...damagedOrderIds]),
     };
   }
 }
 
-function judgeBooks({ length }: readonly Difference[], isComplete: boolean): Omit<CommandCheck, 'text'> {
+/** True if the shop has confirmed an order of the load, or has served any request of a load without orders. */
+function hasSoldSince({ plan, requests }: ContinuousLoad['measured'], sinceMs: number): boolean {
+  const hasOrders = plan.kinds.some(({ name }) => name === 'order');
+  return requests.some(
+    ({ outcome, status, dueMs }) => dueMs > sinceMs && (hasOrders ? status === 201 : outcome === 'success'),
+  );
+}
+
+const isStrained = (load: ContinuousLoad): boolean =>
+  load.recentRequests(strainedLatencyMs).some(({ dueMs, doneMs }) => doneMs - dueMs > strainedLatencyMs);
+
+function listUnchecked({ documentedRoutes }: TestShoppers, { changingSkus }: Shelf): LeftOut[] {
+  const routes = [...documentedRoutes].filter((route) => routeChecks.every((check) => check.route !== route));
+  const prices = changingSkus === 'all' ? ['all prices'] : changingSkus.map((sku) => `the price of ${sku}`);
+  return [
+    ...routes.map((subject): LeftOut => ({ subject, reason: 'no-step' })),
+    ...prices.map((subject): LeftOut => ({ subject, reason: 'price-changing' })),
+  ];
+}
+
+function judgeBooks(
+  { length }: readonly Difference[],
+  isComplete: boolean,
+): Pick<CommandCheck, 'verdict' | 'observed'> {
   if (length > 0)
     return { verdict: 'fails', observed: `${length} ${length === 1 ? 'difference' : 'differences'}` };
   return isComplete

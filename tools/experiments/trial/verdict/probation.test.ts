@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { Probation } from './probation.js';
+import { judgeProbation } from './probation.js';
 import { VersionWork } from './version-work.js';
 
 const plan = { kinds: [{ name: 'order' }, { name: 'browse' }] };
@@ -7,44 +7,71 @@ const error = { outcome: 'failure', status: 500, code: 'internal' };
 const overloaded = { ...error, status: 503, code: 'overloaded' };
 const timeout = { outcome: 'timeout', status: undefined, loss: 'timeout' };
 
+const logIn = { route: 'POST /api/tokens', name: 'the right password', isCostly: true };
+const ownAccount = { route: 'GET /api/accounts/{id}', name: 'the own account', isCostly: false };
+
 function instance(name, orders, { failures = 0, ...more } = {}) {
   const work = { requests: orders, orders: Math.floor(orders), failures, durationMs: 2 * orders };
   return { name, service: 'account', pulse: { version: '1', startedAtMs: 0, work, ...more } };
 }
 const canary = (orders, more) => instance('account-canary-1', orders, { canaryPercent: 10, ...more });
 
-/** Simulates a load second by second. The command ends at second 0. Returns both verdicts and the last second. */
-function run({
+/**
+ * Simulates a load second by second. The command ends at second 0. Each second, each instance answers each check.
+ * `answerAt` overrides the fields of such an answer. Returns the last ruling and its second.
+ */
+function simulate({
   failureAt = () => false,
   canaryAt = () => [],
+  answerAt = () => ({}),
+  stableStartMs = 0,
   stableRate = 10,
   readMs = 5,
   orderMs = 0,
   purchaseRate = 50,
 }) {
-  const probation = new Probation({ fromMs: 0, toMs: 0 });
   const work = new VersionWork();
-  work.add([instance('account-1', 0)]);
-  const requests = [];
+  work.add([instance('account-1', 0)], -Infinity);
+  const [requests, attempts, checks] = [[], [], [logIn, ownAccount]];
   for (let second = -3; ; second++) {
     const nowMs = second * 1_000;
-    const success = { kind: 0, outcome: 'success', status: 200, dueMs: nowMs, doneMs: nowMs };
+    const success = { kind: 0, outcome: 'success', status: 201, dueMs: nowMs, doneMs: nowMs };
     requests.push(
       { ...success, dueMs: nowMs - orderMs },
       { ...success, ...failureAt(second) },
-      { ...success, kind: 1, dueMs: nowMs - readMs },
+      { ...success, kind: 1, status: 200, dueMs: nowMs - readMs },
     );
     if (second < 0) continue;
-    work.add([instance('account-1', stableRate * second), canaryAt(second)].flat());
-    const { checks, isFinal } = probation.rule({
+    const processes = [
+      instance('account-1', stableRate * second, { startedAtMs: stableStartMs }),
+      canaryAt(second),
+    ].flat();
+    work.add(processes, nowMs);
+    for (const { name } of processes)
+      for (const check of checks) {
+        const { tookMs = 0, ...answer } = answerAt(second, check, name) || {};
+        const span = { dueMs: nowMs - tookMs, doneMs: nowMs };
+        attempts.push({ route: check.route, check, version: work.versionAt(name), ...span, ...answer });
+      }
+    const ruling = judgeProbation({
       nowMs,
+      command: { fromMs: 0, toMs: 0 },
       load: { plan, requests },
-      incidents: [],
+      checks,
+      attempts: [...attempts, ...work.incidents],
+      differences: [],
       versions: work.running,
+      knownVersions: work.known,
       purchases: purchaseRate * second,
     });
-    if (isFinal) return `${checks.map(({ verdict }) => verdict).join(', ')} at ${second}`;
+    if (ruling.isFinal) return { ...ruling, second };
   }
+}
+
+/** Returns the verdicts of two checks, and the last second. */
+function run(shop, codes = ['serving', 'orders']) {
+  const { checks, second } = simulate(shop);
+  return `${codes.map((code) => checks.find((one) => one.code === code).verdict).join(', ')} at ${second}`;
 }
 
 const every = (seconds, failure) => (at) => at > 0 && at % seconds === 0 && failure;
@@ -57,7 +84,7 @@ test.each([
   ['timeouts in a fast shop', 'fails, undecided at 40', { failureAt: every(2, timeout) }],
   ['timeouts on a busy machine', 'holds, holds at 5', { failureAt: every(2, timeout), readMs: 500 }],
   ['shed load beside slow orders', 'holds, holds at 5', { failureAt: every(2, overloaded), orderMs: 500 }],
-  ['shed load in a fast shop', 'fails, undecided at 40', { failureAt: every(2, overloaded) }],
+  ['shed load in a fast shop', 'undecided, undecided at 180', { failureAt: every(2, overloaded) }],
   ['errors on a busy machine', 'fails, undecided at 40', { failureAt: every(2, error), readMs: 500 }],
   [
     'changing prices',
@@ -111,11 +138,82 @@ test.each([
   expect(run(shop)).toBe(expected);
 });
 
+const ofCanary =
+  (wanted, answer, period = 1) =>
+  (at, check, name) =>
+    at % period === 0 && check === wanted && name === 'account-canary-1' && answer;
+const hangs = { trouble: 'timeout', status: 504, tookMs: 6_000, version: undefined };
+const shed = { trouble: 'overloaded', status: 503, code: 'overloaded' };
+
+test.each([
+  ['answers all checks', 'holds, holds at 20', {}],
+  [
+    'refuses log-ins',
+    'undecided, fails at 0',
+    { answerAt: ofCanary(logIn, { trouble: 'wrong-status', status: 401 }) },
+  ],
+  [
+    'is never asked for a log-in',
+    'holds, undecided at 180',
+    { answerAt: ofCanary(logIn, { version: undefined }) },
+  ],
+  ['hangs', 'undecided, fails at 19', { answerAt: ofCanary(logIn, hangs) }],
+  [
+    'hangs now and then on a busy machine',
+    'undecided, fails at 21',
+    { answerAt: ofCanary(logIn, hangs, 3), readMs: 500 },
+  ],
+  [
+    'hangs until nginx asks the stable version',
+    'undecided, fails at 12',
+    { answerAt: ofCanary(ownAccount, { tookMs: 3_010, version: undefined }), readMs: 3_010 },
+  ],
+  ['sheds all log-ins in a fast shop', 'undecided, undecided at 180', { answerAt: ofCanary(logIn, shed) }],
+  [
+    'sheds all log-ins on a busy machine',
+    'holds, undecided at 180',
+    { answerAt: ofCanary(logIn, shed), readMs: 500 },
+  ],
+  [
+    'sheds some log-ins on a busy machine',
+    'holds, holds at 20',
+    { answerAt: ofCanary(logIn, shed, 3), readMs: 500 },
+  ],
+  [
+    'times out on a machine on which every answer is slow',
+    'undecided, undecided at 180',
+    { answerAt: (at) => (at % 3 === 0 ? hangs : { tookMs: 3_500 }), readMs: 2_000 },
+  ],
+])('a canary that %s: %s', (_, expected, shop) => {
+  expect(run({ canaryAt: (at) => canary(5 * at), ...shop }, ['serving', 'routes'])).toBe(expected);
+});
+
+test('a shop whose instances were all replaced is a new version, even with the same version number', () => {
+  const answerAt = (at) => at === 2 && { trouble: 'server-fault', status: 500 };
+  expect(run({ answerAt }, ['routes'])).toBe('holds at 8');
+  expect(run({ answerAt, stableStartMs: 7 }, ['routes'])).toBe('fails at 2');
+  expect(run({ stableStartMs: 7 })).toBe('holds, holds at 10');
+});
+
+test('names the routes without a step, and the checks without an answer', () => {
+  const shipping = { ...instance('shipping-1', 0), service: 'shipping', routes: ['/api/shipments'] };
+  const { leftOut } = simulate({
+    canaryAt: (at) => [canary(5 * at), shipping],
+    answerAt: ofCanary(logIn, { version: undefined }),
+  });
+  expect(leftOut).toEqual(
+    expect.arrayContaining([
+      { subject: '/api/shipments of shipping', reason: 'no-step' },
+      { subject: 'POST /api/tokens (the right password)', reason: 'no-answer' },
+    ]),
+  );
+});
+
 test('adds up the work of each version across restarts, and finds the versions of a damaged order', async () => {
   const work = new VersionWork();
-  work.add([instance('account-1', 100)]);
-  work.add([instance('account-1', 110), canary(3, { failures: 1 })]);
-  work.add([instance('account-1', 5, { startedAtMs: 9 })]);
+  work.add([instance('account-1', 100)], 0);
+  work.add([instance('account-1', 110), canary(3, { failures: 1 })], 1);
+  work.add([instance('account-1', 5, { startedAtMs: 9 })], 2);
   const events = [{ process: 'coordinator-1', what: { kind: 'received', from: 'account-canary-1' } }];
   expect(await work.report({ transaction: async () => ({ events }) }, ['01900000-0000-7000'])).toMatchObject([
     { version: '1', orders: 15, failures: 0, meanLatencyMs: 2, damagedOrders: 0 },

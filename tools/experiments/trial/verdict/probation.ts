@@ -1,42 +1,50 @@
-import type { CommandCheck } from '#contract/console/experiment.js';
+import type { CommandCheck, LeftOut } from '#contract/console/experiment.js';
 import { describeFailure } from '#load/request-outcome.js';
-import type { Observation, Request } from '../../figures/observation.js';
-import { shed, slowResponseMs, timedOut } from '../idle-estimates.js';
-import { nameOf, type Version } from './version-work.js';
-
-/** A failed request, or a failure that the shop has hidden from its customers. Times use the load's clock. */
-export interface Incident {
-  /** For a request, the text of `describeFailure`. */
-  readonly reason: string;
-  readonly dueMs: number;
-  readonly doneMs: number;
-}
-
-export interface Reading {
-  readonly nowMs: number;
-  readonly load: Observation['load'];
-  /** The failed requests of the test shoppers. */
-  readonly incidents: readonly Incident[];
-  /** The versions that run now. Undefined if the shop does not list them. */
-  readonly versions: readonly Version[] | undefined;
-  /** The number of orders that the test shoppers have placed and checked. */
-  readonly purchases: number;
-}
+import type { Observation } from '../../figures/observation.js';
+import { findHang, listIncidents, type BlamedIncident } from './blame.js';
+import {
+  describeCheck,
+  includesRoute,
+  isCandidate,
+  nameOf,
+  serviceOf,
+  type Attempt,
+  type Check,
+  type Evidence,
+  type Incident,
+  type Version,
+} from './evidence.js';
 
 export interface Ruling {
   readonly checks: readonly CommandCheck[];
   /** False if a longer load can still change the result. */
   readonly isFinal: boolean;
+  /** The checks that need more right answers. */
+  readonly lacking: readonly Check[];
+  readonly leftOut: readonly LeftOut[];
+}
+
+type Finding = Pick<CommandCheck, 'verdict' | 'observed'>;
+
+/** A check that a version, or the shop as a whole, has not answered rightly often enough. */
+interface Gap {
+  readonly check: Check;
+  readonly version: Version | undefined;
+  readonly answers: number;
+  readonly needed: number;
 }
 
 /** The times count from the end of the command. docs/experiments.md states these limits. */
 const settleMs = 30_000;
 const maxProbationMs = 180_000;
-export const minCalmMs = 5_000;
+const minCalmMs = 5_000;
+/** For this time, a candidate needs the `wanted` numbers of orders and answers. Then `min` is enough, for a slow shop. */
+const wantedForMs = 60_000;
 /** The shop keeps failing if this many failures, spread over this time, occur after `settleMs`. */
 const lasting = { failures: 3, spanMs: 10_000 } as const;
-/** Each version needs `min` orders. A canary or a new version needs `wanted` orders during the first `wantedForMs`. */
-const orders = { min: 20, wanted: 100, wantedForMs: 60_000 } as const;
+const ordersNeeded = { wanted: 100, min: 20 } as const;
+/** The right answers in a row that a candidate needs for each check. Without a candidate, one answer is enough. */
+const answersNeeded = { usual: { wanted: 6, min: 2 }, costly: { wanted: 3, min: 1 } } as const;
 /**
  * The load orders only single pieces, so each version also needs its share of the test shoppers' orders. The number
  * falls from `wanted` to `min` within `overMs`, so that a slow shop gets a verdict too.
@@ -48,176 +56,88 @@ const purchasesNeeded = {
 /** Failures that come at intervals count as ended only after a calm of this many times their longest interval. */
 const calmPerInterval = 3;
 
-/** The load cannot tell whether these rejections are right. The customers' books check them. */
-const ordinaryRejection = /^409 (out-of-stock|price-changed)/;
-const unanswered = /^(timeout|504)/;
-/** A busy machine does not cause these failures. */
-const bug = /^(500|503 injected|40[0-5]|422|wrong|restart)/;
-
-export const isCandidate = ({ isCanary, isNew }: Version): boolean => isCanary || isNew;
+const holds = (observed: string): Finding => ({ verdict: 'holds', observed });
+const fails = (observed: string): Finding => ({ verdict: 'fails', observed });
+const undecided = (observed: string): Finding => ({ verdict: 'undecided', observed });
+const seconds = (ms: number): string => `${Math.round(ms / 1_000)} s`;
 
 /**
  * Decides whether the shop works after the user's command. It passes after a calm period, without a failure, in which
- * every version has handled enough orders. Each failure starts a new calm period, so that a canary with a small share
- * cannot pass between two of its failures.
+ * every version has handled enough orders, once each candidate has answered all checks of its routes. Each failure
+ * starts a new calm period, so that a canary with a small share cannot pass between two of its failures.
  */
-export class Probation {
-  /** The counters of each version at each reading. */
-  private readonly samples = new Map<
-    Version,
-    { atMs: number; orders: number; failures: number; restarts: number }[]
-  >();
-  private readonly hiddenIncidents: Incident[] = [];
+export function judgeProbation(evidence: Evidence): Ruling {
+  const { nowMs, command, load, differences, versions = [] } = evidence;
+  const elapsedMs = nowMs - command.toMs;
+  const all = listIncidents(evidence);
+  const before = all.filter(({ doneMs }) => doneMs < command.fromMs);
+  const isFresh = ({ trouble, code }: Incident): boolean =>
+    !before.some((earlier) => earlier.trouble === trouble && earlier.code === code);
+  const after = all.filter(({ doneMs }) => doneMs >= command.toMs);
+  const late = after.filter(({ blame, dueMs }) => blame !== 'unclear' && dueMs >= command.toMs + settleMs);
+  const keepsFailing =
+    late.length >= lasting.failures && (late.at(-1)?.doneMs ?? 0) - (late[0]?.doneMs ?? 0) >= lasting.spanMs;
+  const defect = versions.some(isCandidate)
+    ? after.find((one) => one.blame === 'defect' && one.dueMs >= command.toMs && isFresh(one))
+    : undefined;
+  const hang = findHang(evidence);
+  const wantsMore = elapsedMs < wantedForMs || late.length > 0;
+  const gaps = listGaps(evidence, after, wantsMore);
 
-  /** @param command when the command began, and when the time for settling began */
-  constructor(private readonly command: { readonly fromMs: number; readonly toMs: number }) {}
-
-  rule(reading: Reading): Ruling {
-    const { nowMs, load, versions = [] } = reading;
-    const { fromMs, toMs } = this.command;
-    for (const version of versions) this.sample(version, nowMs);
-    const all = this.listIncidents(reading);
-    const after = all.filter(({ doneMs }) => doneMs >= toMs);
-    const calmSinceMs = after.at(-1)?.doneMs ?? toMs;
-    const blamed = after.filter(({ isExcused }) => !isExcused);
-    const intervalMs = blamed.reduce(
-      (max, one, at) => Math.max(max, one.doneMs - (blamed[at - 1] ?? one).doneMs),
-      0,
-    );
-    const isCalm =
-      nowMs - calmSinceMs >= Math.max(minCalmMs, Math.min(settleMs, calmPerInterval * intervalMs));
-    const late = blamed.filter(({ dueMs }) => dueMs >= toMs + settleMs);
-    const keepsFailing =
-      late.length >= lasting.failures &&
-      (late.at(-1)?.doneMs ?? 0) - (late[0]?.doneMs ?? 0) >= lasting.spanMs;
-    const reasonsBefore = new Set(all.filter(({ doneMs }) => doneMs < fromMs).map(({ reason }) => reason));
-    const unserved = findUnserved(load, Math.max(calmSinceMs, nowMs - minCalmMs));
-
-    let serving: Omit<CommandCheck, 'text'> = {
-      verdict: 'holds',
-      observed: `for the last ${seconds(nowMs - calmSinceMs)}`,
-    };
-    const defect = findDefect(
-      after.filter(({ reason, dueMs }) => dueMs >= toMs && !reasonsBefore.has(reason)),
-      versions,
-    );
-    // A canary that the command has removed can still serve for some seconds.
-    const isCondemned =
-      defect !== undefined && (versions.some(({ isNew }) => isNew) || nowMs >= toMs + settleMs);
-    if (defect !== undefined)
-      serving = { verdict: 'fails', observed: `“${defect.reason}” with a new version` };
-    else if (keepsFailing) {
-      const fresh = late.find(({ reason }) => !reasonsBefore.has(reason));
-      const observed = `${late.length} failures more than ${seconds(settleMs)} after the command, such as “${(fresh ?? late[0])?.reason}”`;
-      serving = fresh
-        ? { verdict: 'fails', observed }
-        : { verdict: 'undecided', observed: `${observed}, as before the command` };
-    } else if (!isCalm && after.length > 0)
-      serving = {
-        verdict: 'undecided',
-        observed: `the last failure, “${after.at(-1)?.reason}”, is only ${seconds(nowMs - calmSinceMs)} old`,
-      };
-    else if (!isCalm || unserved !== undefined)
-      serving = { verdict: 'undecided', observed: `too few ${unserved ?? 'recent'} requests succeeded` };
-
-    const checks: CommandCheck[] = [{ text: 'the shop serves after the command', ...serving }];
-    const wantsMore = nowMs - toMs < orders.wantedForMs || late.length > 0;
-    if (load.plan.kinds.some(({ name }) => name === 'order'))
-      checks.push({
-        text: 'every version has handled enough orders',
-        ...this.checkOrders(reading, calmSinceMs, wantsMore),
-      });
-    const hasPassed = checks.every(({ verdict }) => verdict === 'holds');
-    return { checks, isFinal: hasPassed || isCondemned || keepsFailing || nowMs - toMs >= maxProbationMs };
+  let serving = keepsFailing ? judgeLastingFailures(late, isFresh) : judgeCalm(evidence, after);
+  let routes = judgeRoutes(evidence, gaps, hang);
+  if (defect?.route !== undefined) routes = fails(describe(defect));
+  else if (defect !== undefined) serving = fails(`${describe(defect)} with a new version`);
+  const checks: CommandCheck[] = [
+    { code: 'serving', text: 'the shop serves after the command', ...serving },
+    { code: 'routes', text: 'every route answers rightly', ...routes },
+  ];
+  if (load.plan.kinds.some(({ name }) => name === 'order')) {
+    const orders = judgeOrders(evidence, after.at(-1)?.doneMs ?? command.toMs, wantsMore);
+    checks.push({ code: 'orders', text: 'every version has handled enough orders', ...orders });
   }
-
-  /** Records the counters. Retries can hide a candidate's errors and crashes from the customers, but they count. */
-  private sample(version: Version, atMs: number): void {
-    const samples = this.samples.get(version) ?? [];
-    const next = { atMs, orders: 0, failures: 0, ...version.work, restarts: version.restarts };
-    const last = samples.at(-1) ?? next;
-    this.samples.set(version, [...samples, next]);
-    const kind =
-      next.restarts > last.restarts ? 'restart' : next.failures > last.failures ? 'error' : undefined;
-    if (kind !== undefined && isCandidate(version))
-      this.hiddenIncidents.push({ reason: `${kind} of ${nameOf(version)}`, dueMs: last.atMs, doneMs: atMs });
-  }
-
-  /**
-   * Returns the failures in the order of their end. A failure is excused if the whole shop was slow at its time: it ends
-   * a calm period, but does not fail the run. Excused overload is left out, unless a candidate may be hanging.
-   */
-  private listIncidents({ load, incidents, versions = [] }: Reading): (Incident & { isExcused: boolean })[] {
-    const ofLoad = load.requests
-      .filter(({ outcome }) => outcome !== 'success')
-      .map((request) => ({ ...request, reason: describeFailure(request) }))
-      .filter(({ reason }) => !ordinaryRejection.test(reason));
-    // A hanging instance slows orders too, so only slow reads show a busy machine. But the shop sheds its reads first.
-    const {
-      requests,
-      plan: { kinds },
-    } = load;
-    const reads = requests.filter(({ kind }) => kinds.length === 1 || kinds[kind]?.name !== 'order');
-    const [ofAll, ofReads] = [findSlowSeconds(requests), findSlowSeconds(reads)];
-    const wasSlow = ({ reason, dueMs, doneMs }: Incident): boolean =>
-      (shed.test(reason) ? ofAll : ofReads).some(
-        (second) => second >= dueMs / 1_000 - 2 && second <= doneMs / 1_000,
-      );
-    const isOverload = (reason: string): boolean =>
-      shed.test(reason) ||
-      (timedOut.test(reason) && !(unanswered.test(reason) && versions.some(isCandidate)));
-    return [...ofLoad, ...incidents, ...this.hiddenIncidents]
-      .map((incident) => ({ ...incident, isExcused: !bug.test(incident.reason) && wasSlow(incident) }))
-      .filter(({ reason, isExcused }) => !(isExcused && isOverload(reason)))
-      .sort((one, other) => one.doneMs - other.doneMs);
-  }
-
-  private checkOrders(
-    { versions, purchases, nowMs }: Reading,
-    sinceMs: number,
-    wantsMore: boolean,
-  ): Omit<CommandCheck, 'text'> {
-    const undecided = (observed: string): Omit<CommandCheck, 'text'> => ({ verdict: 'undecided', observed });
-    if (versions === undefined) return undecided('the shop does not list its processes');
-    // A new canary that has vanished since the command has probably crashed.
-    const vanished = [...this.samples.keys()].filter(
-      ({ isCanary, isNew, work }) => isCanary && isNew && work,
-    );
-    let fewest = Infinity;
-    for (const version of new Set([...versions, ...vanished])) {
-      const others = versions.filter((other) => other !== version && other.service === version.service);
-      if (others.some(({ canaryPercent }) => canaryPercent === 100)) continue;
-      // The only version of a service has handled all orders of the test shoppers, even if it does not count them.
-      if (version.work === undefined && others.length === 0) continue;
-      if (version.work === undefined) return undecided(`${nameOf(version)} does not report its orders`);
-      const first = this.samples.get(version)?.find(({ atMs }) => atMs >= sinceMs) ?? version.work;
-      const handled = version.work.orders - first.orders;
-      const needed = isCandidate(version) && wantsMore ? orders.wanted : orders.min;
-      if (handled < needed)
-        return undecided(`${nameOf(version)} has handled ${handled} of ${needed} orders in a row`);
-      fewest = Math.min(fewest, handled);
-    }
-    const { wanted, min, overMs } = purchasesNeeded[versions.some(isCandidate) ? 'ofCandidate' : 'ofOthers'];
-    const percent = Math.min(100, ...versions.flatMap(({ canaryPercent }) => canaryPercent ?? []));
-    const ofVersion = Math.max(min, wanted * (1 - (nowMs - this.command.toMs) / overMs));
-    const needed = Math.ceil((ofVersion * 100) / Math.max(1, percent));
-    if (purchases < needed)
-      return undecided(`the test shoppers have placed ${purchases} of ${needed} orders`);
-    return {
-      verdict: 'holds',
-      observed: fewest === Infinity ? 'each service has one version' : `at least ${fewest} each`,
-    };
-  }
+  // A canary that the command has removed can still serve for some seconds.
+  const isCondemned =
+    (defect ?? hang) !== undefined && (versions.some(({ isNew }) => isNew) || elapsedMs >= settleMs);
+  const isWrong = differences.length > 0 && elapsedMs > minCalmMs;
+  const hasPassed = checks.every(({ verdict }) => verdict === 'holds');
+  return {
+    checks,
+    isFinal: hasPassed || isCondemned || isWrong || keepsFailing || elapsedMs >= maxProbationMs,
+    lacking: gaps.map(({ check }) => check),
+    leftOut: listLeftOut(evidence, gaps),
+  };
 }
 
-const seconds = (ms: number): string => `${Math.round(ms / 1_000)} s`;
+function describe(incident: Incident): string {
+  const { trouble, status, loss, route, check, version } = incident;
+  const isEnding = trouble !== 'stalled' && (status ?? loss) !== undefined;
+  const what = isEnding ? describeFailure(incident) : trouble.replace('-', ' ');
+  const from = version === undefined ? '' : ` from ${nameOf(version)}`;
+  return `“${what}”${from}${route === undefined ? '' : ` on ${check ? describeCheck(check) : route}`}`;
+}
 
-/** Returns a failure that no calm period makes up for: an internal error beside a candidate, or a new version's crash. */
-function findDefect(incidents: readonly Incident[], versions: readonly Version[]): Incident | undefined {
-  const crashes = versions.filter(({ isNew }) => isNew).map((version) => `restart of ${nameOf(version)}`);
-  return incidents.find(
-    ({ reason }) => crashes.includes(reason) || (reason.startsWith('500') && versions.some(isCandidate)),
-  );
+function judgeLastingFailures(late: readonly Incident[], isFresh: (incident: Incident) => boolean): Finding {
+  const observed = `${late.length} failures more than ${seconds(settleMs)} after the command`;
+  const fresh = late.find(isFresh);
+  return fresh
+    ? fails(`${observed}, such as ${describe(fresh)}`)
+    : undecided(`${observed}, as before the command`);
+}
+
+function judgeCalm({ nowMs, command, load }: Evidence, incidents: readonly BlamedIncident[]): Finding {
+  const last = incidents.at(-1);
+  const calmMs = nowMs - (last?.doneMs ?? command.toMs);
+  const intervalMs = incidents
+    .filter(({ blame }) => blame !== 'unclear')
+    .reduce((max, one, at, blamed) => Math.max(max, one.doneMs - (blamed[at - 1] ?? one).doneMs), 0);
+  const isCalm = calmMs >= Math.max(minCalmMs, Math.min(settleMs, calmPerInterval * intervalMs));
+  if (!isCalm && last !== undefined)
+    return undecided(`the last failure, ${describe(last)}, is only ${seconds(calmMs)} old`);
+  const unserved = isCalm ? findUnserved(load, nowMs - minCalmMs) : 'recent';
+  return unserved === undefined
+    ? holds(`for the last ${seconds(calmMs)}`)
+    : undecided(`too few ${unserved} requests succeeded`);
 }
 
 /** Returns a scenario of which less than half of the requests since `sinceMs` have succeeded. */
@@ -232,9 +152,102 @@ function findUnserved({ requests, plan }: Observation['load'], sinceMs: number):
   })?.name;
 }
 
-/** Returns the seconds of the load in which one of these requests got a slow response. */
-function findSlowSeconds(requests: readonly Request[]): number[] {
-  const isSlow = ({ status = 500, dueMs, doneMs }: Request): boolean =>
-    status < 500 && doneMs - dueMs > slowResponseMs;
-  return [...new Set(requests.filter(isSlow).map(({ dueMs }) => Math.floor(dueMs / 1_000)))];
+/** Counts only the answers since the last failure of a check, so that a check that fails now and then stays open. */
+function listGaps(
+  { checks, attempts, versions = [] }: Evidence,
+  incidents: readonly Incident[],
+  wantsMore: boolean,
+): Gap[] {
+  return checks.flatMap((check) => {
+    const failure = incidents.findLast((incident) => incident.check === check);
+    const right = attempts.filter(
+      (one) =>
+        one.check === check && one.trouble === undefined && one.doneMs > (failure?.doneMs ?? -Infinity),
+    );
+    const service = serviceOf(check.route, versions);
+    const candidates = servingVersions(versions).filter((one) => one.service === service && isCandidate(one));
+    const { wanted, min } = answersNeeded[check.isCostly ? 'costly' : 'usual'];
+    const needed = failure !== undefined ? wanted : candidates.length === 0 ? 1 : wantsMore ? wanted : min;
+    return (candidates.length === 0 ? [undefined] : candidates).flatMap((version) => {
+      const answers = right.filter((one) => version === undefined || one.version === version).length;
+      return answers < needed ? { check, version, answers, needed } : [];
+    });
+  });
+}
+
+/** Leaves out the versions that get no requests, because a canary of their service gets all. */
+function servingVersions(versions: readonly Version[]): Version[] {
+  return versions.filter((version) =>
+    versions.every(
+      (other) => other === version || other.service !== version.service || other.canaryPercent !== 100,
+    ),
+  );
+}
+
+function judgeRoutes(
+  { checks, differences }: Evidence,
+  [gap]: readonly Gap[],
+  hang: Attempt | undefined,
+): Finding {
+  const wrong = differences.find(({ route }) => route !== undefined);
+  if (wrong !== undefined) return fails(`a wrong answer on ${wrong.route}`);
+  if (hang !== undefined) return fails(`a new version hangs on ${hang.route}`);
+  if (gap === undefined)
+    return holds(`${checks.length} checks of ${new Set(checks.map(({ route }) => route)).size} routes`);
+  const who = gap.version === undefined ? 'the shop' : nameOf(gap.version);
+  return undecided(
+    `${who} has given ${gap.answers} of ${gap.needed} right answers on ${describeCheck(gap.check)}`,
+  );
+}
+
+function judgeOrders(
+  { versions, knownVersions, purchases, nowMs, command }: Evidence,
+  sinceMs: number,
+  wantsMore: boolean,
+): Finding {
+  if (versions === undefined) return undecided('the shop does not list its processes');
+  // A new canary that has vanished since the command has probably crashed.
+  const newCanaries = knownVersions.filter(
+    ({ isCanary, isNew, orderCounts }) =>
+      isCanary && isNew && orderCounts?.some(({ atMs }) => atMs >= command.toMs),
+  );
+  let fewest = Infinity;
+  for (const version of new Set([...servingVersions(versions), ...newCanaries])) {
+    const { needsOrders, orderCounts, service } = version;
+    // The only version of a service has handled all orders of the test shoppers, even if it does not count them.
+    const isAlone = versions.every((other) => other === version || other.service !== service);
+    if (!needsOrders || (orderCounts === undefined && isAlone)) continue;
+    if (orderCounts === undefined) return undecided(`${nameOf(version)} does not report its orders`);
+    const counts = orderCounts.filter(({ atMs }) => atMs >= sinceMs);
+    const handled = (counts.at(-1)?.orders ?? 0) - (counts[0]?.orders ?? 0);
+    const needed = isCandidate(version) && wantsMore ? ordersNeeded.wanted : ordersNeeded.min;
+    if (handled < needed)
+      return undecided(`${nameOf(version)} has handled ${handled} of ${needed} orders in a row`);
+    fewest = Math.min(fewest, handled);
+  }
+  const { wanted, min, overMs } = purchasesNeeded[versions.some(isCandidate) ? 'ofCandidate' : 'ofOthers'];
+  const percent = Math.min(100, ...versions.flatMap(({ canaryPercent }) => canaryPercent ?? []));
+  const ofVersion = Math.max(min, wanted * (1 - (nowMs - command.toMs) / overMs));
+  const needed = Math.ceil((ofVersion * 100) / Math.max(1, percent));
+  if (purchases < needed) return undecided(`the test shoppers have placed ${purchases} of ${needed} orders`);
+  return holds(fewest === Infinity ? 'each service has one version' : `at least ${fewest} each`);
+}
+
+function listLeftOut({ checks, versions = [] }: Evidence, gaps: readonly Gap[]): LeftOut[] {
+  const ofVersions = versions.flatMap((version) =>
+    version.routes.flatMap((declared): LeftOut[] => {
+      const routes = checks.map(({ route }) => route).filter((route) => includesRoute(declared, route));
+      if (routes.length === 0) return [{ subject: `${declared} of ${version.service}`, reason: 'no-step' }];
+      return routes
+        .filter((route) => isCandidate(version) && serviceOf(route, versions) !== version.service)
+        .map((route) => ({ subject: `${route} of ${nameOf(version)}`, reason: 'other-service' }));
+    }),
+  );
+  const unanswered = gaps.filter(({ answers }) => answers === 0);
+  const all = [
+    ...ofVersions,
+    ...unanswered.map(({ check }): LeftOut => ({ subject: describeCheck(check), reason: 'no-answer' })),
+  ];
+  // Two versions of a service have the same routes.
+  return [...new Map(all.map((one) => [one.subject, one])).values()];
 }

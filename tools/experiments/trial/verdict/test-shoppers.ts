@@ -1,25 +1,24 @@
 import { randomInt } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import { ZodError } from 'zod';
 import type { NewOrder } from '#client/customer-session.js';
 import { Failure } from '#client/failure.js';
-import type { FrontDoorClient } from '#client/front-door-client.js';
-import { isPlentiful, listProducts, preferAvailable, type Product } from '#client/products.js';
+import type { Credentials } from '#client/open-account.js';
+import { isPlentiful, preferAvailable, type Product } from '#client/products.js';
 import type { Difference } from '#contract/console/experiment.js';
-import type { Order } from '#contract/order/schemas.js';
-import type { Incident } from './probation.js';
-import { absentSku, Shopper, WrongBooks, type Visit } from './shopper.js';
+import type { Check } from './evidence.js';
+import { pick, routeChecks, type Tour } from './route-steps.js';
+import { absentSku, Shopper } from './shopper.js';
+import { Contradiction, Visit, type Surroundings } from './visit.js';
 
-/** Few enough that a shopper sees each product often, and so notices a changing price. */
+/** Few enough that a shopper buys each product often, and so knows its price. */
 const productsPerShopper = 12;
 const maxQuantity = 1_000;
 const restartPauseMs = 1_000;
 const strainPauseMs = 1_000;
+/** The checks that follow each purchase although they have enough answers, so that they see later orders too. */
+const extraChecksPerPurchase = 3;
 
-/** Returns the first 200 products, which include the sold-out product of the standard catalogue. */
-export const readCatalogue = (shop: FrontDoorClient): Promise<Product[]> => listProducts(shop, 2);
-
-type Step = (protocol: string | undefined) => Promise<Order | void>;
+type Step = (protocol: string | undefined) => Promise<unknown>;
 
 /** Returns one round of purchases. It takes the paths that the load never takes, since that orders single pieces. */
 function planRound(
@@ -45,13 +44,9 @@ function planRound(
   const tooMany = scarce === undefined ? [] : [{ sku: scarce.sku, quantity: scarce.available + 1 }];
   return [
     buy(rich, basket(2)),
-    () => rich.reviewOrder(),
     buy(poor, basket(2)),
-    () => poor.reviewOrder(),
     buy(rich, [...basket(1), ...tooMany]),
     buy(rich, basket(randomInt(3, 7), 3)),
-    () => rich.reviewOrder(),
-    () => rich.misbehave(poor, sku),
     buy(poor, basket(3)),
     buy(rich, basket(1, 30)),
     buy(rich, [...basket(1), { sku: absentSku, quantity: 1 }]),
@@ -59,7 +54,6 @@ function planRound(
     buy(poor, [{ sku, quantity: 1 }]),
     topUp(0),
     buy(poor, [{ sku, quantity: 1 }]),
-    (protocol) => poor.pay(rich, poor.balanceMinor + 1, protocol),
     buy(rich, [...tooMany, ...basket(2)]),
   ];
 }
@@ -71,33 +65,42 @@ function sample<T>(all: readonly T[], count: number): T[] {
   );
 }
 
-/** Pairs of a rich and a poor shopper, who repeat their round beside the load until they find a difference. */
+/**
+ * Pairs of a rich and a poor shopper, who repeat their round beside the load until they find a difference. After each
+ * purchase, they check the routes on which evidence is lacking.
+ */
 export class TestShoppers {
-  readonly incidents: Incident[] = [];
   readonly differences: Difference[] = [];
-  /** The number of orders that the shoppers have placed and checked. */
+  /** The operations in the shop's own OpenAPI document, which a new version may have extended. */
+  readonly documentedRoutes = new Set<string>();
+  /** The number of orders of their rounds that the shoppers have placed and checked. */
   purchases = 0;
+  lacking: readonly Check[] = routeChecks;
   private readonly stopping = new AbortController();
   private readonly pairs: Promise<void>[] = [];
+  private opening: Promise<unknown> = Promise.resolve();
   private readonly steps = new Set<Promise<unknown>>();
 
-  /** @param protocol the commit protocol of the load; undefined for the shop's default */
   constructor(
+    /** The commit protocol of the load; undefined for the shop's default. */
     private readonly protocol: string | undefined,
-    private readonly nowMs: () => number,
-    /** True while the shop barely keeps up with the load. The shoppers then pause before each step. */
-    private readonly isStrained: () => boolean,
+    private readonly regular: Credentials | undefined,
   ) {}
 
   /** Starts further pairs until there are `count`. */
-  start(count: number, where: Pick<Visit, 'shop' | 'shelf' | 'hasAddedService'>): void {
-    const noteFailure = (reason: string, tookMs: number): void =>
-      void this.incidents.push({ reason, dueMs: this.nowMs() - tookMs, doneMs: this.nowMs() });
-    const visit = { ...where, noteFailure, stopped: this.stopping.signal };
-    while (this.pairs.length < count) this.pairs.push(this.keepShopping(visit));
+  start(count: number, around: Omit<Surroundings, 'stopped'>): void {
+    while (this.pairs.length < count) {
+      const visit = new Visit({ ...around, stopped: this.stopping.signal });
+      // Only the first pair runs the costly checks, so that password hashes never take more than one core.
+      const checks = routeChecks.filter(({ isCostly }) => !isCostly || this.pairs.length === 0);
+      const pair = this.keepShopping(visit, checks);
+      // `stop` throws the error of a pair.
+      pair.catch(() => undefined);
+      this.pairs.push(pair);
+    }
   }
 
-  /** Waits until the purchases that are under way have been checked. */
+  /** Waits until the steps that are under way have been checked. */
   async catchUp(): Promise<void> {
     await Promise.allSettled(this.steps);
   }
@@ -107,44 +110,70 @@ export class TestShoppers {
     await Promise.all(this.pairs);
   }
 
-  private async keepShopping(visit: Visit): Promise<void> {
-    while (!visit.stopped.aborted) {
+  private async keepShopping(visit: Visit, checks: typeof routeChecks): Promise<void> {
+    while (!visit.around.stopped.aborted) {
       try {
-        await this.shop(visit);
+        await this.shop(visit, checks);
       } catch (error) {
-        if (error instanceof WrongBooks) {
-          this.differences.push({ text: error.message, orderId: error.orderId });
-          return;
-        }
+        if (error instanceof Contradiction) return void this.differences.push(error.difference);
+        if (!(error instanceof Failure)) throw error;
         // The outcome of a purchase may be unknown now, so the pair starts again with new accounts.
-        const reason = error instanceof Failure ? error.message : String(error);
-        visit.noteFailure(error instanceof ZodError ? 'wrong format of a response' : reason, 0);
-        if (!visit.stopped.aborted) await delay(restartPauseMs);
+        if (!visit.around.stopped.aborted) await delay(restartPauseMs);
       }
     }
   }
 
-  private async shop(visit: Visit): Promise<void> {
-    const products = await readCatalogue(visit.shop);
-    const offered = products.some(isPlentiful) ? products.filter(isPlentiful) : preferAvailable(products);
+  private async shop(visit: Visit, checks: typeof routeChecks): Promise<void> {
+    const { catalogue, stopped } = visit.around;
+    const offered = catalogue.some(isPlentiful) ? catalogue.filter(isPlentiful) : preferAvailable(catalogue);
     const skus = sample(offered, productsPerShopper).map(({ sku }) => sku);
-    const scarce = products.findLast(({ sku, available }) => available < maxQuantity && !skus.includes(sku));
-    const [rich, poor] = [await Shopper.open(visit), await Shopper.open(visit, 1)];
-    const { protocol } = await rich.buy({
-      items: skus.slice(0, 1).map((sku) => ({ sku, quantity: 2 })),
-      protocol: this.protocol,
-    });
+    const scarce = catalogue.findLast(({ sku, available }) => available < maxQuantity && !skus.includes(sku));
+    const [rich, poor] = await this.openPair(visit);
+    const first = await rich.buy({ items: [{ sku: pick(skus), quantity: 2 }], protocol: this.protocol });
     // Without a protocol, each refused purchase would damage the shop.
     // 3PC is left out, because a busy machine can make it diverge. It runs the same handlers as 2PC.
-    const protocols = [protocol === 'none' ? 'saga' : this.protocol, 'tcc', 'saga', '2pc'];
-    for (let round = randomInt(protocols.length); ; round++) {
+    const protocols = [first.protocol === 'none' ? 'saga' : this.protocol, 'tcc', 'saga', '2pc'];
+    await rich.pay(poor, 1, protocols[0]);
+    const noteRoutes: Tour['noteRoutes'] = (routes) =>
+      routes.forEach((route) => this.documentedRoutes.add(route));
+    const cheap = checks.filter(({ isCostly }) => !isCostly);
+    for (let round = randomInt(protocols.length); !stopped.aborted; round++) {
       for (const [index, step] of planRound(rich, poor, skus, scarce).entries()) {
-        if (this.isStrained()) await delay(strainPauseMs);
-        if (visit.stopped.aborted) return;
-        const running = step(protocols[(round + index) % protocols.length]);
-        this.steps.add(running);
-        if ((await running.finally(() => this.steps.delete(running))) !== undefined) this.purchases += 1;
+        const protocol = protocols[(round + index) % protocols.length];
+        if ((await this.take(visit, undefined, () => step(protocol))) !== undefined) this.purchases += 1;
+        const extra = sample(cheap, extraChecksPerPurchase);
+        for (const check of checks) {
+          if (!this.lacking.includes(check) && !extra.includes(check)) continue;
+          const tour = { visit, route: check.route, rich, poor, skus, regular: this.regular, noteRoutes };
+          await this.take(visit, check, () => check.run({ ...tour, protocol: pick(protocols) }));
+        }
       }
     }
+  }
+
+  /** The pairs take turns, because a busy shop sheds password hashes that compete with each other. */
+  private openPair(visit: Visit): Promise<[rich: Shopper, poor: Shopper]> {
+    const pair = this.opening.then(async (): Promise<[Shopper, Shopper]> => {
+      if (visit.around.stopped.aborted) throw new Failure('The shoppers have stopped.');
+      visit.isOpening = true;
+      return [await Shopper.open(visit), await Shopper.open(visit, 0)];
+    });
+    this.opening = pair.catch(() => undefined);
+    return pair.finally(() => (visit.isOpening = false));
+  }
+
+  /** Runs one step, unless the shoppers have been stopped. In a strained shop, it pauses first. */
+  private async take(visit: Visit, check: Check | undefined, step: () => Promise<unknown>): Promise<unknown> {
+    const { isStrained, stopped } = visit.around;
+    // Most checks are one cheap request, so they need no pause.
+    if (!stopped.aborted && isStrained() && (check?.isCostly ?? true)) await delay(strainPauseMs);
+    if (stopped.aborted) return undefined;
+    visit.check = check;
+    const running = step();
+    this.steps.add(running);
+    return running.finally(() => {
+      visit.check = undefined;
+      this.steps.delete(running);
+    });
   }
 }

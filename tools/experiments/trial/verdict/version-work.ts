@@ -3,72 +3,110 @@ import { canaryName, describeVersion } from '#contract/canaries.js';
 import type { VersionReport } from '#contract/console/experiment.js';
 import type { Pulse, Work } from '#contract/console/pulse.js';
 import type { ProcessPulse } from '#contract/control/process-openapi.js';
+import { builtInDeclarations } from '#contract/declarations.js';
+import { isApplication } from '#contract/service-names.js';
+import { isCandidate, nameOf, type Incident, type Version } from './evidence.js';
 
-/** One version of one service, with the work that its instances have done since the first reading. */
-export interface Version {
-  readonly service: string;
-  readonly version: string;
-  readonly isCanary: boolean;
-  readonly canaryPercent: number | undefined;
-  /** True if no instance ran this version at the first reading. */
-  readonly isNew: boolean;
-  /** Undefined for release 0.5.0 and earlier, whose processes do not count their work. */
+/** A version, with the work that its instances have done since the first reading. */
+interface TrackedVersion extends Version {
+  isNew: boolean;
+  needsOrders: boolean;
+  hasRestarted: boolean;
+  readonly orderCounts: { atMs: number; orders: number }[] | undefined;
   readonly work: Work | undefined;
-  restarts: number;
 }
 
 interface Instance {
   readonly pulse: Pulse | undefined;
-  readonly version: Version;
+  readonly version: TrackedVersion;
 }
 
 const servicesOfOrders = ['monolith', 'order', 'inventory', 'account'];
 /** Finding the versions that took part in an order costs one request. */
 const maxTracedOrders = 200;
 
-export const nameOf = ({ service, version }: Version): string => `${service} ${version}`;
-
 /** Adds up the counters of the shop's processes for each version, across restarts. */
 export class VersionWork {
-  private readonly versions = new Map<string, Version>();
+  /** The errors and restarts of the candidates. Retries can hide them from the customers, but they count. */
+  readonly incidents: Incident[] = [];
+  private readonly versions = new Map<string, TrackedVersion>();
   private readonly instances = new Map<string, Instance>();
   /** The versions that each instance has run, oldest first. */
   private readonly history: { name: string; sinceEpochMs: number; version: Version }[] = [];
-  private latest: readonly ProcessPulse[] | undefined;
+  private first: readonly ProcessPulse[] | undefined;
+  private latest: { readonly processes: readonly ProcessPulse[]; readonly atMs: number } | undefined;
 
   /** Reads the counters once. Returns false if the shop does not respond. */
-  async read(control: ControlClient): Promise<boolean> {
+  async read(control: ControlClient, clock = { nowMs: -Infinity }): Promise<boolean> {
     const processes = await control.processes.list().catch(() => undefined);
-    if (processes !== undefined) this.add(processes);
+    if (processes !== undefined) this.add(processes, clock.nowMs);
     return processes !== undefined;
   }
 
-  add(processes: readonly ProcessPulse[]): void {
-    for (const process of processes) {
-      const { name, pulse } = process;
-      const former = this.instances.get(name);
-      if (pulse === undefined && former !== undefined) continue;
-      const version = this.versionOf(process);
-      this.instances.set(name, { pulse, version });
-      const isSameProcess = former?.pulse?.startedAtMs === pulse?.startedAtMs;
-      if (!isSameProcess) this.history.push({ name, sinceEpochMs: pulse?.startedAtMs ?? 0, version });
-      if (!isSameProcess && former?.version === version) version.restarts += 1;
-      if (this.latest === undefined || version.work === undefined || pulse?.work === undefined) continue;
-      for (const key of ['requests', 'failures', 'orders', 'durationMs'] as const)
-        version.work[key] += pulse.work[key] - (isSameProcess ? (former?.pulse?.work?.[key] ?? 0) : 0);
+  add(processes: readonly ProcessPulse[], atMs: number): void {
+    for (const process of processes) this.addProcess(process, atMs);
+    this.first ??= processes;
+    this.latest = { processes, atMs };
+    const { first } = this;
+    // A shop that was rebuilt and started again can keep its version number, although all its code may be new.
+    const isReplaced = processes
+      .filter(({ service }) => isApplication(service))
+      .every(({ name, pulse }) => {
+        const former = first.find((one) => one.name === name)?.pulse;
+        return pulse !== undefined && pulse.startedAtMs !== former?.startedAtMs;
+      });
+    for (const version of this.running) {
+      const { work, service } = version;
+      version.isNew ||= isReplaced && isApplication(service);
+      version.orderCounts?.push({ atMs, orders: work?.orders ?? 0 });
+      version.needsOrders ||=
+        isApplication(service) &&
+        this.known.some((one) => one.service === service && (one.work?.orders ?? 0) > 0);
     }
-    this.latest = processes;
+  }
+
+  private addProcess(process: ProcessPulse, atMs: number): void {
+    const { name, pulse } = process;
+    const former = this.instances.get(name);
+    if (pulse === undefined && former !== undefined) return;
+    const version = this.versionOf(process);
+    this.instances.set(name, { pulse, version });
+    const isSameProcess = former?.pulse?.startedAtMs === pulse?.startedAtMs;
+    if (!isSameProcess) this.history.push({ name, sinceEpochMs: pulse?.startedAtMs ?? 0, version });
+    if (this.latest === undefined) return;
+    const span = { dueMs: this.latest.atMs, doneMs: atMs, version };
+    if (!isSameProcess && former?.version === version) {
+      version.hasRestarted = true;
+      if (isCandidate(version))
+        this.incidents.push({ ...span, trouble: version.isNew ? 'crash' : 'restart' });
+    }
+    if (version.work === undefined || pulse?.work === undefined) return;
+    const counted = isSameProcess ? former?.pulse?.work : undefined;
+    if (isCandidate(version) && pulse.work.failures > (counted?.failures ?? 0))
+      this.incidents.push({ ...span, trouble: 'hidden-error' });
+    for (const key of ['requests', 'failures', 'orders', 'durationMs'] as const)
+      version.work[key] += pulse.work[key] - (counted?.[key] ?? 0);
+  }
+
+  /** Returns the latest version of an instance, by its own name. The topology of a cluster can have another name for it. */
+  versionAt(instance: string): Version | undefined {
+    return [...this.instances].findLast(([name, { pulse }]) => (pulse?.name ?? name) === instance)?.[1]
+      .version;
+  }
+
+  get known(): TrackedVersion[] {
+    return [...this.versions.values()];
   }
 
   /**
    * Returns the versions that run now. A canary that does not respond counts if it is new or has restarted, because it
    * may be crashing. Otherwise it was probably removed, and the control plane has not forgotten it yet.
    */
-  get running(): Version[] {
-    const versions = (this.latest ?? []).flatMap(({ name, pulse }) => {
+  get running(): TrackedVersion[] {
+    const versions = (this.latest?.processes ?? []).flatMap(({ name, pulse }) => {
       const version = this.instances.get(name)?.version;
-      if (version === undefined || !this.isRelevant(version)) return [];
-      return pulse !== undefined || (version.isCanary && (version.isNew || version.restarts > 0))
+      if (version === undefined) return [];
+      return pulse !== undefined || (version.isCanary && (version.isNew || version.hasRestarted))
         ? version
         : [];
     });
@@ -86,8 +124,8 @@ export class VersionWork {
       const ranThen = this.history.filter(({ sinceEpochMs }) => sinceEpochMs <= placedAtMs);
       involved.push(new Set(names.map((name) => ranThen.findLast((one) => one.name === name)?.version)));
     }
-    const relevant = [...this.versions.values()].filter((version) => this.isRelevant(version));
-    return relevant
+    return this.known
+      .filter(({ needsOrders }) => needsOrders)
       .sort((one, other) => one.service.localeCompare(other.service))
       .flatMap((one) => {
         if (one.work === undefined) return [];
@@ -98,22 +136,19 @@ export class VersionWork {
       });
   }
 
-  /** True for a canary, and for each version of a service that takes part in orders. */
-  private isRelevant({ service, isCanary }: Version): boolean {
-    const hasOrders = (other: Version): boolean => other.service === service && (other.work?.orders ?? 0) > 0;
-    return isCanary || servicesOfOrders.includes(service) || [...this.versions.values()].some(hasOrders);
-  }
-
-  private versionOf({ name, service, pulse }: ProcessPulse): Version {
+  private versionOf({ name, service, routes, pulse }: ProcessPulse): TrackedVersion {
     const isCanary = name.startsWith(`${canaryName(service)}-`);
-    const fresh: Version = {
+    const fresh: TrackedVersion = {
       service,
       version: pulse === undefined ? `of ${name}` : describeVersion(pulse),
       isCanary,
       canaryPercent: pulse?.canaryPercent,
-      isNew: this.latest !== undefined,
+      isNew: this.latest !== undefined && isApplication(service),
+      routes: routes ?? builtInDeclarations[service]?.routes ?? [],
+      needsOrders: isCanary || servicesOfOrders.includes(service),
+      orderCounts: pulse?.work && [],
       work: pulse?.work && { requests: 0, failures: 0, orders: 0, durationMs: 0 },
-      restarts: 0,
+      hasRestarted: false,
     };
     const version = this.versions.get(nameOf(fresh)) ?? fresh;
     // An instance that runs the same version name may have been upgraded to a release that counts its work.

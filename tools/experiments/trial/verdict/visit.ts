@@ -1,0 +1,157 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import type { z } from 'zod';
+import { Failure } from '#client/failure.js';
+import type { FrontDoorClient } from '#client/front-door-client.js';
+import type { Product } from '#client/products.js';
+import { isSessionLost } from '#client/session-client.js';
+import type { Difference } from '#contract/console/experiment.js';
+import { lossOfError } from '#contract/errors/loss-of-error.js';
+import { classify, type Ending } from '#contract/errors/outcome.js';
+import { problemSchema } from '#contract/errors/problem-schema.js';
+import { describeFailure } from '#load/request-outcome.js';
+import { strong } from './books.js';
+import { describeCheck, pathOf, type Attempt, type Check, type Route, type Trouble } from './evidence.js';
+import type { Shelf } from './shelf.js';
+
+/** The shop contradicts what a shopper knows. */
+export class Contradiction extends Error {
+  constructor(readonly difference: Difference) {
+    super(difference.text);
+  }
+}
+
+/** What all test shoppers share. */
+export interface Surroundings {
+  readonly shop: FrontDoorClient;
+  readonly shelf: Shelf;
+  /** The first products, sorted by sku, as the shop must list them. */
+  readonly catalogue: readonly Product[];
+  /** An added service may refuse orders by rules that the shoppers do not know. */
+  readonly hasAddedService: boolean;
+  readonly stopped: AbortSignal;
+  readonly nowMs: () => number;
+  /** True while the shop barely keeps up with the load. */
+  readonly isStrained: () => boolean;
+  readonly record: (attempt: Attempt, servedBy: string) => void;
+}
+
+export interface Question {
+  /** Replaces the parameter in the path of the route. */
+  readonly id?: string | undefined;
+  readonly query?: Readonly<Record<string, string | number>> | undefined;
+  /** A function makes a new body for each attempt, for a request that cannot be repeated. */
+  readonly body?: object | (() => object) | undefined;
+  readonly key?: string | undefined;
+  readonly token?: string | undefined;
+  /** Reads at the shop's default level, and so perhaps from the cache or a replica. Other reads are strong. */
+  readonly mayBeStale?: boolean | undefined;
+}
+
+export interface Reply extends Ending {
+  readonly route: Route;
+  readonly body?: unknown;
+  readonly servedBy: string;
+}
+
+const attemptTimeoutMs = 10_000;
+/** For a request with all its retries. */
+const requestTimeoutMs = 30_000;
+export const retryPauseMs = 250;
+
+/** The requests of one pair of shoppers. Each attempt becomes evidence on its route and on the version that answered. */
+export class Visit {
+  /** The check that the pair is running. The requests to its route count for it. */
+  check: Check | undefined;
+  /** True while the pair opens its accounts. It never gives that up, since a new start would cost the same hashes again. */
+  isOpening = false;
+
+  constructor(readonly around: Surroundings) {}
+
+  /**
+   * Repeats a request until it gets one of `statuses`.
+   *
+   * @throws Contradiction if the shop accepts a request that it must refuse
+   * @throws Failure if the request never gets such a status
+   */
+  async ask(
+    route: Route,
+    question: Question,
+    statuses: readonly number[],
+    client = this.around.shop,
+  ): Promise<Reply> {
+    const { nowMs, stopped } = this.around;
+    const deadlineMs = nowMs() + requestTimeoutMs;
+    for (;;) {
+      const dueMs = nowMs();
+      const reply = await send(client, route, question);
+      const { status = 0, body } = reply;
+      const { cause } = classify(reply);
+      let trouble: Trouble | undefined = cause === 'rejected' ? 'wrong-status' : (cause ?? 'wrong-status');
+      if (isSessionLost(body)) trouble = 'unavailable';
+      else if (statuses.includes(status)) trouble = undefined;
+      this.record(reply, trouble, dueMs);
+      if (trouble === undefined) return reply;
+      if (cause === undefined)
+        this.reject(reply, `the status is ${status} instead of ${statuses.join(' or ')}`);
+      // At stages 8 and 9, only a retry completes a pending order.
+      if ((nowMs() > deadlineMs && !this.isOpening) || (stopped.aborted && cause !== 'pending'))
+        throw new Failure(describeFailure(reply));
+      await delay(retryPauseMs);
+    }
+  }
+
+  record({ route, status, code, loss, servedBy }: Reply, trouble: Trouble | undefined, dueMs?: number): void {
+    const doneMs = this.around.nowMs();
+    const check = this.check?.route === route ? this.check : undefined;
+    this.around.record(
+      { route, check, status, code, loss, trouble, dueMs: dueMs ?? doneMs, doneMs },
+      servedBy,
+    );
+  }
+
+  /** Returns the body of a reply, or `part` of it. @throws Contradiction unless it has the form of the contract */
+  parse<T>(reply: Reply, schema: z.ZodType<T>, part = reply.body): T {
+    const { data, error } = schema.safeParse(part);
+    const [issue] = error?.issues ?? [];
+    return issue === undefined
+      ? (data as T)
+      : this.reject(reply, `${issue.path.join('.')}: ${issue.message}`);
+  }
+
+  /** @throws Contradiction unless each field of `expected` has the same value in `found` */
+  expect<T extends object>(reply: Reply, found: T, expected: Partial<T>): void {
+    for (const field of Object.keys(expected) as (keyof T & string)[]) {
+      const [shown, right] = [found[field], expected[field]];
+      if (!isDeepStrictEqual(shown, right))
+        this.reject(reply, `${field} is ${JSON.stringify(shown)} instead of ${JSON.stringify(right)}`);
+    }
+  }
+
+  /** Reports a wrong answer. It names no damaged order, because the stored data may well be right. */
+  reject({ route, servedBy }: Reply, reason: string): never {
+    const subject = this.check?.route === route ? describeCheck(this.check) : route;
+    throw new Contradiction({ route, text: `${servedBy} answered ${subject} wrongly: ${reason}` });
+  }
+}
+
+async function send(client: FrontDoorClient, route: Route, question: Question): Promise<Reply> {
+  const { id = '', query = {}, body, key, token, mayBeStale } = question;
+  const parameters = new URLSearchParams(query as Record<string, string>).toString();
+  const path = pathOf(route).replace(/\{\w+\}/, () => encodeURIComponent(id));
+  try {
+    const response = await client.send({
+      method: route.slice(0, route.indexOf(' ')),
+      path: parameters === '' ? path : `${path}?${parameters}`,
+      token,
+      body: typeof body === 'function' ? body() : body,
+      headers: { ...(body === undefined && !mayBeStale && strong), ...(key && { 'idempotency-key': key }) },
+      timeoutMs: attemptTimeoutMs,
+    });
+    const { status, headers } = response;
+    const code = problemSchema.safeParse(response.body).data?.code;
+    return { route, status, code, body: response.body, servedBy: headers.get('x-served-by') ?? '' };
+  } catch (error) {
+    return { route, loss: lossOfError(error), servedBy: '' };
+  }
+}

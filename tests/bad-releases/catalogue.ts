@@ -1,17 +1,23 @@
 /**
  * Bugs and harmless changes. A language model derived them from the code of the services, before it had
- * read the checks; only `stored-items-sorted` came later.
+ * read the checks. `stored-items-sorted`, and the releases from `log-in-ignores-case` on, came later.
  * Never remove or soften a bug because `watch` misses it.
  */
 import { randomUUID } from 'node:crypto';
+import { Problem } from '#contract/errors/problem.js';
 import { debitAccountAction, reserveStockAction } from '#contract/order/actions.js';
+import { PostgresAccounts } from '#services/account/adapters/accounts.js';
 import * as money from '#services/account/adapters/account-statements.js';
 import { debitAccount } from '#services/account/adapters/debit-account.js';
+import { PostgresProducts, search } from '#services/inventory/adapters/products.js';
 import * as stock from '#services/inventory/adapters/stock-statements.js';
 import { confirmOrder } from '#services/order/adapters/confirm-order.js';
 import { CoordinatedExecution } from '#services/order/adapters/coordinated-execution.js';
+import { PostgresOrders } from '#services/order/adapters/orders.js';
+import type { OrderPage } from '#services/order/domain/orders.js';
 import { PlaceOrder } from '#services/order/domain/place-order.js';
 import { PriceList } from '#services/order/domain/price-list.js';
+import { ProductIndex } from '#services/search/domain/product-index.js';
 import type { ApplyResult } from '#transactions/participant/branch-handler.js';
 import { editPayloads, editSql, wrap, type Release } from './release.js';
 
@@ -282,5 +288,80 @@ export const releases: readonly Release[] = [
         for (const branch of branches) results.push(...(await hold(sql, [branch])));
         return results;
       }),
+  },
+  // Owners are looked up in capitals, but stored as they were typed, so every log-in is refused.
+  {
+    name: 'log-in-ignores-case',
+    service: 'account',
+    protocol: 'saga',
+    change: () =>
+      wrap(PostgresAccounts.prototype, 'byOwner', (byOwner, owner) => byOwner(owner.toUpperCase())),
+  },
+  // Every search gets status 500. The list without a query works.
+  {
+    name: 'search-needs-missing-column',
+    service: 'inventory',
+    protocol: 'saga',
+    change: () => editSql(search, 'WHERE octet_length', 'WHERE is_listed AND octet_length'),
+  },
+  // An experiment with discounts changes the price of every second read, but not the price of an order.
+  {
+    name: 'price-wrong-in-half-of-reads',
+    service: 'inventory',
+    protocol: 'saga',
+    change: () => {
+      let count = 0;
+      wrap(PostgresProducts.prototype, 'bySku', async (bySku, sku) => {
+        const product = await bySku(sku);
+        count += 1;
+        return product && count % 2 === 0 ? { ...product, priceMinor: product.priceMinor - 10 } : product;
+      });
+    },
+  },
+  // The key of a cache lacks the customer. No order is lost.
+  {
+    name: 'order-list-cached-for-all',
+    service: 'order',
+    protocol: 'saga',
+    change: () => {
+      const pages = new Map<string, OrderPage>();
+      wrap(PostgresOrders.prototype, 'ofAccount', async (ofAccount, accountId, page, pageSize) => {
+        const key = JSON.stringify([page, pageSize]);
+        const found = pages.get(key) ?? (await ofAccount(accountId, page, pageSize));
+        pages.set(key, found);
+        return found;
+      });
+    },
+  },
+  // A search never ends. After its timeout, nginx gets the right answer from the stable version.
+  {
+    name: 'search-hangs',
+    service: 'inventory',
+    protocol: 'saga',
+    change: () =>
+      wrap(PostgresProducts.prototype, 'search', (find, query) =>
+        query.query === '' ? find(query) : new Promise<never>(() => undefined),
+      ),
+  },
+  // Every page repeats the first page. The search service has no canary, so the whole shop is released.
+  {
+    name: 'index-ignores-page',
+    service: 'search',
+    protocol: 'saga',
+    change: () => wrap(ProductIndex.prototype, 'search', (find, query) => find({ ...query, page: 1 })),
+  },
+  // The code is right, but its machine is so busy that the first passwords are not hashed in time.
+  {
+    name: 'account-opening-overloaded',
+    service: 'account',
+    protocol: 'saga',
+    isHarmless: true,
+    change: () => {
+      let count = 0;
+      wrap(PostgresAccounts.prototype, 'add', (add, account) => {
+        count += 1;
+        return count <= 5 ? Promise.reject(new Problem('overloaded')) : add(account);
+      });
+    },
   },
 ];

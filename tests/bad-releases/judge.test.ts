@@ -23,6 +23,11 @@ it.each([
   },
 );
 
+it('a verdict that reports lost orders is wrong if the database has them', () => {
+  expect(judgeWatch(1, false, truthOf({}), 66)).toBe('false-loss');
+  expect(judgeWatch(1, false, truthOf({}, { 'false-confirmation': 66 }), 66)).toBe('found');
+});
+
 it.each([
   ['found', 1, false, { 'status-500': 1 }],
   ['missed', 0, false, { 'status-500': 1 }],

@@ -1,7 +1,17 @@
 import type { Truth } from './truth.js';
 
-/** `dormant`: `watch` has passed a bug that left no trace in the truth. It counts as a miss. */
-export type WatchResult = 'found' | 'missed' | 'dormant' | 'passed' | 'false-alarm' | 'undecided';
+/**
+ * - `dormant`: `watch` has passed a bug that left no trace in the truth. It counts as a miss.
+ * - `false-loss`: `watch` has reported lost orders, although the database has every confirmed order.
+ */
+export type WatchResult =
+  | 'found'
+  | 'missed'
+  | 'dormant'
+  | 'passed'
+  | 'false-alarm'
+  | 'false-loss'
+  | 'undecided';
 
 /**
  * - `exact`: no damage is left, and the exit code is 0.
@@ -15,7 +25,8 @@ export function hasEffect({ damage, complaints }: Truth): boolean {
   return Object.keys({ ...damage, ...complaints }).length > 0;
 }
 
-export function judgeWatch(exitCode: number, isHarmless: boolean, truth: Truth): WatchResult {
+export function judgeWatch(exitCode: number, isHarmless: boolean, truth: Truth, lostOrders = 0): WatchResult {
+  if (lostOrders > 0 && truth.complaints['false-confirmation'] === undefined) return 'false-loss';
   if (exitCode === 1) return isHarmless ? 'false-alarm' : 'found';
   if (exitCode !== 0) return 'undecided';
   if (hasEffect(truth)) return 'missed';

@@ -8,7 +8,7 @@ import { repositoryRoot } from '#launcher/repository.js';
 import { runProgram } from '../run-program.js';
 import { makeOwnFolder } from '../run/own-folder.js';
 import { Programs } from './programs.js';
-import type { Release } from './release.js';
+import { releasedServices, type Release } from './release.js';
 import { tryReleases, type Outcome } from './try-releases.js';
 
 interface Options {
@@ -23,7 +23,7 @@ const catalogueSchema = z
   .array(
     z.object({
       name: z.string().regex(/^[a-z0-9-]+$/),
-      service: z.enum(['order', 'inventory', 'account']),
+      service: z.enum(releasedServices),
       protocol: z.enum(protocolNames),
       change: z.instanceof(Function),
     }),

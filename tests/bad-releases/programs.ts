@@ -10,6 +10,9 @@ const canarySource = `
     order: () => import('#services/order/main.js'),
     inventory: () => import('#services/inventory/main.js'),
     account: () => import('#services/account/main.js'),
+    search: () => import('#services/search/main.js'),
+    coordinator: () => import('#services/coordinator/main.js'),
+    'control-plane': () => import('#services/control-plane/main.js'),
   };
   export function start(name) {
     const release = releases.find((one) => one.name === name);
@@ -87,6 +90,24 @@ export class Programs {
         banner: { js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);" },
       });
     return this.write(name, [`import { start } from './${canaryBundle}';`, `await start('${name}');`]);
+  }
+
+  /**
+   * Returns the path of a module for `--import`, with which a launcher runs the release instead of its service. The
+   * values cannot name another program for every service, and would give that program another version number.
+   */
+  writeReplacement(release: Release): string {
+    const stable = release.service === 'order' ? '/recorded.mjs' : `/services/${release.service}/main.js`;
+    const path = join(this.folder, `${release.name}.replacement.mjs`);
+    const source = `
+      import processes from 'node:child_process';
+      import { syncBuiltinESMExports } from 'node:module';
+      const { spawn } = processes;
+      const replace = (word) => (word.endsWith('${stable}') ? ${JSON.stringify(this.writeCanary(release))} : word);
+      processes.spawn = (command, args, options) => spawn(command, args.map(replace), options);
+      syncBuiltinESMExports();`;
+    writeFileSync(path, source);
+    return path;
   }
 
   /** Returns the path of a copy of the experiment `watch` with another number of requests a second. */

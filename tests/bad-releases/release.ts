@@ -3,14 +3,20 @@ import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import type { BranchHandler } from '#transactions/participant/branch-handler.js';
 import { Participant } from '#transactions/participant/participant.js';
 
+/** The services that a release can change. Only the first three can have a canary. */
+export const canaryServices = ['order', 'inventory', 'account'] as const;
+export const releasedServices = [...canaryServices, 'search', 'coordinator', 'control-plane'] as const;
+
 export interface Release {
   /** In kebab-case. It selects the entry, and names its files. */
   readonly name: string;
-  readonly service: 'order' | 'inventory' | 'account';
+  readonly service: (typeof releasedServices)[number];
+  /** Restarts the whole shop with the change, under the same version number. Implied for a service without canaries. */
+  readonly restartsShop?: true;
   /** The protocol of the orders while this release runs. */
   readonly protocol: CommitProtocolName;
   readonly isHarmless?: true;
-  /** Changes the code. It runs in the canary's process, before the service starts. */
+  /** Changes the code. It runs in the new version's process, before the service starts. */
   change(): void;
 }
 

@@ -1,6 +1,8 @@
 import { execFile } from 'node:child_process';
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
+import { pathToFileURL } from 'node:url';
 import pg from 'pg';
+import { shellWord } from '#bootstrap/shell-word.mjs';
 import { Failure } from '#client/failure.js';
 import { findFreePorts } from '#launcher/ports.js';
 import { passwordOf, superuser } from '#launcher/postgres/roles.js';
@@ -29,10 +31,13 @@ const resets = {
 /** The smallest shop of stage 10, run by the command line of any checkout. Unlike `TestShop`, it needs no Jest. */
 export class SmallShop {
   private readonly stateFolder = newTempFolder('bad-releases-');
+  private upArguments: readonly string[] = [];
 
   constructor(
     readonly programs: Programs,
     readonly protocol: string,
+    /** Without the search service, inventory lists the products. */
+    readonly hasSearch: boolean,
   ) {}
 
   async start(): Promise<void> {
@@ -40,28 +45,45 @@ export class SmallShop {
     chmodSync(this.stateFolder, 0o755);
     writeFileSync(this.programs.requestsFile, '');
     const [port] = await findFreePorts(1);
-    await this.require([
+    this.upArguments = [
       'up',
       '--detach',
       '--no-console',
       `--port=${port}`,
       '--values=charts/tristate/ci/minimal-values.yaml',
       `--set=orders.protocol=${this.protocol},services.order.program=${this.programs.writeStableOrder()}`,
-    ]);
+      `--set=services.search.replicas=${Number(this.hasSearch)}`,
+    ];
+    await this.require(this.upArguments);
+  }
+
+  /** Returns a command that stops the shop and starts it again. Its launcher first imports the module `preload`. */
+  restartLine(preload: string): string[] {
+    const [down, up] = [['down'], this.upArguments].map((args) => this.lineOf(args).map(shellWord).join(' '));
+    return [
+      'sh',
+      '-c',
+      `${down} && NODE_OPTIONS=${shellWord(`--import=${pathToFileURL(preload).href}`)} ${up}`,
+    ];
+  }
+
+  async restart(): Promise<void> {
+    await this.require(['down']);
+    await this.require(this.upArguments);
+  }
+
+  /** Returns the command that runs `tristate` with these arguments on this shop. */
+  lineOf(args: readonly string[]): string[] {
+    return [process.execPath, this.programs.commandLine, ...args, `--state=${this.stateFolder}`];
   }
 
   remove(): Promise<void> {
     return this.require(['down', '--delete-data']);
   }
 
-  /** Runs a command of `tristate`. `watched` is a second command of `tristate`, which follows after `--`. */
+  /** Runs a command of `tristate`. `watched` is a second command, which follows after `--`. */
   run(args: readonly string[], watched?: readonly string[]): Promise<CliResult> {
-    const lineOf = (words: readonly string[]): string[] => [
-      this.programs.commandLine,
-      ...words,
-      `--state=${this.stateFolder}`,
-    ];
-    const line = [...lineOf(args), ...(watched ? ['--', process.execPath, ...lineOf(watched)] : [])];
+    const line = [...this.lineOf(args).slice(1), ...(watched ? ['--', ...watched] : [])];
     const options = { cwd: this.programs.checkout, timeout: commandTimeoutMs, maxBuffer: 2 ** 26 };
     return new Promise((resolve) => {
       execFile(process.execPath, line, options, (error, stdout, stderr) => {

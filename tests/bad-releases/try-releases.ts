@@ -3,7 +3,7 @@ import { waitFor } from '#client/wait-for.js';
 import type { CliResult } from '../e2e/shop.js';
 import { judgeRepair, judgeWatch, type RepairResult, type WatchResult } from './judge.js';
 import type { Programs } from './programs.js';
-import type { Release } from './release.js';
+import { canaryServices, type Release } from './release.js';
 import { SmallShop } from './small-shop.js';
 import { isAtRest, readTruth, type Truth } from './truth.js';
 
@@ -30,9 +30,15 @@ export async function* tryReleases(
   let shop: SmallShop | undefined;
   try {
     for (const release of releases.toSorted((one, other) => one.protocol.localeCompare(other.protocol))) {
-      if (shop?.protocol !== release.protocol || !(await isAtRest(shop)) || !(await shop.reset())) {
+      const hasSearch = release.service === 'search';
+      if (
+        shop?.protocol !== release.protocol ||
+        shop.hasSearch !== hasSearch ||
+        !(await isAtRest(shop)) ||
+        !(await shop.reset())
+      ) {
         await shop?.remove();
-        shop = new SmallShop(programs, release.protocol);
+        shop = new SmallShop(programs, release.protocol, hasSearch);
         await shop.start();
       }
       const watch = await watchAndRollBack(shop, release, experiment);
@@ -48,17 +54,28 @@ async function watchAndRollBack(
   release: Release,
   experiment: string,
 ): Promise<Judged<WatchResult>> {
+  const isCanary = release.restartsShop !== true && canaryServices.some((name) => name === release.service);
   const canary = `services.${release.service}.canary`;
   const values = `${canary}.program=${shop.programs.writeCanary(release)},${canary}.percent=${canaryPercent}`;
-  const output = await shop.run(['run', experiment, '--json'], ['release', 'start', '--set', values]);
+  const command = isCanary
+    ? shop.lineOf(['release', 'start', '--set', values])
+    : shop.restartLine(shop.programs.writeReplacement(release));
+  const output = await shop.run(['run', experiment, '--json'], command);
+  const trial = JSON.parse(output.stdout || '{}').variants?.[0].trials[0];
   // A crash of `watch` also has the exit code 1, and must not count as a verdict.
-  if (JSON.parse(output.stdout || '{}').variants?.[0].trials[0].command.exitCode !== 0)
+  if (trial?.command.exitCode !== 0)
     throw new Failure(
       `${release.name} was not released under \`watch\`:\n${output.stderr}${output.stdout.slice(0, 500)}`,
     );
-  await shop.require(['release', 'rollback', release.service]);
+  await (isCanary ? shop.require(['release', 'rollback', release.service]) : shop.restart());
   const truth = await truthAtRest(shop);
-  return { result: judgeWatch(output.exitCode, release.isHarmless === true, truth), truth, ...output };
+  const result = judgeWatch(
+    output.exitCode,
+    release.isHarmless === true,
+    truth,
+    trial.figures['lost-orders'],
+  );
+  return { result, truth, ...output };
 }
 
 async function repair(shop: SmallShop, before: Truth): Promise<Judged<RepairResult>> {

@@ -29,6 +29,12 @@ export function evidenceOf(figure: Figure, trial: TrialReport): Evidence {
     const measured = { low: value, high: trial.lowerBounds?.includes(key) ? Infinity : value };
     return { toHold: measured, toFail: measured };
   }
+  // A busy machine only prolongs an outage, so the limit of a pipeline can hold in spite of it.
+  if (figure.figure === 'outage' && trial.command !== undefined)
+    return {
+      toHold: { low: 0, high: trial.lowerBounds?.includes(key) ? Infinity : value },
+      toFail: anyValue,
+    };
   const estimate = trial.idleEstimates?.figures[key];
   if (estimate !== undefined)
     return {

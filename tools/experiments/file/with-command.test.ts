@@ -44,6 +44,17 @@ test.each([
   },
 );
 
+test.each([
+  [15_000, 'holds'],
+  [2_000, 'undecided'],
+])('on a starved machine, a limit of %i ms on an outage of 12 s: %s', (maxOutageMs, verdict) => {
+  const experiment = withLimits(read('load: { scenario: browse }'), { maxOutageMs });
+  const more = { command: { exitCode: 0 }, doubts: [{ code: 'starved', text: '' }] };
+  const trials = [newTrialForTest({ outage: 12_000 }, more)];
+  const { expectations } = judge(experiment, [{ name: 'default', stage: 10, trials }]);
+  expect(expectations.at(-1)).toMatchObject({ text: expect.stringContaining('outage'), verdict });
+});
+
 test('watch shows how to give its command', () => {
   expect(() => refuseMissingCommand(readExperiment(openShipped('watch')))).toThrow(
     'npx tristate run watch -- ',

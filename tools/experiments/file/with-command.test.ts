@@ -1,8 +1,10 @@
 import { expect, test } from '@jest/globals';
+import { judge } from '../judge.js';
+import { newTrialForTest } from '../report-for-test.js';
 import { openShipped } from './find-file.js';
 import { readExperiment } from './read-experiment.js';
 import { Source } from './source.js';
-import { refuseMissingCommand, withCommand } from './with-command.js';
+import { refuseMissingCommand, withCommand, withLimits } from './with-command.js';
 
 const read = (text) => withCommand(readExperiment(new Source('mine.yaml', `question: q\n${text}`)));
 
@@ -23,6 +25,34 @@ test('expects no lost order and the invariants, unless the file has its own expe
   ]);
   const own = read('expect: [{ figure: lost-orders, min: 1 }, { invariants: broken }]');
   expect(own.expectations).toMatchObject([{ min: 1 }, { hold: false }]);
+});
+
+test.each([
+  [{}, 'holds', 12_000],
+  [{ maxOutageMs: 15_000 }, 'holds', undefined],
+  [{ maxOutageMs: 2_000 }, 'fails', undefined],
+  [{ maxFailedPercent: 5 }, 'holds', 12_000],
+  [{ maxFailedPercent: 0.5 }, 'fails', 12_000],
+])(
+  'watch with the limits %j and 12 s without an order %s, and warns of %s ms',
+  (limits, verdict, longOutageMs) => {
+    const experiment = withLimits(withCommand(readExperiment(openShipped('watch'))), limits);
+    const figures = { outage: 100, 'outage (order)': 12_000, 'failure-rate': 4, 'lost-orders': 0 };
+    const trials = [newTrialForTest(figures, { command: { line: 'true', exitCode: 0, signal: null } })];
+    const report = judge(experiment, [{ name: 'default', stage: 10, trials }]);
+    expect([report.verdict, report.longOutageMs]).toEqual([verdict, longOutageMs]);
+  },
+);
+
+test.each([
+  [15_000, 'holds'],
+  [2_000, 'undecided'],
+])('on a starved machine, a limit of %i ms on an outage of 12 s: %s', (maxOutageMs, verdict) => {
+  const experiment = withLimits(read('load: { scenario: browse }'), { maxOutageMs });
+  const more = { command: { exitCode: 0 }, doubts: [{ code: 'starved', text: '' }] };
+  const trials = [newTrialForTest({ outage: 12_000 }, more)];
+  const { expectations } = judge(experiment, [{ name: 'default', stage: 10, trials }]);
+  expect(expectations.at(-1)).toMatchObject({ text: expect.stringContaining('outage'), verdict });
 });
 
 test('watch shows how to give its command', () => {

@@ -48,19 +48,21 @@ export function listServiceEntries() {
  *
  * The services that run on Nest have most of their code in common, and share a script. Each other program has its own,
  * because a process keeps the whole text of its script in memory.
+ * @param {Record<string, string>} [entries] as from `listServiceEntries`
+ * @param {string} [folder] as deep as `BUNDLES`
  */
-export function bundleServices() {
+export function bundleServices(entries = listServiceEntries(), folder = BUNDLES) {
   const scripts = {};
-  for (const [name, entry] of Object.entries(listServiceEntries())) {
+  for (const [name, entry] of Object.entries(entries)) {
     // `evolve` imports the services' modules, so a script of its own would be bundled again after each edit of a service.
     const isShared = name === 'evolve/main' || withImports([entry]).includes(RUN_PROCESS);
     const script = isShared ? 'shared/services' : name;
     scripts[script] = { ...scripts[script], [name]: entry };
   }
-  return bundle(BUNDLES, scripts, {
+  return bundle(folder, scripts, {
     // Nest distinguishes classes by their names.
     keepNames: true,
-    plugins: [keepFileLocations(/[\\/]bootstrap[\\/][\w-]+\.mjs$/, `${BUNDLES}/any`)],
+    plugins: [keepFileLocations(/[\\/]bootstrap[\\/][\w-]+\.mjs$/, `${folder}/any`)],
   });
 }
 

@@ -9,30 +9,57 @@ const MANIFEST = 'dist/.sources.json';
 /** The time of one call of esbuild grows with the square of the number of its entry points. */
 const BATCH_FILES = 100;
 
+/** A decorator at the start of a line, of a parameter, or after `export`. */
+const decoratorPattern = /(?:^|[(,]|\bexport)[ \t]*@[\w$.]+(?:[(<]|$)/m;
+
 /**
- * Nest finds the arguments of a constructor by the types of its parameters. esbuild does not record them, so TypeScript
- * translates the few files that need them.
+ * Nest injects and validates by the types of parameters and properties. esbuild does not record them, so TypeScript
+ * translates the few files that have decorators.
+ * @param {string} text of a TypeScript file
+ * @param {string} path of that file
+ * @returns {string | undefined} JavaScript with an inline source map, or undefined if esbuild can translate the file alone
  */
+export function translateDecorators(text, path) {
+  if (!decoratorPattern.test(text)) return undefined;
+  // `import` would first search the compiler's 9 MB for exports, which doubles the time to load it.
+  const ts = createRequire(import.meta.url)('typescript');
+  const compilerOptions = {
+    target: ts.ScriptTarget.ES2023,
+    module: ts.ModuleKind.ESNext,
+    experimentalDecorators: true,
+    emitDecoratorMetadata: true,
+    // Records `Database | undefined` as `Database` instead of `Object`.
+    strictNullChecks: false,
+    inlineSourceMap: true,
+  };
+  const result = ts.transpileModule(text, { fileName: path, compilerOptions, reportDiagnostics: true });
+  // esbuild reports an error of syntax with its place.
+  return result.diagnostics.length > 0 ? undefined : allowImportCycles(keepClassNames(result.outputText));
+}
+
+/**
+ * esbuild would rename the class in `let Cats = class Cats` to `Cats2`. A class without a name gets the name of the variable
+ * that it is assigned to. TypeScript adds the second variable, `Cats_1`, if the class refers to itself.
+ */
+const keepClassNames = (code) =>
+  code.replaceAll(/\blet ([\w$]+) = (\1_\d+ = )?class \1(?= )/g, 'let $1; $2$1 = class');
+
+/**
+ * Classes that inject each other with `forwardRef` import each other, so one of them is not yet initialized when the
+ * other records its type. `typeof` then throws in an ES module. Record `Object` instead, as in CommonJS.
+ */
+const allowImportCycles = (code) =>
+  code.replaceAll(
+    /(?<=typeof \(_\w+ = )typeof ([\w$]+) !== "undefined" && \1(?=\))/g,
+    '(() => { try { return $1; } catch {} })()',
+  );
+
 const decoratorMetadata = {
   name: 'decorator-metadata',
   setup({ onLoad }) {
-    onLoad({ filter: /\.ts$/ }, async ({ path }) => {
-      const text = readFileSync(path, 'utf8');
-      if (!/^\s*@[A-Z]\w*\(/m.test(text) || !text.includes('constructor(')) return undefined;
-      // `import` would first search the compiler's 9 MB for exports, which doubles the time to load it.
-      const ts = createRequire(import.meta.url)('typescript');
-      const compilerOptions = {
-        target: ts.ScriptTarget.ES2023,
-        module: ts.ModuleKind.ESNext,
-        experimentalDecorators: true,
-        emitDecoratorMetadata: true,
-        // Records `Database | undefined` as `Database` instead of `Object`.
-        strictNullChecks: false,
-        inlineSourceMap: true,
-      };
-      const result = ts.transpileModule(text, { fileName: path, compilerOptions, reportDiagnostics: true });
-      // esbuild reports an error of syntax with its place.
-      return result.diagnostics.length > 0 ? undefined : { contents: result.outputText, loader: 'js' };
+    onLoad({ filter: /\.ts$/ }, ({ path }) => {
+      const contents = translateDecorators(readFileSync(path, 'utf8'), path);
+      return contents === undefined ? undefined : { contents, loader: 'js' };
     });
   },
 };

@@ -1,4 +1,4 @@
-import { readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 
 import { root } from './folders.mjs';
@@ -8,6 +8,10 @@ const importPattern = /(?:\bfrom|\bimport|\.resolve(?=\(['"]#))\s*\(?\s*['"]([.#
 
 /** The imports of each module that this process has read. A build asks for the same modules dozens of times. */
 const known = new Map();
+
+/** The bundler also accepts an import without its ending, as Nest's generator writes it in a CommonJS project. */
+const withEnding = (path) =>
+  /\.m?js$/.test(path) ? [path] : [path, `${path}.js`, posix.join(path, 'index.js')];
 
 /** These files and all modules of the build that they import, directly or not, as sorted paths. */
 export function withImports(entries) {
@@ -25,14 +29,14 @@ export function withImports(entries) {
   const found = new Set();
   const waiting = [...entries];
   for (let path = waiting.pop(); path !== undefined; path = waiting.pop()) {
-    const file = found.has(path) ? undefined : statSync(join(root, path), { throwIfNoEntry: false });
-    if (file === undefined) continue;
+    const file = found.has(path) || !existsSync(join(root, path)) ? undefined : statSync(join(root, path));
+    if (!file?.isFile()) continue;
     found.add(path);
     if (!/\.(m?js|tsx?)$/.test(path)) continue;
     const version = `${file.ctimeMs} ${file.size} ${aliasesChangedAtMs}`;
     if (known.get(path)?.version !== version) {
       const matches = [...readFileSync(join(root, path), 'utf8').matchAll(importPattern)];
-      known.set(path, { version, imported: matches.map(([, specifier]) => fileOf(path, specifier)) });
+      known.set(path, { version, imported: matches.flatMap(([, name]) => withEnding(fileOf(path, name))) });
     }
     waiting.push(...known.get(path).imported);
   }

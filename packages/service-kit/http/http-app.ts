@@ -13,6 +13,7 @@ import { NestLogger, type Logger } from '../logging/logger.js';
 import type { Metrics } from '../metrics/metrics.js';
 import type { Admission } from '../overload/admission.js';
 import type { ContextDatabases } from '#database/contexts/context-databases.js';
+import { AddedServiceAdapter, answerWithProblems, ProcessRoutesAdapter } from './added-service.js';
 import { admitRequests } from './admission-hooks.js';
 import { workTally } from '../traffic/work-tally.js';
 import { countRequests, countWork } from './count-requests.js';
@@ -42,20 +43,28 @@ interface HttpAppParts {
   readonly gate: Gate;
 }
 
+/** A service with global enhancers or middleware of its own. */
+interface AddedService {
+  /** The module with the routes of the process, such as /healthz, which the service must not affect. */
+  readonly processRoutes: DynamicModule;
+  readonly configure: ((app: NestFastifyApplication) => unknown) | undefined;
+}
+
 /** The HTTP server of a process: Nest on Fastify, with problem details, correlation ids and metrics. */
 export async function createHttpApp(
   module: DynamicModule,
   { config, logger, metrics, databases, sessions, admission, gate }: HttpAppParts,
+  added?: AddedService,
 ): Promise<NestFastifyApplication> {
   const problems = new ProblemFilter(
     logger,
     (code) => metrics.problems.inc({ code }),
     isBuiltIn(config.service) ? undefined : withoutPromise,
   );
-  const adapter = new FastifyAdapter({
+  const adapter = new (added === undefined ? FastifyAdapter : AddedServiceAdapter)({
     bodyLimit: bodyLimitBytes,
-    // No module has middleware, and its hook would run for every request.
-    skipMiddie: true,
+    // No built-in module has middleware, and its hook would run for every request.
+    skipMiddie: added === undefined,
     keepAliveTimeout: keepAliveMs,
     forceCloseConnections: 'idle',
     routerOptions: { maxParamLength: 200 },
@@ -76,14 +85,25 @@ export async function createHttpApp(
   admitRequests(fastify, admission, metrics);
   followRequestReads(fastify, sessions, databases);
   if (databases !== undefined) guardWrites(fastify, databases, metrics);
-  const app = await NestFactory.create<NestFastifyApplication>(module, adapter, {
-    logger: new NestLogger(logger),
-    bodyParser: false,
-    abortOnError: false,
-  });
   acceptJsonBodies(fastify);
+  if (added !== undefined && adapter instanceof AddedServiceAdapter) {
+    const processApp = await createNestApp(added.processRoutes, new ProcessRoutesAdapter(fastify), logger);
+    await adapter.exempt(() => processApp.useGlobalFilters(problems).init());
+  }
+  const app = await createNestApp(module, adapter, logger);
+  await added?.configure?.(app);
+  app.useGlobalFilters(added === undefined ? problems : answerWithProblems(problems));
+  return app;
+}
+
+async function createNestApp(
+  module: DynamicModule,
+  adapter: FastifyAdapter,
+  logger: Logger,
+): Promise<NestFastifyApplication> {
+  const options = { logger: new NestLogger(logger), bodyParser: false, abortOnError: false };
+  const app = await NestFactory.create<NestFastifyApplication>(module, adapter, options);
   app.useGlobalPipes(validationPipe());
-  app.useGlobalFilters(problems);
   return app;
 }
 

@@ -6,11 +6,16 @@ export const bodyLimitBytes = 64 * 1024;
 
 const utf8 = new TextDecoder('utf-8', { fatal: true });
 
+const emptyBodies = new WeakMap<object, Problem>();
+
+/** Returns the problem to throw if `body` stands for an empty body, and otherwise undefined. */
+export const problemOfEmptyBody = (body: unknown): Problem | undefined => emptyBodies.get(body as object);
+
 /**
  * Accepts only bodies in JSON and UTF-8. Others are rejected before validation.
  *
- * Many clients send a content type even without a body. So an empty body is not rejected here: its `Problem` takes the
- * place of the body, and the validation throws that problem if the route reads a body.
+ * Many clients send a content type even without a body. So an empty body is not rejected here: an object without fields
+ * takes its place, and the validation throws `problemOfEmptyBody` if the route reads the whole body.
  */
 export function acceptJsonBodies(fastify: FastifyInstance): void {
   fastify.removeAllContentTypeParsers();
@@ -18,7 +23,7 @@ export function acceptJsonBodies(fastify: FastifyInstance): void {
     const hasBody = headers['transfer-encoding'] !== undefined || Number(headers['content-length']) > 0;
     const problem = new Problem('unsupported-media-type');
     if (hasBody && !is404) done(problem);
-    else done(null, problem);
+    else done(null, emptyBody(problem));
   });
   fastify.addContentTypeParser('application/json', { parseAs: 'buffer' }, (_request, body, done) => {
     try {
@@ -29,8 +34,14 @@ export function acceptJsonBodies(fastify: FastifyInstance): void {
   });
 }
 
+function emptyBody(problem: Problem): object {
+  const body = {};
+  emptyBodies.set(body, problem);
+  return body;
+}
+
 function parse(body: Buffer): unknown {
-  if (body.length === 0) return new Problem('invalid-json', 'The body is empty');
+  if (body.length === 0) return emptyBody(new Problem('invalid-json', 'The body is empty'));
   let text: string;
   try {
     text = utf8.decode(body);

@@ -19,7 +19,8 @@ describe('an error is converted to problem details', () => {
   it.each<[string, unknown, number, string]>([
     ['a route that does not exist', new NotFoundException('Cannot GET /x'), 404, 'not-found'],
     ['a request that the framework rejects', new BadRequestException(), 400, 'bad-request'],
-    ['a status without a code of its own', new HttpException('teapot', 418), 400, 'bad-request'],
+    ['a status without a code of its own', new HttpException('teapot', 418), 418, 'i-am-a-teapot'],
+    ['such a status from Fastify', fromFastify(414), 400, 'bad-request'],
     ['a body that is too long', fromFastify(413), 413, 'body-too-large'],
     ['a media type', fromFastify(415), 415, 'unsupported-media-type'],
     ['an internal error of the framework', fromFastify(500), 500, 'internal'],

@@ -1,22 +1,22 @@
-import { Catch, HttpException, type ArgumentsHost, type ExceptionFilter } from '@nestjs/common';
+import {
+  Catch,
+  HttpException,
+  NotFoundException,
+  type ArgumentsHost,
+  type ExceptionFilter,
+} from '@nestjs/common';
+import { BaseExceptionFilter } from '@nestjs/core';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import type { ErrorCode } from '#contract/errors/codes.js';
 import { Problem } from '#contract/errors/problem.js';
 import { hasSqlState, sqlState } from '#database/postgres/sql-state.js';
 import type { Logger } from '../logging/logger.js';
-
-const codeOfStatus: Record<number, ErrorCode> = {
-  400: 'bad-request',
-  401: 'unauthenticated',
-  403: 'forbidden',
-  404: 'not-found',
-  405: 'method-not-allowed',
-  413: 'body-too-large',
-  415: 'unsupported-media-type',
-};
+import { codeOfStatus, fromHttpException, type ErrorResponse } from './http-exception.js';
 
 /** Not logged, since an overload or a fault causes thousands a second. The metrics count them. */
-const counted: ReadonlySet<ErrorCode> = new Set(['overloaded', 'injected-failure']);
+const counted: ReadonlySet<string> = new Set(['overloaded', 'injected-failure']);
+
+/** The replies of an added service by their raw responses. Middleware, and a filter of its errors, get only the raw response. */
+export const serviceReplies = new WeakMap<object, FastifyReply>();
 
 /**
  * Converts errors to problem details. Unexpected ones become `internal`, and only the log contains the cause.
@@ -29,17 +29,22 @@ export class ProblemFilter implements ExceptionFilter {
    */
   constructor(
     private readonly logger: Logger,
-    private readonly count: (code: ErrorCode) => void = () => undefined,
+    private readonly count: (code: string) => void = () => undefined,
     private readonly revise?: (problem: Problem, request: FastifyRequest) => Problem,
   ) {}
 
   catch(error: unknown, host: ArgumentsHost): void {
-    const reply = host.switchToHttp().getResponse<FastifyReply>();
+    const response = host.switchToHttp().getResponse<FastifyReply>();
+    const reply = serviceReplies.get(response) ?? response;
     const revised = error instanceof Problem ? this.revise?.(error, reply.request) : undefined;
-    sendProblem(reply, this.toProblem(revised ?? error));
+    const isUnknownRoute = reply.request.is404 && error instanceof NotFoundException;
+    const problem = this.toProblem(isUnknownRoute ? new Problem('not-found') : (revised ?? error));
+    if (!reply.raw.headersSent) sendProblem(reply, problem);
+    // The status has been sent. Only a broken connection can tell the caller that the response is incomplete.
+    else if (!reply.raw.writableEnded) reply.raw.destroy();
   }
 
-  toProblem(error: unknown): Problem {
+  toProblem(error: unknown): ErrorResponse {
     const problem = error instanceof Problem ? error : (fromDatabase(error) ?? fromFramework(error));
     if (problem === undefined || (problem.httpStatus >= 500 && !counted.has(problem.code)))
       this.logger.error({ err: error }, 'a request failed');
@@ -52,7 +57,7 @@ export class ProblemFilter implements ExceptionFilter {
 /** Replies that shed load, which is no failure of this instance. */
 export const shedReplies = new WeakSet<FastifyReply>();
 
-export function sendProblem(reply: FastifyReply, problem: Problem): void {
+export function sendProblem(reply: FastifyReply, problem: ErrorResponse): void {
   if (problem.code === 'overloaded') shedReplies.add(reply);
   if (problem.code === 'unauthenticated') void reply.header('WWW-Authenticate', 'Bearer');
   if (problem.retryAfterMs !== undefined)
@@ -70,14 +75,31 @@ function fromDatabase(error: unknown): Problem | undefined {
   return new Problem('upstream-unavailable', 'The database did not finish in time', { cause: error });
 }
 
-/** Nest and Fastify throw errors with a status. Those below 500 are caused by the caller. */
-function fromFramework(error: unknown): Problem | undefined {
-  const status =
-    error instanceof HttpException
-      ? error.getStatus()
-      : error instanceof Error && 'statusCode' in error && typeof error.statusCode === 'number'
-        ? error.statusCode
-        : 500;
-  const code = codeOfStatus[status] ?? (status >= 400 && status < 500 ? 'bad-request' : undefined);
-  return code === undefined ? undefined : new Problem(code, undefined, { cause: error });
+/**
+ * The message of an `HttpException` is meant for the caller. Of any other error with a status, such as those of Fastify,
+ * only a status below 500 is shown.
+ */
+function fromFramework(thrown: unknown): ErrorResponse | undefined {
+  const error = toHttpException(thrown) ?? thrown;
+  const status = error instanceof HttpException ? error.getStatus() : statusCodeOf(error);
+  if (!Number.isInteger(status) || status < 200 || status > 599) return undefined;
+  // Nest wraps Fastify's errors about a request in an `HttpException`.
+  if (error instanceof HttpException && !isFastifyError(error.cause)) return fromHttpException(error);
+  if (status < 400 || status >= 500) return undefined;
+  return new Problem(codeOfStatus[status] ?? 'bad-request', undefined, { cause: error });
 }
+
+/** Like Nest, accepts the errors of the library http-errors, and plain objects with `statusCode` and `message`. */
+function toHttpException(error: unknown): HttpException | undefined {
+  if (isFastifyError(error) || !BaseExceptionFilter.prototype.isHttpError(error)) return undefined;
+  const isHidden = 'expose' in error && error.expose === false;
+  return new HttpException(isHidden ? {} : error.message, error.statusCode);
+}
+
+function statusCodeOf(error: unknown): number {
+  return error instanceof Error && 'statusCode' in error && typeof error.statusCode === 'number'
+    ? error.statusCode
+    : 500;
+}
+
+const isFastifyError = (error: unknown): boolean => error instanceof Error && error.name === 'FastifyError';

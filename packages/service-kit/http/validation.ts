@@ -2,6 +2,7 @@ import { StandardSchemaValidationPipe, type ArgumentMetadata } from '@nestjs/com
 import type { z } from 'zod';
 import { fieldErrorsOf, type Issue } from '#contract/errors/field-errors.js';
 import { Problem } from '#contract/errors/problem.js';
+import { problemOfEmptyBody } from './json-body.js';
 
 /**
  * Validates parameters that a controller declares with `{ schema }`. An error is a 400 that lists the fields.
@@ -12,7 +13,8 @@ export function validationPipe(): StandardSchemaValidationPipe {
 
 /** Validates input in the same way as the validation pipe, for user-added services that check it inside the handler. */
 export function validate<Value>(schema: z.ZodType<Value>, input: unknown): Value {
-  if (input instanceof Problem) throw input;
+  const problem = problemOfEmptyBody(input);
+  if (problem !== undefined) throw problem;
   const parsed = schema.safeParse(input);
   if (!parsed.success) throw validationProblem(parsed.error.issues);
   return parsed.data;
@@ -20,8 +22,8 @@ export function validate<Value>(schema: z.ZodType<Value>, input: unknown): Value
 
 class SchemaPipe extends StandardSchemaValidationPipe {
   override transform<Value>(value: Value, metadata: ArgumentMetadata): Promise<Value> {
-    // `acceptJsonBodies` puts a problem in the place of an empty body.
-    return value instanceof Problem ? Promise.reject(value) : super.transform(value, metadata);
+    const problem = problemOfEmptyBody(value);
+    return problem === undefined ? super.transform(value, metadata) : Promise.reject(problem);
   }
 
   /**

@@ -1,5 +1,6 @@
+import { format } from 'node:util';
 import type { Abstract, LoggerService } from '@nestjs/common';
-import { pino, stdTimeFunctions, type Logger as PinoLogger } from 'pino';
+import { pino, stdTimeFunctions, type Level, type Logger as PinoLogger } from 'pino';
 import type { ProcessConfig } from '../config/process-config.js';
 import { currentScope } from './correlation.js';
 
@@ -25,26 +26,36 @@ export function createLogger(
   });
 }
 
-/** Sends Nest's log messages to the process's logger. Messages about routes have the level debug. */
+/** The parts of Nest that report each module and each route at the start. */
+const startContexts = /^(NestFactory|InstanceLoader|RoutesResolver|RouterExplorer|NestApplication)$/;
+
+/** Sends the messages of Nest's `Logger` to the process's logger. Those of Nest's own start have the level debug. */
 export class NestLogger implements LoggerService {
   constructor(private readonly logger: Logger) {}
 
-  log(message: unknown, ...context: unknown[]): void {
-    this.logger.debug({ context: context.at(-1) }, String(message));
+  log(message: unknown, ...rest: unknown[]): void {
+    const context = rest.at(-1);
+    this.write(typeof context === 'string' && startContexts.test(context) ? 'debug' : 'info', message, rest);
   }
-  warn(message: unknown, ...context: unknown[]): void {
-    this.logger.warn({ context: context.at(-1) }, String(message));
+  warn(message: unknown, ...rest: unknown[]): void {
+    this.write('warn', message, rest);
   }
-  error(message: unknown, ...context: unknown[]): void {
-    this.logger.error({ context: context.at(-1), detail: context.slice(0, -1) }, String(message));
+  error(message: unknown, ...rest: unknown[]): void {
+    this.write('error', message, rest);
   }
-  debug(message: unknown): void {
-    this.logger.trace(String(message));
+  debug(message: unknown, ...rest: unknown[]): void {
+    this.write('debug', message, rest);
   }
-  verbose(message: unknown): void {
-    this.logger.trace(String(message));
+  verbose(message: unknown, ...rest: unknown[]): void {
+    this.write('trace', message, rest);
   }
-  fatal(message: unknown): void {
-    this.logger.fatal(String(message));
+  fatal(message: unknown, ...rest: unknown[]): void {
+    this.write('fatal', message, rest);
+  }
+
+  /** @param rest further arguments of the call, and then the name of the logger */
+  private write(level: Level, message: unknown, rest: unknown[]): void {
+    const detail = rest.length > 1 ? rest.slice(0, -1).map((one) => format(one)) : undefined;
+    this.logger[level]({ context: rest.at(-1), detail }, format(message));
   }
 }

@@ -5,7 +5,7 @@ import type { DynamicModule, Provider, Type } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { batching } from '../config/batching.js';
 import { readProcessConfig, type ProcessConfig } from '../config/process-config.js';
-import type { ServiceName } from '#contract/service-names.js';
+import { isBuiltIn, type ServiceName } from '#contract/service-names.js';
 import { limitConnectTime } from '../connections/limit-connect-time.js';
 import { shareLookUps } from '../connections/share-look-ups.js';
 import { serveControl } from '../faults/control-endpoint.js';
@@ -26,6 +26,8 @@ export interface ServiceDefinition {
   /** Called when the schemas are up to date. */
   readonly extension?: (parts: ProcessParts) => Promise<Extension>;
   modules(config: ProcessConfig): (Type | DynamicModule)[];
+  /** For what the `main.ts` of a Nest project does before `listen`, such as `app.useGlobalPipes(…)`. May be async. */
+  readonly configure?: (app: NestFastifyApplication) => unknown;
 }
 
 /** What a library adds to a process, such as the participant of transactions. */
@@ -97,11 +99,7 @@ async function start(service: ServiceDefinition, parts: ProcessParts): Promise<R
       `services.${service.name}.participant is true: pass \`extension: participation\` to runProcess`,
     );
   const extension = await service.extension?.(parts);
-  const root: DynamicModule = {
-    module: class ProcessModule {},
-    imports: [processPartsModule(parts, extension?.providers), ...service.modules(config)],
-  };
-  const app = await createHttpApp(root, parts);
+  const app = await createApp(service, parts, processPartsModule(parts, extension?.providers));
   parts.admission.start();
   await app.init();
   await extension?.start();
@@ -113,6 +111,21 @@ async function start(service: ServiceDefinition, parts: ProcessParts): Promise<R
   await app.listen(config.http.port, config.http.host);
   parts.heartbeats?.start();
   return { app, extension };
+}
+
+function createApp(
+  service: ServiceDefinition,
+  parts: ProcessParts,
+  partsModule: DynamicModule,
+): Promise<NestFastifyApplication> {
+  const { name, configure } = service;
+  const rootWith = (first: DynamicModule): DynamicModule => ({
+    module: class ProcessModule {},
+    imports: [first, ...service.modules(parts.config)],
+  });
+  if (isBuiltIn(name) && configure === undefined) return createHttpApp(rootWith(partsModule), parts);
+  const root = rootWith({ ...partsModule, controllers: [] });
+  return createHttpApp(root, parts, { processRoutes: partsModule, configure });
 }
 
 /**

@@ -1,5 +1,9 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { openStateFolder } from '#launcher/state-folder.js';
+import { Problem } from '#contract/errors/problem.js';
+import { openStateFolder, writeJson } from '#launcher/state-folder.js';
 import { newTempFolder } from '../../tests/run/temp-folder.js';
 import { FoundShop } from './find-shop.js';
 import { openCustomer } from './open-customer.js';
@@ -10,4 +14,26 @@ it.each([undefined, 'bob'])('asks to wait if the user %s is needed during the fi
   await expect(openCustomer(shop, owner, 1_000)).rejects.toThrow(
     'no users until its first start is complete',
   );
+});
+
+it.each([
+  ['starting', 'The shop is still starting'],
+  ['ready', 'wrong-credentials'],
+])('explains a refused login while the shop is %s', async (phase, message) => {
+  const server = createServer((_request, response) => {
+    response.writeHead(401, { 'content-type': 'application/problem+json', connection: 'close' });
+    response.end(JSON.stringify(new Problem('wrong-credentials').toDetails()));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  try {
+    const state = openStateFolder(newTempFolder(), []);
+    writeJson(join(state.secretsFolder, 'users.json'), [{ owner: 'alice', password: 'not yet in use' }]);
+    const shop = new FoundShop(`http://127.0.0.1:${server.address().port}`, 'token', {
+      state,
+      run: { phase },
+    });
+    await expect(openCustomer(shop, undefined, 60_000)).rejects.toThrow(message);
+  } finally {
+    server.close();
+  }
 });

@@ -38,6 +38,10 @@ export async function openCustomer(
     );
   }
   const session = new CustomerSession(frontDoor, user, { timeoutMs });
-  await session.bearerToken();
+  await session.bearerToken().catch((cause: unknown) => {
+    // The launcher stores the passwords before it opens the accounts.
+    if (launched.run.phase !== 'starting') throw cause;
+    throw new Failure('The shop is still starting. Try again when it is running.', { cause });
+  });
   return session;
 }

@@ -146,3 +146,22 @@ describe('existing data', () => {
     expect(setAsideResizedStore(folder, 5)).toEqual([expect.stringContaining('from 3 to 5')]);
   });
 });
+
+describe('a huge file of values', () => {
+  const repeat = (count: number, line: (index: number) => string): string =>
+    Array.from({ length: count }, (_, index) => line(index)).join('');
+
+  test.each([
+    ['keys', repeat(60_000, (index) => `k${index}: 1\n`)],
+    ['routes', `services:\n  order:\n    routes:\n${repeat(40_000, (index) => `    - /api/r${index}\n`)}`],
+    ['documents', repeat(200, (index) => `k${index}: 1\n---\n`)],
+    ['aliases', `a: &a [${repeat(500, () => '1,')}]\nb: [${repeat(50, () => '*a,')}]`],
+  ])('is refused for its %s', async (_, text) => {
+    await expect(choose({ values: [file(text)] })).rejects.toThrow('is too large for a file of values');
+  });
+
+  test('gets a short list of its mistakes', async () => {
+    const values = [file(repeat(200, (index) => `k${index}: 1\n`))];
+    await expect(choose({ values })).rejects.toThrow(/unknown key k49 .*\n {2}and 150 more$/);
+  });
+});

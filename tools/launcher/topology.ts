@@ -56,7 +56,10 @@ export function readValues(chartFolder: string, stage: number, schema = readSche
   return chooseValues(chartFolder, { stage }, schema).values;
 }
 
-/** Merges values.yaml, the overlay of the stage and the user's own values. @throws Failure with every mistake in them */
+/** A wrong file can have thousands of mistakes. */
+const maxComplaints = 50;
+
+/** Merges values.yaml, the overlay of the stage and the user's own values. @throws Failure with the mistakes in them */
 export function chooseValues(
   chartFolder: string,
   { stage, own = noOwnValues, stageWins = false, pinned = {}, external = false, adjust }: ValuesChoice,
@@ -90,7 +93,9 @@ export function chooseValues(
   const complaints = unknown.length > 0 ? unknown : contradictions(values);
   if (complaints.length > 0) {
     const sources = [chart.source, ...(staged ? [staged.source] : []), ...own.sources];
-    throw new Failure(`Invalid topology in ${sources.join(' with ')}:\n  ${complaints.join('\n  ')}`);
+    const shown = complaints.slice(0, maxComplaints);
+    if (complaints.length > maxComplaints) shown.push(`and ${complaints.length - maxComplaints} more`);
+    throw new Failure(`Invalid topology in ${sources.join(' with ')}:\n  ${shown.join('\n  ')}`);
   }
   if (staged !== undefined) {
     // The overlay of the default stage repeats values.yaml, so a difference between them is an edit.

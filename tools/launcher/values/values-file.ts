@@ -1,4 +1,4 @@
-import { parseAllDocuments, type Document } from 'yaml';
+import { Lexer, parseAllDocuments, type Document } from 'yaml';
 
 import { Failure } from '#client/failure.js';
 import { findTypingMistake, tidyYaml } from '#input/pasted-text.js';
@@ -8,6 +8,10 @@ import { findDeepNesting, requireShallow, tooDeep } from './nesting.js';
 
 /** Kubernetes cannot store a larger release either. */
 const maxFileBytes = 1024 * 1024;
+/** The chart's own values have fewer than 1,000 keys and list items. Some checks compare each entry with all others. */
+const maxEntries = 10_000;
+/** Each document is merged with all earlier documents. */
+const maxDocuments = 100;
 
 export function readValuesFile(path: string): Layer {
   return parseValues(readTextFile(path, maxFileBytes), path);
@@ -20,6 +24,7 @@ export function parseValues(text: string, source: string): Layer {
     start.replaceAll('\u00a0', ' '),
   );
   const tidy = tidyYaml(spaced);
+  requireShortText(tidy, source);
   if (findDeepNesting(tidy) !== undefined) throw new Failure(`${source} is not valid YAML: ${tooDeep}.`);
   const documents = parseAllDocuments(tidy, {
     version: '1.1',
@@ -32,8 +37,31 @@ export function parseValues(text: string, source: string): Layer {
   const mistake = error && findTypingMistake(tidy, error.pos[0]);
   if (mistake !== undefined)
     throw new Failure(`${source} is not valid YAML at line ${mistake.line}: ${mistake.message}.`);
-  return { source, values: documents.map((document) => contentOf(document, source)).reduce(overlay, {}) };
+  const contents = documents.map((document) => contentOf(document, source));
+  // Aliases make more entries than the text has.
+  if (countEntries(contents) > maxEntries) throw tooLarge(source);
+  return { source, values: contents.reduce(overlay, {}) };
 }
+
+/** Stops at the limits, without parsing the text. An entry has at most two marks, as in `a: 1,`. */
+function requireShortText(text: string, source: string): void {
+  let marks = 0;
+  let documents = 0;
+  for (const lexeme of new Lexer().lex(text)) {
+    if (/^[:,?-]$/.test(lexeme) && ++marks > 2 * maxEntries) throw tooLarge(source);
+    if ((lexeme === '---' || lexeme === '...') && ++documents > maxDocuments) throw tooLarge(source);
+  }
+}
+
+function countEntries(value: unknown): number {
+  if (typeof value !== 'object' || value === null) return 0;
+  return Object.values(value).reduce((sum: number, inner) => sum + 1 + countEntries(inner), 0);
+}
+
+const tooLarge = (source: string): Failure =>
+  new Failure(
+    `${source} is too large for a file of values: the limits are ${maxEntries} keys and list items, and ${maxDocuments} documents.`,
+  );
 
 function contentOf(document: Document, source: string): Mapping {
   let content: unknown;

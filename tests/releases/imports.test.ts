@@ -89,3 +89,13 @@ it('recommends only modules that exist', () => {
   const paths = readFileSync('docs/imports.md', 'utf8').match(/#[\w/-]+\.js/g);
   expect([...findSources(paths).keys()]).toEqual(paths);
 });
+
+it('recommends the module of each class that the guide offers for injection', () => {
+  const [offer] = /You can inject .*/.exec(readFileSync('docs/add-a-service.md', 'utf8'));
+  const paths = readFileSync('docs/imports.md', 'utf8').match(/#[\w/-]+\.js/g);
+  const texts = [...findSources(paths).values()].map((source) => readFileSync(source, 'utf8')).join('');
+  const classes = offer.match(/(?<=`)[A-Z]\w+(?=`)/g);
+  expect(
+    classes.filter((name) => !new RegExp(`^export (abstract )?class ${name}\\b`, 'm').test(texts)),
+  ).toEqual([]);
+});

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { deadFileFindings } from './dead-files.js';
@@ -35,7 +35,9 @@ describe('the repository is tidy', () => {
     const entries = new Set(
       sources.flatMap((source) => new RegExp(`^${top}/([^/]+)/`).exec(source.path)?.[1] ?? []),
     );
-    expect([...entries].filter((entry) => !readme.includes(`| [${entry}](${entry}) |`))).toEqual([]);
+    // A service that a user adds has its own values, and needs no edit of an existing file.
+    const builtIn = [...entries].filter((entry) => !existsSync(path.join(root, top, entry, 'values.yaml')));
+    expect(builtIn.filter((entry) => !readme.includes(`| [${entry}](${entry}) |`))).toEqual([]);
   });
   it('has no import cycle between the parts of a package', () => expectNone(importCycleFindings(sources)));
   it('starts the command line tool without gRPC', () =>

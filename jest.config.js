@@ -1,7 +1,8 @@
-// Jest runs the compiled files in dist/: what is tested is what ships, and no transformer stands between.
+// Jest sees the TypeScript sources, and runs their build: tests/jest/transform.mjs gives the reason.
 import { spawnSync } from 'node:child_process';
 import vm from 'node:vm';
 
+import { SOURCE_FOLDERS } from './bootstrap/folders.mjs';
 import { projects } from './tests/jest/projects.mjs';
 
 // `npx jest` and editors start Jest without a build and without --experimental-vm-modules. `npm test` provides both.
@@ -23,19 +24,24 @@ export default {
   testTimeout: 120_000,
   // A worker with a large heap needs more than Jest's half second to exit.
   workerGracefulExitTimeout: 5_000,
-  // V8 needs no transformer, and the source maps lead its counts back to the TypeScript files.
+  // V8 needs no instrumented code, and the source maps lead its counts back to the TypeScript files.
   coverageProvider: 'v8',
-  projects: projects.map(({ name, folders, setUp = 'start.js', tearDown }) => ({
+  projects: projects.map(({ name, folders, specFolders = [], setUp = 'start.js', tearDown }) => ({
     displayName: name,
     rootDir: import.meta.dirname,
-    roots: ['<rootDir>/dist'],
-    testMatch: folders.map((folder) => `<rootDir>/dist/${folder}/**/*.test.js`),
-    testPathIgnorePatterns: ['/node_modules/', '<rootDir>/dist/image/', ...onDemand],
+    roots: SOURCE_FOLDERS.map((folder) => `<rootDir>/${folder}`),
+    testMatch: [
+      ...folders.map((folder) => `<rootDir>/${folder}/**/*.test.ts`),
+      ...specFolders.map((folder) => `<rootDir>/${folder}/**/*.{spec,e2e-spec}.ts`),
+    ],
+    testPathIgnorePatterns: ['/node_modules/', ...onDemand],
     testEnvironment: '<rootDir>/tests/jest/environment.mjs',
-    transform: {},
+    extensionsToTreatAsEsm: ['.ts'],
+    resolver: '<rootDir>/tests/jest/resolver.cjs',
+    transform: { '\\.ts$': '<rootDir>/tests/jest/transform.mjs' },
     coveragePathIgnorePatterns: [
       '/node_modules/',
-      '<rootDir>/(bootstrap|tests|dist/tests|dist/generated)/',
+      '<rootDir>/(bootstrap|tests|dist|generated)/',
       '-for-test',
     ],
     // Of this checkout alone.
@@ -43,8 +49,6 @@ export default {
     globalSetup: `<rootDir>/dist/tests/run/${setUp}`,
     ...(tearDown && { globalTeardown: `<rootDir>/dist/tests/run/${tearDown}` }),
     runner: '<rootDir>/tests/jest/lanes-runner.mjs',
-    // A running shop's state is no place to look for modules.
-    modulePathIgnorePatterns: ['<rootDir>/.tristate'],
   })),
   testSequencer: '<rootDir>/tests/jest/sequencer.mjs',
   reporters: ['default', '<rootDir>/dist/tests/jest/closing-line.js'],

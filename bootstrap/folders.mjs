@@ -20,6 +20,8 @@ export function listFiles(folder, ending) {
     const path = join(folder, entry.name);
     // The chart's tests install tools of their own beside them.
     if (entry.name === 'node_modules') continue;
+    // The lock file of Emacs is a link that leads nowhere.
+    if (entry.name.startsWith('.#')) continue;
     if (entry.isDirectory()) found.push(...listFiles(path, ending));
     else if (entry.name.endsWith(ending)) found.push(path);
   }
@@ -27,7 +29,7 @@ export function listFiles(folder, ending) {
 }
 
 /** Folders with TypeScript sources, as in tsconfig.json and tsconfig.test.json. */
-const SOURCE_FOLDERS = ['generated', 'packages', 'services', 'tools', 'examples', 'bench', 'tests'];
+export const SOURCE_FOLDERS = ['generated', 'packages', 'services', 'tools', 'examples', 'bench', 'tests'];
 
 export const listSources = () => SOURCE_FOLDERS.flatMap((folder) => listFiles(folder, '.ts'));
 

@@ -16,7 +16,10 @@ export const listConsoleFiles = () => [
   ...listFiles('dist/bundle/cli', '.cjs'),
   ...['dist/bundle/cli', 'dist/packages', 'dist/tools', 'dist/generated']
     .flatMap((folder) => listFiles(folder, '.js'))
-    .filter((path) => !path.endsWith('.test.js') && !/^dist\/tools\/(console|cli\/deploy)\//.test(path)),
+    .filter(
+      (path) =>
+        !/\.(test|spec|e2e-spec)\.js$/.test(path) && !/^dist\/tools\/(console|cli\/deploy)\//.test(path),
+    ),
 ];
 
 /** @returns {string[]} the files of a build that the container image needs: the bundles, and the files that they read */

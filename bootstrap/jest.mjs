@@ -34,7 +34,7 @@ export async function selectSuites(...scripts) {
 /** Jest's options for a line for each group of suites, and the failures at the end. */
 export const quietReport = ['--reporters=<rootDir>/dist/tests/jest/quiet-report.js'];
 
-/** Runs Jest on the build, in this terminal. Resolves to the exit code. */
+/** Runs Jest in this terminal. Resolves to the exit code. */
 export async function runJest(args) {
   // The workers inherit this option, and the shops do not. A larger young generation is collected less often.
   const child = spawn(

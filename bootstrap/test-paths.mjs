@@ -1,24 +1,31 @@
 import { existsSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
+import { relative, resolve } from 'node:path';
 
 import { root } from './folders.mjs';
 
 /**
- * Jest runs the build, so this maps a test's source path to its compiled path. Other arguments stay.
- * @param {string} argument a path, or a regular expression as editors pass it
+ * Jest runs in the root and selects sources. So this makes a source's path relative to the root, and maps a built test
+ * to its source. Other arguments stay.
+ * @param {string} argument
  */
-export function toBuiltTest(argument) {
-  if (!/\.test\\?\.ts\$?$/.test(argument)) return argument;
-  const source = resolve(argument.replaceAll(/\\|\$$/g, ''));
-  const path = existsSync(source) ? join('dist', relative(root, source)) : argument;
-  return path.replace(/ts(\$?)$/, 'js$1');
+export function toSourcePath(argument) {
+  const path =
+    /\.[jt]s$/.test(argument) && existsSync(argument) ? relative(root, resolve(argument)) : argument;
+  return path.replace(/^(?:dist\/)?(.*\.(?:test|spec)\\?\.)js(\$?)$/, '$1ts$2');
 }
 
 /** The options of Jest whose value people and editors pass as a separate word. */
 const TAKES_VALUE =
-  /^(-[ctw]|--(config|coverageDirectory|maxWorkers|outputFile|reporters|testNamePattern|testTimeout))$/;
+  /^(-[ctw]|--(changedSince|collectCoverageFrom|config|coverage(Directory|Provider|Reporters)|maxWorkers|outputFile|reporters|selectProjects|testNamePattern|testTimeout))$/;
 
 /** True if Jest's arguments select suites by their path. @param {string[]} args */
 export function namesPath(args) {
   return args.some((arg, index) => !arg.startsWith('-') && !TAKES_VALUE.test(args[index - 1] ?? ''));
+}
+
+/** True if Jest's arguments select suites by git's changes, or by their project. @param {string[]} args */
+export function selectsSuites(args) {
+  return args.some((arg) =>
+    /^(-o|--(only-?changed|changed.*|last-?commit|watch|select-?projects))(=|$)/i.test(arg),
+  );
 }

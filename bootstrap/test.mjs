@@ -1,11 +1,11 @@
 // `npm test`: the quick suites, or any suite whose path matches a pattern.
 import { quietReport, runJest, selectSuites, setUpTests } from './jest.mjs';
-import { namesPath, toBuiltTest } from './test-paths.mjs';
+import { namesPath, selectsSuites, toSourcePath } from './test-paths.mjs';
 
 await setUpTests();
-const args = process.argv.slice(2).map(toBuiltTest);
+const args = process.argv.slice(2).map(toSourcePath);
 const hasPath = namesPath(args);
 // A test that is asked for by its path runs, also when it is one on demand.
 if (hasPath) process.env.TRISTATE_TESTS = 'all';
-const suites = hasPath ? [] : await selectSuites('test');
+const suites = hasPath || selectsSuites(args) ? [] : await selectSuites('test');
 process.exitCode = await runJest([...args, ...suites, ...(args.length === 0 ? quietReport : [])]);

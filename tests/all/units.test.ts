@@ -49,8 +49,8 @@ it('has each suite that Jest finds exactly once', () => {
   const listSuites = (...args) =>
     node('node_modules/jest/bin/jest.js', '--listTests', ...args)
       .split('\n')
-      .filter((line) => line.endsWith('.js'))
-      .map((path) => relative('dist', path).replace(/js$/, 'ts'));
+      .filter((line) => line.endsWith('.ts'))
+      .map((path) => relative('.', path));
   // A divided suite counts with the unit for its remaining tests.
   const whole = argumentsOf('test').filter(
     ([option, pattern]) => option !== '-t' || pattern.startsWith('^(?!'),

@@ -61,7 +61,7 @@ const suiteRows: Row[] = [
 ];
 
 function suiteUnits(): Unit[] {
-  const suites = listSources().filter((path) => path.endsWith('.test.ts'));
+  const suites = listSources().filter((path) => /\.(test|spec|e2e-spec)\.ts$/.test(path));
   const owners = suites.map(
     (path) => suiteRows.find(([, , start]) => new RegExp(`^(tests/)?${start}`).test(path))?.[0],
   );

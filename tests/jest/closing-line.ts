@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { root } from '#bootstrap/folders.mjs';
 import { readStarts } from './start-times.js';
 
 interface SuiteResult {
@@ -28,9 +29,10 @@ const timesFile = path.resolve(import.meta.dirname, '../../suite-times.json');
  * 1 skipped`. dist/suite-times.json has all times.
  */
 export default class ClosingLine {
-  constructor(private readonly config: { testNamePattern?: string }) {}
+  constructor(private readonly config: { testNamePattern?: string; watch?: boolean; watchAll?: boolean }) {}
 
   onRunComplete(_contexts: unknown, results: RunResults): void {
+    if (this.config.watch || this.config.watchAll) return;
     const suites = suiteTimes(results.testResults);
     const starts = readStarts();
     mkdirSync(path.dirname(timesFile), { recursive: true });
@@ -72,7 +74,7 @@ export interface Time {
 function suiteTimes(suites: readonly SuiteResult[]): Time[] {
   return suites
     .map(({ testFilePath, perfStats }) => ({
-      name: path.relative(path.dirname(timesFile), testFilePath).replace(/\.test\.js$/, ''),
+      name: path.relative(root, testFilePath).replace(/\.test\.ts$/, ''),
       durationMs: perfStats.runtime,
     }))
     .sort(bySlowest);

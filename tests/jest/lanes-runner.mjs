@@ -1,6 +1,8 @@
 // Plain JavaScript: the types of jest-runner describe its CommonJS version, and Node loads the ESM one.
 import TestRunner from 'jest-runner';
 
+import { newProgress } from '../../bootstrap/progress.mjs';
+import { setUp } from '../../bootstrap/set-up.mjs';
 import { projects } from './projects.mjs';
 
 const laneOf = ({ context }) => projects.find(({ name }) => name === context.config.displayName.name).lane;
@@ -21,12 +23,20 @@ export default class LanesRunner extends TestRunner {
   }
 
   on(eventName, listener) {
+    if (eventName === 'test-file-failure') this.onFailure = listener;
     const lanes = Object.values(this.lanes);
     const ends = [super.on(eventName, listener), ...lanes.map((lane) => lane.on(eventName, listener))];
     return () => ends.forEach((end) => end());
   }
 
   async runTests(tests, watcher, options) {
+    try {
+      // With --watch, or if Jest was started directly, the sources can be newer than their build.
+      await setUp(newProgress({ stream: process.stderr }), { buildsApart: true });
+    } catch ({ message }) {
+      for (const test of tests) await this.onFailure([test, { message, stack: '' }]);
+      return;
+    }
     // A single suite, or --runInBand.
     if (options.serial) return super.runTests(tests, watcher, options);
     const { TRISTATE_PORTS: ports } = process.env;

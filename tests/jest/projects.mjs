@@ -1,6 +1,6 @@
 /**
  * A suite's folder decides how it runs: by which npm `script`, in which `lane` of lanes-runner.mjs, and after which
- * `setUp` of tests/run/.
+ * `setUp` of tests/run/. `specFolders` has the suites with the names of Nest's generator, such as `*.spec.ts`.
  */
 export const projects = [
   {
@@ -8,6 +8,7 @@ export const projects = [
     script: 'test',
     lane: 'pair',
     folders: ['packages', 'services', 'tools', 'bench', 'tests/customer', 'tests/jest', 'tests/scenarios'],
+    specFolders: ['packages', 'services', 'tools', 'bench', 'examples', 'tests'],
   },
   {
     name: 'engine',

@@ -4,7 +4,7 @@ import { importsOf } from './imports.js';
 import { type Finding, type SourceFile, type TextFile, walk } from './sources.js';
 
 /** Files that run without an import: processes, tests, and migrations, which a tool reads as a folder. */
-const ENTRY = /(?:^|\/)main\.tsx?$|\.test\.ts$|\/migrations\//;
+const ENTRY = /(?:^|\/)main\.tsx?$|\.(?:test|spec|e2e-spec)\.ts$|\/migrations\//;
 
 /**
  * Finds unused files. No other file imports them, and no string contains their path (the bootstrap,

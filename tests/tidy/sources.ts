@@ -51,7 +51,7 @@ export function parseSource(name: string, text: string): SourceFile {
 }
 
 export function isTest(name: string): boolean {
-  return name.endsWith('.test.ts') || /^(tests|bench)\//.test(name);
+  return /\.(test|spec|e2e-spec)\.ts$/.test(name) || /^(tests|bench)\//.test(name);
 }
 
 export function lineOf(source: SourceFile, node: ts.Node): number {

@@ -1,9 +1,9 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { newProgress } from '#bootstrap/progress.mjs';
-import { root } from '../../chart/tools.js';
+import { copyRepository } from '../../run/copy-repository.js';
 import { makeOwnFolder } from '../../run/own-folder.js';
 import { knownBugs, type KnownBug } from './known-bugs.js';
 
@@ -11,7 +11,7 @@ import { knownBugs, type KnownBug } from './known-bugs.js';
 export async function main(words: readonly string[]): Promise<void> {
   const chosen = knownBugs.filter(({ bug }) => words.every((word) => bug.includes(word)));
   makeOwnFolder();
-  const copy = copyRepository();
+  const copy = copyRepository(path.join(tmpdir(), 'repository'));
   const progress = newProgress();
   let found = 0;
   for (const known of chosen) {
@@ -23,20 +23,6 @@ export async function main(words: readonly string[]): Promise<void> {
   if (found < chosen.length) process.exitCode = 1;
 }
 
-function copyRepository(): string {
-  const copy = path.join(tmpdir(), 'repository');
-  const list = ['ls-files', '-z', '--cached', '--others', '--exclude-standard'];
-  const files = execFileSync('git', list, { cwd: root, encoding: 'utf8' }).split('\0');
-  for (const file of [...files.filter((name) => name !== ''), 'generated', 'dist']) {
-    mkdirSync(path.dirname(path.join(copy, file)), { recursive: true });
-    // Times are kept, so that nothing looks as if it had to be built again.
-    cpSync(path.join(root, file), path.join(copy, file), { recursive: true, preserveTimestamps: true });
-  }
-  for (const folder of ['node_modules', 'tests/chart/tools/node_modules'])
-    symlinkSync(path.join(root, folder), path.join(copy, folder));
-  return copy;
-}
-
 function finds(copy: string, { file, search, replacement, suite }: KnownBug): boolean {
   const source = path.join(copy, file);
   const text = readFileSync(source, 'utf8');
@@ -46,7 +32,7 @@ function finds(copy: string, { file, search, replacement, suite }: KnownBug): bo
   );
   try {
     execFileSync(process.execPath, ['bootstrap/build.mjs'], { cwd: copy, stdio: 'ignore' });
-    const jest = ['node_modules/jest/bin/jest.js', `dist/${suite}.js`];
+    const jest = ['node_modules/jest/bin/jest.js', `${suite}.ts`];
     const { stderr } = spawnSync(process.execPath, jest, {
       cwd: copy,
       encoding: 'utf8',

@@ -9,6 +9,9 @@ import { changeSchema } from './schema-change.js';
 /** dist/packages/database/postgres is four folders below the project. */
 export const projectRoot = fileURLToPath(new URL('../../../../', import.meta.url));
 
+/** The swap, lock and backup files that editors and git leave beside a migration. */
+const editorFiles = /^(\..*|.*([~#]|\.bak|\.orig|\.tmp))$/;
+
 /**
  * Applies the SQL files of `directory` (relative to the project) to `schema`. Instances that start at the
  * same time take an advisory lock: one migrates, and the others find nothing left to do.
@@ -34,6 +37,7 @@ export async function migrate(
     const applied = await runner({
       dbClient: client,
       dir: `${projectRoot}${directory}`,
+      ignorePattern: editorFiles.source,
       direction: 'up',
       migrationsTable: table,
       migrationsSchema: schema,
@@ -78,7 +82,7 @@ async function isUpToDate(client: pg.Client, table: string, directory: string): 
 export async function listsAllFiles(rows: readonly { name: string }[], directory: string): Promise<boolean> {
   const applied = new Set(rows.map(({ name }) => name));
   const files = await readdir(`${projectRoot}${directory}`);
-  return files.every((file) => applied.has(basename(file, '.sql')));
+  return files.every((file) => editorFiles.test(file) || applied.has(basename(file, '.sql')));
 }
 
 // Released in 0.4.0, so added services may import this.

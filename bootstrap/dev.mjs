@@ -1,101 +1,90 @@
-// `npm run dev`: the shop and its console. After each change of a source file the project is built, and the processes whose
-// code has changed are asked to end, one instance at a time; the launcher starts them again.
+// `npm run dev`: the shop and its console. After each change of a source, it restarts the processes that the change affects.
 import { spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { once } from 'node:events';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 
 import { requireNode } from './node-version.mjs';
 
 requireNode();
-const { listFiles, root } = await import('./folders.mjs');
-const { prepareInspector } = await import('./inspect.mjs');
+const { hashFiles, listFiles, root } = await import('./folders.mjs');
+const { explainIfAsked, prepareInspector, useFreeInspectorPorts } = await import('./inspect.mjs');
 const { newProgress } = await import('./progress.mjs');
-const { tell } = await import('./run-command.mjs');
-const { setUp } = await import('./set-up.mjs');
-const { ensureSystemParts } = await import('./system-parts.mjs');
+const { runCommand, tell } = await import('./run-command.mjs');
+const { compileOnly, findBuildWork, setUpWithServers } = await import('./set-up.mjs');
 
-const READY_TIMEOUT_MS = 20_000;
-
+explainIfAsked(process.argv.slice(2));
+useFreeInspectorPorts();
 const progress = newProgress();
-await setUp(progress, { verbose: true }).catch(tell);
-await ensureSystemParts(progress).catch(tell);
-// These modules need packages, which the set-up has just installed.
-const { BUNDLES } = await import('./bundle.mjs');
+const hashBuildTools = () => hashFiles([...listFiles('bootstrap', '.mjs'), 'package-lock.json']);
+const loadedBuildTools = hashBuildTools();
+await setUpWithServers(progress, { verbose: true, buildsApart: true }).catch(tell);
+// These modules need the packages and the build.
+const { Reloader } = await import('./reloader.mjs');
 const { watchSources } = await import('./watch-sources.mjs');
 
 const { args, env } = await prepareInspector(process.argv.slice(2)).catch(tell);
-const shop = spawn(
-  process.execPath,
-  ['--enable-source-maps', join(root, 'bootstrap/cli.mjs'), 'up', ...args],
-  { stdio: 'inherit', env: { ...process.env, ...env } },
-);
+const up = [join(root, 'bootstrap/cli.mjs'), 'up', ...args];
+const reloader = new Reloader(args, progress);
 let isStopping = false;
-for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => (isStopping = true));
-// The terminal's Ctrl-C reaches the shop by itself; this process lives until it has stopped.
-for (const name of ['SIGTERM', 'SIGHUP']) process.on(name, () => shop.kill(name));
-shop.on('exit', (code) => process.exit(code ?? 1));
+/** The launcher's process. Undefined while a shop that has failed to start waits for a fix. */
+let shop;
 
-let known = readEntries();
-await watchSources(() =>
-  buildAndRestart().catch((error) => {
-    if (!isStopping) progress.line(`! ${error.message}`);
-  }),
+const request = await watchSources(
+  (nextChange) =>
+    deliver(nextChange).catch((error) => {
+      if (!isStopping && !nextChange.aborted)
+        progress.line(`! ${error.message}\n  Waiting for the next change.`);
+    }),
+  { files: reloader.valuesFiles },
 );
+startShop({ isFirst: true });
+for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'])
+  process.on(name, () => {
+    isStopping = true;
+    if (shop === undefined) process.exit(0);
+    // The terminal's Ctrl-C reaches the shop by itself; this process lives until it has stopped.
+    if (name !== 'SIGINT') shop.kill(name);
+  });
+// A file was saved during the first build.
+if (findBuildWork()) request();
 
-async function buildAndRestart() {
-  await setUp(progress);
-  const before = known;
-  known = readEntries();
-  const changed = [...known.keys()].filter((service) => before.get(service) !== known.get(service));
-  if (changed.length === 0) return;
-  const { processes } = await status();
-  for (const { name, pid } of processes) {
-    if (!changed.some((service) => name === service || name.startsWith(`${service}-`))) continue;
-    process.kill(pid, 'SIGINT');
-    await progress.step(`restart ${name}`, () => restarted(name, pid));
-  }
+function startShop({ isFirst }) {
+  reloader.noteStart();
+  shop = spawn(process.execPath, ['--enable-source-maps', ...up], {
+    stdio: 'inherit',
+    env: { ...process.env, ...env, ...reloader.environment },
+  });
+  shop.on('exit', (code) => {
+    shop = undefined;
+    if (isFirst || isStopping || code === 0) process.exit(code ?? 1);
+    progress.line('! The shop has ended. It starts again after the next change.');
+  });
 }
 
 /**
- * The entry of each service's bundle. It contains a hash of the service's modules, and so differs when anything in
- * the service has changed. The console reads its page once.
+ * Services run from their modules, and restart before the bundles are built, which takes several times as long. The
+ * next change interrupts that build.
+ * @param {AbortSignal} nextChange
  */
-function readEntries() {
-  const entries = new Map(
-    listFiles(BUNDLES, 'main.js').map((path) => [
-      path.split(/[/\\]/).at(-2),
-      readFileSync(join(root, path), 'utf8'),
-    ]),
-  );
-  const page = readFileSync(join(root, 'dist/console/index.html'), 'utf8');
-  return entries.set('console', `${entries.get('console')}${page}`);
-}
-
-async function restarted(name, oldPid) {
-  const deadline = performance.now() + READY_TIMEOUT_MS;
-  while (performance.now() < deadline) {
-    const found = (await status()).processes.find((process) => process.name === name);
-    if (found && found.pid !== oldPid && found.state === 'ready') return;
-    await delay(200);
+async function deliver(nextChange) {
+  const build = () =>
+    runCommand(process.execPath, ['bootstrap/build.mjs'], { cwd: root, signal: nextChange });
+  // The compiler in this process is outdated after a change of bootstrap/ or of the packages.
+  await (hashBuildTools() === loadedBuildTools ? compileOnly(progress) : build());
+  await reloader.waitForStart(() => shop !== undefined);
+  nextChange.throwIfAborted();
+  reloader.warnOfEditedMigrations();
+  if (shop !== undefined && !reloader.isLauncherOutdated()) {
+    await reloader.restartOutdated(nextChange);
+    await build();
+    await reloader.restartOutdated(nextChange);
+    return progress.line('Watching for changes.');
   }
-  throw new Error(`${name} is not ready after ${READY_TIMEOUT_MS / 1000} s; its log tells why`);
-}
-
-function status() {
-  return new Promise((resolve, reject) => {
-    const { values } = parseArgs({ args, options: { state: { type: 'string' } }, strict: false });
-    const state = values.state === undefined ? [] : ['--state', values.state];
-    const child = spawn(process.execPath, [join(root, 'bootstrap/cli.mjs'), 'status', '--json', ...state]);
-    let output = '';
-    child.stdout.on('data', (chunk) => (output += chunk));
-    child.on('close', () => {
-      try {
-        resolve(JSON.parse(output));
-      } catch (error) {
-        reject(error);
-      }
-    });
-  });
+  await build();
+  // A mistake in the values leaves the running shop alone.
+  await runCommand(process.execPath, [...up, '--dry-run']);
+  progress.line('This change affects the launcher, so the whole shop restarts.');
+  if (shop?.removeAllListeners('exit').kill('SIGTERM')) await once(shop, 'exit');
+  if (isStopping) process.exit(0);
+  startShop({ isFirst: false });
 }

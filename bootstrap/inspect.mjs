@@ -10,19 +10,32 @@ const USAGE = `Usage: npm run dev -- [--inspect SERVICE[:PORT]] [options of tris
 
 Starts the shop, and rebuilds and restarts what you change. --inspect opens Node's
 inspector for each instance of one service, on 127.0.0.1 from port 9229 or PORT.
-`;
+\`npx tristate up --help\` lists the other options, such as --stage, --values and --state.`;
+
+/** All processes of the shop inherit NODE_OPTIONS, so each needs a port of its own, and must not wait for a debugger. */
+export function useFreeInspectorPorts() {
+  const option = /(?<!\S)--inspect(-brk|-wait)?(=\S+)?(?!\S)/g;
+  if (!process.env.NODE_OPTIONS?.match(option)) return;
+  process.env.NODE_OPTIONS = process.env.NODE_OPTIONS.replaceAll(option, '--inspect=127.0.0.1:0');
+  console.log(
+    'Each instance opens its inspector on a free port, which its log names. --inspect SERVICE has fixed ports.',
+  );
+}
+
+/** With `--help`, prints the usage and exits. @param {string[]} typed the arguments of `npm run dev` */
+export function explainIfAsked(typed) {
+  if (!typed.includes('--help') && !typed.includes('-h')) return;
+  console.log(USAGE);
+  process.exit(0);
+}
 
 /**
- * Checks the option, or explains it with `--help`. Only the launcher probes the ports, because it first has to end the
+ * Checks the option. Only the launcher probes the ports, because it first has to end the
  * processes that an interrupted run has left.
  * @param {string[]} typed the arguments of `npm run dev`
  * @returns {Promise<{ args: string[], env?: object }>} the arguments and further variables for `tristate up`
  */
 export async function prepareInspector(typed) {
-  if (typed.includes('--help') || typed.includes('-h')) {
-    console.log(USAGE);
-    return { args: ['--help'] };
-  }
   const words = typed.flatMap((word) => (word.startsWith('--inspect=') ? word.split('=') : word));
   const index = words.indexOf('--inspect');
   if (index < 0) return { args: typed };

@@ -6,10 +6,20 @@ import { pace } from './pace.mjs';
 const OUTPUT_LIMIT_CHARACTERS = 20_000;
 
 /** Runs a program to its end and answers its output; when it fails, throws an error that shows the output. */
-export function runCommand(command, args, { cwd, env = process.env, onOutput, priority, isPaced } = {}) {
+export function runCommand(
+  command,
+  args,
+  { cwd, env = process.env, onOutput, priority, isPaced, signal } = {},
+) {
   return new Promise((resolve, reject) => {
     let output = '';
-    const child = spawn(command, args, { cwd, env, detached: isPaced, stdio: ['ignore', 'pipe', 'pipe'] });
+    const child = spawn(command, args, {
+      cwd,
+      env,
+      signal,
+      detached: isPaced,
+      stdio: ['ignore', 'pipe', 'pipe'],
+    });
     if (isPaced && child.pid !== undefined) pace(child).catch(reject);
     if (priority !== undefined && child.pid !== undefined) setPriority(child.pid, priority);
     const take = (chunk) => {
@@ -19,9 +29,9 @@ export function runCommand(command, args, { cwd, env = process.env, onOutput, pr
     child.stdout.on('data', take);
     child.stderr.on('data', take);
     child.on('error', reject);
-    child.on('close', (code, signal) => {
+    child.on('close', (code, endSignal) => {
       if (code === 0) resolve(output);
-      else reject(new Failure(`${command} ${args.join(' ')} ended with ${signal ?? code}`, output));
+      else reject(new Failure(`${command} ${args.join(' ')} ended with ${endSignal ?? code}`, output));
     });
   });
 }

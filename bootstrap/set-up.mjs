@@ -34,6 +34,24 @@ export async function setUp(progress, { verbose = false, buildsApart = false, is
 }
 
 /**
+ * Does the part of `setUp` that a program needs to start from its modules. The packages must be installed.
+ * @param {import('./progress.mjs').Progress} progress
+ */
+export async function compileOnly(progress) {
+  if (findTypesWork()) await progress.step('types from proto/', () => alone(() => findTypesWork()?.()));
+  await progress.step('compile', () => alone(() => compile(listSources())));
+}
+
+/** @param {string[]} sources */
+async function compile(sources) {
+  rmSync(join(root, BUILD_STAMP), { force: true });
+  const { compileSources } = await import('./compile.mjs');
+  await compileSources();
+  removeLeftOvers(new Set(sources));
+  writeProgramPaths();
+}
+
+/**
  * Does `setUp`, and installs the shop's servers at the same time. sudo asks for its password in a synchronous call, so
  * no other step can print over the prompt.
  * @param {import('./progress.mjs').Progress} progress
@@ -104,15 +122,12 @@ export function findBuildWork() {
     ...chartFiles(),
     ...listFiles('bootstrap', '.mjs'),
     'tsconfig.json',
+    'package.json',
     'package-lock.json',
   ]);
   if (readStamp(BUILD_STAMP) === wanted) return undefined;
   return async () => {
-    rmSync(join(root, BUILD_STAMP), { force: true });
-    const { compileSources } = await import('./compile.mjs');
-    await compileSources();
-    removeLeftOvers(new Set(sources));
-    writeProgramPaths();
+    await compile(sources);
     // The steps do not read each other's outputs. All of them end before an error releases the build's lock.
     await allEnded((await listBuildSteps()).map(makeIfChanged));
     writeFileSync(join(root, BUILD_STAMP), wanted);

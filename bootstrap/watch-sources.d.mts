@@ -1,4 +1,4 @@
 export function watchSources(
-  work: () => Promise<void>,
+  work: (nextChange: AbortSignal) => Promise<void>,
   options?: { files?: readonly string[]; folder?: string },
 ): Promise<() => void>;

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 
+import { isUnderDev } from './under-dev.js';
 import { readInspectedService } from './inspected-service.js';
 import type { PlannedService } from './plan.js';
 import { repositoryRoot } from './repository.js';
@@ -20,7 +21,14 @@ export function programArguments(bundle: string): string[] {
       readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((file) => join(folder, file)),
     )
     .find((file) => basename(file) === 'main.js' && fileOfProgram(dirname(file)) === bundle);
-  return main === undefined ? [bundle] : ['--enable-source-maps', main];
+  // Modules load faster without the optimizer. `runProcess` enables the optimizer when it is ready.
+  return main === undefined ? [bundle] : ['--enable-source-maps', '--no-opt', main];
+}
+
+/** Returns the variables through which a debugger follows `npm run dev` into a service, as VS Code's auto attach does. */
+export function debuggerEnvironment(): Record<string, string> {
+  const { NODE_OPTIONS = '', VSCODE_INSPECTOR_OPTIONS = '' } = process.env;
+  return isUnderDev ? { NODE_OPTIONS, VSCODE_INSPECTOR_OPTIONS } : {};
 }
 
 /** At its exit, Node waits until the debugger has disconnected. That would block the restart after a saved file. */

@@ -6,6 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
 import { Background } from './background.js';
+import { isUnderDev, programUnderDev } from './under-dev.js';
 import { killGroup, killTree } from './freeze-tree.js';
 import { logOffset, openLog } from './process-log.js';
 import type { ProcessPlan, StartReason } from './process-plan.js';
@@ -304,6 +305,7 @@ export class ProcessSupervisor {
             kind: plan.kind,
             port: plan.port,
             grpcPort: plan.grpcPort,
+            program: programUnderDev(plan.args),
             pid: child.pid,
             startTime,
           };
@@ -313,7 +315,10 @@ export class ProcessSupervisor {
     });
     if (plan.onMessage !== undefined) child.on('message', plan.onMessage);
     child.once('error', (error) => this.onDeath(entry, error.message, false));
-    child.once('exit', (code, signal) => this.onDeath(entry, signal ?? `code ${code}`, code === 0));
+    child.once('exit', (code, signal) => {
+      // `npm run dev` may end a process that has no signal handler yet.
+      this.onDeath(entry, signal ?? `code ${code}`, code === 0 || (isUnderDev && signal === 'SIGINT'));
+    });
     this.events.onChange(this.running());
   }
 
@@ -344,7 +349,9 @@ export class ProcessSupervisor {
     const delayMs = restartDelayMs(entry.quickDeaths);
     const when = delayMs === 0 ? 'now' : `in ${(delayMs / 1000).toFixed(1)} s`;
     const next = entry.holds.size > 0 ? 'is kept down' : `restarts ${when}`;
-    if (entry.wasReady) this.events.onLine(`! ${plan.name} ended (${how}), and ${next}`);
+    // `npm run dev` reports its own restarts.
+    if (entry.wasReady && !(orderly && isUnderDev))
+      this.events.onLine(`! ${plan.name} ended (${how}), and ${next}`);
     this.restart(entry, 'died', delayMs);
   }
 

@@ -15,6 +15,8 @@ export interface RunningProcess extends ProcessId {
   readonly port: number;
   /** Only of a service with a gRPC server. */
   readonly grpcPort?: number | undefined;
+  /** Only under `npm run dev`: the JavaScript file that it runs, relative to the repository. */
+  readonly program?: string | undefined;
   /** Address on which it listens. Absent: 127.0.0.1. */
   readonly host?: string;
 }

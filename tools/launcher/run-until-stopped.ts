@@ -3,6 +3,7 @@ import type { Progress } from '#bootstrap/progress.mjs';
 import { Failure } from '#client/failure.js';
 import { describeSystemError } from '#client/system-error.js';
 import { startedDetached, tellStarter } from './detach.js';
+import { whenDevEnds } from './under-dev.js';
 import type { Launcher, StartedLauncher } from './launcher.js';
 import { shrinkHeap } from './memory.js';
 
@@ -18,6 +19,7 @@ export async function runUntilStopped(
 ): Promise<void> {
   const stopped = Promise.race([
     onSignal(launcher, progress).then(() => ({ exitCode: 0 })),
+    whenDevEnds().then(() => ({ exitCode: 0 })),
     launcher.folderLost.then(() => ({ exitCode: 1 })),
   ]);
   // The terminal may be closed when the last lines are printed.

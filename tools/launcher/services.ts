@@ -4,7 +4,7 @@ import type { PlannedCanaries } from '#contract/canaries.js';
 import type { RemoteTransport } from '#contract/choices.js';
 import { standardProductCount } from '#contract/inventory/products.js';
 
-import { inspectorArguments, programArguments } from './debugging.js';
+import { debuggerEnvironment, inspectorArguments, programArguments } from './debugging.js';
 import { nodeEnvironment } from './node-environment.js';
 import { otelEnvironment } from './otel-environment.js';
 import { splitCanaries } from '#protocols/balancing/target.js';
@@ -101,6 +101,7 @@ function serviceEnvironment(service: PlannedService, context: ServicesContext): 
     NODE_ENV: 'production',
     ...nodeEnvironment,
     ...otel,
+    ...debuggerEnvironment(),
     ...(context.nodeOptions !== undefined && { NODE_OPTIONS: context.nodeOptions }),
     [stateMarker]: state.id,
     TRISTATE_SERVICE: service.service,

@@ -1,4 +1,4 @@
-import { fork, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { SourceMap } from 'node:module';
@@ -8,6 +8,7 @@ import { readRunRecord } from '#launcher/run-record.js';
 import { openStateFolder } from '#launcher/state-folder.js';
 import { findFreePort, START_DEADLINE_MS, TestShop, tristate } from '../shop.js';
 import { waitUntil } from '../wait-until.js';
+import { attach } from './attach-debugger.js';
 
 const module = 'services/order/domain/place-order';
 const children = [];
@@ -15,24 +16,6 @@ const children = [];
 afterAll(async () => {
   for (const child of children.toReversed()) if (child.kill()) await once(child, 'exit');
 });
-
-function attach(port) {
-  const execArgv = 'WebSocket' in globalThis ? [] : ['--experimental-websocket'];
-  const child = fork('tests/e2e/on-demand/debugger-for-test.mjs', [String(port)], { execArgv });
-  children.push(child);
-  const messages = [];
-  child.on('message', (message) => messages.push(message));
-  let lastId = 0;
-  const call = async (method, params = {}) => {
-    const id = ++lastId;
-    child.send({ id, method, params });
-    return (await waitUntil(method, 60_000, () => messages.find((one) => one.id === id))).result;
-  };
-  return {
-    call,
-    frame: () => messages.find(({ method }) => method === 'Debugger.paused')?.params.callFrames[0],
-  };
-}
 
 function devArguments(shop, inspected) {
   return ['--inspect', inspected, ...shop.upArguments.slice(1).filter((word) => word !== '--detach')];
@@ -80,12 +63,15 @@ it.each([
   });
 });
 
-it.each(['--help', '--inspect order -h'])('npm run dev %s explains --inspect', async (words) => {
-  expect(await tristate(words.split(' '), 'bootstrap/dev.mjs')).toMatchObject({
-    exitCode: 0,
-    stdout: expect.stringMatching(/--inspect SERVICE\[:PORT\].*--stage/s),
-  });
-});
+it.each(['--help', '--inspect order -h'])(
+  'npm run dev %s explains --inspect, and builds nothing',
+  async (words) => {
+    expect(await tristate(words.split(' '), 'bootstrap/dev.mjs')).toMatchObject({
+      exitCode: 0,
+      stdout: expect.stringMatching(/^Usage: .*--inspect SERVICE\[:PORT\].*--stage/s),
+    });
+  },
+);
 
 it('names the running shop that holds the inspector port, and takes the port over after kill -9', async () => {
   const [shop, port] = [await TestShop.create(1), await findFreePort()];
@@ -111,7 +97,7 @@ it('lets a debugger stop in place-order.ts for a minute', async () => {
   const [shop, port] = [await TestShop.create(10), await findFreePort()];
   await startDev(devArguments(shop, `order:${port}`));
   const { sourceLine, lineNumber } = locate('await this.execution.place(');
-  const debuggers = [attach(port), attach(port + 1)];
+  const debuggers = [attach(port, children), attach(port + 1, children)];
   for (const { call } of debuggers) {
     await call('Debugger.enable');
     await call('Debugger.setBreakpointByUrl', { urlRegex: `${module}.js$`, lineNumber });

@@ -18,6 +18,7 @@ import { addRoundOptions, addTimeOptions, caseNames, type OrderBenchOptions } fr
 import { profileOrders } from './profile/profile-bench.js';
 import { benchFirstStart } from './release/first-start-bench.js';
 import { benchOrderRate } from './release/order-rate-bench.js';
+import { benchReload } from './release/reload-bench.js';
 import { benchRelease, type ReleaseRound } from './release/release-bench.js';
 import { benchStall } from './release/stall-bench.js';
 import { stallTable } from './release/stall-result.js';
@@ -273,6 +274,13 @@ function addReleaseBenches(program: Command): void {
       'the first `npm start` of the last commit, beside version 0.6.0; needs root on Debian or Ubuntu',
     )
     .action(benchAction('first-start', benchFirstStart, firstStartTable));
+  const reloadTable = comparisonTable<number>({
+    'from a save until account serves it, s': (seconds) => seconds,
+  });
+  addBench('reload', 3)
+    .description('a saved line in account under `npm run dev`, beside version 0.6.0')
+    .option('--stage <number>', 'stage of the shop', wholeNumber(1, 10), 10)
+    .action(benchAction('reload', benchReload, reloadTable));
   addBench('order-rate', 3)
     .description('orders a second in the default shop, beside the last release without layouts')
     .action(benchAction('order-rate', benchOrderRate, orderRateTable));

@@ -1,4 +1,5 @@
 import pg from 'pg';
+import { sumByLabel, total } from '#hosts/observe/metric-sums.js';
 import type { BenchShop } from '../shop/bench-shop.js';
 
 /** Log writes, messages and flushes of all processes since the start of the shop. */
@@ -19,7 +20,7 @@ export async function readCounts(shop: BenchShop, databaseUrl: string): Promise<
   await new Promise((resolve) => setTimeout(resolve, statisticsMs));
   const services = shop.processes.filter(({ kind }) => kind === 'service');
   const pages = await Promise.all(services.map(({ port }) => readMetrics(port)));
-  const sum = (name: string): number => pages.reduce((total, page) => total + sumOf(page, name), 0);
+  const sum = (name: string): number => total(sumByLabel(pages.join('\n'), name));
   return {
     logWrites: sum('transaction_log_writes_total'),
     logRecords: sum('transaction_log_records_total'),
@@ -41,14 +42,6 @@ export function countsBetween(before: CommitCounts, after: CommitCounts, orders:
 async function readMetrics(port: number): Promise<string> {
   const response = await fetch(`http://127.0.0.1:${port}/metrics`);
   return response.text();
-}
-
-/** Sum of a metric over all its labels. */
-export function sumOf(page: string, name: string): number {
-  return page
-    .split('\n')
-    .filter((line) => line.startsWith(`${name}{`) || line.startsWith(`${name} `))
-    .reduce((total, line) => total + Number(line.slice(line.lastIndexOf(' '))), 0);
 }
 
 async function readWalFlushes(connectionString: string): Promise<number> {

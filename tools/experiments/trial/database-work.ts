@@ -1,5 +1,6 @@
 import type { Target } from '#hosts/disturbance.js';
 import type { LoadClock } from '#hosts/load/beside-load.js';
+import { isCacheHit, sumByLabel, total } from '#hosts/observe/metric-sums.js';
 import { definitionOf, needs } from '../figures/catalogue.js';
 import type { Figure, TimeWindow } from '../figures/figure.js';
 import type { DatabaseWork } from '../figures/observation.js';
@@ -22,8 +23,6 @@ const watchers = new Set(['database-failover', 'control-plane']);
  * because they would include the work of later requests.
  */
 const maxReadingDelayMs = 500;
-/** The values of the `result` label of `cache_reads_total` for reads that had to query the database. */
-const cacheMisses = new Set(['miss', 'behind', 'unreadable', 'unavailable', 'bypassed']);
 
 /** Reads the counters at both ends of each time span that a figure needs, and returns the work within each span. */
 export async function watchDatabaseWork(
@@ -83,26 +82,12 @@ export function workBetween(window: TimeWindow, before?: Reading, after?: Readin
   const hasSamePrimaries = primaries !== undefined && primaries.join() === before.primaries?.join();
   return {
     window,
-    statements: sum(statements),
-    reads: sum(reads),
-    primaryReads: hasSamePrimaries ? sum(reads, (server) => primaries.includes(server)) : undefined,
-    cacheReads: sum(cacheReads),
-    cacheHits: sum(cacheReads, (result) => !cacheMisses.has(result)),
+    statements: total(statements),
+    reads: total(reads),
+    primaryReads: hasSamePrimaries ? total(reads, (server) => primaries.includes(server)) : undefined,
+    cacheReads: total(cacheReads),
+    cacheHits: total(cacheReads, isCacheHit),
     messages: growthOf('participant_message_duration_seconds_count', 'process'),
     rows: after.rows === undefined || before.rows === undefined ? undefined : after.rows - before.rows,
   };
-}
-
-function sum(counts: ReadonlyMap<string, number>, isCounted: (key: string) => boolean = () => true): number {
-  return [...counts].reduce((total, [key, count]) => total + (isCounted(key) ? count : 0), 0);
-}
-
-/** Returns the sum of a metric for each value of one label. */
-function sumByLabel(metrics: string, name: string, label: string): Map<string, number> {
-  const sums = new Map<string, number>();
-  for (const [, labels = '', value] of metrics.matchAll(new RegExp(`^${name}\\{([^}]*)\\} (\\S+)$`, 'gm'))) {
-    const key = new RegExp(`\\b${label}="([^"]*)"`).exec(labels)?.[1] ?? '';
-    sums.set(key, (sums.get(key) ?? 0) + Number(value));
-  }
-  return sums;
 }

@@ -44,16 +44,14 @@ export class ReadThroughput {
   }
 
   async read(seconds: number): Promise<ReadResult> {
-    const requests = this.customers.map(async (customer) => ({
-      path: `/api/accounts/${customer.customer.id}`,
-      token: await customer.bearerToken(),
-    }));
+    const paths = this.customers.map(({ customer }) => `/api/accounts/${customer.id}`);
+    const headers = ['X-Consistency: eventual'];
     const { perSecond, p50Ms, p99Ms, statuses, servers } = await generateLoad({
       port: this.shop.port,
       clients: readConnections,
       seconds,
-      customers: await Promise.all(requests),
-      headers: { 'X-Consistency': 'eventual' },
+      tokens: await Promise.all(this.customers.map((customer) => customer.bearerToken())),
+      requests: { method: 'GET', paths, pathOrder: 'by-client', headers, expected: [200] },
     });
     return { readsPerSecond: perSecond, p50Ms, p99Ms, statuses, servers };
   }

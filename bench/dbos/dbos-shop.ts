@@ -4,7 +4,7 @@ import pg from 'pg';
 import { Failure } from '#client/failure.js';
 import type { LimitDatabase } from '../limit/limit-database.js';
 import { accountIds, priceMinor, productCount, skuOf } from '../limit/order-script.js';
-import { generateLoad, type LoadResult } from '../load/generate-load.js';
+import { generateLoad, ordersOf, type LoadResult } from '../load/generate-load.js';
 import type { DbosPlan } from './dbos-process.js';
 import { recordSteps } from './order-steps.js';
 
@@ -47,9 +47,11 @@ export class DbosShop {
       port: this.port,
       clients,
       seconds,
-      customers: accountIds.map((token) => ({ token, path: '/api/orders' })),
-      bodies: Array.from({ length: productCount }, (_, index) =>
-        JSON.stringify({ items: [{ sku: skuOf(index), quantity: 1 }] }),
+      tokens: accountIds,
+      requests: ordersOf(
+        Array.from({ length: productCount }, (_, index) =>
+          JSON.stringify({ items: [{ sku: skuOf(index), quantity: 1 }] }),
+        ),
       ),
     });
     this.confirmed += result.statuses['201'] ?? 0;

@@ -1,40 +1,73 @@
-import { join } from 'node:path';
-import { ForkedProcess } from '#hosts/forked-process.js';
+import type { LoadPlan, RequestKind } from '#load/load-plan.js';
+import { runLoad } from '#load/run-load.js';
+import { Histogram } from '#protocols/histogram.js';
+import { sumOf } from '../sum-of-counts.js';
 
 /** A closed loop: each client has one connection, and sends its next request after the response. */
-export interface LoadPlan {
+export interface BenchLoad {
   readonly port: number;
   readonly clients: number;
-  /** Duration of the measurement. A short warm-up comes first. */
+  /** Duration of the measurement. A warm-up of one second comes first. */
   readonly seconds: number;
-  /** The clients are distributed over these customers. A client sends every request to its customer's URL `path`. */
-  readonly customers: readonly { readonly token: string; readonly path: string }[];
-  readonly headers?: Readonly<Record<string, string>>;
-  /** If given, each request is a POST with a random one of these bodies and a new idempotency key. Otherwise it is a GET. */
-  readonly bodies?: readonly string[];
+  /** The bearer tokens of the customers over whom the clients are distributed. */
+  readonly tokens: readonly string[];
+  readonly requests: Omit<RequestKind, 'name' | 'weight'>;
 }
 
 export interface LoadResult {
-  /** The rate and the latencies count only successful responses: status 201 for a POST, or 200 for a GET. */
+  /** The rate and the latencies count only the responses with an expected status. */
   readonly perSecond: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
-  /**
-   * Number of responses by HTTP status, including the warm-up. The key `lost` counts the requests whose connection
-   * broke before the response.
-   */
+  /** Number of requests by HTTP status, or by the reason of a missing response. It includes the warm-up. */
   readonly statuses: Readonly<Record<string, number>>;
-  /** Number of successful GET requests by their header X-Read-From. */
+  /** Number of expected responses by their header X-Read-From. */
   readonly servers: Readonly<Record<string, number>>;
-  /** CPU time of the load generator during the measurement, as a share of one core. */
+  /** CPU time of the load tester, as a share of one core. */
   readonly cpuShare: number;
 }
 
-/** Runs the load in a separate process, so that the CPU time of the load generator can be measured. */
-export function generateLoad(plan: LoadPlan): Promise<LoadResult> {
-  const program = join(import.meta.dirname, 'main.js');
-  const generator = new ForkedProcess('The load generator', program, [], {
-    stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+/** Returns the requests that place one of these orders, of which only the confirmed orders count. */
+export function ordersOf(bodies: readonly string[]): BenchLoad['requests'] {
+  return { method: 'POST', paths: ['/api/orders'], bodies, expected: [201] };
+}
+
+export async function generateLoad({
+  port,
+  clients,
+  seconds,
+  tokens,
+  requests,
+}: BenchLoad): Promise<LoadResult> {
+  const plan: LoadPlan = {
+    host: '127.0.0.1',
+    port,
+    kinds: [{ ...requests, name: 'bench', weight: 1 }],
+    loop: { kind: 'closed', connections: clients },
+    // The load tester does not count its own warm-up, but the books and the CPU time of the shop include every order.
+    warmUpMs: 0,
+    durationMs: 1_000 * (1 + seconds),
+    timeoutMs: 15_000,
+    seed: Math.floor(Math.random() * 2 ** 31),
+    clients: Math.min(clients, tokens.length),
+    clientHeaders: tokens.map((token) => `Authorization: Bearer ${token}`),
+    groupHeader: 'x-read-from',
+    workers: 1,
+  };
+  let cpuUs = 0;
+  const load = await runLoad(plan, {
+    onMessage: (message) => message.kind === 'end' && (cpuUs = message.cpuUs ?? 0),
   });
-  return generator.ask(plan);
+  const measured = load.seconds.slice(1);
+  const latency = new Histogram();
+  for (const second of measured) latency.add(second.latency.toCounts());
+  const losses = Object.entries(load.total.errors).filter(([kind]) => !kind.startsWith('status '));
+  return {
+    perSecond: latency.count / seconds,
+    p50Ms: latency.quantileUs(0.5) / 1_000,
+    p99Ms: latency.quantileUs(0.99) / 1_000,
+    statuses: { ...load.kinds.get('bench')?.statuses, ...Object.fromEntries(losses) },
+    servers: sumOf(measured.map(({ backEndCounts }) => backEndCounts)),
+    cpuShare: cpuUs / 1_000 / plan.durationMs,
+  };
 }

@@ -13,7 +13,7 @@ import {
   type Skew,
 } from '../limit/order-script.js';
 import { connectSeconds, runPgbench } from '../limit/pgbench.js';
-import { generateLoad, type LoadResult } from '../load/generate-load.js';
+import { generateLoad, ordersOf, type LoadResult } from '../load/generate-load.js';
 import type { BenchShop } from '../shop/bench-shop.js';
 import { cpuSecondsBetween, readCpuSeconds, type CpuSeconds } from '../shop/cpu-time.js';
 
@@ -65,15 +65,9 @@ export class OrderMeasure {
     const tokens = await Promise.all(this.customers.map((customer) => customer.bearerToken()));
     const asked = protocol === 'local' ? {} : { protocol };
     const before = readCpuSeconds(this.shop.processes);
-    const result = await generateLoad({
-      port: this.shop.port,
-      clients,
-      seconds,
-      customers: tokens.map((token) => ({ token, path: '/api/orders' })),
-      bodies: (skew === 'hot' ? this.skus.slice(0, 1) : this.skus).map((sku) =>
-        JSON.stringify({ items: [{ sku, quantity: 1 }], ...asked }),
-      ),
-    });
+    const skus = skew === 'hot' ? this.skus.slice(0, 1) : this.skus;
+    const requests = ordersOf(skus.map((sku) => JSON.stringify({ items: [{ sku, quantity: 1 }], ...asked })));
+    const result = await generateLoad({ port: this.shop.port, clients, seconds, tokens, requests });
     const after = readCpuSeconds(this.shop.processes);
     await this.shop.checkInvariants();
     return { ...result, cpuSeconds: cpuSecondsBetween(before, after) };

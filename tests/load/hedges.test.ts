@@ -29,7 +29,9 @@ async function hedge(script, retry = {}, changes = {}) {
     const { id } = requestOfKey(key);
     keys.push(key);
     const answer = (status, headers = {}) =>
-      response.writeHead(status, { Location: `/api/orders/${key.replace('.', '_')}`, ...headers }).end('{}');
+      response
+        .writeHead(status, { Location: `/api/orders/${key.replace('.', '_')}`, ...headers })
+        .end(status === 503 ? '{"code":"overloaded"}' : '{}');
     // Attempts use different connections, so they can arrive out of order. If each attempt has a new idempotency key,
     // the key ends with the attempt's number, which gives its position in `answers`.
     const answers = attempts.get(id) ?? [];

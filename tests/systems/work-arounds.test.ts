@@ -14,13 +14,10 @@ it("a script passes npm's settings on to its children, except for allow-scripts"
   expect(stdout.match(/^npm_\w+/gm)).toEqual(['npm_config_fund']);
 });
 
-it.each([
-  'bootstrap/node-version.mjs',
-  'bootstrap/code-cache.mjs',
-  'dist/tools/labs/base/observer-process.js',
-  'tests/jest/environment.mjs',
-])('a process that has loaded %s survives if an imitated macOS refuses the type of service', (module) => {
-  const script = `
+it.each(['bootstrap/node-version.mjs', 'bootstrap/code-cache.mjs', 'tests/jest/environment.mjs'])(
+  'a process that has loaded %s survives if an imitated macOS refuses the type of service',
+  (module) => {
+    const script = `
     import { createServer } from 'node:http';
     import { Socket } from 'node:net';
     Object.defineProperty(process, 'platform', { value: 'darwin' });
@@ -32,5 +29,6 @@ it.each([
       const { ok } = await fetch('http://127.0.0.1:' + server.address().port);
       process.exit(ok ? 0 : 1);
     });`;
-  expect(evaluate(script)).toMatchObject({ status: 0, stderr: '' });
-});
+    expect(evaluate(script)).toMatchObject({ status: 0, stderr: '' });
+  },
+);

@@ -8,6 +8,11 @@ export interface RequestKind {
   readonly method: 'GET' | 'POST';
   /** One path is chosen for each request. */
   readonly paths: readonly string[];
+  /**
+   * By default the path is chosen at random. With `in-turn`, request N has path N, and with `by-client`, client N has
+   * path N. Both begin again after the last path.
+   */
+  readonly pathOrder?: 'in-turn' | 'by-client' | undefined;
   /** Bodies of a POST: one is chosen for each request. Each request has its own idempotency key. */
   readonly bodies?: readonly string[];
   /** Further header lines, from `toHeaderLines()`. */
@@ -38,6 +43,8 @@ export interface OpenLoop {
 export interface ClosedLoop {
   readonly kind: 'closed';
   readonly connections: number;
+  /** The clients wait if they would together send more requests per second. No limit by default. */
+  readonly maxRate?: number;
 }
 
 export interface LoadPlan {
@@ -66,6 +73,8 @@ export interface LoadPlan {
   readonly hotClientShare?: number;
   /** One header line for each client, for example its token. Clients share them if there are fewer. */
   readonly clientHeaders?: readonly string[];
+  /** The response header, in lower case, whose value fills `backEnds` and `servedBy`. X-Served-By by default. */
+  readonly groupHeader?: string;
   readonly workers: number;
   /** Number of pods in a cluster that send the load, with one worker each. Absent: this machine sends it. */
   readonly pods?: number;

@@ -8,8 +8,8 @@ import { LoadTally } from './load-tally.js';
 import { forkWorker, type RunningWorker, type StartWorker } from './start-worker.js';
 import type { WorkerMessage } from './worker-message.js';
 
-/** Time for the start of all processes, before the first one sends. */
-const localStartMs = 400;
+/** Time in which the running processes receive and prepare their plans, before the first one sends. */
+const localStartMs = 200;
 /** Time for the last reports of a load that ends early. */
 const lastReportsMs = 2_000;
 
@@ -44,7 +44,18 @@ export interface RunOptions {
 export async function runLoad(asked: LoadPlan, options: RunOptions = {}): Promise<LoadResult> {
   const sharesAddress = asked.clients > 1 && !(await hasClientAddresses(asked.host, asked.clients));
   const plan = sharesAddress ? { ...asked, sharesAddress } : asked;
-  return runWorkers(plan, { start: forkWorker, startMs: localStartMs }, options);
+  const forked = Array.from({ length: plan.workers }, forkWorker);
+  try {
+    // The schedule begins only when all processes run. Otherwise a slow start would count as latency.
+    await Promise.all(forked.map(({ ready }) => ready));
+    const start: StartWorker = (ofWorker, onMessage) => forked[ofWorker.worker]!.start(ofWorker, onMessage);
+    return await runWorkers(plan, { start, startMs: localStartMs }, options);
+  } catch (error) {
+    options.signal?.throwIfAborted();
+    throw error;
+  } finally {
+    for (const worker of forked) worker.kill();
+  }
 }
 
 /** The place where the workers of a load run. */

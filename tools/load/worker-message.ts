@@ -6,4 +6,10 @@ import type { MeasuredRequest } from './request-log.js';
 export type WorkerMessage =
   | { readonly kind: 'seconds'; readonly seconds: readonly SecondReport[] }
   | { readonly kind: 'requests'; readonly requests: readonly MeasuredRequest[] }
-  | { readonly kind: 'end'; readonly clients: ClientCounts; readonly log: readonly LoggedRequest[] };
+  | {
+      readonly kind: 'end';
+      readonly clients: ClientCounts;
+      readonly log: readonly LoggedRequest[];
+      /** The CPU time of the process during the load. Absent if the image of a pod is too old. */
+      readonly cpuUs?: number;
+    };

@@ -249,6 +249,18 @@ test.each([
   expect(total.outcomes).toEqual({ success: 0, failure: 0, timeout: 0, [outcome]: 100 });
 });
 
+test('a closed loop stays below its highest rate, and can take its paths in turn', async () => {
+  const seen: string[] = [];
+  const port = await serve(({ url = '' }, response) => response.end(String(seen.push(url))));
+  const paths = Array.from({ length: 50 }, (_, number) => `/${number}`);
+  const kinds = [{ name: 'read', weight: 1, method: 'GET', paths, pathOrder: 'in-turn', expected: [200] }];
+  const loop = { kind: 'closed', connections: 4, maxRate: 25 } as const;
+  const { total } = await runLoad(planFor(port, { kinds, loop, warmUpMs: 0, durationMs: 2_000 }));
+  expect(total.due).toBeGreaterThan(0);
+  expect(total.due).toBeLessThanOrEqual(50);
+  expect(new Set(seen).size).toBe(total.due);
+});
+
 test('a closed loop whose clients all hang since the warm-up fails', async () => {
   const port = await serve(() => undefined);
   const loop = { kind: 'closed', connections: 2 } as const;

@@ -4,16 +4,24 @@ import { baseLab, type BaseResult } from '#labs/base/base-lab.js';
 import { baseTexts } from './base-texts.js';
 import { labEntry } from './lab-texts.js';
 import { renderEvent } from './render-event.js';
-import { Tally, type Ending, type Summary } from '#labs/base/tally.js';
+import { summarize, type Ending, type Summary } from '#labs/base/tally.js';
+
+const ends = {
+  good: { outcome: 'success' },
+  degraded: { outcome: 'success', servedBy: 'stale' },
+  refused: { outcome: 'failure', cause: 'overloaded' },
+  pending: { outcome: 'timeout', cause: 'pending' },
+  failed: { outcome: 'timeout', cause: 'server-fault' },
+  timeout: { outcome: 'timeout', cause: 'timeout' },
+};
 
 function summary(orders: Partial<Record<Ending, number>>, pages: Partial<Record<Ending, number>>): Summary {
-  const tally = new Tally();
-  const kinds = { order: orders, page: pages };
-  for (const kind of ['order', 'page'] as const) {
-    for (const [ending, count] of Object.entries(kinds[kind]) as [Ending, number][])
-      for (let index = 1; index <= count; index += 1) tally.add(kind, ending, index);
-  }
-  return tally.summarize(2);
+  const visits = [orders, pages].flatMap((counts, kind) =>
+    Object.entries(counts).flatMap(([ending, length]) =>
+      Array.from({ length }, (_, index) => ({ kind, ...ends[ending], dueMs: 100, doneMs: 101 + index })),
+    ),
+  );
+  return summarize(visits, 2);
 }
 
 const result: BaseResult = {

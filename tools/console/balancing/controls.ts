@@ -125,7 +125,7 @@ export class Controls {
 
   private async setLoad(load: LiveLoad | null): Promise<void> {
     const { sender } = this;
-    if (load !== null && sender?.load.scenario === load.scenario) return void (sender.load = load);
+    if (load !== null && sender?.load.scenario === load.scenario) return sender.setRate(load.rate);
     this.sender = load === null ? undefined : await LoadSender.start(this.parts.shop.frontDoor, load);
     sender?.stop();
   }

@@ -1,4 +1,6 @@
-import { connect, type Socket } from 'node:net';
+import type { Loss } from '#contract/errors/outcome.js';
+import { LoadConnection, type ConnectionEvents } from '#load/wire/load-connection.js';
+import { ResponseReader, type ResponseHead } from '#load/wire/response-reader.js';
 
 export interface HttpRequest {
   readonly method: 'GET' | 'POST';
@@ -7,94 +9,75 @@ export interface HttpRequest {
   readonly body?: string;
 }
 
-/** A response, or an unknown outcome: the connection broke, or the deadline passed. */
+/** A response, or the reason why there is none. */
 export type HttpOutcome =
   | { readonly kind: 'response'; readonly status: number; readonly head: string; readonly body: string }
-  | { readonly kind: 'lost'; readonly reason: string };
+  | { readonly kind: 'lost'; readonly loss: Loss };
 
-const headEnd = Buffer.from('\r\n\r\n');
-const contentLength = /\r\ncontent-length: *(\d+)/i;
-const closing = /\r\nconnection: *close/i;
+type Resolve = (outcome: HttpOutcome) => void;
+
+/** Keeps the bytes of each response, which the load tester's reader skips. A chunked body is not decoded. */
+class KeepingReader extends ResponseReader {
+  private text = '';
+
+  override push(chunk: Buffer): ResponseHead | undefined {
+    this.text += chunk.toString('latin1');
+    return super.push(chunk);
+  }
+
+  take(): { head: string; body: string } {
+    const { text } = this;
+    this.text = '';
+    const end = text.indexOf('\r\n\r\n');
+    return { head: text.slice(0, end), body: Buffer.from(text.slice(end + 4), 'latin1').toString() };
+  }
+}
 
 /**
- * A keep-alive connection for one request at a time. A history of a million reads needs thousands of requests per
+ * The load tester's connection, for a caller who needs each response. A history of a million reads needs thousands of requests per
  * second. The clients of Node.js need three times the CPU time, and the shop runs on the same machine.
  */
 export class HttpConnection {
-  private readonly host: string;
-  private socket: Socket | undefined;
-  private received: Buffer | undefined;
-  private resolve: ((outcome: HttpOutcome) => void) | undefined;
+  private connection: LoadConnection<Resolve> | undefined;
 
   constructor(
     private readonly url: URL,
     private readonly timeoutMs: number,
-  ) {
-    this.host = url.host;
-  }
+  ) {}
 
   /** One at a time. */
-  request({ method, path, headers, body }: HttpRequest): Promise<HttpOutcome> {
+  async request({ method, path, headers, body }: HttpRequest): Promise<HttpOutcome> {
     const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`);
     const length = body === undefined ? '' : `Content-Length: ${Buffer.byteLength(body)}\r\n`;
-    const text = `${method} ${path} HTTP/1.1\r\nHost: ${this.host}\r\n${lines.join('')}${length}\r\n${body ?? ''}`;
-    this.socket ??= this.open();
-    const { socket } = this;
-    return new Promise((resolve) => {
-      this.resolve = resolve;
-      socket.write(text);
-    });
+    const text = `${method} ${path} HTTP/1.1\r\nHost: ${this.url.host}\r\n${lines.join('')}${length}\r\n${body ?? ''}`;
+    const connection = (this.connection ??= this.open());
+    const timer = setTimeout(() => connection.close('timeout'), this.timeoutMs);
+    const bytes = Buffer.from(text).toString('latin1');
+    const outcome = await new Promise<HttpOutcome>((resolve) => connection.send(resolve, bytes));
+    clearTimeout(timer);
+    return outcome;
   }
 
   close(): void {
-    this.drop('closed');
+    this.connection?.close();
+    this.connection = undefined;
   }
 
-  private open(): Socket {
-    const { hostname, port } = this.url;
-    const socket = connect({
-      host: hostname.replace(/^\[|\]$/g, ''),
-      port: Number(port || 80),
-      noDelay: true,
-    });
-    socket.setTimeout(this.timeoutMs, () => this.drop(`no answer after ${this.timeoutMs} ms`));
-    socket.on('data', (chunk) => this.receive(chunk));
-    socket.on('error', (error) => this.drop(error.message));
-    socket.on('close', () => {
-      if (socket === this.socket) this.drop('the connection was closed');
-    });
-    return socket;
-  }
-
-  private receive(chunk: Buffer): void {
-    const bytes = this.received === undefined ? chunk : Buffer.concat([this.received, chunk]);
-    this.received = bytes;
-    const end = bytes.indexOf(headEnd);
-    if (end === -1) return;
-    const head = bytes.toString('latin1', 0, end);
-    const length = contentLength.exec(head)?.[1];
-    if (length === undefined) {
-      this.drop('a response without a length');
-      return;
-    }
-    const bodyAt = end + headEnd.length;
-    if (bytes.length < bodyAt + Number(length)) return;
-    this.received = undefined;
-    const status = Number(head.slice(9, 12));
-    const body = bytes.toString('utf8', bodyAt, bodyAt + Number(length));
-    const { resolve } = this;
-    this.resolve = undefined;
-    if (closing.test(head)) this.drop('the server closed the connection');
-    resolve?.({ kind: 'response', status, head, body });
-  }
-
-  private drop(reason: string): void {
-    const { socket, resolve } = this;
-    this.socket = undefined;
-    this.received = undefined;
-    this.resolve = undefined;
-    socket?.destroy();
-    resolve?.({ kind: 'lost', reason });
+  private open(): LoadConnection<Resolve> {
+    const endpoint = { host: this.url.hostname.replace(/^\[|\]$/g, ''), port: Number(this.url.port || 80) };
+    const reader = new KeepingReader();
+    const events: ConnectionEvents<Resolve> = {
+      onOpen: () => undefined,
+      onAnswer: (_, resolve, { status, closes }) => {
+        if (closes) this.close();
+        resolve({ kind: 'response', status, ...reader.take() });
+      },
+      onEnd: (ended, { request: resolve, kind }) => {
+        if (ended === this.connection) this.close();
+        resolve?.({ kind: 'lost', loss: kind });
+      },
+    };
+    return new LoadConnection(endpoint, 0, events, reader);
   }
 }
 

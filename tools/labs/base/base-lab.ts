@@ -11,11 +11,10 @@ import { checkInvariants, judgeInvariants, type InvariantsVerdict } from '#hosts
 import { requireResponses } from '#hosts/observe/require-responses.js';
 import { estimate, findCapacity } from '#hosts/load/find-capacity.js';
 import { defaultMaxP99Ms } from '#load/capacity-search.js';
-import { reachTarget, requireTarget } from '#load/load-target.js';
-import { closedLoop, openLoop } from './loads.js';
-import { Observer } from './observer.js';
-import type { EndingCounts, Summary } from './tally.js';
-import { Visitors } from './visitors.js';
+import type { LoadPlan } from '#load/load-plan.js';
+import { runLoad, type RunOptions } from '#load/run-load.js';
+import { countEndings, summarize, type EndingCounts, type Summary } from './tally.js';
+import { planVisitors, type Visitors } from './visitors.js';
 
 export interface BaseResult {
   readonly factor: number;
@@ -75,7 +74,7 @@ const orderingAtOnce = [24, 96];
 const customers = 24;
 /** A new process compiles its code during this time. */
 const warmUpSeconds = 20;
-/** More would make this process the slowest part. */
+/** More would make the load tester the slowest part. */
 const maxPerSecond = 6_000;
 /** nginx has 2 × 2,048 connections, half of them to the services. */
 const maxConnections = 1_500;
@@ -94,42 +93,41 @@ export const baseLab: Lab<typeof params, BaseEvent, BaseResult> = {
   needs: ['shop', 'control-plane'],
 
   async run(host, { seconds, factor, deadline: deadlineMs, pages: pagesPerOrder }, emit) {
-    const { url } = host.shop;
     const setShedding = await prepareShedding(host);
-    const plan = {
-      seconds,
-      report: (counts: EndingCounts) => emit({ kind: 'count', code: 'requests', ...counts }),
-    };
-    const visitors = new Visitors(url, { customers, maxConnections, deadlineMs, pagesPerOrder });
-    host.defer(() => visitors.close());
     emit({ kind: 'step', code: 'open-accounts', customers });
-    await visitors.open();
+    const visitors = await planVisitors(host.shop, { customers, deadlineMs, pagesPerOrder });
+    const plan = { ...visitors, durationMs: 1_000 * seconds };
+    const stopping = new AbortController();
+    host.defer(() => stopping.abort());
+    const { signal } = stopping;
+    const onMessage: RunOptions['onMessage'] = (message) => {
+      if (message.kind === 'requests')
+        emit({ kind: 'count', code: 'requests', ...countEndings(message.requests) });
+    };
+    const offer = (perSecond: number): Promise<Summary> => openLoop(plan, perSecond, { signal, onMessage });
 
     // Shedding would end the search at the shop's configured limits, which may be below its capacity.
     await setShedding(false);
     emit({ kind: 'step', code: 'warm-up', seconds: warmUpSeconds });
     const rate = await searchCapacity(host, visitors);
     await rest(host, emit);
-    let orderThroughput = 0;
-    for (const count of orderingAtOnce)
-      orderThroughput = Math.max(orderThroughput, await closedLoop(visitors, count, seconds));
+    const orderThroughput = await measureOrderThroughput(plan, signal);
     await rest(host, emit);
     emit({ kind: 'step', code: 'measure-capacity', perSecond: rate, seconds, atOnce });
-    const capacity = await openLoop(visitors, rate, plan);
+    const capacity = await offer(rate);
     emit({ kind: 'act', code: 'capacity', ...capacity });
     const perSecond = Math.min(maxPerSecond, factor * rate);
 
     emit({ kind: 'step', code: 'overload', perSecond, seconds });
-    const without = await openLoop(visitors, perSecond, plan);
+    const without = await offer(perSecond);
     emit({ kind: 'act', code: 'without', ...without });
     await rest(host, emit);
 
-    const observer = new Observer();
-    host.defer(() => observer.close());
-    await observer.prepare({ url, deadlineMs, pagesPerOrder, perSecond: observedPerSecond, seconds });
     await setShedding(true);
     emit({ kind: 'step', code: 'overload-with-shedding', perSecond, seconds });
-    const [shedding, observed] = await Promise.all([openLoop(visitors, perSecond, plan), observer.look()]);
+    // A process that sends thousands of requests per second reads the responses late, so a second process observes.
+    const observing = openLoop({ ...plan, clients: 1 }, observedPerSecond, { signal });
+    const [shedding, observed] = await Promise.all([offer(perSecond), observing]);
     emit({ kind: 'act', code: 'with', ...shedding });
     // Without shedding, a collapse to no response at all is a result. With it, the shop must answer.
     const refused = shedding.order.perSecond.refused + shedding.page.perSecond.refused;
@@ -161,14 +159,32 @@ export const baseLab: Lab<typeof params, BaseEvent, BaseResult> = {
   },
 };
 
+type Plan = Omit<LoadPlan, 'loop'>;
+
+/** Sends a constant rate of requests, whatever the responses are. */
+async function openLoop(plan: Plan, rate: number, options: RunOptions): Promise<Summary> {
+  const loop = { kind: 'open', shape: { kind: 'constant', rate }, connections: maxConnections } as const;
+  const { requests } = await runLoad({ ...plan, loop, keepLog: true }, options);
+  return summarize(requests, plan.durationMs / 1_000);
+}
+
+/** Returns the orders per second that are confirmed in time, if visitors only order, and each waits for the response. */
+async function measureOrderThroughput(plan: Plan, signal: AbortSignal): Promise<number> {
+  const kinds = plan.kinds.filter(({ name }) => name === 'order');
+  let confirmed = 0;
+  for (const connections of orderingAtOnce) {
+    const { orders } = await runLoad({ ...plan, kinds, loop: { kind: 'closed', connections } }, { signal });
+    confirmed = Math.max(confirmed, orders.confirmed);
+  }
+  return (1_000 * confirmed) / plan.durationMs;
+}
+
 /** The search of `tristate load --find-capacity`, with the requests of these visitors. */
 async function searchCapacity(host: LabHost, visitors: Visitors): Promise<number> {
-  // The admin token proves the permission.
-  const target = await reachTarget(requireTarget(host.shop.url, true));
   const loop = { kind: 'closed', connections: maxConnections } as const;
   const { rate } = await findCapacity(
     host,
-    { ...target, ...visitors.toLoadRequests(), loop, seed: 1, workers: 1 },
+    { ...visitors, loop },
     {
       maxP99Ms: defaultMaxP99Ms,
       maxRate: maxPerSecond,

@@ -1,6 +1,8 @@
 import { percentile } from '#hosts/observe/write-gap.js';
+import type { MeasuredRequest } from '#load/request-log.js';
 
-export type Kind = 'order' | 'page';
+/** The shop marks a stale page with this header. The load tester reports its value as `servedBy`. */
+export const degradedHeader = 'x-degraded';
 
 /** The outcome of a request, as its client sees it. */
 export type Ending =
@@ -8,18 +10,16 @@ export type Ending =
   | 'good'
   /** A stale response from the cache, since the shop was overloaded. */
   | 'degraded'
-  /** Rejected without effect: 503 overloaded, or 429 of the coordinator. */
+  /** Rejected without effect: the shop sheds load. */
   | 'refused'
   /** 202: the order continues, and its outcome is still unknown. */
   | 'pending'
   /** Any other response, or a broken connection. */
   | 'failed'
-  /** No response before the deadline, or no free connection to send the request. */
+  /** No response before the deadline, which counts from the scheduled time of the request. */
   | 'timeout';
 
 export type EndingCounts = Readonly<Record<Ending, number>>;
-
-const endings: readonly Ending[] = ['good', 'degraded', 'refused', 'pending', 'failed', 'timeout'];
 
 export interface KindSummary {
   readonly perSecond: Readonly<Record<Ending, number>>;
@@ -32,49 +32,41 @@ export interface KindSummary {
   readonly refusalP99Ms?: number;
 }
 
-export type Summary = Readonly<Record<Kind, KindSummary>>;
+export type Summary = Readonly<Record<'order' | 'page', KindSummary>>;
 
-/** Counts the outcomes of requests, with the latencies of good responses and rejections. */
-export class Tally {
-  private readonly counts = new Map<string, number>();
-  private recent = newCounts();
-  private readonly latencies: Record<Kind, number[]> = { order: [], page: [] };
-  private readonly refusals: Record<Kind, number[]> = { order: [], page: [] };
+type Visit = Pick<MeasuredRequest, 'kind' | 'outcome' | 'cause' | 'servedBy' | 'dueMs' | 'doneMs'>;
 
-  add(kind: Kind, ending: Ending, latencyMs: number): void {
-    this.recent[ending] += 1;
-    const key = `${kind} ${ending}`;
-    this.counts.set(key, (this.counts.get(key) ?? 0) + 1);
-    if (ending === 'good' || ending === 'degraded') this.latencies[kind].push(latencyMs);
-    if (ending === 'refused') this.refusals[kind].push(latencyMs);
-  }
-
-  /** The requests since the previous call. */
-  countRecent(): EndingCounts {
-    const recent = this.recent;
-    this.recent = newCounts();
-    return recent;
-  }
-
-  summarize(seconds: number): Summary {
-    return { order: this.ofKind('order', seconds), page: this.ofKind('page', seconds) };
-  }
-
-  private ofKind(kind: Kind, seconds: number): KindSummary {
-    const rates = endings.map((ending) => (this.counts.get(`${kind} ${ending}`) ?? 0) / seconds);
-    const perSecond = Object.fromEntries(endings.map((ending, index) => [ending, rates[index] ?? 0]));
-    const refusals = this.refusals[kind];
-    return {
-      perSecond: perSecond as Record<Ending, number>,
-      offeredPerSecond: rates.reduce((sum, rate) => sum + rate, 0),
-      goodputPerSecond: (rates[0] ?? 0) + (rates[1] ?? 0),
-      p50Ms: percentile(this.latencies[kind], 50),
-      p99Ms: percentile(this.latencies[kind], 99),
-      ...(refusals.length > 0 && { refusalP99Ms: percentile(refusals, 99) }),
-    };
-  }
+function endingOf({ outcome, cause, servedBy }: Visit): Ending {
+  if (outcome === 'success') return servedBy === undefined ? 'good' : 'degraded';
+  if (cause === 'pending' || cause === 'timeout') return cause;
+  return cause === 'overloaded' ? 'refused' : 'failed';
 }
 
-function newCounts(): Record<Ending, number> {
-  return { good: 0, degraded: 0, refused: 0, pending: 0, failed: 0, timeout: 0 };
+/** @param seconds divides the counts */
+export function countEndings(visits: readonly Visit[], seconds = 1): EndingCounts {
+  const counts = { good: 0, degraded: 0, refused: 0, pending: 0, failed: 0, timeout: 0 };
+  for (const visit of visits) counts[endingOf(visit)] += 1;
+  for (const ending of Object.keys(counts) as Ending[]) counts[ending] /= seconds;
+  return counts;
+}
+
+/** @param visits of a plan whose first kind of request is the order */
+export function summarize(visits: readonly Visit[], seconds: number): Summary {
+  const orders = visits.filter(({ kind }) => kind === 0);
+  const pages = visits.filter(({ kind }) => kind !== 0);
+  return { order: summarizeKind(orders, seconds), page: summarizeKind(pages, seconds) };
+}
+
+function summarizeKind(visits: readonly Visit[], seconds: number): KindSummary {
+  const latencyOf = ({ dueMs, doneMs }: Visit): number => doneMs - dueMs;
+  const good = visits.filter(({ outcome }) => outcome === 'success').map(latencyOf);
+  const refusals = visits.filter((visit) => endingOf(visit) === 'refused').map(latencyOf);
+  return {
+    perSecond: countEndings(visits, seconds),
+    offeredPerSecond: visits.length / seconds,
+    goodputPerSecond: good.length / seconds,
+    p50Ms: percentile(good, 50),
+    p99Ms: percentile(good, 99),
+    ...(refusals.length > 0 && { refusalP99Ms: percentile(refusals, 99) }),
+  };
 }

@@ -1,19 +1,16 @@
-import { setTimeout as delay } from 'node:timers/promises';
-import type { LabHost, RedisControl } from '#hosts/lab-host.js';
-import type { Readers, ReadsSummary } from './readers.js';
+import { randomUUID } from 'node:crypto';
+import type { RedisControl } from '#hosts/lab-host.js';
+import type { LoadClock } from '#hosts/load/beside-load.js';
+import { readFor, type Readers, type ReadsSummary } from './readers.js';
 
 export const attackNames = ['penetration', 'random', 'breakdown', 'avalanche', 'redis-down'] as const;
 export type AttackName = (typeof attackNames)[number];
 
 /** An attack in progress. */
-export interface AttackParts {
-  readonly host: LabHost;
+export interface AttackParts extends Readers {
   readonly redis: RedisControl;
-  readonly readers: Readers;
   /** All products of the shop. */
   readonly skus: readonly string[];
-  readonly seconds: number;
-  readonly perSecond: number;
 }
 
 interface Attack {
@@ -25,18 +22,24 @@ interface Attack {
 /** The TTL of a value with the maximum jitter, plus a second. */
 const maxExpirySeconds = 15;
 const expireEveryMs = 1_000;
-const msPerSecond = 1_000;
+/** The attack `random` repeats a SKU only after this many reads. */
+const maxRandomSkus = 200_000;
 
 const absentSku = 'NO-SUCH-PRODUCT';
 
 export const attacks: Readonly<Record<AttackName, Attack>> = {
   penetration: {
     minSeconds: 1,
-    perform: (parts) => readFor(parts, () => absentSku),
+    perform: (parts) => readFor(parts, { skus: [absentSku] }),
   },
   random: {
     minSeconds: 1,
-    perform: (parts) => readFor(parts, () => `NO-SUCH-${Math.random().toString(36).slice(2)}`),
+    perform: (parts) => {
+      const prefix = `NO-SUCH-${randomUUID().slice(0, 8)}`;
+      const length = Math.min(maxRandomSkus, parts.seconds * parts.perSecond);
+      const skus = Array.from({ length }, (_, number) => `${prefix}-${number}`);
+      return readFor(parts, { skus, pathOrder: 'in-turn' });
+    },
   },
   breakdown: {
     minSeconds: 1,
@@ -44,7 +47,7 @@ export const attacks: Readonly<Record<AttackName, Attack>> = {
       const [hot = ''] = parts.skus;
       const timer = setInterval(() => void parts.redis.expire(hot).catch(() => undefined), expireEveryMs);
       try {
-        return await readFor(parts, () => hot);
+        return await readFor(parts, { skus: [hot] });
       } finally {
         clearInterval(timer);
       }
@@ -52,39 +55,24 @@ export const attacks: Readonly<Record<AttackName, Attack>> = {
   },
   avalanche: {
     minSeconds: maxExpirySeconds,
-    perform: (parts) => readFor(parts, () => oneOf(parts.skus)),
+    perform: visit,
   },
   'redis-down': {
     minSeconds: 6,
-    perform: async (parts) => {
-      const [summary] = await Promise.all([readFor(parts, () => oneOf(parts.skus)), breakRedis(parts)]);
-      return summary;
-    },
+    perform: (parts) => readFor(parts, { skus: parts.skus }, (clock) => breakRedis(parts.redis, clock)),
   },
 };
 
 /** Pauses Redis after a third of the attack, and kills it after two. */
-async function breakRedis({ redis, seconds }: AttackParts): Promise<void> {
-  const thirdMs = (seconds * msPerSecond) / 3;
-  await delay(thirdMs);
-  const [resume] = await Promise.all([redis.pause(), delay(thirdMs)]);
+async function breakRedis(redis: RedisControl, clock: LoadClock): Promise<void> {
+  const thirdMs = clock.durationMs / 3;
+  if (!(await clock.until(thirdMs))) return;
+  const [resume] = await Promise.all([redis.pause(), clock.until(2 * thirdMs)]);
   await redis.kill();
   await resume();
 }
 
 /** Reads without an attack, for comparison. */
 export function visit(parts: AttackParts): Promise<ReadsSummary> {
-  return readFor(parts, () => oneOf(parts.skus));
-}
-
-function readFor(
-  { readers, seconds, perSecond }: Pick<AttackParts, 'readers' | 'seconds' | 'perSecond'>,
-  skuOf: () => string,
-): Promise<ReadsSummary> {
-  const endsAtMs = performance.now() + seconds * msPerSecond;
-  return readers.readUntil(() => performance.now() >= endsAtMs, skuOf, perSecond);
-}
-
-function oneOf(skus: readonly string[]): string {
-  return skus[Math.floor(Math.random() * skus.length)] ?? '';
+  return readFor(parts, { skus: parts.skus });
 }

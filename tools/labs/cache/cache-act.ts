@@ -3,7 +3,7 @@ import type { Count } from '../lab.js';
 import { requireResponses } from '#hosts/observe/require-responses.js';
 import { attacks, visit, type AttackName, type AttackParts } from './attacks.js';
 import { readCounts, since, type Counts } from './inventory-metrics.js';
-import type { ReadsSummary } from './readers.js';
+import { readAll, type ReadsSummary } from './readers.js';
 
 export type Protection = 'on' | 'off';
 
@@ -38,9 +38,9 @@ const msPerSecond = 1_000;
 
 /** The queries of readers without an attack: the base of all acts. */
 export async function measureBase(parts: AttackParts): Promise<number> {
-  const { host, readers, skus } = parts;
+  const { host, skus } = parts;
   await host.control.settings.replace(settingsFor('on'));
-  await readers.readAll(skus);
+  await readAll(parts, skus);
   await visit({ ...parts, seconds: settleSeconds });
   const before = await readCounts(host);
   const { seconds, reads, failed } = await visit({ ...parts, seconds: baseSeconds });
@@ -53,10 +53,10 @@ export async function performCacheAct(
   { attack, protection, only }: ActChoices,
   emit: (event: CacheCount) => void,
 ): Promise<Omit<CacheAct, 'baseQueriesPerSecond'>> {
-  const { host, redis, readers, skus } = parts;
+  const { host, redis, skus } = parts;
   await host.control.settings.replace(settingsFor(protection, only));
   await redis.flush();
-  await readers.readAll(skus);
+  await readAll(parts, skus);
   const sampler = new Sampler(
     () => readCounts(host),
     ({ reads, queries }) => emit({ kind: 'count', code: 'reads', reads, queries }),

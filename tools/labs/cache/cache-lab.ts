@@ -12,7 +12,6 @@ import {
   type CacheCount,
   type Protection,
 } from './cache-act.js';
-import { Readers } from './readers.js';
 
 export interface CacheResult {
   readonly attack: AttackName;
@@ -48,13 +47,11 @@ export const cacheLab: Lab<typeof params, CacheEvent, CacheResult> = {
   params,
   needs: ['shop', 'control-plane', 'redis'],
 
-  async run(host, { attack, protection: chosen, only, seconds, rate: perSecond, ...options }, emit) {
+  async run(host, { attack, protection: chosen, only, seconds, rate: perSecond, readers }, emit) {
     if (attack === 'redis-down' && !host.can.has('signals')) throw new Unavailable(['signals']);
     const { settings } = host.control;
     const { settings: former } = await settings.read();
     host.defer(async () => void (await settings.replace(former)));
-    const readers = new Readers(host.shop.url, options.readers);
-    host.defer(() => readers.close());
     const parts = {
       host,
       readers,

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { z } from 'zod';
 import { accountSchema } from '#contract/account/schemas.js';
+import { outcomeAfterUnknown } from '#contract/errors/outcome.js';
 import { orderSchema } from '#contract/order/schemas.js';
 import type { Write } from '#protocols/consistency/history-checker.js';
 
@@ -128,9 +129,8 @@ function readOrder(outcome: HttpOutcome): z.infer<typeof placedSchema> | undefin
   return placedSchema.parse(JSON.parse(outcome.body));
 }
 
-/** True if the response proves that the order had no effect. */
+/** True if the shop has rejected the order. An order that was only turned away is retried under its key. */
 function isRefusal(outcome: HttpOutcome): boolean {
   if (outcome.kind === 'lost') return false;
-  const { status } = outcome;
-  return (status === 409 && codeOf(outcome) !== 'session-lost') || status === 422 || status === 429;
+  return outcomeAfterUnknown({ status: outcome.status, code: codeOf(outcome) }) === 'failure';
 }

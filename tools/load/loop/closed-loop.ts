@@ -19,7 +19,7 @@ export class ClosedLoopRun {
 
   constructor(
     private readonly plan: WorkerPlan,
-    loop: ClosedLoop,
+    private readonly loop: ClosedLoop,
     private readonly pool: ConnectionPool,
     private readonly onDue: (request: TimedRequest) => void,
     private readonly pacer: Pacer,
@@ -45,11 +45,23 @@ export class ClosedLoopRun {
   }
 
   private ask(client: number): void {
-    if (this.isOver) return;
-    const nowMs = this.pacer.now();
-    const request = { ...this.make(this.next, nowMs, nowMs), client };
     this.next += this.plan.workers;
+    this.send(client, this.next - this.plan.workers);
+  }
+
+  /** No request leaves before the warm-up begins, or before `maxRate` allows its number. */
+  private send(client: number, number: number): void {
+    const nowMs = this.pacer.now();
+    if (nowMs >= this.plan.durationMs) return;
+    const waitMs = (1_000 * number) / (this.loop.maxRate ?? Infinity) - this.plan.warmUpMs - nowMs;
+    if (waitMs > 0) return this.sendAfter(Math.ceil(waitMs), client, number);
+    const request = { ...this.make(number, nowMs, nowMs), client };
     this.onDue(request);
     this.pool.submit(request);
+  }
+
+  /** A method of its own, because a closure in `send` would cost every request an allocation. */
+  private sendAfter(waitMs: number, client: number, number: number): void {
+    setTimeout(() => this.send(client, number), waitMs);
   }
 }

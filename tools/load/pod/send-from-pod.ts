@@ -31,9 +31,11 @@ async function serve(lifelinePort: number): Promise<void> {
       case 'clock':
         send({ kind: 'clock', nowEpochMs: nowEpochMs() });
         break;
-      case 'plan':
+      case 'plan': {
         lifeline.once('data', () => send({ kind: 'evicted' }));
-        forkWorker({ ...message.plan, host }, send).ended.catch(fail);
+        const { ready, start } = forkWorker();
+        Promise.all([ready, start({ ...message.plan, host }, send).ended]).catch(fail);
+      }
     }
   }
 }

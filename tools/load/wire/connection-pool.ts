@@ -1,6 +1,6 @@
 import { clientAddress } from '../load-plan.js';
 import { LoadConnection, type ConnectionEnd, type ConnectionEvents } from './load-connection.js';
-import type { ResponseHead } from './response-reader.js';
+import type { ResponseHead, ResponseReader } from './response-reader.js';
 import type { LossKind, TimedRequest } from './timed-request.js';
 import { WaitingLine } from './waiting-line.js';
 
@@ -12,8 +12,7 @@ export interface PoolPlan {
   readonly limits: readonly number[];
   readonly timeoutMs: number;
   readonly sharesAddress?: boolean;
-  /** Also reads the code of every error, and the id of an order. */
-  readonly readsDetails?: boolean;
+  readonly newReader: () => ResponseReader;
 }
 
 export interface PoolEvents {
@@ -128,7 +127,7 @@ export class ConnectionPool {
   }
 
   private open(number: number, client: Client): LoadConnection {
-    const { host, ports, sharesAddress, timeoutMs, readsDetails } = this.plan;
+    const { host, ports, sharesAddress, timeoutMs, newReader } = this.plan;
     const port = ports[number % ports.length] ?? 0;
     const localAddress =
       this.clients.length > 1 && !sharesAddress ? { localAddress: clientAddress(number) } : {};
@@ -149,7 +148,7 @@ export class ConnectionPool {
       },
       onEnd: (_, end) => this.onEnd(connection, end),
     };
-    const connection = new LoadConnection({ host, port, ...localAddress }, number, events, readsDetails);
+    const connection = new LoadConnection({ host, port, ...localAddress }, number, events, newReader());
     this.connections.add(connection);
     return connection;
   }

@@ -1,17 +1,17 @@
 import { connect, type Socket } from 'node:net';
-import { ResponseReader, type ResponseHead } from './response-reader.js';
+import type { ResponseHead, ResponseReader } from './response-reader.js';
 import type { LossKind, TimedRequest } from './timed-request.js';
 
-export interface ConnectionEvents {
-  onOpen(connection: LoadConnection): void;
+export interface ConnectionEvents<Request = TimedRequest> {
+  onOpen(connection: LoadConnection<Request>): void;
   /** The response is complete. The connection is free again, unless the response closes it. */
-  onAnswer(connection: LoadConnection, request: TimedRequest, head: ResponseHead): void;
+  onAnswer(connection: LoadConnection<Request>, request: Request, head: ResponseHead): void;
   /** Called once, at the end, with the request in flight. `untouched`: no byte of a response arrived. */
-  onEnd(connection: LoadConnection, end: ConnectionEnd): void;
+  onEnd(connection: LoadConnection<Request>, end: ConnectionEnd<Request>): void;
 }
 
-export interface ConnectionEnd {
-  readonly request: TimedRequest | undefined;
+export interface ConnectionEnd<Request = TimedRequest> {
+  readonly request: Request | undefined;
   readonly kind: LossKind;
   /** The server closed the idle connection before or while the request arrived. */
   readonly isStale: boolean;
@@ -27,11 +27,10 @@ interface Endpoint {
 const sharedBuffer = Buffer.allocUnsafe(256 * 1024);
 
 /** Keep-alive connection of one client, with one request at a time. */
-export class LoadConnection {
-  request: TimedRequest | undefined;
+export class LoadConnection<Request = TimedRequest> {
+  request: Request | undefined;
   isOpen = false;
   private readonly socket: Socket;
-  private readonly reader: ResponseReader;
   private answers = 0;
   private kind: LossKind | undefined;
 
@@ -39,10 +38,9 @@ export class LoadConnection {
     endpoint: Endpoint,
     /** Local address of the connection. */
     readonly client: number,
-    private readonly events: ConnectionEvents,
-    readsDetails = false,
+    private readonly events: ConnectionEvents<Request>,
+    private readonly reader: ResponseReader,
   ) {
-    this.reader = new ResponseReader(readsDetails);
     const onread = {
       buffer: sharedBuffer,
       callback: (length: number, buffer: Uint8Array): boolean => {
@@ -61,7 +59,7 @@ export class LoadConnection {
     this.socket.on('close', () => this.end());
   }
 
-  send(request: TimedRequest, bytes: string): void {
+  send(request: Request, bytes: string): void {
     this.request = request;
     this.socket.write(bytes, 'latin1');
   }

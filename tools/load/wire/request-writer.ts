@@ -43,7 +43,10 @@ export class RequestWriter {
 
   /** Must be written as latin1. */
   render({ kind, client, choice, number, earlier }: TimedRequest): string {
-    const requestLine = (this.heads[kind] && chosen(this.heads[kind], choice)) ?? '';
+    const heads = this.heads[kind] ?? [];
+    const order = this.target.kinds[kind]?.pathOrder;
+    const turn = order === 'by-client' ? client : number;
+    const requestLine = (order === undefined ? chosen(heads, choice) : heads[turn % heads.length]) ?? '';
     const { hostLines, clientLines } = this;
     const head = requestLine + (hostLines[client % hostLines.length] ?? '');
     const line = clientLines[client] ?? '';

@@ -1,5 +1,4 @@
 const statusLine = /^HTTP\/1\.\d [1-9]\d\d(?:[ \t\r\n]|$)/;
-const neededField = /\n(content-length|transfer-encoding|connection|x-served-by|retry-after):([^\r\n]*)/gi;
 /** A field that continues on the next line (RFC 9112, section 5.2). */
 const lineFolding = /\r?\n[ \t]+/g;
 const closeOption = /(?:^|,)\s*close\s*(?:,|$)/i;
@@ -14,7 +13,7 @@ export interface ResponseHead {
   readonly status: number;
   /** The connection must not be used after this response. */
   readonly closes: boolean;
-  /** Process that responded, from X-Served-By; empty without the header. */
+  /** Process that responded, from X-Served-By or the plan's `groupHeader`; empty without the header. */
   readonly servedBy: string;
   /** How long a rejected client should wait; 0 for all others. */
   readonly retryAfterMs: number;
@@ -29,12 +28,29 @@ export interface ResponseHead {
 /** How the end of a body is found: by its length in bytes, by its last chunk, or by the end of the connection. */
 export type Framing = number | 'chunked' | 'until-close';
 
-/** Reads the status line and the fields that the load tester needs. @throws Error if they are invalid */
-export function parseHead(text: string): { head: ResponseHead; framing: Framing } {
+/** Returns the pattern of the fields that the load tester needs. */
+export function neededFields(groupHeader: string): RegExp {
+  return new RegExp(
+    `\\n(content-length|transfer-encoding|connection|${groupHeader}|retry-after):([^\\r\\n]*)`,
+    'gi',
+  );
+}
+
+/**
+ * Reads the status line and the needed fields.
+ *
+ * @param neededField the result of `neededFields(groupHeader)`
+ * @throws Error if they are invalid
+ */
+export function parseHead(
+  text: string,
+  neededField: RegExp,
+  groupHeader: string,
+): { head: ResponseHead; framing: Framing } {
   if (!statusLine.test(text)) throw new Error('The response has no status line of HTTP/1');
   const status = Number(text.slice(9, 12));
   if (status === 101) throw new Error('The server switched protocols without being asked');
-  const fields = readFields(text.replace(lineFolding, ' '));
+  const fields = readFields(text.replace(lineFolding, ' '), neededField);
   const coding = fields.get('transfer-encoding');
   const length = fields.get('content-length');
   const connection = fields.get('connection') ?? '';
@@ -47,11 +63,11 @@ export function parseHead(text: string): { head: ResponseHead; framing: Framing 
     (isHttp10 && !keepAliveOption.test(connection)) ||
     (coding !== undefined && (isHttp10 || length !== undefined));
   const retryAfterMs = rejecting.has(status) ? readRetryAfter(fields.get('retry-after') ?? '0') : 0;
-  return { head: { status, closes, servedBy: fields.get('x-served-by') ?? '', retryAfterMs }, framing };
+  return { head: { status, closes, servedBy: fields.get(groupHeader) ?? '', retryAfterMs }, framing };
 }
 
 /** Repeated fields form one list (RFC 9110, section 5.3). */
-function readFields(text: string): Map<string, string> {
+function readFields(text: string, neededField: RegExp): Map<string, string> {
   const fields = new Map<string, string>();
   for (let match = neededField.exec(text); match !== null; match = neededField.exec(text)) {
     const name = (match[1] ?? '').toLowerCase();

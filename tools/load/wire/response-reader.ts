@@ -1,6 +1,6 @@
 import { isRejection } from '#contract/errors/outcome.js';
 import { ChunkedBody } from './chunked-body.js';
-import { parseHead, type ResponseHead } from './response-head.js';
+import { neededFields, parseHead, type ResponseHead } from './response-head.js';
 
 export { isRejection, type ResponseHead };
 
@@ -27,9 +27,15 @@ export class ResponseReader {
   private chunks: ChunkedBody | undefined;
   private partial: Buffer | undefined;
   private rejection = '';
+  private readonly neededField: RegExp;
 
   /** @param readsDetails also reads the code of every error, and the id and the session of an order */
-  constructor(private readonly readsDetails = false) {}
+  constructor(
+    private readonly readsDetails = false,
+    private readonly groupHeader = 'x-served-by',
+  ) {
+    this.neededField = neededFields(groupHeader);
+  }
 
   /** Processes a packet without keeping it. Returns the response when it is complete. */
   push(chunk: Buffer): ResponseHead | undefined {
@@ -60,7 +66,7 @@ export class ResponseReader {
   }
 
   private takeHead(text: string): void {
-    const { head, framing } = parseHead(text);
+    const { head, framing } = parseHead(text, this.neededField, this.groupHeader);
     // Any number of interim responses may precede the final one (RFC 9110, section 15.2).
     if (head.status < 200) return;
     const namesOrder = this.readsDetails && (head.status === 201 || head.status === 202);

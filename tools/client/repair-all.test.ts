@@ -1,4 +1,6 @@
 import { expect, test } from '@jest/globals';
+import { errorCodes } from '#contract/errors/codes.js';
+import { classify } from '#contract/errors/outcome.js';
 import { Failure } from './failure.js';
 import { repairAll } from './repair-all.js';
 
@@ -60,8 +62,10 @@ test.each([
   const shop = newShop(1);
   let attempts = 0;
   const repair = async (gid) => {
-    if (codes.length > attempts) throw new Failure('why', { code: codes[attempts++] });
-    return shop.repair(gid);
+    if (codes.length === attempts) return shop.repair(gid);
+    const code = codes[attempts++];
+    const ending = code === undefined ? { loss: 'lost' } : { code, status: errorCodes[code].http };
+    throw new Failure('why', { answer: { ...ending, ...classify(ending) } });
   };
   expect((await repairAll({ ...shop, repair }, { pausesMs: [0, 0] })).repairs).toMatchObject([{ result }]);
 });

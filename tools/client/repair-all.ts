@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { maxPredictedRepairs } from '#contract/control/fault-schemas.js';
-import { promisesNoEffect } from '#contract/errors/outcome.js';
+import { isWorthRetrying } from '#contract/errors/outcome.js';
 import type { ControlClient, PredictedRepair, Verdict } from './control-client.js';
 import { Failure } from './failure.js';
 
@@ -64,7 +64,7 @@ export async function repairOne(
       if (code === 'repair-refused' && !mayHaveBegun) return { gid, result: 'refused', detail };
       if (code === 'repair-refused')
         return { gid, result: 'incomplete', detail: `${detail} ${afterInterruption}` };
-      mayHaveBegun ||= options.isDryRun !== true && !promisesNoEffect(code);
+      mayHaveBegun ||= options.isDryRun !== true && error.answer?.outcome !== 'failure';
       throw error;
     }
   };
@@ -133,14 +133,10 @@ async function withRetries<Result>(
     try {
       return await call();
     } catch (error) {
-      if (!(error instanceof Failure && isPassing(error))) throw error;
+      const answer = error instanceof Failure ? error.answer : undefined;
+      if (answer === undefined || !isWorthRetrying(answer)) throw error;
     }
     await sleep(pauseMs);
   }
   return call();
-}
-
-/** A request without a response has no code. */
-function isPassing({ code }: Failure): boolean {
-  return code === undefined || code === 'upstream-unavailable' || promisesNoEffect(code);
 }

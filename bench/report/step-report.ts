@@ -12,6 +12,9 @@ export const comparisonsFile = join(repositoryRoot, 'tools/console/page/recorded
 /** With less idle time, processes wait for a real core although their quota is not used up. */
 const minIdleCores = 0.2;
 
+/** The console's page has a size limit, so its file omits these fields. */
+const unshownFields = new Set(['recordedAt', 'memoryMb', 'bottleneck']);
+
 const shopColumns: Columns<ComparedShop> = {
   stage: ({ stage }) => stage,
   'requests/s': ({ perSecond }) => whole(perSecond),
@@ -25,15 +28,26 @@ const shopColumns: Columns<ComparedShop> = {
 const readSteps = (): StepResult[] =>
   comparisonNames.flatMap((name) => readResult<StepResult>(`step-${name}`) ?? []);
 
-const formatRatio = ({ ratio }: Comparison): string =>
+const formatRatio = ({ ratio }: Pick<Comparison, 'ratio'>): string =>
   spread([ratio.min, ratio.median, ratio.max], { digits: 2, unit: ' ×' });
+
+const describeBatched = ({ batched }: Comparison): string | undefined =>
+  batched &&
+  `A third shop, stage 10 with batching, shared the cores and the alternations, and reached ${formatRatio(batched)} the rate of stage 1.`;
 
 const describeMethod = ({ plan }: StepResult): string =>
   `Two shops run side by side, and are loaded alternately, by ${usualClients} clients. Median and range of ${plan.runs} alternations of ${plan.seconds} s; the rates are from the median alternation.`;
 
-/** Returns the content of `comparisonsFile`: the published comparisons without their single runs. */
+/**
+ * Returns the content of `comparisonsFile`: the published comparisons without their single runs. `busyPercent` is the
+ * median CPU load of the busiest machine before the step, for a shop with quotas.
+ */
 export function renderComparisons(): string {
-  const lines = readSteps().map(({ comparison }) => JSON.stringify(comparison));
+  const lines = readSteps().map(({ comparison, sides }) => {
+    const loads = sides[0]!.runs.flatMap(({ busyPercent }) => Object.values(busyPercent).slice(0, 1));
+    const shown = { ...comparison, busyPercent: loads.length > 0 ? median(loads) : undefined };
+    return JSON.stringify(shown, (key, value: unknown) => (unshownFields.has(key) ? undefined : value));
+  });
   return `[\n${lines.join(',\n')}\n]\n`;
 }
 
@@ -49,6 +63,7 @@ export function stepReport(result: StepResult): Report {
       ...shopColumns,
     }),
     `after ÷ before: ${formatRatio(comparison)}; recorded: ${recorded ? formatRatio(recorded) : 'nothing'}`,
+    describeBatched(comparison),
     method && `The machines were limited by ${quotaMethodTexts[method]}.`,
     method && wasFull ? '! The computer was full, which distorts the ratio. Stop other programs.' : undefined,
   ];
@@ -64,8 +79,9 @@ export function stepSection(): Section {
       [...new Set([before, after].map(cell))].join(' → ');
     return [title, change] as const;
   });
+  const batched = results.map(({ comparison }) => describeBatched(comparison)).join('');
   const table = tableOf(
-    `${describeMethod(first)} Each row has [its own conditions](stages.md#comparisons), so the ratios do not multiply. The row \`large-machine\` turns off the batching of stage 10, because stage 1 has none.`,
+    `${describeMethod(first)} Each row has [its own conditions](stages.md#comparisons), so the ratios do not multiply. The row \`large-machine\` turns off the batching of stage 10, because stage 1 has none. ${batched}`.trimEnd(),
     results.map(({ comparison }) => comparison),
     {
       name: ({ name }) => name,

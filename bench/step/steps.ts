@@ -5,7 +5,7 @@ import type { Side } from '../scaling/side-by-side.js';
 
 export interface Step {
   readonly condition: string;
-  /** The shop before the step, and the shop after it. */
+  /** The shop before the step, the shop after it, and optionally the second shop again, with batching. */
   readonly sides: readonly Side[];
   readonly weights: ScenarioWeights;
   /** As in `SideLoad`. A side needs more warm-ups if its instances are the limit, and not PostgreSQL. */
@@ -95,10 +95,11 @@ export const steps: Readonly<Record<ComparisonName, Step>> = {
   'own-clusters': splitInto('separate'),
   'large-machine': {
     condition: 'orders; no batching and no quotas; both shops and the load share two cores',
-    // The monolith does not batch. With batching on one side only, the ratio would credit its gain to the services.
-    sides: [{ stage: 1 }, { stage: 10, values: { orders: { batching: false } } }],
+    // The monolith does not batch. So the second shop shows the price of the services alone, and the third shop shows
+    // how much of that price the default of stage 10 wins back.
+    sides: [{ stage: 1 }, { stage: 10, values: { orders: { batching: false } } }, { stage: 10 }],
     weights: { order: 1 },
-    warmUps: [3, 9],
+    warmUps: [3, 9, 9],
     isOnTwoCores: true,
   },
 };

@@ -4,19 +4,13 @@ import type { StagePlan } from '#contract/console/stage-plans.js';
 import { toSvgText } from '../shape.js';
 import { drawArchitecture } from './draw.js';
 import { arrange } from './parts.js';
-import { pictureWidths, place, type Box, type Direction } from './place.js';
+import { overlap, pictureWidths, place, type Direction } from './place.js';
 
 const plans = JSON.parse(
   readFileSync(new URL('../../../stage-plans.json', import.meta.url), 'utf8'),
 ) as StagePlan[];
 const texts = { title: 'a stage', visitors: 'visitors', machine: 'machine' };
 const directions: readonly Direction[] = ['across', 'down'];
-
-const overlap = (one: Box, other: Box): boolean =>
-  one.x < other.x + other.width &&
-  other.x < one.x + one.width &&
-  one.y < other.y + other.height &&
-  other.y < one.y + one.height;
 
 test.each(plans)('the boxes of stage $number neither overlap nor leave the picture', (plan) => {
   for (const direction of directions) {

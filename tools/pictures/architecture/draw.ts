@@ -15,6 +15,7 @@ import {
   contentsTop,
   enlarge,
   framePadding,
+  overlap,
   pictureWidths,
   place,
   rowHeight,
@@ -38,12 +39,23 @@ export interface PictureOptions {
   /** The stage before: everything that it lacks is emphasized. */
   readonly before?: StagePlan | undefined;
   readonly minHeight?: number;
+  readonly callout?: Callout | undefined;
   readonly texts: PictureTexts;
 }
 
+/** Makes some parts stand out, with a short label beside them. */
+export interface Callout {
+  readonly kind: 'overloaded' | 'down' | 'gain';
+  /** The ids of the parts, such as `postgres 2`. */
+  readonly parts: readonly string[];
+  readonly label: string;
+}
+
+const calloutHeight = 22;
+
 /** Draws the processes and servers of a stage. */
 export function drawArchitecture(plan: StagePlan, options: PictureOptions): Shape {
-  const { direction, before, minHeight, texts } = options;
+  const { direction, before, minHeight, callout, texts } = options;
   const architecture = arrange(plan, texts.visitors, before);
   const placement = place(architecture, direction, minHeight);
   const former = before && newFormer(arrange(before, texts.visitors));
@@ -54,7 +66,8 @@ export function drawArchitecture(plan: StagePlan, options: PictureOptions): Shap
     ...architecture.links.flatMap((link) =>
       drawLink(link, placement, former !== undefined && !former.links.has(keyOf(link))),
     ),
-    ...placement.parts.map((placed) => drawPart(placed, former, texts)),
+    ...placement.parts.map((placed) => drawPart(placed, former, options)),
+    ...drawCallout(callout, placement),
   ]);
 }
 
@@ -101,7 +114,7 @@ function boxesOf({ parts }: Placement, names: readonly string[]): Box[] {
 function drawPart(
   { part, box, service }: PlacedPart,
   former: Former | undefined,
-  texts: PictureTexts,
+  { texts, callout }: PictureOptions,
 ): Shape {
   // A title can begin with a count, as in `3 × store`.
   const title = part.title.replace(/[a-z][a-z ]*$/, (name) => texts.boxTitles?.[name] ?? name);
@@ -110,16 +123,46 @@ function drawPart(
   const isNew = former !== undefined && before === undefined;
   const middle = x + width / 2;
   const top = y + contentsTop(part);
-  const lines = part.contents.map((content, index) => {
+  const lines = part.contents.flatMap((content, index) => {
     const isNewContent = before !== undefined && !before.contents.includes(content);
     const place = { x: middle, y: top + index * rowHeight + 13 };
-    return shape('text', { ...place, class: isNewContent ? 'content new' : 'content' }, [content]);
+    const text = shape('text', { ...place, class: isNewContent ? 'content new' : 'content' }, [content]);
+    const chip = { x: x + 6, y: place.y - 12.5, width: width - 12, height: rowHeight - 2, rx: 8 };
+    return isNewContent ? [shape('rect', { ...chip, class: 'database' }), text] : [text];
   });
-  return shape('g', { class: isNew ? 'part new' : 'part', 'data-part': part.id }, [
+  const state = callout?.parts.includes(part.id) ? ` ${callout.kind}` : '';
+  return shape('g', { class: (isNew ? 'part new' : 'part') + state, 'data-part': part.id }, [
     shape('rect', { x, y, width, height, rx: service === visitors ? titleHeight / 2 : 6 }),
     ...(title === '' ? [] : [shape('text', { x: middle, y: y + 18.5, class: 'name' }, [title])]),
     ...lines,
   ]);
+}
+
+/** Puts the label above, below or to the left of its parts: in the first place that is free. */
+function drawCallout(callout: Callout | undefined, { parts, height, direction }: Placement): Shape[] {
+  const marked = parts.filter(({ part }) => callout?.parts.includes(part.id));
+  if (callout === undefined || marked.length === 0) return [];
+  const target = around(marked.map(({ box }) => box));
+  // A Chinese character is about as wide as two Latin characters.
+  const width = 14 + 7 * callout.label.replaceAll(/\p{Script=Han}/gu, '..').length;
+  const size = { width, height: calloutHeight };
+  const x = Math.min(target.x + (target.width - width) / 2, pictureWidths[direction] - width);
+  const places = [
+    { ...size, x, y: target.y - calloutHeight - 4 },
+    { ...size, x, y: target.y + target.height + 4 },
+    { ...size, x: target.x - width - 1, y: target.y + 3 },
+  ];
+  const box = places.find(
+    (one) =>
+      Math.min(one.x, one.y, height - one.y - one.height) >= 0 && !parts.some(({ box }) => overlap(box, one)),
+  );
+  if (box === undefined) return [];
+  return [
+    shape('g', { class: `callout ${callout.kind}` }, [
+      shape('rect', { ...box, rx: calloutHeight / 2 }),
+      shape('text', { x: box.x + width / 2, y: box.y + 15.5, class: 'name' }, [callout.label]),
+    ]),
+  ];
 }
 
 function drawLink({ from, to, kind }: Link, placement: Placement, isNew: boolean): Shape[] {

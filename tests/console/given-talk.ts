@@ -76,6 +76,10 @@ export class GivenTalk {
     return this.speaker.page.locator('.tools button[lang]').click();
   }
 
+  pressKeyAsSpeaker(key: string): Promise<void> {
+    return this.speaker.page.keyboard.press(key);
+  }
+
   hasEnded(): Promise<boolean> {
     return this.speaker.page.locator('.buttons .primary').isDisabled();
   }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Browser } from 'playwright-core';
+import { comparisonNames } from '#contract/console/comparison.js';
 import { startBrowser } from '../../console/browser.js';
 import { GivenTalk } from '../../console/given-talk.js';
 import { expectReadableEverywhere } from '../../console/describe-screens.js';
@@ -41,6 +42,7 @@ it('advises the command that the page names, as the console of an installed pack
   try {
     expect(await watched.page.locator('button.command code').allTextContents()).toEqual([
       'node own.mjs up --stage 8',
+      'node own.mjs run stage-08-database-locked',
       'npm run bench -- step shared-cluster',
       'npm run bench -- step own-clusters',
     ]);
@@ -75,6 +77,7 @@ describe('a link to a screen of the exported console', () => {
     ['/stages/all?rows=capacity&cell=sale-8', '.matrix', 'Recorded'],
     ['/stages/all?rows=rush&cell=rush-7&compare=unknown', '.matrix', 'Recorded'],
     ['/stages/all?compare=cache', '.before-after h1', 'Recorded'],
+    ['/grow/title', '.grow-title .architecture', 'Recorded'],
     ['/stages/8', '.architecture', 'Recorded'],
     ['/grow/8', '.first-order[data-state=confirmed]', 'Recorded'],
     ['/labs', '.lab-list li', 'Simulated or recorded'],
@@ -268,13 +271,11 @@ const talks = {
     ['.summary .verdict:text-matches("\\\\d")'],
   ],
   growth: [
+    [],
     ['[data-outcome=success]'],
     [],
-    // One or two comparisons follow each step of the growth.
-    ...[1, 1, 1, 1, 1, 2, 2, 1, 2].flatMap((length) => [
-      ['.scene.recorded'],
-      ...Array.from({ length }, () => []),
-    ]),
+    ...Array.from({ length: 9 }, () => ['.scene.recorded']),
+    [],
     [],
     ['.finale-verdict svg'],
   ],
@@ -299,6 +300,34 @@ it.each([
     expect(await talk.hasEnded()).toBe(true);
   } finally {
     await talk.close();
+  }
+});
+
+it('shows the conditions on the projector when the speaker presses C, until the next slide', async () => {
+  const talk = await GivenTalk.open(browser, `${url}#/talk?talk=growth&step=13&lang=en`);
+  try {
+    await talk.pressKeyAsSpeaker('c');
+    const panel = talk.screen.locator('.conditions-panel');
+    expect(await panel.innerText()).toMatch(/share two cores.*range \d.*step large-machine/s);
+    expect(await talk.flawsOfStep()).toEqual([]);
+    await talk.next();
+    await talk.screen.locator('.matrix').waitFor();
+    expect(await panel.count()).toBe(0);
+  } finally {
+    await talk.close();
+  }
+});
+
+// The same shop has another rate and latency in each run, so these figures would contradict other slides.
+it.each(comparisonNames)('gives ratios, and no rate or latency, on the slide of %s', async (name) => {
+  const watched = await WatchedPage.open(browser, `${url}#/stages/all?present&compare=${name}`);
+  try {
+    const text = await watched.page.locator('.comparison-slide').innerText();
+    expect(text).toContain('1.00 ×');
+    expect(text).not.toMatch(/\d(\/s| ms)/);
+    expect(await watched.look()).toMatchObject({ hiddenHeight: 0, overlaps: [], smallTexts: [] });
+  } finally {
+    await watched.close();
   }
 });
 

@@ -33,16 +33,10 @@ async function expectFlawlessStep() {
   expect(await talk.flawsOfStep()).toEqual([]);
 }
 
-/** Turns through the comparisons that follow the step to `stage`. */
-async function compare(stage: number) {
-  for (let left = [7, 8, 10].includes(stage) ? 2 : 1; left > 0; left--) {
-    await expectFlawlessStep();
-    await talk.next();
-    expect(await textOf('main > .before-after .bars > :last-child dt')).toContain(` ${stage}`);
-  }
-}
-
 async function begin() {
+  await shown('.grow-title .architecture');
+  await expectFlawlessStep();
+  await talk.next();
   await talk.press();
   await shown('[data-outcome=success]');
   await talk.next();
@@ -60,6 +54,8 @@ describe('the talk about growth, followed literally', () => {
 
   it.each(stages)('grows to stage %i, keeps selling, and finds the first order', async (stage) => {
     await talk.next();
+    await shown('.callout:is(.overloaded, .down)');
+    expect(await talk.screen.locator('.story dt:visible').count()).toBe(1);
     await talk.press();
     await shown('.grow[data-state=done] .scene:not(.recorded), .obstacle[role=alert]');
     expect(await talk.screen.locator('.obstacle[role=alert]').allInnerTexts()).toEqual([]);
@@ -70,10 +66,14 @@ describe('the talk about growth, followed literally', () => {
       confirmed = await countOf('confirmed');
       return confirmed > atSwitch || undefined;
     });
-    await compare(stage);
+    await shown('.callout.gain');
+    expect(await talk.screen.locator('.story dt:visible').count()).toBe(3);
   });
 
-  it('ends with the matrix, and with all invariants', async () => {
+  it('ends with the monolith, the matrix, and all invariants', async () => {
+    await talk.next();
+    await shown('[data-step=large-machine]');
+    await expectFlawlessStep();
     await talk.next();
     await shown('td.cured');
     await expectFlawlessStep();
@@ -101,7 +101,6 @@ describe('the same talk in Chinese, in the shop that cannot grow any more', () =
     expect(await textOf('h1')).toContain(`${stage - 1} → ${stage}`);
     expect(await textOf('.recording-mark')).toMatch(/^录像.*无法运行/s);
     expect(await textOf('.sales .legend')).toContain('实时：阶段 10');
-    await compare(stage);
   });
 
   it('shows the result of the latest real step', async () => {

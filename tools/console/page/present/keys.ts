@@ -3,7 +3,7 @@ import { navigate, parameter, setParameters } from '../shell/address.js';
 import { healAll } from '../shell/api.js';
 import { language } from '../shell/language.js';
 import { isOperator } from '../shell/session.js';
-import { blacken, isBlack, turn } from './projector.js';
+import { blacken, isBlack, toggleConditions, turn } from './projector.js';
 
 export const isHelpOpen = signal(false);
 
@@ -18,6 +18,7 @@ const actions: Readonly<Record<string, () => void>> = {
   PageDown: () => turn(1),
   PageUp: () => turn(-1),
   b: () => blacken(!isBlack.value),
+  c: toggleConditions,
   t: () => toggle('theme', 'dark'),
   l: () => setParameters({ lang: language.value === 'zh' ? 'en' : 'zh' }),
   h: () => {

@@ -7,6 +7,7 @@ import { language, type Language } from '../shell/language.js';
 type Message =
   | { readonly kind: 'show'; readonly address: string }
   | { readonly kind: 'black'; readonly isBlack: boolean }
+  | { readonly kind: 'conditions' }
   /** A remote control turns the pages in whichever window has the focus. */
   | { readonly kind: 'turn'; readonly by: 1 | -1 }
   /** The notes name buttons, so both windows need the same language. */
@@ -48,6 +49,9 @@ function accept(message: Message): void {
     case 'black':
       isBlack.value = message.isBlack;
       break;
+    case 'conditions':
+      if (isProjector()) toggleConditions();
+      break;
     case 'turn':
       turnPage?.(message.by);
       break;
@@ -77,6 +81,12 @@ export function showOnProjector(address: string): void {
 export function blacken(next: boolean): void {
   isBlack.value = next;
   send({ kind: 'black', isBlack: next });
+}
+
+/** Shows or hides the ranges and conditions of a slide's figures. The speaker's window does it on the projector. */
+export function toggleConditions(): void {
+  if (path.value === '/talk') send({ kind: 'conditions' });
+  else setParameters({ conditions: parameter('conditions') === undefined ? '' : undefined });
 }
 
 /** Turns the page of the talk, from any of its windows. */

@@ -76,7 +76,7 @@ export function Screen() {
   // A failure to load the recorded measurements is ignored: the speaker notes then omit the lines that quote them.
   useEffect(() => void loadRecording().catch(() => undefined), []);
   // Keep the simulated visitors buying, so that the counter of confirmed orders rises whatever the projector shows.
-  useTraffic(name === 'growth' && index > 0 && isOperator.value);
+  useTraffic(name === 'growth' && index > 1 && isOperator.value);
   const open = (): void => {
     goTo(index);
     openProjector(steps[index]?.address ?? '/');

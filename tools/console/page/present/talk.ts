@@ -4,9 +4,9 @@ import { healAll } from '../shell/api.js';
 import { translations } from '../shell/language.js';
 import { activeRun, shop } from '../shell/live.js';
 import { isOperator } from '../shell/session.js';
+import { fillFigures } from '../stages/compared-steps.js';
 import { recording } from '../stages/recording.js';
 import { fifteenMinutes } from './fifteen-minutes.js';
-import { fillNotes } from './fill-notes.js';
 import { parseTalk, type Talk } from './parse-talk.js';
 import { onTurn, showOnProjector } from './projector.js';
 import { tenMinutes } from './ten-minutes.js';
@@ -33,7 +33,7 @@ export const builtInName = computed(() =>
 );
 
 export function builtInTalk(name: TalkName): Talk {
-  const text = fillNotes(builtInTexts[name](), recording.value ?? {});
+  const text = fillFigures(builtInTexts[name](), recording.value ?? {});
   return parseTalk(text) ?? { title: '', steps: [] };
 }
 

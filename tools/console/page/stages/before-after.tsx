@@ -4,8 +4,9 @@ import { formatFigure } from '#pictures/figure-text.js';
 import { Bars } from '../parts/bars.js';
 import { Command } from '../parts/command.js';
 import { language } from '../shell/language.js';
-import { comparedSteps, verdictOf, type ComparedStep } from './compared-steps.js';
+import { commandOf, comparedSteps, formatRatio, verdictOf, type ComparedStep } from './compared-steps.js';
 import { comparedTexts, describeStep } from './compared-texts.js';
+import { Batched } from './conditions.js';
 import { textsOf } from './matrix-texts.js';
 import { loadRecording, recording } from './recording.js';
 
@@ -16,14 +17,14 @@ export function StepComparisons({ stage }: { readonly stage?: number }): JSX.Ele
   useEffect(() => void loadRecording().catch(() => undefined), []);
   return comparedSteps(recording.value ?? {})
     .filter(({ sides }) => stage === undefined || sides[1]?.stage === stage)
-    .map((step) => <BeforeAfter key={step.name} step={step} heading="h2" />);
+    .map((step) => <BeforeAfter key={step.name} step={step} />);
 }
 
-/** Shows one comparison. At `/stages/all?compare=cache` it is a slide of its own. */
-export function BeforeAfter(props: { step: ComparedStep; heading: 'h1' | 'h2' }): JSX.Element {
-  const { name, sides, ratio, row } = props.step;
+/** Shows one comparison with all its figures. */
+function BeforeAfter({ step }: { readonly step: ComparedStep }): JSX.Element {
+  const { name, sides, ratio, row } = step;
   const t = comparedTexts[language.value];
-  const [question, before, after, price, condition = ''] = describeStep(props.step, language.value);
+  const [question, before, after, price, condition = ''] = describeStep(step, language.value);
   const bars = sides.map(({ stage, value, failed }, index) => ({
     label: t.side(stage, index === 0 ? before : after) + (failed ? t.failed(failed) : ''),
     value: value ?? 0,
@@ -35,20 +36,21 @@ export function BeforeAfter(props: { step: ComparedStep; heading: 'h1' | 'h2' })
   });
   return (
     <section class="before-after" data-step={name} data-verdict={ratio && verdictOf(ratio)}>
-      <props.heading>{question}</props.heading>
+      <h2>{question}</h2>
       <p>{t.load(condition)}</p>
       <Bars bars={bars} />
       <p class="ratio">
-        <b>{ratio ? `${ratio.median.toFixed(2)} ×` : bars[1]?.text}</b>
+        <b>{ratio ? formatRatio(ratio) : bars[1]?.text}</b>
         <strong>
           {ratio ? t.verdicts(ratio.median < 0.9)[verdictOf(ratio)] : row && textsOf(row).measure}
         </strong>
-        {ratio ? t.range(ratio.min.toFixed(2), ratio.max.toFixed(2), ratio) : t.oneRun}
+        {ratio ? t.range(ratio) : t.oneRun}
       </p>
       <p>
         <b>{t.price + price}</b> <small class="muted">{costs.join(' · ')}</small>
       </p>
-      <Command text={row ? `npx tristate run ${row.experiment}` : `npm run bench -- step ${name}`} />
+      <Batched step={step} />
+      <Command text={commandOf(step)} />
     </section>
   );
 }

@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { StagePlan } from '#contract/console/stage-plans.js';
-import { drawArchitecture, heightOfAll } from '#pictures/architecture/draw.js';
+import { drawArchitecture, heightOfAll, type Callout } from '#pictures/architecture/draw.js';
 import type { Direction } from '#pictures/architecture/place.js';
 import { planOf, plans } from './chosen-stage.js';
 import { animateChange } from './motion.js';
@@ -12,8 +12,14 @@ const narrow = matchMedia('(width < 700px)');
 const direction = signal<Direction>(narrow.matches ? 'down' : 'across');
 narrow.addEventListener('change', ({ matches }) => (direction.value = matches ? 'down' : 'across'));
 
+interface ChangeProps {
+  readonly plan: StagePlan;
+  readonly marksNew?: boolean;
+  readonly callout?: Callout | undefined;
+}
+
 /** The architecture before and now. The boxes move from their former places, so that a change is visible. */
-export function Change({ plan, marksNew = true }: { readonly plan: StagePlan; readonly marksNew?: boolean }) {
+export function Change({ plan, marksNew = true, callout }: ChangeProps) {
   const t = texts();
   const figures = useRef<HTMLDivElement>(null);
   const before = planOf(plan.number - 1);
@@ -25,6 +31,7 @@ export function Change({ plan, marksNew = true }: { readonly plan: StagePlan; re
     drawArchitecture(drawn, {
       direction: direction.value,
       before: earlier,
+      callout: drawn === plan ? callout : undefined,
       minHeight: direction.value === 'across' ? heightOfAll(plans.value) : 0,
       texts: { ...t, title: t.pictureOf(drawn.number) },
     });

@@ -1,18 +1,32 @@
 import type { ComparedShop, Comparison, Ratio } from '#contract/console/comparison.js';
 import type { Evolution, MatrixRow } from '#contract/console/evolution.js';
+import { formatFigure } from '#pictures/figure-text.js';
 
-export type Figures = Partial<Pick<Evolution, 'matrix' | 'stages'> & { comparisons: Comparison[] }>;
-export type Side = Partial<ComparedShop> & { readonly stage: number; readonly value: number | null };
+type RecordedShop = Omit<ComparedShop, 'memoryMb' | 'bottleneck'>;
+interface RecordedComparison extends Pick<Comparison, 'name' | 'condition' | 'ratio'> {
+  readonly before: RecordedShop;
+  readonly after: RecordedShop;
+  readonly batched?: { readonly after: RecordedShop; readonly ratio: Ratio };
+  /** The CPU load of the busiest machine before the step. */
+  readonly busyPercent?: number;
+}
+export type Figures = Partial<Pick<Evolution, 'matrix' | 'stages'> & { comparisons: RecordedComparison[] }>;
+export type Side = Partial<RecordedShop> & { readonly stage: number; readonly value: number | null };
 
 /** The shop before and after a step. A step that buys speed has a `ratio`, and any other step a `row` of the matrix. */
-export interface ComparedStep extends Partial<Pick<Comparison, 'condition' | 'ratio'>> {
+export interface ComparedStep extends Partial<Pick<RecordedComparison, 'condition' | 'ratio' | 'batched'>> {
   readonly name: string;
   readonly sides: readonly Side[];
   readonly row?: MatrixRow;
 }
 
 /** The stages that buy availability or independence, by the row of the matrix that shows their gain. */
-const stageOfRow: Record<string, number> = { 'instance-dies': 4, 'orders-down': 9, 'crash-in-order': 10 };
+const stageOfRow: Record<string, number> = {
+  'instance-dies': 4,
+  'database-locked': 8,
+  'orders-down': 9,
+  'crash-in-order': 10,
+};
 
 /**
  * A difference counts if it exceeds 10 %, and passes a sign test: 9 of 9 turns must agree, 12 of 13, or 17 of 19. Equal
@@ -22,6 +36,12 @@ export function verdictOf({ median, turns, agreeing }: Ratio): 'gain' | 'loss' |
   if (turns - agreeing > Math.max(0, (turns - 9) / 4)) return 'same';
   return median > 1.1 ? 'gain' : median < 0.9 ? 'loss' : 'same';
 }
+
+export const formatRatio = ({ median }: Pick<Ratio, 'median'>): string => `${median.toFixed(2)} ×`;
+
+/** Returns the command that repeats the measurement. */
+export const commandOf = ({ name, row }: ComparedStep): string =>
+  row ? `npx tristate run ${row.experiment}` : `npm run bench -- step ${name}`;
 
 /** Returns the recorded comparisons in the order of the stages. */
 export function comparedSteps({ matrix = [], stages = [], comparisons = [] }: Figures): ComparedStep[] {
@@ -36,4 +56,26 @@ export function comparedSteps({ matrix = [], stages = [], comparisons = [] }: Fi
     sides: [step.before, step.after].map((shop) => ({ ...shop, value: shop.perSecond })),
   }));
   return [...faults, ...rates].sort((one, other) => one.sides[1]!.stage - other.sides[1]!.stage);
+}
+
+/**
+ * Replaces the placeholders in the slides and notes of a built-in talk with recorded measurements. A line is left out
+ * if the recordings lack one of its figures or contradict it, so the talk claims nothing that was not measured.
+ *
+ * - `{gain cache}`, `{loss cache}` and `{same cache}` give the ratio of a comparison, if it has that verdict.
+ * - `{batched large-machine}` gives the ratio of the comparison's third shop, which has batching.
+ * - `{cpu cache}` gives the CPU load of the busiest machine before the step.
+ * - `{searches 6}` gives the figure of the matrix row `searches` at stage 6.
+ */
+export function fillFigures(text: string, recording: Figures): string {
+  const fill = (placeholder: string, kind: string, key: string): string => {
+    const { ratio, batched, busyPercent } = recording.comparisons?.find(({ name }) => name === key) ?? {};
+    if (ratio && verdictOf(ratio) === kind) return formatRatio(ratio);
+    if (batched && kind === 'batched') return formatRatio(batched.ratio);
+    if (busyPercent && kind === 'cpu') return formatFigure(busyPercent, 'percent');
+    const row = recording.matrix?.find(({ id }) => id === kind);
+    const cell = row?.cells.find(({ stage, rating }) => stage === Number(key) && rating !== 'doubtful');
+    return row && cell ? formatFigure(cell.value, row.unit) : placeholder;
+  };
+  return text.replaceAll(/\{(\S+) (\S+?)\}/g, fill).replaceAll(/^.*\{.*\n?/gm, '');
 }

@@ -2,10 +2,11 @@ import { useEffect } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import { isForPage } from '../present/keys.js';
 import { navigate, parameter } from '../shell/address.js';
-import { BeforeAfter, StepComparisons } from './before-after.js';
+import { StepComparisons } from './before-after.js';
 import { Change } from './change.js';
 import { chosen, isComparison, loadPlans, planOf } from './chosen-stage.js';
 import { Comparison } from './comparison.js';
+import { ComparisonSlide } from './comparison-slide.js';
 import { EvolutionTable } from './evolution.js';
 import { Matrix } from './matrix.js';
 import { loadRecording, recording } from './recording.js';
@@ -31,7 +32,7 @@ export function Screen() {
   if (plan === undefined || recorded === undefined)
     return <p class="muted">{hasFailed.value ? texts().unavailable : '…'}</p>;
   const compared = comparedSteps(recorded).find(({ name }) => name === parameter('compare'));
-  if (compared !== undefined) return <BeforeAfter step={compared} heading="h1" />;
+  if (compared !== undefined) return <ComparisonSlide step={compared} />;
   if (isComparison.value)
     return (
       <div class="stages">

@@ -6,18 +6,23 @@ import { Command } from '../../parts/command.js';
 import { RecordingButton, RecordingMark } from '../../parts/recording.js';
 import { parameter, path, setParameters } from '../../shell/address.js';
 import { evolveRun, sales, shop } from '../../shell/live.js';
+import { language } from '../../shell/language.js';
 import { Link } from '../../shell/link.js';
 import { isOperator } from '../../shell/session.js';
 import { StepComparisons } from '../before-after.js';
 import { Change } from '../change.js';
 import { chosen, loadPlans, planOf } from '../chosen-stage.js';
-import { storyOf } from '../story-texts.js';
+import { comparedSteps } from '../compared-steps.js';
+import { Conditions } from '../conditions.js';
+import { recording as measured } from '../recording.js';
 import { texts as stageTexts } from '../texts.js';
 import { Timeline } from '../timeline.js';
 import { useTraffic } from '../../topology/use-traffic.js';
 import { Finale } from './finale.js';
 import { Progress } from './progress.js';
 import { SalesPanel } from './sales.js';
+import { slideOf } from './slides.js';
+import { Title } from './title.js';
 import { cancelGrowth, startGrowth } from './start-growth.js';
 import { newShopCommand, texts } from './texts.js';
 import { hasRecording, recording, useScene, type ShownScene } from './use-scene.js';
@@ -28,33 +33,36 @@ import { isExported } from '../../shell/exported.js';
 export function Screen(): JSX.Element {
   const hasFailed = useSignal(false);
   useEffect(() => void loadPlans().catch(() => (hasFailed.value = true)), []);
-  useTraffic(isOperator.value);
+  const isTitle = path.value === '/grow/title';
+  useTraffic(isOperator.value && !isTitle);
   const run = evolveRun.value;
   // Without a stage in the address, the page follows a run of any page or terminal.
   const isFollowing = !/\d/.test(path.value) && run !== undefined;
   const plan = isFollowing ? planOf(run.to) : chosen.value;
+  if (isTitle) return <Title />;
   if (path.value === '/grow/end') return <Finale />;
   if (plan === undefined) return <p class="muted">{hasFailed.value ? stageTexts().unavailable : '…'}</p>;
   return <Way key={plan.number} target={plan} />;
 }
 
-const sentences = ['pressure', 'change', 'gain', 'newProblem'] as const;
-
 function Way({ target }: { readonly target: StagePlan }): JSX.Element {
-  const t = texts();
   const to = target.number;
   const scene = useScene(to);
   const { state, stage, step, recordingReason } = scene;
   // A run of several steps tells the story of the present one.
   const told = planOf(step?.to ?? to) ?? target;
-  const story = storyOf(told);
+  const slide = slideOf(told.number, language.value, measured.value ?? {});
+  const compared = comparedSteps(measured.value ?? {}).filter(({ name }) => slide.sources.includes(name));
+  const isTaken = stage === told.number;
+  // The pain belongs to the picture of the stage just before the step.
+  const callout = isTaken ? slide.gain : stage === told.number - 1 ? slide.pain : undefined;
   return (
-    <div class="stages grow" data-state={state}>
+    <div class="stages grow" data-state={state} data-stage={stage}>
       <Timeline screen="grow" />
       <header>
         <h1>
           <span class="muted">{told.number === 1 ? 1 : `${step?.from ?? stage} → ${told.number}`}</span>{' '}
-          {story.name}
+          {slide.heading}
         </h1>
         <Buttons to={to} scene={scene} />
       </header>
@@ -63,14 +71,16 @@ function Way({ target }: { readonly target: StagePlan }): JSX.Element {
         {recordingReason !== undefined && !isExported && (
           <RecordingMark recordedAt={recording.recordedAt} reason={recordingReason} />
         )}
-        <Change plan={planOf(stage) ?? target} marksNew={stage === told.number} />
+        <Change plan={planOf(stage) ?? target} marksNew={isTaken} callout={callout} />
         <Progress scene={scene} to={to} />
       </div>
-      <dl class={stage < told.number ? 'story before-step' : 'story'}>
-        {sentences.map((name) => (
-          <div key={name}>
-            <dt>{t.story[name]}</dt>
-            <dd>{story[name]}</dd>
+      <dl class={isTaken ? 'story' : 'story before-step'}>
+        {slide.beats.map(({ kind, figure, text }) => (
+          <div key={kind} class={kind}>
+            <dt>{texts().beats[kind]}</dt>
+            <dd>
+              <b>{figure}</b> {text}
+            </dd>
           </div>
         ))}
       </dl>
@@ -79,6 +89,7 @@ function Way({ target }: { readonly target: StagePlan }): JSX.Element {
       ) : (
         <SalesPanel sales={sales.value} stage={shop.value?.stage} />
       )}
+      <Conditions steps={compared} />
       <StepComparisons stage={told.number} />
     </div>
   );

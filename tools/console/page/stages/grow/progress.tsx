@@ -23,7 +23,7 @@ export function Progress({ scene, to }: { readonly scene: Scene; readonly to: nu
 
 function describeScene({ state, stage, step }: Scene, to: number): string {
   const t = texts();
-  if (to === 1) return t.first;
+  if (to === 1) return '';
   if (step === undefined) return stage < firstBalancedStage ? t.closes : t.staysOpen;
   if (state === 'failed') return t.failed(stage);
   if (state === 'done') return describeResult(step);

@@ -31,7 +31,7 @@ export function judge(
     variants.find((one) => one.name === name)?.trials ?? [];
   const ofFile = expectations.flatMap((expectation) =>
     expectation.variants.map((variant) => ({
-      text: describe(expectation),
+      text: describeExpectation(expectation),
       line: source.lineOf(expectation.path),
       variant,
       ...check(expectation, trialsOf(variant), trialsOf),
@@ -132,7 +132,7 @@ function compare(figure: Figure, variants: readonly VariantReport[]): FigureRepo
   };
 }
 
-function describe(expectation: Expectation): string {
+export function describeExpectation(expectation: Expectation): string {
   if (expectation.kind === 'invariants')
     return expectation.hold ? 'the invariants hold' : 'an invariant is broken';
   const key = keyOf(expectation.figure);

@@ -3,6 +3,11 @@ import type { ExperimentGroup } from './experiment-groups.js';
 import type { ExperimentEvent, FileProblem } from './experiment.js';
 import type { RunEvent } from './runs.js';
 
+type Words = Readonly<Record<'en' | 'zh', string>>;
+
+/** What an experiment does: its shop, load, events, variants and expectations, as sentences in both languages. */
+export type StepsInWords = ReadonlyArray<{ readonly title: Words; readonly lines: readonly Words[] }>;
+
 /** An entry of `tristate run --list --json`. */
 export interface ShippedExperiment {
   readonly name: string;
@@ -10,6 +15,7 @@ export interface ShippedExperiment {
   readonly about?: string;
   readonly zh?: { readonly question?: string; readonly about?: string };
   readonly text: string;
+  readonly steps: StepsInWords;
   readonly group: ExperimentGroup;
   /** A rough duration of a run on two cores, including the start of its shops. */
   readonly estimatedMinutes: number;

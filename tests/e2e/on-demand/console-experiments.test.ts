@@ -36,7 +36,8 @@ const readStock = async () => (await new ShopClient(shop().url).get('/api/produc
 async function open(operatorUrl: string) {
   watched = await WatchedPage.open(browser, operatorUrl.replace('/#', `${address}#`));
   watched.page.setDefaultTimeout(START_DEADLINE_MS);
-  await watched.page.locator('textarea').waitFor();
+  await watched.page.getByText('After 1 s, let inventory-2 answer 300 ms later').waitFor();
+  await press('Edit the file');
 }
 
 async function run(text: string) {

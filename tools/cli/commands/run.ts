@@ -13,6 +13,7 @@ import { toJsonSchema } from '#experiments/file/schema.js';
 import { InvalidExperiment } from '#experiments/file/source.js';
 import { refuseMissingCommand, withCommand, withLimits } from '#experiments/file/with-command.js';
 import { estimateMinutes, groupOf } from '#experiments/overview.js';
+import { describeSteps } from '#experiments/steps-in-words.js';
 import { runExperiment } from '#experiments/run-experiment.js';
 import type { ShopProvider } from '#experiments/shop/experiment-shop.js';
 import { GivenShop } from '#experiments/shop/given-shop.js';
@@ -260,6 +261,7 @@ function list({ json }: RunOptions): void {
       about,
       zh,
       text: source.text,
+      steps: describeSteps(experiment),
       ...overview,
       ...(needsCommand && { needsCommand }),
     };

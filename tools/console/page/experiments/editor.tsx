@@ -9,10 +9,12 @@ interface EditorProps {
   /** Absent while the text cannot be changed. */
   readonly edit: ((text: string) => void) | undefined;
   readonly check: ExperimentCheck | undefined;
+  /** True hides the text, but not the result of the check. */
+  readonly isHidden: boolean;
 }
 
 /** The text with numbered lines, and the result of its check. */
-export function Editor({ text, edit, check }: EditorProps): JSX.Element {
+export function Editor({ text, edit, check, isHidden }: EditorProps): JSX.Element {
   const t = texts();
   const field = useRef<HTMLTextAreaElement>(null);
   const lines = text.split('\n');
@@ -24,7 +26,7 @@ export function Editor({ text, edit, check }: EditorProps): JSX.Element {
     field.current?.previousElementSibling?.children[line - 1]?.scrollIntoView({ block: 'nearest' });
   };
   return (
-    <section class="experiment-file">
+    <>
       <div role="status">
         {check !== undefined && 'valid' in check && <p>✓ {t.valid(check.trials, check.loadSeconds)}</p>}
         {check !== undefined && 'error' in check && problems.length === 0 && <p lang="en">✗ {check.error}</p>}
@@ -37,7 +39,7 @@ export function Editor({ text, edit, check }: EditorProps): JSX.Element {
           </p>
         ))}
       </div>
-      <div class="editor">
+      <div class="editor" hidden={isHidden}>
         {/* An invisible copy wraps as the field does, so each number is beside its line. */}
         <ol aria-hidden="true">
           {lines.map((line, index) => (
@@ -56,6 +58,6 @@ export function Editor({ text, edit, check }: EditorProps): JSX.Element {
           onInput={(event) => edit?.(event.currentTarget.value)}
         />
       </div>
-    </section>
+    </>
   );
 }

@@ -2,6 +2,7 @@ import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import type { ExperimentCheck, ShippedExperiment } from '#contract/console/experiment-runs.js';
 import { runOf, summaries } from '../runs/run-store.js';
+import { language } from '../shell/language.js';
 import { Link } from '../shell/link.js';
 import { isActive, run as liveRun } from '../shell/live.js';
 import { Controls } from './controls.js';
@@ -11,7 +12,7 @@ import { Progress } from './progress.js';
 import { Plots, Result } from './result.js';
 import { texts, textsOf } from './texts.js';
 
-/** One experiment: its text beside its latest run. The browser keeps the changes of the text. */
+/** One experiment: its steps or its file, beside its latest run. The browser keeps the changes of the text. */
 export function ExperimentPage({ experiment }: { readonly experiment: ShippedExperiment }): JSX.Element {
   const t = texts();
   const { name } = experiment;
@@ -20,8 +21,10 @@ export function ExperimentPage({ experiment }: { readonly experiment: ShippedExp
   const checked = useSignal<{ readonly text: string; readonly check: ExperimentCheck } | undefined>(
     undefined,
   );
+  const wantsFile = useSignal(false);
   const edit = (text: string): void => {
     draft.value = text;
+    wantsFile.value = true;
     if (text === experiment.text) localStorage.removeItem(storageKey);
     else localStorage.setItem(storageKey, text);
   };
@@ -31,6 +34,9 @@ export function ExperimentPage({ experiment }: { readonly experiment: ShippedExp
   const text = active === undefined ? draft.value : String(active.parameters['text']);
   const check = checked.value?.text === text && active === undefined ? checked.value.check : undefined;
   const [{ report } = { report: undefined }] = run === undefined ? [] : eventsOf(run, 'report');
+  // The steps describe the shipped file, so an edited file is always shown as text.
+  const isEdited = text !== experiment.text;
+  const isFileShown = wantsFile.value || isEdited;
   const { question, about } = textsOf(experiment);
   return (
     <div class="experiment">
@@ -43,9 +49,22 @@ export function ExperimentPage({ experiment }: { readonly experiment: ShippedExp
         file={{ name, text }}
         active={active}
         onCheck={(result) => (checked.value = { text, check: result })}
-        reset={text === experiment.text ? undefined : () => edit(experiment.text)}
+        reset={isEdited ? () => edit(experiment.text) : undefined}
       />
-      <Editor text={text} edit={active === undefined ? edit : undefined} check={check} />
+      <section class="experiment-file">
+        {!isEdited && (
+          <button type="button" class="view" onClick={() => (wantsFile.value = !isFileShown)}>
+            {isFileShown ? t.showSteps : t.showFile}
+          </button>
+        )}
+        <Editor
+          text={text}
+          edit={active === undefined ? edit : undefined}
+          check={check}
+          isHidden={!isFileShown}
+        />
+        {!isFileShown && <Steps steps={experiment.steps} />}
+      </section>
       <section class="experiment-result">
         {run === undefined && <p class="muted empty">{t.noRun}</p>}
         {run !== undefined && report !== undefined && (
@@ -59,5 +78,20 @@ export function ExperimentPage({ experiment }: { readonly experiment: ShippedExp
       </section>
       {report !== undefined && <Plots key={run?.id} report={report} />}
     </div>
+  );
+}
+
+function Steps({ steps }: Pick<ShippedExperiment, 'steps'>): JSX.Element {
+  return (
+    <dl translate={false}>
+      {steps.map(({ title, lines }) => (
+        <div key={title.en}>
+          <dt>{title[language.value]}</dt>
+          {lines.map((line) => (
+            <dd key={line.en}>{line[language.value]}</dd>
+          ))}
+        </div>
+      ))}
+    </dl>
   );
 }
